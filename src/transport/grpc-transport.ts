@@ -86,6 +86,7 @@ export class GrpcTransport implements Transport {
       refusals: this.#refusals,
       processEpoch: deps.processEpoch,
       connected: (from) => this.#links.get(from)?.peerIsUp(),
+      proposed: (from) => this.#links.get(from)?.peerAwaitsCommit(),
     });
   }
 

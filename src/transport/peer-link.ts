@@ -3,6 +3,9 @@
  * ends. Everything that is sent in one turn of the event loop leaves in one frame. While the connection
  * cannot accept more, items wait in a bounded queue. Items that do not fit the queue are dropped, and so are
  * all items while there is no connection: consensus repeats what matters, and old messages are useless.
+ *
+ * An append request without entries announces a commit. It waits a moment for the next item, so that a caller who writes one entry
+ * after the other costs two frames for each, not four. To consensus this is a delay of the network, and the order stays the same.
  */
 import { type ClientDuplexStream, Metadata, status as grpcStatus, type ServiceError } from '@grpc/grpc-js';
 import type { ConnectResponse__Output } from '../generated/sexton/raft/v1/ConnectResponse.js';
@@ -20,6 +23,10 @@ import type { HandshakeInfo, PeerItem } from './transport.js';
 const FRAME_BYTES = 2 * 1024 * 1024;
 /** The maximum size of the queue for a slow connection. */
 const QUEUE_BYTES = 32 * 1024 * 1024;
+/** How long the announcement of a commit waits for another item. Watches on followers are late by this much. */
+const LINGER_MS = 2;
+/** After the peer has forwarded a proposal, announcements do not wait for this long. */
+const AWAITED_MS = 1_000;
 const RECONNECT = { initialMs: 20, maxMs: 1_000 } as const;
 
 export interface PeerLinkDeps {
@@ -54,6 +61,8 @@ export class PeerLink {
   #items: PeerItem[] = [];
   #queuedBytes = 0;
   #flushAsked = false;
+  #linger: Timer | undefined;
+  #commitsAwaitedUntilMs = -Infinity;
   #blocked = false;
   #failures = 0;
   /** There was a connection, and `unreachable` has not been called since. */
@@ -83,11 +92,20 @@ export class PeerLink {
     this.#items.push(item);
     this.#queuedBytes += bytes;
     if (this.#flushAsked || this.#blocked) return;
+    if (announcesCommit(item) && this.#deps.clock.monotonicMs() > this.#commitsAwaitedUntilMs) {
+      this.#linger ??= this.#deps.clock.setTimer(LINGER_MS, () => this.#flush());
+      return;
+    }
     this.#flushAsked = true;
     this.#deps.defer(() => {
       this.#flushAsked = false;
       this.#flush();
     });
+  }
+
+  /** The peer has forwarded a proposal. It can answer its caller only when it hears of the commit. */
+  peerAwaitsCommit(): void {
+    this.#commitsAwaitedUntilMs = this.#deps.clock.monotonicMs() + AWAITED_MS;
   }
 
   /**
@@ -114,6 +132,7 @@ export class PeerLink {
   }
 
   #flush(): void {
+    this.#stopLingering();
     const state = this.#state;
     if (state.kind !== 'connected' || this.#blocked) return;
     while (this.#items.length > 0) {
@@ -234,9 +253,19 @@ export class PeerLink {
     else logger.debug({ peer: member.id, cause }, 'a peer does not answer');
   }
 
+  #stopLingering(): void {
+    this.#linger?.cancel();
+    this.#linger = undefined;
+  }
+
   #forgetQueue(): void {
+    this.#stopLingering();
     this.#items = [];
     this.#queuedBytes = 0;
     this.#blocked = false;
   }
+}
+
+function announcesCommit(item: PeerItem): boolean {
+  return item.kind === 'message' && item.message.kind === 'appendRequest' && item.message.entries.length === 0;
 }

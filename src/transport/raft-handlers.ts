@@ -36,6 +36,8 @@ export interface RaftHandlersDeps {
   readonly processEpoch: number;
   /** A peer has connected and proved its identity. */
   readonly connected: (from: MemberId) => void;
+  /** A peer has forwarded proposals. */
+  readonly proposed: (from: MemberId) => void;
 }
 
 interface PeerCall {
@@ -174,6 +176,7 @@ export class RaftHandlers {
     if (handler === undefined || this.#calls.get(peer.from) !== peer) return undefined;
     const forged = checkEnvelopes(frame.items, peer);
     if (forged !== undefined) return forged;
+    if (frame.items.some(({ kind }) => kind === 'proposal')) this.#deps.proposed(peer.from);
     for (const item of frame.items) handler.receive(peer.from, item);
     return undefined;
   }
