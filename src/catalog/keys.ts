@@ -21,7 +21,7 @@
  * Decoders throw DecodeError on any key that this file did not create. They also decode page tokens, which are such keys.
  */
 import { assert } from '../shared/assert.js';
-import { BinaryReader, DecodeError } from '../shared/binary.js';
+import { allocateBytes, BinaryReader, DecodeError } from '../shared/binary.js';
 import type { Incarnation, Revision, SessionId } from './types.js';
 
 export const KEY_SPACE = {
@@ -90,7 +90,7 @@ export function sweepQueueKey(timeMs: number, incarnation: Incarnation): Uint8Ar
 }
 
 function queueKey(space: number, timeMs: number, incarnation: Incarnation): Uint8Array {
-  const key = new Uint8Array(1 + 2 * U64_BYTES);
+  const key = allocateBytes(1 + 2 * U64_BYTES);
   key[0] = space;
   putU64(key, 1, timeMs);
   putU64(key, 1 + U64_BYTES, incarnation);
@@ -99,7 +99,7 @@ function queueKey(space: number, timeMs: number, incarnation: Incarnation): Uint
 
 /** `id`: 16 bytes, see `idempotency.ts`. */
 export function requestKey(id: Uint8Array): Uint8Array {
-  const key = new Uint8Array(1 + id.length);
+  const key = allocateBytes(1 + id.length);
   key[0] = KEY_SPACE.REQUEST;
   key.set(id, 1);
   return key;
@@ -120,7 +120,7 @@ export function sessionKey(id: SessionId): Uint8Array {
 // Keys are built by hand, and ASCII texts without TextEncoder, because apply builds a dozen keys for each entry.
 
 function numberKey(space: number, value: number): Uint8Array {
-  const key = new Uint8Array(1 + U64_BYTES);
+  const key = allocateBytes(1 + U64_BYTES);
   key[0] = space;
   putU64(key, 1, value);
   return key;
@@ -128,7 +128,7 @@ function numberKey(space: number, value: number): Uint8Array {
 
 /** Leaves `spare` bytes at the end for the caller to fill. */
 function textKey(space: number, text: string, spare = 0): Uint8Array {
-  const key = new Uint8Array(1 + text.length + spare);
+  const key = allocateBytes(1 + text.length + spare);
   key[0] = space;
   for (let at = 0; at < text.length; at++) {
     const unit = text.charCodeAt(at);
@@ -140,7 +140,7 @@ function textKey(space: number, text: string, spare = 0): Uint8Array {
 
 function encodedKey(space: number, text: string, spare: number): Uint8Array {
   const bytes = encoder.encode(text);
-  const key = new Uint8Array(1 + bytes.length + spare);
+  const key = allocateBytes(1 + bytes.length + spare);
   key[0] = space;
   key.set(bytes, 1);
   return key;
@@ -150,7 +150,7 @@ function encodedKey(space: number, text: string, spare: number): Uint8Array {
 function putU64(key: Uint8Array, at: number, value: number): void {
   assert(Number.isSafeInteger(value) && value >= 0, () => `no key for ${value}`);
   const high = Math.floor(value / 0x1_0000_0000);
-  const low = value % 0x1_0000_0000;
+  const low = value >>> 0;
   for (let byte = 0; byte < 4; byte++) {
     key[at + byte] = high >>> (24 - 8 * byte);
     key[at + 4 + byte] = low >>> (24 - 8 * byte);

@@ -5,7 +5,7 @@
  * Integers are JavaScript safe integers (< 2^53). The reader is total: truncated, oversized or non-canonical input throws
  * {@link DecodeError}, and a partly read value is never returned.
  */
-import { assert } from './assert.js';
+import { AssertionError } from './assert.js';
 
 /** The bytes cannot be decoded. For stored bytes this means damage (S4). For bytes from a peer: refuse the message. */
 export class DecodeError extends Error {
@@ -17,8 +17,11 @@ export class NewerVersionError extends DecodeError {
   override readonly name = 'NewerVersionError';
 }
 
-/** Up to this length it pays to check whether a text is ASCII. */
+/** Up to these lengths it pays to check whether a text is ASCII: when it is read, and when it is written. */
 const SHORT_TEXT = 64;
+const SHORT_WRITTEN_TEXT = 512;
+/** Up to this length a loop copies faster than a view can be made. */
+const SHORT_COPY = 64;
 /** V8 keeps a longer joined text as a tree of its parts, which takes memory. */
 const JOINED_TEXT = 12;
 
@@ -26,9 +29,27 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /**
- * Small writers share one scratch buffer, one writer at a time. A typed array of more than 64 bytes is allocated outside the heap,
- * which costs more than filling it.
+ * Short byte arrays are views of a shared slab, as in Node's Buffer pool. An array of its own costs an allocation outside the heap
+ * and work for the garbage collector: at once if it has more than 64 bytes, and otherwise when native code first reads it. That was a
+ * third of the cost of a write. A view keeps its slab alive, so the slabs are small.
  */
+const SLAB_BYTES = 16 * 1024;
+const POOLED_BYTES_MAX = 2 * 1024;
+let slab = new ArrayBuffer(SLAB_BYTES);
+let slabUsed = 0;
+
+/** Zeroed bytes that belong to the caller. Their `buffer` may hold the bytes of others too. */
+export function allocateBytes(length: number): Uint8Array {
+  if (length > POOLED_BYTES_MAX) return new Uint8Array(length);
+  if (slabUsed + length > SLAB_BYTES) {
+    slab = new ArrayBuffer(SLAB_BYTES);
+    slabUsed = 0;
+  }
+  slabUsed += length;
+  return new Uint8Array(slab, slabUsed - length, length);
+}
+
+/** Small writers share one scratch buffer, one writer at a time. */
 const SCRATCH_BYTES = 4096;
 let scratch: Uint8Array | undefined;
 
@@ -49,32 +70,33 @@ export class BinaryWriter {
 
   #reserve(count: number): number {
     const at = this.#length;
-    const needed = at + count;
-    if (needed > this.#bytes.length) {
-      const grown = new Uint8Array(Math.max(needed, this.#bytes.length * 2));
-      grown.set(this.#bytes.subarray(0, at));
-      this.#bytes = grown;
-    }
-    this.#length = needed;
+    if (at + count > this.#bytes.length) this.#grow(at + count);
+    this.#length = at + count;
     return at;
   }
 
+  #grow(neededBytes: number): void {
+    const grown = new Uint8Array(Math.max(neededBytes, this.#bytes.length * 2));
+    grown.set(this.#bytes.subarray(0, this.#length));
+    this.#bytes = grown;
+  }
+
   u8(value: number): this {
-    assert(Number.isInteger(value) && value >= 0 && value <= 0xff, () => `u8 out of range: ${value}`);
+    if ((value & 0xff) !== value) throw outOfRange('u8', value);
     const at = this.#reserve(1);
     this.#bytes[at] = value;
     return this;
   }
 
   u32(value: number): this {
-    assert(Number.isInteger(value) && value >= 0 && value <= 0xffff_ffff, () => `u32 out of range: ${value}`);
+    if (value >>> 0 !== value) throw outOfRange('u32', value);
     this.#putU32(this.#reserve(4), value);
     return this;
   }
 
   /** Eight bytes, big-endian, so that encoded keys sort as the numbers do. */
   u64(value: number): this {
-    assert(Number.isSafeInteger(value) && value >= 0, () => `u64 out of range: ${value}`);
+    if (!Number.isSafeInteger(value) || value < 0) throw outOfRange('u64', value);
     const at = this.#reserve(8);
     this.#putU32(at, Math.floor(value / 0x1_0000_0000));
     this.#putU32(at + 4, value % 0x1_0000_0000);
@@ -91,14 +113,16 @@ export class BinaryWriter {
 
   /** LEB128, at most eight bytes. */
   varint(value: number): this {
-    assert(Number.isSafeInteger(value) && value >= 0, () => `varint out of range: ${value}`);
+    if (!Number.isSafeInteger(value) || value < 0) throw outOfRange('varint', value);
+    if (this.#length + 8 > this.#bytes.length) this.#grow(this.#length + 8);
+    const bytes = this.#bytes;
+    let at = this.#length;
     let rest = value;
-    while (rest >= 0x80) {
-      const at = this.#reserve(1);
-      this.#bytes[at] = (rest % 0x80) | 0x80;
-      rest = Math.floor(rest / 0x80);
-    }
-    return this.u8(rest);
+    // `&` keeps the low bits of any safe integer, and is much faster than `%` on a floating-point number.
+    for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes[at++] = (rest & 0x7f) | 0x80;
+    bytes[at] = rest;
+    this.#length = at + 1;
+    return this;
   }
 
   bool(value: boolean): this {
@@ -118,7 +142,7 @@ export class BinaryWriter {
 
   string(value: string): this {
     // Nearly all texts are short ASCII, and TextEncoder costs as much as the rest of a small record.
-    if (value.length > SHORT_TEXT || !this.#tryAscii(value)) this.bytes(encoder.encode(value));
+    if (value.length > SHORT_WRITTEN_TEXT || !this.#tryAscii(value)) this.bytes(encoder.encode(value));
     return this;
   }
 
@@ -127,13 +151,14 @@ export class BinaryWriter {
     const start = this.#length;
     this.varint(value.length);
     const at = this.#reserve(value.length);
+    const bytes = this.#bytes;
     for (let offset = 0; offset < value.length; offset++) {
       const unit = value.charCodeAt(offset);
       if (unit >= 0x80) {
         this.#length = start;
         return false;
       }
-      this.#bytes[at + offset] = unit;
+      bytes[at + offset] = unit;
     }
     return true;
   }
@@ -142,13 +167,21 @@ export class BinaryWriter {
   finish(): Uint8Array {
     // A completely full buffer is returned without a copy: the next write must allocate a new one.
     if (this.#length === this.#bytes.length) return this.#bytes;
-    const finished = this.#bytes.slice(0, this.#length);
+    const bytes = this.#bytes;
+    const finished = allocateBytes(this.#length);
+    if (finished.length > SHORT_COPY) finished.set(bytes.subarray(0, finished.length));
+    else for (let at = 0; at < finished.length; at++) finished[at] = bytes[at] as number;
     if (this.#bytes.length === SCRATCH_BYTES) {
       scratch = this.#bytes;
       this.#bytes = finished;
     }
     return finished;
   }
+}
+
+/** Not `assert`: a function that builds the message would be allocated for every number. */
+function outOfRange(type: string, value: number): AssertionError {
+  return new AssertionError(`${type} out of range: ${value}`);
 }
 
 /** Reads what {@link BinaryWriter} wrote. `bytes` fields are views into the input, not copies. */

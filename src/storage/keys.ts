@@ -15,6 +15,7 @@
  */
 import type { LogIndex } from '../raft/types.js';
 import { assert } from '../shared/assert.js';
+import { allocateBytes } from '../shared/binary.js';
 import type { KeyRange } from './key-value-store.js';
 
 /** One of the two key spaces that the catalog lives in by turns: a snapshot is received into the other. */
@@ -62,7 +63,7 @@ export function logRange(from: LogIndex, end?: LogIndex): KeyRange {
 }
 
 export function catalogKey(generation: Generation, key: Uint8Array): Uint8Array {
-  const prefixed = new Uint8Array(key.length + 1);
+  const prefixed = allocateBytes(key.length + 1);
   prefixed[0] = CATALOG + generation;
   prefixed.set(key, 1);
   return prefixed;

@@ -2,19 +2,16 @@
  * Catalog writes that are applied and not in the database yet. One part gathers; another one may be on its way to the
  * database. Both are read before the database is, the newer one first.
  */
-import { keyText } from '../catalog/overlay.js';
 import type { CatalogWrite } from '../catalog/types.js';
+import { WriteSet } from '../catalog/write-set.js';
 
-type Writes = ReadonlyMap<string, CatalogWrite>;
-
-const NOTHING: Writes = new Map();
 /** What a write costs in memory besides its bytes. An estimate. */
 const OVERHEAD_BYTES = 150;
 
 export class UnstoredCatalog {
   /** By key: a later write replaces an earlier one, and the database never gets the earlier one. */
-  #gathering = new Map<string, CatalogWrite>();
-  #storing = NOTHING;
+  #gathering = new WriteSet();
+  #storing = new WriteSet();
   #sizeBytes = 0;
 
   /** About the memory that the gathered writes take. */
@@ -24,17 +21,13 @@ export class UnstoredCatalog {
 
   /** Undefined: the database has the newest value. */
   find(key: Uint8Array): CatalogWrite | undefined {
-    if (this.#gathering.size === 0 && this.#storing.size === 0) return undefined;
-    const text = keyText(key);
-    return this.#gathering.get(text) ?? this.#storing.get(text);
+    return this.#gathering.get(key) ?? this.#storing.get(key);
   }
 
   add(writes: readonly CatalogWrite[]): void {
     for (const write of writes) {
-      const text = keyText(write.key);
-      const before = this.#gathering.get(text);
+      const before = this.#gathering.set(write);
       if (before !== undefined) this.#sizeBytes -= sizeOf(before);
-      this.#gathering.set(text, write);
       this.#sizeBytes += sizeOf(write);
     }
   }
@@ -42,14 +35,14 @@ export class UnstoredCatalog {
   /** Everything that has gathered, to be written as one batch. One at a time: {@link stored} comes first. */
   take(): readonly CatalogWrite[] {
     this.#storing = this.#gathering;
-    this.#gathering = new Map();
+    this.#gathering = new WriteSet();
     this.#sizeBytes = 0;
-    return [...this.#storing.values()];
+    return this.#storing.writes;
   }
 
   /** The database has what was taken. */
   stored(): void {
-    this.#storing = NOTHING;
+    this.#storing = new WriteSet();
   }
 }
 

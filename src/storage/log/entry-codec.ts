@@ -48,7 +48,7 @@ export function encodeEntry(entry: Entry, previous: Chain): EntryRecord {
   }
   const bytes = writer.finish();
   const chain = extendChain(previous, bytes.subarray(CHAIN_BYTES));
-  new DataView(bytes.buffer).setUint32(0, chain);
+  new DataView(bytes.buffer, bytes.byteOffset).setUint32(0, chain);
   return { chain, bytes };
 }
 

@@ -103,8 +103,8 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/storage/unstored-catalog.ts',
-        find: 'return this.#gathering.get(text) ?? this.#storing.get(text);',
-        replace: 'return this.#gathering.get(text);',
+        find: 'return this.#gathering.get(key) ?? this.#storing.get(key);',
+        replace: 'return this.#gathering.get(key);',
       },
     ],
     withinSeeds: 20,
