@@ -1,8 +1,8 @@
 /** {@link DurableFiles} in a directory of the local file system. */
 import { constants } from 'node:fs';
-import { open, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { DurableFiles, SlotFile } from './durable-file.js';
 
 export class LocalDurableFiles implements DurableFiles {
@@ -87,4 +87,15 @@ export async function syncDirectory(path: string): Promise<void> {
   } finally {
     await directory.close();
   }
+}
+
+/**
+ * Creates a directory and its missing parents, for this user alone. The name of a new directory is an entry of its parent: unless that
+ * is synced, a power failure can take the directory with everything in it.
+ */
+export async function makeDirectory(path: string, sync = syncDirectory): Promise<void> {
+  const directory = resolve(path);
+  const highest = await mkdir(directory, { recursive: true, mode: 0o700 });
+  if (highest === undefined) return;
+  for (let made = directory; made.length >= highest.length; made = dirname(made)) await sync(dirname(made));
 }

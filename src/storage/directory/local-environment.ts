@@ -6,7 +6,7 @@
  *   db/                    LevelDB
  *   db.set-aside/          only after damage: the part that was cut off LevelDB's logs (leveldb/set-aside.ts)
  */
-import { access, constants, mkdir, readdir, rm } from 'node:fs/promises';
+import { access, constants, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorText } from '../../shared/error-text.js';
 import { FatalError } from '../../shared/fatal.js';
@@ -18,7 +18,7 @@ import { checkLevelDb } from '../leveldb/leveldb-check.js';
 import type { LevelDbCheck } from '../leveldb/leveldb-check.js';
 import { cutAt, discardSetAside, earlierTear } from '../leveldb/set-aside.js';
 import { isCorrupt, isHeldByAnother, lockedError, openLevelStore } from '../level-store.js';
-import { LocalDurableFiles, syncDirectory } from './local-durable-files.js';
+import { LocalDurableFiles, makeDirectory, syncDirectory } from './local-durable-files.js';
 import { DATABASE } from './recovery.js';
 import { damageError } from './rejoin-advice.js';
 import type { Damage } from './rejoin-advice.js';
@@ -28,7 +28,7 @@ import type { NodeStorageOptions, OpenedDatabase, StorageEnvironment } from './s
 export async function localEnvironment(options: NodeStorageOptions): Promise<StorageEnvironment> {
   const { directory } = options;
   try {
-    await mkdir(directory, { recursive: true, mode: 0o700 });
+    await makeDirectory(directory);
     await access(directory, constants.R_OK | constants.W_OK | constants.X_OK);
     // A process may have died between a rename and the sync of the directory. The new name is then visible now, but could
     // disappear in a power failure. It must be durable before anything below relies on it.
