@@ -9,7 +9,7 @@
  * came over the network (R34).
  */
 import { assert, assertNever } from '../shared/assert.js';
-import { tickCandidate } from './candidate.js';
+import { campaign, tickCandidate } from './candidate.js';
 import type { RaftConfig } from './config.js';
 import {
   adoptSnapshot,
@@ -196,6 +196,9 @@ export class RaftCore {
         return role.kind === 'leader' ? changeMembership(state, role, input.change) : this.#notLeader();
       case 'peerUnreachable':
         this.#peerUnreachable(input.member);
+        return DONE;
+      case 'campaign':
+        if (state.leader === undefined && role.kind !== 'candidate') campaign(state);
         return DONE;
       case 'snapshotInstalled':
         adoptSnapshot(state, input.from, input.term, input.meta);

@@ -269,6 +269,8 @@ export type Input =
    * not treat it as proof that the peer is dead.
    */
   | { readonly kind: 'peerUnreachable'; readonly member: MemberId }
+  /** A voter that knows no leader asks for pre-votes now, without waiting for its timeout. This disturbs no leader (R5, R6). */
+  | { readonly kind: 'campaign' }
   /**
    * A received snapshot is durable and has replaced the log. `from` and `term` are those of the leader that sent it.
    */

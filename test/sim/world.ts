@@ -391,6 +391,7 @@ export class World {
         tickMs: plan.tickMs,
         electionTicks: plan.electionTicks,
         heartbeatTicks: plan.heartbeatTicks,
+        campaignsAtStart: plan.campaignsAtStart,
         snapshotEntries: plan.snapshotEntries,
         keepEntries: plan.keepEntries,
         maxMessageBytes: plan.maxMessageBytes,

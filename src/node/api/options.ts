@@ -22,6 +22,8 @@ export interface NodeOptions {
   readonly electionTicks: number;
   /** Ticks between heartbeats. Default 4 (200 ms): five in the shortest election timeout. An idle node does little else. */
   readonly heartbeatTicks: number;
+  /** A member that starts and hears no leader campaigns before its election timeout. Default true. */
+  readonly campaignsAtStart: boolean;
 
   /** The longest time for a proposal, whatever the caller's deadline. Default 10 s. */
   readonly proposalTimeoutMs: number;
@@ -61,6 +63,7 @@ export const NODE_DEFAULTS = {
   tickMs: 50,
   electionTicks: 20,
   heartbeatTicks: 4,
+  campaignsAtStart: true,
   proposalTimeoutMs: 10_000,
   maxPendingProposals: 10_000,
   maxUncommittedBytes: 64 * 1024 * 1024,

@@ -1,5 +1,6 @@
 /** The ticker, and the work that all parts do once in each tick. */
 import { electionTimeoutMs } from '../api/options.js';
+import { FirstElection } from '../driver/first-election.js';
 import { Ticker } from '../driver/ticker.js';
 import { hasFasterDisk } from '../monitoring/faster-disk.js';
 import type { EngineDeps } from './deps.js';
@@ -16,6 +17,7 @@ export function openTicker(
   parts: EngineParts,
 ): Ticker {
   const { core, driver, writer } = parts;
+  const firstElection = new FirstElection(options, driver);
   return new Ticker({
     clock,
     tickMs: options.tickMs,
@@ -30,6 +32,7 @@ export function openTicker(
     tick: () => {
       storage.tick();
       tick(parts);
+      if (options.campaignsAtStart) firstElection.tick();
     },
     stepDown: (cause) => {
       driver.feed({ kind: 'stepDown', cause });

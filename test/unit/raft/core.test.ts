@@ -299,6 +299,19 @@ describe('a leader that steps down', () => {
   });
 });
 
+describe('the hint to campaign', () => {
+  it('elects one leader without a tick, and changes nothing once there is one', () => {
+    const cluster = TestCluster.of(3);
+    for (let round = 0; round < 2; round++) {
+      for (const node of cluster.nodes) node.step({ kind: 'campaign' });
+      cluster.stabilize();
+      expect(cluster.nodes.map(({ core }) => `${core.leader} in term ${core.term}`)).toEqual(
+        Array(3).fill('1 in term 1'),
+      );
+    }
+  });
+});
+
 describe('an unreachable peer', () => {
   it('is probed again from its match index', () => {
     const node = settledLeader();

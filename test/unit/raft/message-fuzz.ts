@@ -198,6 +198,7 @@ const localInput: fc.Arbitrary<Input> = fc.oneof(
       .option(anId, { nil: undefined })
       .map((target): Input => ({ kind: 'transferLeadership', target })),
   },
+  { weight: 2, arbitrary: fc.constant<Input>({ kind: 'campaign' }) },
   { weight: 2, arbitrary: anId.map((peer): Input => ({ kind: 'peerUnreachable', member: peer })) },
   { weight: 2, arbitrary: aChange.map((change): Input => ({ kind: 'changeMembership', change })) },
   { weight: 1, arbitrary: fc.nat(3).map((context): Input => ({ kind: 'readIndex', context })) },

@@ -1,0 +1,33 @@
+import { describe, expect, it } from 'vitest';
+import type { Leadership } from '../../../../src/node/driver/driver.js';
+import { FirstElection } from '../../../../src/node/driver/first-election.js';
+
+/** The ticks at which a member campaigns. `seen` holds during the sixth tick only. */
+function campaigns(seen: Partial<Leadership>): number[] {
+  const ticks: number[] = [];
+  let tick = 0;
+  const election = new FirstElection(
+    { electionTicks: 20, heartbeatTicks: 4 },
+    {
+      get leadership() {
+        return { isLeader: false, leader: undefined, term: 3, ...(tick === 6 ? seen : {}) };
+      },
+      feed: () => {
+        ticks.push(tick);
+        return { kind: 'done' };
+      },
+    },
+  );
+  for (tick = 1; tick < 60; tick++) election.tick();
+  return ticks;
+}
+
+describe('the first election', () => {
+  it('is tried after each heartbeat interval, until the ordinary timeout applies', () => {
+    expect(campaigns({})).toEqual([4, 8, 12, 16]);
+  });
+
+  it.each([{ leader: 2 }, { term: 4 }])('is over for good once the member has seen %o', (seen) => {
+    expect(campaigns(seen)).toEqual([4]);
+  });
+});
