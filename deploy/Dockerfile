@@ -22,6 +22,7 @@ COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts --no-audit --no-fund
 
 COPY tsconfig.json ./
+COPY deploy/bundle-program.js deploy/
 COPY proto proto
 COPY src src
 RUN npm run build \

@@ -7,7 +7,6 @@
  */
 import { type ChannelCredentials, type ClientOptions, makeClientConstructor } from '@grpc/grpc-js';
 import { loadSync, type MessageTypeDefinition, type PackageDefinition } from '@grpc/proto-loader';
-import { fileURLToPath } from 'node:url';
 import type { RaftServiceDefinition as RaftProto } from '../generated/sexton/raft/v1/RaftService.js';
 import type {
   ClusterServiceClient,
@@ -20,9 +19,9 @@ import type {
 } from '../generated/sexton/v1/StorageService.js';
 import type { StreamServiceClient, StreamServiceDefinition } from '../generated/sexton/v1/StreamService.js';
 import { assertDefined } from '../shared/assert.js';
+import { packagePath } from '../shared/package-path.js';
 
-/** The package's own proto/. It is equally far from src/rpc and from dist/rpc. */
-const PROTO_DIRECTORY = fileURLToPath(new URL('../../proto/', import.meta.url));
+const PROTO_DIRECTORY = packagePath('proto/');
 
 const FILES = [
   'sexton/v1/stream_service.proto',

@@ -1,7 +1,8 @@
 /** The log of a node process: JSON lines, or readable text on a terminal. */
+import { createRequire } from 'node:module';
 import { Writable } from 'node:stream';
 import { pino } from 'pino';
-import { PinoPretty } from 'pino-pretty';
+import type * as Pretty from 'pino-pretty';
 import type { Logger } from '../shared/logger.js';
 import type { WriteBytes } from '../shared/write-fully.js';
 import { LogOutput } from './log-output.js';
@@ -58,6 +59,8 @@ export function createProcessLogger(options: LoggerOptions): ProcessLogger {
 }
 
 function prettyStream(take: (line: string) => void): { write(line: string): void } {
+  // Loaded here: a node that writes JSON starts sooner without it.
+  const { PinoPretty } = createRequire(import.meta.url)('pino-pretty') as typeof Pretty;
   const destination = new Writable({
     decodeStrings: false,
     write: (line: string | Buffer, _encoding, done) => {

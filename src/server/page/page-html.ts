@@ -4,10 +4,9 @@
  */
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
+import { packagePath } from '../../shared/package-path.js';
 
-/** The package has this folder too. It is equally far from src/server/page and from dist/server/page. */
-const PAGE_DIRECTORY = fileURLToPath(new URL('../../../src/server/page/browser/', import.meta.url));
+const PAGE_DIRECTORY = packagePath('src/server/page/browser/');
 
 /** Each file after those that it imports. */
 const SCRIPTS = [
