@@ -4,6 +4,7 @@
  * A Map compares byte arrays by identity, and turning each key into a text took a seventh of the time of apply. This is a hash table
  * with linear probing over the bytes themselves. Its users bound its size, and thereby the cost of keys that are made to collide.
  */
+import { hashBytes } from '../shared/binary.js';
 import { compareBytes } from './keys.js';
 import type { CatalogWrite } from './types.js';
 
@@ -24,13 +25,13 @@ export class WriteSet {
 
   get(key: Uint8Array): CatalogWrite | undefined {
     if (this.#writes.length === 0) return undefined;
-    const position = this.#slots[this.#slotOf(key, hashOf(key))] as number;
+    const position = this.#slots[this.#slotOf(key, hashBytes(key))] as number;
     return position === FREE ? undefined : this.#writes[position];
   }
 
   /** Returns the write that this one replaces. */
   set(write: CatalogWrite): CatalogWrite | undefined {
-    const hash = hashOf(write.key);
+    const hash = hashBytes(write.key);
     const slot = this.#slotOf(write.key, hash);
     const position = this.#slots[slot] as number;
     if (position !== FREE) {
@@ -66,11 +67,4 @@ export class WriteSet {
 
 function freeSlots(count: number): number[] {
   return new Array<number>(count).fill(FREE);
-}
-
-/** FNV-1a, with the high bits folded into the low ones, which choose the slot. */
-function hashOf(key: Uint8Array): number {
-  let hash = 0x811c9dc5 | 0;
-  for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ (key[at] as number), 0x01000193);
-  return hash ^ (hash >>> 15);
 }

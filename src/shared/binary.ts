@@ -28,25 +28,37 @@ const JOINED_TEXT = 12;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/**
- * Short byte arrays are views of a shared slab, as in Node's Buffer pool. An array of its own costs an allocation outside the heap
- * and work for the garbage collector: at once if it has more than 64 bytes, and otherwise when native code first reads it. That was a
- * third of the cost of a write. A view keeps its slab alive, so the slabs are small.
- */
 const SLAB_BYTES = 16 * 1024;
 const POOLED_BYTES_MAX = 2 * 1024;
-let slab = new ArrayBuffer(SLAB_BYTES);
-let slabUsed = 0;
 
-/** Zeroed bytes that belong to the caller. Their `buffer` may hold the bytes of others too. */
-export function allocateBytes(length: number): Uint8Array {
-  if (length > POOLED_BYTES_MAX) return new Uint8Array(length);
-  if (slabUsed + length > SLAB_BYTES) {
-    slab = new ArrayBuffer(SLAB_BYTES);
-    slabUsed = 0;
+/**
+ * Hands out short byte arrays as views of a slab, like Node's Buffer pool. An array of its own costs an allocation outside the heap
+ * and work for the garbage collector: at once if it has more than 64 bytes, and otherwise when native code first reads it.
+ *
+ * A view keeps its whole slab alive. Bytes that are kept for long therefore need a pool of their own.
+ */
+export class BytePool {
+  #slab = new ArrayBuffer(SLAB_BYTES);
+  #usedBytes = 0;
+
+  /** Zeroed bytes that belong to the caller. Their `buffer` may hold the bytes of others too. */
+  allocate(length: number): Uint8Array {
+    if (length > POOLED_BYTES_MAX) return new Uint8Array(length);
+    if (this.#usedBytes + length > SLAB_BYTES) {
+      this.#slab = new ArrayBuffer(SLAB_BYTES);
+      this.#usedBytes = 0;
+    }
+    const bytes = new Uint8Array(this.#slab, this.#usedBytes, length);
+    this.#usedBytes += length;
+    return bytes;
   }
-  slabUsed += length;
-  return new Uint8Array(slab, slabUsed - length, length);
+}
+
+const shortLived = new BytePool();
+
+/** Zeroed bytes that the caller does not keep for long: see {@link BytePool}. */
+export function allocateBytes(length: number): Uint8Array {
+  return shortLived.allocate(length);
 }
 
 /** Small writers share one scratch buffer, one writer at a time. */
@@ -164,11 +176,11 @@ export class BinaryWriter {
   }
 
   /** Returns exactly the written bytes. Further writes do not change them. */
-  finish(): Uint8Array {
+  finish(pool = shortLived): Uint8Array {
     // A completely full buffer is returned without a copy: the next write must allocate a new one.
     if (this.#length === this.#bytes.length) return this.#bytes;
     const bytes = this.#bytes;
-    const finished = allocateBytes(this.#length);
+    const finished = pool.allocate(this.#length);
     if (finished.length > SHORT_COPY) finished.set(bytes.subarray(0, finished.length));
     else for (let at = 0; at < finished.length; at++) finished[at] = bytes[at] as number;
     if (this.#bytes.length === SCRATCH_BYTES) {
@@ -318,4 +330,11 @@ export function checkVersion(version: number, newest: number, what: string): num
   }
   if (version < 1) throw new DecodeError(`${what} has format version ${version}`);
   return version;
+}
+
+/** 32 bits for tables in memory: FNV-1a, with the high bits folded into the low ones. Never stored, and no defence against forgery. */
+export function hashBytes(bytes: Uint8Array): number {
+  let hash = 0x811c9dc5 | 0;
+  for (let at = 0; at < bytes.length; at++) hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193);
+  return hash ^ (hash >>> 15);
 }

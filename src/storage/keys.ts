@@ -13,6 +13,7 @@
  *   10 <key>         catalog, generation 0
  *   11 <key>         catalog, generation 1
  */
+import { KEY_SPACE } from '../catalog/keys.js';
 import type { LogIndex } from '../raft/types.js';
 import { assert } from '../shared/assert.js';
 import { allocateBytes } from '../shared/binary.js';
@@ -77,4 +78,16 @@ export function withoutGeneration(key: Uint8Array): Uint8Array {
 /** Everything of one generation. */
 export function generationRange(generation: Generation): KeyRange {
   return { gte: Uint8Array.of(CATALOG + generation), lt: Uint8Array.of(CATALOG + generation + 1) };
+}
+
+/** The catalog reads these kinds of keys mostly to make sure that they do not exist: see `key-filter.ts`. */
+const FILTERED_SPACES: readonly number[] = [KEY_SPACE.CURRENT, KEY_SPACE.PREFIX, KEY_SPACE.REQUEST];
+
+export const FILTERED_RANGES: readonly KeyRange[] = [CATALOG, CATALOG + 1].flatMap((first) =>
+  FILTERED_SPACES.map((space) => ({ gte: Uint8Array.of(first, space), lt: Uint8Array.of(first, space + 1) })),
+);
+
+/** Whether the key lies in one of {@link FILTERED_RANGES}. */
+export function isFiltered(key: Uint8Array): boolean {
+  return (key[0] === CATALOG || key[0] === CATALOG + 1) && FILTERED_SPACES.includes(key[1] ?? 0);
 }

@@ -12,6 +12,8 @@ import { Level } from 'level';
 import { assert } from '../shared/assert.js';
 import { FatalError } from '../shared/fatal.js';
 import type { IterateOptions, KeyValueSnapshot, KeyValueStore, Operation } from './key-value-store.js';
+import { KeyFilter } from './key-filter.js';
+import { FILTERED_RANGES, isFiltered } from './keys.js';
 import { WriteAheadLogGuard } from './leveldb/write-ahead-log-guard.js';
 
 type Database = Level<Uint8Array, Uint8Array>;
@@ -25,6 +27,8 @@ const CACHE_BYTES = 32 * 1024 * 1024;
 /** What one step of an iterator brings over at most, in entries and (about) in bytes. */
 const CHUNK_ENTRIES = 2000;
 const CHUNK_BYTES = 256 * 1024;
+/** Filling the filter reads many keys. Only a node that has looked for this many absent ones does it. */
+const MISSES_BEFORE_FILTER = 2_000;
 
 export interface LevelStoreOptions {
   readonly directory: string;
@@ -98,6 +102,10 @@ class LevelSnapshot implements KeyValueSnapshot {
 export class LevelStore implements KeyValueStore {
   readonly #database: Database;
   readonly #guard: WriteAheadLogGuard;
+  /** Has every filtered key that was put since the store was opened. The older ones follow: see {@link fillFilter}. */
+  readonly #filter = new KeyFilter();
+  #isFilterComplete = false;
+  #misses = 0;
   #failure: Error | undefined;
 
   constructor(database: Database, guard: WriteAheadLogGuard) {
@@ -106,9 +114,32 @@ export class LevelStore implements KeyValueStore {
   }
 
   getSync(key: Uint8Array, snapshot?: KeyValueSnapshot): Uint8Array | undefined {
-    return snapshot === undefined
-      ? this.#database.getSync(key)
-      : this.#database.getSync(key, { ...ENCODINGS, snapshot: innerOf(snapshot) });
+    if (snapshot !== undefined)
+      return this.#database.getSync(key, { ...ENCODINGS, snapshot: innerOf(snapshot) });
+    if (this.#isFilterComplete && isFiltered(key) && !this.#filter.mayHave(key)) return undefined;
+    const value = this.#database.getSync(key);
+    if (value === undefined && isFiltered(key) && ++this.#misses === MISSES_BEFORE_FILTER)
+      void this.fillFilter();
+    return value;
+  }
+
+  /** Adds the stored keys to the filter, which answers reads from then on. Never rejects: the next batch reports a failure. */
+  async fillFilter(): Promise<void> {
+    try {
+      for (const range of FILTERED_RANGES) {
+        const iterator = this.#database.keys(rangeOf(range));
+        let keys: Uint8Array[];
+        do {
+          keys = await iterator.nextv(CHUNK_ENTRIES);
+          for (const key of keys) this.#filter.add(key);
+        } while (keys.length > 0);
+        await iterator.close();
+      }
+      this.#isFilterComplete = this.#database.status === 'open';
+    } catch (error) {
+      // Closing the database closes its iterators.
+      if (this.#database.status === 'open') this.#failure ??= error as Error;
+    }
   }
 
   getMany(
@@ -127,8 +158,13 @@ export class LevelStore implements KeyValueStore {
       // A third of what the same operations cost in an array, which is read property by property.
       const batch = this.#database.batch();
       for (const operation of operations) {
-        if (operation.kind === 'put') batch.put(operation.key, operation.value);
-        else batch.del(operation.key);
+        if (operation.kind === 'delete') {
+          batch.del(operation.key);
+          continue;
+        }
+        // Before the write: the filter must never deny a key that can be read.
+        if (isFiltered(operation.key)) this.#filter.add(operation.key);
+        batch.put(operation.key, operation.value);
       }
       await batch.write({ sync: options.sync });
       if (options.sync) await this.#guard.syncOlderLogs();
@@ -187,6 +223,8 @@ export class LevelStore implements KeyValueStore {
   }
 
   close(): Promise<void> {
+    // Reads of a closed store must fail.
+    this.#isFilterComplete = false;
     return this.#database.close();
   }
 }

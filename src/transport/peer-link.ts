@@ -267,5 +267,7 @@ export class PeerLink {
 }
 
 function announcesCommit(item: PeerItem): boolean {
-  return item.kind === 'message' && item.message.kind === 'appendRequest' && item.message.entries.length === 0;
+  return (
+    item.kind === 'message' && item.message.kind === 'appendRequest' && item.message.entries.length === 0
+  );
 }

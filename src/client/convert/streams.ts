@@ -69,8 +69,9 @@ export function enumName<Name extends string>(
   prefix: string,
   known: readonly Name[],
 ): Name | 'UNKNOWN' | undefined {
-  if (value === `${prefix}UNSPECIFIED`) return undefined;
-  return known.find((name) => value === prefix + name) ?? 'UNKNOWN';
+  if (typeof value !== 'string' || !value.startsWith(prefix)) return 'UNKNOWN';
+  const suffix = value.slice(prefix.length);
+  return suffix === 'UNSPECIFIED' ? undefined : (known.find((name) => name === suffix) ?? 'UNKNOWN');
 }
 
 // ----------------------------------------------------------------------------------------- streams

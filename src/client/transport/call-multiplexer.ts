@@ -130,7 +130,14 @@ export class CallMultiplexer {
       const deadlineMs = this.#options.clock.monotonicMs() + timeoutMs;
       const forget = onAbort(signal, () => this.#giveUp(pending, 'cancelled', 'the caller aborted the call'));
       const pending: Pending = {
-        id, method, request, traceparent, deadlineMs, resolve, reject, forget,
+        id,
+        method,
+        request,
+        traceparent,
+        deadlineMs,
+        resolve,
+        reject,
+        forget,
         wasSent: false,
       };
       this.#pending.set(id, pending);

@@ -38,7 +38,8 @@ import { damageError } from './rejoin-advice.js';
 import type { NodeStorageOptions, OpenedDatabase, StorageEnvironment } from './storage-environment.js';
 import { writeFailed } from '../write-gate.js';
 
-const TAIL_CACHE_BYTES = 16 * 1024 * 1024;
+/** About 12,000 entries: three times what a bulk writer has in flight. */
+const TAIL_CACHE_BYTES = 4 * 1024 * 1024;
 const BATCH_BYTES = 256 * 1024;
 const BEFORE_THE_LOG: LogIndex = 0;
 /** System calls that write, as Node names them in an error. */

@@ -10,7 +10,7 @@
 import { readConfiguration, writeConfiguration } from '../../raft/configuration-codec.js';
 import type { Entry, EntryPayload } from '../../raft/types.js';
 import { assertNever } from '../../shared/assert.js';
-import { BinaryReader, BinaryWriter, DecodeError, readVersion } from '../../shared/binary.js';
+import { BinaryReader, BinaryWriter, BytePool, DecodeError, readVersion } from '../../shared/binary.js';
 import { asLogIndex, asTerm } from '../../shared/ids.js';
 import { extendChain } from './chain.js';
 import type { Chain } from './chain.js';
@@ -18,6 +18,9 @@ import type { Chain } from './chain.js';
 export const ENTRY_VERSION = 1;
 export const CHAIN_BYTES = 4;
 const KIND = { noop: 0, command: 1, configuration: 2 } as const;
+
+/** Records stay in the tail cache, and leave it in the order in which they were made. */
+const records = new BytePool();
 
 export interface StoredEntry {
   readonly entry: Entry;
@@ -46,7 +49,7 @@ export function encodeEntry(entry: Entry, previous: Chain): EntryRecord {
     default:
       assertNever(payload);
   }
-  const bytes = writer.finish();
+  const bytes = writer.finish(records);
   const chain = extendChain(previous, bytes.subarray(CHAIN_BYTES));
   new DataView(bytes.buffer, bytes.byteOffset).setUint32(0, chain);
   return { chain, bytes };

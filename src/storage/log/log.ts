@@ -177,7 +177,8 @@ export class DurableLog implements LogReader {
         () => `entry ${entry.index} of term ${entry.term} after entry ${index} of term ${term}`,
       );
       const { chain, bytes } = encodeEntry(entry, last.chain);
-      added.push({ entry, chain, sizeBytes: bytes.length });
+      // A view of the record. The caller's bytes may keep a whole frame alive, which the tail cache would not count.
+      added.push({ entry: decodeEntry(bytes).entry, chain, sizeBytes: bytes.length });
       records.push(bytes);
       last = { index: entry.index, term: entry.term, chain };
     }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { BinaryReader, BinaryWriter, DecodeError } from '../../../src/shared/binary.js';
+import { BinaryReader, BinaryWriter, BytePool, DecodeError } from '../../../src/shared/binary.js';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
@@ -93,5 +93,21 @@ describe('BinaryReader', () => {
     ['leftovers', '00', (reader: BinaryReader) => reader.end()],
   ])('refuses %s', (_, bytes, read) => {
     expect(() => read(new BinaryReader(Buffer.from(bytes, 'hex')))).toThrow(DecodeError);
+  });
+});
+
+describe('BytePool', () => {
+  it('hands out zeroed arrays that do not overlap', () => {
+    fc.assert(
+      fc.property(fc.array(fc.nat(3_000), { minLength: 40 }), (lengths) => {
+        const pool = new BytePool();
+        for (const length of lengths) {
+          const bytes = pool.allocate(length);
+          expect([bytes.length, bytes.indexOf(1)]).toEqual([length, -1]);
+          bytes.fill(1);
+        }
+      }),
+      { numRuns: 20 },
+    );
   });
 });

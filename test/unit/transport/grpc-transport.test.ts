@@ -387,3 +387,48 @@ describe('GrpcTransport', () => {
     expect(b.snapshots).toEqual([]);
   });
 });
+
+describe('the announcement of a commit', () => {
+  const commit: PeerItem = {
+    kind: 'message',
+    message: {
+      kind: 'appendRequest',
+      from: 1,
+      to: 2,
+      term: 1,
+      prevLogIndex: 5,
+      prevLogTerm: 1,
+      entries: [],
+      commitIndex: 5,
+    },
+  };
+
+  it('leaves with the next item, or alone after a moment', async () => {
+    const clock = new ManualClock();
+    const [a, b] = await peers(clock);
+    await connected(a, b);
+    const next: PeerItem = { kind: 'message', message: vote(1, 2) };
+    a.transport.send(2, commit);
+    expect(clock.timerCount).toBe(1);
+    a.transport.send(2, next);
+    await b.until(() => b.received.length === 2);
+    expect(clock.timerCount).toBe(0);
+    a.transport.send(2, commit);
+    clock.advance(2);
+    await b.until(() => b.received.length === 3);
+    expect(b.received.map(({ item }) => item)).toEqual([commit, next, commit]);
+  });
+
+  it('does not wait if the peer has forwarded a proposal', async () => {
+    const [a, b] = await peers(new ManualClock());
+    await Promise.all([connected(a, b), connected(b, a)]);
+    b.transport.send(1, {
+      kind: 'proposal',
+      proposal: { sequence: 1, processEpoch: 2, command: Uint8Array.of(1) },
+    });
+    await a.until(() => a.received.length === 1);
+    a.transport.send(2, commit);
+    await b.until(() => b.received.length === 1);
+    expect(b.received[0]?.item).toEqual(commit);
+  });
+});
