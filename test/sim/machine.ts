@@ -62,7 +62,7 @@ export interface MachineDeps {
   readonly network: Network;
   readonly peers: PeerDirectory;
   readonly disk: SimulatedDisk;
-  readonly bucket: SimulatedBucket;
+  readonly bucket: Pick<SimulatedBucket, 'store'>;
   readonly clock: MachineClock;
   readonly random: Prng;
   readonly trace: Trace;
