@@ -2,9 +2,9 @@
  * Actions on one stream that Parseable has created or deleted without the catalog, and the checks that each action
  * needs first. Nothing here repeats or waits: catalog-comparison.ts does.
  *
- * - L2 A stream whose latest life is PURGED is adopted only if the audit reports a stream of its own. Metadata that a
+ * - J2 A stream whose latest life is PURGED is adopted only if the audit reports a stream of its own. Metadata that a
  *   slow node left of the purged life also makes Parseable list the name; the sweeps remove it.
- * - L3 Before a stream is deleted, all nodes are asked once more, the audit must find no metadata of it in the bucket,
+ * - J3 Before a stream is deleted, all nodes are asked once more, the audit must find no metadata of it in the bucket,
  *   and the catalog must still have the same life, unchanged (etag). The server's grace period applies: until it ends,
  *   an undelete reverses the deletion.
  */
@@ -33,13 +33,13 @@ export class ClusterProblem extends Error {
 export type Adoption = 'adopted' | 'known' | { readonly refusal: string };
 
 /**
- * The minimum age in the catalog before a stream is deleted because it has no metadata (L3). Also the audit's minimum.
+ * The minimum age in the catalog before a stream is deleted because it has no metadata (J3). Also the audit's minimum.
  */
 const AGE_MIN_MS = 3_600_000;
 /** A stream that was never listed may not have been created in Parseable yet. */
 const NEVER_LISTED_AGE_MIN_MS = 24 * 3_600_000;
 
-/** L2. Throws {@link ClusterProblem}. */
+/** J2. Throws {@link ClusterProblem}. */
 export async function adopt(
   client: ComparisonClient,
   { tenant, name, prefix }: NewStream,
@@ -73,7 +73,7 @@ export async function adopt(
 }
 
 /**
- * L3, except for the question to the nodes. '' = deleted; otherwise the reason why not. Throws {@link ClusterProblem}.
+ * J3, except for the question to the nodes. '' = deleted; otherwise the reason why not. Throws {@link ClusterProblem}.
  */
 export async function deleteMissing(
   client: ComparisonClient,

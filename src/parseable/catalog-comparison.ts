@@ -3,8 +3,8 @@
  * behind-catalog.ts. It adopts streams that Parseable has created itself. If an operator enables it, it also deletes in
  * the catalog the streams that Parseable's own API has deleted, so that late uploads are found and purged.
  *
- * - L1 Nothing is concluded while the catalog is not followed.
- * - L2, L3: see behind-actions.ts.
+ * - J1 Nothing is concluded while the catalog is not followed.
+ * - J2, J3: see behind-actions.ts.
  *
  * There is one call at a time. A comparison costs a query node one listing of the bucket for each tenant, and another
  * one for each stream that it is asked about and does not have.
@@ -29,7 +29,7 @@ export interface CatalogComparisonDeps {
   readonly client: ComparisonClient;
   /** The workers of all known nodes. */
   readonly workers: () => readonly ComparedNode[];
-  /** L1: why the catalog is not followed; '' = it is. */
+  /** J1: why the catalog is not followed; '' = it is. */
   readonly catalogError: () => string;
   readonly clock: Clock;
   readonly random: Random;
@@ -137,7 +137,7 @@ export class CatalogComparison {
   #cannotCompare(): string {
     const { catalogError, workers } = this.#deps;
     const error = catalogError();
-    if (error !== '') return `the catalog is not followed: ${error}`; // L1
+    if (error !== '') return `the catalog is not followed: ${error}`; // J1
     if (this.#lister() !== undefined) return '';
     return workers().some(({ node }) => node.kind !== 'ingest')
       ? 'none of the nodes that can list streams answers'

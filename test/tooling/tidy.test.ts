@@ -191,15 +191,16 @@ describe('symbols', () => {
 });
 
 describe('invariants', () => {
-  // C = catalog, P = purge, R = Raft, S = storage. S3 is both an invariant and the object store; it is listed.
-  const INVARIANT = /(?<![\w-])[CPRS]\d{1,2}(?![\w-])/g;
+  // C = catalog, P = purge, R = Raft, S = storage, L = ledger, F = forget plan.
+  // S3 is both an invariant and the object store; it is listed.
+  const INVARIANT = /(?<![\w%-])[CPRSLF]\d{1,2}(?![\w-])/g;
 
   /** The cells of each table row that begins with the id of an invariant. */
   const rowsOf = (document: string): ReadonlyMap<string, readonly string[]> =>
     new Map(
       readFile(document)
         .lines.map((line) => line.split('|').map((cell) => cell.trim()))
-        .filter(([, id = '']) => /^[CPRS]\d{1,2}$/.test(id))
+        .filter(([, id = '']) => /^[CPRSLF]\d{1,2}$/.test(id))
         .map((cells) => [cells[1] ?? '', cells.slice(2, -1)]),
     );
 
