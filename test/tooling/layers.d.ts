@@ -1,4 +1,4 @@
-/** Types of `layers.js`, which is JavaScript because ESLint loads it as it is. */
+/** Types of `layers.js`, which is JavaScript because the linter loads it as it is. */
 export interface LayerRules {
   readonly values: readonly string[];
   readonly types: readonly string[];

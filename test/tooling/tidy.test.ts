@@ -36,7 +36,7 @@ const topLevel = readdirSync(root, { withFileTypes: true })
   .filter((entry) => entry.isFile() && entry.name !== 'LICENSE' && entry.name !== '.git')
   .map((entry) => entry.name);
 
-const everything = [...topLevel, ...['src', 'test', 'proto', 'deploy', '.ci'].flatMap(filesIn)];
+const everything = [...topLevel, ...['src', 'test', 'proto', 'deploy', '.ci', '.github'].flatMap(filesIn)];
 const written = everything
   .filter(
     (name) => isText(name) && !isGenerated(name) && name !== 'package-lock.json' && !name.endsWith('.log'),
@@ -141,6 +141,12 @@ describe('comments', () => {
         ),
       );
     expect(dangling).toEqual([]);
+  });
+
+  it('an npm script that a document or a source file names exists', () => {
+    const { scripts } = JSON.parse(readFile('package.json').text) as { scripts: Record<string, string> };
+    const unknown = new RegExp(`npm run (?!(${Object.keys(scripts).join('|')})(?![:-]?\\w))\\w`);
+    expect(matches([...documents, ...sources], unknown)).toEqual([]);
   });
 
   it('a relative link in a document leads somewhere', () => {
