@@ -1,5 +1,7 @@
 /** The lists of enum names in the client have exactly the values of the proto enums, except UNSPECIFIED. */
 import { describe, expect, it } from 'vitest';
+import { FINDING_KINDS } from '../../../src/audit/findings.js';
+import { STREAM_STATES } from '../../../src/catalog/types.js';
 import * as names from '../../../src/client/enum-names.js';
 import { AuditFindingKind } from '../../../src/generated/sexton/v1/AuditFindingKind.js';
 import { BlockedReason } from '../../../src/generated/sexton/v1/BlockedReason.js';
@@ -39,5 +41,13 @@ describe('enum names of the client', () => {
     const expected = Object.keys(values).filter((value) => value !== `${prefix}UNSPECIFIED`);
     const actual = names[list as keyof typeof names].map((name) => prefix + name);
     expect([...actual].sort()).toEqual(expected.sort());
+  });
+
+  // The client is a package of its own and cannot import these lists.
+  it.each([
+    ['STREAM_STATES', STREAM_STATES],
+    ['AUDIT_FINDING_KINDS', FINDING_KINDS],
+  ] as const)('%s has the same values in the server', (list, inServer) => {
+    expect([...inServer].sort()).toEqual([...names[list]].sort());
   });
 });
