@@ -24,7 +24,7 @@ interface Session {
   drainedRevision: number;
   /** The latest time until which the client may count its lease. */
   leaseUntilMs: number;
-  /** When the client was told that the session is over. */
+  /** When the client was notified that the session is over. */
   endedMs: number | undefined;
 }
 

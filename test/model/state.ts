@@ -1,6 +1,6 @@
 /**
  * A state of the model, and its small bounds: one name with two lives, of which the first may be purged; one
- * session of one ingest node; two uploads at a time; two leaders, A and then B, where A may go on without knowing
+ * session of one ingest node; two uploads at a time; two leaders, A and then B, where A may continue without knowing
  * that it is deposed; one request in the hand of each, and one more on its way; one undelete; at most one write by a node that
  * has no session, and at most one new life that such a node begins; a node that is asked to forget takes the stream up again once.
  *

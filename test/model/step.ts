@@ -1,4 +1,4 @@
-/** What an action makes of a state, and how it is told. */
+/** The state after an action, and the description of that step. */
 import type { Rules } from './rules.js';
 import type { State } from './state.js';
 

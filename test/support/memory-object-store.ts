@@ -118,7 +118,7 @@ export class MemoryObjectStore {
   versionsCut = Infinity;
   /** The same of listings of objects. */
   objectsCut = Infinity;
-  /** Numbers that listings tell of an object, version or upload instead of its own. */
+  /** Numbers that listings report for an object, version or upload instead of its own. */
   numbersOf: (key: string) => { readonly sizeBytes?: number; readonly writtenMs?: number } = () => ({});
   emptyPages = false;
   inFlight = 0;

@@ -54,7 +54,7 @@ export class NodeCluster {
     return cluster;
   }
 
-  /** `overrides`: for this node alone; `join` for one that is none of the initial members. */
+  /** `overrides`: for this node alone; `join` for one that is not an initial member. */
   async startNode(id: number, overrides: Partial<NodeSettings> = {}): Promise<SextonNode> {
     const directory = join(this.directory, `node-${id}`);
     const members = this.#ids.map((each) => ({ id: each, address: `host-${each}:7401`, directoryId: '' }));

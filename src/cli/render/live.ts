@@ -24,7 +24,7 @@ export class LiveView {
 
   /** Shows as many lines as fit on the screen. */
   show(text: string): void {
-    // Some terminals do not tell their size: 0.
+    // Some terminals do not report their size: 0.
     const columns = this.#io.columns || Infinity;
     const rows = this.#io.rows || Infinity;
     let drawn = '';

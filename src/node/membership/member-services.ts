@@ -203,11 +203,11 @@ export class MemberServices {
       this.#deps.logger.info({ event: 'members.changed', ...members }, 'the members have changed');
     this.#linked = { inForce, committed };
     const { memberId, address } = this.#deps.options;
-    const told = [...this.#learned.values()].filter(
+    const learned = [...this.#learned.values()].filter(
       (member) => !wasRemoved({ inForce, committed }, member.id) && member.address !== address,
     );
     const links = new Map<MemberId, Member>();
-    for (const member of [...told, ...this.#addressed(committed), ...this.#addressed(inForce)]) {
+    for (const member of [...learned, ...this.#addressed(committed), ...this.#addressed(inForce)]) {
       if (member.id !== memberId) links.set(member.id, member);
     }
     this.#links = links;

@@ -149,10 +149,11 @@ export class PeerReports implements ClockReadings {
     const own = this.#bestOf(member);
     if (own !== undefined && own.errorMs <= TIME_ERROR_MS_MAX) return own.aheadMs;
     for (const [witness, { report }] of this.#peers) {
-      const told = report?.report.heard.find((heard) => heard.member === member)?.clock;
+      const received = report?.report.heard.find((heard) => heard.member === member)?.clock;
       const measured = this.#bestOf(witness);
-      if (told === undefined || measured === undefined) continue;
-      if (told.errorMs + measured.errorMs <= TIME_ERROR_MS_MAX) return measured.aheadMs + told.offsetMs;
+      if (received === undefined || measured === undefined) continue;
+      if (received.errorMs + measured.errorMs <= TIME_ERROR_MS_MAX)
+        return measured.aheadMs + received.offsetMs;
     }
     return undefined;
   }
@@ -171,8 +172,8 @@ export class PeerReports implements ClockReadings {
    * Undefined: no report since.
    */
   logWriteMsOf(member: MemberId, sinceMs: number): number | undefined {
-    const told = this.#peers.get(member)?.report;
-    return told === undefined || told.atMs < sinceMs ? undefined : (told.report.logWriteMs ?? 0);
+    const received = this.#peers.get(member)?.report;
+    return received === undefined || received.atMs < sinceMs ? undefined : (received.report.logWriteMs ?? 0);
   }
 
   /** The lowest feature level that any member accepted in its latest report. 0: a member has not reported one. */
@@ -197,8 +198,10 @@ export class PeerReports implements ClockReadings {
   #levelOf(id: MemberId, ageMaxMs: number): number {
     const { memberId, clock, featureLevel } = this.#deps;
     if (id === memberId) return featureLevel();
-    const told = this.#peers.get(id)?.report;
-    return told !== undefined && clock.monotonicMs() - told.atMs <= ageMaxMs ? told.report.featureLevel : 0;
+    const received = this.#peers.get(id)?.report;
+    return received !== undefined && clock.monotonicMs() - received.atMs <= ageMaxMs
+      ? received.report.featureLevel
+      : 0;
   }
 
   /** This node's own row. */
@@ -228,15 +231,15 @@ export class PeerReports implements ClockReadings {
     const rows = [...this.ownLinks()];
     for (const from of all) {
       if (from === memberId) continue;
-      const told = this.#peers.get(from)?.report;
-      const isStale = told === undefined || nowMs - told.atMs > this.#silentAfterMs;
-      const runningMs = (told?.report.runningMs ?? Infinity) + nowMs - (told?.atMs ?? nowMs);
+      const received = this.#peers.get(from)?.report;
+      const isStale = received === undefined || nowMs - received.atMs > this.#silentAfterMs;
+      const runningMs = (received?.report.runningMs ?? Infinity) + nowMs - (received?.atMs ?? nowMs);
       for (const to of all) {
         if (to === from) continue;
-        const heard = told?.report.heard.find(({ member }) => member === to);
+        const heard = received?.report.heard.find(({ member }) => member === to);
         const isTooEarly = heard === undefined && runningMs <= this.#reportedSilenceMs;
         if (isStale || isTooEarly) rows.push(unknownLink(from, to));
-        else rows.push(this.#link(from, to, heard && heard.agoMs + nowMs - told.atMs, heard?.clock));
+        else rows.push(this.#link(from, to, heard && heard.agoMs + nowMs - received.atMs, heard?.clock));
       }
     }
     return rows;
@@ -301,7 +304,7 @@ export class PeerReports implements ClockReadings {
       if (this.#departures.size <= most) break;
       this.#departures.delete(old);
     }
-    const told = this.#peers.get(to)?.report;
+    const received = this.#peers.get(to)?.report;
     const heard = [...this.#peers].slice(0, HEARD_MAX).map(([member, { heardAtMs }]) => {
       const measured = this.clockOf(member);
       return { member, agoMs: nowMs - heardAtMs, ...(measured === undefined ? {} : { clock: measured }) };
@@ -309,8 +312,8 @@ export class PeerReports implements ClockReadings {
     const report: PeerReport = {
       sequence,
       wallMs: Math.round(clock.wallMs()),
-      echo: told?.report.sequence ?? 0,
-      echoHeldMs: told === undefined ? 0 : nowMs - told.atMs,
+      echo: received?.report.sequence ?? 0,
+      echoHeldMs: received === undefined ? 0 : nowMs - received.atMs,
       heard,
       runningMs: nowMs - this.#startedMs,
       featureLevel: this.#deps.featureLevel(),

@@ -21,7 +21,7 @@ export interface SurfaceCall extends AccessedCall {
   getDeadline(): Deadline;
   /** Replaces {@link getDeadline} for a call that has a deadline by the monotonic clock. Infinity: it has none. */
   remainingMs?(): number;
-  /** Replaces the header for a call that has none of its own. */
+  /** Replaces the header for a call without its own header. */
   traceparent?(): string | undefined;
   on(event: 'cancelled', listener: () => void): unknown;
 }

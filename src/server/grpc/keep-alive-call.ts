@@ -120,7 +120,7 @@ export class KeepAliveCall {
       this.#ended.reject(error);
     };
     call.on('error', (error) => {
-      lost(told(fromCallError(error, { readOnly: true })));
+      lost(forwardingError(fromCallError(error, { readOnly: true })));
     });
     call.on('end', () => {
       lost(new SextonError('NO_LEADER', 'the leader has ended the call'));
@@ -133,7 +133,7 @@ export class KeepAliveCall {
  * Leaves an error from the leader as it is. A connection that broke on the way means that there is no leader
  * for now.
  */
-function told(error: SextonError): SextonError {
+function forwardingError(error: SextonError): SextonError {
   if (error.metadata['grpc_code'] === undefined) return error;
   return new SextonError('NO_LEADER', `forwarded to the leader: ${error.rawMessage}`, { cause: error });
 }

@@ -42,7 +42,7 @@ export class LeaderRouter {
     if (own !== undefined) return own;
     const address = this.#otherLeader(call);
     return this.#members.unary(method, address, request, call).catch((error: unknown) => {
-      throw told(error, address);
+      throw forwardingError(error, address);
     });
   }
 
@@ -83,7 +83,7 @@ export class LeaderRouter {
 /**
  * Leaves an error from the leader as it is. An error on the way to the leader gets a message that says so.
  */
-function told(error: unknown, address: string): unknown {
+function forwardingError(error: unknown, address: string): unknown {
   if (!(error instanceof SextonError) || error.metadata['grpc_code'] === undefined) return error;
   const { reason, rawMessage, metadata, cause } = error;
   return new SextonError(reason, `forwarded to the leader at ${address}: ${rawMessage}`, { metadata, cause });

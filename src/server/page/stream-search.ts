@@ -8,7 +8,7 @@ import type { StreamList, StreamRow } from './status-document.js';
 
 const ROWS = 50;
 const SEARCH_STEP = { states: [], pageSize: 500 };
-/** One request compares at most this many names. The page shows how far it came, and may go on. */
+/** One request compares at most this many names. The page shows how far it came, and may continue. */
 const EXAMINED_MAX = 20_000;
 const SEARCH_CHARACTERS_MAX = 255;
 

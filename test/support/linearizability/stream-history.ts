@@ -1,5 +1,5 @@
 /**
- * From what clients recorded to what the checker takes: calls on many streams, told apart by their name, and
+ * From what clients recorded to what the checker takes: calls on many streams, distinguished by their name, and
  * each write split into what it did and what its answer showed.
  *
  * The split is the service's promise to a repeated request: it is executed once, and the answer to

@@ -3,7 +3,7 @@
  * written down a second time and without a log. One state holds all lives of the name.
  *
  * What a caller cannot see is kept open instead of guessed:
- * - Revisions and incarnations are log indexes. A change whose index nobody has been told yet has an unknown
+ * - Revisions and incarnations are log indexes. A change whose index no client has seen yet has an unknown
  *   one with a lower bound; the first answer that shows it settles it, and it must lie above the bound: the
  *   log has one order.
  * - DELETED -> DRAINING -> PURGING -> PURGED (-> forgotten) happens by itself once a grace period is over; callers see
@@ -45,14 +45,14 @@ export type StreamOutput =
   | { readonly kind: 'refused'; readonly reason: string };
 
 interface Life {
-  /** 0: nobody has been told yet. */
+  /** 0: no client has seen it yet. */
   readonly incarnation: number;
   /** The incarnation is above this. */
   readonly incarnationAbove: number;
   readonly prefix: string;
   /** At least so far. */
   readonly state: LifeState | 'DRAINING' | 'FORGOTTEN';
-  /** Of the last change; 0: nobody has been told yet. */
+  /** Of the last change; 0: no client has seen it yet. */
   readonly revision: number;
   readonly revisionAbove: number;
   /** Not changed since its creation: its revision is its incarnation. */
@@ -318,7 +318,7 @@ function stepUndelete(
 
 // ------------------------------------------------------------------------------------------- parts
 
-/** The lives that a selector may mean. An incarnation that nobody has been told yet may be the one. */
+/** The lives that a selector may mean. An incarnation that no client has seen yet may be the one. */
 function livesOf(
   state: StreamModelState,
   wanted: number,
@@ -389,7 +389,7 @@ function etagMismatches(state: StreamModelState, wanted: number, ifRevision: num
   });
 }
 
-/** The condition on the revision holds (0: there is none); an untold revision is told by it. */
+/** The condition on the revision holds (0: there is none); it reveals a revision that was unknown. */
 function withRevision(state: StreamModelState, at: number, ifRevision: number): States {
   const life = state.lives[at];
   if (life === undefined) return NONE;

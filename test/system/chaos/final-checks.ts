@@ -1,5 +1,5 @@
 /**
- * After the storm: all members are well, and what they say is compared with what the clients were told, with
+ * After the storm: all members are well, and what they say is compared with the answers that the clients received, with
  * each other, and with the bucket. Each check answers with what is wrong; empty is right.
  */
 import { SextonClient, type Stream } from '../../../src/client/index.js';

@@ -1,7 +1,7 @@
 /**
  * Real processes under real faults: `npm run test:chaos`. See README.md beside this file.
  *
- * A cluster of built nodes with real directories, clients that record what they are told, nemeses that kill,
+ * A cluster of built nodes with real directories, clients that record their answers, nemeses that kill,
  * stop, cut, fill and damage; then everything is mended and checked.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';

@@ -20,7 +20,7 @@ export const OPEN: LinkRule = { kind: 'open' };
 
 export interface Network {
   readonly description: string;
-  /** Whether one direction between two parties can be broken while the other goes on. */
+  /** Whether one direction between two parties can be broken while the other continues. */
   readonly cutsOneWay: boolean;
   /** Why no link can be made slow; undefined: it can. */
   readonly whyNotSlow?: string | undefined;

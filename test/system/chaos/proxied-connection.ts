@@ -29,7 +29,7 @@ export class ProxiedConnection {
       return;
     }
     if (rule.kind === 'lost') {
-      // The kernels go on buffering and repeating, as they do over a dead cable.
+      // The kernels continue to buffer and retransmit, as they do over a dead cable.
       this.#caller.pause();
       this.#target.pause();
       return;

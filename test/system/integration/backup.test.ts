@@ -31,7 +31,7 @@ async function run(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-it('restores every write that was acknowledged before the backup, and purges nothing until it is told to', async () => {
+it('restores every write that was acknowledged before the backup, and purges nothing until an operator resumes purges', async () => {
   const old = await started();
   old.cluster.start();
   const bucket = join(old.directory, 'bucket');

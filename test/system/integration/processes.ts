@@ -59,7 +59,7 @@ export interface Ran {
   readonly stderr: string;
 }
 
-/** Runs the program to its end; one that goes on when it should have ended is killed. */
+/** Runs the program to its end; one that continues when it should have ended is killed. */
 export function runProgram(args: readonly string[], env: NodeJS.ProcessEnv = process.env): Promise<Ran> {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, [PROGRAM, ...args], {

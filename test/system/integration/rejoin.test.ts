@@ -1,6 +1,6 @@
 /**
  * A member that lost its disk comes back as a new one, by the very commands that its refusal printed (S4, S6):
- * they are taken from the text and run as they stand, with NEW replaced by the id that the program told.
+ * they are taken from the text and run as they stand, with NEW replaced by the id that the program printed.
  */
 import { readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -121,7 +121,7 @@ describe('a lost disk', () => {
 });
 
 describe('a removed member', () => {
-  it('is told, says so, disturbs nobody, and does not start again', async () => {
+  it('learns of its removal, reports it, disturbs nobody, and does not start again', async () => {
     // Three seconds without a word before an election: a busy machine is no reason for one.
     const cluster = await startedCluster(['--election-ticks=60']);
     const { leader, term } = await cluster.client.leaderStatus();

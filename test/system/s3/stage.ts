@@ -117,7 +117,7 @@ export class Stage {
     return { cluster, client };
   }
 
-  /** A first start waits for every member: one that has ended is told at once, with its last words. */
+  /** A first start waits for every member: one that has ended is reported at once, with its last output. */
   async untilLed({ cluster, client }: StageCluster): Promise<void> {
     await this.until('the cluster has a leader', async () => {
       for (const member of cluster.members) {
@@ -133,7 +133,7 @@ export class Stage {
     });
   }
 
-  /** Runs the built command line to its end; one that goes on when it should have ended is killed. */
+  /** Runs the built command line to its end; one that continues when it should have ended is killed. */
   async program(args: readonly string[]): Promise<Ran> {
     return new Promise((resolve, reject) => {
       const child = spawn(process.execPath, [PROGRAM, ...args], {

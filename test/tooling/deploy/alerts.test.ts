@@ -69,7 +69,7 @@ describe(file, () => {
     expect(new Set(alerts.map(({ alert }) => alert)).size).toBe(alerts.length);
   });
 
-  it('tells operators only commands that the program accepts', async () => {
+  it('recommends only commands that the program accepts', async () => {
     expect(
       await refusedCommands(alerts.map(({ annotations }) => annotations.description).join('\n')),
     ).toEqual([]);

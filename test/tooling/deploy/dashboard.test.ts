@@ -79,7 +79,7 @@ describe(file, () => {
     expect(new Set(panels.map(({ id }) => id)).size).toBe(panels.length);
   });
 
-  it('tells operators only commands that the program accepts', async () => {
+  it('recommends only commands that the program accepts', async () => {
     expect(await refusedCommands(graphs.map(({ description = '' }) => description).join('\n'))).toEqual([]);
   });
 });

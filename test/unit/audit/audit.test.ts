@@ -114,7 +114,7 @@ describe('objects without an owner', () => {
     expect((await world.audit()).said).toEqual(['UNKNOWN_STREAM web/']);
   });
 
-  it('tells objects newer than the tombstone, and says nothing of those that wait for their purge', async () => {
+  it('reports objects newer than the tombstone, but not those that wait for their purge', async () => {
     const world = new World();
     world.create('web', 'web/');
     world.live('web', NOW_MS - HOUR_MS);
@@ -242,7 +242,7 @@ describe('objects without an owner', () => {
     ]);
   });
 
-  it('tells the metadata of ingest nodes that are not registered, and accuses nobody of it', async () => {
+  it('reports the metadata of ingest nodes that are not registered, but not as a leftover', async () => {
     const world = new World();
     world.create('web', 'web/');
     world.live('web', OLD_MS, NODE_A);

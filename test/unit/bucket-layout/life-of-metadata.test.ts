@@ -15,7 +15,7 @@ function file(createdMs: number | undefined, firstEventMs?: number, key = 'k'): 
 }
 
 describe('lifeOfMetadata', () => {
-  it('is none without metadata', () => {
+  it('finds no life without metadata', () => {
     expect(lifeOfMetadata([], PURGED)).toEqual({ kind: 'none' });
   });
 

@@ -179,7 +179,7 @@ describe('the digest alarm (S7)', () => {
     expect(lines).toHaveLength(1);
   });
 
-  it('only raises the alarm while no majority tells who is right', async () => {
+  it('only raises the alarm while no majority agrees on a digest', async () => {
     watched = await Watched.start();
     const { leader, others } = await watched.leader();
     const [odd, silent] = others;

@@ -78,7 +78,7 @@ describe('a leader binds the directory of a new member', () => {
   const joining = (fields: Partial<HandshakeInfo> = {}) =>
     answered(info(4, 1, { initialized: false, directoryId: OTHER, ...fields }));
 
-  it('that tells it at its address, asking until it is there', async () => {
+  it('by asking at its address until it answers', async () => {
     const { transport, bound, tick } = binding(unbound);
     await tick();
     expect([transport.asked, bound]).toEqual([[4], []]);
@@ -293,14 +293,14 @@ describe('a node that joins', () => {
     ]);
   });
 
-  it('asks whoever is there, where every member that it was told of has been replaced', async () => {
+  it('asks whoever is there, if every member that it knows has been replaced', async () => {
     const { transport, initialized, start } = joining();
     transport.answers = (_, { to }) => (to === 0 ? knowing(OWN) : refused('WRONG_MEMBER'));
     await start();
     expect(initialized).toHaveLength(1);
   });
 
-  it('believes nobody who has no configuration itself', async () => {
+  it('ignores members that have no configuration themselves', async () => {
     const { transport, initialized, abort, start } = joining();
     transport.answers = () =>
       answered(info(2, 4, { initialized: false, knownDirectories: new Map([[4, OWN]]) }));

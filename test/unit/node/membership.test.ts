@@ -111,7 +111,7 @@ describe('a new member', () => {
     expect((await node.cluster.nodeView()).digest).toBe((await leader.cluster.nodeView()).digest);
   });
 
-  it('tells how far behind it is while it cannot be promoted, and why', async () => {
+  it('reports how far behind it is while it cannot be promoted, and why', async () => {
     cluster = await start();
     const of = cluster;
     await onLeader(of, (leader) => leader.cluster.addMember(newcomer(4), call()));
@@ -151,7 +151,7 @@ describe('a new member', () => {
     await cluster.until(() => (again.engine?.core.role === 'follower' ? true : undefined));
   });
 
-  it('learns who leads from whomever it was told of', async () => {
+  it('learns who leads from any member that it was given', async () => {
     cluster = await start();
     const leader = await cluster.leader();
     const other = await follower(cluster);
@@ -174,7 +174,7 @@ describe('a new member', () => {
     cluster.nodes.delete(4);
   });
 
-  it('that starts without --join is told how it joins', async () => {
+  it('that starts without --join gets advice on how to join', async () => {
     cluster = await start();
     await cluster.leader();
     const members = [1, 2, 3, 4].map((id) => ({ id, address: `host-${id}:7401`, directoryId: '' }));
@@ -186,7 +186,7 @@ describe('a new member', () => {
     cluster.nodes.delete(4);
   });
 
-  it('is let in by a member that has not heard of it, if that is all that speaks against it', async () => {
+  it('is let in by a member that has not heard of it, if there is no other reason to refuse it', async () => {
     cluster = await start();
     const lagging = await follower(cluster);
     const { memberId } = lagging;
@@ -214,7 +214,7 @@ describe('a new member', () => {
 });
 
 describe('a change', () => {
-  it('may be repeated: what is so already is a success that changes nothing', async () => {
+  it('may be repeated: a change that was already made succeeds without effect', async () => {
     cluster = await start();
     const leader = await cluster.leader();
     expect(await leader.cluster.addMember(newcomer(), call())).toMatchObject({ changed: true });
@@ -264,7 +264,7 @@ describe('a change', () => {
     });
   });
 
-  it('is refused by nobody who was deposed and does not know it', async () => {
+  it('is not refused by a leader that was deposed without knowing it', async () => {
     cluster = await start();
     const old = await cluster.leader();
     cluster.network.isolate(old.memberId);
@@ -295,7 +295,7 @@ describe('a change', () => {
     cluster.network.heal();
   });
 
-  it('that would lose the quorum is refused by who is really heard from', async () => {
+  it('that would lose the quorum is refused, judged by the members that answer', async () => {
     cluster = await start();
     const leader = await cluster.leader();
     const [dead, alive] = [1, 2, 3].filter((id) => id !== leader.memberId) as [number, number];
@@ -320,7 +320,7 @@ describe('a removed member', () => {
   const isRemoved = async (node: SextonNode): Promise<true | undefined> =>
     (await node.cluster.nodeView()).removed ? true : undefined;
 
-  it('is told, takes part no more, and disturbs nobody', async () => {
+  it('learns of its removal, no longer takes part, and disturbs nobody', async () => {
     cluster = await start();
     const leader = await cluster.leader();
     const gone = await follower(cluster);
@@ -350,7 +350,7 @@ describe('a removed member', () => {
     });
   });
 
-  it('with its disk wiped is told the same', async () => {
+  it('with its disk wiped gets the same answer', async () => {
     cluster = await start();
     const gone = (await follower(cluster)).memberId;
     await onLeader(cluster, (leader) => leader.cluster.removeMember(gone, call()));
@@ -377,7 +377,7 @@ describe('a removed member', () => {
     expect(await cluster.failure()).toMatchObject({ kind: 'MEMBER_REMOVED' });
   });
 
-  it('that led, and came later, hears that its removal is committed from members that list it no more', async () => {
+  it('that led, and came later, hears that its removal is committed from members that no longer list it', async () => {
     cluster = await start();
     const node = await addMember(cluster, 4);
     await onLeader(cluster, (leader) => leader.cluster.transferLeadership(4, call()));

@@ -52,7 +52,7 @@ async function nextLeader(of: NodeCluster, before: SextonNode): Promise<SextonNo
 }
 
 describe('a leader', () => {
-  it('whose disk stalls steps down and purges no more; the others go on', async () => {
+  it('whose disk stalls steps down and purges no more; the others continue', async () => {
     cluster = await NodeCluster.start();
     const leader = await cluster.leader();
     await cluster.until(() => (leader.engine?.leadership.isServing === true ? true : undefined));

@@ -154,7 +154,7 @@ describe('purges while leaders change', () => {
     expectNothingLeft(store, incarnations);
   });
 
-  it('end with a leader that was cut off: its successor finishes, and it sends at most what it had in hand', async () => {
+  it('end with a leader that was cut off: its successor finishes, and it sends at most the batch that it had prepared', async () => {
     const store = new MemoryObjectStore({ clock: systemClock, latencyMs: 8 });
     cluster = await start(store, 20);
     const nodes = cluster;

@@ -155,7 +155,7 @@ describe('a purge', () => {
     await untilPurged(nodes, busy);
   });
 
-  it('waits anew under a new leader, whatever the old one had been told', async () => {
+  it('waits anew under a new leader, whatever was reported to the old one', async () => {
     const { nodes, store } = await start();
     const session = await open(nodes);
     await keepAlive(nodes, session.id, session.openedRevision);
@@ -202,7 +202,7 @@ describe('a purge', () => {
 });
 
 describe('a lease', () => {
-  it('is not granted by a leader that is cut off, and goes on with its successor', async () => {
+  it('is not granted by a leader that is cut off, and continues with its successor', async () => {
     const { nodes } = await start();
     const session = await open(nodes);
     const old = await leading(nodes);

@@ -1,4 +1,4 @@
-/** A snapshot's stream that breaks, with whole nodes: it goes on where it stood, or begins anew, and never harms. */
+/** A snapshot's stream that breaks, with whole nodes: it resumes or starts again, and damages nothing. */
 import { randomUUID } from 'node:crypto';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { CreateStream } from '../../../src/catalog/types.js';
@@ -22,7 +22,7 @@ const create = (name: string): CreateStream => ({
 const STREAMS = 1_500;
 
 let cluster: NodeCluster | undefined;
-/** What each "receiving a snapshot" went on after, by node. */
+/** What each "receiving a snapshot" resumed after, by node. */
 let received: { readonly id: number; readonly after: number; readonly index: number }[] = [];
 afterEach(async () => {
   await cluster?.stop();
@@ -83,7 +83,7 @@ async function caughtUp(node: SextonNode, leader: SextonNode): Promise<void> {
 }
 
 describe('a snapshot whose stream breaks', () => {
-  it('after every single chunk goes on there, and sends no chunk twice', async () => {
+  it('after every single chunk resumes there, and sends no chunk twice', async () => {
     const { cluster, leader, behind, chunks } = await withOneBehind();
     let passed = 0;
     let inThisStream = 0;
@@ -102,7 +102,7 @@ describe('a snapshot whose stream breaks', () => {
     expect(new Set(received.map(({ index }) => index)).size).toBe(1);
   });
 
-  it('goes on there after the receiver was restarted', async () => {
+  it('resumes after the receiver was restarted', async () => {
     const { cluster, leader, behind, chunks } = await withOneBehind();
     let passed = 0;
     let open = false;
@@ -117,7 +117,7 @@ describe('a snapshot whose stream breaks', () => {
     open = true;
     const node = await cluster.startNode(behind);
     await caughtUp(node, leader);
-    // A stream may break once more while the receiver starts. None begins anew, and each goes on where the one before
+    // A stream may break once more while the receiver starts. None begins anew, and each continues where the one before
     // it stood; the second chunk may have been on its way to the disk still when the receiver stopped.
     const after = received.slice(before).map((stream) => stream.after);
     expect([1, 2]).toContain(after[0]);

@@ -41,7 +41,7 @@ describe('the leader', () => {
     expect((await leader.cluster.leaderView())?.alarms).toMatchObject([{ kind: 'PURGES_STOPPED' }]);
   });
 
-  it('says what stops purges, and whose business it is', async () => {
+  it('says what stops purges, and who must act', async () => {
     let purges: PurgeStatus = { ...IDLE_PURGES, stopKind: 'stateInDoubt', notReadyReason: 'members differ' };
     cluster = await NodeCluster.start(1, {}, () => ({ purgeStatus: () => purges }));
     const leader = await cluster.leader();

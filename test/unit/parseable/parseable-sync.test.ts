@@ -527,7 +527,7 @@ describe('discovery', () => {
     ];
     await clock.runUntil(() => sync.status().nodes.length === 2);
     await clock.runUntil(() => sessions.holders.has(ingest.url));
-    // Until it was told of everything, it reports nothing, however far the catalog has come.
+    // Until it has received everything, it reports nothing, however far the catalog has come.
     const gate = deferred<void>();
     catalog.listGate = gate.promise;
     catalog.progress();

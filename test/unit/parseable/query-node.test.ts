@@ -217,7 +217,7 @@ describe('a query node', () => {
     catalog.readGate = gate.promise;
     catalog.change('PURGED', purged(clock.wallMs() + DAY_MS));
     await clock.runUntil(() => catalog.reads === 1);
-    // The read was answered before the change, and is handed over after the watch has told of it.
+    // The read was answered before the change, and is handed over after the watch has reported it.
     catalog.change('CREATED', { name: 'web', incarnation: 999, state: 'ACTIVE' });
     await clock.advance(1_000);
     gate.resolve();

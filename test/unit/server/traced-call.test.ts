@@ -75,7 +75,7 @@ it('leads from the caller through the client and the server to the applied entry
   expect(calls.at(-2)).not.toHaveProperty('error.type');
 });
 
-it('goes on at the leader when a follower forwards the call', async () => {
+it('continues at the leader when a follower forwards the call', async () => {
   const spans = new RecordedSpans();
   const tracer = new Tracer(spans.api);
   const [leader, follower] = [new FakeNode({ memberId: 1 }), new FakeNode({ memberId: 2 })];

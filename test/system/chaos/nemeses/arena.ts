@@ -12,7 +12,7 @@ export interface Arena {
   readonly prng: Prng;
   /** A line of the timeline. */
   readonly say: (text: string) => void;
-  /** Something that must not happen, whatever fails: the run has failed, and goes on to show more. */
+  /** Something that must not happen, whatever fails: the run has failed, and continues to show more. */
   readonly fail: (text: string) => void;
 }
 

@@ -20,7 +20,7 @@ async function holdAndHeal({ network, prng }: Arena): Promise<void> {
   await network.heal();
 }
 
-/** One member alone; its clients still reach it, and must not be told what is no longer true. */
+/** One member alone; its clients still reach it, and must not get stale answers. */
 const isolate: Nemesis = {
   name: 'isolate',
   lane: 'links',

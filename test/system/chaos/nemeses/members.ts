@@ -1,4 +1,4 @@
-/** Members that come and go while everything else goes on. */
+/** Members that come and go while everything else continues. */
 import { EXIT_STATUS } from '../../../../src/shared/fatal.js';
 import { pause } from '../cluster.js';
 import type { NodeProcess } from '../node-process.js';

@@ -1,5 +1,5 @@
 /**
- * Clients go on sending to a stream that was deleted: each node takes it up again whenever it was made to forget. The
+ * Clients continue to send to a stream that was deleted: each node takes it up again whenever it was made to forget. The
  * purge waits and says why, and nothing is deleted. When they stop, the stream is purged like any other; an operator may
  * order it before.
  */

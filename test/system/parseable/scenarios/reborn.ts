@@ -39,7 +39,7 @@ async function live(stage: Stage, stream: TestStream, first: Stream, afterMs: nu
     () => seen,
   );
   const byHelper = await stage.world.isAdoptedByHelper(stream.name);
-  // Who adopts first tells of it: a sweep by an alarm, the helper in its log.
+  // Whoever adopts first reports it: a sweep by an alarm, the helper in its log.
   if (!byHelper) await stage.mustAlarm('STREAM_REBORN', stream.name);
   await stream.sendToEach(LATER_ON_EACH);
   const all = (ON_EACH + LATER_ON_EACH) * nodes;

@@ -1,7 +1,7 @@
 /**
  * `sexton audit` and `sexton adopt`, by the command line: residue of every kind is planted beside streams that live and
  * folders that are nobody's. The audit finds it all and accuses nothing else; adoption leaves alone what is young,
- * tells what it would do, and with --yes purges the residue and nothing else.
+ * prints what it would do, and with --yes purges the residue and nothing else.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AuditFinding, AuditSummary, SextonClient } from '../../../../src/client/index.js';

@@ -1,6 +1,6 @@
 /**
  * P8: after PURGED a straggler that no barrier covers writes straight into the bucket, twice. The sweeps find it,
- * delete it, count it, and go on until one finds nothing; a stream whose name begins the same loses nothing.
+ * delete it, count it, and continue until one finds nothing; a stream whose name begins the same loses nothing.
  */
 import type { SextonClient, Stream } from '../../../../src/client/index.js';
 import { countText } from '../bucket.js';

@@ -141,7 +141,7 @@ describe('Ticker', () => {
     expect(stepDowns).toEqual([]);
   });
 
-  it('has nothing to say to a follower, and goes on ticking', () => {
+  it('reports nothing to a follower, and continues to tick', () => {
     isLeader = false;
     diskMs = 10 * STALL_MS;
     clock.inner.advance(TICK_MS);

@@ -104,7 +104,7 @@ describe('a purge', () => {
     expect(barrier.readyToBegin(stream(2, 6))).toBe(false);
   });
 
-  it('that was paused is not told to begin', () => {
+  it('that was paused is not reported as ready', () => {
     const barrier = covered();
     barrier.set(session(1, 'a'), 1);
     barrier.readyToBegin(stream(9, 50));
@@ -257,7 +257,7 @@ class Naive {
   }
 }
 
-it('answers as the sentence says, in any order of things, and tells of every purge that becomes free once', () => {
+it('follows its rule for any order of events, and reports each purge once when it becomes ready', () => {
   fc.assert(
     fc.property(steps, (log) => {
       const barrier = new SessionBarrier();

@@ -239,7 +239,7 @@ describe('a purge', () => {
     const { index } = world.catalog;
     const stream = readStreamByIncarnation(world.catalog.store, index);
     if (stream === undefined) throw new Error('no stream');
-    // The purger reads the store, which is a moment ahead of what is told.
+    // The purger reads the store, which is a moment ahead of the notifications.
     expect(service.readyToBegin({ ...stream, drainRevision: index + 1 })).toBe(false);
     service.applied(index + 1, []);
     await world.clock.advance(0);
@@ -285,7 +285,7 @@ describe('a lease', () => {
     expect(world.proposed).toHaveLength(2);
   });
 
-  it('goes on with each keep-alive, without an entry for any of them', async () => {
+  it('is renewed by each keep-alive, without a log entry', async () => {
     await start();
     const id = world.open();
     const { index } = world.catalog;
@@ -522,7 +522,7 @@ describe('a frame that only renews', () => {
     expect(world.stateOf(id)).toBe('OPEN');
   });
 
-  it('reports nothing to a new leader, which goes on waiting for the session', async () => {
+  it('reports nothing to a new leader, which continues to wait for the session', async () => {
     await start();
     const id = world.open();
     const dead = world.draining('app');

@@ -44,14 +44,14 @@ function answered(fields: Partial<HandshakeInfo>): HandshakeOutcome {
 }
 
 describe('a first start that meets another member than expected', () => {
-  it('is told that its disk was wiped, when the cluster knows it with another directory (S6)', async () => {
+  it('learns that its disk was wiped, when the cluster knows it with another directory (S6)', async () => {
     const known = new Map([[1, OTHER]]);
     await expect(start(answered({ knownDirectories: known }))).rejects.toMatchObject({
       kind: 'MEMBER_WIPED',
     });
   });
 
-  it('is told that it was removed, when that is what whoever is there says', async () => {
+  it('learns that it was removed, if the other member reports that', async () => {
     const removed: HandshakeOutcome = { kind: 'refused', refusal: 'NOT_A_MEMBER', message: 'removed' };
     await expect(start(removed)).rejects.toMatchObject({ kind: 'MEMBER_REMOVED' });
   });
@@ -59,7 +59,7 @@ describe('a first start that meets another member than expected', () => {
   it.each([
     ['that has not started yet', answered({ initialized: false })],
     ['that is gone again', { kind: 'unreachable', message: 'down' } as const],
-  ])('is told to check the addresses, for one %s', async (_, whoIsThere) => {
+  ])('is advised to check the addresses, for one %s', async (_, whoIsThere) => {
     await expect(start(whoIsThere)).rejects.toMatchObject({
       kind: 'CONFIG',
       message: expect.stringContaining('Check the addresses') as string,

@@ -60,7 +60,7 @@ describe('a change', () => {
     expect(await fate(call)).toBe('OUTCOME_UNKNOWN');
   });
 
-  it('has one too when another leader’s entry took its place and is applied', async () => {
+  it('has an unknown outcome when another leader’s entry took its place and is applied', async () => {
     const node = settledLeader();
     const { changes } = changesOf(node);
     const call = changes.add(newcomer, 5_000);
@@ -80,7 +80,7 @@ describe('a change', () => {
     expect(await fate(call)).toBe('OUTCOME_UNKNOWN');
   });
 
-  it('has one after its deadline, and when the node stops', async () => {
+  it('has an unknown outcome after its deadline, and when the node stops', async () => {
     const node = settledLeader();
     const { changes, clock } = changesOf(node);
     const late = changes.add(newcomer, 5_000);
@@ -95,7 +95,7 @@ describe('a change', () => {
     expect(await fate(stopped)).toBe('OUTCOME_UNKNOWN');
   });
 
-  it('that removes the leader is answered by it, although it leads no more when that is applied', async () => {
+  it('that removes the leader is answered by it, although it no longer leads when that is applied', async () => {
     const node = settledLeader();
     const { changes } = changesOf(node);
     const call = changes.remove(1, 5_000);

@@ -145,7 +145,7 @@ describe('a peer', () => {
 });
 
 describe('wasRemoved', () => {
-  it('tells an id that is gone from one that is still to come', () => {
+  it('distinguishes a removed id from one that is not used yet', () => {
     const after = { ...configuration(1, 2), highestId: 5 };
     expect([1, 2, 3, 5, 6].map((id) => wasRemoved({ committed: after, inForce: after }, id))).toEqual([
       false,

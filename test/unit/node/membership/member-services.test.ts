@@ -103,7 +103,7 @@ describe('links', () => {
     ]);
   });
 
-  it('go to a stranger that speaks, once others have told where it is', async () => {
+  it('go to a stranger that sends messages, once others have reported its address', async () => {
     const { members, tick, answers } = services(configurationOf([1, 2, 3]));
     answers(({ id }) => (id === 2 ? { addresses: new Map([[4, 'host-4:7401']]) } : undefined));
     expect(await tick()).toBe(at(2, 3));
@@ -145,7 +145,7 @@ describe('links', () => {
     expect(asked).toBe(0);
   });
 
-  it('of a node that knows nobody go to those that it was told of, by flag or by others', async () => {
+  it('of a node that knows nobody go to the members that a flag or another member names', async () => {
     const blank = configurationOf([]);
     const { node, tick, answers } = services(blank, [
       member(2),

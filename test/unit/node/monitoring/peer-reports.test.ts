@@ -115,7 +115,7 @@ class Cluster {
 }
 
 describe('clocks of members', () => {
-  it('are measured within the error that is told, whichever way the delay lies', () => {
+  it('are measured within the reported error, whichever way the delay lies', () => {
     const offsets: Record<number, number> = { 1: 0, 2: 250, 3: -4_000 };
     const cluster = new Cluster(offsets);
     cluster.delayMs = (from, to) => (from < to ? 3 : 41);
@@ -258,11 +258,11 @@ describe('who hears whom', () => {
     cluster.run(10 * INTERVAL_MS);
     expect(cluster.link(1, 1, 3)?.state).toBe('silent');
     expect(cluster.link(1, 3, 2)?.state).toBe('unknown');
-    // Who is away for everybody is told of as unreachable, not as a quarrel of two.
+    // A member that nobody hears is reported as unreachable, not as a broken link.
     expect(cluster.alarms()).toEqual([]);
   });
 
-  it('forgets a member that is none any more, and takes nothing from strangers', () => {
+  it('forgets a removed member, and ignores reports from strangers', () => {
     const cluster = new Cluster({ 1: 0, 2: 0, 3: 0 });
     cluster.run(2 * INTERVAL_MS);
     cluster.members.delete(3);

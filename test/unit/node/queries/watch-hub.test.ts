@@ -86,7 +86,7 @@ describe('WatchHub', () => {
     await following.return();
   });
 
-  it('tells progress only for what it has delivered or skipped', async () => {
+  it('reports progress only for what it has delivered or skipped', async () => {
     const { watch, publish, clock } = setUp();
     const following = watch({ startRevision: 0, namePrefix: 'x', progressIntervalMs: 1_000 });
     expect(await take(following, 1)).toEqual(['header 0']);

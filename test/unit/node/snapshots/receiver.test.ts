@@ -140,7 +140,7 @@ describe('a stream', () => {
     expect(clock.timerCount).toBe(0);
   });
 
-  it('that breaks after any chunk goes on there', async () => {
+  it('that breaks after any chunk resumes there', async () => {
     for (let count = 0; count < chunks.length; count++) {
       await expect(
         receiver.receive(snapshot(stream(count, 1, 'break'), count === 0 ? undefined : held())),
@@ -159,7 +159,7 @@ describe('a stream', () => {
     expect((await readCatalog(storage)).length).toBe(RECORDS);
   });
 
-  it('that would go on elsewhere than where this stands is refused', async () => {
+  it('that would resume at the wrong chunk is refused', async () => {
     await expect(receiver.receive(snapshot(stream(0, 2, 'break')))).rejects.toThrow();
     const { chunks: count, checksum } = held();
     for (const after of [
@@ -177,7 +177,7 @@ describe('a stream', () => {
     expect((await readCatalog(storage)).length).toBe(RECORDS);
   });
 
-  it('whose chunk is wrong leaves nothing to go on from', async () => {
+  it('whose chunk is wrong leaves nothing to resume from', async () => {
     const wrong = async function* (): AsyncGenerator<Uint8Array> {
       yield await Promise.resolve(chunks[0]!);
       yield chunks[2]!;
@@ -200,7 +200,7 @@ describe('a stream', () => {
     expect(held().chunks).toBe(1);
   });
 
-  it('gives way to a newer one, which goes on where it stands', async () => {
+  it('gives way to a newer one, which resumes after the stored chunks', async () => {
     const first = expect(receiver.receive(snapshot(stream(0, 2, 'hang')))).rejects.toMatchObject({
       reason: 'TOO_MANY_REQUESTS',
     });

@@ -85,7 +85,7 @@ describe('SnapshotSender', () => {
     expect(world.clock.timerCount).toBe(0);
   });
 
-  it('sends the same source again when the follower is back in time, and tells how far it is', async () => {
+  it('sends the same source again when the follower is back in time, and reports its progress', async () => {
     const world = new World();
     await world.order(2);
     for await (const chunk of world.streams[0]!.source.chunks()) expect(chunk).toHaveLength(10);
@@ -113,7 +113,7 @@ describe('SnapshotSender', () => {
     await world.end(INSTALLED);
   });
 
-  it('keeps no source beyond its age, however often its stream goes on', async () => {
+  it('keeps no source beyond its age, however often its stream resumes', async () => {
     const world = new World();
     await world.order(2);
     for (let passed = 0; passed < MAX_SOURCE_AGE_MS; passed += HOLD_SOURCE_MS / 2) {
@@ -129,7 +129,7 @@ describe('SnapshotSender', () => {
     expect(world.sender.pinnedIndex).toBeUndefined();
   });
 
-  it('closes everything at once when it leads no more', async () => {
+  it('closes everything at once when it no longer leads', async () => {
     const world = new World();
     await world.order(2);
     await world.end(BROKEN);
@@ -151,7 +151,7 @@ describe('SnapshotSender', () => {
     await world.end(INSTALLED);
   });
 
-  it('goes on with a stream that the core has given up waiting for', async () => {
+  it('continues with a stream that the core has given up waiting for', async () => {
     const world = new World();
     await world.order(2);
     await world.order(2);

@@ -23,7 +23,7 @@ describe('sexton parseable gateway', () => {
       ['--node', '127.0.0.1:1', '--query', '127.0.0.1:2'],
       /--node: is a complete Parseable/,
     ],
-    ['a node that is none', ['--node', 'http://'], /--node: is not the URL of a node/],
+    ['a node with an invalid URL', ['--node', 'http://'], /--node: is not the URL of a node/],
     ['an address that is none', ['--node', '127.0.0.1:1', '--listen', 'here'], /--listen: is not host:port/],
     ['a limit that is none', ['--node', '127.0.0.1:1', '--max-requests', 'many'], /from 1 to 100000/],
     [
