@@ -36,7 +36,7 @@ const topLevel = readdirSync(root, { withFileTypes: true })
   .filter((entry) => entry.isFile() && entry.name !== 'LICENSE' && entry.name !== '.git')
   .map((entry) => entry.name);
 
-const everything = [...topLevel, ...['src', 'test', 'proto', 'deploy', '.ci'].flatMap(filesIn)];
+const everything = [...topLevel, ...['src', 'test', 'proto', 'deploy', '.ci', '.github'].flatMap(filesIn)];
 const written = everything
   .filter(
     (name) => isText(name) && !isGenerated(name) && name !== 'package-lock.json' && !name.endsWith('.log'),
@@ -143,6 +143,12 @@ describe('comments', () => {
     expect(dangling).toEqual([]);
   });
 
+  it('an npm script that a document or a source file names exists', () => {
+    const { scripts } = JSON.parse(readFile('package.json').text) as { scripts: Record<string, string> };
+    const unknown = new RegExp(`npm run (?!(${Object.keys(scripts).join('|')})(?![:-]?\\w))\\w`);
+    expect(matches([...documents, ...sources], unknown)).toEqual([]);
+  });
+
   it('a relative link in a document leads somewhere', () => {
     const broken = documents.flatMap(({ name, text }) =>
       [...text.matchAll(/\]\((?!https?:|#)([^)#\s]+)/g)]
@@ -191,15 +197,16 @@ describe('symbols', () => {
 });
 
 describe('invariants', () => {
-  // C = catalog, P = purge, R = Raft, S = storage. S3 is both an invariant and the object store; it is listed.
-  const INVARIANT = /(?<![\w-])[CPRS]\d{1,2}(?![\w-])/g;
+  // C = catalog, P = purge, R = Raft, S = storage, L = ledger, F = forget plan.
+  // S3 is both an invariant and the object store; it is listed.
+  const INVARIANT = /(?<![\w%-])[CPRSLF]\d{1,2}(?![\w-])/g;
 
   /** The cells of each table row that begins with the id of an invariant. */
   const rowsOf = (document: string): ReadonlyMap<string, readonly string[]> =>
     new Map(
       readFile(document)
         .lines.map((line) => line.split('|').map((cell) => cell.trim()))
-        .filter(([, id = '']) => /^[CPRS]\d{1,2}$/.test(id))
+        .filter(([, id = '']) => /^[CPRSLF]\d{1,2}$/.test(id))
         .map((cells) => [cells[1] ?? '', cells.slice(2, -1)]),
     );
 
