@@ -1,8 +1,8 @@
 /**
  * How long an audit takes, and how much memory, over a bucket with leftovers of every kind planted in it:
  *
- *   npm run bench:audit                          100,000 objects in 100 streams, bucket and catalog in this process
- *   BENCH_OBJECTS=1000000 BENCH_STREAMS=1000 npm run bench:audit
+ *   npm run bench -- audit                          100,000 objects in 100 streams, bucket and catalog in this process
+ *   BENCH_OBJECTS=1000000 BENCH_STREAMS=1000 npm run bench -- audit
  *   BENCH_STORE=s3 … the same through the real client and an S3 endpoint in this process
  *   BENCH_S3_ENDPOINT=http://127.0.0.1:7070 … a real node and a real server, beside rclone: see server.ts
  *

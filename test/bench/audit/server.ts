@@ -3,7 +3,7 @@
  * the same bucket, both several times in turn; at a quarter of the objects first and then at all of them, so that
  * memory that grows with the bucket is seen. Linux: resident memory is read from /proc.
  *
- *   BENCH_S3_ENDPOINT=http://127.0.0.1:7070 AWS_ACCESS_KEY_ID=… AWS_SECRET_ACCESS_KEY=… npm run bench:audit
+ *   BENCH_S3_ENDPOINT=http://127.0.0.1:7070 AWS_ACCESS_KEY_ID=… AWS_SECRET_ACCESS_KEY=… npm run bench -- audit
  *   BENCH_OBJECTS=1000000 BENCH_STREAMS=1000     default 100,000 in 200; a quarter of the streams must be 50 at least
  *   BENCH_S3_DIRECTORY=/path                     where the server keeps buckets as folders of files (versitygw posix)
  *   BENCH_RCLONE=rclone                          the program to compare with
