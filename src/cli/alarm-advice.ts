@@ -30,7 +30,8 @@ export const ALARM_ADVICE: Readonly<Record<AlarmKind, Advice>> = {
     `stop the clients of deleted streams; 'sexton purge list --phase DRAINING' names the nodes`,
   STREAM_REBORN: () =>
     `stop the clients of streams that were deleted; 'sexton stream list' shows the new incarnations`,
-  INSECURE: (member) => `start ${member} with TLS and without --insecure; see 'sexton serve --help'`,
+  INSECURE: (member) =>
+    `start ${member} with TLS and an access file, and without --insecure; see 'sexton serve --help'`,
 };
 
 const KINDS = Object.keys(ALARM_ADVICE);

@@ -295,7 +295,7 @@ export const SERVE_FLAGS: readonly FlagRow[] = [
   ),
   row(
     '--insecure',
-    'listen on other addresses than loopback without TLS, or without a proof of members',
+    'listen on other addresses than loopback without TLS, an access file or a proof of members',
     'false',
     String,
     false,

@@ -59,8 +59,8 @@ export function openSecurity(settings: SecuritySettings, deps: SecurityDeps): Se
   if (insecurity !== '' && !settings.insecure) {
     throw invalid(
       '--insecure',
-      `is required to start like this: ${insecurity}. Set --tls-cert-file, --tls-key-file and --tls-client-ca-file, or ` +
-        'listen on 127.0.0.1 only',
+      `is required to start like this: ${insecurity}. Set --tls-cert-file, --tls-key-file, --tls-client-ca-file and ` +
+        '--access-file, or listen on 127.0.0.1 only',
     );
   }
   if (insecurity !== '') logger.warn({}, `--insecure: ${insecurity}`);
@@ -104,11 +104,11 @@ function insecurityOf(
   if (open.length === 0) return '';
   const found = [
     ...(tls === undefined ? ['can read and change all traffic'] : []),
+    // TLS alone refuses nobody: a client certificate is optional, because a caller may have a token instead.
     ...(accessFile === undefined ? ['can delete every stream'] : []),
     ...(hasPeerProof ? [] : ['can take part as a member']),
   ];
-  // TLS without an access file is a choice that etcd and others allow too; plain text is not.
-  if (tls !== undefined && hasPeerProof) return '';
+  if (found.length === 0) return '';
   return `whoever reaches ${open.join(' or ')} ${found.join(', and ')}`;
 }
 

@@ -1,7 +1,7 @@
 # helm install sexton deploy/helm/sexton --namespace sexton --create-namespace \
 #   --set settings.SEXTON_CLUSTER_ID=logs-eu-1 \
 #   --set settings.SEXTON_OBJECT_STORE='s3://parseable-logs?region=eu-central-1' \
-#   --set tls.secret=sexton-tls
+#   --set tls.secret=sexton-tls --set accessSecret=sexton-access
 
 image:
   repository: sexton
@@ -31,7 +31,8 @@ tls:
   # and sexton.sexton.svc. Empty: plain text, which also needs settings.SEXTON_INSECURE: 'true'.
   secret: ''
 # An existing Secret with access.json: who may do what. Needs TLS. Give the names in the certificate the role admin there, so
-# that `sexton` works in the pods. Empty: everybody who reaches the port may do everything.
+# that `sexton` works in the pods. Empty: everybody who reaches the port may do everything, which also needs
+# settings.SEXTON_INSECURE: 'true'.
 accessSecret: ''
 
 # The ids of members that replaced a lost one, by the number of the pod: {'2': 4} means that pod 2 now runs member 4. The

@@ -10,7 +10,7 @@ Example:
   sexton serve --cluster-id logs-eu-1 --member-id 1 --data-dir /var/lib/sexton \\
     --members 1=sexton-1:7401,2=sexton-2:7401,3=sexton-3:7401 \\
     --object-store 's3://logs?endpoint=https://s3.example.com&region=eu-central-1' \\
-    --tls-cert-file node.crt --tls-key-file node.key --tls-client-ca-file ca.crt
+    --tls-cert-file node.crt --tls-key-file node.key --tls-client-ca-file ca.crt --access-file access.json
 
 On the first start every initial member must be reachable once. To add a member to a running cluster, first run
 'sexton member add --address HOST:PORT', then start its node with --join. The flag may stay set afterwards.

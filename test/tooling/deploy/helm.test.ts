@@ -144,6 +144,10 @@ describe('helm', () => {
     });
   });
 
+  it('refuses TLS without an access file, as the nodes do', () => {
+    expect(render({ ...ALL_OPTIONS, accessSecret: '' }).stderr).toContain('accessSecret is required');
+  });
+
   it('leaves the choice of the user to the platform', () => {
     const chosen = { runAsUser: null, runAsGroup: null, fsGroup: null };
     const text = JSON.stringify(rendered({ podSecurityContext: chosen }));

@@ -3,9 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { openSecurity, type Security } from '../../../src/server/security.js';
+import { openSecurity, type Security, type SecuritySettings } from '../../../src/server/security.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { ManualClock } from '../../support/manual-clock.js';
+import { clientTls } from '../../support/tls/files.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'sexton-security-'));
 const secretFile = join(directory, 'secret');
@@ -45,5 +46,45 @@ describe('the file with the cluster secret', () => {
     writeFileSync(secretFile, `${'a'.repeat(32)}\n${'b'.repeat(64)}\n`);
     clock.advance(10_000);
     expect(await replaced).toBe('the cluster secret was replaced, and the new one is in use');
+  });
+});
+
+describe('a node that listens on a network', () => {
+  const accessFile = join(directory, 'access.json');
+  writeFileSync(
+    accessFile,
+    JSON.stringify({ principals: [{ name: 'alice', role: 'admin', certificates: ['alice.example'] }] }),
+  );
+
+  function insecurity(changes: Partial<SecuritySettings>): string {
+    const security = openSecurity(
+      {
+        tls: clientTls('member'),
+        peerNames: [],
+        clusterSecretFile: undefined,
+        accessFile,
+        insecure: false,
+        ...changes,
+      },
+      {
+        listeners: ['0.0.0.0:7401'],
+        memberAddresses: () => [],
+        clock: new ManualClock(),
+        logger: silentLogger,
+      },
+    );
+    security.close();
+    return security.insecurity;
+  }
+
+  it('has no alarm with TLS and an access file', () => {
+    expect(insecurity({})).toBe('');
+  });
+
+  it('needs --insecure with TLS alone, and then has an alarm', () => {
+    expect(() => insecurity({ accessFile: undefined })).toThrow(/--insecure is required.*--access-file/);
+    expect(insecurity({ accessFile: undefined, insecure: true })).toBe(
+      'whoever reaches 0.0.0.0:7401 can delete every stream',
+    );
   });
 });

@@ -15,6 +15,9 @@ data:
   {{- if and (not .Values.tls.secret) (not .Values.settings.SEXTON_INSECURE) }}
   {{- fail "tls.secret is required. Without TLS, set settings.SEXTON_INSECURE to 'true': whoever reaches the port can then delete every stream" }}
   {{- end }}
+  {{- if and (not .Values.accessSecret) (not .Values.settings.SEXTON_INSECURE) }}
+  {{- fail "accessSecret is required. Without it, set settings.SEXTON_INSECURE to 'true': whoever reaches the port can then delete every stream" }}
+  {{- end }}
   {{- range $name, $value := .Values.settings }}
   {{ $name }}: {{ $value | quote }}
   {{- end }}
