@@ -26,10 +26,13 @@ credentialsSecret: sexton-object-store
 serviceAccountName: ''
 
 tls:
-  # An existing Secret with tls.crt, tls.key and ca.crt, as cert-manager makes it. For a release `sexton` in the namespace
+  # The name of a Secret with tls.crt, tls.key and ca.crt. For a release `sexton` in the namespace
   # `sexton`, the certificate must have these names: sexton-1.sexton-peers.sexton.svc, the same for sexton-2 and sexton-3,
   # and sexton.sexton.svc. Empty: plain text, which also needs settings.SEXTON_INSECURE: 'true'.
   secret: ''
+  # Lets cert-manager create and renew that Secret, for example {name: logs-ca, kind: ClusterIssuer}. The issuer must supply
+  # ca.crt, as the CA and Vault issuers do. Empty: the Secret must exist.
+  issuerRef: {}
 # An existing Secret with access.json: who may do what. Needs TLS. Give the names in the certificate the role admin there, so
 # that `sexton` works in the pods. Empty: everybody who reaches the port may do everything, which also needs
 # settings.SEXTON_INSECURE: 'true'.

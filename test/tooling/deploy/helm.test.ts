@@ -38,7 +38,7 @@ const { SEXTON_INSECURE: _, ...secureSettings } = settings;
 /** Every option that adds something. */
 const ALL_OPTIONS = {
   settings: secureSettings,
-  tls: { secret: 'sexton-tls' },
+  tls: { secret: 'sexton-tls', issuerRef: { name: 'logs-ca', kind: 'ClusterIssuer' } },
   accessSecret: 'sexton-access',
   serviceAccountName: 'sexton',
   imagePullSecrets: [{ name: 'registry' }],
@@ -144,6 +144,16 @@ describe('helm', () => {
     });
   });
 
+  it('asks cert-manager for a certificate that names the service and each member', () => {
+    const members = [1, 2, 3].map((pod) => `sexton-${pod}.sexton-peers.sexton.svc`);
+    expect(rendered(ALL_OPTIONS)['Certificate/sexton']?.spec).toMatchObject({
+      secretName: ALL_OPTIONS.tls.secret,
+      issuerRef: ALL_OPTIONS.tls.issuerRef,
+      dnsNames: ['sexton.sexton.svc', ...members],
+      usages: ['digital signature', 'server auth', 'client auth'],
+    });
+  });
+
   it('refuses TLS without an access file, as the nodes do', () => {
     expect(render({ ...ALL_OPTIONS, accessSecret: '' }).stderr).toContain('accessSecret is required');
   });
@@ -194,7 +204,7 @@ describe('the schemas of Kubernetes', () => {
     try {
       const file = path.join(directory, 'rendered.yaml');
       writeFileSync(file, render(ALL_OPTIONS).stdout);
-      // The schemas do not include those of the Prometheus Operator.
+      // The schemas do not include those of the Prometheus Operator and cert-manager.
       expect(passed(file)).toBe(plain.length);
     } finally {
       rmSync(directory, { recursive: true });
