@@ -3,35 +3,47 @@
  * make room.
  */
 import type { IncomingHttpHeaders, Http2Server, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import type { Server } from '@grpc/grpc-js';
 import { RAFT_SERVICE } from '../../rpc/proto.js';
 import { assert } from '../../shared/assert.js';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
+import type { ConnectedCall, MemberGate } from '../../transport/member-gate.js';
 import { FORWARDED_KEY } from '../call-access.js';
 import { closedForOthers, ConnectionLimit } from '../connection-limit.js';
+import { TlsHandshakes } from '../tls-handshakes.js';
 
 export class GrpcConnections {
-  readonly #limit: ConnectionLimit<ServerHttp2Session>;
+  readonly #limit: ConnectionLimit<ServerHttp2Session | Socket>;
+  readonly #handshakes: TlsHandshakes;
+  readonly #gate: MemberGate;
 
-  readonly #closed: (peer: string) => void;
-
-  /** `closed`: gets the address and port of the other end, as `getPeer()` of its calls. */
-  constructor(clock: Clock, logger: Logger, connectionsMax: number, closed: (peer: string) => void) {
-    this.#closed = closed;
+  constructor(clock: Clock, logger: Logger, connectionsMax: number, gate: MemberGate) {
+    this.#gate = gate;
     this.#limit = new ConnectionLimit({
       connectionsMax,
       clock,
       // Immediately: a client that opens connections without using them does not take part in an orderly
       // close.
-      close: (session) => session.destroy(),
+      close: (connection) => connection.destroy(),
       onPressure: () => logger.warn({ event: 'connections.full', connectionsMax }, closedForOthers('gRPC')),
     });
+    this.#handshakes = new TlsHandshakes(this.#limit);
   }
 
   /** Call this after `server` has started to listen. */
   watch(server: Server): void {
-    for (const listener of listenersOf(server)) listener.on('session', (session) => this.#opened(session));
+    for (const listener of listenersOf(server)) {
+      this.#handshakes.watch(listener);
+      listener.on('session', (session) => this.#opened(session));
+    }
+  }
+
+  /** Call this when the server begins to shut down. */
+  closeHandshakes(): void {
+    this.#handshakes.closeAll();
   }
 
   stop(): void {
@@ -40,22 +52,34 @@ export class GrpcConnections {
 
   #opened(session: ServerHttp2Session): void {
     this.#limit.opened(session);
-    // Read now: a closed socket has no address.
-    const { remoteAddress, remotePort } = session.socket;
+    const caller = callerOf(session);
     session.once('close', () => {
       this.#limit.closed(session);
-      this.#closed(`${remoteAddress}:${remotePort}`);
+      this.#gate.connectionClosed(caller.getPeer());
     });
     session.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
-      const isMembers = isOfMember(headers);
+      const isMembers = claimsMembership(headers) && !session.destroyed && this.#gate.isMember(caller);
       this.#limit.callBegan(session, isMembers);
       stream.once('close', () => this.#limit.callEnded(session, isMembers));
     });
   }
 }
 
-/** A call between members, or a client's call that another member forwards. */
-function isOfMember(headers: IncomingHttpHeaders): boolean {
+/** The other end, as grpc-js describes it to the handlers of its calls. */
+function callerOf({ socket }: ServerHttp2Session): ConnectedCall {
+  // Read now: a closed socket has no address.
+  const peer = `${socket.remoteAddress}:${socket.remotePort}`;
+  return {
+    getPeer: () => peer,
+    getAuthContext: () =>
+      socket instanceof TLSSocket && socket.authorized
+        ? { sslPeerCertificate: socket.getPeerCertificate() }
+        : {},
+  };
+}
+
+/** A call between members, or a client's call that another member forwards. Anybody can send these headers. */
+function claimsMembership(headers: IncomingHttpHeaders): boolean {
   const path = headers[':path'];
   return (
     (typeof path === 'string' && path.startsWith(`/${RAFT_SERVICE}/`)) || headers[FORWARDED_KEY] !== undefined

@@ -180,9 +180,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
     services: [STREAM_SERVICE, INGEST_SERVICE, CLUSTER_SERVICE, STORAGE_SERVICE, RAFT_SERVICE],
   }).addToServer(server);
 
-  const connections = new GrpcConnections(clock, logger, options.connectionsMax ?? Infinity, (peer) =>
-    gate.connectionClosed(peer),
-  );
+  const connections = new GrpcConnections(clock, logger, options.connectionsMax ?? Infinity, gate);
   let stopped: Promise<void> | undefined;
   return {
     listen: async (address) => {
@@ -194,6 +192,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
       stopped ??= (async () => {
         health.stop();
         stopping.abort(new SextonError('NODE_STOPPING', 'this node is stopping; use another node'));
+        connections.closeHandshakes();
         await shutDown(server, clock, graceMs);
         stopChecks();
         connections.stop();

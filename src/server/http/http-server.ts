@@ -28,6 +28,7 @@ import type { Metrics } from '../metrics/metrics.js';
 import { StatusPage } from '../page/status-page.js';
 import { ReadProbe } from '../read-probe.js';
 import type { Security } from '../security.js';
+import { TlsHandshakes } from '../tls-handshakes.js';
 
 export interface HttpServerOptions {
   readonly node: NodeApi;
@@ -154,6 +155,8 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
     close: (socket) => socket.destroy(),
     onPressure: () => logger.warn({ event: 'connections.full' }, closedForOthers('HTTP')),
   });
+  const handshakes = new TlsHandshakes(limit);
+  handshakes.watch(server);
   function secureServer(): Server {
     const options = {
       ...timeouts,
@@ -183,6 +186,7 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
         // Idle keep-alive connections would keep the process running.
         server.close(() => resolve());
         server.closeIdleConnections();
+        handshakes.closeAll();
       }),
   };
 }

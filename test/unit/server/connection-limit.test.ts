@@ -1,15 +1,21 @@
 import { connect, type Socket } from 'node:net';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { connect as connectHttp2 } from 'node:http2';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type ClientReadableStream } from '@grpc/grpc-js';
+import { CertificateFiles } from '../../../src/rpc/certificate-files.js';
+import { FORWARDED_KEY } from '../../../src/server/call-access.js';
 import { ConnectionLimit } from '../../../src/server/connection-limit.js';
 import { createHttpServer } from '../../../src/server/http/http-server.js';
 import { createMetrics } from '../../../src/server/metrics/metrics.js';
 import { connectionShares, lowLimitWarning, openFilesMax } from '../../../src/server/open-files.js';
 import { silentLogger } from '../../../src/shared/logger.js';
+import { MemberGate } from '../../../src/transport/member-gate.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { startGrpc, unary } from '../../support/grpc-fixture.js';
 import { ManualClock } from '../../support/manual-clock.js';
+import { clientTls, pemPath } from '../../support/tls/files.js';
 
 const MINUTE_MS = 60_000;
 
@@ -149,6 +155,67 @@ describe('with idle connections of unknown clients', () => {
     expect(watchEnded).toBe(false);
     watch.cancel();
   });
+
+  /** Starts a listener with TLS that has three places and one in reserve. Resolves to its port. */
+  async function listenWithTls(kind: 'gRPC' | 'HTTP'): Promise<{ port: number; stop: () => Promise<void> }> {
+    const deps = { clock: new ManualClock(), logger: silentLogger };
+    const certificate = new CertificateFiles(
+      clientTls('member'),
+      { cert: 'cert', key: 'key', ca: 'ca' },
+      deps,
+    );
+    const gate = new MemberGate({ ...deps, certificate, memberNames: () => ['127.0.0.1'] });
+    const options = { ...deps, connectionsMax: 4, security: { certificate, gate, authenticator: undefined } };
+    if (kind === 'gRPC') {
+      const { address, server } = await startGrpc(new FakeNode(), options);
+      return { port: Number(address.split(':')[1]), stop: () => server.stop(MINUTE_MS) };
+    }
+    const metrics = createMetrics({ version: '1', processMetrics: false });
+    const http = createHttpServer({ node: new FakeNode(), metrics, ...options });
+    return { port: await http.listen('127.0.0.1:0'), stop: () => http.stop() };
+  }
+
+  it.each(['gRPC', 'HTTP'] as const)(
+    'the %s port limits unfinished TLS handshakes, and stops without waiting for them',
+    async (kind) => {
+      const { port, stop } = await listenWithTls(kind);
+      const sockets: Socket[] = [];
+      for (let count = 0; count < 10; count++) sockets.push(await idle(port));
+      await expect
+        .poll(() => sockets.filter((socket) => !socket.destroyed).length, { timeout: 10_000 })
+        .toBe(3);
+      await stop();
+    },
+  );
+
+  it.each([
+    ['member', 6],
+    ['stranger', 4],
+    ['forged', 4],
+  ] as const)(
+    'six connections that claim to be members with the certificate "%s" get %i places',
+    async (name, places) => {
+      const { port, stop } = await listenWithTls('gRPC');
+      cleanups.push(stop);
+      const [ca, cert, key] = (['authority', name, `${name}-key`] as const).map((file) =>
+        readFileSync(pemPath(file)),
+      );
+      let open = 0;
+      for (let count = 0; count < 6; count++) {
+        const session = connectHttp2(`https://127.0.0.1:${port}`, { ca, cert, key });
+        cleanups.push(() => session.destroy());
+        open++;
+        session.on('error', () => undefined).once('close', () => open--);
+        const headers = { ':method': 'POST', 'content-type': 'application/grpc', [FORWARDED_KEY]: '2' };
+        const call = (path: string) =>
+          session.request({ ...headers, ':path': path }).on('error', () => undefined);
+        // The first call never sends its message. The answer to the second one shows that both have arrived.
+        call('/sexton.v1.StreamService/GetStream');
+        await once(call('/unknown').end(), 'response');
+      }
+      await expect.poll(() => open, { timeout: 10_000 }).toBe(places);
+    },
+  );
 
   it('the HTTP port answers probes', async () => {
     const http = createHttpServer({
