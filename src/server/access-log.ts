@@ -62,11 +62,10 @@ export class AccessLog {
     const result = error === undefined ? 'OK' : error instanceof SextonError ? error.reason : 'INTERNAL';
     const refused = result === 'PERMISSION_DENIED' ? (error as SextonError).metadata : undefined;
     const known = result === 'UNAUTHENTICATED' ? undefined : principal;
-    const isRefusal = result === 'UNAUTHENTICATED' || result === 'PERMISSION_DENIED';
-    if (!isRefusal && METHOD_PERMISSION.get(method) === 'read') return;
+    if (!isRefusal(error) && METHOD_PERMISSION.get(method) === 'read') return;
     const line = `${JSON.stringify({
       time: new Date(this.#options.clock.wallMs()).toISOString(),
-      ...(isRefusal ? DENIED : {}),
+      ...(isRefusal(error) ? DENIED : {}),
       ...(refused ?? (known === undefined ? {} : { principal: known.name, role: known.role })),
       peer,
       method,
@@ -124,6 +123,14 @@ export class AccessLog {
       await rename(`${path}.${at}`, `${path}.${at + 1}`).catch(unlessMissing);
     await rename(path, `${path}.1`);
   }
+}
+
+/** Whether access control has refused the caller. */
+export function isRefusal(error: unknown): boolean {
+  return (
+    error instanceof SextonError &&
+    (error.reason === 'UNAUTHENTICATED' || error.reason === 'PERMISSION_DENIED')
+  );
 }
 
 function print(text: string): Promise<void> {

@@ -290,6 +290,7 @@ class RunningNode {
         logger,
         connectionsMax: shares.http,
         security,
+        accessLog: this.#accessLog,
       });
       await this.#http.listen(settings.httpListen);
     }

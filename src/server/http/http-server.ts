@@ -13,6 +13,7 @@ import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Credentials } from '../../access/authenticator.js';
+import { ANYONE } from '../../access/roles.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import { certificateNames } from '../../rpc/certificate-names.js';
 import { type Clock, systemClock } from '../../shared/clock.js';
@@ -20,6 +21,7 @@ import { type Reason, SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import { FatalError } from '../../shared/fatal.js';
 import { MemberGate } from '../../transport/member-gate.js';
+import { type AccessLog, isRefusal } from '../access-log.js';
 import { bindError } from '../bind-error.js';
 import { CallAccess } from '../call-access.js';
 import { closedForOthers, ConnectionLimit } from '../connection-limit.js';
@@ -41,6 +43,8 @@ export interface HttpServerOptions {
   readonly connectionsMax?: number;
   /** Default: plain text, and everybody may read the metrics. Probes are open to everybody, because a kubelet shows nothing. */
   readonly security?: Pick<Security, 'certificate' | 'gate' | 'authenticator'>;
+  /** Records refused callers. Default: none. */
+  readonly accessLog?: AccessLog | undefined;
 }
 
 export interface HttpServer {
@@ -76,6 +80,19 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
     onAccessChanged: (check) => access?.whenChanged(check) ?? (() => undefined),
   });
 
+  /** Rejects unless the caller may read and is within its rate limit. */
+  const admit = async (request: IncomingMessage, path: string): Promise<void> => {
+    if (access === undefined) return;
+    const peer = `${request.socket.remoteAddress}:${request.socket.remotePort}`;
+    try {
+      access.count(await access.check(credentialsOf(request), 'read', path));
+    } catch (error) {
+      if (isRefusal(error))
+        options.accessLog?.record(`${request.method} ${path}`, peer, ANYONE, undefined, error);
+      throw error;
+    }
+  };
+
   /** Undefined: the answer continues until the other end closes it. */
   const answer = async (
     { pathname: path, searchParams }: Pick<URL, 'pathname' | 'searchParams'>,
@@ -87,13 +104,13 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
         return { status: 200, ...(await page.html()) };
       case '/status/events': {
         const checkAccess = (): unknown => access?.check(credentialsOf(request), 'read', path);
-        await checkAccess();
+        await admit(request, path);
         if (request.method === 'HEAD') return { status: 200, headers: {}, body: '' };
         page.watch(response, checkAccess);
         return undefined;
       }
       case '/status/streams':
-        await access?.check(credentialsOf(request), 'read', path);
+        await admit(request, path);
         return { status: 200, headers: JSON_TEXT, body: JSON.stringify(await page.streams(searchParams)) };
       case '/livez':
         return { status: 200, headers: TEXT, body: 'ok\n' };
@@ -105,7 +122,7 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
           : { status: 503, headers: TEXT, body: `not ready: ${readiness.cause}\n` };
       }
       case '/metrics':
-        await access?.check(credentialsOf(request), 'read', path);
+        await admit(request, path);
         return {
           status: 200,
           headers: { 'content-type': metrics.contentType },
