@@ -26,6 +26,12 @@ const CLOCK_TOLERANCE_S = 30;
 const KEYS_TIMEOUT_MS = 5_000;
 const REMEMBERED_MAX = 10_000;
 const TOKEN_LENGTH_MAX = 16_384;
+/** The issuer did not answer with a key set. `jose` has only its generic code for a wrong status and for a body that is not JSON. */
+const KEY_SET_FAILURES: ReadonlySet<string> = new Set([
+  errors.JOSEError.code,
+  errors.JWKSTimeout.code,
+  errors.JWKSInvalid.code,
+]);
 
 export interface VerifiedToken {
   readonly issuer: string;
@@ -113,7 +119,8 @@ export class JsonWebTokens {
       if (error instanceof errors.JWTExpired) throw refused('has expired');
       if (error instanceof errors.JWTClaimValidationFailed)
         throw refused(`has a wrong claim '${error.claim}'`);
-      if (error instanceof errors.JOSEError) throw refused(`is not valid: ${errorText(error)}`);
+      if (error instanceof errors.JOSEError && !KEY_SET_FAILURES.has(error.code))
+        throw refused(`is not valid: ${errorText(error)}`);
       // Neither the token nor the caller is at fault.
       throw new SextonError(
         'UNREACHABLE',

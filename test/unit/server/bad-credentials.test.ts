@@ -177,3 +177,9 @@ it('writes refusals of the HTTP port to the access log', async () => {
     /"event":"access.denied","peer":"127.0.0.1:\d+","method":"HEAD \/metrics"/,
   );
 });
+
+it('lets a caller try again while the issuer of its JWT is down', async () => {
+  const caller = { token: await jwt({ issuer: 'down' }) };
+  expect(await grpcReasons(caller)).toEqual(['UNREACHABLE']);
+  expect(await httpStatuses(caller)).toEqual([503, 503, 503]);
+});
