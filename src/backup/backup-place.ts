@@ -3,7 +3,7 @@
  * show a new one only after its last byte.
  */
 import { createReadStream } from 'node:fs';
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { parseObjectStoreUrl } from '../objectstore/object-store-url.js';
 import { resolveS3Config, type Environment, type S3Config } from '../objectstore/s3/config.js';
@@ -19,7 +19,8 @@ export interface BackupPlace {
   readonly description: string;
   /** Replaces an existing backup. If `content` throws, that one stays as it is. */
   save(name: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void>;
-  read(name: string): AsyncIterable<Buffer>;
+  /** `onSize` gets the size of the backup before its first bytes. */
+  read(name: string, onSize?: (bytes: number) => void): AsyncIterable<Buffer>;
   /** Names without the directory or prefix, in no particular order. */
   list(): Promise<readonly string[]>;
   remove(name: string): Promise<void>;
@@ -106,8 +107,10 @@ class BackupDirectory implements BackupPlace {
     await saveFile(join(this.description, name), content);
   }
 
-  async *read(name: string): AsyncGenerator<Buffer, void, undefined> {
-    const stream = createReadStream(join(this.description, name), { highWaterMark: READ_BYTES });
+  async *read(name: string, onSize?: (bytes: number) => void): AsyncGenerator<Buffer, void, undefined> {
+    const path = join(this.description, name);
+    onSize?.((await stat(path)).size);
+    const stream = createReadStream(path, { highWaterMark: READ_BYTES });
     try {
       yield* stream;
     } finally {
@@ -149,8 +152,8 @@ class BackupPrefix implements BackupPlace {
     return this.#objects.put(this.#prefix + name, content, signal);
   }
 
-  read(name: string): AsyncIterable<Buffer> {
-    return this.#objects.read(this.#prefix + name);
+  read(name: string, onSize?: (bytes: number) => void): AsyncIterable<Buffer> {
+    return this.#objects.read(this.#prefix + name, onSize);
   }
 
   async list(): Promise<readonly string[]> {

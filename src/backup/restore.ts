@@ -18,6 +18,13 @@ import { BackupCheck, type BackupSummary } from './backup-check.js';
 import { decodeBackup } from './backup-file.js';
 import type { BackupFile } from './backup-place.js';
 
+/** Reports how far one pass over the file is. `totalBytes` undefined: the size is unknown. */
+export type OnProgress = (
+  pass: 'checking' | 'restoring',
+  doneBytes: number,
+  totalBytes: number | undefined,
+) => void;
+
 export interface RestoreSettings {
   readonly file: BackupFile;
   readonly clusterId: string;
@@ -26,6 +33,7 @@ export interface RestoreSettings {
   /** The highest revision that a cluster reached which was restored from this backup earlier. 0: there was none. */
   readonly afterRevision: number;
   readonly logger: Logger;
+  readonly onProgress?: OnProgress;
 }
 
 export interface Restored {
@@ -35,15 +43,15 @@ export interface Restored {
 }
 
 /** Reads the whole file. Throws DecodeError. */
-export async function verifyBackup(file: BackupFile): Promise<BackupSummary> {
-  return (await checkFile(file)).summary;
+export async function verifyBackup(file: BackupFile, onProgress?: OnProgress): Promise<BackupSummary> {
+  return (await checkFile(file, onProgress)).summary;
 }
 
 /** Throws DecodeError for a damaged file, INVALID_ARGUMENT, and FatalError. */
 export async function restoreBackup(settings: RestoreSettings): Promise<Restored> {
-  const { file, clusterId, memberId, directory, logger } = settings;
+  const { file, clusterId, memberId, directory, logger, onProgress } = settings;
   await assertEmptyDirectory(directory);
-  const check = await checkFile(file);
+  const check = await checkFile(file, onProgress);
   const backup = check.summary;
   if (backup.clusterId === clusterId) {
     throw invalidArgument(
@@ -60,16 +68,30 @@ export async function restoreBackup(settings: RestoreSettings): Promise<Restored
     { directory, clusterId, memberId, logger, restoredFrom: origin },
     {
       header: { meta, chain: CHAIN_ORIGIN },
-      chunks: chunksOf(index, changed(readAgain(file, backup), writes)),
+      chunks: chunksOf(index, changed(readAgain(file, backup, onProgress), writes)),
     },
   );
   return { backup, revision: index };
 }
 
-async function checkFile(file: BackupFile): Promise<BackupCheck> {
+async function* read(
+  { place, name }: BackupFile,
+  pass: Parameters<OnProgress>[0],
+  onProgress: OnProgress | undefined,
+): AsyncGenerator<Buffer> {
+  let doneBytes = 0;
+  let totalBytes: number | undefined;
+  for await (const part of place.read(name, (size) => (totalBytes = size))) {
+    doneBytes += part.length;
+    onProgress?.(pass, doneBytes, totalBytes);
+    yield part;
+  }
+}
+
+async function checkFile(file: BackupFile, onProgress: OnProgress | undefined): Promise<BackupCheck> {
   const check = new BackupCheck();
   // Decodes every record: a newer version may have written records that this program cannot read.
-  for await (const records of decodeBackup(file.place.read(file.name), file.location, check)) {
+  for await (const records of decodeBackup(read(file, 'checking', onProgress), file.location, check)) {
     const { featureLevel } = readImage(records);
     if (featureLevel !== undefined) assertKnownLevel(featureLevel);
   }
@@ -79,9 +101,10 @@ async function checkFile(file: BackupFile): Promise<BackupCheck> {
 async function* readAgain(
   file: BackupFile,
   { sha256 }: BackupSummary,
+  onProgress: OnProgress | undefined,
 ): AsyncGenerator<readonly CatalogRecord[]> {
   const check = new BackupCheck();
-  yield* decodeBackup(file.place.read(file.name), file.location, check);
+  yield* decodeBackup(read(file, 'restoring', onProgress), file.location, check);
   if (check.summary.sha256 !== sha256)
     throw new FatalError('CONFIG', `${file.location} has changed while it was restored`);
 }

@@ -6,6 +6,7 @@ import type { BackupSummary } from '../../backup/backup-check.js';
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { silentLogger } from '../../shared/logger.js';
+import { type ReportBytes, withByteProgress } from '../byte-progress.js';
 import {
   addClientOptions,
   type ClientFlags,
@@ -69,7 +70,10 @@ export function addBackup(program: Command, io: CliIo, exit: (status: number) =>
       try {
         const { verifyBackup } = await import('../../backup/restore.js');
         const { withBackupFile } = await import('../../backup/backup-place.js');
-        io.stdout(described(await withBackupFile(file, io.env, verifyBackup), output));
+        const summary = await withByteProgress(io, (report) =>
+          withBackupFile(file, io.env, (opened) => verifyBackup(opened, report)),
+        );
+        io.stdout(described(summary, output));
       } catch (error) {
         exit(reportError(io, error, output));
       }
@@ -135,15 +139,27 @@ async function save(io: CliIo, file: string, output: OutputFormat, frames: Frame
   const { BackupCheck } = await import('../../backup/backup-check.js');
   const { encodeBackup } = await import('../../backup/backup-file.js');
   const check = new BackupCheck();
-  const encoded = encodeBackup(frames, check);
-  if (file === STDOUT) {
-    for await (const part of encoded) await io.stdoutBytes(part);
-    io.stderr(described(check.summary, output));
-    return;
+  await withByteProgress(io, async (report) => {
+    const encoded = counted(encodeBackup(frames, check), report);
+    if (file === STDOUT) {
+      for await (const part of encoded) await io.stdoutBytes(part);
+      return;
+    }
+    const { withBackupFile } = await import('../../backup/backup-place.js');
+    await withBackupFile(file, io.env, ({ place, name }) => place.save(name, encoded, io.interrupt));
+  });
+  const print = file === STDOUT ? io.stderr : io.stdout;
+  print(described(check.summary, output));
+}
+
+/** Reports no total: the header has only the size of the database's files, which can differ much from that of the backup. */
+async function* counted(parts: AsyncIterable<Uint8Array>, report: ReportBytes): AsyncGenerator<Uint8Array> {
+  let doneBytes = 0;
+  for await (const part of parts) {
+    yield part;
+    doneBytes += part.length;
+    report('saving', doneBytes);
   }
-  const { withBackupFile } = await import('../../backup/backup-place.js');
-  await withBackupFile(file, io.env, ({ place, name }) => place.save(name, encoded, io.interrupt));
-  io.stdout(described(check.summary, output));
 }
 
 function described(summary: BackupSummary, output: OutputFormat): string {

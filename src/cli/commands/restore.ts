@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander';
 import { assertDefined } from '../../shared/assert.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { silentLogger } from '../../shared/logger.js';
+import { type ReportBytes, withByteProgress } from '../byte-progress.js';
 import { reportError } from '../client-options.js';
 import type { CliIo } from '../io.js';
 import { time } from '../render/cluster.js';
@@ -43,7 +44,7 @@ export function addRestore(program: Command, io: CliIo, exit: (status: number) =
     .addHelpText('after', HELP)
     .action(async (file: string, flags: RestoreFlags) => {
       try {
-        io.stdout(await restore(file, flags, io.env));
+        io.stdout(await withByteProgress(io, (report) => restore(file, flags, io.env, report)));
       } catch (error) {
         exit(reportError(io, error));
       }
@@ -57,7 +58,12 @@ function serveOption(name: '--cluster-id' | '--member-id' | '--data-dir' | '--me
   return new Option(flags, description).argParser(parse);
 }
 
-async function restore(location: string, flags: RestoreFlags, env: CliIo['env']): Promise<string> {
+async function restore(
+  location: string,
+  flags: RestoreFlags,
+  env: CliIo['env'],
+  onProgress: ReportBytes,
+): Promise<string> {
   const { clusterId, memberId, dataDirectory: directory, members, own } = memberSettings(flags);
   if (own === undefined) throw invalidArgument('--members', `must include member ${memberId}`);
   const { restoreBackup } = await import('../../backup/restore.js');
@@ -70,6 +76,7 @@ async function restore(location: string, flags: RestoreFlags, env: CliIo['env'])
       directory,
       afterRevision: flags.afterRevision,
       logger: silentLogger,
+      onProgress,
     }),
   );
   const old = printable(backup.clusterId);

@@ -84,10 +84,13 @@ export class S3LargeObjects {
   }
 
   /** Throws an ObjectStoreError with the code NoSuchKey if the object does not exist. */
-  async *read(key: string): AsyncGenerator<Buffer, void, undefined> {
+  async *read(key: string, onSize?: (bytes: number) => void): AsyncGenerator<Buffer, void, undefined> {
     const doing = `reading ${key}`;
     try {
-      const { Body } = await this.#client.send(new GetObjectCommand({ Bucket: this.#bucket, Key: key }));
+      const { Body, ContentLength } = await this.#client.send(
+        new GetObjectCommand({ Bucket: this.#bucket, Key: key }),
+      );
+      if (ContentLength !== undefined) onSize?.(ContentLength);
       // On Node the SDK returns its own kind of Readable.
       yield* Body as Readable;
     } catch (error) {

@@ -2,7 +2,7 @@
 import { mkdir, readdir, readFile, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { restoreBackup, verifyBackup } from '../../../src/backup/restore.js';
+import { restoreBackup, type RestoreSettings, verifyBackup } from '../../../src/backup/restore.js';
 import { openStoppedMember } from '../../../src/backup/stopped-member.js';
 import { readLostRevisions } from '../../../src/catalog/after-restore.js';
 import { readImage } from '../../../src/catalog/image.js';
@@ -36,11 +36,7 @@ afterEach(async () => {
   await fixture.remove();
 });
 
-const restore = async (
-  file: string,
-  name: string,
-  fields: { clusterId?: string; afterRevision?: number } = {},
-) =>
+const restore = async (file: string, name: string, fields: Partial<RestoreSettings> = {}) =>
   restoreBackup({
     file: await fileAt(file),
     clusterId: 'new',
@@ -215,4 +211,15 @@ describe('the directory of a stopped member', () => {
     await running.close();
     await expect(read(fixture.path)).rejects.toMatchObject({ kind: 'WRONG_DATA_DIRECTORY' });
   });
+});
+
+it('a restore reports the progress of both passes over the file', async () => {
+  const file = await fixture.backup('old', COMMANDS);
+  const { length } = await readFile(file);
+  const reports: unknown[] = [];
+  await restore(file, 'new', { onProgress: (...report) => reports.push(report) });
+  expect(reports).toEqual([
+    ['checking', length, length],
+    ['restoring', length, length],
+  ]);
 });
