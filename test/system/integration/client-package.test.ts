@@ -18,7 +18,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 import { publint } from 'publint';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { buildClientPackage } from '../../../deploy/client-package/build.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { startGrpc } from '../../support/grpc-fixture.js';
@@ -70,7 +70,31 @@ declare global {
 }
 `;
 
-it('compiles in a strict project, together with all examples, and creates a stream', async () => {
+/** Runs the compiled examples of the package's README in their order, with one client. Resolves to the lines that they print. */
+async function runExamples(): Promise<readonly string[]> {
+  const server = await startGrpc(new FakeNode({ memberId: 1 }));
+  onTestFinished(() => server.close());
+  // A watch runs beside the other examples until the client is closed.
+  const steps = examplesIn('src/client/README.md').map(({ name, text }) =>
+    text.includes('watchStreams(')
+      ? `import('./${name}.js').catch(unlessCancelled).then(() => console.log('watched'));`
+      : `await import('./${name}.js');`,
+  );
+  writeFileSync(
+    join(project, 'examples.js'),
+    `import { SextonClient, SextonError } from 'sexton-client';
+Object.assign(globalThis, { SextonError, client: new SextonClient({ endpoints: '${server.address}' }) });
+function unlessCancelled(error) {
+  if (error.reason !== 'CANCELLED') throw error;
+}
+${steps.join('\n')}
+client.close();
+`,
+  );
+  return (await run(process.execPath, ['examples.js'], { cwd: project })).stdout.split('\n');
+}
+
+it('compiles in a strict project, together with all examples, and runs those of its README', async () => {
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
   writeFileSync(join(project, 'context.d.ts'), CONTEXT);
   const examples = ['README.md', 'src/client/README.md', 'proto/INGEST_CLIENT.md'].flatMap(examplesIn);
@@ -108,4 +132,7 @@ try {
   const { stdout } = await run(process.execPath, ['app.js', server.address], { cwd: project });
   await server.close();
   expect(stdout).toBe('web ACTIVE\n');
+  const printed = await runExamples();
+  for (const line of ['a ACTIVE', 'web ACTIVE', 'undefined ACTIVE', 'already there', 'watched'])
+    expect(printed).toContain(line);
 });
