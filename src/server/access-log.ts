@@ -32,6 +32,7 @@ const SUBJECT_FIELDS = [
   'targetMemberId',
   'address',
   'requestId',
+  'validateOnly',
 ] as const;
 
 /** On the line of a refused call. */
@@ -146,9 +147,7 @@ function subjectOf(request: unknown): object {
   if (typeof request !== 'object' || request === null) return {};
   const fields = request as Readonly<Record<string, unknown>>;
   return Object.fromEntries(
-    SUBJECT_FIELDS.filter(
-      (field) => fields[field] !== undefined && fields[field] !== '' && fields[field] !== 0,
-    ).map((field) => [field, fields[field]]),
+    SUBJECT_FIELDS.filter((field) => Boolean(fields[field])).map((field) => [field, fields[field]]),
   );
 }
 

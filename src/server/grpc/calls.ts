@@ -198,6 +198,7 @@ export class Calls {
       () => {
         scope.markAnswered();
         done(status.OK);
+        this.#record(method, scope);
         call.end();
       },
       (error: unknown) => {

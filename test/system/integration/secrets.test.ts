@@ -103,6 +103,7 @@ it('no secret is in the logs, the data directory, a backup, an HTTP answer or th
   const containing = (text: string): string[] =>
     outputs.filter(([, output]) => output.includes(text)).map(([name]) => name);
   expect(containing('alice')).toEqual(expect.arrayContaining(['access.log', 'backup']));
+  expect(containing('"method":"ClusterService/Backup","result":"OK"')).toEqual(['access.log']);
   expect(containing('node.stopped')).toHaveLength(1);
   for (const [kind, secret] of Object.entries(secrets)) expect(containing(secret), kind).toEqual([]);
 });

@@ -57,6 +57,14 @@ it('has changes and refusals with their caller and subject, and no reads', async
   expect(readFileSync(path, 'utf8')).not.toContain('labels');
 });
 
+it('distinguishes a delete that was only validated from a real one', async () => {
+  const log = open();
+  for (const validateOnly of [true, false])
+    log.record('StreamService/DeleteStream', '10.0.0.7:1', alice, { name: 'web', validateOnly });
+  await log.close();
+  expect(lines().map((line) => 'validateOnly' in line)).toEqual([true, false]);
+});
+
 it('keeps the five newest files', async () => {
   const log = open(1);
   for (let at = 0; at < 8; at++) {
