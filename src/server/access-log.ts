@@ -32,6 +32,7 @@ const SUBJECT_FIELDS = [
   'targetMemberId',
   'address',
   'requestId',
+  'validateOnly',
 ] as const;
 
 /** On the line of a refused call. */
@@ -62,11 +63,10 @@ export class AccessLog {
     const result = error === undefined ? 'OK' : error instanceof SextonError ? error.reason : 'INTERNAL';
     const refused = result === 'PERMISSION_DENIED' ? (error as SextonError).metadata : undefined;
     const known = result === 'UNAUTHENTICATED' ? undefined : principal;
-    const isRefusal = result === 'UNAUTHENTICATED' || result === 'PERMISSION_DENIED';
-    if (!isRefusal && METHOD_PERMISSION.get(method) === 'read') return;
+    if (!isRefusal(error) && METHOD_PERMISSION.get(method) === 'read') return;
     const line = `${JSON.stringify({
       time: new Date(this.#options.clock.wallMs()).toISOString(),
-      ...(isRefusal ? DENIED : {}),
+      ...(isRefusal(error) ? DENIED : {}),
       ...(refused ?? (known === undefined ? {} : { principal: known.name, role: known.role })),
       peer,
       method,
@@ -126,6 +126,14 @@ export class AccessLog {
   }
 }
 
+/** Whether access control has refused the caller. */
+export function isRefusal(error: unknown): boolean {
+  return (
+    error instanceof SextonError &&
+    (error.reason === 'UNAUTHENTICATED' || error.reason === 'PERMISSION_DENIED')
+  );
+}
+
 function print(text: string): Promise<void> {
   return new Promise((resolve, reject) => {
     process.stdout.write(text, (error) => {
@@ -139,9 +147,7 @@ function subjectOf(request: unknown): object {
   if (typeof request !== 'object' || request === null) return {};
   const fields = request as Readonly<Record<string, unknown>>;
   return Object.fromEntries(
-    SUBJECT_FIELDS.filter(
-      (field) => fields[field] !== undefined && fields[field] !== '' && fields[field] !== 0,
-    ).map((field) => [field, fields[field]]),
+    SUBJECT_FIELDS.filter((field) => Boolean(fields[field])).map((field) => [field, fields[field]]),
   );
 }
 
