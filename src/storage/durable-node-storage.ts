@@ -282,14 +282,10 @@ export class DurableNodeStorage implements NodeStorage {
       appliedIndex <= this.#log.lastIndex,
       () => `apply of ${appliedIndex}, log ends at ${this.#log.lastIndex}`,
     );
-    for (const { key, value } of writes) {
-      if (key[0] === KEY_SPACE.FEATURE_LEVEL) await this.#logLane.run(() => this.#recordFeatureLevel(value));
-      const size = key.length + (value?.length ?? 0);
-      assert(
-        size <= RECORD_LIMIT_BYTES,
-        () => `catalog record of ${size} bytes, limit ${RECORD_LIMIT_BYTES}`,
-      );
-    }
+    const level = writes.findLast(({ key }) => key[0] === KEY_SPACE.FEATURE_LEVEL);
+    if (level !== undefined) await this.#logLane.run(() => this.#recordFeatureLevel(level.value));
+    const size = writes.reduce((max, { key, value }) => Math.max(max, key.length + (value?.length ?? 0)), 0);
+    assert(size <= RECORD_LIMIT_BYTES, () => `catalog record of ${size} bytes, limit ${RECORD_LIMIT_BYTES}`);
     this.#gate.check();
     this.#catalog.apply(appliedIndex, writes);
     await this.#catalogWriter.applied();

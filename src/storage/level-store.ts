@@ -1,7 +1,7 @@
 /**
  * {@link KeyValueStore} over LevelDB (`level`).
  *
- * - Keys and values are bytes throughout (`view`), in LevelDB's own bytewise order.
+ * - Keys and values are bytes throughout, in LevelDB's own bytewise order.
  * - `createIfMissing` only when the directory is initialised for the first time, and `errorIfExists`
  *   then: a database that is missing later is damage, never an empty start.
  * - A failed batch shuts the store (S5); LevelDB itself goes read-only after a failed sync.
@@ -18,7 +18,14 @@ import { WriteAheadLogGuard } from './leveldb/write-ahead-log-guard.js';
 
 type Database = Level<Uint8Array, Uint8Array>;
 
-const ENCODINGS = { keyEncoding: 'view', valueEncoding: 'view' } as const;
+/** Like the encoding `view`, which wraps every key and value in a new Buffer. The binding reads any Uint8Array. */
+const BYTES = {
+  name: 'bytes',
+  format: 'buffer',
+  encode: (bytes: Uint8Array) => bytes as Buffer,
+  decode: (bytes: Buffer): Uint8Array => bytes,
+} as const;
+const ENCODINGS = { keyEncoding: BYTES, valueEncoding: BYTES } as const;
 
 /** Two memtables of this size live in memory, and as much write-ahead log is replayed at open. */
 const WRITE_BUFFER_BYTES = 8 * 1024 * 1024;

@@ -26,7 +26,7 @@ import type { PurgeProgressed } from '../api/streams-api.js';
 import { DIGEST_CHECKPOINT_ENTRIES, type StateDigest } from '../../catalog/digest.js';
 
 /** Entries per batch: bounds the overlay's memory and how long other work of the loop waits. */
-const BATCH_ENTRIES = 512;
+const BATCH_ENTRIES = 128;
 
 export interface AppliedCommand {
   readonly index: LogIndex;

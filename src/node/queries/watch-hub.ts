@@ -11,6 +11,8 @@ import { Condition } from '../../shared/condition.js';
 
 /** Latest events kept decoded in memory for watches that keep up. */
 const RECENT_EVENTS = 4_096;
+/** The same while no watch is open. Events that are dropped this early cost the garbage collector nothing. */
+const UNWATCHED_EVENTS = 256;
 /** Latest progress of purges, enough for a watch that keeps up. Progress is not stored anywhere else. */
 const RECENT_PROGRESS = 1_024;
 /** Events read from the history in one step, for a watch that does not keep up. */
@@ -52,8 +54,9 @@ export class WatchHub {
     for (const progress of progressed) this.#progressed.push(progress);
     if (this.#progressed.length > 2 * RECENT_PROGRESS)
       this.#progressed.splice(0, this.#progressed.length - RECENT_PROGRESS);
-    if (this.#recent.length > 2 * RECENT_EVENTS) {
-      const dropped = this.#recent.splice(0, this.#recent.length - RECENT_EVENTS);
+    const kept = this.#open > 0 ? RECENT_EVENTS : UNWATCHED_EVENTS;
+    if (this.#recent.length > 2 * kept) {
+      const dropped = this.#recent.splice(0, this.#recent.length - kept);
       this.#recentFloor = dropped[dropped.length - 1]?.revision ?? this.#recentFloor;
     }
   }
