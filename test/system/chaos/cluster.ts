@@ -7,8 +7,9 @@ import { join } from 'node:path';
 import { SextonClient, type NodeStatus } from '../../../src/client/index.js';
 import type { Network, Party } from './network.js';
 import { NodeProcess, type Exit } from './node-process.js';
-import { run, type Ran } from './run-command.js';
+import { run } from './run-command.js';
 import { SmallDisk } from './small-disk.js';
+import type { Ran } from '../../support/run-process.js';
 
 export interface ClusterSetup {
   readonly network: Network;

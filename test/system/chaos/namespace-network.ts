@@ -24,7 +24,7 @@ export async function whyNoNamespaces(): Promise<string | undefined> {
     await mustRun('ip', ['netns', 'add', probe]);
     await mustRun('ip', ['netns', 'delete', probe]);
     const bridge = await run('ip', ['link', 'add', probe, 'type', 'bridge']);
-    if (bridge.status !== 0) return `no bridges here: ${bridge.stderr.trim()}`;
+    if (bridge.code !== 0) return `no bridges here: ${bridge.stderr.trim()}`;
     await mustRun('ip', ['link', 'delete', probe]);
     return undefined;
   } catch (error) {
@@ -34,7 +34,7 @@ export async function whyNoNamespaces(): Promise<string | undefined> {
 
 async function runs(command: string, args: readonly string[]): Promise<boolean> {
   try {
-    return (await run(command, args)).status === 0;
+    return (await run(command, args)).code === 0;
   } catch {
     // There is no such program.
     return false;

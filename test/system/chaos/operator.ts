@@ -20,10 +20,10 @@ export interface AddedMember {
 export async function insist(cluster: ChaosCluster, args: readonly string[]): Promise<string> {
   const endMs = performance.now() + GIVE_UP_AFTER_MS;
   for (;;) {
-    const { status, stdout, stderr } = await cluster.sexton(args);
-    if (status === 0) return stdout;
+    const { code, stdout, stderr } = await cluster.sexton(args);
+    if (code === 0) return stdout;
     if (performance.now() > endMs) {
-      throw new Error(`sexton ${args.join(' ')} still ends with ${String(status)}: ${stderr.trim()}`);
+      throw new Error(`sexton ${args.join(' ')} still ends with ${String(code)}: ${stderr.trim()}`);
     }
     await pause(AGAIN_AFTER_MS);
   }
@@ -81,8 +81,8 @@ async function carryOut(
     if (program === 'mv') {
       // An earlier directory that was set aside is not this command's business.
       await rm(`${dataDirectory}.old`, { recursive: true, force: true });
-      const { status, stderr } = await run('mv', args);
-      if (status !== 0) throw new Error(`${command}: ${stderr}`);
+      const { code, stderr } = await run('mv', args);
+      if (code !== 0) throw new Error(`${command}: ${stderr}`);
     } else if (program === 'sexton' && args[0] === 'member' && args[1] === 'add') {
       newId = (await addMember(cluster, args)).memberId;
     } else if (program === 'sexton' && args[0] === 'member') {

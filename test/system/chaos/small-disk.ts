@@ -20,8 +20,8 @@ export class SmallDisk {
   /** On an existing, empty directory. Undefined: this system does not let us. */
   static async mount(directory: string): Promise<SmallDisk | undefined> {
     if (process.platform !== 'linux' || process.getuid?.() !== 0) return undefined;
-    const { status } = await run('mount', ['-t', 'tmpfs', '-o', `size=${SIZE_MIB}m`, 'tmpfs', directory]);
-    return status === 0 ? new SmallDisk(directory) : undefined;
+    const { code } = await run('mount', ['-t', 'tmpfs', '-o', `size=${SIZE_MIB}m`, 'tmpfs', directory]);
+    return code === 0 ? new SmallDisk(directory) : undefined;
   }
 
   /** Until nothing fits any more. */
@@ -58,8 +58,8 @@ export class SmallDisk {
 /** From now on no file of the process grows beyond `bytes`. False: no `prlimit` here. */
 export async function limitFileSize(pid: number, bytes: number): Promise<boolean> {
   try {
-    const { status } = await run('prlimit', ['--pid', String(pid), `--fsize=${bytes}:unlimited`]);
-    return status === 0;
+    const { code } = await run('prlimit', ['--pid', String(pid), `--fsize=${bytes}:unlimited`]);
+    return code === 0;
   } catch {
     return false;
   }

@@ -3,9 +3,9 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { spawn } from 'node:child_process';
 import { SextonClient } from '../../../src/client/index.js';
 import { LocalCluster, type LocalClusterOptions } from '../../../src/demo/local-cluster.js';
+import { type Ran, runProcess } from '../../support/run-process.js';
 
 export const PROGRAM = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));
 
@@ -53,30 +53,9 @@ export async function testCluster(options: Partial<LocalClusterOptions> = {}): P
 
 const RUN_TIMEOUT_MS = 90_000;
 
-export interface Ran {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
 /** Runs the program to its end; one that continues when it should have ended is killed. */
 export function runProgram(args: readonly string[], env: NodeJS.ProcessEnv = process.env): Promise<Ran> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [PROGRAM, ...args], {
-      env,
-      stdio: ['ignore', 'pipe', 'pipe'],
-      timeout: RUN_TIMEOUT_MS,
-      killSignal: 'SIGKILL',
-    });
-    let stdout = '';
-    let stderr = '';
-    child.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
-    child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-    child.once('error', reject);
-    child.once('close', (code) => {
-      resolve({ code, stdout, stderr });
-    });
-  });
+  return runProcess(process.execPath, [PROGRAM, ...args], RUN_TIMEOUT_MS, env);
 }
 
 export async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { freePorts } from '../../../src/demo/local-cluster.js';
-import { runProgram, scratchDirectory, testCluster, type Ran } from './processes.js';
+import { runProgram, scratchDirectory, testCluster } from './processes.js';
+import type { Ran } from '../../support/run-process.js';
 
 let directory = '';
 beforeEach(async () => {

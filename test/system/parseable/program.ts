@@ -3,43 +3,21 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { deferred } from '../../../src/shared/deferred.js';
+import { type Ran, runProcess } from '../../support/run-process.js';
 
 const PROGRAM = join(import.meta.dirname, '../../../dist/cli/main.js');
 const RUN_TIMEOUT_MS = 180_000;
 const STOP_TIMEOUT_MS = 15_000;
 
-export interface Ran {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
 /** One that does not end by itself is killed. */
 export function runProgram(args: readonly string[], env: NodeJS.ProcessEnv): Promise<Ran> {
-  return collect(process.execPath, [PROGRAM, ...args], env);
+  return runProcess(process.execPath, [PROGRAM, ...args], RUN_TIMEOUT_MS, env);
 }
 
 /** Throws what the command printed unless it ends with 0. */
 export async function runShell(command: string): Promise<void> {
-  const { code, stdout, stderr } = await collect('/bin/sh', ['-c', command], process.env);
+  const { code, stdout, stderr } = await runProcess('/bin/sh', ['-c', command], RUN_TIMEOUT_MS);
   if (code !== 0) throw new Error(`'${command}' ended with ${code}: ${stdout}${stderr}`);
-}
-
-function collect(command: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<Ran> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      env,
-      timeout: RUN_TIMEOUT_MS,
-      killSignal: 'SIGKILL',
-    });
-    let stdout = '';
-    let stderr = '';
-    child.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
-    child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-    child.once('error', reject);
-    child.once('close', (code) => resolve({ code, stdout, stderr }));
-  });
 }
 
 /** A process of the built program that can be killed and started again with the same arguments. */

@@ -10,9 +10,10 @@ import { SextonClient, SextonError } from '../../../src/client/index.js';
 import { freePorts, LocalCluster } from '../../../src/demo/local-cluster.js';
 import { ParseableBucket } from './bucket.js';
 import { ParseableNode } from './parseable-node.js';
-import { Background, runProgram, type Ran } from './program.js';
+import { Background, runProgram } from './program.js';
 import type { Deployment, Settings } from './settings.js';
 import { say, untilTrue } from './waiting.js';
+import type { Ran } from '../../support/run-process.js';
 
 const HOST = '127.0.0.1';
 /** The same for each run: the marker that a run which was cut off left on the bucket is then no foreign one. */

@@ -3,7 +3,6 @@
  * command line, waits with an end, and words for what is wrong. Everything that it started is ended and removed
  * afterwards; of a scenario that failed the nodes' logs are kept, and said where.
  */
-import { spawn } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +12,7 @@ import { LocalCluster } from '../../../src/demo/local-cluster.js';
 import { parseableObjects } from '../../../src/demo/parseable-layout.js';
 import { countText, ScratchBucket, type Counted } from './bucket.js';
 import type { BucketKind, Settings } from './settings.js';
+import { type Ran, runProcess } from '../../support/run-process.js';
 
 const PROGRAM = join(import.meta.dirname, '../../../dist/cli/main.js');
 const PROGRAM_TIMEOUT_MS = 120_000;
@@ -50,12 +50,6 @@ export interface ClusterOptions {
 export interface StageCluster {
   readonly cluster: LocalCluster;
   readonly client: SextonClient;
-}
-
-export interface Ran {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
 }
 
 export class Stage {
@@ -135,19 +129,7 @@ export class Stage {
 
   /** Runs the built command line to its end; one that continues when it should have ended is killed. */
   async program(args: readonly string[]): Promise<Ran> {
-    return new Promise((resolve, reject) => {
-      const child = spawn(process.execPath, [PROGRAM, ...args], {
-        stdio: ['ignore', 'pipe', 'pipe'],
-        timeout: PROGRAM_TIMEOUT_MS,
-        killSignal: 'SIGKILL',
-      });
-      let stdout = '';
-      let stderr = '';
-      child.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
-      child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-      child.once('error', reject);
-      child.once('close', (code) => resolve({ code, stdout, stderr }));
-    });
+    return runProcess(process.execPath, [PROGRAM, ...args], PROGRAM_TIMEOUT_MS);
   }
 
   defer(cleanup: () => Promise<void>): void {
