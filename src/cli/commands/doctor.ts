@@ -10,6 +10,7 @@ import { type Finding, ok, type Severity, worstFirst } from '../doctor/finding.j
 import type { CliIo } from '../io.js';
 import { paintFor, type Paint } from '../render/style.js';
 import { printable } from '../render/table.js';
+import { withStepProgress } from '../step-progress.js';
 
 interface DoctorFlags extends ClientFlags {
   readonly objectStore?: string;
@@ -45,23 +46,37 @@ export function addDoctor(program: Command, io: CliIo, exit: (status: number) =>
 }
 
 async function doctor(io: CliIo, flags: DoctorFlags, client: SextonClient): Promise<number> {
-  const { objectStore, tlsCaFile: caFile, tlsCertFile: certFile } = flags;
-  const tls: TlsPaths = { usesTls: flags.tls || (caFile ?? certFile) !== undefined, caFile, certFile };
-  // Loaded here, so that other commands do not load TLS.
-  const { examineCertificates, examineDeployment } = await import('../doctor/examine.js');
-  const look = await examineDeployment(client, flags.timeout, tls);
-  const certificates = await examineCertificates(look, tls);
-  const findings = [...judgeDeployment(look), ...certificates];
-  if (tls.usesTls && certificates.length === 0) findings.push(ok('the certificates are valid'));
-  if (objectStore !== undefined) {
-    const bucket = await examineBucket(objectStore, io.env, io.interrupt);
-    findings.push(...judgeBucket(bucket, look.leader instanceof Error ? undefined : look.leader.clusterId));
-  }
+  const findings = await withStepProgress(io, 'checking the nodes', (begin) =>
+    examine(io, flags, client, begin),
+  );
   const sorted = worstFirst(findings);
   const worst = sorted[0]?.severity ?? 'ok';
   if (flags.output === 'json') io.stdout(`${JSON.stringify({ worst, findings: sorted }, undefined, 2)}\n`);
   else for (const finding of sorted) io.stdout(findingText(finding, paintFor(io)));
   return STATUS_OF[worst];
+}
+
+async function examine(
+  io: CliIo,
+  flags: DoctorFlags,
+  client: SextonClient,
+  begin: (step: string) => void,
+): Promise<readonly Finding[]> {
+  const { objectStore, tlsCaFile: caFile, tlsCertFile: certFile } = flags;
+  const tls: TlsPaths = { usesTls: flags.tls || (caFile ?? certFile) !== undefined, caFile, certFile };
+  // Loaded here, so that other commands do not load TLS.
+  const { examineCertificates, examineDeployment } = await import('../doctor/examine.js');
+  const look = await examineDeployment(client, flags.timeout, tls);
+  begin('checking the certificates');
+  const certificates = await examineCertificates(look, tls);
+  const findings = [...judgeDeployment(look), ...certificates];
+  if (tls.usesTls && certificates.length === 0) findings.push(ok('the certificates are valid'));
+  if (objectStore !== undefined) {
+    begin('checking the bucket');
+    const bucket = await examineBucket(objectStore, io.env, io.interrupt);
+    findings.push(...judgeBucket(bucket, look.leader instanceof Error ? undefined : look.leader.clusterId));
+  }
+  return findings;
 }
 
 const INDENT = ' '.repeat(9);
