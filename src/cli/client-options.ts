@@ -9,7 +9,7 @@ import { errorText } from '../shared/error-text.js';
 import { SextonError } from '../shared/errors.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { parseDuration } from './duration.js';
-import { adviceLine, NEXT_COMMAND } from './error-advice.js';
+import { adviceLine, localAdviceLine, NEXT_COMMAND, nextForFile } from './error-advice.js';
 import { EXIT_STATUS_HELP, exitStatusOf } from './exit-status.js';
 import type { CliIo } from './io.js';
 import { printable } from './render/table.js';
@@ -113,26 +113,34 @@ export async function withClient(
   }
 }
 
-/** Prints the error on stderr in every output format, with the reason first. As JSON it is one object on one line. */
-export function reportError(io: CliIo, error: unknown, output: OutputFormat = 'table'): number {
+/**
+ * Prints the error on stderr in every output format, with the reason first. As JSON it is one object on one line.
+ * `nextCommand` is used only for an error without a reason.
+ */
+export function reportError(
+  io: CliIo,
+  error: unknown,
+  output: OutputFormat = 'table',
+  nextCommand = nextForFile(error),
+): number {
   const status = exitStatusOf(error);
   if (output === 'json') {
-    io.stderr(`${JSON.stringify({ error: describeError(error) })}\n`);
+    io.stderr(`${JSON.stringify({ error: describeError(error, nextCommand) })}\n`);
     return status;
   }
   const text = errorText(error);
   io.stderr(`error: ${printable(text)}\n`);
-  if (!(error instanceof SextonError)) return status;
-  for (const { field, description } of error.violations) {
+  const hasReason = error instanceof SextonError;
+  for (const { field, description } of hasReason ? error.violations : []) {
     if (!text.includes(description)) io.stderr(`  ${printable(field)}: ${printable(description)}\n`);
   }
-  const advice = adviceLine(error);
+  const advice = hasReason ? adviceLine(error) : localAdviceLine(error, nextCommand);
   if (advice !== '') io.stderr(`${printable(advice)}\n`);
   return status;
 }
 
-function describeError(error: unknown): object {
-  if (!(error instanceof SextonError)) return { message: errorText(error) };
+function describeError(error: unknown, nextCommand: string | undefined): object {
+  if (!(error instanceof SextonError)) return { message: errorText(error), nextCommand };
   const { reason, rawMessage: message, metadata, violations, retryAfterMs } = error;
   return { reason, message, metadata, violations, retryAfterMs, nextCommand: NEXT_COMMAND[reason] };
 }

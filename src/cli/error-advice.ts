@@ -1,11 +1,20 @@
 /** The next command to try after an error, by its reason. The message says what went wrong; this is where an operator looks next. */
+import { dirname } from 'node:path';
+import { DecodeError, NewerVersionError } from '../shared/binary.js';
+import { errorText } from '../shared/error-text.js';
 import type { Reason, SextonError } from '../shared/errors.js';
+import { EXIT_STATUS } from '../shared/fatal.js';
+import { exitStatusOf } from './exit-status.js';
 
 const STREAMS = 'sexton stream list --all';
 const PURGES = 'sexton purge list';
 const MEMBERS = 'sexton member list';
 const SESSIONS = 'sexton session list';
 const DOCTOR = 'sexton doctor';
+const VERSION = 'sexton --version';
+
+/** The next command after an audit that could not list the whole bucket. */
+export const CHECK_BUCKET = 'sexton doctor --object-store URL';
 
 /** The last line after an invalid argument. */
 export const SEE_HELP = 'Run the command with --help to see all options.';
@@ -60,4 +69,24 @@ export function adviceLine({ reason, rawMessage, metadata }: SextonError): strin
   if (reason === 'INVALID_ARGUMENT') return SEE_HELP;
   const command = NEXT_COMMAND[reason];
   return command === undefined || rawMessage.includes("'sexton ") ? '' : `Next: ${command}`;
+}
+
+/** Like {@link adviceLine}, for an error without a reason. `command`: the next command, if the caller knows one. */
+export function localAdviceLine(error: unknown, command: string | undefined): string {
+  if (command !== undefined) return `Next: ${command}`;
+  if (exitStatusOf(error) === EXIT_STATUS.BUG)
+    return `Please report this bug with the output of '${VERSION}'.`;
+  return /(?:'|\n\s*)sexton /.test(errorText(error)) ? '' : SEE_HELP;
+}
+
+/** The next command after an error that carries the path of a file, as those of the file system do. */
+export function nextForFile(error: unknown): string | undefined {
+  if (!(error instanceof Error && 'path' in error && typeof error.path === 'string')) return undefined;
+  return `ls -la '${dirname(error.path).replaceAll("'", String.raw`'\''`)}'`;
+}
+
+/** The next command if the content of a backup cannot be read. */
+export function nextForBackup(error: unknown): string | undefined {
+  if (error instanceof NewerVersionError) return VERSION;
+  return error instanceof DecodeError ? 'sexton backup verify ANOTHER_BACKUP' : undefined;
 }

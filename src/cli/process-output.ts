@@ -21,7 +21,9 @@ export function processOutput(): ProcessOutput {
   const onError = (error: NodeJS.ErrnoException): never => {
     // The reader closed the pipe because it has enough (`sexton stream list | head`). That is not an error.
     if (error.code === 'EPIPE') process.exit(EXIT_STATUS.OK);
-    stderr(`error: cannot write the output, so it is incomplete: ${errorText(error)}\n`);
+    stderr(
+      `error: cannot write the output, so it is incomplete: ${errorText(error)}\nRepeat the command with another destination for its output.\n`,
+    );
     process.exit(EXIT_STATUS.ERROR);
   };
   process.stdout.on('error', onError);

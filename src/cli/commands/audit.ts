@@ -6,6 +6,7 @@ import { EXIT_STATUS } from '../../shared/fatal.js';
 import { AuditProgressLine } from '../audit-progress.js';
 import { AuditState } from '../audit-state.js';
 import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-options.js';
+import { CHECK_BUCKET } from '../error-advice.js';
 import { tableColumns, type CliIo } from '../io.js';
 import { FINDING_COLUMNS, findingRow, headerText, summaryText } from '../render/audit.js';
 import { RowBuffer } from '../render/row-buffer.js';
@@ -72,7 +73,7 @@ async function run(io: CliIo, flags: AuditFlags, client: SextonClient): Promise<
         const problem = new Error(
           `the audit is not complete: ${item.incompleteReason}. Correct the cause, and repeat the audit`,
         );
-        status = item.complete ? EXIT_STATUS.OK : reportError(io, problem, flags.output);
+        status = item.complete ? EXIT_STATUS.OK : reportError(io, problem, flags.output, CHECK_BUCKET);
       }
       await io.drained();
     }

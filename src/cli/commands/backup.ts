@@ -14,6 +14,7 @@ import {
   reportError,
   withClient,
 } from '../client-options.js';
+import { nextForBackup } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { bytes, count, time } from '../render/cluster.js';
 import { printable, renderFields } from '../render/table.js';
@@ -75,7 +76,7 @@ export function addBackup(program: Command, io: CliIo, exit: (status: number) =>
         );
         io.stdout(described(summary, output));
       } catch (error) {
-        exit(reportError(io, error, output));
+        exit(reportError(io, error, output, nextForBackup(error)));
       }
     });
 }

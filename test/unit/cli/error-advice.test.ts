@@ -1,10 +1,14 @@
 /** Every error ends with what to do next, and a command that it names is valid. */
-import { expect, it } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import { reportError } from '../../../src/cli/client-options.js';
 import { REASONS, SextonError, type SextonErrorDetails } from '../../../src/shared/errors.js';
+import { FatalError } from '../../../src/shared/fatal.js';
 import { run, testIo } from './run.js';
 
-function lastLine(error: SextonError): string {
+function lastLine(error: Error): string {
   let stderr = '';
   reportError(testIo({ stderr: (text) => (stderr += text) }), error);
   return stderr.trimEnd().split('\n').at(-1) ?? '';
@@ -31,4 +35,31 @@ it('an invalid argument points to --help, an unknown outcome to the request id, 
   expect(failed('CANCELLED')).toBe('error: [CANCELLED] it failed');
   const message = "see 'sexton purge list'";
   expect(failed('PURGE_PENDING', message)).toBe(`error: [PURGE_PENDING] ${message}`);
+});
+
+it.each([
+  ['is missing', undefined, "ls -la 'DIRECTORY'"],
+  ['is damaged', 'SEXTON-BACKUP 1\nabc', 'sexton backup verify ANOTHER_BACKUP'],
+  ['has a newer format', 'SEXTON-BACKUP 2\n', 'sexton --version'],
+])('the error for a backup that %s ends with a command', async (_what, content, command) => {
+  const directory = mkdtempSync(join(tmpdir(), 'sexton-advice-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, 'backup');
+  if (content !== undefined) writeFileSync(file, content);
+  const nextCommand = command.replace('DIRECTORY', directory);
+  const member = ['--cluster-id=new', '--member-id=1', '--members=1=a:1', `--data-dir=${directory}/data`];
+  for (const args of [
+    ['backup', 'verify', file],
+    ['restore', file, ...member],
+  ])
+    expect((await run(args)).stderr.split('\n').at(-2)).toBe(`Next: ${nextCommand}`);
+  const { stderr } = await run(['backup', 'verify', file, '--output=json']);
+  expect(JSON.parse(stderr)).toMatchObject({ error: { nextCommand } });
+});
+
+it('other local errors point to --help, unless they are bugs or already name a command', async () => {
+  expect(lastLine(new FatalError('WRONG_DATA_DIRECTORY', 'it is empty'))).toContain('--help');
+  expect((await run(['purge', 'pause'])).stderr).toMatch(/--help.*\n$/);
+  expect(lastLine(new FatalError('BUG', 'it failed'))).toContain('sexton --version');
+  expect(lastLine(new Error("see 'sexton status'"))).toBe("error: see 'sexton status'");
 });
