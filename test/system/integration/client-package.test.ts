@@ -4,6 +4,7 @@
  */
 import { execFile } from 'node:child_process';
 import {
+  cpSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -32,14 +33,30 @@ const project = join(directory, 'project');
 const installed = join(project, 'node_modules/sexton-client');
 let tarball = '';
 
+/** Copies an installed package. npm would run the `prepare` script of the original folder, even with --ignore-scripts. */
+function withoutScripts(name: string): string {
+  const copy = join(directory, 'dependencies', name);
+  cpSync(join(MODULES, name), copy, { recursive: true });
+  const file = join(copy, 'package.json');
+  const manifest = JSON.parse(readFileSync(file, 'utf8')) as object;
+  writeFileSync(file, JSON.stringify({ ...manifest, scripts: {} }));
+  return copy;
+}
+
 beforeAll(async () => {
   buildClientPackage(built);
   await run('npm', ['pack', '--pack-destination', directory, '--loglevel=error'], { cwd: built });
   tarball = join(directory, readdirSync(directory).find((name) => name.endsWith('.tgz')) ?? '');
-  mkdirSync(installed, { recursive: true });
-  await run('tar', ['-xzf', tarball, '-C', installed, '--strip-components=1']);
-  // Its dependencies, and those of the examples, without a registry.
-  for (const name of ['@aws-sdk', '@grpc', '@opentelemetry', '@smithy', '@types', 'long', 'protobufjs'])
+  mkdirSync(project);
+  writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
+  // The cache is empty. Therefore the install fails if the package needs anything except these two folders.
+  const dependencies = ['@grpc/grpc-js', '@grpc/proto-loader'].map(withoutScripts);
+  const flags = ['--offline', `--cache=${join(directory, 'cache')}`, '--install-links=false', '--no-audit'];
+  await run('npm', ['install', ...flags, tarball, ...dependencies], { cwd: project });
+  // The copies find their own dependencies here.
+  symlinkSync(MODULES, join(directory, 'dependencies/node_modules'));
+  // The dependencies of the examples.
+  for (const name of ['@aws-sdk', '@opentelemetry', '@smithy', '@types'])
     symlinkSync(join(MODULES, name), join(project, 'node_modules', name));
 });
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -95,7 +112,6 @@ client.close();
 }
 
 it('compiles in a strict project, together with all examples, and runs those of its README', async () => {
-  writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
   writeFileSync(join(project, 'context.d.ts'), CONTEXT);
   const examples = ['README.md', 'src/client/README.md', 'proto/INGEST_CLIENT.md'].flatMap(examplesIn);
   expect(examples.length).toBeGreaterThan(6);
