@@ -3,7 +3,7 @@
  * a leader has another entry at the same index, the members that elected it no longer have what they acknowledged.
  * Their disks were set back, for example by restoring a snapshot of a virtual machine. No quorum can prevent that,
  * but the member that still has the entries can prove it. It then takes part in nothing: it gives no vote, accepts no
- * entry and serves no read. It only sends a refusal that tells the leader the reason. It may hold the only copy of
+ * entry and serves no read. It only sends a refusal that reports the reason to the leader. It may hold the only copy of
  * the entries.
  *
  * In a cluster with sound disks the proof is exact. Each function below states what its message proves about the

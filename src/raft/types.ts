@@ -427,7 +427,7 @@ export interface Effects {
   readonly roleChange: RoleChange | undefined;
   /**
    * Set once. From then on the core takes part in nothing. The driver must stop serving and keep the data directory.
-   * It continues to feed messages for a short time, so that the core can tell the leader the reason.
+   * It continues to feed messages for a short time, so that the core can report the reason to the leader.
    */
   readonly contradiction: Contradiction | undefined;
   /** On a leader: the members that reported a contradiction with this leader's log. */

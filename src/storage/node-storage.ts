@@ -22,7 +22,7 @@ import type { KeyRange } from './key-value-store.js';
 export interface Identity {
   readonly clusterId: string;
   readonly memberId: MemberId;
-  /** Random id of this directory, 32 hex digits: tells a wiped disk from the member it was (S6). */
+  /** Random id of this directory, 32 hex digits: distinguishes a wiped disk from the member's original one (S6). */
   readonly directoryId: string;
 }
 
@@ -68,7 +68,7 @@ export interface SnapshotProgress {
 export interface SnapshotSource {
   readonly header: SnapshotHeader;
   readonly approximateSizeBytes: number;
-  /** Whether this very source has given out exactly these chunks: then it can go on after them. */
+  /** Whether this source produced exactly these chunks. If it did, it can continue after them. */
   canResume(after: SnapshotProgress): boolean;
   /**
    * Each chunk at most 256 KiB, self-contained, decodable by `SnapshotInstall.write`. Can be asked for again;

@@ -4,11 +4,11 @@
  *   copy  =  magic u32 | version u8 | directory id, 16 bytes | sequence u64 | first block u32 | length u32 | payload | crc u32
  *            padded to whole blocks
  *
- * The second copy is what tells damage from a torn write. A crash can tear both copies of the record being written, and of
+ * The second copy is what distinguishes damage from a torn write. A crash can tear both copies of the record being written, and of
  * no other: that record was never acknowledged. A flipped bit or a bad block hits one copy, and the other one counts.
  * So a record without an intact copy that is followed by a later one was acknowledged, and is damage.
  *
- * The first block is part of the record, so that either copy tells where the record ends.
+ * The first block is part of the record, so that either copy shows where the record ends.
  */
 import { crc32c } from '@node-rs/crc32';
 import { BinaryReader, BinaryWriter } from '../../shared/binary.js';

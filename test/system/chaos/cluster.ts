@@ -48,7 +48,7 @@ export class ChaosCluster {
     const cluster = new ChaosCluster(setup);
     await mkdir(cluster.bucket, { recursive: true });
     for (let slot = 1; slot <= setup.size; slot++) cluster.#nodes.push(await cluster.#makeNode(slot, slot));
-    // One member's directory is a file system of its own, mounted around the data directory.
+    // One member's directory is a separate file system, mounted around the data directory.
     const last = cluster.#nodes.at(-1);
     if (last !== undefined)
       cluster.#smallDisk = await SmallDisk.mount(join(setup.directory, `disk-${last.slot}`));
@@ -116,7 +116,7 @@ export class ChaosCluster {
     return undefined;
   }
 
-  /** Every member runs, is a voter, and has applied the same index; undefined once it is so, else what is not. */
+  /** Undefined if every member runs, is a voter, and has applied the same index. Otherwise the unmet condition. */
   async whyNotWell(): Promise<string | undefined> {
     const statuses = await Promise.all(
       this.#nodes.map(async (node) => [node, await this.statusOf(node)] as const),
@@ -154,7 +154,7 @@ export class ChaosCluster {
     return undefined;
   }
 
-  /** A process for a member that the cluster has been told to expect. Not started yet. */
+  /** A process for a member that was added to the cluster. Not started yet. */
   async addNode(slot: Party, memberId: number, members: string): Promise<NodeProcess> {
     const node = await this.#makeNode(slot, memberId);
     node.becomeMember(memberId, members);
@@ -163,7 +163,7 @@ export class ChaosCluster {
     return node;
   }
 
-  /** It is no member any more: its process ends, if it has not, and its directory is set aside. */
+  /** Ends the process of a removed member if it still runs, and moves its directory aside. */
   async dropNode(node: NodeProcess): Promise<void> {
     this.#nodes.splice(this.#nodes.indexOf(node), 1);
     await node.kill();

@@ -1,6 +1,6 @@
 /**
  * Which process opened a connection to this one: the kernel knows. All nodes share one loopback address, and
- * a proxy that is to cut the link between two of them has to tell who is calling. Linux only.
+ * a proxy must identify the caller to cut the link between two of them. Linux only.
  */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 

@@ -122,7 +122,7 @@ async function alarms(client: SextonClient): Promise<string[]> {
     .map(({ kind, message }) => `alarm ${kind}: ${message}`);
 }
 
-/** The last reads of the history, of each name through each member: what was acknowledged is there for good. */
+/** The last reads of the history, of each name through each member: acknowledged writes must persist. */
 async function readEverywhere({ cluster, history }: FinalState, streams: readonly Stream[]): Promise<void> {
   const names = new Set(history.calls.map(({ name }) => name));
   const known = new Set(streams.map(({ name }) => name));

@@ -82,7 +82,7 @@ export class History {
     if (input.kind !== 'get' || reason !== 'DEADLINE_EXCEEDED') {
       this.surprises.push(`${input.kind}: ${error.message}`);
     }
-    // Whatever it means, the checker must not take the write for one that was not done.
+    // Whatever it means, the checker must not assume that the write had no effect.
     return { kind: 'unknown' };
   }
 }

@@ -1,5 +1,5 @@
 /**
- * A network of real interfaces: each node in a network namespace of its own, all on one bridge that the
+ * A network of real interfaces: each node in its own network namespace, all on one bridge that the
  * clients reach too. Wants root and `ip` (Debian: iproute2); slow links want `tc` of the same package.
  *
  * A link is slow by a queue that delays, or where the kernel has none, by one that lets little through.
@@ -82,7 +82,7 @@ export class NamespaceNetwork implements Network {
   }
 
   processOf(): void {
-    // Addresses tell the nodes apart.
+    // Addresses identify the nodes.
   }
 
   async setLink(from: Party, to: Party, rule: LinkRule): Promise<void> {

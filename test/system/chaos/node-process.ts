@@ -1,4 +1,4 @@
-/** One member as a real process: `sexton serve` on a directory of its own, in a slot of the network. */
+/** One member as a real process: `sexton serve` on its own directory, in a slot of the network. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import type { Network, Party } from './network.js';

@@ -74,7 +74,7 @@ export class ProxiedConnection {
     };
     from.on('end', onEnd);
     from.on('close', onEnd);
-    // Told by 'close', which follows.
+    // The 'close' event follows and reports it.
     from.on('error', () => undefined);
   }
 

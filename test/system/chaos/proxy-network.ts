@@ -1,7 +1,7 @@
 /**
  * A network of proxies: every node advertises a port of this process, which forwards to the port on which the
  * node listens. The kernel identifies the caller (`connection-owner.ts`), so that each direction of each pair
- * is a link of its own. On a system without /proc only whole nodes can be cut off.
+ * is a separate link. On a system without /proc only whole nodes can be cut off.
  */
 import { existsSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';

@@ -24,7 +24,7 @@ export class SmallDisk {
     return code === 0 ? new SmallDisk(directory) : undefined;
   }
 
-  /** Until nothing fits any more. */
+  /** Writes until the disk is full. */
   async fill(): Promise<void> {
     const file = await open(join(this.directory, BALLAST), 'w');
     try {

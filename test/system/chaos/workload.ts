@@ -53,7 +53,7 @@ export class Workload {
     this.#answeredAtMs = performance.now();
     const callers = Array.from({ length: CALLERS }, (_, at) => this.#call(`c${at + 1}`));
     this.#running = Promise.all([...callers, this.#fill()]);
-    // Told by `stop`; without this a failure before it would end the process.
+    // `stop` reports the failure. Without this handler, an earlier failure would end the process.
     this.#running.catch(() => undefined);
   }
 

@@ -74,7 +74,7 @@ class Watched {
     return { leader, others: [a, b] };
   }
 
-  /** From the next write on the node's catalog is another one; nothing but the digest shows it. */
+  /** The node's catalog diverges with the next write. Only the digest shows it. */
   corrupt(id: number): void {
     const storage = this.cluster.storage(id);
     const applyBatch = storage.applyBatch.bind(storage);

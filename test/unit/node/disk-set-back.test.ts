@@ -107,7 +107,7 @@ async function losesAcked(): Promise<SetBack> {
 }
 
 describe('a member that holds what the others have lost', () => {
-  it('stops serving, marks its directory, and ends with a status and words of its own; purges are paused', async () => {
+  it('stops serving, marks its directory, and exits with a specific status and message; purges are paused', async () => {
     const { cluster, purging, fatal } = await losesAcked();
     const lead = await cluster.leader();
     const holder = await cluster.startNode(L);
@@ -192,8 +192,8 @@ describe('a member that holds what the others have lost', () => {
 });
 
 describe('a member whose own disk was set back', () => {
-  it('hears of it from any peer that remembers, promises nothing more, and is not started on that disk again', async () => {
-    // Nobody campaigns unless told.
+  it('finds out from any peer that remembers, promises nothing more, and is not started on that disk again', async () => {
+    // Only the test starts elections.
     world = await SetBack.start(6_000);
     const { cluster, fatal } = world;
     await cluster.node(L).streams.propose(create('base'), call());

@@ -218,7 +218,7 @@ describe('a member that hears from a stranger', () => {
     expect(transport.asked).toEqual([2, 3, 2, 3]);
   });
 
-  it('asks whoever is there, where those that it knew have been replaced', async () => {
+  it('asks the current members, if those that it knew have been replaced', async () => {
     const transport = new Peers();
     const found: string[] = [];
     const discovery = new MemberDiscovery({
@@ -293,7 +293,7 @@ describe('a node that joins', () => {
     ]);
   });
 
-  it('asks whoever is there, if every member that it knows has been replaced', async () => {
+  it('asks the current members, if every member that it knows has been replaced', async () => {
     const { transport, initialized, start } = joining();
     transport.answers = (_, { to }) => (to === 0 ? knowing(OWN) : refused('WRONG_MEMBER'));
     await start();

@@ -1,4 +1,4 @@
-/** Membership changes with whole nodes: the way in, the way out, and who is refused for good. */
+/** Membership changes with whole nodes: joining, leaving, and who is refused permanently. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -39,7 +39,7 @@ const start = (settings: Partial<NodeSettings> = {}): Promise<NodeCluster> =>
 
 const PASSING: readonly unknown[] = ['NOT_LEADER', 'NO_LEADER', 'OUTCOME_UNKNOWN', 'LEARNER_NOT_READY'];
 
-/** As a client does it: again on whoever leads, until the answer is one that will not change. */
+/** Retries on the current leader until the answer is final, as a client does. */
 function onLeader<T>(of: NodeCluster, act: (leader: SextonNode) => Promise<T | undefined>): Promise<T> {
   return of.until(async () => {
     try {
@@ -140,7 +140,7 @@ describe('a new member', () => {
     expect(await refusal()).toMatchObject({ metadata: { trailing_entries: expect.any(String) as string } });
   });
 
-  it('comes back by itself after a restart, before and after it has heard of the leader', async () => {
+  it('comes back by itself after a restart, before and after it has discovered the leader', async () => {
     cluster = await start();
     const leader = await cluster.leader();
     await leader.cluster.addMember(newcomer(4), call());
@@ -161,7 +161,7 @@ describe('a new member', () => {
     await promote(cluster, 4);
   });
 
-  it('that was wiped is refused for good, like an initial one (S6)', async () => {
+  it('that was wiped is refused permanently, like an initial one (S6)', async () => {
     cluster = await start();
     await addMember(cluster, 4);
     await cluster.stopNode(4);
@@ -186,7 +186,7 @@ describe('a new member', () => {
     cluster.nodes.delete(4);
   });
 
-  it('is let in by a member that has not heard of it, if there is no other reason to refuse it', async () => {
+  it('is admitted by a member that does not know it yet, if there is no other reason to refuse it', async () => {
     cluster = await start();
     const lagging = await follower(cluster);
     const { memberId } = lagging;
@@ -371,7 +371,7 @@ describe('a removed member', () => {
     await cluster.until(() => isRemoved(leader));
     await cluster.stopNode(memberId);
     await onLeader(cluster, (leader) => leader.streams.propose(create('web'), call()));
-    // Its own log says so: nobody has to answer.
+    // Its own log records the removal: no peer has to answer.
     for (const id of cluster.nodes.keys()) await cluster.stopNode(id);
     await cluster.startNode(memberId);
     expect(await cluster.failure()).toMatchObject({ kind: 'MEMBER_REMOVED' });
@@ -381,13 +381,13 @@ describe('a removed member', () => {
     cluster = await start();
     const node = await addMember(cluster, 4);
     await onLeader(cluster, (leader) => leader.cluster.transferLeadership(4, call()));
-    // Confirmed by a majority, and so with an entry of its own term committed.
+    // A majority has confirmed it. Therefore an entry of its term is committed.
     expect(await cluster.leader()).toBe(node);
     expect(await node.cluster.removeMember(4, call())).toMatchObject({ changed: true, member: undefined });
     await onLeader(cluster, (leader) => leader.streams.propose(create('web'), call()));
   });
 
-  it('that was a learner hears of it too', async () => {
+  it('that was a learner is notified too', async () => {
     cluster = await start();
     const leader = await cluster.leader();
     await leader.cluster.addMember(newcomer(4), call());

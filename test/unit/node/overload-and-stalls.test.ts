@@ -1,4 +1,4 @@
-/** Whole nodes that can do no more: a leader whose disk or event loop stands still, and one that cannot commit. */
+/** Whole nodes that cannot make progress: a leader whose disk or event loop stalls, and one that cannot commit. */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { CreateStream } from '../../../src/catalog/types.js';
 import type { ProposeOptions } from '../../../src/node/api/calls.js';
@@ -52,7 +52,7 @@ async function nextLeader(of: NodeCluster, before: SextonNode): Promise<SextonNo
 }
 
 describe('a leader', () => {
-  it('whose disk stalls steps down and purges no more; the others continue', async () => {
+  it('whose disk stalls steps down and stops purging; the others continue', async () => {
     cluster = await NodeCluster.start();
     const leader = await cluster.leader();
     await cluster.until(() => (leader.engine?.leadership.isServing === true ? true : undefined));

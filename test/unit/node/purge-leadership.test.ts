@@ -131,7 +131,7 @@ function expectNothingLeft(store: MemoryObjectStore, incarnations: ReadonlyMap<s
 }
 
 describe('purges while leaders change', () => {
-  it('send nothing before beginPurge is applied, nothing but as leader, and leave nothing (P1, P2, P4)', async () => {
+  it('send nothing before beginPurge is applied, send only as leader, and leave nothing (P1, P2, P4)', async () => {
     const store = new MemoryObjectStore({ clock: systemClock, latencyMs: 8 });
     cluster = await start(store, 20);
     const nodes = cluster;

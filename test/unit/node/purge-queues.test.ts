@@ -1,4 +1,4 @@
-/** The queues that the purger reads: whoever takes long over one stream keeps nothing of the database open meanwhile. */
+/** The queues that the purger reads: a reader that spends long on one stream holds no database resources open. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { PurgeCluster } from '../../../src/purge/purge-cluster.js';
 import { NodeCluster } from '../../support/node-cluster.js';

@@ -1,4 +1,4 @@
-/** P3 on real consensus: purges wait for the sessions of ingest nodes, whoever leads. */
+/** P3 on real consensus: purges wait for the sessions of ingest nodes under every leader. */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { CatalogReader, Command, SessionRecord, StreamRecord } from '../../../src/catalog/types.js';
 import { lifeStateOf } from '../../../src/catalog/lifecycle.js';
@@ -104,7 +104,7 @@ function drainOf(nodes: NodeCluster, { incarnation }: StreamRecord): number {
   return readStreamByIncarnation(newestCatalog(nodes), incarnation)?.drainRevision ?? 0;
 }
 
-/** The purger has asked about it and was told to wait. */
+/** The purger has asked about it and must wait. */
 async function untilWaiting(nodes: NodeCluster, count: number): Promise<void> {
   await nodes.until(async () => {
     const leader = await leading(nodes);
@@ -155,7 +155,7 @@ describe('a purge', () => {
     await untilPurged(nodes, busy);
   });
 
-  it('waits anew under a new leader, whatever was reported to the old one', async () => {
+  it('waits again under a new leader, whatever was reported to the old one', async () => {
     const { nodes, store } = await start();
     const session = await open(nodes);
     await keepAlive(nodes, session.id, session.openedRevision);

@@ -66,7 +66,7 @@ async function withOneBehind(): Promise<{
   return { cluster: started, leader, behind, chunks };
 }
 
-/** Through whoever leads, until it is known to be there. */
+/** Retries on the current leader until the write is confirmed. */
 async function write(to: NodeCluster, through: SextonNode, name: string): Promise<void> {
   const requestId = randomUUID();
   const propose = (node: SextonNode) =>
@@ -117,7 +117,7 @@ describe('a snapshot whose stream breaks', () => {
     open = true;
     const node = await cluster.startNode(behind);
     await caughtUp(node, leader);
-    // A stream may break once more while the receiver starts. None begins anew, and each continues where the one before
+    // A stream may break once more while the receiver starts. None starts over, and each continues where the one before
     // it stood; the second chunk may have been on its way to the disk still when the receiver stopped.
     const after = received.slice(before).map((stream) => stream.after);
     expect([1, 2]).toContain(after[0]);
@@ -127,7 +127,7 @@ describe('a snapshot whose stream breaks', () => {
     expect(passed).toBeLessThanOrEqual(2 + chunks - (after[0] ?? 0) + after.length - 1);
   });
 
-  it('begins anew with another leader', async () => {
+  it('starts over with another leader', async () => {
     const { cluster, leader, behind } = await withOneBehind();
     let passed = 0;
     let open = false;

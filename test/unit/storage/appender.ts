@@ -1,6 +1,6 @@
 /**
  * A process to be killed: opens the directory in its argument, appends, votes, applies and compacts as
- * fast as it can, and writes a line for everything that was acknowledged, before it goes on.
+ * fast as it can, and writes a line for everything that was acknowledged, before it continues.
  */
 import { writeSync } from 'node:fs';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';

@@ -9,7 +9,7 @@ import { WriteGate } from '../../../src/storage/write-gate.js';
 import { bytes, put, text } from './node-fixture.js';
 import { OrderedStore } from './ordered-store.js';
 
-/** Each batch waits until the test lets it go. */
+/** Each batch waits until the test releases it. */
 class SlowStore extends OrderedStore {
   readonly batches: { readonly operations: readonly Operation[]; readonly go: Deferred<void> }[] = [];
 

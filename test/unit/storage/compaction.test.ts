@@ -48,7 +48,7 @@ describe('compacting the log', () => {
     await expect(storage.compactLog(6)).rejects.toThrow(/applied is 5/);
   });
 
-  test('up to the last entry leaves a log that goes on', async () => {
+  test('up to the last entry leaves a log that accepts new entries', async () => {
     const storage = await node.open();
     await append(storage, commands(1, 10, 1));
     await storage.applyBatch(10, [put('a', '1')]);
@@ -59,7 +59,7 @@ describe('compacting the log', () => {
     expect(readLog(await node.open())).toEqual(['11.2 command 11 of term 2', '12.2 command 12 of term 2']);
   });
 
-  test('removes the entries from the disk, and a restart goes on with what was interrupted', async () => {
+  test('removes the entries from the disk, and a restart resumes an interrupted removal', async () => {
     const options = nodeOptions('simulated');
     const environment = new SimulatedEnvironment();
     /** Blocks: each append makes one. */

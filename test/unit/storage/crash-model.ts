@@ -171,7 +171,7 @@ export class CrashModel {
     await view.close();
   }
 
-  /** A snapshot has everything that is applied, and says so. */
+  /** A snapshot has everything that is applied, and reports that. */
   async #send(storage: NodeStorage): Promise<void> {
     const source = await storage.openSnapshot();
     expect(source.header.meta.index).toBe(this.#applied);
@@ -235,7 +235,7 @@ export class CrashModel {
     expect((await readCatalog(storage)).sort()).toEqual(catalogAt(this.#applied, this.#history));
   }
 
-  /** After a crash and a restart. Goes on from what was found. */
+  /** After a crash and a restart. Continues from the recovered state. */
   async check(storage: NodeStorage): Promise<void> {
     const found = readLog(storage);
     const candidates = [this.#attempted, this.#acknowledged].filter((state) =>

@@ -1,6 +1,6 @@
 /**
  * Damage to any file, anywhere: the node either has everything it ever acknowledged, or refuses to
- * start with a message that helps. Never a silent loss, never a crash of its own.
+ * start with a message that helps. Never a silent loss, never an unhandled error.
  */
 import { readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

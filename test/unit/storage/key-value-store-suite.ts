@@ -140,7 +140,7 @@ export function keyValueStoreSuite(name: string, open: () => Promise<StoreUnderT
       expect(text(store.getSync(bytes('a')))).toBe('1');
     });
 
-    test('tells a rough size', async () => {
+    test('reports an approximate size', async () => {
       await store.batch([put('a', 'x'.repeat(1000))], { sync: true });
       expect(await store.approximateSizeBytes()).toBeGreaterThan(0);
     });

@@ -22,7 +22,7 @@ keyValueStoreSuite('in memory', () =>
 );
 
 describe('LevelDB', () => {
-  test('is created only where there is none, and opened only where there is one', async () => {
+  test('is created only if it does not exist, and opened only if it exists', async () => {
     const directory = await temporaryDirectory();
     const location = join(directory.path, 'db');
     await expect(openLevelStore({ directory: location, create: false })).rejects.toThrow();

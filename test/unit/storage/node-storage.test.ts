@@ -109,7 +109,7 @@ describe('the log', () => {
     expect((await reopen(storage)).hardState.commitIndex).toBe(3);
   });
 
-  test('is cut and written anew from where a new leader says', async () => {
+  test('is truncated and rewritten from the index that a new leader chooses', async () => {
     let storage = await node.open();
     await append(storage, commands(1, 10, 1));
     await append(storage, [command(6, 2), command(7, 2)], 6);

@@ -124,7 +124,7 @@ export class SimulatedEnvironment implements StorageEnvironment, DurableFiles {
       getSync: (key, snapshot) => store.getSync(key, snapshot),
       getMany: (keys, snapshot) => store.getMany(keys, snapshot),
       keys: (options) => store.keys(options),
-      // A batch is atomic; a synced one that was in flight may have taken effect all the same.
+      // A batch is atomic; a synced one that was in flight may still have taken effect.
       batch: (operations, options) =>
         this.#step(async (fraction) => {
           if (fraction === 1) await store.batch(operations, options);

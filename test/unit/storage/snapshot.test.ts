@@ -60,7 +60,7 @@ describe('a snapshot', () => {
     const source = await storage.openSnapshot();
     expect(source.header.meta).toMatchObject({ index: 40, term: 2 });
     expect(source.header.meta.configuration.learners).toEqual([member(5)]);
-    // The chain goes on from there: the same entries make the same chain on the other side.
+    // The chain continues from there: the same entries make the same chain on the other side.
     await receive(await follower.open(), source);
     await source.close();
   });
@@ -95,7 +95,7 @@ describe('a snapshot', () => {
 });
 
 describe('installing a snapshot', () => {
-  test('replaces catalog, log and configuration at once, and the log goes on from there', async () => {
+  test('replaces catalog, log and configuration at once, and the log continues from there', async () => {
     const source = await (await filled(20)).openSnapshot();
     const receiver = await follower.open();
     await receiver.appendLog({
@@ -219,7 +219,7 @@ describe('a snapshot that is interrupted', () => {
   };
 
   test.each(['stays up', 'is restarted'])(
-    'after each of its chunks goes on there: the node %s',
+    'after each of its chunks resumes there: the node %s',
     async (what) => {
       const storage = await filled(3000, 300);
       const source = await storage.openSnapshot();
@@ -258,7 +258,7 @@ describe('a snapshot that is interrupted', () => {
     },
   );
 
-  test('cannot go on from another source, nor from other chunks', async () => {
+  test('cannot resume from another source or from other chunks', async () => {
     const storage = await filled(2000, 300);
     const source = await storage.openSnapshot();
     const chunks = await chunksOf(source);

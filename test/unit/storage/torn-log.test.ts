@@ -34,7 +34,7 @@ async function editLog(edit: (bytes: Buffer, offsets: readonly number[]) => Buff
   return path;
 }
 
-/** Ten acknowledged entries in a table, then seven applied ones, each a batch of its own that was never synced. */
+/** Ten acknowledged entries in a table, then seven applied ones, each in a separate batch that was never synced. */
 async function live(): Promise<void> {
   await acknowledge(10);
   const storage = await node.open();
@@ -42,7 +42,7 @@ async function live(): Promise<void> {
   await storage.close();
 }
 
-/** Entries, each in a record of its own. */
+/** Entries, each in a separate record. */
 async function acknowledge(count: number): Promise<void> {
   const storage = await node.open();
   for (let index = 1; index <= count; index++) await append(storage, commands(index, 1, 1));
@@ -88,7 +88,7 @@ describe('after the last acknowledged entry', () => {
   });
 
   test('a damaged record ends the history, though sound ones follow', async () => {
-    // LevelDB alone would drop what is left of the block, or leave a hole and go on behind it.
+    // LevelDB alone would drop what is left of the block, or leave a hole and continue after it.
     await editLog((bytes, offsets) => flip(bytes, (offsets.at(-4) ?? 0) + 10));
     await expectApplied(3);
   });
@@ -117,7 +117,7 @@ describe('before the last acknowledged entry', () => {
     expect(await readdir(node.path)).toEqual(['db', 'identity', 'journal-0', 'journal-1']);
   });
 
-  test('a record that the database has and the journal has lost is no damage', async () => {
+  test('a record that the database has and the journal has lost does not count as damage', async () => {
     // Written, not synced, and read at the next start: then the power fails.
     await acknowledge(2);
     const journal = join(node.path, 'journal-0');
@@ -141,7 +141,7 @@ describe('before the last acknowledged entry', () => {
     });
   });
 
-  test('what the journal has let go is damage, named, and stays so; what was cut is kept', async () => {
+  test('data that the journal has released is reported as permanent damage; the truncated part is kept', async () => {
     // More records than both segments hold: the first ones are overwritten.
     await acknowledge(30);
     let offset = 0;

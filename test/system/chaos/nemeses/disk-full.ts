@@ -1,5 +1,5 @@
 /**
- * A disk without room. A write that fails ends the process with a status of its own (S5); with room again it
+ * A disk without room. A write that fails ends the process with a specific status (S5); with room again it
  * comes back as it was. On a small file system where one can be mounted, else by a limit on the size of files.
  */
 import { readdir, stat } from 'node:fs/promises';

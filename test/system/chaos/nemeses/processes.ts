@@ -1,4 +1,4 @@
-/** Processes that die, stand still, or are told to stop. */
+/** Processes that are killed, paused, or asked to stop. */
 import { pause } from '../cluster.js';
 import { describeNode, pickVictim, type Nemesis } from './arena.js';
 

@@ -27,7 +27,7 @@ describe('the first election', () => {
     expect(campaigns({})).toEqual([4, 8, 12, 16]);
   });
 
-  it.each([{ leader: 2 }, { term: 4 }])('is over for good once the member has seen %o', (seen) => {
+  it.each([{ leader: 2 }, { term: 4 }])('ends permanently once the member has seen %o', (seen) => {
     expect(campaigns(seen)).toEqual([4]);
   });
 });

@@ -134,7 +134,7 @@ describe('Proposals', () => {
     expect(await reasonOf(outcome)).toBe('OUTCOME_UNKNOWN');
   });
 
-  it('says OUTCOME_UNKNOWN to what was forwarded to a leader that is no more', async () => {
+  it('returns OUTCOME_UNKNOWN for proposals that were forwarded to a former leader', async () => {
     const { proposals, sent } = setUp();
     const outcome = proposals.submit(COMMAND, FOLLOWER, TIMEOUT);
     expect(sent.map(({ to, item }) => `${item.kind} to ${to}`)).toEqual(['proposal to 2']);
@@ -158,7 +158,7 @@ describe('Proposals', () => {
     await first;
   });
 
-  it('gives a repeated request the answer of the entry that is in the log, and no entry of its own', async () => {
+  it('gives a repeated request the answer of the entry that is in the log, and appends no new entry', async () => {
     const { proposals, append, apply } = setUp();
     const request = { ...COMMAND, requestId: 'again' };
     const first = proposals.submit(request, LEADER, TIMEOUT);

@@ -142,7 +142,7 @@ describe('a stream that a node has taken up again', () => {
     expect(barrier.takenUpBy(10)).toBe(1);
   });
 
-  it('is freed when the last session that named it does not any more, or ends', () => {
+  it('is freed when the last session that named it stops naming it, or ends', () => {
     const barrier = covered();
     barrier.set(session(10, 'a'), 100, [named(1), named(2)]);
     barrier.set(session(20, 'b'), 100, [named(1)]);
@@ -232,7 +232,7 @@ interface NaiveSession {
   names: readonly number[];
 }
 
-/** The sentence itself, over all sessions, for each question anew. */
+/** Evaluates the rule directly over all sessions for each query. */
 class Naive {
   readonly sessions = new Map<number, NaiveSession>();
   /** Incarnations are drain revisions here. */

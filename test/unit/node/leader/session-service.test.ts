@@ -219,7 +219,7 @@ describe('a purge', () => {
     expect([world.stateOf(id), world.freed]).toEqual(['gone', ['app']]);
   });
 
-  it('waits anew for each session when another leader takes over', async () => {
+  it('waits again for each session when another leader takes over', async () => {
     await start();
     const id = world.open();
     const dead = world.draining('app');
@@ -313,7 +313,7 @@ describe('a lease', () => {
     expect(world.stateOf(id)).toBe('gone');
   });
 
-  it('does not settle before committed time says so, and asks without flooding the log', async () => {
+  it('does not settle before committed time allows it, and asks without flooding the log', async () => {
     await start();
     const id = world.open();
     await world.clock.advance(TTL_MS * 1.1 + 500);
@@ -324,7 +324,7 @@ describe('a lease', () => {
     expect([world.stateOf(id), world.proposed.length]).toEqual(['gone', 2]);
   });
 
-  it('is granted anew by a leader that takes over', async () => {
+  it('is granted again by a leader that takes over', async () => {
     await start();
     const id = world.open();
     await world.clock.advance(TTL_MS - 1000);
@@ -379,7 +379,7 @@ describe('a lease', () => {
     expect(await answer).toBe('SESSION_EXPIRED');
   });
 
-  it('ends with its leader for whoever waits', async () => {
+  it('ends with its leader for all waiting callers', async () => {
     await start();
     const id = world.open();
     const answer = world.service.keepAlive(report(id, id));
@@ -413,7 +413,7 @@ describe('a report', () => {
     expect(world.service.list()).toMatchObject([{ drainedRevision: index + 1 }]);
   });
 
-  it('of a session that nobody knows is refused for good, unless it may only not be applied yet', async () => {
+  it('of a session that nobody knows is refused permanently, unless it may only not be applied yet', async () => {
     await start();
     const id = world.open();
     expect(await world.reasonOf(id + 1, id + 1)).toBe('SESSION_EXPIRED');

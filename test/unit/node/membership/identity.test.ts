@@ -81,7 +81,7 @@ describe('a peer', () => {
     }
   });
 
-  it('may ask whoever is there, and is judged by the rest', async () => {
+  it('may ask any member, and is judged by the rest', async () => {
     expect(await judged(peer(4, { to: 0, initialized: false }), three)).toBe('let in');
     expect(await judged(peer(2, { to: 0, directoryId: directory(9) }), three)).toBe('DIRECTORY_MISMATCH');
   });
@@ -131,7 +131,7 @@ describe('a peer', () => {
     expect(await judged(peer(2), three, restored)).toBe('let in');
   });
 
-  it('is recorded in the first start, the first directory for good; in no other time', async () => {
+  it('is recorded only during the first start, and the first directory is kept permanently', async () => {
     const first = storage();
     expect(await judged(peer(2), { kind: 'firstStart' }, first)).toBe('let in');
     expect(await judged(peer(2, { directoryId: directory(9) }), { kind: 'firstStart' }, first)).toBe(

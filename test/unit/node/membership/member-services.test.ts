@@ -80,7 +80,7 @@ function services(configuration: Configuration, initialMembers = [1, 2, 3].map(m
 const at = (...ids: readonly number[]): string => ids.map((id) => `${id}@node-${id}:7400`).join(' ');
 
 describe('links', () => {
-  it('go to members in force, and to removed ones until that is committed: their leader must hear of it', async () => {
+  it('go to members in force, and to removed ones until that is committed: their leader must be notified', async () => {
     const { node, tick } = services(configurationOf([1, 4, 5]), []);
     expect(await tick()).toBe(at(4, 5));
     const removal = configurationEntry(1, { ...configurationOf([1, 5, 6]) });
@@ -162,7 +162,7 @@ describe('links', () => {
     const first = configurationEntry(2, configurationOf([2, 4], [1]));
     node.receive(appendRequest({ from: 5, entries: [entry(1, 1), first], commitIndex: 2 }));
     node.settle();
-    // It cannot tell yet whether 5 is to come or was passed over.
+    // It does not know yet whether 5 will be added or was skipped.
     expect(await tick()).toBe(at(2, 4, 5));
   });
 });

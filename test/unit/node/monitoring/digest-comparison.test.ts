@@ -41,7 +41,7 @@ describe('DigestHistory', () => {
     expect(indexes).toEqual([4, 5, 6, 7, 7 + 3 / DIGEST_CHECKPOINT_ENTRIES]);
   });
 
-  it('begins anew when a snapshot takes the place of the state', () => {
+  it('starts over when a snapshot takes the place of the state', () => {
     const kept = history(10);
     kept.reset({ index: 50, digest: digest('x') });
     expect(kept.at(10)).toBeUndefined();
@@ -52,7 +52,7 @@ describe('DigestHistory', () => {
 describe('DigestComparison', () => {
   const report = (index: number, suffix = '') => ({ index, digest: digest(`${index}${suffix}`) });
 
-  it('takes neither silence nor an index that it does not know for agreement', () => {
+  it('does not treat silence or an unknown index as agreement', () => {
     const comparison = new DigestComparison(1, history(10));
     expect(comparison.compare(2, report(11), VOTERS)).toEqual({ kind: 'notComparable' });
     expect(comparison.compare(2, report(11, 'bad'), VOTERS)).toEqual({ kind: 'notComparable' });

@@ -176,7 +176,7 @@ describe('clocks of members', () => {
     const cluster = new Cluster({ 1: 0, 2: 0 });
     cluster.run(2 * INTERVAL_MS);
     cluster.start(1, 0, 8);
-    // What 2 sends now still answers the old 1, whose numbers the new one has never given out.
+    // What 2 sends now still answers the old 1, whose numbers the new one has never issued.
     cluster.delayMs = (from) => (from === 1 ? undefined : 1);
     cluster.run(3 * INTERVAL_MS);
     expect(cluster.at(1).clockOf(2)).toBeUndefined();
@@ -298,7 +298,7 @@ describe('the time', () => {
     expect(cluster.at(1).aheadOfMonotonicMs(3)).toBeCloseTo(wallLessMonotonicMs + 4_000, -1);
   });
 
-  it('is measured anew when a clock was set', () => {
+  it('is measured again when a clock was set', () => {
     const cluster = new Cluster({ 1: 0, 2: 0, 3: 0 });
     cluster.run(5 * INTERVAL_MS);
     cluster.at(1).measureAgain();
@@ -320,7 +320,7 @@ describe('the lowest feature level', () => {
     expect(reports.lowestLevel).toBe(0);
   });
 
-  it('stays known of a member that is silent, but is not current any more', () => {
+  it('is kept for a silent member, but is no longer current', () => {
     const cluster = new Cluster({ 1: 0, 2: 0, 3: 0 });
     const reports = cluster.at(1);
     cluster.run(2 * INTERVAL_MS);

@@ -62,7 +62,7 @@ describe('a page of streams', () => {
       'b ACTIVE',
       'c ACTIVE',
     ]);
-    // The cluster may have added entries of its own in between.
+    // The cluster may have added internal entries in between.
     expect(page.revision).toBeGreaterThanOrEqual(revision);
     expect(page.revision).toBeLessThan(removedAt);
   });
@@ -124,7 +124,7 @@ describe('a page of streams', () => {
 
   it('has a revision that a watch can start from, also long after the last change', async () => {
     await create('a');
-    // Refused entries change nothing, and push old events out of what is kept all the same.
+    // Refused entries change nothing, but still push old events out of the history.
     await expect(create('a')).rejects.toMatchObject({ reason: 'STREAM_EXISTS' });
     const appliedBefore = node.cluster.appliedIndex();
     const page = await node.streams.listStreams(ALL, 'linearizable', call());

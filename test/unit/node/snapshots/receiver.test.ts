@@ -153,7 +153,7 @@ describe('a stream', () => {
     expect((await readCatalog(storage)).length).toBe(RECORDS);
   });
 
-  it('that breaks begins anew when it comes from the first chunk', async () => {
+  it('that breaks starts over when it comes from the first chunk', async () => {
     await expect(receiver.receive(snapshot(stream(0, 2, 'break')))).rejects.toThrow();
     await receiver.receive(snapshot(stream(0, 99, 'done')));
     expect((await readCatalog(storage)).length).toBe(RECORDS);
@@ -251,7 +251,7 @@ describe('a part that nobody continues', () => {
     expect(held().chunks).toBe(0);
   });
 
-  it('ends with the node: nothing is received any more', async () => {
+  it('ends with the node: nothing more is received', async () => {
     const receiving = expect(receiver.receive(snapshot(stream(0, 1, 'hang')))).rejects.toMatchObject({
       reason: 'NODE_STOPPING',
     });

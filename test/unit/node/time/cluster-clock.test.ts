@@ -45,7 +45,7 @@ describe('the clock of the cluster', () => {
     expect(clock.stampMs()).toBeUndefined();
     others[2] = 40;
     expect(clock.stampMs()).toBe(trueMs());
-    // Nothing but what was known before tells which one of the two is wrong now.
+    // Only the earlier measurements show which of the two is wrong now.
     machine.wallOffsetMs = 2 * HOUR_MS;
     expect(clock.stampMs()).toBe(trueMs() + 40);
     machine.wallOffsetMs = 0;

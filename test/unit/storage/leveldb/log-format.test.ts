@@ -23,7 +23,7 @@ describe('scanLog', () => {
     expect(scanLog(log)).toMatchObject({ records: [{ offset: 0 }], end: { kind: 'clean' } });
   });
 
-  test('takes a log cut anywhere for clean or incomplete, with every whole record before the cut', () => {
+  test('classifies a log truncated anywhere as clean or incomplete, with every whole record before the cut', () => {
     const log = writeLog(payloads);
     const ends = scanLog(log).records.map(({ offset }) => offset);
     for (let length = 0; length < log.length; length += 997) {

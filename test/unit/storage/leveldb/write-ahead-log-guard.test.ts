@@ -46,7 +46,7 @@ test('syncs every older log once, as soon as there is a newer one', async () => 
 test('does not trust a time stamp that a second change could bear', async () => {
   await add('000005.log');
   await guard.syncOlderLogs();
-  // Within the same tick of the file system's clock, as far as the guard can tell.
+  // Within the same tick of the file system's clock, from the guard's point of view.
   const now = new Date();
   await utimes(directory.path, now, now);
   await guard.syncOlderLogs();

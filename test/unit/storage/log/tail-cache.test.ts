@@ -32,7 +32,7 @@ describe('TailCache', () => {
     }
   });
 
-  test('is cut at either end, down to nothing, and goes on anywhere after that', () => {
+  test('can be truncated at either end until it is empty, and then continues at any index', () => {
     const cache = new TailCache(1_000_000);
     for (let index = 1; index <= 10; index++) cache.push(item(index));
     cache.truncateFrom(8);
@@ -58,7 +58,7 @@ describe('TailCache', () => {
 describe('TermRuns', () => {
   const termOf = (index: number): number => 1 + Math.floor(index / 10) * 2;
 
-  test('tells the term of every entry, whatever was cut', () => {
+  test('returns the term of every entry after any truncation', () => {
     const runs = new TermRuns();
     for (let index = 1; index <= 100; index++) runs.push(index, termOf(index));
     for (let index = 1; index <= 100; index++) expect(runs.termAt(index)).toBe(termOf(index));
