@@ -1,5 +1,5 @@
 /**
- * A network of real interfaces: each node in a network namespace of its own, all on one bridge that the
+ * A network of real interfaces: each node in its own network namespace, all on one bridge that the
  * clients reach too. Wants root and `ip` (Debian: iproute2); slow links want `tc` of the same package.
  *
  * A link is slow by a queue that delays, or where the kernel has none, by one that lets little through.
@@ -24,7 +24,7 @@ export async function whyNoNamespaces(): Promise<string | undefined> {
     await mustRun('ip', ['netns', 'add', probe]);
     await mustRun('ip', ['netns', 'delete', probe]);
     const bridge = await run('ip', ['link', 'add', probe, 'type', 'bridge']);
-    if (bridge.status !== 0) return `no bridges here: ${bridge.stderr.trim()}`;
+    if (bridge.code !== 0) return `no bridges here: ${bridge.stderr.trim()}`;
     await mustRun('ip', ['link', 'delete', probe]);
     return undefined;
   } catch (error) {
@@ -34,7 +34,7 @@ export async function whyNoNamespaces(): Promise<string | undefined> {
 
 async function runs(command: string, args: readonly string[]): Promise<boolean> {
   try {
-    return (await run(command, args)).status === 0;
+    return (await run(command, args)).code === 0;
   } catch {
     // There is no such program.
     return false;
@@ -82,7 +82,7 @@ export class NamespaceNetwork implements Network {
   }
 
   processOf(): void {
-    // Addresses tell the nodes apart.
+    // Addresses identify the nodes.
   }
 
   async setLink(from: Party, to: Party, rule: LinkRule): Promise<void> {
