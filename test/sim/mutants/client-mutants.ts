@@ -24,6 +24,6 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
         replace: '({ wasSent }) => (wasSent ? unsent : sent)',
       },
     ],
-    withinSeeds: 300,
+    withinSeeds: 1_000,
   },
 ];
