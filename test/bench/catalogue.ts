@@ -5,7 +5,7 @@ import { DISTURBED_WRITE_BENCHES } from './benches/disturbed-writes.js';
 import { gatewayBench } from './benches/gateway.js';
 import { idleBench } from './benches/idle.js';
 import { LEADER_LOSS_BENCHES } from './benches/leader-loss.js';
-import { listBench, memoryBench, restartBench } from './benches/many-records.js';
+import { largeBench, listBench, memoryBench, restartBench } from './benches/many-records.js';
 import { sessionsBench } from './benches/sessions.js';
 import type { Bench } from './suite/bench.js';
 
@@ -21,6 +21,7 @@ export const BENCHES: readonly Bench[] = [
   listBench('list-8', 8),
   restartBench(),
   memoryBench(),
+  largeBench,
   idleBench,
   ...DISTURBED_WRITE_BENCHES,
   sessionsBench,

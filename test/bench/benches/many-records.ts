@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Load } from '../load/load.js';
 import { keyOf } from '../load/work.js';
-import type { Bench, Context, Figures } from '../suite/bench.js';
+import type { Bench, Contestant, Context, Figures, Measure } from '../suite/bench.js';
 import { Cleanup } from '../suite/cleanup.js';
 import { longestSilenceMsDuring } from '../suite/longest-silence.js';
 import { cpuSecondsDuring, peakMiBDuring, residentMiB } from '../suite/processes.js';
@@ -51,37 +51,46 @@ export function listBench(name: string, readers: number, records = RECORDS): Ben
       return contestantsOf(sides, async ({ system }) => {
         // The memory that the writes needed must not hide what the list needs.
         await restart(system);
-        const node = await system.leader();
-        const pid = node.pid ?? 0;
-        const load = new Load(context, { ...system.target, endpoints: [node.endpoint] });
-        await load.ready;
-        try {
-          const beforeMiB = residentMiB(pid);
-          const figures: Record<string, number | undefined> = {};
-          const list = async (): Promise<void> => {
-            const startedMs = performance.now();
-            const { result, cpuSeconds } = await cpuSecondsDuring([pid], () =>
-              load.complete({ kind: 'list', readers }),
-            );
-            const { done } = result;
-            if (done !== count * readers)
-              throw new Error(`${system.name} listed ${done} records instead of ${count * readers}`);
-            figures['rate'] = (done * 1_000) / (performance.now() - startedMs);
-            if (cpuSeconds !== undefined) figures['nodeCpuUs'] = (cpuSeconds * 1e6) / done;
-            figures['clientCpuUs'] = (result.cpuSeconds * 1e6) / done;
-          };
-          const peakMiB = await peakMiBDuring([pid], async () => {
-            figures['silenceMs'] = await longestSilenceMsDuring(node.pingUrl, async () => {
-              figures['clientMiB'] = await peakMiBDuring([load.pid], list);
-            });
-          });
-          return { ...figures, beforeMiB, peakMiB };
-        } finally {
-          load.end();
-        }
+        return measureList(context, system, count, readers);
       });
     },
   };
+}
+
+async function measureList(
+  context: Context,
+  system: System,
+  count: number,
+  readers: number,
+): Promise<Figures> {
+  const node = await system.leader();
+  const pid = node.pid ?? 0;
+  const load = new Load(context, { ...system.target, endpoints: [node.endpoint] });
+  await load.ready;
+  try {
+    const beforeMiB = residentMiB(pid);
+    const figures: Record<string, number | undefined> = {};
+    const list = async (): Promise<void> => {
+      const startedMs = performance.now();
+      const { result, cpuSeconds } = await cpuSecondsDuring([pid], () =>
+        load.complete({ kind: 'list', readers }),
+      );
+      const { done } = result;
+      if (done !== count * readers)
+        throw new Error(`${system.name} listed ${done} records instead of ${count * readers}`);
+      figures['rate'] = (done * 1_000) / (performance.now() - startedMs);
+      if (cpuSeconds !== undefined) figures['nodeCpuUs'] = (cpuSeconds * 1e6) / done;
+      figures['clientCpuUs'] = (result.cpuSeconds * 1e6) / done;
+    };
+    const peakMiB = await peakMiBDuring([pid], async () => {
+      figures['silenceMs'] = await longestSilenceMsDuring(node.pingUrl, async () => {
+        figures['clientMiB'] = await peakMiBDuring([load.pid], list);
+      });
+    });
+    return { ...figures, beforeMiB, peakMiB };
+  } finally {
+    load.end();
+  }
 }
 
 export function restartBench(records = RECORDS): Bench {
@@ -98,50 +107,76 @@ export function restartBench(records = RECORDS): Bench {
       const sides = await startSides(context);
       const prefixes = new Map<System, string>();
       for (const side of sides) prefixes.set(side.system, await fill(context, side, context.scaled(records)));
-      return contestantsOf(sides, async ({ system }) => {
-        const key = keyOf(prefixes.get(system) ?? '', 0);
-        const readAfter = async (end: (system: System) => Promise<void>): Promise<number> => {
-          await end(system);
-          const load = new Load(context, system.target);
-          await load.ready;
-          try {
-            const startedMs = performance.now();
-            startAll(system);
-            await load.complete({ kind: 'first-read', key });
-            return performance.now() - startedMs;
-          } finally {
-            load.end();
-          }
-        };
-        const stoppedMs = await readAfter(stopAll);
-        await system.caughtUp();
-        const killedMs = await readAfter(killAll);
-        await system.caughtUp();
-        return { stoppedMs, killedMs };
-      });
+      return contestantsOf(sides, ({ system }) =>
+        measureRestarts(context, system, keyOf(prefixes.get(system) ?? '', 0)),
+      );
     },
   };
 }
+
+async function measureRestarts(context: Context, system: System, key: string): Promise<Figures> {
+  const readAfter = async (end: (system: System) => Promise<void>): Promise<number> => {
+    await end(system);
+    const load = new Load(context, system.target);
+    await load.ready;
+    try {
+      const startedMs = performance.now();
+      startAll(system);
+      await load.complete({ kind: 'first-read', key });
+      return performance.now() - startedMs;
+    } finally {
+      load.end();
+    }
+  };
+  const stoppedMs = await readAfter(stopAll);
+  await system.caughtUp();
+  const killedMs = await readAfter(killAll);
+  await system.caughtUp();
+  return { stoppedMs, killedMs };
+}
+
+const MEMORY_MEASURES: readonly Measure[] = [
+  { key: 'createdPerSecond', label: 'created per second', better: 'higher' },
+  { key: 'whileMiB', label: 'highest while they are created, MiB', better: 'lower' },
+  { key: 'afterMiB', label: 'after a restart, MiB', better: 'lower' },
+];
 
 export function memoryBench(records = RECORDS): Bench {
   return {
     name: 'memory',
     summary: `memory of the largest node while ${records.toLocaleString('en-US')} streams (x --scale) are created, and after a restart`,
-    measures: [
-      { key: 'createdPerSecond', label: 'created per second', better: 'higher' },
-      { key: 'whileMiB', label: 'highest while they are created, MiB', better: 'lower' },
-      { key: 'afterMiB', label: 'after a restart, MiB', better: 'lower' },
-    ],
+    measures: MEMORY_MEASURES,
     rounds: 3,
     usesEtcd: true,
-    open: (context) =>
-      Promise.resolve(
-        starters(context).map((starter) => ({
-          name: starter.name,
-          round: () => fillNewCluster(context, starter, records),
-        })),
-      ),
+    open: (context) => newClusters(context, records),
   };
+}
+
+/** Creating a million streams takes minutes, so this does it once for all measurements. */
+export const largeBench: Bench = {
+  name: 'large',
+  summary: `${RECORDS.toLocaleString('en-US')} streams (x --scale) are created once: memory, stalls, restarts, and a list`,
+  measures: [
+    ...MEMORY_MEASURES,
+    { key: 'fillSilenceMs', label: 'longest stall while they are created, ms', better: 'lower' },
+    { key: 'stoppedMs', label: 'restart after SIGTERM, ms', better: 'lower' },
+    { key: 'killedMs', label: 'restart after SIGKILL, ms', better: 'lower' },
+    { key: 'rate', label: 'listed per second', better: 'higher' },
+    { key: 'peakMiB', label: 'highest during the list, MiB', better: 'lower' },
+    { key: 'silenceMs', label: 'longest stall during the list, ms', better: 'lower' },
+  ],
+  rounds: 1,
+  usesEtcd: true,
+  open: (context) => newClusters(context, RECORDS),
+};
+
+function newClusters(context: Context, records: number): Promise<Contestant[]> {
+  return Promise.resolve(
+    starters(context).map((starter) => ({
+      name: starter.name,
+      round: () => fillNewCluster(context, starter, records),
+    })),
+  );
 }
 
 /** Each round has new clusters: memory depends on everything that a node has done before. */
@@ -156,14 +191,20 @@ async function fillNewCluster(context: Context, starter: Starter, records: numbe
     const load = new Load(own, system.target);
     const startedMs = performance.now();
     const count = context.scaled(records);
+    const { pingUrl } = await system.leader();
+    let prefix = '';
+    let fillSilenceMs = 0;
     const whileMiB = await peakMiBDuring(pidsOf(system), async () => {
-      await fill(context, { system, load }, count);
+      fillSilenceMs = await longestSilenceMsDuring(pingUrl, async () => {
+        prefix = await fill(context, { system, load }, count);
+      });
     });
     const createdPerSecond = (count * 1_000) / (performance.now() - startedMs);
-    await restart(system);
+    const restarts = await measureRestarts(own, system, keyOf(prefix, 0));
     const memory = pidsOf(system).map((pid) => residentMiB(pid) ?? NaN);
     const afterMiB = memory.some(Number.isNaN) ? undefined : Math.max(...memory);
-    return { createdPerSecond, whileMiB, afterMiB };
+    const list = await measureList(own, system, count, 1);
+    return { createdPerSecond, whileMiB, afterMiB, fillSilenceMs, ...restarts, ...list };
   } finally {
     await cleanup.run();
   }
