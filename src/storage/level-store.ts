@@ -189,7 +189,7 @@ export class LevelStore implements KeyValueStore {
         const chunk = await iterator.nextv(Math.min(CHUNK_ENTRIES, left));
         if (chunk.length === 0) return;
         left -= chunk.length;
-        yield* chunk as [Uint8Array, Uint8Array][];
+        yield* chunk;
       }
     } finally {
       await iterator.close();

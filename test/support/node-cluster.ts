@@ -65,6 +65,8 @@ export class NodeCluster {
       initialMembers: members,
       tickMs: 10,
       electionTicks: 200,
+      // Tests choose their leader with `campaign`, which skips the pre-vote and could split the votes with another candidate.
+      campaignsAtStart: false,
       ...this.#settings,
       ...overrides,
     });
