@@ -6,6 +6,9 @@
  * Each node durably stores the first directory id that it receives for each member. It initialises its own directory when
  * every initial member has answered with the same complete map. Two nodes therefore never start with different maps,
  * whichever disks are wiped in between. At worst the first start stops with an error that names the directory to empty.
+ *
+ * A member can miss the moment at which all were reachable, while the others begin. If one of those is initialised with the same map,
+ * then all have agreed on it. After a wait, that is enough: the cluster may need this member for a majority (seed 9004386).
  */
 import { createHash } from 'node:crypto';
 import { clusterUidWrite } from '../../catalog/cluster-uid.js';
@@ -23,6 +26,11 @@ import type { HandshakeInfo, HandshakeRefusal, Transport } from '../../transport
 const ASK_AGAIN_MS = 200;
 /** How often a waiting start logs the members that it waits for. */
 const REMIND_MS = 10_000;
+/** How long a start insists on an answer of every member. Each answer can reveal a wrong address or setting. */
+const INSIST_MS = 10_000;
+
+/** `agrees`: the member has a complete map that equals ours. `initialized`: it has also begun with that map. */
+type Agreement = 'unknown' | 'agrees' | 'initialized';
 
 export interface BootstrapDeps {
   readonly storage: NodeStorage;
@@ -68,11 +76,12 @@ export async function bootstrap(deps: BootstrapDeps): Promise<void> {
   if (storage.membership.initialized) return;
   const self = storage.identity.memberId;
   let remindAtMs = clock.monotonicMs() + REMIND_MS;
+  const insistUntilMs = clock.monotonicMs() + INSIST_MS;
   for (;;) {
     const others = members.filter((member) => member.id !== self);
-    const agreed = await Promise.all(others.map((member) => agreesWith(deps, member)));
-    const missing = others.filter((_, at) => !agreed[at]);
-    if (missing.length === 0) {
+    const answers = await Promise.all(others.map((member) => agreementOf(deps, member)));
+    const missing = others.filter((_, at) => answers[at] === 'unknown');
+    if (missing.length === 0 || (answers.includes('initialized') && clock.monotonicMs() >= insistUntilMs)) {
       const directories = storage.membership.knownDirectories;
       const voters = members.map((member) => ({ ...member, directoryId: directories.get(member.id) ?? '' }));
       const catalogWrites =
@@ -101,14 +110,13 @@ function uidOf(directories: ReadonlyMap<MemberId, string>): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 32);
 }
 
-/** True if the member has answered with a complete map that equals ours. */
-async function agreesWith(deps: BootstrapDeps, member: Member): Promise<boolean> {
+async function agreementOf(deps: BootstrapDeps, member: Member): Promise<Agreement> {
   const { storage, members, logger, owner } = deps;
   const { identity } = storage;
   const outcome = await deps.transport.handshake(member, handshakeInfo(storage, member.id));
   if (outcome.kind === 'unreachable') {
     logger.debug({ member: member.id, cause: outcome.message }, 'first start: no answer yet');
-    return false;
+    return 'unknown';
   }
   if (outcome.kind === 'refused') {
     if (outcome.refusal === 'WRONG_MEMBER') await askWhoeverIsThere(deps, member);
@@ -119,10 +127,12 @@ async function agreesWith(deps: BootstrapDeps, member: Member): Promise<boolean>
   const refusal = await judgePeer(storage, info, { kind: 'firstStart' });
   if (refusal !== undefined) throw refusalToStart(refusal.refusal, member, refusal.message, owner);
   const ours = storage.membership.knownDirectories;
-  return members.every((each) => {
+  const agrees = members.every((each) => {
     const id = ours.get(each.id);
     return id !== undefined && info.knownDirectories.get(each.id) === id;
   });
+  if (!agrees) return 'unknown';
+  return info.initialized ? 'initialized' : 'agrees';
 }
 
 /**
