@@ -163,7 +163,8 @@ describe('member promote and remove', () => {
     });
     expect((await ask(node, 'promote', '4')).status).toBe(0);
     expect(tries).toBe(3);
-    node.on('PromoteMember', () => refuse('LEARNER_NOT_READY', { retryAfterMs: 500 }));
+    // The wait is longer than the timeout (T5). A try just before the deadline could end without an answer.
+    node.on('PromoteMember', () => refuse('LEARNER_NOT_READY', { retryAfterMs: 3_500 }));
     const { status, stderr } = await ask(node, 'promote', '4', '--timeout=3s');
     expect([status, stderr]).toEqual([
       4,

@@ -116,7 +116,10 @@ class World {
         if (each.kind === 'lose') this.plan.withdrawn(ask, this.nowMs);
         else {
           this.plan.failed(ask, this.nowMs);
-          this.notBeforeMs.set(ask.tombstone.prefix, this.nowMs + BACKOFF.initialMs / 2);
+          const { prefix, incarnation } = ask.tombstone;
+          // F3: a failure for an earlier life does not delay the next one.
+          if (this.facts.get(prefix)?.incarnation === incarnation)
+            this.notBeforeMs.set(prefix, this.nowMs + BACKOFF.initialMs / 2);
         }
         return;
       }
