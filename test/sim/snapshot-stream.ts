@@ -83,6 +83,8 @@ export class SnapshotStream {
         from.scope.enter(() => {
           this.#matchIndex = matchIndex;
           this.#answerWaiter?.resolve(matchIndex);
+          // A receiver that declines answers without reading. As in gRPC, the answer ends the call.
+          this.#sendWaiter?.resolve();
         });
       },
       () => this.breakOff('connection lost'),
@@ -106,6 +108,7 @@ export class SnapshotStream {
 
   #carry(piece: Uint8Array | 'end'): Promise<void> {
     const { network, from, to } = this.#deps;
+    if (this.#matchIndex !== undefined) return Promise.resolve();
     return new Promise((resolve, reject) => {
       if (this.#broken !== undefined) {
         reject(this.#broken);
