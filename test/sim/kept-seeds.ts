@@ -13,7 +13,7 @@ const BEFORE_EARLY_CAMPAIGNS = {
 };
 
 /** Seeds without a Parseable that have found a bug in the product or the simulator. Every run includes them. README.md lists the bugs. */
-export const KEPT_SEEDS: readonly number[] = [...BEFORE_EARLY_CAMPAIGNS.plain, 9004386];
+export const KEPT_SEEDS: readonly number[] = [...BEFORE_EARLY_CAMPAIGNS.plain, 9004386, 9008601, 9012234];
 
 /** The same for worlds with a Parseable. */
 export const KEPT_PARSEABLE_SEEDS: readonly number[] = [...BEFORE_EARLY_CAMPAIGNS.parseable];

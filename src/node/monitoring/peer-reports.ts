@@ -151,7 +151,10 @@ export class PeerReports implements ClockReadings {
     for (const [witness, { report }] of this.#peers) {
       const received = report?.report.heard.find((heard) => heard.member === member)?.clock;
       const measured = this.#bestOf(witness);
-      if (received === undefined || measured === undefined) continue;
+      if (report === undefined || received === undefined || measured === undefined) continue;
+      // The error of the witness's clock cancels out only if the clock was not set between our measurement and its report.
+      const movedMs = Math.abs(report.report.wallMs - report.atMs - measured.aheadMs);
+      if (movedMs > CLOCK_SET_MS + 2 * measured.errorMs) continue;
       if (received.errorMs + measured.errorMs <= TIME_ERROR_MS_MAX)
         return measured.aheadMs + received.offsetMs;
     }
@@ -286,6 +289,18 @@ export class PeerReports implements ClockReadings {
     return best;
   }
 
+  /**
+   * False if our own wall clock was set since the member was measured. A receiver would add the old offset to our new time. One wrong
+   * clock would then count as two, and decide the median (seed 9008601).
+   */
+  #isOffsetCurrent(member: MemberId): boolean {
+    const { clock } = this.#deps;
+    const best = this.#bestOf(member);
+    if (best === undefined) return false;
+    const offsetNowMs = best.aheadMs + clock.monotonicMs() - clock.wallMs();
+    return Math.abs(offsetNowMs - best.offsetMs) <= CLOCK_SET_MS;
+  }
+
   #sendAll(members: readonly MemberId[]): void {
     for (const id of members) {
       const peer = this.#peers.get(id);
@@ -306,7 +321,7 @@ export class PeerReports implements ClockReadings {
     }
     const received = this.#peers.get(to)?.report;
     const heard = [...this.#peers].slice(0, HEARD_MAX).map(([member, { heardAtMs }]) => {
-      const measured = this.clockOf(member);
+      const measured = this.#isOffsetCurrent(member) ? this.clockOf(member) : undefined;
       return { member, agoMs: nowMs - heardAtMs, ...(measured === undefined ? {} : { clock: measured }) };
     });
     const report: PeerReport = {

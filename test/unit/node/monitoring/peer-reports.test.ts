@@ -31,6 +31,8 @@ interface Flight {
 class Cluster {
   nowMs = 1_000;
   readonly members = new Map<number, PeerReports>();
+  /** How far the wall clocks of members were set since their start. */
+  readonly setByMs = new Map<number, number>();
   readonly warnings: string[] = [];
   delayMs = (from: number, to: number): number | undefined => (from === to ? 0 : 1);
   onSent: (from: number, report: PeerReport) => void = () => undefined;
@@ -44,7 +46,7 @@ class Cluster {
     const clock: Clock = {
       // Monotonic clocks begin anywhere.
       monotonicMs: () => this.nowMs + id * 1e6,
-      wallMs: () => 1_700_000_000_000 + this.nowMs + offsetMs,
+      wallMs: () => 1_700_000_000_000 + this.nowMs + offsetMs + (this.setByMs.get(id) ?? 0),
       setTimer: () => {
         throw new Error('reports go by ticks');
       },
@@ -296,6 +298,32 @@ describe('the time', () => {
     expect(cluster.at(1).clockOf(3)).toBeUndefined();
     const wallLessMonotonicMs = 1_700_000_000_000 - 1e6;
     expect(cluster.at(1).aheadOfMonotonicMs(3)).toBeCloseTo(wallLessMonotonicMs + 4_000, -1);
+  });
+
+  /** Member 1 knows the clock of member 3 only from member 2. */
+  function withWitness(): Cluster {
+    const cluster = new Cluster({ 1: 0, 2: 0, 3: 0 });
+    cluster.run(3 * INTERVAL_MS);
+    cluster.delayMs = (from, to) => (from === 3 || to === 3 ? undefined : 1);
+    cluster.start(1, 0, 8);
+    cluster.run(2 * INTERVAL_MS);
+    expect(cluster.at(1).aheadOfMonotonicMs(3)).toBeDefined();
+    return cluster;
+  }
+
+  it('is not passed on by a member whose own clock was set after it measured', () => {
+    const cluster = withWitness();
+    cluster.setByMs.set(2, 7_200_000);
+    cluster.run(2 * INTERVAL_MS);
+    expect(cluster.at(1).aheadOfMonotonicMs(3)).toBeUndefined();
+  });
+
+  it('is not taken from a member whose clock was set after it was measured', () => {
+    const cluster = withWitness();
+    cluster.delayMs = (from, to) => (from === 2 || (from === 3 && to === 2) ? 1 : undefined);
+    cluster.start(2, 7_200_000, 9);
+    cluster.run(3 * INTERVAL_MS);
+    expect(cluster.at(1).aheadOfMonotonicMs(3)).toBeUndefined();
   });
 
   it('is measured again when a clock was set', () => {
