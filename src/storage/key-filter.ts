@@ -6,8 +6,9 @@
  * compacting.
  *
  * This is a Bloom filter whose bits for one key lie in one word (Putze, Sanders and Singler 2007), so a key costs one access to memory.
- * It never denies a key that was added. Its size is fixed: it lets 1 % of the absent keys through after a million creates, and most
- * after ten million. Those reads reach LevelDB, as they would without it. Deleted keys stay in it until the node restarts.
+ * It never denies a key that was added. Its size is fixed: by calculation, it lets about 1 % of the absent keys through after a million
+ * creates, and most after ten million. Those reads reach LevelDB, as they would without it.
+ * Deleted keys stay in it until the node restarts.
  */
 import { hashBytes } from '../shared/binary.js';
 
