@@ -39,6 +39,9 @@ export class MemoryNetwork {
     this.#isolated.add(id);
   }
 
+  /** Called for each item that is sent. True: it does not arrive. */
+  loses: (to: MemberId, item: PeerItem) => boolean = () => false;
+
   /** Called for each chunk of a snapshot on its way; one that throws breaks the stream there. */
   onSnapshotChunk: (to: MemberId) => void = () => undefined;
 
@@ -90,7 +93,7 @@ export class MemoryTransport implements Transport {
   }
 
   send(to: MemberId, item: PeerItem): void {
-    if (!this.#peers.has(to)) return;
+    if (!this.#peers.has(to) || this.#network.loses(to, item)) return;
     setImmediate(() => this.#network.reach(this.#id, to)?.receive(this.#id, item));
   }
 

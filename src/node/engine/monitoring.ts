@@ -51,6 +51,7 @@ export function openMonitoring(
     logger,
     metrics,
     leadership: () => driver.leadership,
+    matchIndexOf: (member) => core.status().peers.find(({ id }) => id === member)?.matchIndex ?? 0,
     members: () => ({ voters: voterIds(), all: new Set(memberIds()) }),
     send,
     doubtChanged,

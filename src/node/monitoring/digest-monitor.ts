@@ -9,6 +9,9 @@
  * A directory with a wrong state is marked, and not opened again: a supervisor that restarts the node must not bring the
  * state back, perhaps as the leader's.
  *
+ * A difference counts only where the two logs are known to match. Elsewhere it may mean that the majority has lost entries (R20).
+ * The member then has the only good copy, and its operator must not get the advice to replace it.
+ *
  * A member stops on the leader's notice only if it still follows that leader in the same term, and its own history
  * contains the digest that the notice names. The alarm stands until the term ends or the member is removed; the next
  * leader finds the difference again in the next reports.
@@ -16,7 +19,7 @@
  * Limits: a digest covers what apply wrote. A record that decays on the disk afterwards shows only when apply reads it and
  * writes something else because of it.
  */
-import type { MemberId } from '../../raft/types.js';
+import type { LogIndex, MemberId } from '../../raft/types.js';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import { condemnedError } from '../../storage/directory/identity-file.js';
@@ -43,6 +46,8 @@ export interface DigestMonitorDeps {
   readonly logger: Logger;
   readonly metrics: Pick<NodeMetrics, 'digestCompared'>;
   readonly leadership: () => Leadership;
+  /** On the leader: the index up to which the member's log is known to match this node's. */
+  readonly matchIndexOf: (member: MemberId) => LogIndex;
   /** Of the configuration in force. */
   readonly members: () => { readonly voters: readonly MemberId[]; readonly all: ReadonlySet<MemberId> };
   readonly send: (to: MemberId, item: PeerItem) => void;
@@ -119,6 +124,8 @@ export class DigestMonitor {
   receive(from: MemberId, reported: StateDigest): void {
     const { voters, all } = this.#deps.members();
     if (!this.#deps.leadership().isLeader || !all.has(from)) return;
+    const isEqual = this.#history.at(reported.index) === reported.digest;
+    if (!isEqual && reported.index > this.#deps.matchIndexOf(from)) return;
     const answer = this.#comparison.compare(from, reported, voters);
     if (answer.kind === 'notComparable') return;
     this.#deps.metrics.digestCompared(from, answer.kind === 'equal');

@@ -157,6 +157,25 @@ describe('a member that holds what the others have lost', () => {
     expect([...fatal.keys()]).toEqual([L]);
   });
 
+  it('is not taken for a diverged member, to be replaced, when heartbeats reach it long before entries do', async () => {
+    const { cluster } = await losesAcked();
+    const lead = await cluster.leader();
+    // A majority agrees on the digest, so a comparison would be conclusive.
+    await cluster.until(() =>
+      lead.engine?.digests.equalUpTo(B) === lead.cluster.appliedIndex() ? true : undefined,
+    );
+    let heartbeats = 0;
+    cluster.network.loses = (to, item) => {
+      if (to !== L || item.kind !== 'message') return false;
+      if (item.message.kind === 'heartbeatRequest') heartbeats++;
+      return item.message.kind === 'appendRequest' && heartbeats < 10;
+    };
+    await cluster.startNode(L);
+
+    expect(await world!.fails(L)).toMatchObject({ kind: 'COMMITTED_ENTRIES_LOST' });
+    expect(lead.engine?.digests.alarms).toEqual([]);
+  });
+
   it('serves no read from its own state where two were set back and the new log is shorter than its own', async () => {
     world = await SetBack.start();
     const { cluster } = world;
