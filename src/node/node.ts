@@ -136,8 +136,7 @@ export class SextonNode implements NodeApi {
   async quiesce(timeoutMs: number): Promise<void> {
     const { clock } = this.#deps;
     const untilMs = clock.monotonicMs() + timeoutMs;
-    const waiting = (): number =>
-      (this.engine?.proposals.pendingCount ?? 0) + (this.engine?.reads.pendingCount ?? 0);
+    const waiting = (): number => this.pendingProposals + (this.engine?.reads.pendingCount ?? 0);
     while (waiting() > 0 && clock.monotonicMs() < untilMs) await delay(clock, QUIESCE_POLL_MS);
   }
 
@@ -165,7 +164,7 @@ export class SextonNode implements NodeApi {
       core: engine?.core.status(),
       summary: engine && readSummary(this.#deps.storage.catalog),
       featureLevel: engine?.featureLevels.level,
-      pendingProposals: engine?.proposals.pendingCount ?? 0,
+      pendingProposals: this.pendingProposals,
       openWatches: engine?.watches.openCount ?? 0,
       digestMismatches: engine?.digests.alarms.length ?? 0,
       lostEntriesMembers: engine?.lostEntries.alarms.length ?? 0,
@@ -173,6 +172,11 @@ export class SextonNode implements NodeApi {
       sessions: leadership?.sessions?.totals(),
       purge: leadership?.isServing === true ? this.#deps.purgeStatus() : undefined,
     };
+  }
+
+  /** Writes that wait for their result on this node. */
+  get pendingProposals(): number {
+    return this.engine?.proposals.pendingCount ?? 0;
   }
 
   /** The alarms that this node knows of. `space`: of the disk with the data directory, if it could be read. */

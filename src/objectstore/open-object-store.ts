@@ -13,6 +13,8 @@ export interface ObjectStoreDeps {
   readonly logger: Logger;
   /** The name of this node in the server's access log. Default `sexton`. */
   readonly userAgent?: string;
+  /** Whether callers wait for writes on this node. The work on large requests then gives way to them. Default: never. */
+  readonly areWritesWaiting?: () => boolean;
 }
 
 /** Accesses neither disk nor network; `probe` does. */

@@ -113,7 +113,11 @@ export async function runServe(settings: ServeSettings, hooks: ServeHooks): Prom
   // while the node still waits for its last calls.
   const alive = setInterval(() => undefined, HOUR_MS);
   try {
-    const store = await openObjectStore(config, { clock: clusterClock, logger });
+    const store = await openObjectStore(config, {
+      clock: clusterClock,
+      logger,
+      areWritesWaiting: () => running.areWritesWaiting,
+    });
     return await running.run(store, hooks);
   } catch (error) {
     // A wrong setting. Who called this reports it.
@@ -153,6 +157,10 @@ class RunningNode {
     this.#logger = logger;
     this.#clusterClock = clusterClock;
     this.#whileLeading = whileLeading;
+  }
+
+  get areWritesWaiting(): boolean {
+    return (this.#node?.pendingProposals ?? 0) > 0;
   }
 
   async run(store: ObjectStore, { stop, env }: ServeHooks): Promise<number> {

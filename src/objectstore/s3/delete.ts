@@ -26,6 +26,8 @@ import { mapParallel } from '../../shared/parallel.js';
 
 /** Limit on parallel single deletes of one batch. */
 const SINGLE_DELETES = 16;
+/** Work on so few keys does not delay the event loop, even if each key needs a signature of its own. */
+const FEW_KEYS = 16;
 
 /** The form of batch deletes that this server accepts. The probe, or the first refusal, determines it. */
 export interface DeleteDialect {
@@ -64,6 +66,8 @@ export async function prepareDelete(
   const { transport, clock, dialect, expiryMs = DELETE_EXPIRY_MS } = options;
   // A purge probes before it deletes, so there has been a response. We use our own clock only if the server sends no Date.
   assert(transport.time.hasAnswer, 'P11: a delete is prepared before the store has reported its time');
+  // Before the request gets its date: the wait must not shorten its life.
+  if (targets.length > FEW_KEYS) await transport.turns.take();
   const preparedAtMs = clock.monotonicMs();
   const storeNowMs = transport.time.nowMs();
   // X-Amz-Date counts whole seconds. It is rounded down: a request may expire early, but never late.
@@ -99,6 +103,7 @@ export async function prepareDelete(
         const message = `${refusal.message} (the credentials have been replaced)`.trim();
         throw s3Error({ ...refusal, message }, doing, transport.where, 'EXPIRED');
       }
+      if (part.indexes.length > FEW_KEYS) await transport.turns.take();
       const results = part.isBatch
         ? readBatch(
             response,
@@ -210,7 +215,8 @@ async function signParts(
     );
     parts.push({ indexes: batch, request, isBatch: true });
   }
-  for (const index of single) {
+  for (const [nth, index] of single.entries()) {
+    if (nth > 0 && nth % FEW_KEYS === 0) await transport.turns.takeNext();
     const { key, versionId, ifMatch } = targets[index] as DeleteTarget;
     const query = versionId === undefined ? {} : { versionId };
     const headers = ifMatch === undefined ? {} : { 'if-match': ifMatch };

@@ -22,6 +22,9 @@ import { storeTimeMs } from '../store-numbers.js';
 import { textOf, type S3Response, type S3Transport } from './transport.js';
 import { childText, parseXml, XmlError, type XmlElement } from './xml.js';
 
+/** About 200 keys. Such a page does not wait for a turn: the check for a new life (P12) should be fresh when its delete is sent. */
+const SHORT_PAGE_BYTES = 64 * 1024;
+
 type PlainListOptions = Omit<ListOptions, 'startAfter' | 'delimiter'>;
 
 export async function listObjects(
@@ -136,6 +139,7 @@ async function ask(
   call: CallOptions,
 ): Promise<Answer> {
   const response = await transport.call({ method: 'GET', query }, doing, call);
+  if (response.body.length > SHORT_PAGE_BYTES) await transport.turns.take();
   const malformed = (what: string): ObjectStoreError =>
     new ObjectStoreError('TRANSIENT', 'MalformedAnswer', `${doing} at ${transport.where}: ${what}`);
   return new Answer(parseAnswer(response, rootName, malformed), prefix, malformed);

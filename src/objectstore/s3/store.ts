@@ -35,6 +35,8 @@ export interface S3StoreDeps {
   readonly deadlineMs?: number;
   /** The name of this node in the server's access log. Default `sexton`. */
   readonly userAgent?: string;
+  /** Whether callers wait for writes on this node. The work on large requests then gives way to them. Default: never. */
+  readonly areWritesWaiting?: () => boolean;
 }
 
 export class S3Store implements ObjectStore {

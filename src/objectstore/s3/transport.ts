@@ -24,6 +24,7 @@ import { HttpRequest } from '@smithy/protocol-http';
 import { SignatureV4 } from '@smithy/signature-v4';
 import type { Clock } from '../../shared/clock.js';
 import { ObjectStoreError, type CallOptions } from '../object-store.js';
+import { LoopTurns } from '../pacing/loop-turns.js';
 import { openS3Account, type S3Account } from './account.js';
 import type { S3Config } from './config.js';
 import {
@@ -76,6 +77,8 @@ export interface S3TransportDeps {
   readonly deadlineMs?: number;
   /** Sent as `user-agent`, so that the server's log shows which node deleted. Default `sexton`. */
   readonly userAgent?: string;
+  /** Whether callers wait for writes on this node. The work on large requests then gives way to them. Default: never. */
+  readonly areWritesWaiting?: () => boolean;
 }
 
 export class S3Transport {
@@ -83,6 +86,8 @@ export class S3Transport {
   readonly where: string;
   /** The server's own time, used for signing. */
   readonly time: StoreTime;
+  /** For all steps that take milliseconds of processor time. */
+  readonly turns: LoopTurns;
   readonly #clock: Clock;
   readonly #deadlineMs: number;
   readonly #userAgent: string;
@@ -95,6 +100,7 @@ export class S3Transport {
     this.#account = openS3Account(config);
     this.#clock = deps.clock;
     this.time = new StoreTime(deps.clock);
+    this.turns = new LoopTurns(deps.clock, deps.areWritesWaiting);
     this.#deadlineMs = deps.deadlineMs ?? DEADLINE_MS;
     this.#userAgent = deps.userAgent ?? 'sexton';
     this.where = `${config.endpoint ?? `AWS ${config.region}`}, bucket ${config.bucket}`;
