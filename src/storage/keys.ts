@@ -13,7 +13,6 @@
  *   10 <key>         catalog, generation 0
  *   11 <key>         catalog, generation 1
  */
-import { KEY_SPACE } from '../catalog/keys.js';
 import type { LogIndex } from '../raft/types.js';
 import { assert } from '../shared/assert.js';
 import { allocateBytes } from '../shared/binary.js';
@@ -80,14 +79,15 @@ export function generationRange(generation: Generation): KeyRange {
   return { gte: Uint8Array.of(CATALOG + generation), lt: Uint8Array.of(CATALOG + generation + 1) };
 }
 
-/** The catalog reads these kinds of keys mostly to make sure that they do not exist: see `key-filter.ts`. */
-const FILTERED_SPACES: readonly number[] = [KEY_SPACE.CURRENT, KEY_SPACE.PREFIX, KEY_SPACE.REQUEST];
+/** The kind of a catalog key in either generation: a value of `KEY_SPACE`. Undefined: the key is not the catalog's. */
+export function catalogSpaceOf(key: Uint8Array): number | undefined {
+  return key[0] === CATALOG || key[0] === CATALOG + 1 ? key[1] : undefined;
+}
 
-export const FILTERED_RANGES: readonly KeyRange[] = [CATALOG, CATALOG + 1].flatMap((first) =>
-  FILTERED_SPACES.map((space) => ({ gte: Uint8Array.of(first, space), lt: Uint8Array.of(first, space + 1) })),
-);
-
-/** Whether the key lies in one of {@link FILTERED_RANGES}. */
-export function isFiltered(key: Uint8Array): boolean {
-  return (key[0] === CATALOG || key[0] === CATALOG + 1) && FILTERED_SPACES.includes(key[1] ?? 0);
+/** All catalog keys of one kind, in both generations. */
+export function catalogSpaceRanges(space: number): readonly KeyRange[] {
+  return [CATALOG, CATALOG + 1].map((first) => ({
+    gte: Uint8Array.of(first, space),
+    lt: Uint8Array.of(first, space + 1),
+  }));
 }

@@ -9,12 +9,14 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Level } from 'level';
+import { KEY_SPACE } from '../catalog/keys.js';
 import { assert } from '../shared/assert.js';
 import { FatalError } from '../shared/fatal.js';
 import type { IterateOptions, KeyValueSnapshot, KeyValueStore, Operation } from './key-value-store.js';
 import { KeyFilter } from './key-filter.js';
-import { FILTERED_RANGES, isFiltered } from './keys.js';
+import { catalogSpaceOf, catalogSpaceRanges } from './keys.js';
 import { WriteAheadLogGuard } from './leveldb/write-ahead-log-guard.js';
+import { RequestQueueCache } from './request-queue-cache.js';
 
 type Database = Level<Uint8Array, Uint8Array>;
 
@@ -34,8 +36,12 @@ const CACHE_BYTES = 32 * 1024 * 1024;
 /** What one step of an iterator brings over at most, in entries and (about) in bytes. */
 const CHUNK_ENTRIES = 2000;
 const CHUNK_BYTES = 256 * 1024;
-/** Filling the filter reads many keys. Only a node that has looked for this many absent ones does it. */
-const MISSES_BEFORE_FILTER = 2_000;
+/** The catalog reads these kinds of keys mostly to make sure that they do not exist. The sizes suit five million streams. */
+const FILTERS = [
+  { space: KEY_SPACE.REQUEST, sizeBytes: 1024 * 1024 },
+  { space: KEY_SPACE.CURRENT, sizeBytes: 4 * 1024 * 1024 },
+  { space: KEY_SPACE.PREFIX, sizeBytes: 8 * 1024 * 1024 },
+] as const;
 
 export interface LevelStoreOptions {
   readonly directory: string;
@@ -109,10 +115,11 @@ class LevelSnapshot implements KeyValueSnapshot {
 export class LevelStore implements KeyValueStore {
   readonly #database: Database;
   readonly #guard: WriteAheadLogGuard;
-  /** Has every filtered key that was put since the store was opened. The older ones follow: see {@link fillFilter}. */
-  readonly #filter = new KeyFilter();
-  #isFilterComplete = false;
-  #misses = 0;
+  readonly #filters: ReadonlyMap<number | undefined, KeyFilter> = new Map(
+    FILTERS.map(({ space, sizeBytes }) => [space, new KeyFilter(sizeBytes)]),
+  );
+  readonly #requestQueue = new RequestQueueCache();
+  readonly #writing = new Set<Promise<void>>();
   #failure: Error | undefined;
 
   constructor(database: Database, guard: WriteAheadLogGuard) {
@@ -123,29 +130,39 @@ export class LevelStore implements KeyValueStore {
   getSync(key: Uint8Array, snapshot?: KeyValueSnapshot): Uint8Array | undefined {
     if (snapshot !== undefined)
       return this.#database.getSync(key, { ...ENCODINGS, snapshot: innerOf(snapshot) });
-    if (this.#isFilterComplete && isFiltered(key) && !this.#filter.mayHave(key)) return undefined;
+    const space = catalogSpaceOf(key);
+    // Reads of a closed store must fail.
+    if (space === undefined || this.#database.status !== 'open') return this.#database.getSync(key);
+    const filter = this.#filters.get(space);
+    if (filter === undefined) return this.#requestQueue.get(key) ?? this.#database.getSync(key);
+    if (!filter.mayHave(key)) return undefined;
     const value = this.#database.getSync(key);
-    if (value === undefined && isFiltered(key) && ++this.#misses === MISSES_BEFORE_FILTER)
-      void this.fillFilter();
+    if (value === undefined) filter.missed();
+    if (filter.needsFilling) void this.fillFilter(space);
     return value;
   }
 
-  /** Adds the stored keys to the filter, which answers reads from then on. Never rejects: the next batch reports a failure. */
-  async fillFilter(): Promise<void> {
+  /** Fills the filter for one kind of catalog keys anew. Never rejects: the next batch reports a failure. */
+  async fillFilter(space: number): Promise<void> {
     try {
-      for (const range of FILTERED_RANGES) {
-        const iterator = this.#database.keys(rangeOf(range));
-        let keys: Uint8Array[];
-        do {
-          keys = await iterator.nextv(CHUNK_ENTRIES);
-          for (const key of keys) this.#filter.add(key);
-        } while (keys.length > 0);
-        await iterator.close();
-      }
-      this.#isFilterComplete = this.#database.status === 'open';
+      await this.#filters.get(space)?.fill(this.#storedKeys(space));
     } catch (error) {
       // Closing the database closes its iterators.
       if (this.#database.status === 'open') this.#failure ??= error as Error;
+    }
+  }
+
+  async *#storedKeys(space: number): AsyncGenerator<readonly Uint8Array[]> {
+    // The keys of these batches were added before the filling began, and an iterator would not see them yet.
+    await Promise.all(this.#writing);
+    for (const range of catalogSpaceRanges(space)) {
+      const iterator = this.#database.keys(rangeOf(range));
+      let keys: Uint8Array[];
+      do {
+        keys = await iterator.nextv(CHUNK_ENTRIES);
+        yield keys;
+      } while (keys.length > 0);
+      await iterator.close();
     }
   }
 
@@ -165,15 +182,21 @@ export class LevelStore implements KeyValueStore {
       // A third of what the same operations cost in an array, which is read property by property.
       const batch = this.#database.batch();
       for (const operation of operations) {
+        const filter = this.#filters.get(catalogSpaceOf(operation.key));
         if (operation.kind === 'delete') {
+          filter?.removed();
           batch.del(operation.key);
           continue;
         }
         // Before the write: the filter must never deny a key that can be read.
-        if (isFiltered(operation.key)) this.#filter.add(operation.key);
+        filter?.add(operation.key);
         batch.put(operation.key, operation.value);
       }
-      await batch.write({ sync: options.sync });
+      const written = batch.write({ sync: options.sync });
+      this.#writing.add(written);
+      await written;
+      this.#writing.delete(written);
+      for (const operation of operations) this.#requestQueue.stored(operation);
       if (options.sync) await this.#guard.syncOlderLogs();
     } catch (error) {
       this.#failure ??= error as Error;
@@ -230,8 +253,6 @@ export class LevelStore implements KeyValueStore {
   }
 
   close(): Promise<void> {
-    // Reads of a closed store must fail.
-    this.#isFilterComplete = false;
     return this.#database.close();
   }
 }

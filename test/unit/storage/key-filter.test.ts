@@ -1,6 +1,7 @@
+import { Readable } from 'node:stream';
 import { Level } from 'level';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { currentKey } from '../../../src/catalog/keys.js';
+import { currentKey, KEY_SPACE } from '../../../src/catalog/keys.js';
 import { KeyFilter } from '../../../src/storage/key-filter.js';
 import { catalogKey } from '../../../src/storage/keys.js';
 import { type LevelStore, openLevelStore } from '../../../src/storage/level-store.js';
@@ -21,6 +22,9 @@ const put = (store: LevelStore, keys: readonly Uint8Array[]): Promise<void> =>
     { sync: false },
   );
 
+const fillFilters = (store: LevelStore): Promise<unknown> =>
+  Promise.all(Object.values(KEY_SPACE).map((space) => store.fillFilter(space)));
+
 async function reopenedWith(keys: readonly Uint8Array[]): Promise<LevelStore> {
   const directory = await temporaryDirectory();
   const earlier = await openLevelStore({ directory: directory.path, create: true });
@@ -35,12 +39,30 @@ async function reopenedWith(keys: readonly Uint8Array[]): Promise<LevelStore> {
 }
 
 describe('KeyFilter', () => {
-  it('never denies a key that was added, and denies nearly all others', () => {
-    const filter = new KeyFilter();
+  it('never denies a key that was added, and denies nearly all others', async () => {
+    const filter = new KeyFilter(8 * 1024 * 1024);
+    await filter.fill(Readable.from([]));
     const added = names('added', 100_000);
     for (const key of added) filter.add(key);
     expect(added.every((key) => filter.mayHave(key))).toBe(true);
     expect(names('other', 10_000).filter((key) => filter.mayHave(key)).length).toBeLessThan(10);
+  });
+
+  it('asks to be filled again only if many keys were deleted, and forgets them then', async () => {
+    const filter = new KeyFilter(1024);
+    const [gone, kept, meanwhile] = [names('gone', 5_000), names('kept', 10), names('meanwhile', 10)];
+    await filter.fill(Readable.from([gone, kept]));
+    gone.forEach(() => filter.missed());
+    expect(filter.needsFilling).toBe(false);
+    gone.forEach(() => filter.removed());
+    expect(filter.needsFilling).toBe(true);
+
+    const filled = filter.fill(Readable.from([kept]));
+    for (const key of meanwhile) filter.add(key);
+    expect(filter.needsFilling).toBe(false);
+    await filled;
+    expect([...kept, ...meanwhile].every((key) => filter.mayHave(key))).toBe(true);
+    expect(gone.filter((key) => filter.mayHave(key)).length).toBeLessThan(10);
   });
 });
 
@@ -49,7 +71,7 @@ describe('LevelDB behind the filter', () => {
     const old = [...names('old', 5_000), ...ofEveryKind(), ...ofEveryKind(0xff)];
     const store = await reopenedWith(old);
     const missing = (keys: readonly Uint8Array[]) => keys.filter((key) => store.getSync(key) === undefined);
-    const work = [put(store, ofEveryKind(1)), store.fillFilter(), put(store, ofEveryKind(2))];
+    const work = [put(store, ofEveryKind(1)), fillFilters(store), put(store, ofEveryKind(2))];
     expect(missing(old)).toEqual([]);
     await Promise.all(work);
     await put(store, ofEveryKind(3));
@@ -61,7 +83,7 @@ describe('LevelDB behind the filter', () => {
     const store = await reopenedWith([key]);
     const snapshot = store.snapshot();
     await store.batch([{ kind: 'delete', key }], { sync: false });
-    await store.fillFilter();
+    await fillFilters(store);
     expect(store.getSync(key)).toBeUndefined();
     expect(store.getSync(key, snapshot)).toBeDefined();
   });
@@ -80,7 +102,7 @@ describe('LevelDB behind the filter', () => {
 
   it('can be closed while the filter is filled, and refuses reads afterwards', async () => {
     const store = await reopenedWith(names('old', 10));
-    await Promise.all([store.fillFilter(), store.close()]);
+    await Promise.all([fillFilters(store), store.close()]);
     expect(() => store.getSync(catalogKey(0, currentKey('', 'absent')))).toThrow('not open');
   });
 });
