@@ -12,8 +12,9 @@
 import { assertDefined } from '../../shared/assert.js';
 import type { StreamMutation as WireMutation } from '../../generated/sexton/v1/StreamMutation.js';
 
-/** The limits of a frame, which the server enforces. The one in bytes has a margin, because sizes are estimated. */
-export const FRAME_MUTATIONS_MAX = 1_000;
+/** The server accepts 1,000. It handles a frame in one turn of its event loop, and other callers wait meanwhile. */
+export const FRAME_MUTATIONS_MAX = 256;
+/** The server's limit, with a margin because sizes are estimated. */
 export const FRAME_BYTES_MAX = 1_000_000;
 
 export interface PendingMutation {

@@ -47,7 +47,7 @@ export type MutationResult =
 
 /** Limits of a pipeline, and what it does about broken calls. */
 export interface MutateOptions {
-  /** Limit of unanswered mutations. Default 4,096. 1 to 100,000. */
+  /** Limit of unanswered mutations. Default 1,024. 1 to 100,000. */
   readonly maxInFlight?: number;
   /**
    * Repeat mutations that a broken call left unanswered, or that were refused for a temporary reason, until their
@@ -118,7 +118,7 @@ class Pipeline {
     this.#scope = scope;
     this.#retry = options.retry ?? true;
     this.#timeoutMs = within('timeoutMs', options.timeoutMs ?? deps.requestTimeoutMs, 1, 600_000);
-    this.#maxInFlight = within('maxInFlight', options.maxInFlight ?? 4_096, 1, 100_000);
+    this.#maxInFlight = within('maxInFlight', options.maxInFlight ?? 1_024, 1, 100_000);
     this.#window = new MutationWindow(this.#maxInFlight);
     onAbort(scope.signal, () => this.#changed.notify());
   }
