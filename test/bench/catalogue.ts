@@ -1,8 +1,10 @@
 /** All benchmarks, in the order in which they are listed and run. */
 import { BULK_BENCHES } from './benches/bulk.js';
 import { readBench, writeBench } from './benches/calls.js';
+import { compactionBench } from './benches/compaction.js';
 import { DISTURBED_WRITE_BENCHES } from './benches/disturbed-writes.js';
 import { gatewayBench } from './benches/gateway.js';
+import { growthBench } from './benches/growth.js';
 import { idleBench } from './benches/idle.js';
 import { LEADER_LOSS_BENCHES } from './benches/leader-loss.js';
 import { largeBench, listBench, memoryBench, restartBench } from './benches/many-records.js';
@@ -22,8 +24,10 @@ export const BENCHES: readonly Bench[] = [
   restartBench(),
   memoryBench(),
   largeBench,
+  growthBench,
   idleBench,
   ...DISTURBED_WRITE_BENCHES,
+  compactionBench,
   sessionsBench,
   gatewayBench,
 ];

@@ -29,20 +29,30 @@ export function cpuSecondsOf(pids: readonly number[]): number | undefined {
 
 /** Returns the resident memory. Undefined if the process has ended. */
 export function residentMiB(pid: number): number | undefined {
+  return statusMiB(pid, /^VmRSS:\s+(\d+)/m);
+}
+
+/** The same without mapped files. LevelDB maps its tables, and the kernel takes those pages back when it needs them. */
+export function anonymousMiB(pid: number): number | undefined {
+  return statusMiB(pid, /^RssAnon:\s+(\d+)/m);
+}
+
+function statusMiB(pid: number, line: RegExp): number | undefined {
   const text = read(pid, 'status');
-  const kib = text === undefined ? undefined : /^VmRSS:\s+(\d+)/m.exec(text)?.[1];
+  const kib = text === undefined ? undefined : line.exec(text)?.[1];
   return kib === undefined ? undefined : Number(kib) / 1024;
 }
 
 /** Returns the highest resident memory that any of the processes had while `work` ran. */
 export async function peakMiBDuring(
   pids: readonly number[],
-  work: () => Promise<void>,
+  work: () => Promise<unknown>,
+  memoryMiB = residentMiB,
 ): Promise<number | undefined> {
   let peak: number | undefined;
   const sample = (): void => {
     for (const pid of pids) {
-      const now = residentMiB(pid);
+      const now = memoryMiB(pid);
       if (now !== undefined && now > (peak ?? 0)) peak = now;
     }
   };

@@ -1,7 +1,7 @@
 /** A Sexton cluster of processes of the built program, with default settings. */
 import { join } from 'node:path';
 import { SextonClient } from '../../../src/client/index.js';
-import { LocalCluster, type MemberProcess } from '../../../src/demo/local-cluster.js';
+import { freePorts, LocalCluster, MemberProcess } from '../../../src/demo/local-cluster.js';
 import type { Context } from '../suite/bench.js';
 import type { Target } from './bench-client.js';
 import type { Member, System } from './system.js';
@@ -24,8 +24,10 @@ export class SextonSystem implements System {
   /** For status calls and for preparations, not for measurements. */
   readonly client: SextonClient;
   readonly #cluster: LocalCluster;
+  readonly #objectStore: string;
 
-  private constructor(cluster: LocalCluster) {
+  private constructor(cluster: LocalCluster, objectStore: string) {
+    this.#objectStore = objectStore;
     this.#cluster = cluster;
     this.members = cluster.members.map((process) => new SextonMember(process));
     this.client = new SextonClient({ endpoints: cluster.endpoints, requestTimeoutMs: 60_000 });
@@ -34,17 +36,18 @@ export class SextonSystem implements System {
   /** Resolves when the cluster has a leader. Ends with the benchmark. */
   static async start(context: Context, options: SextonOptions = {}): Promise<SextonSystem> {
     const directory = join(context.directory, 'sexton');
+    const objectStore = options.objectStore ?? `local:${join(directory, 'bucket')}`;
     const cluster = await LocalCluster.create({
       clusterId: 'bench',
       directory,
       members: options.members ?? 3,
       basePort: 0,
-      objectStore: options.objectStore ?? `local:${join(directory, 'bucket')}`,
+      objectStore,
       serveArguments: ['--log-level=warn', ...(options.serveArguments ?? [])],
       program: PROGRAM,
       ...(options.env === undefined ? {} : { env: options.env }),
     });
-    const system = new SextonSystem(cluster);
+    const system = new SextonSystem(cluster, objectStore);
     context.cleanup.add(async () => {
       system.client.close();
       await cluster.kill();
@@ -56,6 +59,41 @@ export class SextonSystem implements System {
 
   get target(): Target {
     return { system: 'sexton', endpoints: this.#cluster.endpoints };
+  }
+
+  get dataDirectories(): readonly string[] {
+    return this.#cluster.members.map(({ options }) => options.dataDirectory);
+  }
+
+  /** Adds a learner with an empty directory, and starts its process. It is not one of {@link members}. */
+  async addLearner(context: Context): Promise<Member> {
+    const first = this.#cluster.member(1);
+    const id = this.members.length + 1;
+    const { host } = first.options;
+    const [grpcPort = 0, httpPort = 0] = await freePorts(host, 2);
+    const dataDirectory = join(context.directory, `learner-${id}`);
+    const address = `${host}:${grpcPort}`;
+    await this.client.addMember({ memberId: id, address });
+    const learner = new MemberProcess(
+      { id, host, grpcPort, httpPort, dataDirectory, logFile: `${dataDirectory}.log` },
+      [
+        PROGRAM,
+        'serve',
+        '--join',
+        '--cluster-id=bench',
+        `--member-id=${id}`,
+        `--data-dir=${dataDirectory}`,
+        `--listen=${address}`,
+        `--advertise=${address}`,
+        `--http-listen=${host}:${httpPort}`,
+        `--members=1=${first.endpoint}`,
+        `--object-store=${this.#objectStore}`,
+      ],
+      process.env,
+    );
+    context.cleanup.add(() => learner.kill());
+    learner.start();
+    return new SextonMember(learner);
   }
 
   async leader(): Promise<Member> {
