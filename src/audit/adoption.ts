@@ -42,8 +42,8 @@ export async function inspectForAdoption(
   const { lister, capabilities } = await openLister(deps, signal);
   const { description } = deps.store;
   const { isParseable, deletions } = await readBucketFacts(lister, deps.clusterId, description);
-  const deletion = deletions?.noteOn(prefix) ?? '';
-  if (request.as === 'ACTIVE' && deletion !== '')
+  const deletion = deletions?.noteOn(prefix);
+  if (request.as === 'ACTIVE' && deletion !== undefined)
     throw notResidue(`'${prefix}' cannot be adopted as ACTIVE: ${deletion}. Wait until it has ended`, prefix);
   try {
     for (let looks = 1; looks <= LOOKS_MAX; looks++) {
@@ -104,7 +104,7 @@ function refuseLiving(
   const isFormerLife = nature === 'FORMER_LIFE';
   // Only a prefix that is never reused is certain to contain nothing but the data of one life.
   if (isFormerLife && view.owner?.prefixReusable !== true) return;
-  if (contents.hiddenKey !== '')
+  if (contents.hiddenKey !== undefined)
     throw notResidue(`'${prefix}': ${mixedNote(contents)}, not even by force`, prefix);
   if (isFormerLife || force) return;
   if (nature === 'COMPLETE_STREAM')
@@ -113,9 +113,9 @@ function refuseLiving(
       prefix,
     );
   const future = futureNote(prefix, view);
-  if (future !== '') throw notResidue(`'${prefix}': ${future} Use force if it may be purged`, prefix);
+  if (future !== undefined) throw notResidue(`'${prefix}': ${future} Use force if it may be purged`, prefix);
   const mixed = mixedNote(contents);
-  if (mixed !== '')
+  if (mixed !== undefined)
     throw notResidue(
       `'${prefix}': ${mixed}. A purge would delete that, too. Use force to permit this`,
       prefix,

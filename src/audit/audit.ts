@@ -101,7 +101,7 @@ class AuditRun {
   readonly #deps: AuditDeps;
   readonly #limits: AuditLimits;
   readonly #request: AuditRequest;
-  readonly #after: string;
+  readonly #after: string | undefined;
   readonly #signal: AbortSignal;
   readonly #lister: Lister;
   readonly #capabilities: Capabilities;
@@ -118,7 +118,7 @@ class AuditRun {
   static async begin(
     deps: AuditDeps,
     request: AuditRequest,
-    after: string,
+    after: string | undefined,
     signal: AbortSignal,
   ): Promise<AuditRun> {
     const { lister, capabilities } = await openLister(deps, signal);
@@ -129,7 +129,7 @@ class AuditRun {
   private constructor(
     deps: AuditDeps,
     request: AuditRequest,
-    after: string,
+    after: string | undefined,
     signal: AbortSignal,
     lister: Lister,
     capabilities: Capabilities,
@@ -193,7 +193,7 @@ class AuditRun {
       return;
     }
     // The character behind `/`: everything below the prefix named in the token sorts before it.
-    const startAfter = this.#after === '' ? undefined : `${this.#after.slice(0, -1)}0`;
+    const startAfter = this.#after === undefined ? undefined : `${this.#after.slice(0, -1)}0`;
     try {
       for await (const children of this.#lister.children('', prefix, startAfter)) {
         yield children.flatMap((child) =>
@@ -288,7 +288,7 @@ class AuditRun {
     this.#byKind.set(kind, { objects: before.objects + objects, bytes: before.bytes + bytes });
   }
 
-  #progress(resumeToken: string): AuditProgress {
+  #progress(resumeToken: string | undefined): AuditProgress {
     return { kind: 'progress', ...this.#lister.counts, lastKey: this.#lister.lastKey, resumeToken };
   }
 
@@ -319,6 +319,6 @@ function isPrefix(unit: string): boolean {
 }
 
 /** Whether `prefix` comes after `after` in the order of listings. There a prefix is followed by everything below it. */
-function isBehind(prefix: string, after: string): boolean {
-  return after === '' || compareKeys(prefix, after) > 0;
+function isBehind(prefix: string, after: string | undefined): boolean {
+  return after === undefined || compareKeys(prefix, after) > 0;
 }

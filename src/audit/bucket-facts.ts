@@ -15,16 +15,16 @@ export const DEPLOYMENT_KEY = '.parseable/.parseable.json';
 const REGISTRY = '.parseable/';
 
 export interface BucketFacts {
-  /** '' = no deployment, or its file does not contain the id. */
-  readonly deploymentId: string;
+  /** Undefined: no deployment, or its file does not contain the id. */
+  readonly deploymentId: string | undefined;
   /** A valid deployment file exists. */
   readonly isParseable: boolean;
   /** The registered node ids. Undefined when no ingest node is registered: then a missing entry proves nothing. */
   readonly registeredNodes: ReadonlySet<string> | undefined;
   /** The streams that Parseable itself is deleting. Undefined: no deployment uses the bucket. */
   readonly deletions: ParseableDeletions | undefined;
-  /** An unusual property of the bucket; '' = none. */
-  readonly note: string;
+  /** An unusual property of the bucket; undefined: none. */
+  readonly note: string | undefined;
 }
 
 /** Rejects with STORAGE_NOT_READY when the bucket belongs to another cluster or cannot be read. */
@@ -66,14 +66,14 @@ async function checkOwner(lister: Lister, clusterId: string, description: string
 }
 
 async function readDeployment(lister: Lister): Promise<Omit<BucketFacts, 'registeredNodes' | 'deletions'>> {
-  const none = { deploymentId: '', isParseable: false };
+  const none = { deploymentId: undefined, isParseable: false };
   const bytes = await lister.get(DEPLOYMENT_KEY);
   if (bytes === undefined)
     return { ...none, note: `no Parseable deployment uses this bucket: it has no ${DEPLOYMENT_KEY}` };
   const deploymentId = deploymentIdOf(bytes);
   if (deploymentId === undefined)
     return { ...none, note: `${DEPLOYMENT_KEY} is not a valid deployment file of Parseable` };
-  return { deploymentId, isParseable: true, note: '' };
+  return { deploymentId, isParseable: true, note: undefined };
 }
 
 /** The deployment id in the file at {@link DEPLOYMENT_KEY}. Undefined: the file is not valid. */

@@ -24,14 +24,14 @@ export class Contents {
   readonly metadataNodes = new Set<string>();
   /** Only current objects count, because older versions make no stream. */
   hasStreamJson = false;
-  streamJsonKey = '';
+  streamJsonKey: string | undefined;
   readonly streamJsonKeys: string[] = [];
   /** There are more keys than {@link streamJsonKeys} holds. */
   hasMoreStreamJsons = false;
   /** At least one object has a name that only Parseable writes. */
   hasCertainData = false;
-  /** The first key in a dot folder that is not `.stream/`; '' = none. */
-  hiddenKey = '';
+  /** The first key in a dot folder that is not `.stream/`; undefined: none. */
+  hiddenKey: string | undefined;
   readonly #lateAfterMs: number;
 
   /** `lateAfterMs`: in the store's time. */
@@ -48,7 +48,7 @@ export class Contents {
     if (object.lastModifiedMs > this.#lateAfterMs) this.late.add(object, nodeId, contentMs);
     if (part.kind === 'other' || part.kind === 'hidden') {
       this.other.add(object);
-      if (part.kind === 'hidden' && this.hiddenKey === '') this.hiddenKey = object.key;
+      if (part.kind === 'hidden' && this.hiddenKey === undefined) this.hiddenKey = object.key;
       return;
     }
     this.layout.add(object, nodeId, contentMs);

@@ -7,7 +7,9 @@
  * differ, the prefix is explored again. If they differ each time, nothing is reported about the prefix, and the audit
  * is not complete. Nothing is concluded from a failed listing.
  */
+import { tombstoneOf } from '../catalog/milestones.js';
 import type { StreamRecord } from '../catalog/types.js';
+import { joinNotes } from '../shared/join-notes.js';
 import type { BucketFacts } from './bucket-facts.js';
 import { parseObject } from './bucket-facts.js';
 import { isUnchanged, type AuditCatalog, type PrefixView } from './catalog-port.js';
@@ -142,7 +144,7 @@ export class PrefixExplorer {
       const contents = new Contents(stream.prefix, lateAfterMs(stream, ages()));
       await contents.addAll(lister, narrowed);
       if (contents.late.isEmpty) return [];
-      const after = `newer than the tombstone of ${new Date(stream.deleteTimeMs).toISOString()}`;
+      const after = `newer than the tombstone of ${new Date(tombstoneOf(stream).deleteTimeMs).toISOString()}`;
       const note = waitsForPurge(stream) ? `${after}; the purge that it waits for removes them` : after;
       const obstacle = 'the catalog has it';
       return [
@@ -227,7 +229,8 @@ export class PrefixExplorer {
       const relative = child.prefix.slice(prefix.length);
       if (isHidden(relative)) {
         // Already listed, or a folder of another program.
-        if (relative !== METADATA_FOLDER && contents.hiddenKey === '') contents.hiddenKey = child.prefix;
+        if (relative !== METADATA_FOLDER && contents.hiddenKey === undefined)
+          contents.hiddenKey = child.prefix;
       } else if (isDateFolder(relative) && !(view.anyBelow && (await this.#isKnown(child.prefix)))) {
         found.dates.push(child.prefix);
       } else if (this.#mayBeAnothers(child.prefix, view, place)) {
@@ -280,9 +283,9 @@ export class PrefixExplorer {
     const stream = view.owner;
     const named = stream ?? nameOfPrefix(prefix);
     const current = named === undefined ? undefined : await catalog.current(named.tenant, named.name, signal);
-    const deletion = facts.deletions?.noteOn(prefix) ?? '';
-    const unnamed = named === undefined ? 'its name is not valid for a stream; give another name' : '';
-    const obstacle = ownershipObstacle(prefix, view, current, nowMs()) || unnamed;
+    const deletion = facts.deletions?.noteOn(prefix);
+    const unnamed = named === undefined ? 'its name is not valid for a stream; give another name' : undefined;
+    const obstacle = ownershipObstacle(prefix, view, current, nowMs()) ?? unnamed;
     if (nature === 'COMPLETE_STREAM') {
       const notes = [rebornNote(stream, life), await this.#oddStreamJson(contents)];
       const obstacles = [deletion, internalNote(named?.name ?? ''), unclearNote(life), obstacle];
@@ -290,41 +293,46 @@ export class PrefixExplorer {
       return [
         finding('UNKNOWN_STREAM', prefix, totals, ages(), {
           stream,
-          obstacle: obstacles.filter((part) => part !== '').join('; '),
-          note: notes.filter((part) => part !== '').join('; '),
+          obstacle: joinNotes(obstacles),
+          note: joinNotes(notes),
         }),
         ...goneNodes(contents, stream, facts, ages()),
       ];
     }
-    const others = beside.descended ? 'prefixes of other streams lie below it' : '';
+    const others = beside.descended ? 'prefixes of other streams lie below it' : undefined;
     if (nature === 'FORMER_LIFE') {
       const totals = contents.everything.totals();
       const note = stream === undefined ? 'of a stream that the catalog has forgotten' : deletion;
       // A writer that reuses one prefix for several lives may have created streams below it without the catalog.
       const shared =
-        stream?.prefixReusable !== true ? '' : contents.hiddenKey === '' ? others : mixedNote(contents);
+        stream?.prefixReusable !== true
+          ? undefined
+          : contents.hiddenKey === undefined
+            ? others
+            : mixedNote(contents);
       return [
-        finding('PURGED_PREFIX', prefix, totals, ages(), { stream, obstacle: obstacle || shared, note }),
+        finding('PURGED_PREFIX', prefix, totals, ages(), { stream, obstacle: obstacle ?? shared, note }),
       ];
     }
     const besideKey = beside.foreign.totals().sampleKeys[0];
     const mixed =
-      mixedNote(contents) ||
+      mixedNote(contents) ??
       (besideKey === undefined
-        ? ''
-        : `it also contains objects that are not log data, such as ${JSON.stringify(besideKey)}`) ||
+        ? undefined
+        : `it also contains objects that are not log data, such as ${JSON.stringify(besideKey)}`) ??
       others;
-    const hindrance = obstacle || futureNote(prefix, view) || mixed;
+    const hindrance = obstacle ?? futureNote(prefix, view) ?? mixed;
     const residue = { obstacle: hindrance, note: deletion };
     return [finding('RESIDUE', prefix, contents.layout.totals(), ages(), residue)];
   }
 
-  /** To Parseable, a stream exists if this object exists, even if it is unreadable. Returns '' if it is readable. */
-  async #oddStreamJson({ streamJsonKey }: Contents): Promise<string> {
+  /** To Parseable, a stream exists if this object exists, even if it is unreadable. Undefined: it is readable. */
+  async #oddStreamJson({ streamJsonKey }: Contents): Promise<string | undefined> {
+    if (streamJsonKey === undefined) return undefined;
     try {
       const bytes = await this.#deps.lister.get(streamJsonKey);
       return bytes === undefined || parseObject(bytes) !== undefined
-        ? ''
+        ? undefined
         : `${streamJsonKey} does not parse as JSON`;
     } catch (error) {
       if (!(error instanceof ListingFailed)) throw error;

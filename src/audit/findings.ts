@@ -32,9 +32,9 @@ export const WRITERS_MAX = 20;
 export interface Totals {
   readonly objects: number;
   readonly bytes: number;
-  /** In the store's time; 0 = nothing was counted. */
-  readonly oldestWriteMs: number;
-  readonly newestWriteMs: number;
+  /** In the store's time; undefined: nothing was counted. */
+  readonly oldestWriteMs: number | undefined;
+  readonly newestWriteMs: number | undefined;
   /** When the newest content was created. Ages are judged by it. Never later than `newestWriteMs`. */
   readonly newestMadeMs: number;
   /** At most {@link SAMPLE_KEYS_MAX}. */
@@ -55,8 +55,8 @@ export interface Finding extends Totals {
   readonly adoptable: boolean;
   /** It will never be needed again, and no pending purge removes it. */
   readonly leftover: boolean;
-  /** For people: what is unusual, or why the prefix cannot be adopted. '' = nothing. */
-  readonly note: string;
+  /** For people: what is unusual, or why the prefix cannot be adopted. Undefined: nothing. */
+  readonly note: string | undefined;
 }
 
 export interface AuditHeader {
@@ -64,10 +64,10 @@ export interface AuditHeader {
   readonly description: string;
   readonly revision: Revision;
   readonly startMs: number;
-  /** '' = no Parseable deployment uses the bucket, or its file is unreadable. */
-  readonly parseableDeploymentId: string;
-  /** An unusual property of the bucket; '' = none. */
-  readonly note: string;
+  /** Undefined: no Parseable deployment uses the bucket, or its file is unreadable. */
+  readonly parseableDeploymentId: string | undefined;
+  /** An unusual property of the bucket; undefined: none. */
+  readonly note: string | undefined;
 }
 
 export interface AuditCounts {
@@ -78,10 +78,10 @@ export interface AuditCounts {
 
 export interface AuditProgress extends AuditCounts {
   readonly kind: 'progress';
-  /** '' before the first key. */
-  readonly lastKey: string;
-  /** All findings up to this point have been reported; '' = none yet. */
-  readonly resumeToken: string;
+  /** Undefined before the first key. */
+  readonly lastKey: string | undefined;
+  /** All findings up to this point have been reported; undefined: none yet. */
+  readonly resumeToken: string | undefined;
 }
 
 export interface AuditSummary extends AuditCounts {

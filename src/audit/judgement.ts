@@ -4,9 +4,11 @@
  * A leftover is the exception. Whatever the catalog owns, a complete stream, and everything that is not log data is
  * never a leftover, however old it is.
  */
+import { tombstoneOf } from '../catalog/milestones.js';
 import { prefixViolations } from '../catalog/names.js';
 import type { Life } from '../bucket-layout/life-of-metadata.js';
 import type { StreamRecord } from '../catalog/types.js';
+import { joinNotes } from '../shared/join-notes.js';
 import { isInternalStream } from '../shared/parseable-internal.js';
 import type { PrefixView } from './catalog-port.js';
 import type { Contents } from './contents.js';
@@ -29,7 +31,7 @@ const LATE_MARGIN_MS = 2_000;
 
 /** An object with a later time, in the store's time, was certainly written after the stream's tombstone. */
 export function lateAfterMs(stream: StreamRecord, { clockOffsetMs, clockErrorMs }: Ages): number {
-  return stream.deleteTimeMs + clockOffsetMs + clockErrorMs + LATE_MARGIN_MS;
+  return tombstoneOf(stream).deleteTimeMs + clockOffsetMs + clockErrorMs + LATE_MARGIN_MS;
 }
 
 export function isTooYoung(newestMs: number, { storeNowMs, minimumAgeMs }: Ages): boolean {
@@ -62,17 +64,17 @@ function isLost(incarnation: number, { lostRevisions }: PrefixView): boolean {
 }
 
 /**
- * '' or why apparent residue may be alive: it belongs to a stream that the old cluster created after the backup from which
+ * Why apparent residue may be alive: it belongs to a stream that the old cluster created after the backup from which
  * this catalog was restored, or its incarnation is higher than this catalog's revision.
  */
-export function futureNote(prefix: string, view: PrefixView): string {
+export function futureNote(prefix: string, view: PrefixView): string | undefined {
   const incarnation = incarnationOf(lastSegment(prefix)) ?? 0;
   const isDefault = prefix.indexOf('/') < prefix.length - 1 && nameOfPrefix(prefix) !== undefined;
   if (isDefault && isLost(incarnation, view))
     return `its incarnation is ${incarnation}, and this cluster was restored from an older backup: is the stream alive?`;
   return isDefault && incarnation > view.revision
     ? `its incarnation is ${incarnation}, but the catalog is only at revision ${view.revision}: was a backup restored?`
-    : '';
+    : undefined;
 }
 
 export type Nature = 'NOTHING' | 'COMPLETE_STREAM' | 'FORMER_LIFE' | 'RESIDUE' | 'FOREIGN';
@@ -100,13 +102,13 @@ export function natureOf(
   return hasLogData && nameOfPrefix(contents.prefix) !== undefined ? 'RESIDUE' : 'FOREIGN';
 }
 
-/** Why AdoptStream would refuse the prefix, whatever it contains; '' = it would not. */
+/** Why AdoptStream would refuse the prefix, whatever it contains; undefined: it would not. */
 export function ownershipObstacle(
   prefix: string,
   view: PrefixView,
   current: StreamRecord | undefined,
   nowMs: number,
-): string {
+): string | undefined {
   const violation = prefixViolations(prefix)[0];
   if (violation !== undefined) return `the prefix ${violation.description}`;
   if (isLive(view.above)) return `it lies inside the prefix of '${view.above.name}'`;
@@ -115,34 +117,34 @@ export function ownershipObstacle(
     return `no stream can own it before ${new Date(view.fencedUntilMs).toISOString()}`;
   if (current?.state === 'ACTIVE')
     return `the name has an ACTIVE stream, incarnation ${current.incarnation}; adopt it under another name`;
-  return '';
+  return undefined;
 }
 
-/** Names an object that is not log data and that a purge of the prefix would delete; '' = there is none. */
-export function mixedNote(contents: Contents): string {
-  if (contents.hiddenKey !== '')
+/** Names an object that is not log data and that a purge of the prefix would delete; undefined: there is none. */
+export function mixedNote(contents: Contents): string | undefined {
+  if (contents.hiddenKey !== undefined)
     return `it contains ${JSON.stringify(contents.hiddenKey)}, which must never be touched`;
   const key = contents.other.totals().sampleKeys[0];
   return key === undefined
-    ? ''
+    ? undefined
     : `it also contains objects that are not log data, such as ${JSON.stringify(key)}`;
 }
 
 /** The note for a complete stream below the prefix of a purged one. */
-export function rebornNote(stream: StreamRecord | undefined, life: Life | undefined): string {
-  if (stream === undefined || life?.kind === 'unclear') return '';
+export function rebornNote(stream: StreamRecord | undefined, life: Life | undefined): string | undefined {
+  if (stream === undefined || life?.kind === 'unclear') return undefined;
   return 'was purged, and then created again without the catalog';
 }
 
 /** A sweep does not adopt it either. An operator must check it, and can adopt it by name. */
-export function unclearNote(life: Life | undefined): string {
+export function unclearNote(life: Life | undefined): string | undefined {
   return life?.kind === 'unclear'
     ? `was purged, and it is unclear whether this is a new life: ${life.why}`
-    : '';
+    : undefined;
 }
 
-export function internalNote(name: string): string {
-  return isInternalStream(name) ? 'an internal stream of Parseable' : '';
+export function internalNote(name: string): string | undefined {
+  return isInternalStream(name) ? 'an internal stream of Parseable' : undefined;
 }
 
 /** Makes a finding. Tenant and name come from the stream, or otherwise from the prefix. */
@@ -151,14 +153,18 @@ export function finding(
   prefix: string,
   totals: Totals,
   ages: Ages,
-  more: { readonly stream?: StreamRecord | undefined; readonly obstacle: string; readonly note?: string },
+  more: {
+    readonly stream?: StreamRecord | undefined;
+    readonly obstacle: string | undefined;
+    readonly note?: string | undefined;
+  },
 ): Finding {
-  const { stream, obstacle, note = '' } = more;
+  const { stream, obstacle, note } = more;
   const { tenant, name } = stream ?? nameOfPrefix(prefix) ?? { tenant: '', name: '' };
   const tooYoung = kind !== 'USAGE' && totals.newestMadeMs > 0 && isTooYoung(totals.newestMadeMs, ages);
   // A young prefix cannot be adopted as DELETED, but as ACTIVE.
-  const adoptable = obstacle === '' && (kind === 'UNKNOWN_STREAM' || !tooYoung);
-  const text = [note, obstacle].filter((part) => part !== '').join('; ');
+  const adoptable = obstacle === undefined && (kind === 'UNKNOWN_STREAM' || !tooYoung);
+  const text = joinNotes([note, obstacle]);
   const leftover = LEFTOVER_KINDS.has(kind) && !(kind === 'LATE_OBJECTS' && waitsForPurge(stream));
   return { kind, prefix, tenant, name, stream, ...totals, tooYoung, adoptable, leftover, note: text };
 }

@@ -5,6 +5,7 @@
  */
 import { lifeOfMetadata, type Life, type MetadataFile } from '../bucket-layout/life-of-metadata.js';
 import { parseStreamMetadata } from '../bucket-layout/stream-metadata.js';
+import { tombstoneOf } from '../catalog/milestones.js';
 import type { StreamRecord } from '../catalog/types.js';
 import type { Contents } from './contents.js';
 import { ListingFailed, type Lister } from './lister.js';
@@ -31,7 +32,7 @@ export async function lifeBelow(
     if (file !== undefined) files.push(file);
   });
   return lifeOfMetadata(files, {
-    deletedMs: owner.deleteTimeMs,
+    deletedMs: tombstoneOf(owner).deleteTimeMs,
     purgeBeganMs: owner.purge.beginTimeMs,
     purgedMs: owner.purgeTimeMs,
   });

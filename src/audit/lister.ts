@@ -66,7 +66,7 @@ export class Lister {
   #objectsListed = 0;
   #bytesListed = 0;
   #requestsMade = 0;
-  #lastKey = '';
+  #lastKey: string | undefined;
 
   constructor(deps: ListerDeps) {
     this.#deps = deps;
@@ -83,7 +83,7 @@ export class Lister {
     };
   }
 
-  get lastKey(): string {
+  get lastKey(): string | undefined {
     return this.#lastKey;
   }
 

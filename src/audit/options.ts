@@ -8,8 +8,8 @@ export interface AuditRequest {
   readonly minimumAgeMs: number;
   /** Also count the objects of living streams. */
   readonly includeUsage: boolean;
-  /** '' = from the start; otherwise an {@link AuditProgress.resumeToken} of an audit with the same `prefix`. */
-  readonly resumeToken: string;
+  /** Undefined: from the start; otherwise an {@link AuditProgress.resumeToken} of an audit with the same `prefix`. */
+  readonly resumeToken: string | undefined;
 }
 
 export interface AuditLimits {
@@ -38,9 +38,9 @@ export function encodeResumeToken(prefix: string, after: string): string {
   return Buffer.from(JSON.stringify([1, prefix, after])).toString('base64url');
 }
 
-/** The top-level prefix after which the audit resumes; '' = from the start. Throws INVALID_ARGUMENT. */
-export function decodeResumeToken(token: string, prefix: string): string {
-  if (token === '') return '';
+/** The top-level prefix after which the audit resumes; undefined: from the start. Throws INVALID_ARGUMENT. */
+export function decodeResumeToken(token: string | undefined, prefix: string): string | undefined {
+  if (token === undefined) return undefined;
   let parts: unknown;
   try {
     parts = JSON.parse(Buffer.from(token, 'base64url').toString());

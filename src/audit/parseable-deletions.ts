@@ -35,12 +35,12 @@ export class ParseableDeletions {
     return deletions;
   }
 
-  /** Names the marker; '' = Parseable is not deleting the stream with this prefix. */
-  noteOn(prefix: string): string {
+  /** Names the marker; undefined: Parseable is not deleting the stream with this prefix. */
+  noteOn(prefix: string): string | undefined {
     const stream = streamOf(prefix);
     const marker = stream === undefined ? undefined : this.#markers.get(stream);
     return marker === undefined
-      ? ''
+      ? undefined
       : `Parseable's own deletion of it is in progress: ${JSON.stringify(marker)}`;
   }
 }

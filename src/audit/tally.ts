@@ -48,8 +48,8 @@ export class Tally {
     return {
       objects: this.#objects,
       bytes: this.#bytes,
-      oldestWriteMs: this.isEmpty ? 0 : this.#oldestMs,
-      newestWriteMs: this.#newestMs,
+      oldestWriteMs: this.isEmpty ? undefined : this.#oldestMs,
+      newestWriteMs: this.isEmpty ? undefined : this.#newestMs,
       newestMadeMs: this.#newestMadeMs,
       sampleKeys: [...this.#samples],
       writerNodeIds: [...this.#writers].sort(),

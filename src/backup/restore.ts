@@ -30,8 +30,8 @@ export interface RestoreSettings {
   readonly clusterId: string;
   readonly memberId: MemberId;
   readonly directory: string;
-  /** The highest revision that a cluster reached which was restored from this backup earlier. 0: there was none. */
-  readonly afterRevision: number;
+  /** The highest revision that a cluster reached which was restored from this backup earlier. Undefined: there was none. */
+  readonly afterRevision: number | undefined;
   readonly logger: Logger;
   readonly onProgress?: OnProgress;
 }
@@ -59,7 +59,7 @@ export async function restoreBackup(settings: RestoreSettings): Promise<Restored
       `'${clusterId}' is the cluster in the backup. The restored cluster is a new one: give it another name`,
     );
   }
-  const index = firstIndexAfterRestore(Math.max(backup.index, settings.afterRevision));
+  const index = firstIndexAfterRestore(Math.max(backup.index, settings.afterRevision ?? backup.index));
   const writes = writesAfterRestore(check.catalog, index);
   // Members that began with different states must not start a cluster together.
   const origin = createHash('sha256').update(`${backup.sha256} ${index}`).digest('hex').slice(0, 32);

@@ -34,8 +34,8 @@ export interface StoppedMember {
   readonly memberId: number;
   /** Entries that this member did not know to be committed. */
   readonly uncommittedCount: number;
-  /** Why no node may start on the directory; '' = one may. */
-  readonly condemned: string;
+  /** Why no node may start on the directory; undefined: one may. */
+  readonly condemned: string | undefined;
   readonly frames: AsyncIterable<BackupResponse>;
   /** Removes the copy. */
   close(): Promise<void>;
@@ -54,9 +54,9 @@ export async function openStoppedMember(
       'WRONG_DATA_DIRECTORY',
       `${directory} is not the data directory of a member that has ever run`,
     );
-  const { clusterId, memberId, condemned, condemnedAs } = identity;
-  if (condemned !== '' && !USABLE.has(condemnedAs))
-    throw new FatalError('WRONG_DATA_DIRECTORY', `${directory}: ${condemned}`);
+  const { clusterId, memberId, condemned } = identity;
+  if (condemned !== undefined && !USABLE.has(condemned.as))
+    throw new FatalError('WRONG_DATA_DIRECTORY', `${directory}: ${condemned.what}`);
   if (await isHeldByAnother(join(directory, DATABASE))) throw lockedError(directory);
 
   const copy = await mkdtemp(join(workDirectory, '.sexton-backup-'));
@@ -68,7 +68,8 @@ export async function openStoppedMember(
   try {
     // Some file systems can share the blocks of both files. The copy then needs no space.
     await cp(directory, copy, { recursive: true, mode: constants.COPYFILE_FICLONE });
-    if (condemned !== '') await writeIdentity(new LocalDurableFiles(copy), { ...identity, condemned: '' });
+    if (condemned !== undefined)
+      await writeIdentity(new LocalDurableFiles(copy), { ...identity, condemned: undefined });
     storage = await openNodeStorage({ directory: copy, clusterId, memberId, logger });
     const uncommittedCount = storage.log.lastIndex - storage.hardState.commitIndex;
     await applyAll(storage);
@@ -79,7 +80,7 @@ export async function openStoppedMember(
       clusterId,
       memberId,
       uncommittedCount,
-      condemned,
+      condemned: condemned?.what,
       frames: backupFrames(source, { clusterId, createTimeMs }),
       close: async () => {
         await snapshot.close();

@@ -25,8 +25,8 @@ export interface MetadataFile {
 export interface Tombstone {
   /** When the life was marked deleted, by the cluster's clock. */
   readonly deletedMs: number;
-  /** When its purge was allowed to begin, by the same clock. 0: it has not begun, or the time was not recorded. */
-  readonly purgeBeganMs: number;
+  /** When its purge was allowed to begin, by the same clock. Undefined: it has not begun, or the time was not recorded. */
+  readonly purgeBeganMs: number | undefined;
   /** When its prefix was proved empty. Undefined: it has not been yet. */
   readonly purgedMs: number | undefined;
 }
@@ -44,15 +44,15 @@ export type Life =
 export function lifeOfMetadata(files: readonly MetadataFile[], tombstone: Tombstone): Life {
   if (files.length === 0) return { kind: 'none' };
   let reborn: Extract<Life, { kind: 'reborn' }> | undefined;
-  let why = '';
+  let why: string | undefined;
   for (const file of files) {
     const verdict = judge(file, tombstone);
     if (verdict.kind === 'reborn' && (reborn === undefined || verdict.createdMs < reborn.createdMs))
       reborn = verdict;
-    if (verdict.kind === 'unclear' && why === '') why = verdict.why;
+    if (verdict.kind === 'unclear' && why === undefined) why = verdict.why;
   }
   if (reborn !== undefined) return reborn;
-  return why === '' ? { kind: 'dead' } : { kind: 'unclear', why };
+  return why === undefined ? { kind: 'dead' } : { kind: 'unclear', why };
 }
 
 function judge({ key, metadata }: MetadataFile, tombstone: Tombstone): Life {
@@ -65,7 +65,8 @@ function judge({ key, metadata }: MetadataFile, tombstone: Tombstone): Life {
   if (purgedMs !== undefined && firstEventMs !== undefined && firstEventMs > purgedMs + SKEW_MS)
     return { kind: 'reborn', createdMs: firstEventMs, key };
   if (createdMs < deletedMs - SKEW_MS) return { kind: 'dead' };
-  if (createdMs <= deletedMs && purgeBeganMs >= deletedMs + 2 * SKEW_MS) return { kind: 'dead' };
+  if (createdMs <= deletedMs && purgeBeganMs !== undefined && purgeBeganMs >= deletedMs + 2 * SKEW_MS)
+    return { kind: 'dead' };
   const created = new Date(createdMs).toISOString();
   const deleted = new Date(deletedMs).toISOString();
   const why = `${named} was created at ${created}, and the stream was deleted at ${deleted}: the clocks may differ by that much`;

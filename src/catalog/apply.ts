@@ -31,6 +31,7 @@ import {
   sweepQueueKey,
 } from './keys.js';
 import { EVENT_HISTORY_ENTRIES, EVENTS_TRIMMED_PER_ENTRY_MAX, TIME_MS_MAX } from './limits.js';
+import { tombstoneOf } from './milestones.js';
 import { requestIdViolations } from './names.js';
 import { resultOf, type ExecutionContext, type Outcome, type StreamChange } from './outcome.js';
 import { readMeta, readSession, readStreamByIncarnation } from './queries.js';
@@ -82,7 +83,7 @@ export function applyEntry(reader: CatalogReader, envelope: CommandEnvelope, ind
   const evicted = evictRequests(reader, before, nowMs, decision.remember);
   writes.push(...evicted.writes);
   let requests = evicted.queue;
-  if (decision.remember) {
+  if (decision.remember && requestId !== undefined) {
     const request = { command: digestCommand(envelope.command), outcome: rememberedOutcome(effects.result) };
     const remembered = rememberRequest(requests, requestId, request, nowMs);
     requests = remembered.queue;
@@ -119,7 +120,7 @@ function decide(context: ExecutionContext, { requestId, command }: CommandEnvelo
   const violations = [...requestIdViolations(requestId), ...validateCommand(command, 'anyNonAscii')];
   if (violations.length > 0)
     return forgettable({ kind: 'refused', refusal: invalidArgumentRefusal(violations) });
-  if (requestId === '') return forgettable(execute(context, command));
+  if (requestId === undefined) return forgettable(execute(context, command));
 
   const known = readRequest(context.reader, requestId);
   if (known === undefined) return { outcome: execute(context, command), remember: true };
@@ -230,10 +231,10 @@ function write(change: StreamChange, index: Revision, nowMs: number): Pick<Effec
   const wasQueued = isQueued(before);
   const isNowQueued = isQueued(after);
   if (wasQueued && !isNowQueued) {
-    writes.push({ key: purgeQueueKey(before.purgeAfterMs, incarnation), value: undefined });
+    writes.push({ key: purgeQueueKey(tombstoneOf(before).purgeAfterMs, incarnation), value: undefined });
   }
   if (!wasQueued && isNowQueued) {
-    writes.push({ key: purgeQueueKey(after.purgeAfterMs, incarnation), value: NO_VALUE });
+    writes.push({ key: purgeQueueKey(tombstoneOf(after).purgeAfterMs, incarnation), value: NO_VALUE });
   }
 
   const oldSweepMs = before === undefined ? undefined : sweepTimeOf(before);

@@ -14,10 +14,10 @@ import type { AssignClusterUid, CatalogReader, CatalogWrite } from './types.js';
 
 const VERSION = 1;
 
-/** '' = not assigned yet: the cluster has just started, or a version without uids created it. */
-export function readClusterUid(reader: CatalogReader): string {
+/** Undefined: not assigned yet: the cluster has just started, or a version without uids created it. */
+export function readClusterUid(reader: CatalogReader): string | undefined {
   const bytes = reader.get(CLUSTER_UID_KEY);
-  return bytes === undefined ? '' : decodeClusterUid(bytes);
+  return bytes === undefined ? undefined : decodeClusterUid(bytes);
 }
 
 /** Throws DecodeError. */
@@ -36,6 +36,6 @@ export function clusterUidWrite(clusterUid: string): CatalogWrite {
 
 /** The first uid is kept, because two leaders may each propose one. */
 export function assignClusterUid({ reader }: ExecutionContext, { clusterUid }: AssignClusterUid): Outcome {
-  if (readClusterUid(reader) !== '') return unchanged(undefined);
+  if (readClusterUid(reader) !== undefined) return unchanged(undefined);
   return { kind: 'clusterRecordChanged', write: clusterUidWrite(clusterUid) };
 }

@@ -9,6 +9,7 @@
  * are in `features.ts`. Encoders require a command that `validateCommand` accepted; integers out of range are
  * AssertionErrors.
  */
+import { unlessEmpty, unlessZero } from '../shared/absent.js';
 import { assertNever } from '../shared/assert.js';
 import {
   BinaryReader,
@@ -89,7 +90,7 @@ const PROGRESS_PHASES = ['RUNNING', 'RETRYING', 'BLOCKED'] as const;
 /** The fields that are stamped around an encoded command. */
 export interface CommandStamp {
   readonly proposal: ProposalId;
-  readonly requestId: string;
+  readonly requestId: string | undefined;
   readonly stampMs: number;
   /** From {@link encodeCommand}. */
   readonly commandBytes: Uint8Array;
@@ -106,7 +107,7 @@ export function stampCommand({ proposal, requestId, stampMs, commandBytes }: Com
     .varint(proposal.member)
     .varint(proposal.processEpoch)
     .varint(proposal.sequence)
-    .string(requestId)
+    .string(requestId ?? '')
     .varint(stampMs)
     .raw(commandBytes)
     .finish();
@@ -117,7 +118,7 @@ export function decodeEnvelope(bytes: Uint8Array): CommandEnvelope {
   const reader = new BinaryReader(bytes);
   readVersion(reader, ENVELOPE_VERSION, 'envelope');
   const proposal = { member: reader.varint(), processEpoch: reader.varint(), sequence: reader.varint() };
-  const requestId = reader.string();
+  const requestId = unlessEmpty(reader.string());
   const stampMs = reader.varint();
   return { proposal, requestId, stampMs, command: decodeCommand(reader.rest()) };
 }
@@ -132,22 +133,28 @@ export function encodeCommand(command: Command): Uint8Array {
   const writer = new BinaryWriter(96).u8(version).u8(COMMAND_TAGS[command.kind]);
   switch (command.kind) {
     case 'createStream':
-      writer.string(command.tenant).string(command.name).string(command.prefix);
+      writer
+        .string(command.tenant)
+        .string(command.name)
+        .string(command.prefix ?? '');
       writeLabels(writer, normalizeLabels(command.labels));
       break;
     case 'markDeleted':
       writeTarget(writer, command);
-      writer.varint(command.gracePeriodMs).varint(command.ifRevision).bool(command.allowMissing);
+      writer
+        .varint(command.gracePeriodMs)
+        .varint(command.ifRevision ?? 0)
+        .bool(command.allowMissing);
       break;
     case 'undelete':
       writeTarget(writer, command);
-      writer.varint(command.ifRevision);
+      writer.varint(command.ifRevision ?? 0);
       break;
     case 'beginPurge':
       writer.varint(command.incarnation).varint(command.drainRevision);
       break;
     case 'beginPurgeUndrained':
-      writer.varint(command.incarnation).varint(command.tombstoneRevision);
+      writer.varint(command.incarnation).varint(command.tombstoneRevision ?? 0);
       break;
     case 'beginDrain':
     case 'forgetStream':
@@ -156,12 +163,12 @@ export function encodeCommand(command: Command): Uint8Array {
     case 'recordPurgeProgress':
       writer.varint(command.incarnation).u8(PROGRESS_PHASES.indexOf(command.phase));
       writer.varint(command.objectsDeleted).varint(command.bytesDeleted).varint(command.attempts);
-      writer.string(command.lastError).varint(command.nextAttemptTimeMs);
+      writer.string(command.lastError ?? '').varint(command.nextAttemptTimeMs ?? 0);
       writer.u8(BLOCKED_REASONS.indexOf(command.blockedReason)).varint(command.uploadsAborted);
       break;
     case 'markPurged':
       writer.varint(command.incarnation).varint(command.objectsDeleted).varint(command.bytesDeleted);
-      writer.varint(command.reusableAfterMs).varint(command.nextSweepTimeMs);
+      writer.varint(command.reusableAfterMs).varint(command.nextSweepTimeMs ?? 0);
       writer.varint(command.uploadsAborted);
       break;
     case 'retryPurge':
@@ -169,7 +176,7 @@ export function encodeCommand(command: Command): Uint8Array {
       writer.bool(command.discardNewWrites);
       break;
     case 'setPurgePaused':
-      writeTarget(writer, command);
+      writeTarget(writer, { ...command, name: command.name ?? '' });
       writer.bool(command.paused);
       break;
     case 'openSession':
@@ -183,7 +190,7 @@ export function encodeCommand(command: Command): Uint8Array {
       writer.varint(command.sessionId);
       break;
     case 'bindBucket':
-      writer.string(command.bucketId).string(command.replaces);
+      writer.string(command.bucketId).string(command.replaces ?? '');
       break;
     case 'assignClusterUid':
       writer.string(command.clusterUid);
@@ -196,7 +203,10 @@ export function encodeCommand(command: Command): Uint8Array {
       break;
     case 'recordSweep':
       writer.varint(command.incarnation).varint(command.objectsFound).varint(command.bytesFound);
-      writer.varint(command.newestWriteMs).varint(command.nextSweepTimeMs).bool(command.foundDataOnly);
+      writer
+        .varint(command.newestWriteMs ?? 0)
+        .varint(command.nextSweepTimeMs ?? 0)
+        .bool(command.foundDataOnly);
       break;
     case 'adoptStream':
       writer.string(command.tenant).string(command.name).string(command.prefix);
@@ -237,7 +247,7 @@ function readFields(reader: BinaryReader, kind: CommandKind, version: number): C
         kind,
         tenant: reader.string(),
         name: reader.string(),
-        prefix: reader.string(),
+        prefix: unlessEmpty(reader.string()),
         labels: readLabels(reader),
       };
     case 'markDeleted':
@@ -245,18 +255,18 @@ function readFields(reader: BinaryReader, kind: CommandKind, version: number): C
         kind,
         ...readTarget(reader),
         gracePeriodMs: reader.varint(),
-        ifRevision: reader.varint(),
+        ifRevision: unlessZero(reader.varint()),
         allowMissing: reader.bool(),
       };
     case 'undelete':
-      return { kind, ...readTarget(reader), ifRevision: reader.varint() };
+      return { kind, ...readTarget(reader), ifRevision: unlessZero(reader.varint()) };
     case 'beginPurge':
       return { kind, incarnation: reader.varint(), drainRevision: reader.varint() };
     case 'beginPurgeUndrained':
       return {
         kind,
         incarnation: reader.varint(),
-        tombstoneRevision: version >= 2 ? reader.varint() : 0,
+        tombstoneRevision: version >= 2 ? unlessZero(reader.varint()) : undefined,
       };
     case 'beginDrain':
     case 'forgetStream':
@@ -269,8 +279,8 @@ function readFields(reader: BinaryReader, kind: CommandKind, version: number): C
         objectsDeleted: reader.varint(),
         bytesDeleted: reader.varint(),
         attempts: reader.varint(),
-        lastError: reader.string(),
-        nextAttemptTimeMs: reader.varint(),
+        lastError: unlessEmpty(reader.string()),
+        nextAttemptTimeMs: unlessZero(reader.varint()),
         blockedReason: version >= 2 ? readChoice(reader, BLOCKED_REASONS, 'blocked reason') : 'NONE',
         uploadsAborted: version >= 2 ? reader.varint() : 0,
       };
@@ -281,13 +291,15 @@ function readFields(reader: BinaryReader, kind: CommandKind, version: number): C
         objectsDeleted: reader.varint(),
         bytesDeleted: reader.varint(),
         reusableAfterMs: reader.varint(),
-        nextSweepTimeMs: version >= 2 ? reader.varint() : 0,
+        nextSweepTimeMs: version >= 2 ? unlessZero(reader.varint()) : undefined,
         uploadsAborted: version >= 3 ? reader.varint() : 0,
       };
     case 'retryPurge':
       return { kind, ...readTarget(reader), discardNewWrites: version >= 2 && reader.bool() };
-    case 'setPurgePaused':
-      return { kind, ...readTarget(reader), paused: reader.bool() };
+    case 'setPurgePaused': {
+      const target = readTarget(reader);
+      return { kind, ...target, name: unlessEmpty(target.name), paused: reader.bool() };
+    }
     case 'openSession':
       return {
         kind,
@@ -301,7 +313,7 @@ function readFields(reader: BinaryReader, kind: CommandKind, version: number): C
     case 'expireSession':
       return { kind, sessionId: reader.varint() };
     case 'bindBucket':
-      return { kind, bucketId: reader.string(), replaces: reader.string() };
+      return { kind, bucketId: reader.string(), replaces: unlessEmpty(reader.string()) };
     case 'assignClusterUid':
       return { kind, clusterUid: reader.string() };
     case 'raiseFeatureLevel':
@@ -314,8 +326,8 @@ function readFields(reader: BinaryReader, kind: CommandKind, version: number): C
         incarnation: reader.varint(),
         objectsFound: reader.varint(),
         bytesFound: reader.varint(),
-        newestWriteMs: reader.varint(),
-        nextSweepTimeMs: reader.varint(),
+        newestWriteMs: unlessZero(reader.varint()),
+        nextSweepTimeMs: unlessZero(reader.varint()),
         foundDataOnly: version >= 2 && reader.bool(),
       };
     case 'adoptStream':
@@ -338,15 +350,18 @@ function readFields(reader: BinaryReader, kind: CommandKind, version: number): C
 interface Target {
   readonly tenant: string;
   readonly name: string;
-  readonly incarnation: Incarnation;
+  readonly incarnation: Incarnation | undefined;
 }
 
 function writeTarget(writer: BinaryWriter, target: Target): void {
-  writer.string(target.tenant).string(target.name).varint(target.incarnation);
+  writer
+    .string(target.tenant)
+    .string(target.name)
+    .varint(target.incarnation ?? 0);
 }
 
 function readTarget(reader: BinaryReader): Target {
-  return { tenant: reader.string(), name: reader.string(), incarnation: reader.varint() };
+  return { tenant: reader.string(), name: reader.string(), incarnation: unlessZero(reader.varint()) };
 }
 
 export function writeLabels(writer: BinaryWriter, labels: readonly (readonly [string, string])[]): void {

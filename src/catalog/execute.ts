@@ -46,7 +46,9 @@ export function execute(context: ExecutionContext, command: Command): Outcome {
     case 'retryPurge':
       return retryPurge(context, command);
     case 'setPurgePaused':
-      return command.name === '' ? pauseCluster(context, command.paused) : pauseStream(context, command);
+      return command.name === undefined
+        ? pauseCluster(context, command.paused)
+        : pauseStream(context, command, command.name);
     case 'beginSweep':
       return beginSweep(context, command);
     case 'recordSweep':

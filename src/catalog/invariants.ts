@@ -54,7 +54,8 @@ function checkPrefixNodes({ meta, streams, nodes }: CatalogImage): string[] {
   const purgedBelow = new Map<string, number>();
   for (const { incarnation, prefix, state, reusableAfterMs } of streams.values()) {
     const node = nodes.get(prefix);
-    const isFenced = state === 'PURGED' && reusableAfterMs > meta.committedTimeMs;
+    const isFenced =
+      state === 'PURGED' && reusableAfterMs !== undefined && reusableAfterMs > meta.committedTimeMs;
     if ((state !== 'PURGED' || isFenced) && node?.owner !== incarnation) {
       violations.push(`C1: ${incarnation} is ${state} and does not own '${prefix}'`);
     }
@@ -71,8 +72,8 @@ function checkPrefixNodes({ meta, streams, nodes }: CatalogImage): string[] {
     }
   }
   for (const [prefix, node] of nodes) {
-    const owner = streams.get(node.owner);
-    if (node.owner !== 0 && owner?.prefix !== prefix) {
+    const owner = node.owner === undefined ? undefined : streams.get(node.owner);
+    if (node.owner !== undefined && owner?.prefix !== prefix) {
       violations.push(`C1: '${prefix}' is owned by ${node.owner}, which has another prefix or no record`);
     }
     if (node.ownerLive !== (owner !== undefined && owner.state !== 'PURGED')) {
@@ -81,7 +82,7 @@ function checkPrefixNodes({ meta, streams, nodes }: CatalogImage): string[] {
     if (node.ownedBelow !== (liveBelow.get(prefix) ?? 0)) {
       violations.push(`C1: '${prefix}' counts ${node.ownedBelow} below, not ${liveBelow.get(prefix) ?? 0}`);
     }
-    if (node.owner === 0 && node.ownedBelow === 0 && !purgedBelow.has(prefix)) {
+    if (node.owner === undefined && node.ownedBelow === 0 && !purgedBelow.has(prefix)) {
       violations.push(`C1: the node of '${prefix}' is about nothing any more`);
     }
   }
@@ -101,28 +102,38 @@ function checkRecords({ meta, streams }: CatalogImage): string[] {
     expect(prefixViolations(stream.prefix).length === 0, `C6: prefix '${stream.prefix}'`);
     expect(stream.createTimeMs <= meta.committedTimeMs, 'C3: created in the future');
     const isDeleted = state !== 'ACTIVE';
-    expect(isDeleted === stream.tombstoneRevision > 0, 'tombstone revision does not fit the state');
-    expect(isDeleted || stream.purgeAfterMs === 0, 'C5: ACTIVE with a deadline');
-    expect(stream.purgeAfterMs >= stream.deleteTimeMs, 'C5: deadline before the deletion');
+    expect(
+      isDeleted === (stream.tombstoneRevision !== undefined),
+      'tombstone revision does not fit the state',
+    );
+    expect(isDeleted || stream.purgeAfterMs === undefined, 'C5: ACTIVE with a deadline');
+    expect(isInOrder(stream.deleteTimeMs, stream.purgeAfterMs), 'C5: deadline before the deletion');
     expect((state === 'PURGED') === (purge.phase === 'DONE'), `phase ${purge.phase}`);
     expect((state === 'ACTIVE') === (purge.phase === 'NONE'), `phase ${purge.phase}`);
     expect((state === 'DELETED') === (purge.phase === 'WAITING'), `phase ${purge.phase}`);
-    expect(purge.phase !== 'DRAINING' || stream.drainRevision > 0, 'P3: drains since no revision');
-    expect(purge.phase !== 'DRAINING' || purge.beginTimeMs === 0, 'P1: drains, and its purge has begun');
-    const mayDrain = state === 'PURGING' || state === 'PURGED';
-    expect(mayDrain || stream.drainRevision === 0, `P3: drains since revision ${stream.drainRevision}`);
+    expect(purge.phase !== 'DRAINING' || stream.drainRevision !== undefined, 'P3: drains since no revision');
     expect(
-      stream.drainRevision === 0 || stream.drainRevision > stream.tombstoneRevision,
+      purge.phase !== 'DRAINING' || purge.beginTimeMs === undefined,
+      'P1: drains, and its purge has begun',
+    );
+    const mayDrain = state === 'PURGING' || state === 'PURGED';
+    expect(
+      mayDrain || stream.drainRevision === undefined,
+      `P3: drains since revision ${stream.drainRevision}`,
+    );
+    expect(
+      stream.drainRevision === undefined ||
+        (stream.tombstoneRevision !== undefined && stream.drainRevision > stream.tombstoneRevision),
       'P3: drained before its tombstone',
     );
     const waits = purge.phase === 'RETRYING' || purge.phase === 'BLOCKED';
-    expect(waits || purge.nextAttemptTimeMs === 0, `next attempt while ${purge.phase}`);
+    expect(waits || purge.nextAttemptTimeMs === undefined, `next attempt while ${purge.phase}`);
     expect(
       purge.blockedReason === 'NONE' || purge.phase === 'BLOCKED',
       `${purge.blockedReason} while ${purge.phase}`,
     );
-    expect(purge.lastErrorTimeMs <= meta.committedTimeMs, 'C3: failed in the future');
-    expect(state === 'PURGED' || stream.reusableAfterMs === 0, 'fence before PURGED');
+    expect(isInOrder(purge.lastErrorTimeMs, meta.committedTimeMs), 'C3: failed in the future');
+    expect(state === 'PURGED' || stream.reusableAfterMs === undefined, 'fence before PURGED');
   }
   return violations;
 }
@@ -163,7 +174,10 @@ function checkSweeps({ streams, sweeps }: CatalogImage): string[] {
         `P8: ${incarnation} (${state}) is in the sweep queue at ${queued.join(', ') || 'nothing'}`,
       );
     }
-    const isUnswept = sweep.done + sweep.nextTimeMs + sweep.objectsFound + sweep.newestWriteMs === 0;
+    const isUnswept =
+      sweep.done + sweep.objectsFound === 0 &&
+      sweep.nextTimeMs === undefined &&
+      sweep.newestWriteMs === undefined;
     if (state !== 'PURGED' && !isUnswept) violations.push(`P8: ${incarnation} is ${state} and has sweeps`);
   }
   for (const incarnation of sweeps.keys()) {
@@ -187,14 +201,17 @@ function checkSessions({ meta, sessions }: CatalogImage): string[] {
     expect(session.openTimeMs <= meta.committedTimeMs, 'C3: opened in the future');
     expect(nodeIdViolations(session.nodeId).length === 0, `node id '${session.nodeId}'`);
     expect(
-      (session.state === 'OPEN') === (session.settledAfterMs === 0),
+      (session.state === 'OPEN') === (session.settledAfterMs === undefined),
       `settles ${session.settledAfterMs}`,
     );
     const latestMs = meta.committedTimeMs + session.ttlMs + session.uploadDeadlineMs;
-    expect(session.settledAfterMs <= latestMs, `settles ${session.settledAfterMs}, after ${latestMs}`);
+    expect(
+      isInOrder(session.settledAfterMs, latestMs),
+      `settles ${session.settledAfterMs}, after ${latestMs}`,
+    );
     const isSettling = session.state === 'EXPIRED';
     const soonestMs = session.openTimeMs + session.uploadDeadlineMs;
-    expect(!isSettling || session.settledAfterMs >= soonestMs, `settles before ${soonestMs}`);
+    expect(!isSettling || isInOrder(soonestMs, session.settledAfterMs), `settles before ${soonestMs}`);
   }
   if (sessions.size > SESSIONS_MAX) violations.push(`P3: ${sessions.size} sessions`);
   return violations;
@@ -323,4 +340,9 @@ function checkSessionStep(before: CatalogImage, after: CatalogImage): string[] {
 
 function liveStreams({ streams }: CatalogImage): StreamRecord[] {
   return [...streams.values()].filter(({ state }) => state !== 'PURGED');
+}
+
+/** If the first time exists, the second one exists too and is not earlier. */
+function isInOrder(firstMs: number | undefined, secondMs: number | undefined): boolean {
+  return firstMs === undefined || (secondMs !== undefined && firstMs <= secondMs);
 }

@@ -87,7 +87,7 @@ export function tenantViolations(tenant: string, field = 'tenant'): FieldViolati
   return [];
 }
 
-/** C6: a prefix is never the root, never hidden, and never leaves the bucket. `prefix` is not '' here ('' means the default). */
+/** C6: a prefix is never the root, never hidden, and never leaves the bucket. */
 export function prefixViolations(prefix: string, field = 'prefix'): FieldViolation[] {
   const says = (description: string): FieldViolation[] => [{ field, description }];
   if (isLonger(prefix, PREFIX_BYTES_MAX)) return says(`is longer than ${PREFIX_BYTES_MAX} bytes of UTF-8`);
@@ -160,9 +160,8 @@ export function gracePeriodViolations(gracePeriodMs: number, field = 'grace_peri
   return [{ field, description }];
 }
 
-/** '' = none. */
-export function requestIdViolations(requestId: string, field = 'request_id'): FieldViolation[] {
-  if (requestId === '' || REQUEST_ID.test(requestId)) return [];
+export function requestIdViolations(requestId: string | undefined, field = 'request_id'): FieldViolation[] {
+  if (requestId === undefined || REQUEST_ID.test(requestId)) return [];
   const description =
     'must be empty or a UUID in its 36 character form, like 8a6c1f0e-5d0b-4c9e-9c57-2f1f2f0d3b11';
   return [{ field, description }];

@@ -82,14 +82,14 @@ export const NO_PROGRESS: PurgeProgress = {
   bytesDeleted: 0,
   uploadsAborted: 0,
   attempts: 0,
-  lastError: '',
-  lastErrorTimeMs: 0,
-  nextAttemptTimeMs: 0,
-  drainTimeMs: 0,
-  beginTimeMs: 0,
+  lastError: undefined,
+  lastErrorTimeMs: undefined,
+  nextAttemptTimeMs: undefined,
+  drainTimeMs: undefined,
+  beginTimeMs: undefined,
   discardNewWrites: false,
   paused: false,
-  pauseTimeMs: 0,
+  pauseTimeMs: undefined,
 };
 
 export function transitionOf(stream: StreamRecord | undefined, command: StreamCommandKind): Transition {

@@ -18,13 +18,14 @@
 import { assert, assertDefined } from '../shared/assert.js';
 import { prefixKey, streamKey } from './keys.js';
 import { TIME_MS_MAX } from './limits.js';
+import { purgeEndOf } from './milestones.js';
 import { decodePrefixNode, decodeStream, encodePrefixNode, type PrefixNode } from './record-codec.js';
 import { describeName } from './refusals.js';
 import { timeText } from './time-text.js';
 import type { CatalogReader, CatalogWrite, Incarnation, Refusal, StreamRecord } from './types.js';
 
 const FREE_NODE: PrefixNode = {
-  owner: 0,
+  owner: undefined,
   ownerLive: false,
   fencedUntilMs: 0,
   ownedBelow: 0,
@@ -57,12 +58,12 @@ export type PrefixAnswer =
  */
 export function acquirePrefix(reader: CatalogReader, claim: PrefixClaim, nowMs: number): PrefixAnswer {
   const own = readNode(reader, claim.prefix);
-  if (own.ownerLive) return overlapWith(reader, claim, own.owner, 'equal');
+  if (own.ownerLive) return overlapWith(reader, claim, liveOwnerOf(own), 'equal');
   if (own.fencedUntilMs > nowMs) return fenced(claim, claim.prefix, own.fencedUntilMs);
 
   const ancestors = ancestorsOf(claim.prefix).map((prefix) => ({ prefix, node: readNode(reader, prefix) }));
   for (const { prefix, node } of ancestors) {
-    if (node.ownerLive) return overlapWith(reader, claim, node.owner, 'above');
+    if (node.ownerLive) return overlapWith(reader, claim, liveOwnerOf(node), 'above');
     if (node.fencedUntilMs > nowMs) return fenced(claim, prefix, node.fencedUntilMs);
   }
 
@@ -122,7 +123,10 @@ export function fencePrefix(
 
 /** At forgetStream: removes the last traces, unless another life has taken over the prefix since. */
 export function forgetPrefix(reader: CatalogReader, stream: StreamRecord, nowMs: number): CatalogWrite[] {
-  assert(stream.reusableAfterMs <= nowMs, () => `P11: ${stream.incarnation} is forgotten before its fence`);
+  assert(
+    purgeEndOf(stream).reusableAfterMs <= nowMs,
+    () => `P11: ${stream.incarnation} is forgotten before its fence`,
+  );
   const writes: CatalogWrite[] = [];
   for (const prefix of [...ancestorsOf(stream.prefix), stream.prefix]) {
     const node = readNode(reader, prefix);
@@ -130,7 +134,7 @@ export function forgetPrefix(reader: CatalogReader, stream: StreamRecord, nowMs:
     // Every rewrite drops fences that have passed. When the last of the streams with a fence is forgotten, the fence has passed,
     // so no node outlives its streams.
     if (isOwner || (node.belowFencedUntilMs > 0 && node.belowFencedUntilMs <= nowMs)) {
-      writes.push(writeNode(prefix, isOwner ? { ...node, owner: 0, fencedUntilMs: 0 } : node, nowMs));
+      writes.push(writeNode(prefix, isOwner ? { ...node, owner: undefined, fencedUntilMs: 0 } : node, nowMs));
     }
   }
   return writes;
@@ -168,7 +172,7 @@ function writeNode(prefix: string, node: PrefixNode, nowMs: number): CatalogWrit
     fencedUntilMs: node.fencedUntilMs > nowMs ? node.fencedUntilMs : 0,
     belowFencedUntilMs: node.belowFencedUntilMs > nowMs ? node.belowFencedUntilMs : 0,
   };
-  const isFree = current.owner === 0 && current.ownedBelow === 0 && current.belowFencedUntilMs === 0;
+  const isFree = current.owner === undefined && current.ownedBelow === 0 && current.belowFencedUntilMs === 0;
   return { key: prefixKey(prefix), value: isFree ? undefined : encodePrefixNode(current) };
 }
 
@@ -211,4 +215,8 @@ function fenced(claim: PrefixClaim, where: string, untilMs: number): PrefixAnswe
     `and delete requests for it may still arrive at the store until ${timeText(untilMs)}`;
   const metadata = { prefix: claim.prefix, reusable_after_ms: String(untilMs) };
   return { ok: false, refusal: { reason: 'PURGE_PENDING', message, metadata } };
+}
+
+function liveOwnerOf({ owner }: PrefixNode): Incarnation {
+  return assertDefined(owner, 'C1: a live prefix has no owner');
 }

@@ -33,7 +33,7 @@ export function readPrefix(reader: CatalogReader, prefix: string): PrefixOwnersh
     if (owner !== undefined && (above === undefined || above.state === 'PURGED')) above = owner;
   }
   return {
-    owner: ownerOf(reader, own?.owner ?? 0),
+    owner: ownerOf(reader, own?.owner),
     above,
     ownedBelow: own?.ownedBelow ?? 0,
     fencedUntilMs,
@@ -57,8 +57,8 @@ function nodeOf(reader: CatalogReader, prefix: string): ReturnType<typeof decode
   return bytes === undefined ? undefined : decodePrefixNode(bytes);
 }
 
-function ownerOf(reader: CatalogReader, incarnation: Incarnation): StreamRecord | undefined {
-  if (incarnation === 0) return undefined;
+function ownerOf(reader: CatalogReader, incarnation: Incarnation | undefined): StreamRecord | undefined {
+  if (incarnation === undefined) return undefined;
   const bytes = reader.get(streamKey(incarnation));
   return bytes === undefined ? undefined : decodeStream(bytes);
 }

@@ -2,6 +2,7 @@
  * Commands of the purger about streams, and commands of operators about purges. The purger names an incarnation. Operators name a
  * stream, and address an older life of it by its incarnation.
  */
+import { tombstoneOf } from './milestones.js';
 import {
   moved,
   refused,
@@ -73,7 +74,7 @@ export function beginPurgeUndrained(context: ExecutionContext, command: BeginPur
   const inGrace = refusedInGrace(context, before);
   if (inGrace !== undefined) return inGrace;
   // P3: sessions drained another tombstone. The stream was undeleted and deleted again while this proposal was in flight.
-  if (command.tombstoneRevision !== 0 && command.tombstoneRevision !== before.tombstoneRevision) {
+  if (command.tombstoneRevision !== undefined && command.tombstoneRevision !== before.tombstoneRevision) {
     const refusal = refuseStream('PURGE_PENDING', before, 'was undeleted and deleted again');
     const metadata = { ...refusal.metadata, tombstone_revision: String(before.tombstoneRevision) };
     return refused({ ...refusal, metadata });
@@ -88,9 +89,10 @@ export function beginPurgeUndrained(context: ExecutionContext, command: BeginPur
 
 /** C5: the proposer has checked this by its own clock, but committed time decides. */
 function refusedInGrace({ nowMs }: ExecutionContext, before: StreamRecord): Outcome | undefined {
-  if (nowMs >= before.purgeAfterMs) return undefined;
+  const { purgeAfterMs } = tombstoneOf(before);
+  if (nowMs >= purgeAfterMs) return undefined;
   const refusal = refuseStream('PURGE_PENDING', before, 'is still in its grace period');
-  const metadata = { ...refusal.metadata, purge_after_ms: String(before.purgeAfterMs) };
+  const metadata = { ...refusal.metadata, purge_after_ms: String(purgeAfterMs) };
   return refused({ ...refusal, metadata });
 }
 
@@ -114,8 +116,8 @@ export function recordPurgeProgress(context: ExecutionContext, command: RecordPu
     ...totalsAfter(before, command),
     attempts: Math.max(before.purge.attempts, command.attempts),
     lastError: command.lastError,
-    lastErrorTimeMs: command.lastError === '' ? 0 : context.nowMs,
-    nextAttemptTimeMs: command.phase === 'RUNNING' ? 0 : command.nextAttemptTimeMs,
+    lastErrorTimeMs: command.lastError === undefined ? undefined : context.nowMs,
+    nextAttemptTimeMs: command.phase === 'RUNNING' ? undefined : command.nextAttemptTimeMs,
   });
 }
 
@@ -131,9 +133,9 @@ export function markPurged(context: ExecutionContext, command: MarkPurged): Outc
     phase: 'DONE',
     blockedReason: 'NONE',
     ...totalsAfter(before, command),
-    lastError: '',
-    lastErrorTimeMs: 0,
-    nextAttemptTimeMs: 0,
+    lastError: undefined,
+    lastErrorTimeMs: undefined,
+    nextAttemptTimeMs: undefined,
   };
   return moved(
     context,
@@ -171,20 +173,20 @@ export function retryPurge(context: ExecutionContext, command: RetryPurge): Outc
     ...before.purge,
     phase: 'RUNNING',
     blockedReason: 'NONE',
-    nextAttemptTimeMs: 0,
+    nextAttemptTimeMs: undefined,
     discardNewWrites,
   });
 }
 
-export function pauseStream(context: ExecutionContext, command: SetPurgePaused): Outcome {
-  const found = readStream(context.reader, command);
+export function pauseStream(context: ExecutionContext, command: SetPurgePaused, name: string): Outcome {
+  const found = readStream(context.reader, { ...command, name });
   if (!found.ok) return refused(found.refusal);
   const transition = transitionOf(found.stream, 'setPurgePaused');
   if (transition.kind !== 'update') return settled(transition, found.stream);
   return updated(found.stream, {
     ...found.stream.purge,
     paused: command.paused,
-    pauseTimeMs: command.paused ? context.nowMs : 0,
+    pauseTimeMs: command.paused ? context.nowMs : undefined,
   });
 }
 

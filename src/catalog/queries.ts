@@ -30,8 +30,8 @@ export { decodeEvent, decodeSession, decodeStream } from './record-codec.js';
 export interface StreamSelector {
   readonly tenant: string;
   readonly name: string;
-  /** 0 = the current one. */
-  readonly incarnation: Incarnation;
+  /** Undefined: the current one. */
+  readonly incarnation: Incarnation | undefined;
 }
 
 export type StreamAnswer =
@@ -105,12 +105,12 @@ export function readCurrent(reader: CatalogReader, tenant: string, name: string)
  */
 export function readStream(reader: CatalogReader, selector: StreamSelector): StreamAnswer {
   const { tenant, name, incarnation } = selector;
-  if (incarnation !== 0) {
+  if (incarnation !== undefined) {
     const stream = readStreamByIncarnation(reader, incarnation);
     if (stream?.tenant === tenant && stream.name === name) return { ok: true, stream };
   }
   const current = readCurrent(reader, tenant, name);
   if (current === undefined) return { ok: false, refusal: streamNotFound(selector) };
-  if (incarnation === 0) return { ok: true, stream: current };
+  if (incarnation === undefined) return { ok: true, stream: current };
   return { ok: false, refusal: incarnationMismatch(selector, incarnation, current.incarnation) };
 }

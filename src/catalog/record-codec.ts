@@ -3,6 +3,7 @@
  * outcomes.) Every value starts with its version byte. Decoding is total and throws DecodeError. For stored bytes this means
  * damage (S4).
  */
+import { unlessEmpty, unlessZero } from '../shared/absent.js';
 import { BinaryReader, BinaryWriter, readVersion } from '../shared/binary.js';
 import { readChoice, readLabels, writeLabels } from './codec.js';
 import type { CatalogDigest } from './digest.js';
@@ -23,7 +24,7 @@ import {
   type StreamState,
   type StreamSweep,
 } from './types.js';
-import type { LogIndex } from '../shared/ids.js';
+import { asIncarnation, asRevision, type LogIndex } from '../shared/ids.js';
 
 /**
  * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. A record
@@ -58,30 +59,30 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
   writer
     .varint(stream.revision)
     .varint(stream.createTimeMs)
-    .varint(stream.deleteTimeMs)
-    .varint(stream.purgeAfterMs)
-    .varint(stream.tombstoneRevision)
-    .varint(stream.purgeTimeMs)
-    .varint(stream.reusableAfterMs)
+    .varint(stream.deleteTimeMs ?? 0)
+    .varint(stream.purgeAfterMs ?? 0)
+    .varint(stream.tombstoneRevision ?? 0)
+    .varint(stream.purgeTimeMs ?? 0)
+    .varint(stream.reusableAfterMs ?? 0)
     .u8(PURGE_PHASES.indexOf(stream.purge.phase))
     .varint(stream.purge.objectsDeleted)
     .varint(stream.purge.bytesDeleted)
     .varint(stream.purge.attempts)
-    .string(stream.purge.lastError)
-    .varint(stream.purge.nextAttemptTimeMs)
+    .string(stream.purge.lastError ?? '')
+    .varint(stream.purge.nextAttemptTimeMs ?? 0)
     .bool(stream.purge.paused)
     .u8(BLOCKED_REASONS.indexOf(stream.purge.blockedReason))
     .varint(stream.purge.uploadsAborted)
-    .varint(stream.purge.lastErrorTimeMs)
-    .varint(stream.purge.beginTimeMs)
-    .varint(stream.purge.pauseTimeMs)
+    .varint(stream.purge.lastErrorTimeMs ?? 0)
+    .varint(stream.purge.beginTimeMs ?? 0)
+    .varint(stream.purge.pauseTimeMs ?? 0)
     .varint(stream.sweep.done)
-    .varint(stream.sweep.nextTimeMs)
+    .varint(stream.sweep.nextTimeMs ?? 0)
     .varint(stream.sweep.objectsFound)
     .varint(stream.sweep.bytesFound)
-    .varint(stream.sweep.newestWriteMs)
-    .varint(stream.drainRevision)
-    .varint(stream.purge.drainTimeMs)
+    .varint(stream.sweep.newestWriteMs ?? 0)
+    .varint(stream.drainRevision ?? 0)
+    .varint(stream.purge.drainTimeMs ?? 0)
     .bool(stream.purge.discardNewWrites);
   if (hasNames) writer.string(createdBy ?? '').string(deletedBy ?? '');
   return writer.finish();
@@ -91,44 +92,48 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
 export function decodeStream(bytes: Uint8Array): StreamRecord {
   const reader = new BinaryReader(bytes);
   const version = readVersion(reader, RECORD_VERSION, 'stream record');
+  const tenant = reader.string();
+  const name = reader.string();
+  const incarnation = asIncarnation(reader.varint());
+  const state = readChoice(reader, STREAM_STATES, 'stream state');
   // Object literals evaluate their properties in order, so the fields are read in the order in which they were written.
   const stream = {
-    tenant: reader.string(),
-    name: reader.string(),
-    incarnation: reader.varint(),
-    state: readChoice(reader, STREAM_STATES, 'stream state'),
+    tenant,
+    name,
+    incarnation,
+    state,
     prefix: reader.string(),
     prefixReusable: reader.bool(),
     labels: readLabels(reader),
     revision: reader.varint(),
     createTimeMs: reader.varint(),
-    deleteTimeMs: reader.varint(),
-    purgeAfterMs: reader.varint(),
-    tombstoneRevision: reader.varint(),
-    purgeTimeMs: reader.varint(),
-    reusableAfterMs: reader.varint(),
+    deleteTimeMs: readTime(reader, state !== 'ACTIVE'),
+    purgeAfterMs: readTime(reader, state !== 'ACTIVE'),
+    tombstoneRevision: unlessZero(asRevision(reader.varint())),
+    purgeTimeMs: readTime(reader, state === 'PURGED'),
+    reusableAfterMs: readTime(reader, state === 'PURGED'),
     purge: {
       phase: readChoice(reader, PURGE_PHASES, 'purge phase'),
       objectsDeleted: reader.varint(),
       bytesDeleted: reader.varint(),
       attempts: reader.varint(),
-      lastError: reader.string(),
-      nextAttemptTimeMs: reader.varint(),
+      lastError: unlessEmpty(reader.string()),
+      nextAttemptTimeMs: unlessZero(reader.varint()),
       paused: reader.bool(),
       blockedReason: version >= 3 ? readChoice(reader, BLOCKED_REASONS, 'blocked reason') : 'NONE',
       uploadsAborted: version >= 3 ? reader.varint() : 0,
-      lastErrorTimeMs: version >= 3 ? reader.varint() : 0,
-      beginTimeMs: version >= 3 ? reader.varint() : 0,
-      pauseTimeMs: version >= 3 ? reader.varint() : 0,
-      drainTimeMs: 0,
+      lastErrorTimeMs: version >= 3 ? unlessZero(reader.varint()) : undefined,
+      beginTimeMs: version >= 3 ? unlessZero(reader.varint()) : undefined,
+      pauseTimeMs: version >= 3 ? unlessZero(reader.varint()) : undefined,
+      drainTimeMs: undefined as number | undefined,
       discardNewWrites: false,
     },
     // Purged by a version without sweeps: none will follow.
     sweep: version >= 2 ? readSweep(reader) : NO_SWEEP,
-    drainRevision: version >= 4 ? reader.varint() : 0,
+    drainRevision: version >= 4 ? unlessZero(asRevision(reader.varint())) : undefined,
   };
   if (version >= 4) {
-    stream.purge.drainTimeMs = reader.varint();
+    stream.purge.drainTimeMs = unlessZero(reader.varint());
     stream.purge.discardNewWrites = reader.bool();
   }
   const createdBy = version >= 5 ? reader.string() : '';
@@ -142,22 +147,28 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
   };
 }
 
+/** In a state that requires the time, 0 is the start of the epoch: a command may contain it. */
+function readTime(reader: BinaryReader, isRequired: boolean): number | undefined {
+  const timeMs = reader.varint();
+  return isRequired ? timeMs : unlessZero(timeMs);
+}
+
 /** The value while the stream is not PURGED. */
 export const NO_SWEEP: StreamSweep = {
   done: 0,
-  nextTimeMs: 0,
+  nextTimeMs: undefined,
   objectsFound: 0,
   bytesFound: 0,
-  newestWriteMs: 0,
+  newestWriteMs: undefined,
 };
 
 function readSweep(reader: BinaryReader): StreamSweep {
   return {
     done: reader.varint(),
-    nextTimeMs: reader.varint(),
+    nextTimeMs: unlessZero(reader.varint()),
     objectsFound: reader.varint(),
     bytesFound: reader.varint(),
-    newestWriteMs: reader.varint(),
+    newestWriteMs: unlessZero(reader.varint()),
   };
 }
 
@@ -187,7 +198,7 @@ export function encodeSession(session: SessionRecord): Uint8Array {
     .varint(session.uploadDeadlineMs)
     .varint(session.openedRevision)
     .varint(session.openTimeMs)
-    .varint(session.settledAfterMs);
+    .varint(session.settledAfterMs ?? 0);
   if (session.by !== undefined) writer.string(session.by);
   return writer.finish();
 }
@@ -204,7 +215,7 @@ export function decodeSession(bytes: Uint8Array): SessionRecord {
     uploadDeadlineMs: reader.varint(),
     openedRevision: reader.varint(),
     openTimeMs: reader.varint(),
-    settledAfterMs: reader.varint(),
+    settledAfterMs: unlessZero(reader.varint()),
     ...(version >= 2 ? { by: reader.string() } : {}),
   };
   reader.end();
@@ -247,8 +258,8 @@ export function decodeEvent(bytes: Uint8Array): StreamEvent {
 
 /** One `/`-terminated prefix that is owned, or that contains an owned prefix. See `ownership.ts`. */
 export interface PrefixNode {
-  /** 0 = none. */
-  readonly owner: Incarnation;
+  /** Undefined: none. */
+  readonly owner: Incarnation | undefined;
   /** The owner is not PURGED. */
   readonly ownerLive: boolean;
   /** The reusable_after of the PURGED owner, or 0. No stream may own this prefix before that time. */
@@ -262,7 +273,7 @@ export interface PrefixNode {
 export function encodePrefixNode(node: PrefixNode): Uint8Array {
   return new BinaryWriter(32)
     .u8(NODE_VERSION)
-    .varint(node.owner)
+    .varint(node.owner ?? 0)
     .bool(node.ownerLive)
     .varint(node.fencedUntilMs)
     .varint(node.ownedBelow)
@@ -275,7 +286,7 @@ export function decodePrefixNode(bytes: Uint8Array): PrefixNode {
   const reader = new BinaryReader(bytes);
   readVersion(reader, NODE_VERSION, 'prefix node');
   const node = {
-    owner: reader.varint(),
+    owner: unlessZero(asIncarnation(reader.varint())),
     ownerLive: reader.bool(),
     fencedUntilMs: reader.varint(),
     ownedBelow: reader.varint(),
@@ -298,8 +309,8 @@ export interface CatalogMeta {
   readonly purgesPaused: boolean;
   /** P10: purges are paused because the state came from a backup, and no operator has resumed them since. */
   readonly pausedByRestore: boolean;
-  /** P9: the id in the bucket's marker. '' = no bucket has been marked yet. */
-  readonly bucketId: string;
+  /** P9: the id in the bucket's marker. Undefined: no bucket has been marked yet. */
+  readonly bucketId: string | undefined;
   /** Number of streams that are paused by name, in any state. */
   readonly pausedStreams: number;
   readonly objectsDeletedTotal: number;
@@ -325,7 +336,7 @@ export const EMPTY_META: CatalogMeta = {
   purges: { DRAINING: 0, RUNNING: 0, RETRYING: 0, BLOCKED: 0 },
   purgesPaused: false,
   pausedByRestore: false,
-  bucketId: '',
+  bucketId: undefined,
   pausedStreams: 0,
   objectsDeletedTotal: 0,
   bytesDeletedTotal: 0,
@@ -367,7 +378,7 @@ export function encodeMetaBody(meta: Omit<CatalogMeta, 'digest'>): Uint8Array {
     .varint(meta.pausedStreams)
     .bool(meta.pausedByRestore)
     .varint(meta.purges.DRAINING)
-    .string(meta.bucketId)
+    .string(meta.bucketId ?? '')
     .finish();
 }
 
@@ -415,11 +426,11 @@ export function decodeMeta(bytes: Uint8Array): CatalogMeta {
     bytesSweptTotal: version >= 2 ? reader.varint() : 0,
     pausedStreams: version >= 3 ? reader.varint() : 0,
     pausedByRestore: version >= 4 && reader.bool(),
-    bucketId: '',
+    bucketId: EMPTY_META.bucketId,
     digest: EMPTY_META.digest,
   };
   if (version >= 5) meta.purges.DRAINING = reader.varint();
-  if (version >= 6) meta.bucketId = reader.string();
+  if (version >= 6) meta.bucketId = unlessEmpty(reader.string());
   meta.digest = { high: reader.u32(), low: reader.u32() };
   reader.end();
   return meta;

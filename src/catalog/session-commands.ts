@@ -31,7 +31,7 @@ export function openSession({ reader, index, nowMs }: ExecutionContext, command:
     // not enough if the holder represents a node that may have taken the stream up long before.
     openedRevision: command.coversEarlier ? 0 : index,
     openTimeMs: nowMs,
-    settledAfterMs: 0,
+    settledAfterMs: undefined,
     ...(command.by === undefined ? {} : { by: command.by }),
   };
   return { kind: 'sessionChanged', before: undefined, after };
@@ -69,7 +69,8 @@ function end({ reader, nowMs }: ExecutionContext, sessionId: SessionId, ending: 
       return { kind: 'sessionChanged', before, after: { ...before, state: 'EXPIRED', settledAfterMs } };
     }
     case 'settleWhenDue':
-      if (nowMs <= before.settledAfterMs) return { kind: 'sessionUnchanged', session: before };
+      if (before.settledAfterMs !== undefined && nowMs <= before.settledAfterMs)
+        return { kind: 'sessionUnchanged', session: before };
       return { kind: 'sessionChanged', before, after: undefined };
     case 'settle':
       return { kind: 'sessionChanged', before, after: undefined };

@@ -55,7 +55,7 @@ function beginLife(
   if (transition.kind !== 'create') return settled(transition, current);
 
   const incarnation = asIncarnation(index);
-  const prefix = command.prefix === '' ? defaultPrefix(tenant, name, incarnation) : command.prefix;
+  const prefix = command.prefix === undefined ? defaultPrefix(tenant, name, incarnation) : command.prefix;
   const claim = acquirePrefix(reader, { tenant, name, incarnation, prefix }, nowMs);
   if (!claim.ok) return refused(claim.refusal);
 
@@ -65,16 +65,16 @@ function beginLife(
     incarnation,
     state: 'ACTIVE',
     prefix,
-    prefixReusable: command.prefix !== '',
+    prefixReusable: command.prefix !== undefined,
     labels: normalizeLabels(command.labels),
     revision: index,
     createTimeMs: nowMs,
-    deleteTimeMs: 0,
-    purgeAfterMs: 0,
-    tombstoneRevision: 0,
-    drainRevision: 0,
-    purgeTimeMs: 0,
-    reusableAfterMs: 0,
+    deleteTimeMs: undefined,
+    purgeAfterMs: undefined,
+    tombstoneRevision: undefined,
+    drainRevision: undefined,
+    purgeTimeMs: undefined,
+    reusableAfterMs: undefined,
     purge: NO_PROGRESS,
     sweep: NO_SWEEP,
     ...(command.by === undefined ? {} : { createdBy: command.by }),
@@ -92,7 +92,7 @@ export function markDeleted(context: ExecutionContext, command: MarkDeleted): Ou
     return isMissing && command.allowMissing ? unchanged(undefined) : refused(found.refusal);
   }
   const before = found.stream;
-  if (command.incarnation !== 0) {
+  if (command.incarnation !== undefined) {
     // A program that deletes a stream that it read earlier must find out that another life has begun since.
     const current = readCurrent(context.reader, command.tenant, command.name);
     if (current !== undefined && current.incarnation !== command.incarnation) {
@@ -127,11 +127,20 @@ export function undelete(context: ExecutionContext, command: Undelete): Outcome 
     context,
     before,
     transition,
-    { deleteTimeMs: 0, purgeAfterMs: 0, tombstoneRevision: 0, purge: NO_PROGRESS, deletedBy: undefined },
+    {
+      deleteTimeMs: undefined,
+      purgeAfterMs: undefined,
+      tombstoneRevision: undefined,
+      purge: NO_PROGRESS,
+      deletedBy: undefined,
+    },
     { current: before.incarnation },
   );
 }
 
-function isStale(stream: StreamRecord, { ifRevision }: { readonly ifRevision: Revision }): boolean {
-  return ifRevision !== 0 && ifRevision !== stream.revision;
+function isStale(
+  stream: StreamRecord,
+  { ifRevision }: { readonly ifRevision: Revision | undefined },
+): boolean {
+  return ifRevision !== undefined && ifRevision !== stream.revision;
 }

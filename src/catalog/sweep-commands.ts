@@ -6,6 +6,8 @@
  * The record is kept until the last sweep has ended and the fence of its prefix has passed (P11). Without the record, no leader
  * would know what to sweep, and the prefix would be free at once.
  */
+import { laterOf } from '../shared/absent.js';
+import { purgeEndOf } from './milestones.js';
 import {
   changed,
   refused,
@@ -27,7 +29,7 @@ import type { BeginSweep, ForgetStream, RecordSweep, StreamRecord, StreamSweep }
  */
 export function sweepTimeOf({ state, sweep, reusableAfterMs }: StreamRecord): number | undefined {
   if (state !== 'PURGED') return undefined;
-  return sweep.nextTimeMs === 0 ? reusableAfterMs : sweep.nextTimeMs;
+  return sweep.nextTimeMs ?? reusableAfterMs;
 }
 
 export function beginSweep(context: ExecutionContext, command: BeginSweep): Outcome {
@@ -36,7 +38,7 @@ export function beginSweep(context: ExecutionContext, command: BeginSweep): Outc
   const transition = transitionOf(before, 'beginSweep');
   if (before === undefined || transition.kind !== 'update')
     return settled(transition, before, command.incarnation);
-  if (before.sweep.nextTimeMs === 0) return unchanged(before);
+  if (before.sweep.nextTimeMs === undefined) return unchanged(before);
   // P10: an acknowledged pause applies here too, as for beginPurge.
   if (before.purge.paused || readMeta(reader).purgesPaused) {
     const refusal = refuseStream('PURGE_PENDING', before, 'is not swept: purges are paused');
@@ -47,7 +49,7 @@ export function beginSweep(context: ExecutionContext, command: BeginSweep): Outc
     const because = `is not swept: its prefix '${before.prefix}' has been reassigned`;
     return refused(refuseStream('PREFIX_OVERLAP', before, because));
   }
-  const reusableAfterMs = Math.max(before.reusableAfterMs, command.reusableAfterMs);
+  const reusableAfterMs = Math.max(purgeEndOf(before).reusableAfterMs, command.reusableAfterMs);
   if (reusableAfterMs === before.reusableAfterMs) return unchanged(before);
   return changed({
     before,
@@ -65,13 +67,13 @@ export function recordSweep(context: ExecutionContext, command: RecordSweep): Ou
     return settled(transition, before, command.incarnation);
   const { sweep: old } = before;
   // If the same sweep is reported twice, the next one is not due yet, or there is none.
-  if (old.nextTimeMs === 0 || context.nowMs < old.nextTimeMs) return unchanged(before);
+  if (old.nextTimeMs === undefined || context.nowMs < old.nextTimeMs) return unchanged(before);
   const sweep: StreamSweep = {
     done: old.done + 1,
     nextTimeMs: command.nextSweepTimeMs,
     objectsFound: add(old.objectsFound, command.objectsFound),
     bytesFound: add(old.bytesFound, command.bytesFound),
-    newestWriteMs: Math.max(old.newestWriteMs, command.newestWriteMs),
+    newestWriteMs: laterOf(old.newestWriteMs, command.newestWriteMs),
   };
   return changed({
     before,
@@ -88,7 +90,7 @@ export function forgetStream(context: ExecutionContext, command: ForgetStream): 
   const transition = transitionOf(before, 'forgetStream');
   if (before === undefined || transition.kind !== 'forget') return settled(transition, before);
   // P8: without the record, no leader would look for the objects of late writers.
-  if (before.sweep.nextTimeMs !== 0) {
+  if (before.sweep.nextTimeMs !== undefined) {
     const refusal = refuseStream(
       'PURGE_PENDING',
       before,
@@ -98,7 +100,7 @@ export function forgetStream(context: ExecutionContext, command: ForgetStream): 
     return refused({ ...refusal, metadata });
   }
   // P11: the record carries the fence. Without it the prefix would be free at once.
-  if (nowMs < before.reusableAfterMs) {
+  if (before.reusableAfterMs !== undefined && nowMs < before.reusableAfterMs) {
     const refusal = refuseStream(
       'PURGE_PENDING',
       before,

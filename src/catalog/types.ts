@@ -84,16 +84,16 @@ export interface PurgeProgress {
   /** Unfinished multipart uploads. */
   readonly uploadsAborted: number;
   readonly attempts: number;
-  /** '' if the last attempt had no error. At most 1,024 bytes; the purger cuts longer text. */
-  readonly lastError: string;
-  /** Committed time of the failure in `lastError`. 0 = none. */
-  readonly lastErrorTimeMs: number;
-  /** RETRYING and BLOCKED: the time of the next automatic attempt. 0 otherwise. */
-  readonly nextAttemptTimeMs: number;
-  /** Committed time of beginDrain, the point of no return. 0 before it, and for purges by versions without drains. */
-  readonly drainTimeMs: number;
-  /** Committed time of beginPurge; 0 before. */
-  readonly beginTimeMs: number;
+  /** Undefined if the last attempt had no error. At most 1,024 bytes; the purger cuts longer text. */
+  readonly lastError: string | undefined;
+  /** Committed time of the failure in `lastError`. Undefined: none. */
+  readonly lastErrorTimeMs: number | undefined;
+  /** RETRYING and BLOCKED: the time of the next automatic attempt. Undefined otherwise. */
+  readonly nextAttemptTimeMs: number | undefined;
+  /** Committed time of beginDrain, the point of no return. Undefined before it, and for purges by versions without drains. */
+  readonly drainTimeMs: number | undefined;
+  /** Committed time of beginPurge; undefined before. */
+  readonly beginTimeMs: number | undefined;
   /**
    * An operator decided to delete what nodes write after the tombstone too. The purge then does not wait for nodes that take the
    * stream up again, and does not look for a new life below the prefix.
@@ -101,21 +101,21 @@ export interface PurgeProgress {
   readonly discardNewWrites: boolean;
   /** An operator paused the purge of this stream. */
   readonly paused: boolean;
-  /** Committed time of that pause. 0 = not paused. */
-  readonly pauseTimeMs: number;
+  /** Committed time of that pause. Undefined: not paused. */
+  readonly pauseTimeMs: number | undefined;
 }
 
 /** P8: the sweeps after PURGED. They find what nodes wrote that no barrier covered. */
 export interface StreamSweep {
   /** Number of sweeps that have ended. */
   readonly done: number;
-  /** The earliest time of the next sweep. 0: none will follow, or the stream is not PURGED. */
-  readonly nextTimeMs: number;
+  /** The earliest time of the next sweep. Undefined: none will follow, or the stream is not PURGED. */
+  readonly nextTimeMs: number | undefined;
   /** The total that all sweeps found and deleted. */
   readonly objectsFound: number;
   readonly bytesFound: number;
-  /** The time of the most recent write among them, by the store's clock. 0: nothing was found. */
-  readonly newestWriteMs: number;
+  /** The time of the most recent write among them, by the store's clock. Undefined: nothing was found. */
+  readonly newestWriteMs: number | undefined;
 }
 
 export interface StreamRecord {
@@ -133,17 +133,17 @@ export interface StreamRecord {
   /** Index of the last entry that changed this record's lifecycle. Serves as the etag. */
   readonly revision: Revision;
   readonly createTimeMs: number;
-  /** 0 until deleted. Undelete resets it to 0. */
-  readonly deleteTimeMs: number;
+  /** Undefined until deleted. Undelete clears it. */
+  readonly deleteTimeMs: number | undefined;
   /** C5: committed, so that a failover neither restarts nor shortens the grace period. */
-  readonly purgeAfterMs: number;
-  /** Index of the mark-deleted entry. 0 while ACTIVE. */
-  readonly tombstoneRevision: Revision;
-  /** Index of the begin-drain entry, to which sessions refer (P3). 0 before it, and for purges by versions without drains. */
-  readonly drainRevision: Revision;
-  readonly purgeTimeMs: number;
-  /** A reusable prefix may be reassigned only after this time (P11). 0 until PURGED. */
-  readonly reusableAfterMs: number;
+  readonly purgeAfterMs: number | undefined;
+  /** Index of the mark-deleted entry. Undefined while ACTIVE. */
+  readonly tombstoneRevision: Revision | undefined;
+  /** Index of the begin-drain entry, to which sessions refer (P3). Undefined before it, and for purges by versions without drains. */
+  readonly drainRevision: Revision | undefined;
+  readonly purgeTimeMs: number | undefined;
+  /** A reusable prefix may be reassigned only after this time (P11). Undefined until PURGED. */
+  readonly reusableAfterMs: number | undefined;
   readonly purge: PurgeProgress;
   readonly sweep: StreamSweep;
   /** Who asked for it. Absent: nobody was recognised, because access control was off. */
@@ -163,8 +163,8 @@ export interface SessionRecord {
   /** The session delays no stream that began to drain at or before this revision. 0: it covers every draining stream. */
   readonly openedRevision: Revision;
   readonly openTimeMs: number;
-  /** EXPIRED: when the deadline of its last upload has passed, so that the record may be deleted. 0 while OPEN. */
-  readonly settledAfterMs: number;
+  /** EXPIRED: when the deadline of its last upload has passed, so that the record may be deleted. Undefined while OPEN. */
+  readonly settledAfterMs: number | undefined;
   /** The principal that opened it. Absent: everybody may use it. */
   readonly by?: string;
 }
@@ -175,8 +175,8 @@ export interface CreateStream {
   readonly kind: 'createStream';
   readonly tenant: string;
   readonly name: string;
-  /** '' = the default, `name/incarnation/` (`tenant/name/incarnation/`). */
-  readonly prefix: string;
+  /** Undefined: the default, `name/incarnation/` (`tenant/name/incarnation/`). */
+  readonly prefix: string | undefined;
   readonly labels: readonly (readonly [key: string, value: string])[];
   /** The principal that asked for it. Absent: access control is off, or a member runs a version that does not know this field. */
   readonly by?: string;
@@ -185,11 +185,11 @@ export interface MarkDeleted {
   readonly kind: 'markDeleted';
   readonly tenant: string;
   readonly name: string;
-  /** 0 = the current one. */
-  readonly incarnation: Incarnation;
+  /** Undefined: the current one. */
+  readonly incarnation: Incarnation | undefined;
   readonly gracePeriodMs: number;
-  /** The revision that the caller saw. 0 = do not check. */
-  readonly ifRevision: Revision;
+  /** The revision that the caller saw. Undefined: do not check. */
+  readonly ifRevision: Revision | undefined;
   /** If the stream does not exist, the command succeeds and changes nothing. */
   readonly allowMissing: boolean;
   readonly by?: string;
@@ -198,8 +198,8 @@ export interface Undelete {
   readonly kind: 'undelete';
   readonly tenant: string;
   readonly name: string;
-  readonly incarnation: Incarnation;
-  readonly ifRevision: Revision;
+  readonly incarnation: Incarnation | undefined;
+  readonly ifRevision: Revision | undefined;
 }
 /** The point of no return: the grace period is over, undelete is refused from now on, and nodes may be asked to forget the stream. */
 export interface BeginDrain {
@@ -217,8 +217,8 @@ export interface BeginPurge {
 export interface BeginPurgeUndrained {
   readonly kind: 'beginPurgeUndrained';
   readonly incarnation: Incarnation;
-  /** The tombstone that every session had drained. 0 = do not check (entries of version 1). */
-  readonly tombstoneRevision: Revision;
+  /** The tombstone that every session had drained. Undefined: do not check (entries of version 1). */
+  readonly tombstoneRevision: Revision | undefined;
 }
 /** Committed at intervals, not for each batch: the progress that survives a failover of the purger. */
 export interface RecordPurgeProgress {
@@ -232,8 +232,8 @@ export interface RecordPurgeProgress {
   readonly bytesDeleted: number;
   readonly uploadsAborted: number;
   readonly attempts: number;
-  readonly lastError: string;
-  readonly nextAttemptTimeMs: number;
+  readonly lastError: string | undefined;
+  readonly nextAttemptTimeMs: number | undefined;
 }
 /** P4: only after a complete listing was empty after the last delete. */
 export interface MarkPurged {
@@ -243,8 +243,8 @@ export interface MarkPurged {
   readonly bytesDeleted: number;
   readonly uploadsAborted: number;
   readonly reusableAfterMs: number;
-  /** P8. 0: no sweep. */
-  readonly nextSweepTimeMs: number;
+  /** P8. Undefined: no sweep. */
+  readonly nextSweepTimeMs: number | undefined;
 }
 /**
  * P11: a sweep has found objects below the prefix of a PURGED stream and is about to delete them. No stream may own the prefix until
@@ -266,10 +266,10 @@ export interface RecordSweep {
   /** Found and deleted by this sweep. */
   readonly objectsFound: number;
   readonly bytesFound: number;
-  /** 0 = nothing was found. */
-  readonly newestWriteMs: number;
-  /** 0 = it was the last sweep. */
-  readonly nextSweepTimeMs: number;
+  /** Undefined: nothing was found. */
+  readonly newestWriteMs: number | undefined;
+  /** Undefined: it was the last sweep. */
+  readonly nextSweepTimeMs: number | undefined;
   /** The objects had no metadata beside them: a node that still holds the stream wrote them, and must be notified again. */
   readonly foundDataOnly: boolean;
 }
@@ -282,16 +282,16 @@ export interface RetryPurge {
   readonly kind: 'retryPurge';
   readonly tenant: string;
   readonly name: string;
-  readonly incarnation: Incarnation;
+  readonly incarnation: Incarnation | undefined;
   /** Sets {@link PurgeProgress.discardNewWrites} permanently. */
   readonly discardNewWrites: boolean;
 }
-/** By an operator: pause or resume purges. Name '' = the whole cluster. */
+/** By an operator: pause or resume purges. Without a name: for the whole cluster. */
 export interface SetPurgePaused {
   readonly kind: 'setPurgePaused';
   readonly tenant: string;
-  readonly name: string;
-  readonly incarnation: Incarnation;
+  readonly name: string | undefined;
+  readonly incarnation: Incarnation | undefined;
   readonly paused: boolean;
 }
 
@@ -303,8 +303,8 @@ export interface BindBucket {
   readonly kind: 'bindBucket';
   /** 1 to 64 characters of printable ASCII. */
   readonly bucketId: string;
-  /** '' = no id is bound yet. Otherwise the id that an operator has given up. */
-  readonly replaces: string;
+  /** Undefined: no id is bound yet. Otherwise the id that an operator has given up. */
+  readonly replaces: string | undefined;
 }
 
 /** Proposed once in the life of a cluster, see `cluster-uid.ts`. Changes nothing if there is a uid. */
@@ -400,8 +400,8 @@ export interface ProposalId {
 /** A command as the log carries it. */
 export interface CommandEnvelope {
   readonly proposal: ProposalId;
-  /** '' = none. Else a UUID: the same id is never executed twice (AIP-155). */
-  readonly requestId: string;
+  /** Undefined: none. Else a UUID: the same id is never executed twice (AIP-155). */
+  readonly requestId: string | undefined;
   /** The leader's wall clock at the proposal. Apply takes max(this, last committed time) (C3). */
   readonly stampMs: number;
   readonly command: Command;
@@ -481,8 +481,8 @@ export interface CatalogSummary {
   readonly purgesPaused: boolean;
   /** P10: paused since a restore from a backup, see `after-restore.ts`. */
   readonly pausedByRestore: boolean;
-  /** P9: the id that the marker of the bucket must have. '' = no bucket has been marked yet. */
-  readonly bucketId: string;
+  /** P9: the id that the marker of the bucket must have. Undefined: no bucket has been marked yet. */
+  readonly bucketId: string | undefined;
   /** Streams that are paused by name, in any state. */
   readonly pausedStreams: number;
   readonly sessions: Readonly<Record<SessionState, number>>;

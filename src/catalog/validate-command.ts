@@ -38,7 +38,7 @@ export function validateCommand(command: Command, alphabet: Alphabet = 'unicode'
       return [
         ...tenantViolations(command.tenant),
         ...nameViolations(command.name, alphabet),
-        ...(command.prefix === '' ? [] : prefixViolations(command.prefix)),
+        ...(command.prefix === undefined ? [] : prefixViolations(command.prefix)),
         ...labelsViolations(command.labels),
         ...principalViolations(command.by),
       ];
@@ -54,8 +54,8 @@ export function validateCommand(command: Command, alphabet: Alphabet = 'unicode'
     case 'retryPurge':
       return targetViolations(command, alphabet);
     case 'setPurgePaused':
-      if (command.name !== '') return targetViolations(command, alphabet);
-      return command.tenant === '' && command.incarnation === 0
+      if (command.name !== undefined) return targetViolations({ ...command, name: command.name }, alphabet);
+      return command.tenant === '' && command.incarnation === undefined
         ? []
         : [{ field: 'name', description: 'is required with a tenant or an incarnation' }];
     case 'beginPurge':
@@ -80,7 +80,7 @@ export function validateCommand(command: Command, alphabet: Alphabet = 'unicode'
           ? []
           : [{ field: 'blocked_reason', description: 'belongs to the phase BLOCKED' }]),
         ...time('next_attempt_time', command.nextAttemptTimeMs),
-        ...(utf8Bytes(command.lastError) <= LAST_ERROR_BYTES_MAX
+        ...(command.lastError === undefined || utf8Bytes(command.lastError) <= LAST_ERROR_BYTES_MAX
           ? []
           : [{ field: 'last_error', description: `is longer than ${LAST_ERROR_BYTES_MAX} bytes of UTF-8` }]),
       ];
@@ -154,7 +154,7 @@ export function validateCommand(command: Command, alphabet: Alphabet = 'unicode'
     case 'bindBucket':
       return [
         ...bucketIdViolations('bucket_id', command.bucketId),
-        ...(command.replaces === '' ? [] : bucketIdViolations('replaces', command.replaces)),
+        ...(command.replaces === undefined ? [] : bucketIdViolations('replaces', command.replaces)),
       ];
     default:
       return assertNever(command);
@@ -162,7 +162,7 @@ export function validateCommand(command: Command, alphabet: Alphabet = 'unicode'
 }
 
 function targetViolations(
-  target: { readonly tenant: string; readonly name: string; readonly incarnation: Incarnation },
+  target: { readonly tenant: string; readonly name: string; readonly incarnation: Incarnation | undefined },
   alphabet: Alphabet,
 ): FieldViolation[] {
   return [
@@ -199,8 +199,8 @@ function principalViolations(by: string | undefined): FieldViolation[] {
   return [{ field: 'by', description: 'must be 1 to 128 printable ASCII characters without spaces' }];
 }
 
-function count(field: string, value: number): FieldViolation[] {
-  if (Number.isSafeInteger(value) && value >= 0) return [];
+function count(field: string, value: number | undefined): FieldViolation[] {
+  if (value === undefined || (Number.isSafeInteger(value) && value >= 0)) return [];
   return [{ field, description: 'must be a whole number from 0 to 2^53 - 1' }];
 }
 
@@ -210,7 +210,8 @@ function duration(field: string, valueMs: number, minMs: number, maxMs: number):
   return [{ field, description }];
 }
 
-function time(field: string, timeMs: number): FieldViolation[] {
-  if (Number.isSafeInteger(timeMs) && timeMs >= 0 && timeMs <= TIME_MS_MAX) return [];
+function time(field: string, timeMs: number | undefined): FieldViolation[] {
+  if (timeMs === undefined || (Number.isSafeInteger(timeMs) && timeMs >= 0 && timeMs <= TIME_MS_MAX))
+    return [];
   return [{ field, description: 'must be a time from 1970 to 9999, in milliseconds' }];
 }

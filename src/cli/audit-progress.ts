@@ -64,14 +64,14 @@ export class AuditProgressLine {
     this.#prefixes = prefixes;
   }
 
-  /** '' = there is none. */
-  #estimate(lastKey: string): string {
+  /** Undefined: there is none. */
+  #estimate(lastKey: string): string | undefined {
     const prefixes = this.#prefixes;
-    if (prefixes === undefined || prefixes.length === 0) return '';
+    if (prefixes === undefined || prefixes.length === 0) return undefined;
     const part = prefixes.filter((prefix) => prefix <= lastKey).length / prefixes.length;
     this.#start ??= { part, atMs: this.#line.elapsedMs };
     const done = part - this.#start.part;
-    if (done < PART_MIN) return '';
+    if (done < PART_MIN) return undefined;
     const leftMs = ((this.#line.elapsedMs - this.#start.atMs) * (1 - part)) / done;
     return `${Math.floor(part * 100)} %, about ${formatDuration(Math.ceil(leftMs / 1_000) * 1_000)} left`;
   }

@@ -20,7 +20,7 @@ const VERSION = 1;
 export class AuditState {
   readonly #file: string;
   readonly #settings: AuditSettings;
-  #saved = '';
+  #saved: string | undefined;
 
   constructor(file: string, settings: AuditSettings) {
     this.#file = file;
@@ -28,10 +28,10 @@ export class AuditState {
   }
 
   /**
-   * Returns the token to resume from, or '' when there is no file. Throws INVALID_ARGUMENT if the file belongs to
+   * Returns the token to resume from, or undefined when there is no file. Throws INVALID_ARGUMENT if the file belongs to
    * another audit, cannot be read, or could not be written later.
    */
-  async load(): Promise<string> {
+  async load(): Promise<string | undefined> {
     let text: string;
     try {
       text = await readFile(this.#file, 'utf8');
@@ -43,7 +43,7 @@ export class AuditState {
         );
       // Report a directory that is not writable before hours of listing, not after them.
       await this.#orThrow(access(dirname(this.#file), constants.W_OK));
-      return '';
+      return undefined;
     }
     const state = parse(text);
     if (state === undefined)

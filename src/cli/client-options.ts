@@ -135,7 +135,7 @@ export function reportError(
     if (!text.includes(description)) io.stderr(`  ${printable(field)}: ${printable(description)}\n`);
   }
   const advice = hasReason ? adviceLine(error) : localAdviceLine(error, nextCommand);
-  if (advice !== '') io.stderr(`${printable(advice)}\n`);
+  if (advice !== undefined) io.stderr(`${printable(advice)}\n`);
   return status;
 }
 

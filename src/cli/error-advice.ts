@@ -61,22 +61,22 @@ export const NEXT_COMMAND: Readonly<Record<Reason, string | undefined>> = {
   INTERNAL: DOCTOR,
 };
 
-/** The last line of an error for people; '' = there is no next command, or the message already names one. */
-export function adviceLine({ reason, rawMessage, metadata }: SextonError): string {
+/** The last line of an error for people; undefined: there is no next command, or the message already names one. */
+export function adviceLine({ reason, rawMessage, metadata }: SextonError): string | undefined {
   const requestId = metadata['request_id'];
   if (requestId !== undefined)
     return `To find out whether it took effect, repeat the command with --request-id ${requestId}`;
   if (reason === 'INVALID_ARGUMENT') return SEE_HELP;
   const command = NEXT_COMMAND[reason];
-  return command === undefined || rawMessage.includes("'sexton ") ? '' : `Next: ${command}`;
+  return command === undefined || rawMessage.includes("'sexton ") ? undefined : `Next: ${command}`;
 }
 
 /** Like {@link adviceLine}, for an error without a reason. `command`: the next command, if the caller knows one. */
-export function localAdviceLine(error: unknown, command: string | undefined): string {
+export function localAdviceLine(error: unknown, command: string | undefined): string | undefined {
   if (command !== undefined) return `Next: ${command}`;
   if (exitStatusOf(error) === EXIT_STATUS.BUG)
     return `Please report this bug with the output of '${VERSION}'.`;
-  return /(?:'|\n\s*)sexton /.test(errorText(error)) ? '' : SEE_HELP;
+  return /(?:'|\n\s*)sexton /.test(errorText(error)) ? undefined : SEE_HELP;
 }
 
 /** The next command after an error that carries the path of a file, as those of the file system do. */

@@ -129,8 +129,8 @@ export class ScriptedCluster {
   // --------------------------------------------------------------------------------------- sessions
 
   /** Returns the same session for the same `requestId`. */
-  openSession(nodeId: string, requestId: string): OpenedSession {
-    const known = this.#sessionsByRequest.get(requestId);
+  openSession(nodeId: string, requestId: string | undefined): OpenedSession {
+    const known = requestId === undefined ? undefined : this.#sessionsByRequest.get(requestId);
     if (known !== undefined) return known;
     this.#revision += 1;
     const session = {
@@ -144,7 +144,7 @@ export class ScriptedCluster {
       openTime: toTimestamp(Date.now()),
     } as const;
     this.#sessions.set(session.sessionId, session);
-    if (requestId !== '') this.#sessionsByRequest.set(requestId, session);
+    if (requestId !== undefined) this.#sessionsByRequest.set(requestId, session);
     this.changed.notify();
     return session;
   }

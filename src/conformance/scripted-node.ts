@@ -162,7 +162,7 @@ export class ScriptedNode {
       judge.shown(events.map(({ stream }) => stream));
       judge.shownAll(revision);
       write(events.length > 0 ? { revision, events: { events } } : { revision, progress: {} });
-      await cluster.changed.wait({ clock, maxMs: progressIntervalMs || PROGRESS_DEFAULT_MS });
+      await cluster.changed.wait({ clock, maxMs: progressIntervalMs ?? PROGRESS_DEFAULT_MS });
     }
   }
 

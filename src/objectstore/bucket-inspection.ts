@@ -6,8 +6,8 @@ import { OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX } from './reserved-keys.js';
 
 export interface PermissionCheck {
   readonly permission: 'list' | 'put' | 'get' | 'delete';
-  /** '' = allowed. */
-  readonly problem: string;
+  /** Undefined: allowed. */
+  readonly problem: string | undefined;
 }
 
 export interface BucketInspection {
@@ -17,8 +17,8 @@ export interface BucketInspection {
   readonly ownerClusterId: string | undefined;
   /** Lifecycle rules that will remove the marker. */
   readonly markerExpiresBy: readonly ExpiryRule[];
-  /** Why the lifecycle rules are not known; '' = they are. */
-  readonly lifecycleProblem: string;
+  /** Why the lifecycle rules are not known; undefined: they are. */
+  readonly lifecycleProblem: string | undefined;
 }
 
 export async function inspectBucket(store: ObjectStore, call: CallOptions): Promise<BucketInspection> {
@@ -29,7 +29,7 @@ export async function inspectBucket(store: ObjectStore, call: CallOptions): Prom
     permission: PermissionCheck['permission'],
     act: () => Promise<unknown>,
   ): Promise<void> => {
-    let problem = '';
+    let problem: string | undefined;
     try {
       await act();
     } catch (error) {
@@ -43,7 +43,9 @@ export async function inspectBucket(store: ObjectStore, call: CallOptions): Prom
   await check('get', async () => {
     const found = await store.getObject(key, call);
     // Without the permission to write there is nothing to read: an answer is enough.
-    const wasWritten = permissions.some(({ permission, problem }) => permission === 'put' && problem === '');
+    const wasWritten = permissions.some(
+      ({ permission, problem }) => permission === 'put' && problem === undefined,
+    );
     if (wasWritten && !body.equals(found ?? Buffer.of()))
       throw new Error('an object that was just written does not come back as it was');
   });
@@ -72,11 +74,11 @@ async function expiryOfMarker(
   store: ObjectStore,
   call: CallOptions,
 ): Promise<Pick<BucketInspection, 'markerExpiresBy' | 'lifecycleProblem'>> {
-  if (store.expiryRules === undefined) return { markerExpiresBy: [], lifecycleProblem: '' };
+  if (store.expiryRules === undefined) return { markerExpiresBy: [], lifecycleProblem: undefined };
   try {
     const rules = await store.expiryRules(call);
     const markerExpiresBy = rules.filter(({ prefix }) => OWNERSHIP_MARKER_KEY.startsWith(prefix));
-    return { markerExpiresBy, lifecycleProblem: '' };
+    return { markerExpiresBy, lifecycleProblem: undefined };
   } catch (error) {
     call.signal.throwIfAborted();
     return { markerExpiresBy: [], lifecycleProblem: errorText(error) };

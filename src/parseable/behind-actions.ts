@@ -73,13 +73,13 @@ export async function adopt(
 }
 
 /**
- * J3, except for the question to the nodes. '' = deleted; otherwise the reason why not. Throws {@link ClusterProblem}.
+ * J3, except for the question to the nodes. Undefined: deleted; otherwise the reason why not. Throws {@link ClusterProblem}.
  */
 export async function deleteMissing(
   client: ComparisonClient,
   { tenant, name, prefix, incarnation, wasListed }: MissingStream,
   signal: AbortSignal,
-): Promise<string> {
+): Promise<string | undefined> {
   return ofOneStream(
     signal,
     (refusal) => refusal,
@@ -97,17 +97,17 @@ export async function deleteMissing(
         return `an audit does not confirm it: the stream has metadata in the bucket, or is younger than ${hours} h${notesOf(findings)}`;
       }
       await client.deleteStream({ tenant, name, incarnation, etag: latest.etag }, { signal });
-      return '';
+      return undefined;
     },
   );
 }
 
-/** '' = every known node has just identified itself and does not hold the stream. Otherwise the first obstacle. */
+/** Undefined: every known node has just identified itself and does not hold the stream. Otherwise the first obstacle. */
 export async function obstacleOf(
   workers: readonly ComparedNode[],
   stream: StreamId,
   signal: AbortSignal,
-): Promise<string> {
+): Promise<string | undefined> {
   const away = workers.find(({ state }) => state !== 'UP');
   if (away !== undefined) return `${away.node.url} is ${away.state}, and may hold it`;
   const nodes = workers.map(({ node }) => node);
@@ -121,7 +121,7 @@ export async function obstacleOf(
       return `${node.url} ${error.message}`;
     }
   }
-  return '';
+  return undefined;
 }
 
 /** An operator, a sweep of the leader or another helper was faster: before the first look, or after it. */

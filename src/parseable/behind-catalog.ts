@@ -50,9 +50,9 @@ export class BehindCatalog {
   readonly missing: MissingStreams;
   readonly #owned: OwnedStreams;
   #byTenant = new Map<string, string[]>();
-  #problem = 'not compared yet';
-  #heldBack = 'not compared yet';
-  #lookProblem = '';
+  #problem: string | undefined = 'not compared yet';
+  #heldBack: string | undefined = 'not compared yet';
+  #lookProblem: string | undefined;
 
   constructor({ missingAfterMs }: BehindCatalogOptions, random: Random, owned = new OwnedStreams()) {
     this.#owned = owned;
@@ -75,7 +75,7 @@ export class BehindCatalog {
   /** The tenants to list now, including ''. Empty: nothing can be compared, and status shows the reason. */
   beginLook(): readonly string[] {
     this.#lookProblem = this.#owned.problem;
-    if (this.#lookProblem !== '') return [];
+    if (this.#lookProblem !== undefined) return [];
     this.#byTenant = new Map();
     for (const owner of this.#owned.all()) {
       if (!MissingStreams.isCompared(owner)) continue;
@@ -108,13 +108,13 @@ export class BehindCatalog {
 
   /** B1. */
   notListed(tenant: string, problem: string): void {
-    if (this.#lookProblem === '') this.#lookProblem = problem;
+    this.#lookProblem ??= problem;
     this.missing.notListed(tenant);
   }
 
   /** No node could list any tenant. */
-  failed(problem: string): void {
-    if (this.#lookProblem === '') this.#lookProblem = problem;
+  failed(problem: string | undefined): void {
+    this.#lookProblem ??= problem;
     for (const tenant of this.#owned.tenants()) this.missing.notListed(tenant);
     this.endLook();
   }
@@ -123,11 +123,11 @@ export class BehindCatalog {
     const ownerOf = (prefix: string): Owner | undefined => this.#owned.get(prefix);
     this.missing.prune(ownerOf);
     this.#problem = this.#lookProblem;
-    this.#heldBack = this.#lookProblem === '' ? this.#tooMany() : this.#lookProblem;
+    this.#heldBack = this.#lookProblem ?? this.#tooMany();
   }
 
-  /** '' = missing streams may be deleted in the catalog now. */
-  get heldBack(): string {
+  /** Undefined: missing streams may be deleted in the catalog now. */
+  get heldBack(): string | undefined {
     return this.#heldBack;
   }
 
@@ -139,8 +139,8 @@ export class BehindCatalog {
     const newStreams = this.added.view((prefix) => this.isOwned(prefix));
     const missingStreams = this.missing.view((prefix) => this.#owned.get(prefix));
     return {
-      problem: this.#problem,
-      heldBack: this.#heldBack,
+      problem: this.#problem ?? '',
+      heldBack: this.#heldBack ?? '',
       newCount: newStreams.length,
       newStreams: newStreams.slice(0, SHOWN_MAX),
       missingCount: missingStreams.length,
@@ -150,12 +150,12 @@ export class BehindCatalog {
   }
 
   /** B3. */
-  #tooMany(): string {
+  #tooMany(): string | undefined {
     let active = 0;
     for (const owner of this.#owned.all()) if (MissingStreams.isCompared(owner)) active += 1;
     const { unlisted } = this.missing;
     return unlisted * 2 > active
       ? `${unlisted} of the ${active} streams of the catalog are not listed, which is more than half: no missing stream is deleted`
-      : '';
+      : undefined;
   }
 }

@@ -29,8 +29,8 @@ export interface CatalogComparisonDeps {
   readonly client: ComparisonClient;
   /** The workers of all known nodes. */
   readonly workers: () => readonly ComparedNode[];
-  /** J1: why the catalog is not followed; '' = it is. */
-  readonly catalogError: () => string;
+  /** J1: why the catalog is not followed; undefined: it is. */
+  readonly catalogError: () => string | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -48,8 +48,8 @@ export class CatalogComparison {
   #lastLookTimeMs: number | undefined;
   #adopted = 0;
   #followed = 0;
-  #clusterProblem = '';
-  #saidProblem = '';
+  #clusterProblem: string | undefined;
+  #saidProblem: string | undefined;
 
   constructor(settings: ComparisonSettings, deps: CatalogComparisonDeps) {
     this.#settings = settings;
@@ -69,7 +69,7 @@ export class CatalogComparison {
       lastLookTimeMs: this.#lastLookTimeMs,
       adoptNew,
       followDeletes,
-      problem: problem === '' ? this.#clusterProblem : problem,
+      problem: problem === '' ? (this.#clusterProblem ?? '') : problem,
       ...view,
       adoptedTotal: this.#adopted,
       followedTotal: this.#followed,
@@ -92,7 +92,7 @@ export class CatalogComparison {
 
   async #look(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
-    this.#clusterProblem = '';
+    this.#clusterProblem = undefined;
     await this.#list(signal);
     try {
       await this.#ask(signal);
@@ -111,7 +111,7 @@ export class CatalogComparison {
     const tenants = behind.beginLook();
     const problem = this.#cannotCompare();
     const lister = this.#lister();
-    if (problem !== '' || lister === undefined) {
+    if (problem !== undefined || lister === undefined) {
       behind.failed(problem);
       return;
     }
@@ -134,11 +134,11 @@ export class CatalogComparison {
     behind.endLook();
   }
 
-  #cannotCompare(): string {
+  #cannotCompare(): string | undefined {
     const { catalogError, workers } = this.#deps;
     const error = catalogError();
-    if (error !== '') return `the catalog is not followed: ${error}`; // J1
-    if (this.#lister() !== undefined) return '';
+    if (error !== undefined) return `the catalog is not followed: ${error}`; // J1
+    if (this.#lister() !== undefined) return undefined;
     return workers().some(({ node }) => node.kind !== 'ingest')
       ? 'none of the nodes that can list streams answers'
       : 'only query nodes and standalone nodes can list streams, and none is configured';
@@ -185,13 +185,13 @@ export class CatalogComparison {
   async #follow(signal: AbortSignal): Promise<void> {
     const { client, clock, logger, workers } = this.#deps;
     const { missing, heldBack } = this.#behind;
-    if (!this.#settings.followDeletes || heldBack !== '') return;
+    if (!this.#settings.followDeletes || heldBack !== undefined) return;
     for (const stream of missing.toFollow(clock.monotonicMs()).slice(0, FOLLOWS_MAX)) {
       const { tenant, name, incarnation } = stream;
       const facts = { tenant, stream: name, incarnation };
       const obstacle = await obstacleOf(workers(), stream, signal);
-      const problem = obstacle === '' ? await deleteMissing(client, stream, signal) : obstacle;
-      if (problem === '') {
+      const problem = obstacle === undefined ? await deleteMissing(client, stream, signal) : obstacle;
+      if (problem === undefined) {
         this.#followed += 1;
         missing.followed(stream);
         logger.warn(facts, 'deleted a stream in the catalog that Parseable had deleted itself');
@@ -207,7 +207,7 @@ export class CatalogComparison {
 
   #say(): void {
     const { problem } = this.status();
-    if (problem !== '' && problem !== this.#saidProblem)
+    if (problem !== undefined && problem !== this.#saidProblem)
       this.#deps.logger.warn({ problem }, 'cannot compare the catalog with Parseable');
     this.#saidProblem = problem;
   }

@@ -39,15 +39,15 @@ const FATAL = new Set(['INVALID_ARGUMENT', 'UNIMPLEMENTED', 'CLUSTER_REPLACED'])
 export class CatalogFollower {
   readonly #deps: CatalogFollowerDeps;
   readonly #handler: CatalogHandler;
-  #error = '';
+  #error: string | undefined;
 
   constructor(deps: CatalogFollowerDeps, handler: CatalogHandler) {
     this.#deps = deps;
     this.#handler = handler;
   }
 
-  /** Why the catalog is not followed at the moment; '' = it is. */
-  get error(): string {
+  /** Why the catalog is not followed at the moment; undefined: it is. */
+  get error(): string | undefined {
     return this.#error;
   }
 
@@ -80,7 +80,7 @@ export class CatalogFollower {
       },
     });
     for await (const item of watch) {
-      this.#error = '';
+      this.#error = undefined;
       onItem();
       this.#accept(item);
       if (item.kind !== 'snapshot' && this.#handler.wantsListing()) return;

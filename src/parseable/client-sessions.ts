@@ -32,7 +32,8 @@ export class ClientSessions implements SessionPort {
       coversEarlier: true,
       reportEveryMs: REPORT_EVERY_MS,
       drainedRevision: (reportedRevision) => holder.drainedRevision(reportedRevision),
-      takenUp: () => holder.takenUp(),
+      takenUp: () =>
+        holder.takenUp().map((stream) => ({ ...stream, lastSeenTimeMs: stream.lastSeenTimeMs ?? 0 })),
       onConfirmed: (confirmed) => holder.onConfirmed(confirmed),
       signal,
     });

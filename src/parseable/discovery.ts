@@ -38,14 +38,14 @@ export interface DiscoveryDeps {
 
 export class Discovery {
   readonly #deps: DiscoveryDeps;
-  #error = 'not asked yet';
+  #error: string | undefined = 'not asked yet';
 
   constructor(deps: DiscoveryDeps) {
     this.#deps = deps;
   }
 
-  /** Why the last listing failed; '' = it succeeded. */
-  get error(): string {
+  /** Why the last listing failed; undefined: it succeeded. */
+  get error(): string | undefined {
     return this.#error;
   }
 
@@ -57,12 +57,12 @@ export class Discovery {
         try {
           await querier.identify(signal);
           const problems = (await querier.listNodes(signal)).map((listed) => this.#take(listed));
-          this.#say(problems.find((problem) => problem !== '') ?? '');
+          this.#say(problems.find((problem) => problem !== undefined));
         } catch (error) {
           if (signal.aborted || !(error instanceof NodeProblem)) throw error;
           this.#say(error.message);
         }
-        const waitMs = this.#error === '' ? intervalMs : Math.min(intervalMs, AFTER_FAILURE_MS);
+        const waitMs = this.#error === undefined ? intervalMs : Math.min(intervalMs, AFTER_FAILURE_MS);
         await sleep(clock, waitMs, signal);
       }
     } catch (error) {
@@ -72,26 +72,26 @@ export class Discovery {
     }
   }
 
-  #say(problem: string): void {
+  #say(problem: string | undefined): void {
     const { querier, logger } = this.#deps;
-    if (problem !== '' && problem !== this.#error) {
+    if (problem !== undefined && problem !== this.#error) {
       logger.warn({ node: querier.url, problem }, 'cannot list the nodes');
     }
     this.#error = problem;
   }
 
-  /** D2: '' or what is wrong with this row. */
-  #take({ address, type }: ListedNode): string {
+  /** D2: returns what is wrong with this row, if anything. */
+  #take({ address, type }: ListedNode): string | undefined {
     if (address === '' || type === '') return 'lists a node without an address or a type';
     const kind = KIND_OF_TYPE.get(type);
     if (kind === undefined) {
       return KIND_OF_TYPE.has(type)
-        ? ''
+        ? undefined
         : `lists a node of the type ${excerpt(type)}, which this version does not know`;
     }
     try {
       this.#deps.onNode(parseNodeUrl(address, type), kind);
-      return '';
+      return undefined;
     } catch (error) {
       if (!(error instanceof SextonError)) throw error;
       return `lists a node with an unusable address: ${error.rawMessage}`;

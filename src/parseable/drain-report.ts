@@ -10,8 +10,8 @@ export const NAMED_MAX = 1_000;
 /** A stream that the node has taken up again, or may have taken up again (F6). The time is wall-clock time. */
 export interface NamedStream {
   readonly incarnation: number;
-  /** 0: this run has not seen it. */
-  readonly lastSeenTimeMs: number;
+  /** Undefined: this run has not seen it. */
+  readonly lastSeenTimeMs: number | undefined;
 }
 
 /** What the session may report now. */
@@ -24,8 +24,8 @@ export interface Report {
 
 export interface DrainingStream {
   readonly tombstone: Tombstone;
-  /** When the node was last seen to hold the stream after it had acknowledged to have forgotten it; 0 = never. */
-  readonly takenUpTimeMs: number;
+  /** When the node was last seen to hold the stream after it had acknowledged to have forgotten it; undefined: never. */
+  readonly takenUpTimeMs: number | undefined;
 }
 
 export class DrainReport {
@@ -77,7 +77,7 @@ export class DrainReport {
       const mustBeNamed = drainRevision <= reportedRevision;
       const hasRoom = takenUp.length < NAMED_MAX;
       if (mustBeNamed && !hasRoom) return undefined;
-      if (hasRoom && (mustBeNamed || takenUpTimeMs > 0)) {
+      if (hasRoom && (mustBeNamed || takenUpTimeMs !== undefined)) {
         takenUp.push({ incarnation, lastSeenTimeMs: takenUpTimeMs });
       } else drainedRevision = Math.min(drainedRevision, drainRevision - 1);
     }

@@ -71,8 +71,8 @@ interface Task {
   hasAcknowledged: boolean;
   /** Since when the node has not been seen to hold the stream. Undefined: it must acknowledge first. */
   quietSinceMs: number | undefined;
-  /** When the node was last seen to hold the stream after it had acknowledged; 0 = never. Wall clock. */
-  takenUpTimeMs: number;
+  /** When the node was last seen to hold the stream after it had acknowledged; undefined: never. Wall clock. */
+  takenUpTimeMs: number | undefined;
   attempts: number;
   /** The one request in flight. An answer to another one changes nothing (F3). */
   ask: Ask | undefined;
@@ -145,7 +145,7 @@ export class ForgetPlan {
       expiresMs: requirement.kind === 'window' ? requirement.expiresMs : Infinity,
       hasAcknowledged: false,
       quietSinceMs: undefined,
-      takenUpTimeMs: 0,
+      takenUpTimeMs: undefined,
       attempts: 0,
       ask: undefined,
       isSent: false,
@@ -303,7 +303,7 @@ export class ForgetPlan {
       if (isMissed) continue; // Counted in `missed`.
       if (quietSinceMs === undefined) pending += 1;
       else settling += 1;
-      if (takenUpTimeMs > 0) takenUp += 1;
+      if (takenUpTimeMs !== undefined) takenUp += 1;
     }
     const failing = Array.from(this.#failing, ({ tombstone }) => tombstone.prefix).slice(0, FAILING_MAX);
     return { pending, settling, takenUp, missed: this.#missed, heldAgain: this.#heldAgain, failing };

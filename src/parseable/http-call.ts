@@ -27,8 +27,8 @@ export interface HttpRequest {
 export interface HttpAnswer {
   readonly status: number;
   readonly body: string;
-  /** The target of a redirect; '' otherwise. */
-  readonly location: string;
+  /** The target of a redirect; undefined otherwise. */
+  readonly location: string | undefined;
 }
 
 /** No complete answer arrived. The node may have executed the request nevertheless. */
@@ -131,7 +131,7 @@ export class HttpCaller implements HttpPort {
           resolve({
             status: answer.statusCode ?? 0,
             body: Buffer.concat(chunks).toString('utf8'),
-            location: answer.headers.location ?? '',
+            location: answer.headers.location,
           });
         });
       });

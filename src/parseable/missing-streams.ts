@@ -10,6 +10,7 @@
  *   is encoded twice, and never lists them.
  * - M4 The deletion of a life is followed once. An operator who undeletes it has decided.
  */
+import { assertDefined } from '../shared/assert.js';
 import { backoffMs, type BackoffOptions } from '../shared/backoff.js';
 import type { Random } from '../shared/random.js';
 import { isSameLife, type Owner, type StreamId } from './owned-streams.js';
@@ -47,7 +48,7 @@ interface Absence {
   isMissing: boolean;
   attempts: number;
   followAtMs: number;
-  problem: string;
+  problem: string | undefined;
 }
 
 export interface Times {
@@ -81,7 +82,8 @@ export class MissingStreams {
 
   /** A listing of the tenant contains this ACTIVE stream, or does not. */
   observed(owner: Owner, isListed: boolean, { nowMs, wallMs }: Times): void {
-    const { tenant, name, prefix, incarnation } = owner;
+    const { tenant, name, prefix } = owner;
+    const incarnation = assertDefined(owner.incarnation, 'an ACTIVE stream has no incarnation');
     if (isListed) {
       owner.wasListed = true;
       this.#absences.delete(prefix);
@@ -97,7 +99,7 @@ export class MissingStreams {
       isMissing: false,
       attempts: 0,
       followAtMs: nowMs,
-      problem: '',
+      problem: undefined,
     });
   }
 
@@ -127,20 +129,20 @@ export class MissingStreams {
   }
 
   /**
-   * The answer of all nodes. `obstacle`: '' = no node holds the stream; otherwise why this is not proved. Returns
+   * The answer of all nodes. `obstacle`: why it is not proved that no node holds the stream. Returns
    * whether the stream has just become missing.
    */
-  answered(asked: MissingStream, obstacle: string, nowMs: number): boolean {
+  answered(asked: MissingStream, obstacle: string | undefined, nowMs: number): boolean {
     const absence = this.#absenceOf(asked);
     if (absence === undefined) return false;
     const { missingAfterMs } = this.#options;
     absence.askAtMs = nowMs + (absence.isMissing ? ASK_MISSING_EVERY_MS : missingAfterMs / 4);
-    if (obstacle !== '') {
+    if (obstacle !== undefined) {
       absence.absentSinceMs = undefined;
       absence.problem = obstacle;
       return false;
     }
-    if (absence.absentSinceMs === undefined) absence.problem = '';
+    if (absence.absentSinceMs === undefined) absence.problem = undefined;
     absence.absentSinceMs ??= nowMs;
     absence.absentUntilMs = nowMs;
     const isNews = !absence.isMissing && nowMs - absence.absentSinceMs >= missingAfterMs;
@@ -168,7 +170,7 @@ export class MissingStreams {
   }
 
   /** Returns whether the problem is new. */
-  notFollowed(stream: MissingStream, problem: string, nowMs: number): boolean {
+  notFollowed(stream: MissingStream, problem: string | undefined, nowMs: number): boolean {
     const absence = this.#absenceOf(stream);
     if (absence === undefined) return false;
     absence.attempts += 1;
@@ -184,7 +186,7 @@ export class MissingStreams {
       .map(({ stream: { tenant, name, incarnation, wasListed }, sinceTimeMs, problem }) => {
         const isUndeleted = this.#followed.has(incarnation);
         const why = isUndeleted ? 'it was deleted in the catalog once, and undeleted' : problem;
-        return { tenant, name, incarnation, wasListed, sinceTimeMs, problem: why };
+        return { tenant, name, incarnation, wasListed, sinceTimeMs, problem: why ?? '' };
       });
   }
 

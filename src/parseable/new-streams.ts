@@ -37,7 +37,7 @@ interface Candidate {
   attempts: number;
   /** Monotonic. */
   atMs: number;
-  problem: string;
+  problem: string | undefined;
 }
 
 /** A1. */
@@ -70,7 +70,7 @@ export class NewStreams {
       if (known !== undefined) known.looks += 1;
       else if (this.#candidates.size < this.#options.namesMax) {
         const stream = { tenant, name, prefix };
-        const fresh = { looks: 1, attempts: 0, atMs: nowMs, problem: '' };
+        const fresh = { looks: 1, attempts: 0, atMs: nowMs, problem: undefined };
         this.#candidates.set(prefix, { stream, sinceTimeMs: wallMs, ...fresh });
       }
     }
@@ -90,7 +90,7 @@ export class NewStreams {
   }
 
   /** `problem`: the reason, for people (A2). Returns whether it is new. */
-  refused({ prefix }: NewStream, problem: string, nowMs: number): boolean {
+  refused({ prefix }: NewStream, problem: string | undefined, nowMs: number): boolean {
     const candidate = this.#candidates.get(prefix);
     if (candidate === undefined) return false;
     candidate.attempts += 1;
@@ -104,7 +104,12 @@ export class NewStreams {
   view(isOwned: (prefix: string) => boolean): readonly NewStreamView[] {
     return this.#counted()
       .filter(({ stream }) => !isOwned(stream.prefix))
-      .map(({ stream: { tenant, name }, sinceTimeMs, problem }) => ({ tenant, name, sinceTimeMs, problem }));
+      .map(({ stream: { tenant, name }, sinceTimeMs, problem }) => ({
+        tenant,
+        name,
+        sinceTimeMs,
+        problem: problem ?? '',
+      }));
   }
 
   #counted(): readonly Candidate[] {

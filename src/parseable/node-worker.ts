@@ -56,7 +56,7 @@ export class NodeWorker {
   #restUntilMs = -Infinity;
   #acknowledged = 0;
   #lastAcknowledgedTimeMs: number | undefined;
-  #lastError = '';
+  #lastError: string | undefined;
 
   constructor(deps: NodeWorkerDeps, options: NodeWorkerOptions) {
     this.#deps = deps;
@@ -130,7 +130,7 @@ export class NodeWorker {
       heldAgainTotal: heldAgain,
       missedTotal: missed,
       lastAcknowledgedTimeMs: this.#lastAcknowledgedTimeMs,
-      lastError: this.#lastError === '' ? '' : `${this.#lastError}${stuck}`,
+      lastError: this.#lastError === undefined ? '' : `${this.#lastError}${stuck}`,
       nextTryTimeMs: restMs > 0 ? Math.round(clock.wallMs() + restMs) : undefined,
       version: this.#identity?.version ?? '',
       deploymentId: this.#identity?.deploymentId ?? '',
@@ -195,7 +195,7 @@ export class NodeWorker {
     this.#plan.acknowledged(ask, held, { askedMs, answeredMs: clock.monotonicMs(), wallMs: clock.wallMs() });
     this.#acknowledged += 1;
     this.#lastAcknowledgedTimeMs = clock.wallMs();
-    if (!this.#plan.hasFailing) this.#lastError = '';
+    if (!this.#plan.hasFailing) this.#lastError = undefined;
     logger.debug({ node: node.url, prefix, incarnation, held }, 'stream forgotten');
   }
 
@@ -207,7 +207,7 @@ export class NodeWorker {
         { event: 'parseable.node_up', node: node.url, mode, version, deploymentId },
         'node answers',
       );
-      this.#lastError = '';
+      this.#lastError = undefined;
     }
     this.#state = 'UP';
     this.#identity = identity;

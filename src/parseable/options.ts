@@ -11,10 +11,10 @@ export interface ParseableSyncSettings {
   readonly queryNodes: readonly string[];
   /** URLs of standalone nodes: Parseable as one process. */
   readonly standaloneNodes: readonly string[];
-  /** A query node that lists all others; '' = only the nodes named here. */
-  readonly discover: string;
+  /** A query node that lists all others; undefined: only the nodes named here. */
+  readonly discover: string | undefined;
   readonly credentials: Credentials;
-  readonly deploymentId: string;
+  readonly deploymentId: string | undefined;
   /**
    * How long purges wait for a helper that is down: the time to notice and restart it. 5 s to 1 h. A running helper
    * renews its leases, and a long TTL therefore costs nothing.
@@ -62,7 +62,7 @@ export function checkedSettings(settings: ParseableSyncSettings): ParseableSyncS
   const queryNodes = urls(settings.queryNodes, '--query-node');
   const standaloneNodes = urls(settings.standaloneNodes, '--standalone-node');
   const all = [...ingestNodes, ...queryNodes, ...standaloneNodes];
-  if (all.length === 0 && settings.discover === '') {
+  if (all.length === 0 && settings.discover === undefined) {
     const text = 'names no node; name at least one, or set --discover or --standalone-node';
     throw invalidArgument('--ingest-node', text);
   }
@@ -74,7 +74,8 @@ export function checkedSettings(settings: ParseableSyncSettings): ParseableSyncS
     const twice = nodes.find((node) => all.filter((other) => other === node).length > 1);
     if (twice !== undefined) throw invalidArgument(flag, `names ${twice}, which another flag names too`);
   }
-  const discover = settings.discover === '' ? '' : parseNodeUrl(settings.discover, '--discover');
+  const discover =
+    settings.discover === undefined ? undefined : parseNodeUrl(settings.discover, '--discover');
   return { ...settings, ingestNodes, queryNodes, standaloneNodes, discover };
 }
 

@@ -17,8 +17,8 @@ export interface StreamId {
 
 export interface Owner extends StreamId {
   readonly prefix: string;
-  /** 0: unknown; the life is past the point of no return. */
-  readonly incarnation: number;
+  /** Undefined: unknown; the life is past the point of no return. */
+  readonly incarnation: number | undefined;
   readonly isActive: boolean;
   /** A node has listed this life since the helper started. */
   wasListed: boolean;
@@ -81,7 +81,7 @@ export class OwnedStreams {
       case 'purging': {
         const stream = parseableStreamOfPrefix(step.prefix);
         if (stream === undefined) return;
-        const incarnation = this.#owners.get(step.prefix)?.incarnation ?? 0;
+        const incarnation = this.#owners.get(step.prefix)?.incarnation;
         this.#own({ ...stream, prefix: step.prefix, incarnation, isActive: false });
         return;
       }
@@ -95,13 +95,13 @@ export class OwnedStreams {
     }
   }
 
-  /** Why names cannot be compared with this view; '' = they can. */
-  get problem(): string {
+  /** Why names cannot be compared with this view; undefined: they can. */
+  get problem(): string | undefined {
     if (!this.#isComplete) return 'the catalog has not been listed yet';
     const { ownersMax, tenantsMax } = this.#limits;
     return this.#hasOverflowed
       ? `the catalog has more than ${ownersMax} streams of Parseable, or more than ${tenantsMax} tenants`
-      : '';
+      : undefined;
   }
 
   tenants(): readonly string[] {
@@ -124,7 +124,7 @@ export class OwnedStreams {
     const size = this.#listed?.size ?? this.#owners.size;
     if ((this.#listed?.has(prefix) ?? known !== undefined) || size < this.#limits.ownersMax) {
       this.#listed?.add(prefix);
-      const wasListed = known?.incarnation === incarnation && known.wasListed;
+      const wasListed = known !== undefined && known.incarnation === incarnation && known.wasListed;
       this.#owners.set(prefix, { ...owner, wasListed });
     } else this.#hasOverflowed = true; // O2
   }
@@ -132,7 +132,7 @@ export class OwnedStreams {
   /** O1. For an owner without an incarnation, an event ends its life. An entry of a listing is an earlier life. */
   #disown(prefix: string, incarnation: number): void {
     const known = this.#owners.get(prefix);
-    const isEnd = known?.incarnation === 0 && this.#listed === undefined;
+    const isEnd = known?.incarnation === undefined && this.#listed === undefined;
     if (known?.incarnation === incarnation || isEnd) this.#owners.delete(prefix);
   }
 

@@ -32,8 +32,8 @@ export interface Credentials {
 export interface NodeSettings {
   readonly credentials: Credentials;
   readonly callTimeoutMs: number;
-  /** Only nodes of this deployment; '' = any. */
-  readonly deploymentId: string;
+  /** Only nodes of this deployment; undefined: any. */
+  readonly deploymentId: string | undefined;
 }
 
 /** The whole node is unusable now: it is down, refuses the credentials, or is of another kind or deployment. */
@@ -122,7 +122,7 @@ export class ParseableNode {
       );
     }
     const { deploymentId } = this.#settings;
-    if (deploymentId !== '' && identity.deploymentId !== deploymentId) {
+    if (deploymentId !== undefined && identity.deploymentId !== deploymentId) {
       throw new NodeProblem(`belongs to deployment ${excerpt(identity.deploymentId)}, not ${deploymentId}`);
     }
     return identity;
@@ -206,7 +206,7 @@ export class ParseableNode {
     }
     const { status, location } = answer;
     if (status >= 300 && status < 400) {
-      throw new NodeProblem(`redirects to ${excerpt(location)}: configure the final address instead`); // N2
+      throw new NodeProblem(`redirects to ${excerpt(location ?? '')}: configure the final address instead`); // N2
     }
     if (status === 401 || status === 403) throw new NodeProblem(`refuses the credentials (${status})`);
     if (status === 429 || status === 503)

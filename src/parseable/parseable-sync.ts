@@ -94,7 +94,7 @@ export class ParseableSync {
       const catalogError = () => this.#follower.error;
       this.#comparison = new CatalogComparison(comparison, { ...deps, workers, catalogError });
     }
-    if (discover !== '') {
+    if (discover !== undefined) {
       this.#discovery = new Discovery({
         querier: new ParseableNode(discover, 'query', this.#settings, deps.openHttp()),
         clock,
@@ -139,12 +139,12 @@ export class ParseableSync {
 
   status(): SyncStatus {
     const nodes = [...this.#members.values()].map(({ worker, keeper }): NodeStatus => {
-      const session = keeper?.status() ?? { session: 'NONE', sessionId: '', drainedRevision: 0 };
-      return { ...worker.status(), ...session };
+      const session = keeper?.status() ?? { session: 'NONE', sessionId: undefined, drainedRevision: 0 };
+      return { ...worker.status(), ...session, sessionId: session.sessionId ?? '' };
     });
     return {
       revision: this.#revision,
-      catalogError: this.#follower.error,
+      catalogError: this.#follower.error ?? '',
       discoveryError: this.#discovery?.error ?? '',
       nodes,
       comparison: this.#comparison?.status(),

@@ -66,7 +66,7 @@ export interface SessionKeeperDeps {
 
 export interface SessionStatus {
   readonly session: SessionState;
-  readonly sessionId: string;
+  readonly sessionId: string | undefined;
   readonly drainedRevision: number;
 }
 
@@ -75,7 +75,7 @@ export class SessionKeeper {
   readonly #holder: LeaseHolder;
   readonly #news: WakeUp;
   #state: SessionState = 'OPENING';
-  #sessionId = '';
+  #sessionId: string | undefined;
   /** The next report cannot go below this revision. */
   #reportedRevision = 0;
   #report: Report | undefined;
@@ -152,7 +152,7 @@ export class SessionKeeper {
         // K4 runs in parallel with the reports, which must not be delayed.
         const [end] = await Promise.all([session.ended, this.#settleExpired(signal)]);
         this.#held = undefined;
-        this.#sessionId = '';
+        this.#sessionId = undefined;
         this.#confirmedRevision = 0;
         this.#awaitedRevision = 0;
         this.#report = undefined;

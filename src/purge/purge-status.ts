@@ -43,7 +43,7 @@ export interface RebornStream {
   readonly createdTimeMs: number | undefined;
   /** Undefined: it is not in the catalog, for the reason in `obstacle`. */
   readonly adoptedAs: number | undefined;
-  readonly obstacle: string;
+  readonly obstacle: string | undefined;
 }
 
 /**
@@ -56,8 +56,8 @@ export interface PurgeStatus {
   readonly running: boolean;
   /** Undefined while running. */
   readonly stopKind: PurgeStopKind | undefined;
-  /** The reason as text: 'paused', 'storage: ...'. Empty while running. */
-  readonly notReadyReason: string;
+  /** The reason as text: 'paused', 'storage: ...'. Undefined while running. */
+  readonly notReadyReason: string | undefined;
   readonly active: readonly ActivePurge[];
   /** At most 1,024, the most recent failures. */
   readonly retryingSweeps: readonly RetryingSweep[];
@@ -77,8 +77,8 @@ export interface PurgeStatus {
   readonly throttledTotal: number;
   /** Time until requests are sent again after the store asked us to slow down. */
   readonly quietMs: number;
-  /** Age of the oldest tombstone whose grace period is over. 0 = none. */
-  readonly oldestPendingAgeMs: number;
+  /** Age of the oldest tombstone whose grace period is over. Undefined: none. */
+  readonly oldestPendingAgeMs: number | undefined;
   /** The result of the last successful probe and its wall-clock time. Undefined before the first. */
   readonly store: { readonly capabilities: Capabilities; readonly probedMs: number } | undefined;
 }
@@ -100,6 +100,6 @@ export const IDLE_PURGES: PurgeStatus = {
   requestsPerSecondMax: 0,
   throttledTotal: 0,
   quietMs: 0,
-  oldestPendingAgeMs: 0,
+  oldestPendingAgeMs: undefined,
   store: undefined,
 };

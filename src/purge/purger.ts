@@ -97,8 +97,8 @@ export function startPurger(deps: PurgerDeps): Purger {
     clock,
     logger,
     clusterId: cluster.clusterId,
-    takeOverFrom: deps.takeOverBucketFrom ?? '',
-    bucketReplaces: deps.bucketReplaces ?? '',
+    takeOverFrom: deps.takeOverBucketFrom,
+    bucketReplaces: deps.bucketReplaces,
     random,
     boundId: () => cluster.summary().bucketId,
     bind: async (bucketId, replaces) => {
@@ -184,10 +184,11 @@ function stopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefi
   const { purgesPaused, pausedByRestore } = env.cluster.summary();
   if (pausedByRestore) return { kind: 'restored', because: RESTORED };
   if (purgesPaused) return { kind: 'paused', because: 'paused' };
-  if (readiness.notReadyReason === '') return undefined;
+  if (readiness.notReadyReason === undefined) return undefined;
   if (readiness.isStarting) return { kind: 'starting', because: 'the object store has not been probed yet' };
   const { obstacle } = env.ownership;
-  const kind = obstacle !== '' && readiness.notReadyReason.endsWith(obstacle) ? 'foreignMarker' : 'storage';
+  const kind =
+    obstacle !== undefined && readiness.notReadyReason.endsWith(obstacle) ? 'foreignMarker' : 'storage';
   return { kind, because: readiness.notReadyReason };
 }
 
@@ -203,7 +204,7 @@ function describe(
   return {
     running: stop === undefined,
     stopKind: stop?.kind,
-    notReadyReason: stop?.because ?? '',
+    notReadyReason: stop?.because,
     active: scheduler.attempts.map((attempt) => attempt.describe()),
     retryingSweeps: sweeps.retrying,
     rebornStreams: env.reborn.list(),
@@ -216,7 +217,8 @@ function describe(
     requestsPerSecondMax: env.options.requestsPerSecondMax,
     throttledTotal: throttle.throttledTotal,
     quietMs: throttle.quietMs,
-    oldestPendingAgeMs: oldestPendingMs === undefined ? 0 : Math.max(0, env.clock.wallMs() - oldestPendingMs),
+    oldestPendingAgeMs:
+      oldestPendingMs === undefined ? undefined : Math.max(0, env.clock.wallMs() - oldestPendingMs),
     store: readiness.found,
   };
 }

@@ -20,8 +20,8 @@ export function clusterReplaced(expected: string, actual: string): SextonError {
 }
 
 /** '' stays '' (no token). A token that the leader has already marked stays as it is. */
-export function markToken(token: string, clusterUid: string): string {
-  if (token === '' || clusterUid === '' || token.includes(SEPARATOR)) return token;
+export function markToken(token: string, clusterUid: string | undefined): string {
+  if (token === '' || clusterUid === undefined || token.includes(SEPARATOR)) return token;
   return token + SEPARATOR + clusterUid;
 }
 
@@ -29,12 +29,12 @@ export function markToken(token: string, clusterUid: string): string {
  * Returns the token without its mark. Throws CLUSTER_REPLACED. A token without a mark is older than the
  * cluster's uid.
  */
-export function unmarkToken(token: string, clusterUid: string): string {
+export function unmarkToken(token: string, clusterUid: string | undefined): string {
   const at = token.lastIndexOf(SEPARATOR);
   if (at === -1) return token;
   const expected = token.slice(at + 1);
   // The end is not a uid, so this is not one of our tokens. The code that decodes it reports that.
   if (!/^[0-9a-f]{32}$/.test(expected)) return token;
-  if (clusterUid !== '' && expected !== clusterUid) throw clusterReplaced(expected, clusterUid);
+  if (clusterUid !== undefined && expected !== clusterUid) throw clusterReplaced(expected, clusterUid);
   return token.slice(0, at);
 }

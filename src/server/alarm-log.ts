@@ -44,10 +44,14 @@ export class AlarmLog {
     const now = new Map(found.map((alarm) => [`${alarm.kind} ${alarm.memberId}`, alarm]));
     const canCompare = knowsCluster() || !this.#knewCluster;
     for (const [id, { kind, memberId, message }] of now)
-      if (!this.#known.has(id)) logger.warn({ event: 'alarm.raised', kind, aboutMember: memberId }, message);
+      if (!this.#known.has(id))
+        logger.warn({ event: 'alarm.raised', kind, aboutMember: memberId ?? 0 }, message);
     for (const [id, { kind, memberId }] of this.#known)
       if (canCompare && !now.has(id))
-        logger.info({ event: 'alarm.cleared', kind, aboutMember: memberId }, `the alarm ${kind} is over`);
+        logger.info(
+          { event: 'alarm.cleared', kind, aboutMember: memberId ?? 0 },
+          `the alarm ${kind} is over`,
+        );
     this.#known = now;
     this.#knewCluster = knowsCluster();
   }

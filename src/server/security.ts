@@ -36,8 +36,8 @@ export interface Security {
   readonly gate: MemberGate;
   /** Undefined: everybody may do everything. */
   readonly authenticator: Authenticator | undefined;
-  /** What anybody on the network can do, for the alarm. '' = nothing. */
-  readonly insecurity: string;
+  /** What anybody on the network can do, for the alarm. Undefined: nothing. */
+  readonly insecurity: string | undefined;
   close(): void;
 }
 
@@ -56,14 +56,14 @@ export function openSecurity(settings: SecuritySettings, deps: SecurityDeps): Se
     );
   }
   const insecurity = insecurityOf(settings, hasPeerProof, deps.listeners);
-  if (insecurity !== '' && !settings.insecure) {
+  if (insecurity !== undefined && !settings.insecure) {
     throw invalid(
       '--insecure',
       `is required to start like this: ${insecurity}. Set --tls-cert-file, --tls-key-file, --tls-client-ca-file and ` +
         '--access-file, or listen on 127.0.0.1 only',
     );
   }
-  if (insecurity !== '') logger.warn({}, `--insecure: ${insecurity}`);
+  if (insecurity !== undefined) logger.warn({}, `--insecure: ${insecurity}`);
   const secrets =
     clusterSecretFile === undefined
       ? undefined
@@ -99,16 +99,16 @@ function insecurityOf(
   { tls, accessFile }: SecuritySettings,
   hasPeerProof: boolean,
   listeners: readonly string[],
-): string {
+): string | undefined {
   const open = listeners.filter((address) => !isLoopback(hostOf(address)));
-  if (open.length === 0) return '';
+  if (open.length === 0) return undefined;
   const found = [
     ...(tls === undefined ? ['can read and change all traffic'] : []),
     // TLS alone refuses nobody: a client certificate is optional, because a caller may have a token instead.
     ...(accessFile === undefined ? ['can delete every stream'] : []),
     ...(hasPeerProof ? [] : ['can take part as a member']),
   ];
-  if (found.length === 0) return '';
+  if (found.length === 0) return undefined;
   return `whoever reaches ${open.join(' or ')} ${found.join(', and ')}`;
 }
 

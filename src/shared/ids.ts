@@ -6,7 +6,7 @@
  * The constructors give a plain number its kind where it enters the program: in codecs, and where one kind becomes
  * another because the protocol says so (the index of an entry becomes the incarnation of the stream that it created).
  *
- * All kinds are safe integers from 0 on. No real id is 0; what 0 stands for is said with each type.
+ * All kinds are safe integers from 0 on. An id that is absent is `undefined`; only codecs write it as 0 (`absent.ts`).
  */
 declare const KIND: unique symbol;
 
@@ -36,14 +36,13 @@ export const asMemberId = (value: number): MemberId => value;
 
 /**
  * The log index of the last entry that changed something in the catalog. Watches and barriers use it as their
- * position. 0 in a record: that change has not happened. 0 in a command: do not check.
+ * position. 0: before the first change.
  */
 export type Revision = Id<'Revision'>;
 export const asRevision = (value: number): Revision => value;
 
 /**
- * The log index of the entry that created one life of a stream's name. Unique, increasing, never reused. 0 in a
- * command: the current life.
+ * The log index of the entry that created one life of a stream's name. Unique, increasing, never reused.
  */
 export type Incarnation = Id<'Incarnation'>;
 export const asIncarnation = (value: number): Incarnation => value;

@@ -30,7 +30,7 @@ export interface WatchedFilesOptions {
 export class WatchedFiles {
   readonly #options: WatchedFilesOptions;
   #latest: readonly Buffer[];
-  #loggedFailure = '';
+  #loggedFailure: string | undefined;
   #timer: Timer | undefined;
   #closed = false;
 
@@ -52,7 +52,7 @@ export class WatchedFiles {
     const { name, subject, paths, logger, accept } = this.#options;
     try {
       const contents = await Promise.all(paths.map((path) => readFile(path)));
-      this.#loggedFailure = '';
+      this.#loggedFailure = undefined;
       if (this.#closed || contents.every((content, at) => content.equals(this.#latest[at] ?? EMPTY))) return;
       this.#latest = contents;
       accept(contents);

@@ -208,17 +208,17 @@ export class DurableNodeStorage implements NodeStorage {
   /** The last step of a restore from a backup: the directory can be used from now on. */
   completeRestore(): Promise<void> {
     return this.#logLane.run(async () => {
-      assert(this.#identity.condemnedAs === 'RESTORE_INCOMPLETE', 'no restore to complete');
-      await this.#replaceIdentity({ ...this.#identity, condemned: '', condemnedAs: 'CATALOG_DIVERGED' });
+      assert(this.#identity.condemned?.as === 'RESTORE_INCOMPLETE', 'no restore to complete');
+      await this.#replaceIdentity({ ...this.#identity, condemned: undefined });
     });
   }
 
   condemn(what: string, as: CondemnedAs): Promise<void> {
     return this.#logLane.run(async () => {
-      const { condemned, condemnedAs } = this.#identity;
+      const { condemned } = this.#identity;
       // Its words say to keep the directory; all others lead to giving it up.
-      if (condemned !== '' && condemnedAs === 'COMMITTED_ENTRIES_LOST') return;
-      await this.#replaceIdentity({ ...this.#identity, condemned: what, condemnedAs: as });
+      if (condemned !== undefined && condemned.as === 'COMMITTED_ENTRIES_LOST') return;
+      await this.#replaceIdentity({ ...this.#identity, condemned: { what, as } });
     });
   }
 

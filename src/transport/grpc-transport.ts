@@ -45,7 +45,7 @@ export interface GrpcTransportDeps {
   readonly featureLevel: () => FeatureLevel | undefined;
   readonly dropped: (peer: MemberId) => void;
   /** Something that a peer sent was refused. 0: the peer is not known here. */
-  readonly refused: (peer: MemberId, cause: PeerRefusalCause) => void;
+  readonly refused: (peer: MemberId | undefined, cause: PeerRefusalCause) => void;
 }
 
 /**

@@ -11,6 +11,7 @@ import { type ClientDuplexStream, Metadata, status as grpcStatus, type ServiceEr
 import type { ConnectResponse__Output } from '../generated/sexton/raft/v1/ConnectResponse.js';
 import type { Member } from '../raft/types.js';
 import { callErrorText } from '../rpc/connection.js';
+import { assertDefined } from '../shared/assert.js';
 import { estimateItemBytes, PEER_PROTOCOL_VERSION, type PeerFrame } from './wire/raft-wire.js';
 import type { RaftClient } from './wire/raft-service.js';
 import { backoffMs } from '../shared/backoff.js';
@@ -67,7 +68,7 @@ export class PeerLink {
   #failures = 0;
   /** There was a connection, and `unreachable` has not been called since. */
   #wasConnected = false;
-  #lastCause = '';
+  #lastCause: string | undefined;
 
   constructor(deps: PeerLinkDeps) {
     this.#deps = deps;
@@ -178,17 +179,17 @@ export class PeerLink {
     call.on('end', () => {
       this.#onEnd(call, undefined);
     });
-    const { clusterId, from, to, directoryId, addresses, featureLevelMax = 0 } = this.#deps.info();
+    const { clusterId, from, to, directoryId, addresses, featureLevelMax } = this.#deps.info();
     call.write({
       kind: 'hello',
       hello: {
         protocolVersion: PEER_PROTOCOL_VERSION,
         clusterId,
         from,
-        to,
+        to: assertDefined(to, 'a link leads to a known member'),
         directoryId,
         bootId: this.#deps.processEpoch,
-        address: addresses?.get(from) ?? '',
+        address: addresses?.get(from),
         featureLevelMax,
       },
     });
@@ -207,7 +208,7 @@ export class PeerLink {
     this.#state = { kind: 'connected', call, client: state.client };
     this.#failures = 0;
     this.#wasConnected = true;
-    this.#lastCause = '';
+    this.#lastCause = undefined;
     this.#deps.logger.info({ event: 'peer.connected', peer: this.#deps.member.id }, 'connected to peer');
   }
 

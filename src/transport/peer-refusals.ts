@@ -1,7 +1,7 @@
 /**
  * Counts what this node refuses from peers, by peer and cause, and logs each pair once. A broken peer repeats
  * the same mistake and must fill neither the log nor the metrics. The causes are therefore a fixed set. A
- * peer is a known member, or 0 for all others, because anyone can claim any id.
+ * peer is a known member, or undefined for all others, because anyone can claim any id.
  */
 import type { MemberId } from '../raft/types.js';
 import type { Logger } from '../shared/logger.js';
@@ -42,7 +42,7 @@ const LOGGED_MAX = 1_000;
 export interface PeerRefusalsDeps {
   readonly logger: Logger;
   readonly isMember: (id: MemberId) => boolean;
-  readonly count: (peer: MemberId, cause: PeerRefusalCause) => void;
+  readonly count: (peer: MemberId | undefined, cause: PeerRefusalCause) => void;
 }
 
 export class PeerRefusals {
@@ -54,14 +54,14 @@ export class PeerRefusals {
   }
 
   /** `claimed`: the id that the peer claims. 0: it has not sent one yet. */
-  refused(claimed: MemberId, cause: PeerRefusalCause, details: string): void {
-    const peer = this.#deps.isMember(claimed) ? claimed : 0;
+  refused(claimed: MemberId | undefined, cause: PeerRefusalCause, details: string): void {
+    const peer = claimed !== undefined && this.#deps.isMember(claimed) ? claimed : undefined;
     this.#deps.count(peer, cause);
     const key = `${peer} ${cause}`;
     if (this.#logged.has(key) || this.#logged.size >= LOGGED_MAX) return;
     this.#logged.add(key);
     this.#deps.logger.warn(
-      { event: 'peer.refused', peer: claimed, cause, details },
+      { event: 'peer.refused', peer: claimed ?? 0, cause, details },
       'refused a request from a peer; repetitions are not logged',
     );
   }

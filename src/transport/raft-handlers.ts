@@ -101,7 +101,7 @@ export class RaftHandlers {
         callback(null, response);
       },
       (error: unknown) => {
-        callback(this.#refused(request.ok ? request.value.from : 0, peerErrorOf(error)).status);
+        callback(this.#refused(request.ok ? request.value.from : undefined, peerErrorOf(error)).status);
       },
     );
   }
@@ -109,7 +109,7 @@ export class RaftHandlers {
   #onConnect(call: ServerDuplexStream<Decoded<PeerFrame>, ConnectResponse>): void {
     let peer: PeerCall | undefined;
     let rejected = false;
-    const reject = (from: MemberId, error: PeerError): void => {
+    const reject = (from: MemberId | undefined, error: PeerError): void => {
       if (rejected) return;
       rejected = true;
       this.#refused(from, error);
@@ -119,10 +119,10 @@ export class RaftHandlers {
     const onFrame = (frame: Decoded<PeerFrame>): void => {
       if (rejected) return;
       if (!frame.ok) {
-        reject(peer?.from ?? 0, undecodable(frame, 'bad_frame'));
+        reject(peer?.from, undecodable(frame, 'bad_frame'));
       } else if (peer === undefined) {
         if (frame.value.kind !== 'hello') {
-          reject(0, badInput('bad_frame', 'the first frame must be Hello'));
+          reject(undefined, badInput('bad_frame', 'the first frame must be Hello'));
           return;
         }
         const { hello } = frame.value;
@@ -203,8 +203,8 @@ export class RaftHandlers {
       directoryId,
       initialized: true,
       knownDirectories: new Map(),
-      addresses: new Map(address === '' ? [] : [[from, address]]),
-      ...(featureLevelMax === 0 ? {} : { featureLevelMax }),
+      addresses: new Map(address === undefined ? [] : [[from, address]]),
+      ...(featureLevelMax === undefined ? {} : { featureLevelMax }),
     });
   }
 
@@ -227,7 +227,7 @@ export class RaftHandlers {
     if (peer !== undefined && this.#calls.get(peer.from) === peer) this.#calls.delete(peer.from);
   }
 
-  #refused(from: MemberId, error: PeerError): PeerError {
+  #refused(from: MemberId | undefined, error: PeerError): PeerError {
     if (error.refusal !== undefined) this.#deps.refusals.refused(from, error.refusal, error.message);
     return error;
   }

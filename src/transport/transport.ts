@@ -70,8 +70,8 @@ export interface PeerReport {
   readonly sequence: number;
   /** The sender's wall clock when it sent the report. */
   readonly wallMs: number;
-  /** The `sequence` of the latest report that the sender received from the receiver. 0: none. */
-  readonly echo: number;
+  /** The `sequence` of the latest report that the sender received from the receiver. Undefined: none. */
+  readonly echo: number | undefined;
   /** The time since the sender received that report, by its monotonic clock. */
   readonly echoHeldMs: number;
   /** At most 64. */
@@ -81,8 +81,8 @@ export interface PeerReport {
    * has just started. Absent: not reported.
    */
   readonly runningMs?: number;
-  /** The highest feature level that the sender accepts. 0: its version does not report it. */
-  readonly featureLevel: number;
+  /** The highest feature level that the sender accepts. Undefined: its version does not report it. */
+  readonly featureLevel: number | undefined;
   /** How long the log write in progress has taken, or else the latest one. Absent: the sender's version does not report it. */
   readonly logWriteMs?: number;
 }
@@ -101,8 +101,8 @@ export type PeerItem =
 export interface HandshakeInfo {
   readonly clusterId: string;
   readonly from: MemberId;
-  /** 0: whichever member answers. */
-  readonly to: MemberId;
+  /** Undefined: whichever member answers. */
+  readonly to: MemberId | undefined;
   readonly directoryId: string;
   readonly initialized: boolean;
   readonly knownDirectories: ReadonlyMap<MemberId, string>;
@@ -113,7 +113,7 @@ export interface HandshakeInfo {
   /** See `MembershipState`. */
   readonly restoredFrom?: string;
   /** The highest feature level that the sender's program knows. Absent: its version does not report it. */
-  readonly featureLevelMax?: number;
+  readonly featureLevelMax?: number | undefined;
 }
 
 /** Why a peer refuses to talk to this node. A retry does not help. */

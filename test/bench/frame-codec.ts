@@ -31,7 +31,7 @@ function entriesOf(count: number): Entry[] {
         kind: 'createStream',
         tenant: '',
         name: `stream-${at}`,
-        prefix: '',
+        prefix: undefined,
         labels: [['team', `team-${at % 100}`]],
       },
     });

@@ -35,7 +35,7 @@ async function create(count: number, inFlight: number): Promise<readonly number[
       const name = `s${++created}`;
       const startedMs = performance.now();
       await leader.streams.propose(
-        { kind: 'createStream', tenant: '', name, prefix: '', labels: [] },
+        { kind: 'createStream', tenant: '', name, prefix: undefined, labels: [] },
         { requestId: randomUUID(), deadlineMs: 10_000, signal },
       );
       latenciesMs.push(performance.now() - startedMs);

@@ -89,7 +89,10 @@ function replayed(world: PurgeWorld): {
   const seen = (incarnation: number): LifeState => lifeStateOf(world.catalog.stream(incarnation));
   const apply = world.catalog.apply.bind(world.catalog);
   world.catalog.apply = (command) => {
-    const stream = 'incarnation' in command ? world.catalog.stream(command.incarnation) : undefined;
+    const stream =
+      'incarnation' in command && command.incarnation !== undefined
+        ? world.catalog.stream(command.incarnation)
+        : undefined;
     const isProvenEmpty = stream !== undefined && world.store.leftBelow(stream.prefix).length === 0;
     const proof = isProvenEmpty ? 'empty' : 'none';
     note('proposed', replay.proposed({ command, seen: lifeStateOf(stream), proof, reports: undefined }));

@@ -164,7 +164,7 @@ export class Replay {
   /** Of an older log: whom it waited for is not known any more. */
   #mayBeginUndrained(life: ReplayedLife, { tombstoneRevision }: BeginPurgeUndrained): may.Verdict {
     const graceOver = this.#nowMs >= life.purgeAfterMs;
-    const sameTombstone = tombstoneRevision === 0 || tombstoneRevision === life.tombstone;
+    const sameTombstone = tombstoneRevision === undefined || tombstoneRevision === life.tombstone;
     return may.beginPurgeUndrained({ state: life.state, graceOver, sameTombstone }, ALL_RULES);
   }
 
@@ -271,7 +271,7 @@ function isOwner(state: LifeState): boolean {
 }
 
 function proposalKey(command: Command): string {
-  const incarnation = 'incarnation' in command ? command.incarnation : 0;
+  const incarnation = 'incarnation' in command ? command.incarnation : undefined;
   const drain = command.kind === 'beginPurge' ? command.drainRevision : 0;
   return `${command.kind} ${incarnation} ${drain}`;
 }

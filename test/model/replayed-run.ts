@@ -70,7 +70,7 @@ export class ReplayedRun {
   }
 
   drainOf(life: number): number {
-    return this.#record(life).drainRevision;
+    return this.#record(life).drainRevision ?? 0;
   }
 
   // -------------------------------------------------------------------------------- streams

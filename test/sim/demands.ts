@@ -82,7 +82,9 @@ export class Demands {
   async untilReusable(): Promise<void> {
     const { loop, bucket } = this.#deps;
     const fences = this.#streams.map(({ state, reusableAfterMs }) =>
-      state === 'PURGED' && reusableAfterMs < TIME_MS_MAX ? reusableAfterMs : 0,
+      state === 'PURGED' && reusableAfterMs !== undefined && reusableAfterMs < TIME_MS_MAX
+        ? reusableAfterMs
+        : 0,
     );
     const passedMs = Math.max(0, ...fences) + CLOCK_ERROR_MAX_MS;
     await loop.until(() => bucket.wallMs() > passedMs, REUSABLE_WITHIN_MS, 'a fence to pass');
@@ -145,7 +147,7 @@ export class Demands {
       this.#streams.filter(
         ({ state, prefix, sweep, reusableAfterMs }) =>
           state === 'PURGED' &&
-          (reusableAfterMs < TIME_MS_MAX || (sweep.nextTimeMs !== 0 && !this.#deps.isHeld(prefix))),
+          (reusableAfterMs! < TIME_MS_MAX || (sweep.nextTimeMs !== undefined && !this.#deps.isHeld(prefix))),
       );
     await this.#deps.loop.until(
       () => kept().length === 0,

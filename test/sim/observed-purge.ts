@@ -81,7 +81,10 @@ export class ObservedPurge {
       propose: (command) => {
         // The process is dead. Its unfinished calls have no effect, and its catalog can no longer be read.
         if (!this.#scope.isAlive) return cluster.propose(command);
-        const stream = 'incarnation' in command ? cluster.stream(command.incarnation) : undefined;
+        const stream =
+          'incarnation' in command && command.incarnation !== undefined
+            ? cluster.stream(command.incarnation)
+            : undefined;
         const prefix = stream?.prefix;
         this.#checks.proposedByPurger({
           machine: this.#machine,
@@ -207,7 +210,7 @@ export class ObservedPurge {
     const walk = this.#complete.get(`objects ${prefix}`);
     if (walk === undefined || this.#isDeletedSince(walk.startedAt, prefix)) return false;
     const born = [...this.#createdMs]
-      .filter(([key, createdMs]) => key.startsWith(prefix) && createdMs > deleteTimeMs + SKEW_MS)
+      .filter(([key, createdMs]) => key.startsWith(prefix) && createdMs > deleteTimeMs! + SKEW_MS)
       .map(([, createdMs]) => createdMs);
     return born.length > 0 && walk.oldestMs >= Math.min(...born) - SKEW_MS;
   }

@@ -160,7 +160,7 @@ export class Operator {
     machine.start();
     const address = `${host}:7401`;
     const added = await this.#insist(`add ${member}`, (leader) =>
-      leader.cluster.addMember({ id: member, address, directoryId: '' }, CALL),
+      leader.cluster.addMember({ id: member, address, directoryId: undefined }, CALL),
     );
     return (
       added &&

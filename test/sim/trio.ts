@@ -19,7 +19,7 @@ import { Turns } from './turns.js';
 
 export const WITHIN_MS = 60_000;
 export const CALL: ProposeOptions = {
-  requestId: '',
+  requestId: undefined,
   deadlineMs: 5_000,
   signal: new AbortController().signal,
 };
@@ -34,16 +34,16 @@ export const create = (name: string): Command => ({
   kind: 'createStream',
   tenant: '',
   name,
-  prefix: '',
+  prefix: undefined,
   labels: [],
 });
 export const deleteWithoutGrace = (name: string): Command => ({
   kind: 'markDeleted',
   tenant: '',
   name,
-  incarnation: 0,
+  incarnation: undefined,
   gracePeriodMs: 0,
-  ifRevision: 0,
+  ifRevision: undefined,
   allowMissing: false,
 });
 

@@ -78,11 +78,11 @@ export class PageCluster {
 
   /** Returns the incarnation, as {@link beginPurge} does. */
   create(name: string, hoursAgo = 0, tenant = ''): number {
-    return this.apply({ kind: 'createStream', tenant, name, prefix: '', labels: [] }, hoursAgo).index;
+    return this.apply({ kind: 'createStream', tenant, name, prefix: undefined, labels: [] }, hoursAgo).index;
   }
 
   delete(name: string, gracePeriodMs = 0, hoursAgo = 0): void {
-    const target = { tenant: '', name, incarnation: 0, ifRevision: 0, allowMissing: false };
+    const target = { tenant: '', name, incarnation: undefined, ifRevision: undefined, allowMissing: false };
     this.apply({ kind: 'markDeleted', gracePeriodMs, ...target }, hoursAgo);
   }
 
@@ -90,7 +90,7 @@ export class PageCluster {
     const incarnation = this.create(name, hoursAgo);
     this.delete(name, 0, hoursAgo);
     const { drainRevision } = this.apply({ kind: 'beginDrain', incarnation }, hoursAgo).stream!;
-    this.apply({ kind: 'beginPurge', incarnation, drainRevision }, hoursAgo);
+    this.apply({ kind: 'beginPurge', incarnation, drainRevision: drainRevision! }, hoursAgo);
     return incarnation;
   }
 
@@ -174,7 +174,7 @@ export class PageCluster {
           matchIndex: node.index,
           lastContactMs: isLeader ? 0 : 20 * id,
           reachable: true,
-          promotionObstacle: '',
+          promotionObstacle: undefined,
           clock: isLeader ? undefined : { offsetMs: id === 2 ? 1.4 : -3.2, errorMs: 0.4 },
         };
       });

@@ -239,9 +239,9 @@ class Adoption {
     this.#line.clear();
   }
 
-  failed(error: Error, stream = ''): void {
+  failed(error: Error, stream?: string): void {
     this.flush();
-    if (stream !== '') this.#io.stderr(`${printable(stream)}: `);
+    if (stream !== undefined) this.#io.stderr(`${printable(stream)}: `);
     const status = reportError(this.#io, error, this.#flags.output, CHECK_BUCKET);
     if (this.#status === EXIT_STATUS.OK) this.#status = status;
   }

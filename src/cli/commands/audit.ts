@@ -51,15 +51,18 @@ export function addAudit(program: Command, io: CliIo, exit: (status: number) => 
 async function run(io: CliIo, flags: AuditFlags, client: SextonClient): Promise<number> {
   const settings = { prefix: flags.prefix, minimumAgeMs: flags.minimumAge, includeUsage: flags.includeUsage };
   const state = flags.resume === undefined ? undefined : new AuditState(flags.resume, settings);
-  const resumeToken = (await state?.load()) ?? '';
+  const resumeToken = await state?.load();
   const printer = new Printer(io, flags, new AuditProgressLine(io, client, flags.prefix));
   const onDisconnect = (error: Error, endpoint: string): void =>
     printer.remark(`${endpoint}: ${error.message}; continuing with another node`);
-  if (resumeToken !== '') printer.remark(`resuming the audit from ${String(flags.resume)}`);
+  if (resumeToken !== undefined) printer.remark(`resuming the audit from ${String(flags.resume)}`);
   let reached = '';
   let status: number = EXIT_STATUS.ERROR;
   try {
-    for await (const item of client.auditStorage({ ...settings, resumeToken }, { onDisconnect })) {
+    for await (const item of client.auditStorage(
+      { ...settings, resumeToken: resumeToken ?? '' },
+      { onDisconnect },
+    )) {
       if (item.kind !== 'progress') printer.json(item);
       if (item.kind === 'header') printer.text(headerText(item));
       if (item.kind === 'finding') printer.finding(item);
@@ -79,7 +82,7 @@ async function run(io: CliIo, flags: AuditFlags, client: SextonClient): Promise<
     }
     return status;
   } catch (error) {
-    if (resumeToken === '' || !(error instanceof SextonError) || error.reason !== 'CLUSTER_REPLACED')
+    if (resumeToken === undefined || !(error instanceof SextonError) || error.reason !== 'CLUSTER_REPLACED')
       throw error;
     const file = String(flags.resume);
     throw invalidArgument(

@@ -113,7 +113,7 @@ async function saveOffline(io: CliIo, file: string, flags: SaveFlags, directory:
     try {
       const { memberId, clusterId, condemned, uncommittedCount } = member;
       io.stderr(`reading member ${memberId} of cluster '${printable(clusterId)}'\n`);
-      if (condemned !== '')
+      if (condemned !== undefined)
         io.stderr(`warning: no node may run on this directory: ${printable(condemned)}\n`);
       if (uncommittedCount > 0)
         io.stderr(

@@ -82,6 +82,6 @@ async function examine(
 const INDENT = ' '.repeat(9);
 
 function findingText({ severity, message, next }: Finding, paint: Paint): string {
-  const advice = next === '' ? '' : `${INDENT}${printable(next)}\n`;
+  const advice = next === undefined ? '' : `${INDENT}${printable(next)}\n`;
   return `${paint(severity.toUpperCase().padEnd(7))}  ${printable(message)}\n${advice}`;
 }

@@ -1,5 +1,6 @@
 /** `sexton parseable gateway`: a reverse proxy for a Parseable deployment that sends deletes through the catalog. */
 import { type Command, Option } from 'commander';
+import { unlessEmpty } from '../../shared/absent.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { addClientOptions, clientOptions, reportError, type ClientFlags } from '../client-options.js';
 import type { CliIo } from '../io.js';
@@ -152,13 +153,13 @@ async function gateway(io: CliIo, flags: GatewayFlags): Promise<number> {
       {
         listen: flags.listen,
         ingest: flags.ingest,
-        query: flags.query,
-        node: flags.node,
+        query: unlessEmpty(flags.query),
+        node: unlessEmpty(flags.node),
         gracePeriodMs: flags.gracePeriod,
         staleAfterMs: flags.staleAfter,
         unknownStreams: flags.unknownStreams,
         trustsTenantHeader: flags.trustTenantHeader,
-        nodeId: flags.nodeId,
+        nodeId: unlessEmpty(flags.nodeId),
         writeTimeoutMs: flags.writeTimeout,
         brokenWriteMs: flags.brokenWrite,
         connectTimeoutMs: flags.connectTimeout,

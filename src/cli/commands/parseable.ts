@@ -1,6 +1,7 @@
 /** `sexton parseable ...`: keeps the nodes of a Parseable deployment in step with the catalog. */
 import { type Command, Option } from 'commander';
 import type { SextonClient } from '../../client/index.js';
+import { unlessEmpty } from '../../shared/absent.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import {
   addClientOptions,
@@ -182,9 +183,9 @@ async function sync(io: CliIo, flags: SyncFlags): Promise<number> {
         ingestNodes: flags.ingestNode,
         queryNodes: flags.queryNode,
         standaloneNodes: flags.standaloneNode,
-        discover: flags.discover,
+        discover: unlessEmpty(flags.discover),
         credentials,
-        deploymentId: flags.deploymentId,
+        deploymentId: unlessEmpty(flags.deploymentId),
         sessionTtlMs: flags.sessionTtl,
         uploadDeadlineMs: flags.uploadDeadline,
         callTimeoutMs: flags.callTimeout,

@@ -1,5 +1,6 @@
 /** `sexton restore`: makes the data directory of an initial member of a new cluster from a backup. */
 import { type Command, Option } from 'commander';
+import { unlessZero } from '../../shared/absent.js';
 import { assertDefined } from '../../shared/assert.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { silentLogger } from '../../shared/logger.js';
@@ -75,7 +76,7 @@ async function restore(
       clusterId,
       memberId,
       directory,
-      afterRevision: flags.afterRevision,
+      afterRevision: unlessZero(flags.afterRevision),
       logger: silentLogger,
       onProgress,
     }),

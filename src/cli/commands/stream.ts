@@ -91,7 +91,7 @@ export function addStream(program: Command, io: CliIo, exit: (status: number) =>
     .action(async (name: string, flags: CreateFlags) => {
       const { prefix, prefixPerLife, label: labels, wait } = flags;
       const problem = waitProblem(flags);
-      if (problem !== '') {
+      if (problem !== undefined) {
         io.stderr(`error: ${problem}\n${SEE_HELP}\n`);
         exit(EXIT_STATUS.INVALID_INPUT);
         return;

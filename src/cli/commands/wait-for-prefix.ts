@@ -42,11 +42,14 @@ function limitFlag(text: string): number {
   }
 }
 
-/** Returns why the flags cannot be combined, or ''. */
-export function waitProblem(flags: { readonly wait?: number; readonly requestId?: string }): string {
+/** Returns why the flags cannot be combined, or undefined. */
+export function waitProblem(flags: {
+  readonly wait?: number;
+  readonly requestId?: string;
+}): string | undefined {
   return flags.wait !== undefined && flags.requestId !== undefined
     ? '--request-id cannot be used with --wait, which needs a new request id for each try: omit one of them'
-    : '';
+    : undefined;
 }
 
 /**
@@ -62,7 +65,7 @@ export async function whenPrefixIsFree<T>(
 ): Promise<T> {
   if (limitMs === undefined) return attempt();
   const endMs = clock.monotonicMs() + limitMs;
-  let lastCause = '';
+  let lastCause: string | undefined;
   for (;;) {
     let refusal: SextonError;
     try {

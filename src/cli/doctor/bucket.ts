@@ -35,7 +35,7 @@ export async function examineBucket(
 /** `clusterId`: the cluster that was examined; undefined = not known. */
 export function judgeBucket(bucket: BucketInspection, clusterId: string | undefined): readonly Finding[] {
   const { description, permissions, ownerClusterId, markerExpiresBy, lifecycleProblem } = bucket;
-  const refused = permissions.filter(({ problem }) => problem !== '');
+  const refused = permissions.filter(({ problem }) => problem !== undefined);
   const found = refused.map(({ permission, problem }) =>
     error(
       `${description}: ${permission} fails: ${problem}`,
@@ -57,7 +57,7 @@ export function judgeBucket(bucket: BucketInspection, clusterId: string | undefi
         'limit the rule to other prefixes: without the marker, another cluster can take the bucket',
       ),
     );
-  if (lifecycleProblem !== '')
+  if (lifecycleProblem !== undefined)
     found.push(
       warning(
         `the lifecycle rules are not known: ${lifecycleProblem}`,

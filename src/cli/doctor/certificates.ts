@@ -13,10 +13,10 @@ export type CertificateLook =
   | {
       readonly kind: 'shown';
       readonly expiresMs: number;
-      /** Why no client that trusts the given authorities accepts it; '' = accepted. */
-      readonly distrust: string;
-      /** Why it does not belong to the host; '' = it does. */
-      readonly wrongName: string;
+      /** Why no client that trusts the given authorities accepts it; undefined: accepted. */
+      readonly distrust: string | undefined;
+      /** Why it does not belong to the host; undefined: it does. */
+      readonly wrongName: string | undefined;
     }
   | { readonly kind: 'none'; readonly problem: string };
 
@@ -46,8 +46,8 @@ export function lookAtCertificate(endpoint: string, ca: Buffer | undefined): Pro
       end({
         kind: 'shown',
         expiresMs: Date.parse(certificate.valid_to),
-        distrust: socket.authorized ? '' : String(socket.authorizationError),
-        wrongName: checkServerIdentity(host, certificate)?.message ?? '',
+        distrust: socket.authorized ? undefined : String(socket.authorizationError),
+        wrongName: checkServerIdentity(host, certificate)?.message,
       });
     });
   });
@@ -74,14 +74,14 @@ export function judgeCertificate(endpoint: string, look: CertificateLook, nowMs:
       ),
     ];
   const expiry = judgeExpiry(endpoint, look.expiresMs, nowMs);
-  if (look.wrongName !== '')
+  if (look.wrongName !== undefined)
     expiry.push(
       error(
         `the certificate of ${endpoint} is for another name: ${look.wrongName}`,
         'use an address that it names, or a certificate that names this address',
       ),
     );
-  if (look.distrust !== '' && expiry.length === 0)
+  if (look.distrust !== undefined && expiry.length === 0)
     expiry.push(
       error(
         `the certificate of ${endpoint} is not trusted: ${look.distrust}`,

@@ -6,13 +6,13 @@ export type Severity = 'error' | 'warning' | 'ok';
 export interface Finding {
   readonly severity: Severity;
   readonly message: string;
-  /** What to do; '' = the message says it, or nothing is wrong. */
-  readonly next: string;
+  /** What to do; undefined: the message says it, or nothing is wrong. */
+  readonly next: string | undefined;
 }
 
-export const error = (message: string, next = ''): Finding => ({ severity: 'error', message, next });
-export const warning = (message: string, next = ''): Finding => ({ severity: 'warning', message, next });
-export const ok = (message: string): Finding => ({ severity: 'ok', message, next: '' });
+export const error = (message: string, next?: string): Finding => ({ severity: 'error', message, next });
+export const warning = (message: string, next?: string): Finding => ({ severity: 'warning', message, next });
+export const ok = (message: string): Finding => ({ severity: 'ok', message, next: undefined });
 
 const ORDER: readonly Severity[] = ['error', 'warning', 'ok'];
 

@@ -66,13 +66,13 @@ export function summaryText(summary: AuditSummary): string {
   ])}`;
 }
 
-/** One line of progress, without a newline. `estimate`: '' = there is none. */
+/** One line of progress, without a newline. */
 export function progressText(
   { objectsListed, requestsMade, lastKey }: AuditProgress,
-  estimate: string,
+  estimate: string | undefined,
 ): string {
   const parts = [`${count(objectsListed)} objects listed`, `${count(requestsMade)} requests`, estimate];
-  return `${parts.filter((part) => part !== '').join(', ')}  ${lastKey}`;
+  return `${parts.filter((part) => part !== undefined).join(', ')}  ${lastKey}`;
 }
 
 /** The table must fit into 80 columns, so values that are equal in all rows have no column. */

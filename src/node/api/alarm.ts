@@ -25,8 +25,8 @@ export type AlarmKind = (typeof ALARM_KINDS)[number];
 
 export interface AlarmView {
   readonly kind: AlarmKind;
-  /** 0 = the whole cluster. */
-  readonly memberId: MemberId;
+  /** Undefined: the whole cluster. */
+  readonly memberId: MemberId | undefined;
   /** The problem and what to do, in English. */
   readonly message: string;
   /** Wall clock. Undefined: the condition is checked again for each status request. */

@@ -15,8 +15,8 @@ export interface CallContext {
 export type Consistency = 'linearizable' | 'local';
 
 export interface ProposeOptions extends CallContext {
-  /** '' = none. */
-  readonly requestId: string;
+  /** Undefined: none. */
+  readonly requestId: string | undefined;
 }
 
 /** The result of a command. Refusals by the catalog reject with SextonError instead. */

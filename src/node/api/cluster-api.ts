@@ -22,10 +22,10 @@ export interface PeerView extends MemberView {
   readonly lastContactMs: number | undefined;
   readonly reachable: boolean;
   readonly directoryId: string;
-  /** Why it cannot be promoted now, as a clause; '' = it can be, or is a voter. */
-  readonly promotionObstacle: string;
-  /** Its state was equal to the leader's at this index (S7); 0 = not compared in this term. */
-  readonly digestEqualIndex: LogIndex;
+  /** Why it cannot be promoted now, as a clause; undefined: it can be, or is a voter. */
+  readonly promotionObstacle: string | undefined;
+  /** Its state was equal to the leader's at this index (S7); undefined: not compared in this term. */
+  readonly digestEqualIndex: LogIndex | undefined;
   /** Its clock, compared with the leader's. Undefined: not measured yet, or the leader itself. */
   readonly clock: ClockMeasurement | undefined;
   /** Progress of the snapshot that the leader is sending to it, including interrupted streams that this one resumes. */
@@ -91,8 +91,8 @@ export interface NodeView {
   /** Free for this process on the file system of the data directory. Undefined: not known. */
   readonly diskFreeBytes: number | undefined;
   readonly eventLoopLagMs: number;
-  readonly diskSyncP50Ms: number;
-  readonly diskSyncP99Ms: number;
+  readonly diskSyncP50Ms: number | undefined;
+  readonly diskSyncP99Ms: number | undefined;
   readonly residentBytes: number;
   readonly openWatches: number;
   readonly pendingProposals: number;
@@ -109,8 +109,8 @@ export interface NewMember {
   /** Undefined: the next id that was never used. */
   readonly id: MemberId | undefined;
   readonly address: string;
-  /** '' = take the directory of the first node that answers at the address with this id. */
-  readonly directoryId: string;
+  /** Undefined: take the directory of the first node that answers at the address with this id. */
+  readonly directoryId: string | undefined;
 }
 
 export interface MembershipAnswer {
@@ -139,8 +139,8 @@ export interface LeaderHint {
 export interface ClusterApi {
   readonly memberId: MemberId;
   readonly clusterId: string;
-  /** Random, assigned once in the life of the cluster; '' while this node does not know it. */
-  clusterUid(): string;
+  /** Random, assigned once in the life of the cluster; undefined while this node does not know it. */
+  clusterUid(): string | undefined;
   /** The cluster's time, which deadlines in the catalog are compared with. Undefined while this node does not know it. */
   clusterTimeMs(): number | undefined;
   /** The highest log index applied on this node; 0 before it belongs to a cluster. */
@@ -154,8 +154,8 @@ export interface ClusterApi {
   nodeView(): Promise<NodeView>;
   /** The leader as this node knows it; undefined: no leader is known. */
   leaderHint(): LeaderHint | undefined;
-  /** Why no leader is known, as a clause; '' = this node knows no reason. */
-  whyNoLeader(): string;
+  /** Why no leader is known, as a clause; undefined: this node knows no reason. */
+  whyNoLeader(): string | undefined;
   /** An undefined `target`: the most up-to-date voter. */
   transferLeadership(
     target: MemberId | undefined,

@@ -19,7 +19,7 @@ export interface NodeMetrics {
   /** Leader: a member's state was compared with this node's at one index (S7). */
   digestCompared(peer: number, equal: boolean): void;
   /** This node refused something from a peer. `peer`: 0 = not a known member. */
-  peerRefused(peer: number, cause: PeerRefusalCause): void;
+  peerRefused(peer: number | undefined, cause: PeerRefusalCause): void;
 }
 
 export const noMetrics: NodeMetrics = {

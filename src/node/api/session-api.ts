@@ -34,8 +34,8 @@ export interface SessionLease {
   /** The lease holds for this long, counted from when the holder sent the request. */
   readonly leaseMs: number;
   readonly drainedRevision: Revision;
-  /** A purge waits for the session to drain up to this revision. 0: no purge waits. */
-  readonly awaitedRevision: Revision;
+  /** A purge waits for the session to drain up to this revision. Undefined: no purge waits. */
+  readonly awaitedRevision: Revision | undefined;
   /** The leader's. */
   readonly revision: Revision;
 }

@@ -6,8 +6,8 @@ import type { CallContext, CommandsApi, Consistency } from './calls.js';
 export interface StreamSelector {
   readonly tenant: string;
   readonly name: string;
-  /** 0 = current. */
-  readonly incarnation: Incarnation;
+  /** Undefined: current. */
+  readonly incarnation: Incarnation | undefined;
 }
 
 export interface ListStreamsQuery {
@@ -67,8 +67,8 @@ export interface WatchOptions {
   readonly startRevision: Revision | undefined;
   readonly tenant: string | undefined;
   readonly namePrefix: string;
-  /** 0 = the default, 10 s. */
-  readonly progressIntervalMs: number;
+  /** Undefined: the default, 10 s. */
+  readonly progressIntervalMs: number | undefined;
   /** Also the progress of purges, as long as the watch keeps up: progress is published once and not kept. */
   readonly includePurgeProgress?: boolean;
   readonly signal: AbortSignal;

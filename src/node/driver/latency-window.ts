@@ -12,10 +12,10 @@ export class LatencyWindow {
     this.#count++;
   }
 
-  /** `quantile` in [0, 1]; 0 when there is no sample. */
-  quantile(quantile: number): number {
+  /** `quantile` in [0, 1]; undefined when there is no sample. */
+  quantile(quantile: number): number | undefined {
     const held = this.#samples.slice(0, Math.min(this.#count, this.#samples.length)).sort();
-    if (held.length === 0) return 0;
-    return held[Math.min(held.length - 1, Math.floor(quantile * held.length))] ?? 0;
+    if (held.length === 0) return undefined;
+    return held[Math.min(held.length - 1, Math.floor(quantile * held.length))];
   }
 }

@@ -1,16 +1,17 @@
 /** What a forwarded proposal carries: the caller's request id and its encoded command. */
+import { unlessEmpty } from '../../shared/absent.js';
 import { BinaryReader, BinaryWriter } from '../../shared/binary.js';
 
 export interface ProposedCommand {
-  /** '' = none. */
-  readonly requestId: string;
+  /** Undefined: none. */
+  readonly requestId: string | undefined;
   /** `encodeCommand` of the catalog. */
   readonly commandBytes: Uint8Array;
 }
 
 export function encodeProposal(proposed: ProposedCommand): Uint8Array {
   return new BinaryWriter(proposed.commandBytes.length + 64)
-    .string(proposed.requestId)
+    .string(proposed.requestId ?? '')
     .raw(proposed.commandBytes)
     .finish();
 }
@@ -18,6 +19,6 @@ export function encodeProposal(proposed: ProposedCommand): Uint8Array {
 /** Throws DecodeError. */
 export function decodeProposal(bytes: Uint8Array): ProposedCommand {
   const reader = new BinaryReader(bytes);
-  const requestId = reader.string();
+  const requestId = unlessEmpty(reader.string());
   return { requestId, commandBytes: reader.rest() };
 }

@@ -43,7 +43,7 @@ export interface ProposalsDeps {
   /** `host:port` of a member, if it is known. */
   readonly addressOf: (member: MemberId) => string | undefined;
   /** For {@link noLeader}. */
-  readonly whyNoLeader?: () => string;
+  readonly whyNoLeader?: () => string | undefined;
   /** Asks the driver for a turn, in which `appendBatch` proposes everything that has gathered. */
   readonly wake: () => void;
 }

@@ -16,7 +16,7 @@ export interface ReadsDeps {
   readonly appliedIndex: () => LogIndex;
   readonly hasLeader: () => boolean;
   /** For {@link noLeader}. */
-  readonly whyNoLeader?: () => string;
+  readonly whyNoLeader?: () => string | undefined;
   readonly wake: () => void;
 }
 

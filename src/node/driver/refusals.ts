@@ -3,9 +3,9 @@ import type { Refusal } from '../../catalog/types.js';
 import type { MemberId } from '../../raft/types.js';
 import { SextonError } from '../../shared/errors.js';
 
-/** `because`: the reason as a clause; '' = not known. */
-export function noLeader(because = ''): SextonError {
-  const why = because === '' ? 'a majority of the members must be up and connected' : because;
+/** `because`: the reason as a clause, if it is known. */
+export function noLeader(because?: string): SextonError {
+  const why = because === undefined ? 'a majority of the members must be up and connected' : because;
   return new SextonError('NO_LEADER', `no leader is known: ${why}`);
 }
 

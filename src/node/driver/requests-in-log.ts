@@ -15,22 +15,23 @@ export class RequestsInLog {
   readonly #requests = new Map<string, RequestInLog>();
 
   /** Returns true if the same request is in the log. Its result then answers this proposal too. */
-  join(requestId: string, commandBytes: Uint8Array, sequence: number): boolean {
-    const request = requestId === '' ? undefined : this.#requests.get(requestId);
+  join(requestId: string | undefined, commandBytes: Uint8Array, sequence: number): boolean {
+    const request = requestId === undefined ? undefined : this.#requests.get(requestId);
     // Another command has the same id. The catalog reports the error.
     if (request === undefined || Buffer.compare(request.commandBytes, commandBytes) !== 0) return false;
     request.joined.push(sequence);
     return true;
   }
 
-  appended(requestId: string, commandBytes: Uint8Array): void {
+  appended(requestId: string | undefined, commandBytes: Uint8Array): void {
     // The first request stays, because the proposals that joined it wait for its result.
-    if (requestId !== '' && !this.#requests.has(requestId))
+    if (requestId !== undefined && !this.#requests.has(requestId))
       this.#requests.set(requestId, { commandBytes, joined: [] });
   }
 
   /** Returns the proposals that joined this one. */
-  applied(requestId: string): readonly number[] {
+  applied(requestId: string | undefined): readonly number[] {
+    if (requestId === undefined) return [];
     const request = this.#requests.get(requestId);
     this.#requests.delete(requestId);
     return request?.joined ?? [];

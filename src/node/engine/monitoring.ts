@@ -66,7 +66,13 @@ export function openMonitoring(
     purgesPaused: () => readSummary(storage.catalog).purgesPaused,
     // This has the same effect as `sexton purge pause --all`.
     pausePurges: () =>
-      leadership().propose({ kind: 'setPurgePaused', tenant: '', name: '', incarnation: 0, paused: true }),
+      leadership().propose({
+        kind: 'setPurgePaused',
+        tenant: '',
+        name: undefined,
+        incarnation: undefined,
+        paused: true,
+      }),
     doubtChanged,
   });
   const featureLevels: FeatureLevels = new FeatureLevels({

@@ -30,7 +30,7 @@ export function openServing(
   // that saw it would skip them.
   const appliedIndex = (): LogIndex => applier.appliedIndex;
   const staleAddresses = new StaleAddresses(options, logger);
-  const whyNoLeader = (): string => staleAddresses.problem;
+  const whyNoLeader = (): string | undefined => staleAddresses.problem;
   const wake = (): void => {
     driver.wake();
   };

@@ -23,24 +23,24 @@ export interface ClusterUidAssignerDeps {
 export class ClusterUidAssigner {
   readonly #deps: ClusterUidAssignerDeps;
   /** Never changes after it was assigned: a restored cluster starts on new directories. */
-  #known = '';
+  #known: string | undefined;
   #isProposed = false;
 
   constructor(deps: ClusterUidAssignerDeps) {
     this.#deps = deps;
   }
 
-  /** From applied state. '' = not assigned yet. */
-  get clusterUid(): string {
-    if (this.#known === '') this.#known = readClusterUid(this.#deps.storage.catalog);
+  /** From applied state. Undefined: not assigned yet. */
+  get clusterUid(): string | undefined {
+    if (this.#known === undefined) this.#known = readClusterUid(this.#deps.storage.catalog);
     return this.#known;
   }
 
   /** Called once a tick. */
   tick(): void {
     const { isServing, everyoneCanApply, random, logger, propose } = this.#deps;
-    if (this.#known !== '' || this.#isProposed || !isServing() || !everyoneCanApply()) return;
-    if (this.clusterUid !== '') return;
+    if (this.#known !== undefined || this.#isProposed || !isServing() || !everyoneCanApply()) return;
+    if (this.clusterUid !== undefined) return;
     this.#isProposed = true;
     propose({ kind: 'assignClusterUid', clusterUid: randomHexId(random) })
       .catch((err: unknown) => {

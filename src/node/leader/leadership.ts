@@ -241,7 +241,7 @@ export class LeadershipServices {
   async #propose(tenure: LeaderTenure, command: Command, parent?: Span): Promise<CommandResult> {
     tenure.abort.signal.throwIfAborted();
     const outcome = await this.#deps.proposals.submit(
-      { requestId: '', commandBytes: encodeCommand(command) },
+      { requestId: undefined, commandBytes: encodeCommand(command) },
       this.#deps.driver.leadership,
       {
         timeoutMs: this.#deps.proposalTimeoutMs,

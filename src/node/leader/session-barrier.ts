@@ -15,6 +15,7 @@
  * A purge must not begin if its drain is beyond `coveredIndex`: a session may have been opened just before the drain and not
  * be known here yet. Pure bookkeeping without a clock. `SessionLeases` decides when a session ends.
  */
+import { drainRevisionOf } from '../../catalog/milestones.js';
 import type { Incarnation, Revision, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
 import type { TakenUpStream, WaitingSessions } from '../api/session-api.js';
 import type { LogIndex } from '../../shared/ids.js';
@@ -93,7 +94,8 @@ export class SessionBarrier {
 
   /** True if the purge of a DRAINING stream may begin. If not, {@link takeFreed} returns the stream later. */
   readyToBegin(stream: StreamRecord): boolean {
-    const { incarnation, drainRevision } = stream;
+    const { incarnation } = stream;
+    const drainRevision = drainRevisionOf(stream);
     const { discardNewWrites } = stream.purge;
     const wanted: Waiting = { drainRevision, discardNewWrites };
     if (this.#isFree(incarnation, wanted)) {
@@ -159,22 +161,25 @@ export class SessionBarrier {
     return drains.length - countUpTo(drains, (drain) => drain <= drainWatermark) + named.length;
   }
 
-  /** The highest drain revision of all waiting purges. 0: no purge waits. */
-  get highestAwaited(): Revision {
-    return this.#sort().drains.at(-1) ?? 0;
+  /** The highest drain revision of all waiting purges. Undefined: no purge waits. */
+  get highestAwaited(): Revision | undefined {
+    return this.#sort().drains.at(-1);
   }
 
   /** The number of sessions that at least one purge waits for. */
   get awaitedSessions(): number {
     const { sessions } = this.#sort();
     const highest = this.highestAwaited;
-    return countUpTo(sessions, (session) => session.drainWatermark < highest);
+    return highest === undefined ? 0 : countUpTo(sessions, (session) => session.drainWatermark < highest);
   }
 
   /** The sessions that a purge waits for: they have not drained the stream, or they name it. */
   waitingFor({ incarnation, drainRevision, purge }: StreamRecord): WaitingSessions {
     const { sessions } = this.#sort();
-    const count = countUpTo(sessions, (session) => session.drainWatermark < drainRevision);
+    const count =
+      drainRevision === undefined
+        ? 0
+        : countUpTo(sessions, (session) => session.drainWatermark < drainRevision);
     const nodeIds = new Set<string>();
     const heardNodeIds = new Set<string>();
     for (let at = 0; at < count && nodeIds.size < NODE_IDS_MAX; at++) {

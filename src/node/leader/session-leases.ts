@@ -76,7 +76,7 @@ export class SessionLeases {
     for (const [id, lease] of this.#leases) {
       if (due.length === max) break;
       if (lease.isEnding || nowMs < dueMs(lease)) continue;
-      if (lease.record.state === 'EXPIRED' && wallMs <= lease.record.settledAfterMs) continue;
+      if (lease.record.settledAfterMs !== undefined && wallMs <= lease.record.settledAfterMs) continue;
       lease.isEnding = true;
       due.push(id);
     }

@@ -150,7 +150,8 @@ export class SessionService implements LeaderSessions {
     return {
       leaseMs: record.ttlMs,
       drainedRevision: drainedNow,
-      awaitedRevision: highestAwaited > drainedNow ? highestAwaited : 0,
+      awaitedRevision:
+        highestAwaited !== undefined && highestAwaited > drainedNow ? highestAwaited : undefined,
       revision: readSummary(this.#deps.storage.catalog).revision,
     };
   }

@@ -27,7 +27,7 @@ export class DirectoryBinding {
   readonly #deps: DirectoryBindingDeps;
   readonly #asking = new Set<MemberId>();
   #askAtMs = 0;
-  #lastRefusal = '';
+  #lastRefusal: string | undefined;
 
   constructor(deps: DirectoryBindingDeps) {
     this.#deps = deps;

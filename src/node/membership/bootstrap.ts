@@ -49,7 +49,7 @@ export interface BootstrapDeps {
  */
 export function handshakeInfo(
   storage: NodeStorage,
-  to: MemberId,
+  to: MemberId | undefined,
   members: readonly Member[] = [],
 ): HandshakeInfo {
   const { identity, membership } = storage;

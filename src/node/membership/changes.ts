@@ -203,7 +203,8 @@ export class MemberChanges {
 function planAdd(now: Configuration, input: NewMember): MembershipChange | undefined {
   const { id, address, directoryId } = input;
   const same = existing(now, input);
-  if (same?.address === address && (directoryId === '' || same.directoryId === directoryId)) return undefined;
+  if (same?.address === address && (directoryId === undefined || same.directoryId === directoryId))
+    return undefined;
   if (same !== undefined) {
     const which = same.directoryId === '' ? '' : `, with data directory ${same.directoryId}`;
     throw new SextonError(
@@ -226,7 +227,7 @@ function planAdd(now: Configuration, input: NewMember): MembershipChange | undef
       { metadata: { next_member_id: String(next) } },
     );
   }
-  return { kind: 'addLearner', member: { id: id ?? next, address, directoryId } };
+  return { kind: 'addLearner', member: { id: id ?? next, address, directoryId: directoryId ?? '' } };
 }
 
 function planPromote(now: Configuration, id: MemberId): MembershipChange | undefined {

@@ -21,7 +21,7 @@ export interface MemberDiscoveryDeps {
   /** The members to ask. */
   readonly known: () => readonly Member[];
   /** What this node reports about itself. */
-  readonly info: (to: MemberId) => HandshakeInfo;
+  readonly info: (to: MemberId | undefined) => HandshakeInfo;
   readonly found: (members: readonly Member[]) => void;
 }
 

@@ -26,7 +26,7 @@ export interface PeerRefused {
  * `to` of a handshake that any member may answer. A joining node may know only former members, all replaced since by others
  * at the same addresses. A connection that carries messages always names its member.
  */
-export const ANYBODY: MemberId = 0;
+export const ANYBODY = undefined;
 
 /** What this node knows of the members. */
 export type MemberKnowledge =

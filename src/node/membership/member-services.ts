@@ -68,7 +68,7 @@ export class MemberServices {
     const { memberId } = options;
     this.promises = new Promises((id) => this.#links.has(id));
     for (const member of options.initialMembers) this.#learned.set(member.id, member);
-    const info = (to: MemberId): HandshakeInfo => this.handshakeInfo(to);
+    const info = (to: MemberId | undefined): HandshakeInfo => this.handshakeInfo(to);
     this.changes = new MemberChanges({
       core,
       clock,
@@ -130,8 +130,8 @@ export class MemberServices {
     return [...this.#links.values()];
   }
 
-  /** A possible reason why no leader is known, see {@link StaleAddresses}; '' = no such reason. */
-  get addressProblem(): string {
+  /** A possible reason why no leader is known, see {@link StaleAddresses}; undefined: no such reason. */
+  get addressProblem(): string | undefined {
     return this.#deps.staleAddresses.problem;
   }
 
@@ -167,7 +167,7 @@ export class MemberServices {
   }
 
   /** What this node reports about itself, with the directories that committed entries have bound. */
-  handshakeInfo(to: MemberId): HandshakeInfo {
+  handshakeInfo(to: MemberId | undefined): HandshakeInfo {
     const { storage, options } = this.#deps;
     const info = handshakeInfo(storage, to, this.#addressed(this.#committed));
     const remembered = this.promises.of(to);
@@ -178,12 +178,12 @@ export class MemberServices {
     };
   }
 
-  /** Why a learner cannot be promoted now, as a clause; '' = it can be, or is not a learner. */
-  promotionObstacle(id: MemberId): string {
+  /** Why a learner cannot be promoted now, as a clause; undefined: it can be, or is not a learner. */
+  promotionObstacle(id: MemberId): string | undefined {
     const { core } = this.#deps;
     const learner = core.configuration.learners.find((member) => member.id === id);
-    if (learner === undefined) return '';
-    return learner.directoryId === '' ? notStarted(learner) : (core.promotionObstacle(id) ?? '');
+    if (learner === undefined) return undefined;
+    return learner.directoryId === '' ? notStarted(learner) : core.promotionObstacle(id);
   }
 
   /**

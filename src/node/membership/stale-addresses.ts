@@ -4,6 +4,7 @@
  * errors therefore name the cause. The handshake answers of these members contain the address that they use for this node.
  */
 import type { Member, MemberId } from '../../raft/types.js';
+import { joinNotes } from '../../shared/join-notes.js';
 import type { Logger } from '../../shared/logger.js';
 import type { HandshakeOutcome } from '../../transport/transport.js';
 
@@ -18,9 +19,9 @@ export class StaleAddresses {
     this.#logger = logger;
   }
 
-  /** A possible reason why there is no leader, as a clause. '' = no address is known to be wrong. */
-  get problem(): string {
-    return [...this.#problems.values()].join('; ');
+  /** A possible reason why there is no leader, as a clause. Undefined: no address is known to be wrong. */
+  get problem(): string | undefined {
+    return joinNotes([...this.#problems.values()]);
   }
 
   retain(peers: ReadonlySet<MemberId>): void {

@@ -70,9 +70,9 @@ export class DigestComparison {
     for (const id of this.#differing.keys()) if (!members.has(id)) this.#differing.delete(id);
   }
 
-  /** The highest index at which the member's state was equal to this node's. 0: none in this term. */
-  equalUpTo(member: MemberId): LogIndex {
-    return this.#equalUpTo.get(member) ?? 0;
+  /** The highest index at which the member's state was equal to this node's. Undefined: none in this term. */
+  equalUpTo(member: MemberId): LogIndex | undefined {
+    return this.#equalUpTo.get(member);
   }
 
   /** The first difference seen of each member that differs, by member id. */
@@ -91,7 +91,7 @@ export class DigestComparison {
     const ours = this.#history.at(index);
     if (ours === undefined) return { kind: 'notComparable' };
     if (ours === digest) {
-      this.#equalUpTo.set(member, Math.max(index, this.equalUpTo(member)));
+      this.#equalUpTo.set(member, Math.max(index, this.equalUpTo(member) ?? index));
       return { kind: 'equal' };
     }
     return this.#differs({ member, index, theirs: digest, ours }, voters);
@@ -110,7 +110,7 @@ export class DigestComparison {
     }
     const majority = Math.floor(voters.length / 2) + 1;
     // Two members that are equal at a later index are also equal at this one, because the digest is cumulative.
-    const agreeing = voters.filter((id) => id === this.#self || this.equalUpTo(id) >= index).length;
+    const agreeing = voters.filter((id) => id === this.#self || (this.equalUpTo(id) ?? 0) >= index).length;
     const against = voters.filter((id) => this.#differing.get(id)?.reported.get(index) === theirs).length;
     const found = agreeing >= majority ? 'member' : against >= majority ? 'leader' : 'undecided';
     // A decision at one index stays valid. At another index there may only be fewer reports so far.

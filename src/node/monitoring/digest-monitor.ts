@@ -75,12 +75,14 @@ export class DigestMonitor {
   /** On the leader, all members; on other nodes, only the node itself. */
   get alarms(): readonly AlarmView[] {
     const { all } = this.#deps.members();
-    const found = [...this.#alarms.values()].filter(({ memberId }) => all.has(memberId));
+    const found = [...this.#alarms.values()].filter(
+      ({ memberId }) => memberId !== undefined && all.has(memberId),
+    );
     return this.#ownAlarm === undefined ? found : [...found, this.#ownAlarm];
   }
 
-  /** The highest index at which the member's state was equal to the leader's in this term; 0: not compared. */
-  equalUpTo(member: MemberId): number {
+  /** The highest index at which the member's state was equal to the leader's in this term; undefined: not compared. */
+  equalUpTo(member: MemberId): number | undefined {
     return member === this.#deps.memberId ? this.#history.newest.index : this.#comparison.equalUpTo(member);
   }
 

@@ -62,7 +62,9 @@ export class LostEntries {
   }
 
   get alarms(): readonly AlarmView[] {
-    const found = [...this.#alarms.values()].filter(({ memberId }) => this.#deps.isMember(memberId));
+    const found = [...this.#alarms.values()].filter(
+      ({ memberId }) => memberId !== undefined && this.#deps.isMember(memberId),
+    );
     return this.#ownAlarm === undefined ? found : [...found, this.#ownAlarm];
   }
 

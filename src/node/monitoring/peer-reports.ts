@@ -179,7 +179,7 @@ export class PeerReports implements ClockReadings {
     return received === undefined || received.atMs < sinceMs ? undefined : (received.report.logWriteMs ?? 0);
   }
 
-  /** The lowest feature level that any member accepted in its latest report. 0: a member has not reported one. */
+  /** The lowest feature level that any member accepted in its latest report. A member that has not reported one is at level 0. */
   get lowestLevel(): number {
     return this.#lowestLevel(Infinity);
   }
@@ -203,7 +203,7 @@ export class PeerReports implements ClockReadings {
     if (id === memberId) return featureLevel();
     const received = this.#peers.get(id)?.report;
     return received !== undefined && clock.monotonicMs() - received.atMs <= ageMaxMs
-      ? received.report.featureLevel
+      ? (received.report.featureLevel ?? 0)
       : 0;
   }
 
@@ -327,7 +327,7 @@ export class PeerReports implements ClockReadings {
     const report: PeerReport = {
       sequence,
       wallMs: Math.round(clock.wallMs()),
-      echo: received?.report.sequence ?? 0,
+      echo: received?.report.sequence,
       echoHeldMs: received === undefined ? 0 : nowMs - received.atMs,
       heard,
       runningMs: nowMs - this.#startedMs,
@@ -338,7 +338,7 @@ export class PeerReports implements ClockReadings {
   }
 
   #measure(from: MemberId, peer: Peer, report: PeerReport, nowMs: number): void {
-    const sentMs = this.#departures.get(report.echo);
+    const sentMs = report.echo === undefined ? undefined : this.#departures.get(report.echo);
     if (sentMs === undefined) return;
     const roundTripMs = nowMs - sentMs - report.echoHeldMs;
     // Negative: an answer to a report of an earlier process, or from a machine with an inaccurate monotonic clock.

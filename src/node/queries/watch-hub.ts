@@ -94,8 +94,7 @@ export class WatchHub {
   }
 
   async *#follow(options: WatchOptions): AsyncGenerator<WatchItem, void, undefined> {
-    const progressMs =
-      options.progressIntervalMs === 0 ? DEFAULT_PROGRESS_INTERVAL_MS : options.progressIntervalMs;
+    const progressMs = options.progressIntervalMs ?? DEFAULT_PROGRESS_INTERVAL_MS;
     let cursor = options.startRevision ?? this.#deps.appliedIndex();
     if (cursor > this.#deps.appliedIndex()) {
       // Either this node is behind, or the revision comes from another cluster and would never be reached.

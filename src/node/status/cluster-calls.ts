@@ -40,8 +40,8 @@ export class ClusterCalls implements ClusterApi {
     return this.#deps.options.clusterId;
   }
 
-  clusterUid(): string {
-    return this.#deps.life.engine?.uidAssigner.clusterUid ?? '';
+  clusterUid(): string | undefined {
+    return this.#deps.life.engine?.uidAssigner.clusterUid;
   }
 
   clusterTimeMs(): number | undefined {
@@ -92,8 +92,8 @@ export class ClusterCalls implements ClusterApi {
     return { id: leader, address: engine.membership.addressOf(leader) };
   }
 
-  whyNoLeader(): string {
-    return this.#deps.life.engine?.membership.addressProblem ?? '';
+  whyNoLeader(): string | undefined {
+    return this.#deps.life.engine?.membership.addressProblem;
   }
 
   async transferLeadership(

@@ -59,7 +59,7 @@ export function clockAlarms(
 ): AlarmView[] {
   const found: AlarmView[] = [];
   const ownOffsetMs = time?.ownOffsetMs;
-  const judge = (memberId: MemberId, owner: string, offsetMs: number, errorMs: number): void => {
+  const judge = (memberId: MemberId | undefined, owner: string, offsetMs: number, errorMs: number): void => {
     if (Math.abs(offsetMs) - errorMs <= boundMs) return;
     const side = offsetMs > 0 ? 'ahead of' : 'behind';
     const size = `${seconds(Math.abs(offsetMs))} (error up to ${seconds(errorMs)})`;
@@ -83,7 +83,7 @@ export function clockAlarms(
   if (store?.clockOffsetMs !== undefined) {
     // The offset is measured against the clock that stamps entries.
     judge(
-      0,
+      undefined,
       'the object store',
       store.clockOffsetMs + (time?.committedAheadMs ?? 0),
       store.clockErrorMs ?? 0,
@@ -98,7 +98,7 @@ export function timeAlarms(time: TimeView, boundMs: number): AlarmView[] {
     const message =
       'the leader does not know the time: the clocks of two members differ, and no third clock shows which one is right. ' +
       'Nothing is written or purged until the wrong clock is corrected or another member is back';
-    return [{ kind: 'TIME_UNKNOWN', memberId: 0, message, raisedMs: undefined }];
+    return [{ kind: 'TIME_UNKNOWN', memberId: undefined, message, raisedMs: undefined }];
   }
   if (committedAheadMs <= boundMs) return [];
   // Committed time runs at half speed until then.
@@ -108,7 +108,7 @@ export function timeAlarms(time: TimeView, boundMs: number): AlarmView[] {
     `committed time is ${seconds(committedAheadMs)} ahead of the members' clocks: most of them, or the only one, were wrong ` +
     `when entries were stamped. Nothing is purged too early. Until ${end} committed time runs at half speed. Grace periods, ` +
     'expired sessions, sweeps and the reuse of prefixes therefore take up to twice as long. Check time synchronisation';
-  return [{ kind: 'COMMITTED_TIME_AHEAD', memberId: 0, message, raisedMs: undefined }];
+  return [{ kind: 'COMMITTED_TIME_AHEAD', memberId: undefined, message, raisedMs: undefined }];
 }
 
 export function diskAlarms(memberId: MemberId, space: DiskSpace | undefined): AlarmView[] {
@@ -124,9 +124,9 @@ export function insecurityAlarms({
   insecurity,
 }: {
   readonly memberId: MemberId;
-  readonly insecurity: string;
+  readonly insecurity: string | undefined;
 }): AlarmView[] {
-  if (insecurity === '') return [];
+  if (insecurity === undefined) return [];
   const message = `member ${memberId} was started with --insecure: ${insecurity}`;
   return [{ kind: 'INSECURE', memberId, message, raisedMs: undefined }];
 }

@@ -153,7 +153,7 @@ function ownView(
     lastContactMs: 0,
     reachable: true,
     directoryId: member.directoryId,
-    promotionObstacle: '',
+    promotionObstacle: undefined,
     clock: undefined,
   };
 }
@@ -180,36 +180,36 @@ interface AlarmFacts {
 function alarms(facts: AlarmFacts): AlarmView[] {
   const { voters, isAway, isNewLeader, blockedPurges, clientsStillSending, purge } = facts;
   const found: AlarmView[] = [];
-  const add = (kind: AlarmView['kind'], memberId: MemberId, message: string): void => {
+  const add = (kind: AlarmView['kind'], memberId: MemberId | undefined, message: string): void => {
     found.push({ kind, memberId, message, raisedMs: undefined });
   };
   const away = voters.filter(isAway);
   if (away.length > 0 && voters.length - away.length <= Math.floor(voters.length / 2) + 1) {
-    add('NO_FAULT_TOLERANCE', 0, 'no fault tolerance left: one more lost member stops all writes');
+    add('NO_FAULT_TOLERANCE', undefined, 'no fault tolerance left: one more lost member stops all writes');
   }
   for (const { id, address } of away) {
     add('MEMBER_UNREACHABLE', id, `member ${id} at ${address} is unreachable`);
   }
   // Every leader passes through `starting`: it is an alarm only when it lasts.
   if (purge.stopKind !== undefined && !(purge.stopKind === 'starting' && isNewLeader)) {
-    add(STOP_ALARM[purge.stopKind], 0, `nothing is purged: ${purge.notReadyReason}`);
+    add(STOP_ALARM[purge.stopKind], undefined, `nothing is purged: ${purge.notReadyReason}`);
   }
   if (blockedPurges > 0) {
     add(
       'PURGE_BLOCKED',
-      0,
+      undefined,
       `${blockedPurges} purges are blocked and need an operator: see 'sexton purge list'`,
     );
   }
   if (clientsStillSending > 0) {
     add(
       'CLIENTS_STILL_SENDING',
-      0,
+      undefined,
       `${clientsStillSending} purges wait because clients still send to deleted streams: stop the clients ` +
         `('sexton purge list' names the nodes), or discard what they send with 'sexton purge retry NAME --discard-new-writes'`,
     );
   }
-  for (const reborn of purge.rebornStreams) add('STREAM_REBORN', 0, rebornText(reborn));
+  for (const reborn of purge.rebornStreams) add('STREAM_REBORN', undefined, rebornText(reborn));
   return found;
 }
 
@@ -241,8 +241,8 @@ export async function nodeView(sources: NodeViewSources): Promise<NodeView> {
     storageSizeBytes: await storage.approximateSizeBytes(),
     diskFreeBytes: space?.freeBytes,
     eventLoopLagMs: engine?.ticker.lagMs ?? 0,
-    diskSyncP50Ms: engine?.diskSyncs.quantile(0.5) ?? NaN,
-    diskSyncP99Ms: engine?.diskSyncs.quantile(0.99) ?? NaN,
+    diskSyncP50Ms: engine?.diskSyncs.quantile(0.5),
+    diskSyncP99Ms: engine?.diskSyncs.quantile(0.99),
     residentBytes: process.memoryUsage.rss(),
     openWatches: engine?.watches.openCount ?? 0,
     pendingProposals: engine?.proposals.pendingCount ?? 0,

@@ -65,7 +65,7 @@ export class CatalogLink {
   readonly #advanced = new Condition();
   #held: HeldSession | undefined;
   #heardMs = -Infinity;
-  #error = 'the first listing is not complete';
+  #error: string | undefined = 'the first listing is not complete';
   #prunedMs = -Infinity;
   #settling: Timer | undefined;
 
@@ -100,7 +100,7 @@ export class CatalogLink {
     return this.#writes.count;
   }
 
-  get sessionId(): string {
+  get sessionId(): string | undefined {
     return this.#keeper.status().sessionId;
   }
 
@@ -113,8 +113,8 @@ export class CatalogLink {
     return this.#deps.clock.monotonicMs() - this.#heardMs;
   }
 
-  /** Why the catalog cannot be followed; '' = it can. For operators only, because it contains addresses. */
-  get error(): string {
+  /** Why the catalog cannot be followed; undefined: it can. For operators only, because it contains addresses. */
+  get error(): string | undefined {
     return this.#error;
   }
 
@@ -234,7 +234,7 @@ export class CatalogLink {
     const nowMs = clock.monotonicMs();
     for (const { key, revision } of this.states.apply(item)) this.#writes.tombstoned(key, revision);
     if (item.kind !== 'snapshot' || item.last) {
-      this.#error = '';
+      this.#error = undefined;
       this.#heardMs = nowMs;
     }
     if (nowMs - this.#prunedMs >= PRUNE_EVERY_MS) {

@@ -100,10 +100,8 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
     },
     status: () => ({
       revision: link.states.isListed ? link.states.revision : undefined,
-      problem: [link.unknownBecause(), link.error]
-        .filter((text) => text !== undefined && text !== '')
-        .join(': '),
-      sessionId: link.sessionId,
+      problem: [link.unknownBecause(), link.error].filter((text) => text !== undefined).join(': '),
+      sessionId: link.sessionId ?? '',
       drainedRevision: link.drainedRevision,
       knownNames: link.states.size,
       requestsInFlight: server.requestsInFlight,

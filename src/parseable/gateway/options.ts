@@ -11,18 +11,18 @@ export interface GatewaySettings {
   readonly listen: string;
   /** URLs of ingest nodes; empty with `node`. */
   readonly ingest: readonly string[];
-  /** URL of the query node; '' with `node`. */
-  readonly query: string;
-  /** URL of a standalone node; '' = use `ingest` and `query`. */
-  readonly node: string;
+  /** URL of the query node; undefined with `node`. */
+  readonly query: string | undefined;
+  /** URL of a standalone node; undefined: use `ingest` and `query`. */
+  readonly node: string | undefined;
   /** How long a deleted stream can be undeleted. 0 to 10 years. */
   readonly gracePeriodMs: number;
   /** Writes are refused when the catalog watch has been silent for this long. 1 s to 10 minutes. */
   readonly staleAfterMs: number;
   readonly unknownStreams: 'pass' | 'refuse';
   readonly trustsTenantHeader: boolean;
-  /** The name of its session, unique among gateways; '' = made from host and port. */
-  readonly nodeId: string;
+  /** The name of its session, unique among gateways; undefined: made from host and port. */
+  readonly nodeId: string | undefined;
   /**
    * From the first byte of a write to the node's answer. 1 s to 30 minutes. Purges wait this long for a write that
    * hangs.
@@ -72,8 +72,8 @@ export interface Pools {
 /** Throws INVALID_ARGUMENT that names the flag. */
 export function poolsOf({ node, ingest, query, ca }: GatewaySettings): Pools {
   const options = ca === undefined ? {} : { ca };
-  if (node !== '') {
-    if (ingest.length > 0 || query !== '')
+  if (node !== undefined) {
+    if (ingest.length > 0 || query !== undefined)
       throw invalidArgument('--node', 'is a complete Parseable; use either --node, or --ingest and --query');
     const both = new UpstreamPool([node], '--node', options);
     return { ingest: both, query: both };
@@ -84,7 +84,7 @@ export function poolsOf({ node, ingest, query, ca }: GatewaySettings): Pools {
       'names no node; set --ingest and --query, or --node for a standalone Parseable',
     );
   if (ingest.length > 1_000) throw invalidArgument('--ingest', 'names more than 1000 nodes');
-  if (query === '')
+  if (query === undefined)
     throw invalidArgument(
       '--query',
       'is missing: name the query node, which serves everything except events',
@@ -105,7 +105,7 @@ export function checkedListen(listen: string): { readonly host: string; readonly
 
 /** Two gateways must not share a session, and a gateway that restarts does not resume its old one. */
 export function nodeIdOf({ nodeId, listen }: GatewaySettings): string {
-  const id = nodeId === '' ? `gateway ${hostname()} ${listen}` : nodeId;
+  const id = nodeId === undefined ? `gateway ${hostname()} ${listen}` : nodeId;
   if (Buffer.byteLength(id) > 255) throw invalidArgument('--node-id', 'is longer than 255 bytes');
   return id;
 }

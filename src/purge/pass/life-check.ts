@@ -20,6 +20,7 @@ import {
   type StreamMetadata,
 } from '../../bucket-layout/stream-metadata.js';
 import { lifeOfMetadata, type Life, type MetadataFile } from '../../bucket-layout/life-of-metadata.js';
+import { tombstoneOf } from '../../catalog/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { ObjectStoreError, type ObjectInfo } from '../../objectstore/object-store.js';
 import type { PurgeEnvironment } from '../environment.js';
@@ -97,11 +98,11 @@ export class LifeCheck {
       const file = await this.#read(object);
       if (file !== undefined) files.push(file);
     });
-    const { deleteTimeMs, purge, purgeTimeMs, state } = this.#stream;
+    const { purge, purgeTimeMs } = this.#stream;
     return lifeOfMetadata(files, {
-      deletedMs: deleteTimeMs,
+      deletedMs: tombstoneOf(this.#stream).deleteTimeMs,
       purgeBeganMs: purge.beginTimeMs,
-      purgedMs: state === 'PURGED' ? purgeTimeMs : undefined,
+      purgedMs: purgeTimeMs,
     });
   }
 

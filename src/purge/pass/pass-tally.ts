@@ -21,7 +21,7 @@ export class PassTally {
   /** Keys that the store reported as deleted. */
   readonly confirmed = new KeySample();
   readonly examples: string[] = [];
-  readonly #purgeBeganMs: number;
+  readonly #purgeBeganMs: number | undefined;
   readonly #confirmedBefore: KeySample | undefined;
   found = 0;
   foundBytes = 0;
@@ -38,14 +38,15 @@ export class PassTally {
   firstBlocked: KeyFailure | undefined;
 
   /** `purgeBeganMs`: by the store's clock. `confirmedBefore`: the keys that the pass before this one confirmed. */
-  constructor(purgeBeganMs: number, confirmedBefore: KeySample | undefined) {
+  constructor(purgeBeganMs: number | undefined, confirmedBefore: KeySample | undefined) {
     this.#purgeBeganMs = purgeBeganMs;
     this.#confirmedBefore = confirmedBefore;
   }
 
   saw(batch: readonly Doomed[]): void {
     for (const doomed of batch) {
-      if (doomed.writtenMs < this.#purgeBeganMs) this.olderKeys.add(doomed.identity);
+      if (this.#purgeBeganMs !== undefined && doomed.writtenMs < this.#purgeBeganMs)
+        this.olderKeys.add(doomed.identity);
       if (this.examples.length < EXAMPLES_MAX) this.examples.push(doomed.target.key);
     }
     this.found += batch.length;

@@ -25,7 +25,7 @@ export interface DeletionPolicy {
    * P1: throws PurgeStopped unless this purge or sweep may still delete the stream, as applied here. `requestDiesMs`: the
    * wall-clock expiry of the prepared delete; 0 if no delete is prepared.
    */
-  assertOwned(record: StreamRecord | undefined, requestDiesMs: number): void;
+  assertOwned(record: StreamRecord | undefined, requestDiesMs: number | undefined): void;
   /** P11: resolves when the fence of the prefix covers a delete that is prepared from now on. Throws PurgeStopped. */
   coverRequests(): Promise<void>;
   /** Limit on requests that are prepared or in flight. */
@@ -52,8 +52,8 @@ export class PrefixDeletion {
   /** P12: the same for keys with recurring names, even where it costs one request for each key. */
   readonly recurringConditional: boolean;
   readonly startedMs: number;
-  /** The start of the purge, by the store's clock. 0: not recorded. */
-  readonly beganMs: number;
+  /** The start of the purge, by the store's clock. Undefined: not recorded. */
+  readonly beganMs: number | undefined;
   /** Keys that the store confirmed in the last pass of each part. If one is listed again, it is not counted again. */
   readonly confirmed: Map<Part, KeySample>;
   step: ActivePurge['step'] = 'data';
@@ -73,7 +73,8 @@ export class PrefixDeletion {
     this.recurringConditional = stream.prefixReusable && env.capabilities().conditionalDelete;
     this.startedMs = env.clock.monotonicMs();
     const { beginTimeMs } = stream.purge;
-    this.beganMs = beginTimeMs === 0 ? 0 : beginTimeMs + (env.capabilities().clockOffsetMs ?? 0);
+    this.beganMs =
+      beginTimeMs === undefined ? undefined : beginTimeMs + (env.capabilities().clockOffsetMs ?? 0);
     this.confirmed = new Map(env.confirmed.of(stream.incarnation));
     this.progress = new ProgressCount(stream.purge, env.clock, {
       intervalMs: env.options.progressIntervalMs,
@@ -96,13 +97,13 @@ export class PrefixDeletion {
    * The last check before a request with an effect is sent: P1, P9 and the pause switches, by the state applied here.
    * `requestDiesMs` as in {@link DeletionPolicy.assertOwned}. Throws PurgeStopped, PurgeFailure.
    */
-  assertMayProceed(requestDiesMs = 0): void {
+  assertMayProceed(requestDiesMs?: number): void {
     this.stopSignal.throwIfAborted();
     const { cluster, ownership } = this.env;
     const record = cluster.stream(this.stream.incarnation);
     this.#policy.assertOwned(record, requestDiesMs);
     if (record?.purge.paused === true || cluster.summary().purgesPaused) throw new PurgeStopped('paused');
-    if (ownership.obstacle !== '')
+    if (ownership.obstacle !== undefined)
       throw new PurgeFailure('FOREIGN_MARKER', ownership.obstacle, { storeWide: true });
   }
 

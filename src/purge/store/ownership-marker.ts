@@ -40,15 +40,15 @@ interface OwnershipDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly clusterId: string;
-  /** Replace the marker of this cluster by ours. '' = none. An operator sets it: see `--take-over-bucket-from`. */
-  readonly takeOverFrom: string;
-  /** Replace the bucket with this id by the configured one. '' = none. An operator sets it: see `--bucket-replaces`. */
-  readonly bucketReplaces: string;
+  /** Replace the marker of this cluster by ours. Undefined: none. An operator sets it: see `--take-over-bucket-from`. */
+  readonly takeOverFrom: string | undefined;
+  /** Replace the bucket with this id by the configured one. Undefined: none. An operator sets it: see `--bucket-replaces`. */
+  readonly bucketReplaces: string | undefined;
   readonly random: Random;
-  /** As applied here. '' = the cluster has not marked a bucket yet. */
-  readonly boundId: () => string;
+  /** As applied here. Undefined: the cluster has not marked a bucket yet. */
+  readonly boundId: () => string | undefined;
   /** Proposes the command and waits until it is applied here. Throws PurgeStopped. */
-  readonly bind: (bucketId: string, replaces: string) => Promise<void>;
+  readonly bind: (bucketId: string, replaces: string | undefined) => Promise<void>;
 }
 
 type Marker =
@@ -56,22 +56,22 @@ type Marker =
   | {
       readonly kind: 'owned';
       readonly clusterId: string;
-      /** The id of the bucket. '' = the marker contains none. */
-      readonly bucketId: string;
+      /** The id of the bucket. Undefined: the marker contains none. */
+      readonly bucketId: string | undefined;
       readonly sinceText: string;
     }
   | { readonly kind: 'unreadable' };
 
 export class BucketOwnership {
   readonly #deps: OwnershipDeps;
-  #obstacle = 'the ownership marker of the bucket has not been read yet';
+  #obstacle: string | undefined = 'the ownership marker of the bucket has not been read yet';
 
   constructor(deps: OwnershipDeps) {
     this.#deps = deps;
   }
 
-  /** Why nothing may be purged, and what an operator can do. '' = the bucket was ours at the last look. */
-  get obstacle(): string {
+  /** Why nothing may be purged, and what an operator can do. Undefined: the bucket was ours at the last look. */
+  get obstacle(): string | undefined {
     return this.#obstacle;
   }
 
@@ -95,17 +95,17 @@ export class BucketOwnership {
 
   #mayBindAnew(): boolean {
     const boundId = this.#deps.boundId();
-    return boundId === '' || boundId === this.#deps.bucketReplaces;
+    return boundId === undefined || boundId === this.#deps.bucketReplaces;
   }
 
   async #bindTo(marker: Marker): Promise<void> {
     const { clusterId, boundId, bind, logger, store } = this.#deps;
-    if (marker.kind !== 'owned' || marker.clusterId !== clusterId || marker.bucketId === '') return;
+    if (marker.kind !== 'owned' || marker.clusterId !== clusterId || marker.bucketId === undefined) return;
     const replaces = boundId();
     if (replaces === marker.bucketId || !this.#mayBindAnew()) return;
     await bind(marker.bucketId, replaces);
     const facts = { store: store.description, bucketId: marker.bucketId, replaces };
-    if (replaces !== '')
+    if (replaces !== undefined)
       logger.warn(
         { event: 'store.taken_over', ...facts },
         'the cluster replaced its bucket by another one, as --bucket-replaces requests',
@@ -148,13 +148,13 @@ export class BucketOwnership {
     );
   }
 
-  #write(options: { readonly ifNoneMatch?: boolean }, signal: AbortSignal, bucketId = ''): Promise<void> {
+  #write(options: { readonly ifNoneMatch?: boolean }, signal: AbortSignal, bucketId?: string): Promise<void> {
     const { store, clock, clusterId, random } = this.#deps;
     const text = JSON.stringify(
       {
         format: 1,
         cluster_id: clusterId,
-        bucket_id: bucketId === '' ? randomHexId(random) : bucketId,
+        bucket_id: bucketId === undefined ? randomHexId(random) : bucketId,
         claimed_time: new Date(clock.wallMs()).toISOString(),
         about:
           'Only the Sexton cluster named here purges this bucket. ' +
@@ -169,7 +169,7 @@ export class BucketOwnership {
     );
   }
 
-  #obstacleOf(marker: Marker): string {
+  #obstacleOf(marker: Marker): string | undefined {
     const { clusterId } = this.#deps;
     const wayOut =
       `If that cluster no longer exists, start every node of this one with --take-over-bucket-from NAME; ` +
@@ -188,23 +188,26 @@ export class BucketOwnership {
           'Find out who wrote it. If no Sexton cluster uses the bucket, delete that object'
         );
       case 'absent':
-        if (this.#deps.boundId() !== '') return this.#obstacleOfOurs('');
+        if (this.#deps.boundId() !== undefined) return this.#obstacleOfOurs(undefined);
         return `${OWNERSHIP_MARKER_KEY} was written but cannot be found: nothing is purged until it can be read back`;
     }
   }
 
-  /** For a bucket that bears our name and this id. '' = the marker has no id. */
-  #obstacleOfOurs(bucketId: string): string {
+  /** For a bucket that bears our name and this id. Undefined: the marker has no id. */
+  #obstacleOfOurs(bucketId: string | undefined): string | undefined {
     const { boundId: bound, store } = this.#deps;
     const boundId = bound();
     // A marker without any id was written by hand. It names the owner, but does not identify the bucket.
-    if (bucketId === boundId) return '';
+    if (bucketId === boundId) return undefined;
+    const expected = boundId ?? '';
     const found =
-      bucketId === '' ? 'has no marker with an id' : `has a marker with the id ${JSON.stringify(bucketId)}`;
+      bucketId === undefined
+        ? 'has no marker with an id'
+        : `has a marker with the id ${JSON.stringify(bucketId)}`;
     return (
-      `${store.description} ${found}, but the bucket that this cluster has marked has the id ${JSON.stringify(boundId)}: ` +
+      `${store.description} ${found}, but the bucket that this cluster has marked has the id ${JSON.stringify(expected)}: ` +
       'nothing is purged. Check that its volume is mounted, and that --object-store names the right bucket and endpoint. ' +
-      `If that bucket no longer exists, or its marker was deleted, start every node with --bucket-replaces ${boundId}`
+      `If that bucket no longer exists, or its marker was deleted, start every node with --bucket-replaces ${expected}`
     );
   }
 }
@@ -225,5 +228,10 @@ function parse(bytes: Uint8Array): Marker {
     (text) => typeof text === 'string' && bucketIdViolations('', text).length === 0,
   );
   const sinceText = isTime ? ` since ${claimed}` : '';
-  return { kind: 'owned', clusterId, bucketId: typeof bucketId === 'string' ? bucketId : '', sinceText };
+  return {
+    kind: 'owned',
+    clusterId,
+    bucketId: typeof bucketId === 'string' ? bucketId : undefined,
+    sinceText,
+  };
 }

@@ -35,7 +35,7 @@ export interface StoreReadinessDeps {
 export class StoreReadiness {
   readonly #deps: StoreReadinessDeps;
   #capabilities: Capabilities | undefined;
-  #notReadyReason = 'not probed yet';
+  #notReadyReason: string | undefined = 'not probed yet';
   /** Wall clock. */
   #probedMs = 0;
   #failures = 0;
@@ -48,11 +48,11 @@ export class StoreReadiness {
     this.#deps = deps;
   }
 
-  /** Why nothing may start. '' = ready. */
-  get notReadyReason(): string {
-    if (this.#notReadyReason !== '') return this.#notReadyReason;
+  /** Why nothing may start. Undefined: ready. */
+  get notReadyReason(): string | undefined {
+    if (this.#notReadyReason !== undefined) return this.#notReadyReason;
     const { obstacle } = this.#deps.ownership;
-    return obstacle === '' ? '' : `storage: ${obstacle}`;
+    return obstacle === undefined ? undefined : `storage: ${obstacle}`;
   }
 
   /** No probe has ended yet, with success or failure. */
@@ -96,12 +96,12 @@ export class StoreReadiness {
       this.#probedMs = clock.wallMs();
       this.#failures = 0;
       this.#nextProbeMs = clock.monotonicMs() + this.#deps.probeIntervalMs;
-      if (this.#notReadyReason !== '')
+      if (this.#notReadyReason !== undefined)
         logger.info(
           { event: 'store.ready', store: store.description, capabilities },
           'object store probe succeeded, purges may start',
         );
-      this.#notReadyReason = '';
+      this.#notReadyReason = undefined;
       metrics.requestFinished('probe', 'ok', clock.monotonicMs() - startedMs);
       this.#deps.onProbed(capabilities);
     } catch (error) {
@@ -128,7 +128,7 @@ export class StoreReadiness {
     this.#nextVerifyMs = clock.monotonicMs() + OWNERSHIP_INTERVAL_MS;
     const { obstacle } = ownership;
     if (obstacle === before) return;
-    if (obstacle === '')
+    if (obstacle === undefined)
       logger.info({ store: store.description }, 'the bucket bears the marker of this cluster');
     else logger.error({ event: 'store.foreign', store: store.description }, `purges stopped: ${obstacle}`);
   }

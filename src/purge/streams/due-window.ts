@@ -3,6 +3,7 @@
  * set. The catalog still has it, and a scan finds it again when the window is empty. Therefore memory does not grow with the
  * number of tombstones.
  */
+import { tombstoneOf } from '../../catalog/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 
 export interface DueStream {
@@ -38,9 +39,10 @@ export class DueWindow {
     this.#overflowed = false;
   }
 
-  offer({ incarnation, purgeAfterMs, deleteTimeMs }: StreamRecord): void {
+  offer(record: StreamRecord): void {
+    const { incarnation } = record;
     if (this.#streams.some((other) => other.incarnation === incarnation)) return;
-    const stream: DueStream = { incarnation, purgeAfterMs, deleteTimeMs };
+    const stream: DueStream = { incarnation, ...tombstoneOf(record) };
     const behind = this.#streams.findIndex((other) => isBefore(stream, other));
     this.#streams.splice(behind === -1 ? this.#streams.length : behind, 0, stream);
     if (this.#streams.length > this.#max) {

@@ -41,7 +41,8 @@ export function dueness(stream: StreamRecord, context: DuenessContext): Dueness 
       return NEVER;
     case 'DELETED':
       // The drain does not wait for sessions: no node may be asked to forget the stream before the drain has begun.
-      if (stream.purgeAfterMs > nowMs) return { kind: 'at', timeMs: stream.purgeAfterMs };
+      if (stream.purgeAfterMs !== undefined && stream.purgeAfterMs > nowMs)
+        return { kind: 'at', timeMs: stream.purgeAfterMs };
       return { kind: 'now', lane: 'fresh' };
     case 'PURGING': {
       const { phase, nextAttemptTimeMs } = stream.purge;
@@ -50,8 +51,11 @@ export function dueness(stream: StreamRecord, context: DuenessContext): Dueness 
         return { kind: 'now', lane: 'fresh' };
       }
       const failedBefore = phase === 'RETRYING' || phase === 'BLOCKED';
-      const waitMs = failedBefore ? nextAttemptTimeMs - nowMs : 0;
-      if (waitMs > 0 && waitMs <= context.longestBackoffMs) return { kind: 'at', timeMs: nextAttemptTimeMs };
+      if (failedBefore && nextAttemptTimeMs !== undefined) {
+        const waitMs = nextAttemptTimeMs - nowMs;
+        if (waitMs > 0 && waitMs <= context.longestBackoffMs)
+          return { kind: 'at', timeMs: nextAttemptTimeMs };
+      }
       return { kind: 'now', lane: failedBefore ? 'retry' : 'fresh' };
     }
   }

@@ -81,8 +81,8 @@ export class PurgeAttempt implements DeletionPolicy {
       uploadsAborted: uploads,
       blockedReason: running ? 'NONE' : change.blockedReason,
       attempts: stream.purge.attempts + (running ? 0 : 1),
-      lastError: running ? '' : cutText(change.lastError),
-      nextAttemptTimeMs: running ? 0 : change.nextAttemptTimeMs,
+      lastError: running ? undefined : cutText(change.lastError),
+      nextAttemptTimeMs: running ? undefined : change.nextAttemptTimeMs,
     };
     const result = await propose(env, command);
     if (result.ok) {

@@ -11,6 +11,7 @@
  */
 import { SKEW_MS } from '../../bucket-layout/life-of-metadata.js';
 import { lifeStateOf, type LifeState } from '../../catalog/lifecycle.js';
+import { drainRevisionOf } from '../../catalog/milestones.js';
 import type { BeginDrain, BeginPurge, StreamRecord } from '../../catalog/types.js';
 import { backoffMs } from '../../shared/backoff.js';
 import { errorText } from '../../shared/error-text.js';
@@ -44,7 +45,8 @@ export function beginDrain(env: PurgeEnvironment, stream: StreamRecord): Promise
 
 /** Begins the purge of a stream that every session has drained (P3). Undefined: see {@link beginDrain}. */
 export function beginPurge(env: PurgeEnvironment, stream: StreamRecord): Promise<StreamRecord | undefined> {
-  const { incarnation, drainRevision } = stream;
+  const { incarnation } = stream;
+  const drainRevision = drainRevisionOf(stream);
   return begun(env, { kind: 'beginPurge', incarnation, drainRevision }, ['PURGING']);
 }
 

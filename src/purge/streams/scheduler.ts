@@ -6,6 +6,7 @@
  * The windows, the slots and the deferred streams are bounded. A scan reads the catalog in pages, ordered by `purge_after`,
  * and stops at the first tombstone whose grace period is not over.
  */
+import { tombstoneOf } from '../../catalog/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import { AssertionError } from '../../shared/assert.js';
 import { errorText } from '../../shared/error-text.js';
@@ -146,7 +147,7 @@ export class PurgeScheduler {
   }
 
   #mayStart(): boolean {
-    return this.#readiness.notReadyReason === '' && !this.#env.cluster.summary().purgesPaused;
+    return this.#readiness.notReadyReason === undefined && !this.#env.cluster.summary().purgesPaused;
   }
 
   #dueness(stream: StreamRecord): Dueness {
@@ -173,7 +174,7 @@ export class PurgeScheduler {
    */
   #aheadOfTombstoneMs({ state, deleteTimeMs }: StreamRecord, nowMs: number): number {
     const aheadMs = this.#env.committedAheadMs();
-    return state === 'DELETED' && deleteTimeMs <= nowMs - aheadMs ? aheadMs : 0;
+    return state === 'DELETED' && deleteTimeMs !== undefined && deleteTimeMs <= nowMs - aheadMs ? aheadMs : 0;
   }
 
   /** Adds a due stream to its window, or takes its due time into account for the next timer. */
@@ -216,7 +217,7 @@ export class PurgeScheduler {
   }
 
   #start(stream: StreamRecord, lane: Lane): void {
-    const slot: Slot = { lane, deleteTimeMs: stream.deleteTimeMs, attempt: undefined };
+    const slot: Slot = { lane, deleteTimeMs: tombstoneOf(stream).deleteTimeMs, attempt: undefined };
     this.#slots.set(stream.incarnation, slot);
     const end: Promise<void> = this.#work(stream, slot)
       .catch((error: unknown) => {
@@ -351,18 +352,20 @@ export class PurgeScheduler {
   /** True: no later stream of the scan is needed. */
   #scanned(stream: StreamRecord): boolean {
     this.#consider(stream);
+    // It was undeleted after the scan had read its key.
+    if (stream.state === 'ACTIVE') return false;
+    const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
     // Committed time has passed the purge_after of a PURGING stream, but our clock may not have.
     const { committedTimeMs } = this.#env.cluster.summary();
-    const graceOver = stream.purgeAfterMs <= Math.max(this.#env.clock.wallMs(), committedTimeMs);
-    if (graceOver)
-      this.#oldestSeen ??= { incarnation: stream.incarnation, deleteTimeMs: stream.deleteTimeMs };
+    const graceOver = purgeAfterMs <= Math.max(this.#env.clock.wallMs(), committedTimeMs);
+    if (graceOver) this.#oldestSeen ??= { incarnation: stream.incarnation, deleteTimeMs };
     const { fresh } = this.#windows;
     return !graceOver || (fresh.isFull && fresh.overflowed);
   }
 
   #sleepMs(): number {
     if (!this.#mayStart())
-      return this.#readiness.notReadyReason === '' ? Infinity : this.#readiness.msToNextProbe;
+      return this.#readiness.notReadyReason === undefined ? Infinity : this.#readiness.msToNextProbe;
     const nowMs = this.#env.clock.monotonicMs();
     const slotsFull = this.#slots.size >= this.#env.options.streamConcurrency;
     const scanMs = slotsFull ? Infinity : this.#msToScan(nowMs);

@@ -10,7 +10,9 @@
  * A node that no barrier covered wrote whatever a sweep finds. The sweep deletes it, counts it, and reports it with the time
  * of the most recent write.
  */
+import { purgeEndOf } from '../../catalog/milestones.js';
 import { addCounts } from '../../objectstore/store-numbers.js';
+import { laterOf } from '../../shared/absent.js';
 import { errorText } from '../../shared/error-text.js';
 import { deleteAll, findLeft } from '../pass/delete-all.js';
 import { propose } from '../environment.js';
@@ -26,10 +28,10 @@ import { failureName } from '../../shared/tracing.js';
 export interface SweepFindings {
   readonly objects: number;
   readonly bytes: number;
-  readonly newestWriteMs: number;
+  readonly newestWriteMs: number | undefined;
 }
 
-export const NOTHING_FOUND: SweepFindings = { objects: 0, bytes: 0, newestWriteMs: 0 };
+export const NOTHING_FOUND: SweepFindings = { objects: 0, bytes: 0, newestWriteMs: undefined };
 
 export type SweepOutcome =
   | { readonly kind: 'recorded' }
@@ -58,13 +60,13 @@ export async function runSweep(attempt: SweepAttempt, before: SweepFindings): Pr
   const findings = (): SweepFindings => ({
     objects: addCounts(before.objects, attempt.objectsFound),
     bytes: addCounts(before.bytes, attempt.bytesFound),
-    newestWriteMs: Math.max(before.newestWriteMs, attempt.newestWriteMs),
+    newestWriteMs: laterOf(before.newestWriteMs, attempt.newestWriteMs),
   });
   try {
     const owned = await sweep(attempt.deletion);
     const nextTimeMs = nextSweepTimeMs(
       env.sweepAfterMs,
-      stream.purgeTimeMs,
+      purgeEndOf(stream).purgeTimeMs,
       env.clock.wallMs(),
       findings().objects > 0,
     );
@@ -142,7 +144,7 @@ async function record(
   attempt: SweepAttempt,
   findings: SweepFindings,
   owned: boolean,
-  nextTimeMs: number,
+  nextTimeMs: number | undefined,
 ): Promise<void> {
   const { env, stream } = attempt.deletion;
   const { objects, bytes, newestWriteMs } = findings;
@@ -166,7 +168,7 @@ async function record(
     const found = {
       objectsFound: objects,
       bytesFound: bytes,
-      newestWriteTime: new Date(newestWriteMs).toISOString(),
+      newestWriteTime: newestWriteMs === undefined ? undefined : new Date(newestWriteMs).toISOString(),
     };
     env.logger.warn(
       { event: 'sweep.found', ...facts, ...found },

@@ -100,7 +100,9 @@ export class SweepLane {
 
   #mayWork(): boolean {
     const { cluster, leading } = this.#env;
-    return !leading.aborted && this.#readiness.notReadyReason === '' && !cluster.summary().purgesPaused;
+    return (
+      !leading.aborted && this.#readiness.notReadyReason === undefined && !cluster.summary().purgesPaused
+    );
   }
 
   /** Works on every due stream. Returns how long to wait then. */
@@ -141,7 +143,7 @@ export class SweepLane {
 
   /** False: the stream is due again soon. */
   #work(stream: StreamRecord): Promise<boolean> {
-    return stream.sweep.nextTimeMs === 0 ? this.#forget(stream) : this.#sweep(stream);
+    return stream.sweep.nextTimeMs === undefined ? this.#forget(stream) : this.#sweep(stream);
   }
 
   async #forget({ incarnation, tenant, name }: StreamRecord): Promise<boolean> {

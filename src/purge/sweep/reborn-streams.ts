@@ -30,7 +30,7 @@ export class RebornStreams {
 
   adopted(purged: StreamRecord, createdTimeMs: number, adoptedAs: Incarnation): void {
     const untilMs = this.#clock.monotonicMs() + ADOPTED_SHOWN_MS;
-    this.#note(purged, { createdTimeMs, adoptedAs, obstacle: '' }, untilMs);
+    this.#note(purged, { createdTimeMs, adoptedAs, obstacle: undefined }, untilMs);
   }
 
   /** The new life is neither deleted nor in the catalog. `createdTimeMs` undefined: its metadata has no time. */

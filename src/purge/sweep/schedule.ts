@@ -38,23 +38,23 @@ export function resolveSweepAfter(afterMs: readonly number[] = DEFAULT_SWEEP_AFT
   });
 }
 
-/** For markPurged. 0 = no sweep. */
-export function firstSweepTimeMs(sweepAfterMs: readonly number[], nowMs: number): number {
+/** For markPurged. Undefined: no sweep. */
+export function firstSweepTimeMs(sweepAfterMs: readonly number[], nowMs: number): number | undefined {
   const [first] = sweepAfterMs;
-  return first === undefined ? 0 : Math.ceil(nowMs + first);
+  return first === undefined ? undefined : Math.ceil(nowMs + first);
 }
 
-/** For recordSweep, after a sweep that ended at `nowMs`. 0 = it was the last sweep. */
+/** For recordSweep, after a sweep that ended at `nowMs`. Undefined: it was the last sweep. */
 export function nextSweepTimeMs(
   sweepAfterMs: readonly number[],
   purgeTimeMs: number,
   nowMs: number,
   foundSomething: boolean,
-): number {
+): number | undefined {
   const next = sweepAfterMs.map((afterMs) => purgeTimeMs + afterMs).find((timeMs) => timeMs > nowMs);
   if (next !== undefined) return next;
   const lastMs = sweepAfterMs.at(-1);
-  return foundSomething && lastMs !== undefined ? Math.ceil(nowMs + lastMs) : 0;
+  return foundSomething && lastMs !== undefined ? Math.ceil(nowMs + lastMs) : undefined;
 }
 
 /** For recordSweep, after a sweep at `nowMs` that a writer outran. Never 0, because that sweep proved nothing. */

@@ -7,8 +7,10 @@
  * It commits no progress: `recordSweep` reports the findings at the end.
  */
 import { TIME_MS_MAX } from '../../catalog/limits.js';
+import { purgeEndOf } from '../../catalog/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { DELETE_EXPIRY_MS } from '../../objectstore/limits.js';
+import { laterOf } from '../../shared/absent.js';
 import { propose, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { PurgeFailure, PurgeStopped, type StopReason } from '../failure.js';
 import { PrefixDeletion, type DeletionPolicy } from '../pass/prefix-deletion.js';
@@ -20,8 +22,8 @@ const FENCE_SPAN_MS = 120_000;
 export class SweepAttempt implements DeletionPolicy {
   readonly kind = 'sweep';
   readonly deletion: PrefixDeletion;
-  /** By the store's clock. 0 = nothing was found. */
-  newestWriteMs = 0;
+  /** By the store's clock. Undefined: nothing was found. */
+  newestWriteMs: number | undefined;
   #raising: Promise<void> | undefined;
 
   constructor(env: PurgeEnvironment, stream: StreamRecord) {
@@ -42,12 +44,12 @@ export class SweepAttempt implements DeletionPolicy {
   }
 
   /** P1: PURGED is applied here, this sweep is the due one, and the prefix has not been reassigned. */
-  assertOwned(record: StreamRecord | undefined, requestDiesMs: number): void {
+  assertOwned(record: StreamRecord | undefined, requestDiesMs: number | undefined): void {
     const { env, stream } = this.deletion;
     if (record?.state !== 'PURGED' || record.sweep.nextTimeMs !== stream.sweep.nextTimeMs)
       throw new PurgeStopped('gone');
     if (!env.cluster.maySweep(record)) throw new PurgeStopped('gone');
-    if (requestDiesMs !== 0 && this.#fenceFor(requestDiesMs) > record.reusableAfterMs) {
+    if (requestDiesMs !== undefined && this.#fenceFor(requestDiesMs) > purgeEndOf(record).reusableAfterMs) {
       throw new PurgeFailure('retrying', 'the fence of the prefix ends before the request would die');
     }
   }
@@ -57,7 +59,7 @@ export class SweepAttempt implements DeletionPolicy {
     const { env, stream } = this.deletion;
     const neededMs = this.#fenceFor(env.clock.wallMs() + DELETE_EXPIRY_MS);
     const record = env.cluster.stream(stream.incarnation);
-    if (record !== undefined && record.reusableAfterMs >= neededMs) return;
+    if (record?.reusableAfterMs !== undefined && record.reusableAfterMs >= neededMs) return;
     this.#raising ??= this.#raise(Math.min(neededMs + FENCE_SPAN_MS, TIME_MS_MAX)).finally(() => {
       this.#raising = undefined;
     });
@@ -74,7 +76,7 @@ export class SweepAttempt implements DeletionPolicy {
   }
 
   sawWritten(writtenMs: number): void {
-    this.newestWriteMs = Math.max(this.newestWriteMs, writtenMs);
+    this.newestWriteMs = laterOf(this.newestWriteMs, writtenMs);
   }
 
   dispose(): void {

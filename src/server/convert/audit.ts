@@ -10,6 +10,7 @@ import type { AuditStorageResponse } from '../../generated/sexton/v1/AuditStorag
 import type { AuditItem, Finding, FindingKind, Totals } from '../../audit/findings.js';
 import { GRACE_PERIOD_MS_MAX } from '../../catalog/limits.js';
 import type { AdoptStream, StreamRecord } from '../../catalog/types.js';
+import { unlessEmpty } from '../../shared/absent.js';
 import { assertNever } from '../../shared/assert.js';
 import { prefixOfParseableStream } from '../../shared/parseable-prefix.js';
 import { Checks } from './checks.js';
@@ -34,7 +35,7 @@ export interface AuditCall {
   readonly prefix: string;
   readonly minimumAgeMs: number;
   readonly includeUsage: boolean;
-  readonly resumeToken: string;
+  readonly resumeToken: string | undefined;
 }
 
 export function fromAuditStorage(request: AuditStorageRequest__Output): AuditCall {
@@ -42,7 +43,7 @@ export function fromAuditStorage(request: AuditStorageRequest__Output): AuditCal
   const { prefix, includeUsage, resumeToken } = request;
   const minimumAgeMs = durationMs(request.minimumAge, 'minimum_age', MINIMUM_AGE, checks) ?? MINIMUM_AGE_MS;
   checks.throwIfAny();
-  return { prefix, minimumAgeMs, includeUsage, resumeToken };
+  return { prefix, minimumAgeMs, includeUsage, resumeToken: unlessEmpty(resumeToken) };
 }
 
 export interface AdoptCall extends WriteRequest<AdoptStream> {
@@ -115,8 +116,8 @@ export function toAuditMessage(item: AuditItem): AuditStorageResponse {
           description: item.description,
           revision: item.revision,
           startTime: toTimestamp(item.startMs),
-          parseableDeploymentId: item.parseableDeploymentId,
-          note: item.note,
+          parseableDeploymentId: item.parseableDeploymentId ?? '',
+          note: item.note ?? '',
         },
       };
     case 'finding':
@@ -127,8 +128,8 @@ export function toAuditMessage(item: AuditItem): AuditStorageResponse {
           objectsListed: item.objectsListed,
           bytesListed: item.bytesListed,
           requestsMade: item.requestsMade,
-          lastKey: item.lastKey,
-          resumeToken: item.resumeToken,
+          lastKey: item.lastKey ?? '',
+          resumeToken: item.resumeToken ?? '',
         },
       };
     case 'summary':
@@ -165,6 +166,6 @@ function toFinding(finding: Finding): AuditFinding {
     tooYoung: finding.tooYoung,
     adoptable: finding.adoptable,
     leftover: finding.leftover,
-    note: finding.note,
+    note: finding.note ?? '',
   };
 }

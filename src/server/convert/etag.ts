@@ -10,11 +10,11 @@ export function toEtag(revision: Revision): string {
   return revision === 0 ? '' : revision.toString(36);
 }
 
-/** 0: the caller sent no etag, or sent an invalid one and a violation was added. */
-export function fromEtag(etag: string, checks: Checks): number {
-  if (etag === '') return 0;
+/** Undefined: the caller sent no etag, or sent an invalid one and a violation was added. */
+export function fromEtag(etag: string, checks: Checks): number | undefined {
+  if (etag === '') return undefined;
   const revision = /^[0-9a-z]{1,11}$/.test(etag) ? Number.parseInt(etag, 36) : NaN;
   if (Number.isSafeInteger(revision) && revision > 0 && toEtag(revision) === etag) return revision;
   checks.add('etag', 'is not the etag of a stream; send Stream.etag as received, or leave it empty');
-  return 0;
+  return undefined;
 }

@@ -2,6 +2,7 @@
 import type { AddMemberRequest__Output } from '../../generated/sexton/v1/AddMemberRequest.js';
 import type { NewMember } from '../../node/api/cluster-api.js';
 import type { MemberId } from '../../raft/types.js';
+import { unlessEmpty, unlessZero } from '../../shared/absent.js';
 import { isHostPort } from '../../shared/host-port.js';
 import { Checks } from './checks.js';
 
@@ -20,7 +21,7 @@ export function fromAddMember(request: AddMemberRequest__Output): NewMember {
     checks.add('directory_id', 'must be empty or 32 lower-case hexadecimal digits');
   }
   checks.throwIfAny();
-  return { id: memberId || undefined, address, directoryId };
+  return { id: unlessZero(memberId), address, directoryId: unlessEmpty(directoryId) };
 }
 
 /** PromoteMember and RemoveMember. */

@@ -2,6 +2,7 @@
  * Converts the state of a purge to its messages: the committed progress, refined by what the leader knows
  * now. The leader deliberately commits progress only rarely.
  */
+import { tombstoneOf } from '../../catalog/milestones.js';
 import type { BlockedReason as WireBlockedReason } from '../../generated/sexton/v1/BlockedReason.js';
 import type { DrainWait__Output } from '../../generated/sexton/v1/DrainWait.js';
 import type { EstimateBasis } from '../../generated/sexton/v1/EstimateBasis.js';
@@ -101,7 +102,9 @@ export function purgePhase(record: StreamRecord, live: LivePurgeView | undefined
   switch (record.purge.phase) {
     case 'NONE':
     case 'WAITING':
-      return live === undefined || live.nowMs < record.purgeAfterMs ? 'PURGE_PHASE_WAITING' : ready;
+      return live === undefined || live.nowMs < tombstoneOf(record).purgeAfterMs
+        ? 'PURGE_PHASE_WAITING'
+        : ready;
     case 'DRAINING': {
       if (live === undefined) return 'PURGE_PHASE_DRAINING';
       const { count, takenUp } = live.waitingFor(record);
@@ -139,7 +142,7 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
     bytesDeleted: Math.max(purge.bytesDeleted, active?.bytesDeleted ?? 0),
     uploadsAborted: Math.max(purge.uploadsAborted, active?.uploadsAborted ?? 0),
     attempts: Math.min(purge.attempts + (isTried(record, live) ? 1 : 0), 0xffff_ffff),
-    lastError: sweep?.lastError ?? purge.lastError,
+    lastError: sweep?.lastError ?? purge.lastError ?? '',
     lastErrorTime: toTimestamp(sweep?.failedTimeMs ?? purge.lastErrorTimeMs),
     nextAttemptTime: toTimestamp(sweep?.nextTryTimeMs ?? nextAttemptTimeMs(record)),
     blockedReason: WIRE_BLOCKED[purge.blockedReason],
@@ -162,7 +165,7 @@ function isTried({ state, incarnation, purge }: StreamRecord, live: LivePurgeVie
   return live === undefined ? purge.phase === 'RUNNING' : live.active.has(incarnation);
 }
 
-function nextAttemptTimeMs({ state, purge, sweep }: StreamRecord): number {
+function nextAttemptTimeMs({ state, purge, sweep }: StreamRecord): number | undefined {
   return state === 'PURGED' ? sweep.nextTimeMs : purge.nextAttemptTimeMs;
 }
 
@@ -206,12 +209,12 @@ export function toPurgeSummary({
     paused: summary.pausedStreams,
     clusterPaused: summary.purgesPaused,
     pauseReason: summary.purgesPaused ? pauseReason(purges) : 'PAUSE_REASON_UNSPECIFIED',
-    oldestPendingAge: purges.oldestPendingAgeMs > 0 ? toDuration(purges.oldestPendingAgeMs) : null,
+    oldestPendingAge: purges.oldestPendingAgeMs !== undefined ? toDuration(purges.oldestPendingAgeMs) : null,
     objectsDeletedTotal: summary.objectsDeletedTotal,
     bytesDeletedTotal: summary.bytesDeletedTotal,
     lateObjectsTotal: summary.objectsSweptTotal,
     stopReason: purges.stopKind === undefined ? 'STOP_REASON_UNSPECIFIED' : WIRE_STOP[purges.stopKind],
-    stopMessage: purges.notReadyReason,
+    stopMessage: purges.notReadyReason ?? '',
     sweepsRetrying: purges.retryingSweeps.length,
     clientsStillSending,
     rebornStreams: purges.rebornStreams.length,

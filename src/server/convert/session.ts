@@ -17,6 +17,7 @@ import {
 import { nodeIdViolations } from '../../catalog/names.js';
 import type { OpenSession, Revision, SessionId, SessionRecord } from '../../catalog/types.js';
 import type { SessionLease, SessionReport, SessionView, TakenUpStream } from '../../node/api/session-api.js';
+import { unlessEmpty } from '../../shared/absent.js';
 import { BinaryReader, BinaryWriter } from '../../shared/binary.js';
 import { Checks } from './checks.js';
 import { pageSizeOf, safeInteger } from './common-fields.js';
@@ -56,14 +57,14 @@ export function fromOpenSession(request: OpenSessionRequest__Output): WriteReque
  * The number of a session, followed by the start of the cluster's uid if there is one. Another cluster of the
  * same name assigns the same numbers again, and must not mix up the reports of two nodes.
  */
-function sessionIdText(id: SessionId, clusterUid: string): string {
-  return clusterUid === '' ? String(id) : `${id}.${clusterUid.slice(0, CLUSTER_MARK_CHARACTERS)}`;
+function sessionIdText(id: SessionId, clusterUid: string | undefined): string {
+  return clusterUid === undefined ? String(id) : `${id}.${clusterUid.slice(0, CLUSTER_MARK_CHARACTERS)}`;
 }
 
 /**
  * Undefined: the id is well-formed, but no session of this cluster has ever had it. Throws INVALID_ARGUMENT.
  */
-export function sessionIdOf(text: string, clusterUid: string): SessionId | undefined {
+export function sessionIdOf(text: string, clusterUid: string | undefined): SessionId | undefined {
   const checks = new Checks();
   if (text === '') checks.add('session_id', 'is required: send the id that OpenSession returned');
   if (text.length > SESSION_ID_CHARACTERS_MAX)
@@ -71,7 +72,7 @@ export function sessionIdOf(text: string, clusterUid: string): SessionId | undef
   checks.throwIfAny();
   const [, digits = '', mark = ''] = /^([1-9][0-9]{0,15})(?:\.([0-9a-f]{8}))?$/.exec(text) ?? [];
   const id = Number(digits);
-  if (clusterUid !== '' && !clusterUid.startsWith(mark)) return undefined;
+  if (clusterUid !== undefined && !clusterUid.startsWith(mark)) return undefined;
   return id > 0 && Number.isSafeInteger(id) ? id : undefined;
 }
 
@@ -121,7 +122,7 @@ export function toKeepAliveResponse(sequence: number, lease: SessionLease): Keep
     sequence,
     leaseRemaining: toDuration(lease.leaseMs),
     drainedRevision: lease.drainedRevision,
-    awaitedRevision: lease.awaitedRevision,
+    awaitedRevision: lease.awaitedRevision ?? 0,
     revision: lease.revision,
   };
 }
@@ -129,7 +130,7 @@ export function toKeepAliveResponse(sequence: number, lease: SessionLease): Keep
 /** `leaseMs` undefined: the session was closed with all uploads settled, so nothing of its lease remains. */
 export function toSession(
   record: SessionRecord,
-  clusterUid: string,
+  clusterUid: string | undefined,
   leaseMs: number | undefined,
   live?: Pick<SessionView, 'drainedRevision' | 'waitingPurges' | 'takenUpStreams'>,
 ): Session {
@@ -153,8 +154,8 @@ export function toSession(
 export type SessionKey = Pick<SessionRecord, 'nodeId' | 'id'>;
 
 export interface ListSessionsCall {
-  /** Empty: all nodes. */
-  readonly nodeId: string;
+  /** Undefined: all nodes. */
+  readonly nodeId: string | undefined;
   readonly waitingOnly: boolean;
   readonly pageSize: number;
   /** Continue after this session. */
@@ -175,7 +176,7 @@ export function fromListSessions(request: ListSessionsRequest__Output): ListSess
   const position = decodePageToken(request.pageToken, bound, checkKey, checks);
   checks.throwIfAny();
   return {
-    nodeId,
+    nodeId: unlessEmpty(nodeId),
     waitingOnly,
     pageSize,
     after: position?.after === undefined ? undefined : decodeKey(position.after),

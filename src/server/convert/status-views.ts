@@ -84,14 +84,14 @@ function toClock(clock: LinkView['clock']): Pick<MemberLink, 'clockOffset' | 'cl
 
 function toAlarm({ kind, memberId, message, raisedMs }: AlarmView): Alarm {
   const raiseTime = raisedMs === undefined ? null : toTimestamp(raisedMs);
-  return { kind: `ALARM_KIND_${kind}`, memberId, message, raiseTime };
+  return { kind: `ALARM_KIND_${kind}`, memberId: memberId ?? 0, message, raiseTime };
 }
 
 /** Paused purges and differing members are not problems of the store. */
 function toObjectStore({ objectStore, purge }: LeaderView): ObjectStoreStatus {
   const { stopKind, notReadyReason, store } = purge;
   const isTrouble = stopKind === 'storage' || stopKind === 'foreignMarker' || stopKind === 'starting';
-  const problem = isTrouble ? notReadyReason.replace(/^storage: /, '') : '';
+  const problem = isTrouble && notReadyReason !== undefined ? notReadyReason.replace(/^storage: /, '') : '';
   const status: ObjectStoreStatus = {
     description: objectStore,
     ready: problem === '',
@@ -120,9 +120,9 @@ function toMemberProgress(peer: PeerView): MemberProgress {
     lastContact: peer.lastContactMs === undefined ? null : toDuration(peer.lastContactMs),
     reachable: peer.reachable,
     state: WIRE_PROGRESS[peer.progress],
-    promotable: peer.role === 'learner' && peer.promotionObstacle === '',
-    promotionObstacle: peer.promotionObstacle,
-    digestEqualIndex: peer.digestEqualIndex,
+    promotable: peer.role === 'learner' && peer.promotionObstacle === undefined,
+    promotionObstacle: peer.promotionObstacle ?? '',
+    digestEqualIndex: peer.digestEqualIndex ?? 0,
     snapshotBytesSent: peer.snapshot?.sentBytes ?? 0,
     snapshotBytesApproximate: peer.snapshot?.approximateBytes ?? 0,
     ...toClock(peer.clock),
@@ -169,7 +169,7 @@ function roleOf({ removed, joining, core }: NodeView) {
   return joining ? ('NODE_ROLE_JOINING' as const) : WIRE_ROLE[core.role];
 }
 
-/** 0 and NaN mean that there is no measurement. */
-function optionalDuration(ms: number): ReturnType<typeof toDuration> | null {
-  return ms > 0 ? toDuration(ms) : null;
+/** A duration of 0 was too short to measure. */
+function optionalDuration(ms: number | undefined): ReturnType<typeof toDuration> | null {
+  return ms !== undefined && ms > 0 ? toDuration(ms) : null;
 }

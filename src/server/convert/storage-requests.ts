@@ -6,6 +6,7 @@ import type { RetryPurgeRequest__Output } from '../../generated/sexton/v1/RetryP
 import { decodePurgeQueueKey, decodeStreamListKey } from '../../catalog/keys.js';
 import { nameViolations } from '../../catalog/names.js';
 import type { RetryPurge, SetPurgePaused } from '../../catalog/types.js';
+import { unlessZero } from '../../shared/absent.js';
 import { Checks } from './checks.js';
 import { pageSizeOf, tenantFilterOf } from './common-fields.js';
 import { decodePageToken, encodePageToken, type KeyCheck, type PagePosition } from './page-token.js';
@@ -54,7 +55,13 @@ export function fromListPurges(request: ListPurgesRequest__Output): ListPurgesCa
 
 export function fromRetryPurge(request: RetryPurgeRequest__Output): WriteRequest<RetryPurge> {
   const { tenant, name, incarnation, requestId, discardNewWrites } = request;
-  const command: RetryPurge = { kind: 'retryPurge', tenant, name, incarnation, discardNewWrites };
+  const command: RetryPurge = {
+    kind: 'retryPurge',
+    tenant,
+    name,
+    incarnation: unlessZero(incarnation),
+    discardNewWrites,
+  };
   return finish(command, requestId, false, new Checks());
 }
 
@@ -65,9 +72,10 @@ export function fromSetPurgePaused(
 ): WriteRequest<SetPurgePaused> {
   const checks = new Checks();
   const { target, requestId } = request;
-  // In the command, an empty name means the whole cluster. An empty name in a target must never become that.
+  // In the encoded command, an empty name means the whole cluster. An empty name in a target must never become that.
   if (target) checks.addAll(nameViolations(target.name, 'unicode', 'target.name'));
   checks.throwIfAny();
-  const { tenant, name, incarnation } = target ?? { tenant: '', name: '', incarnation: 0 };
+  const { tenant = '', name } = target ?? {};
+  const incarnation = unlessZero(target?.incarnation);
   return finish({ kind: 'setPurgePaused', tenant, name, incarnation, paused }, requestId, false, checks);
 }

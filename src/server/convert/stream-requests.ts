@@ -19,6 +19,7 @@ import type { Command, CreateStream, MarkDeleted, Revision, Undelete } from '../
 import { validateCommand } from '../../catalog/validate-command.js';
 import type { Consistency } from '../../node/api/calls.js';
 import type { ListStreamsQuery, StreamSelector, WatchOptions } from '../../node/api/streams-api.js';
+import { unlessEmpty, unlessZero } from '../../shared/absent.js';
 import { prefixOfParseableStream } from '../../shared/parseable-prefix.js';
 import { Checks } from './checks.js';
 import {
@@ -43,7 +44,7 @@ const PROGRESS_INTERVAL: DurationBounds = { minMs: 100, maxMs: 600_000, text: '1
 /** A write that is either proposed or only validated (AIP-163). */
 export interface WriteRequest<C extends Command = Command> {
   readonly command: C;
-  readonly requestId: string;
+  readonly requestId: string | undefined;
   readonly validateOnly: boolean;
 }
 
@@ -77,7 +78,7 @@ export function fromCreateStream(
     prefix:
       isDefault && prefixes === 'parseable' && name !== ''
         ? prefixOfParseableStream(tenant, name)
-        : request.prefix,
+        : unlessEmpty(request.prefix),
     labels: Object.entries(request.labels),
   };
   return finish(command, requestId, validateOnly, checks);
@@ -93,7 +94,7 @@ export function fromDeleteStream(
     kind: 'markDeleted',
     tenant,
     name,
-    incarnation,
+    incarnation: unlessZero(incarnation),
     gracePeriodMs:
       durationMs(request.gracePeriod, 'grace_period', GRACE_PERIOD, checks) ?? defaultGracePeriodMs,
     ifRevision: fromEtag(request.etag, checks),
@@ -109,7 +110,7 @@ export function fromUndeleteStream(request: UndeleteStreamRequest__Output): Writ
     kind: 'undelete',
     tenant,
     name,
-    incarnation,
+    incarnation: unlessZero(incarnation),
     ifRevision: fromEtag(request.etag, checks),
   };
   return finish(command, requestId, validateOnly, checks);
@@ -125,7 +126,7 @@ export function finish<C extends Command>(
   if (requestId !== '') checks.addAll(requestIdViolations(requestId));
   if (!checks.isEmpty) checks.addAll(validateCommand(command));
   checks.throwIfAny();
-  return { command, requestId, validateOnly };
+  return { command, requestId: unlessEmpty(requestId), validateOnly };
 }
 
 export interface GetStreamQuery {
@@ -141,7 +142,7 @@ export function fromGetStream(request: GetStreamRequest__Output): GetStreamQuery
   const incarnation = safeInteger(request.incarnation, 'incarnation', checks);
   const consistency = consistencyOf(request.consistency, checks);
   checks.throwIfAny();
-  return { selector: { tenant, name, incarnation }, consistency };
+  return { selector: { tenant, name, incarnation: unlessZero(incarnation) }, consistency };
 }
 
 export interface ListStreamsCall {
@@ -176,8 +177,12 @@ export function fromWatchStreams(request: WatchStreamsRequest__Output): Omit<Wat
   const namePrefix = namePrefixOf(request.namePrefix, checks);
   const { startRevision } = request;
   if (startRevision !== undefined) safeInteger(startRevision, 'start_revision', checks);
-  const progressIntervalMs =
-    durationMs(request.progressInterval, 'progress_interval', PROGRESS_INTERVAL, checks) ?? 0;
+  const progressIntervalMs = durationMs(
+    request.progressInterval,
+    'progress_interval',
+    PROGRESS_INTERVAL,
+    checks,
+  );
   checks.throwIfAny();
   const { includePurgeProgress } = request;
   return { startRevision, tenant, namePrefix, progressIntervalMs, includePurgeProgress };

@@ -41,8 +41,8 @@ export function toStream(record: StreamRecord, live?: LivePurgeView): Stream__Ou
     reusableAfter: toTimestamp(record.reusableAfterMs),
     purge: toPurgeStatus(record, live),
     etag: toEtag(record.revision),
-    tombstoneRevision: record.tombstoneRevision,
-    drainRevision: record.drainRevision,
+    tombstoneRevision: record.tombstoneRevision ?? 0,
+    drainRevision: record.drainRevision ?? 0,
     createdBy: record.createdBy ?? '',
     deletedBy: record.deletedBy ?? '',
   };
@@ -51,7 +51,7 @@ export function toStream(record: StreamRecord, live?: LivePurgeView): Stream__Ou
 /** The approximate size of a stream on the wire, estimated high, to keep messages below their limit. */
 export function estimateStreamBytes(record: StreamRecord): number {
   let characters =
-    record.tenant.length + record.name.length + record.prefix.length + record.purge.lastError.length;
+    record.tenant.length + record.name.length + record.prefix.length + (record.purge.lastError?.length ?? 0);
   for (const [key, value] of record.labels) characters += key.length + value.length + 4;
   characters += (record.createdBy?.length ?? 0) + (record.deletedBy?.length ?? 0);
   return 200 + 3 * characters;

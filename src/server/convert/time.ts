@@ -8,9 +8,9 @@ import type { Duration, Duration__Output } from '../../generated/google/protobuf
 import type { Timestamp__Output } from '../../generated/google/protobuf/Timestamp.js';
 import type { Checks } from './checks.js';
 
-/** In the catalog's records, 0 means "not yet". On the wire, the field is then absent. */
-export function toTimestamp(ms: number): Timestamp__Output | null {
-  if (ms === 0) return null;
+/** The field is absent if the time is unknown. Some stores report such a time as 0. */
+export function toTimestamp(ms: number | undefined): Timestamp__Output | null {
+  if (ms === undefined || ms === 0) return null;
   const seconds = Math.floor(ms / 1000);
   return { seconds, nanos: (ms - seconds * 1000) * 1_000_000 };
 }

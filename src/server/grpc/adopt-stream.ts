@@ -15,8 +15,8 @@ import { write } from './stream-service.js';
 const NOTHING: Totals = {
   objects: 0,
   bytes: 0,
-  oldestWriteMs: 0,
-  newestWriteMs: 0,
+  oldestWriteMs: undefined,
+  newestWriteMs: undefined,
   newestMadeMs: 0,
   sampleKeys: [],
   writerNodeIds: [],

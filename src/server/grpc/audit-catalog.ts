@@ -32,7 +32,8 @@ export function nodeCatalog(streams: StreamsApi, clock: Clock): AuditCatalog {
     current: (tenant, name, signal) =>
       read(signal, async (context) => {
         try {
-          return (await streams.getStream({ tenant, name, incarnation: 0 }, 'linearizable', context)).stream;
+          return (await streams.getStream({ tenant, name, incarnation: undefined }, 'linearizable', context))
+            .stream;
         } catch (error) {
           if (error instanceof SextonError && error.reason === 'STREAM_NOT_FOUND') return undefined;
           throw error;

@@ -65,7 +65,7 @@ export class AuditRunner {
     await this.limited('audits', async () => {
       for await (const item of audit(this.#deps, call, signal)) {
         // Metrics describe the whole bucket, so an audit of a part of it does not count.
-        if (item.kind === 'summary' && call.prefix === '' && call.resumeToken === '')
+        if (item.kind === 'summary' && call.prefix === '' && call.resumeToken === undefined)
           this.#metrics.auditFinished({ ...item, endMs: this.#clock.wallMs() });
         await writer.write(toAuditMessage(marked(item, clusterUid)), signal);
       }
@@ -90,6 +90,8 @@ export class AuditRunner {
 /**
  * Binds resume tokens to the cluster: the rest of the audit must compare the bucket with the same catalog.
  */
-function marked(item: AuditItem, clusterUid: string): AuditItem {
-  return 'resumeToken' in item ? { ...item, resumeToken: markToken(item.resumeToken, clusterUid) } : item;
+function marked(item: AuditItem, clusterUid: string | undefined): AuditItem {
+  return 'resumeToken' in item && item.resumeToken !== undefined
+    ? { ...item, resumeToken: markToken(item.resumeToken, clusterUid) }
+    : item;
 }

@@ -10,17 +10,18 @@ import { SextonError } from '../../shared/errors.js';
 const NO_HEADER = new Metadata();
 
 export class ClusterBinding {
-  readonly #clusterUid: () => string;
-  #header = { clusterUid: '', metadata: NO_HEADER };
+  readonly #clusterUid: () => string | undefined;
+  #header: { readonly clusterUid: string; readonly metadata: Metadata } | undefined;
 
-  constructor(clusterUid: () => string) {
+  constructor(clusterUid: () => string | undefined) {
     this.#clusterUid = clusterUid;
   }
 
   /** The header of an answer. */
   get header(): Metadata {
     const clusterUid = this.#clusterUid();
-    if (clusterUid !== this.#header.clusterUid) {
+    if (clusterUid === undefined) return NO_HEADER;
+    if (clusterUid !== this.#header?.clusterUid) {
       const metadata = new Metadata();
       metadata.set(CLUSTER_UID_HEADER, clusterUid);
       this.#header = { clusterUid, metadata };
@@ -34,7 +35,7 @@ export class ClusterBinding {
     if (expected === undefined) return;
     const actual = this.#clusterUid();
     if (actual === expected) return;
-    if (actual === '')
+    if (actual === undefined)
       throw new SextonError('NO_LEADER', 'this node does not know the uid of its cluster yet');
     throw clusterReplaced(String(expected), actual);
   }

@@ -13,6 +13,7 @@
  */
 import { DEPLOYMENT_KEY, deploymentIdOf } from '../../audit/bucket-facts.js';
 import type { ObjectStore } from '../../objectstore/object-store.js';
+import { unlessEmpty } from '../../shared/absent.js';
 import type { CreatePrefixes } from '../convert/stream-requests.js';
 import { type Clock, delay } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
@@ -31,13 +32,14 @@ export class DefaultPrefixes {
   readonly #store: ObjectStore;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  /** Undefined: no check has succeeded yet. '': no Parseable deployment uses the bucket. */
+  #hasChecked = false;
+  /** Undefined: no check has succeeded yet, or no Parseable deployment uses the bucket. */
   #deploymentId: string | undefined;
   #nextLookMs = -Infinity;
   #looking: Promise<void> | undefined;
   /** The same check, but it resolves after `PATIENCE_MS` at the latest. */
   #awaited: Promise<void> | undefined;
-  #problem = '';
+  #problem: string | undefined;
 
   constructor(store: ObjectStore, clock: Clock, logger: Logger) {
     this.#store = store;
@@ -61,24 +63,24 @@ export class DefaultPrefixes {
     return this.#isParseable ? 'parseable' : 'per-life';
   }
 
-  /** For people who named no prefix: the reason for the default. Empty if it is the usual one. */
-  get note(): string {
-    if (this.#deploymentId === undefined)
+  /** For people who named no prefix: the reason for the default. Undefined if it is the usual one. */
+  get note(): string | undefined {
+    if (!this.#hasChecked)
       return `could not check whether a Parseable deployment uses the bucket (${this.#problem}); if one does, name the prefix that it uses`;
     return this.#isParseable
       ? `the Parseable deployment ${this.#deploymentId} uses this bucket: the prefix is where it keeps a stream of this name`
-      : '';
+      : undefined;
   }
 
   get #isParseable(): boolean {
-    return this.#deploymentId !== undefined && this.#deploymentId !== '';
+    return this.#deploymentId !== undefined;
   }
 
   async #withPatience(look: Promise<void>): Promise<void> {
     const over = new AbortController();
     const patience = delay(this.#clock, PATIENCE_MS, over.signal).then(
       () => {
-        if (this.#deploymentId === undefined && this.#problem === '') this.#problem = 'no answer yet';
+        if (!this.#hasChecked && this.#problem === undefined) this.#problem = 'no answer yet';
       },
       () => undefined,
     );
@@ -97,10 +99,11 @@ export class DefaultPrefixes {
         },
         (signal) => this.#store.getObject(DEPLOYMENT_KEY, { signal }),
       );
-      this.#deploymentId = bytes === undefined ? '' : (deploymentIdOf(bytes) ?? '');
-      this.#problem = '';
+      this.#deploymentId = bytes === undefined ? undefined : unlessEmpty(deploymentIdOf(bytes));
+      this.#hasChecked = true;
+      this.#problem = undefined;
       this.#nextLookMs = this.#clock.monotonicMs() + LOOK_AGAIN_MS;
-      if (this.#deploymentId !== (before ?? '')) {
+      if (this.#deploymentId !== before) {
         this.#logger.info(
           { parseableDeploymentId: this.#deploymentId },
           this.#isParseable

@@ -124,7 +124,7 @@ async function closeSession(
     span,
   });
   if (session === undefined) return { session: null };
-  const leaseMs = settled ? undefined : Math.max(0, session.settledAfterMs - clock.wallMs());
+  const leaseMs = settled ? undefined : Math.max(0, (session.settledAfterMs ?? 0) - clock.wallMs());
   return { session: toSession(session, cluster.clusterUid(), leaseMs) };
 }
 
@@ -144,7 +144,7 @@ export async function listSessions(
     .filter(
       ({ record, waitingPurges }) =>
         (after === undefined || compareSessions(record, after) > 0) &&
-        (nodeId === '' || record.nodeId === nodeId) &&
+        (nodeId === undefined || record.nodeId === nodeId) &&
         (!waitingOnly || waitingPurges > 0),
     );
   const page = found.slice(0, pageSize);

@@ -27,11 +27,11 @@ export class PrefixContents {
   }
 
   /**
-   * For people. Empty if nothing exists below the prefix, or if the prefix is not valid: the catalog reports
+   * For people. Undefined if nothing exists below the prefix, or if the prefix is not valid: the catalog reports
    * that better. Rejects only when `signal` aborts, with its reason.
    */
-  async note(prefix: string, signal: AbortSignal): Promise<string> {
-    if (prefix === '' || prefixViolations(prefix).length > 0) return '';
+  async note(prefix: string | undefined, signal: AbortSignal): Promise<string | undefined> {
+    if (prefix === undefined || prefixViolations(prefix).length > 0) return undefined;
     try {
       const first = await withTimeLimit(
         {
@@ -42,7 +42,7 @@ export class PrefixContents {
         },
         (limited) => this.#first(prefix, limited),
       );
-      return first === undefined ? '' : foundNote(prefix, first);
+      return first === undefined ? undefined : foundNote(prefix, first);
     } catch (error) {
       signal.throwIfAborted();
       const cause = errorText(error);
@@ -68,7 +68,7 @@ export class PrefixContents {
 function foundNote(prefix: string, { key, lastModifiedMs }: ObjectInfo): string {
   // A store may return any time. An invalid one is left out instead of causing an error.
   const isTime = lastModifiedMs >= 0 && lastModifiedMs <= TIME_MS_MAX;
-  const written = isTime ? `, written ${timeText(lastModifiedMs)}` : '';
+  const written = isTime ? `, written ${timeText(lastModifiedMs)}` : undefined;
   return (
     `objects already exist below ${JSON.stringify(prefix)}, the first is ${JSON.stringify(key)}${written}: ` +
     'they belong to this stream now, and no sweep removes them. ' +

@@ -20,6 +20,7 @@ import type { ProposeOptions } from '../../node/api/calls.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { StreamsApi } from '../../node/api/streams-api.js';
 import type { CommandsApi } from '../../node/api/calls.js';
+import { joinNotes } from '../../shared/join-notes.js';
 import { toStream } from '../convert/stream.js';
 import {
   fromCreateStream,
@@ -136,7 +137,7 @@ async function createStream(
   // Check before the stream exists: afterwards its own writers may already have written.
   if (request.checkPrefix) notes.push(await prefixContents?.note(create.command.prefix, call.signal));
   const stream = streamOf(await write(streams, create, call));
-  return { stream, note: notes.filter((note) => note !== undefined && note !== '').join('; ') };
+  return { stream, note: joinNotes(notes) ?? '' };
 }
 
 /** Proposes the write. With `validate_only` it only returns what would happen (AIP-163). */

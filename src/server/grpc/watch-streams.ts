@@ -32,7 +32,7 @@ export async function serveWatch(
   const options = fromWatchStreams(request);
   // Without a uid, the header of this watch cannot name the cluster. If the watch is resumed later, the
   // caller could not detect that the cluster was replaced.
-  const isUnbound = cluster.clusterUid() === '';
+  const isUnbound = cluster.clusterUid() === undefined;
   const items = streams.watchStreams({ ...options, signal })[Symbol.asyncIterator]();
   const batch = new EventBatch();
   let next = items.next();
@@ -52,7 +52,7 @@ export async function serveWatch(
         batch.add(item);
         if (batch.isFull(limits)) await writer.write(batch.take(), signal);
       } else {
-        if (isUnbound && item.kind === 'progress' && cluster.clusterUid() !== '')
+        if (isUnbound && item.kind === 'progress' && cluster.clusterUid() !== undefined)
           throw new SextonError('NO_LEADER', 'the cluster now has a uid: open the watch again to receive it');
         if (!batch.isEmpty) await writer.write(batch.take(), signal);
         await writer.write(toMessage(cluster, item), signal);

@@ -19,6 +19,6 @@ export class AlarmGauges {
     // Every kind always has a time series, so that a query can distinguish "no alarm" from "no answer".
     for (const kind of ALARM_KINDS) this.#alarms.set({ kind: kind.toLowerCase(), member: '0' }, 0);
     for (const { kind, memberId } of alarms)
-      this.#alarms.inc({ kind: kind.toLowerCase(), member: String(memberId) });
+      this.#alarms.inc({ kind: kind.toLowerCase(), member: String(memberId ?? 0) });
   }
 }

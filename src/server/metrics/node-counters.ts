@@ -73,6 +73,6 @@ export function nodeCounters(registry: Registry): NodeMetrics {
     messageDropped: (peer) => dropped.inc({ peer: String(peer) }),
     digestCompared: (peer, equal) =>
       digests.inc({ peer: String(peer), result: equal ? 'equal' : 'different' }),
-    peerRefused: (peer, cause) => refused.inc({ peer: String(peer), cause }),
+    peerRefused: (peer, cause) => refused.inc({ peer: String(peer ?? 0), cause }),
   };
 }

@@ -14,9 +14,9 @@ export class Latest<Value> {
   readonly #ask: () => Promise<Value>;
   #asking: Promise<void> | undefined;
   #value: Value | undefined;
-  #asOfTimeMs = 0;
-  #problem = '';
-  #problemTimeMs = 0;
+  #asOfTimeMs: number | undefined;
+  #problem: string | undefined;
+  #problemTimeMs: number | undefined;
 
   constructor(deps: LatestDeps, ask: () => Promise<Value>) {
     this.#deps = deps;
@@ -27,18 +27,18 @@ export class Latest<Value> {
     return this.#value;
   }
 
-  /** 0 = there has been no answer. */
-  get asOfTimeMs(): number {
+  /** Undefined: there has been no answer. */
+  get asOfTimeMs(): number | undefined {
     return this.#asOfTimeMs;
   }
 
-  /** Why the last question has no answer; '' = it has one. */
-  get problem(): string {
+  /** Why the last question has no answer; undefined: it has one. */
+  get problem(): string | undefined {
     return this.#problem;
   }
 
-  /** When the first question without an answer ended. 0 = the last one has an answer. */
-  get problemTimeMs(): number {
+  /** When the first question without an answer ended. Undefined: the last one has an answer. */
+  get problemTimeMs(): number | undefined {
     return this.#problemTimeMs;
   }
 
@@ -53,15 +53,15 @@ export class Latest<Value> {
     try {
       this.#value = await this.#ask();
       this.#asOfTimeMs = clock.wallMs();
-      this.#problem = '';
-      this.#problemTimeMs = 0;
+      this.#problem = undefined;
+      this.#problemTimeMs = undefined;
     } catch (error) {
       this.#problem = error instanceof SextonError ? error.rawMessage : errorText(error);
       // Once for each series of failures: the next one is due in a second.
-      if (!(error instanceof SextonError) && this.#problemTimeMs === 0) {
+      if (!(error instanceof SextonError) && this.#problemTimeMs === undefined) {
         logger.error({ err: error }, 'unexpected error while the status page asks for data');
       }
-      this.#problemTimeMs ||= clock.wallMs();
+      this.#problemTimeMs ??= clock.wallMs();
     }
   }
 }

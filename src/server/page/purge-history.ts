@@ -46,8 +46,8 @@ function byHour(purged: readonly StreamRecord[], nowMs: number): HistoryHour[] {
     objectsPurged: 0,
     lateObjects: 0,
   }));
-  const hourOf = (timeMs: number): (typeof hours)[number] | undefined =>
-    hours[Math.floor((timeMs - firstMs) / HOUR_MS)];
+  const hourOf = (timeMs: number | undefined): (typeof hours)[number] | undefined =>
+    timeMs === undefined ? undefined : hours[Math.floor((timeMs - firstMs) / HOUR_MS)];
   for (const { purgeTimeMs, purge, sweep } of purged) {
     const end = hourOf(purgeTimeMs);
     if (end !== undefined) {

@@ -25,7 +25,7 @@ export class StatusRound {
   readonly #leader: Latest<LeaderAnswer>;
   readonly #history: Latest<PurgeHistory>;
   /** The numbers of purged streams and of swept objects that the history contains. */
-  #endedBefore = '';
+  #endedBefore: string | undefined;
   /** By address, without this node. */
   readonly #others = new Map<string, Latest<NodeStatus>>();
 
@@ -55,8 +55,8 @@ export class StatusRound {
       timeMs: this.#clock.wallMs(),
       clusterId: cluster.clusterId,
       node: { memberId: cluster.memberId, version: own?.version ?? '' },
-      leaderProblem: problem,
-      leaderProblemTimeMs: problemTimeMs,
+      leaderProblem: problem ?? '',
+      leaderProblemTimeMs: problemTimeMs ?? 0,
       leader: leader === undefined ? null : toLeaderPart(leader, asOfTimeMs),
       ...toAlarms(leader, statuses),
       members: this.#members(own),
@@ -71,7 +71,8 @@ export class StatusRound {
 
   /** The history costs more than the rest: it is read again after a purge or a sweep, and otherwise seldom. */
   #isHistoryDue(): boolean {
-    const ageMs = this.#clock.wallMs() - this.#history.asOfTimeMs;
+    const { asOfTimeMs } = this.#history;
+    const ageMs = asOfTimeMs === undefined ? Infinity : this.#clock.wallMs() - asOfTimeMs;
     const { status, purges } = this.#leader.value ?? {};
     const purged = status?.streamCounts.find(({ state }) => state === 'STREAM_STATE_PURGED')?.count;
     const ended = `${purged ?? 0} ${purges?.summary?.lateObjectsTotal ?? 0}`;
@@ -98,7 +99,7 @@ export class StatusRound {
 
   #members(own: NodeStatus | undefined): MemberRow[] {
     const { memberId: ownId } = this.#node.cluster;
-    const progress = this.#leader.problem === '' ? this.#leader.value?.status.members : undefined;
+    const progress = this.#leader.problem === undefined ? this.#leader.value?.status.members : undefined;
     return (own?.members ?? []).map(({ memberId, address, role }) =>
       toMemberRow({
         id: memberId,

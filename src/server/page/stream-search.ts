@@ -63,5 +63,15 @@ function keyOf(text: string): Uint8Array | undefined {
 function toRow(record: StreamRecord): StreamRow {
   const { tenant, name, incarnation, state, prefix } = record;
   const { createTimeMs, deleteTimeMs, purgeAfterMs, purgeTimeMs } = record;
-  return { tenant, name, incarnation, state, prefix, createTimeMs, deleteTimeMs, purgeAfterMs, purgeTimeMs };
+  return {
+    tenant,
+    name,
+    incarnation,
+    state,
+    prefix,
+    createTimeMs,
+    deleteTimeMs: deleteTimeMs ?? 0,
+    purgeAfterMs: purgeAfterMs ?? 0,
+    purgeTimeMs: purgeTimeMs ?? 0,
+  };
 }

@@ -28,7 +28,10 @@ const ERROR_CHARACTERS_MAX = 400;
 
 type NodeStatus = GetNodeStatusResponse__Output;
 
-export function toLeaderPart({ status, purges, sessions }: LeaderAnswer, asOfTimeMs: number): LeaderPart {
+export function toLeaderPart(
+  { status, purges, sessions }: LeaderAnswer,
+  asOfTimeMs: number | undefined,
+): LeaderPart {
   const { summary } = purges;
   const streams = { ACTIVE: 0, DELETED: 0, PURGING: 0, PURGED: 0 };
   for (const { state, count } of status.streamCounts)
@@ -38,7 +41,7 @@ export function toLeaderPart({ status, purges, sessions }: LeaderAnswer, asOfTim
     address: status.leader?.address ?? '',
     term: status.term,
     sinceTimeMs: fromTimestamp(status.leaderSince) ?? 0,
-    asOfTimeMs,
+    asOfTimeMs: asOfTimeMs ?? 0,
     commitIndex: status.commitIndex,
     revision: status.revision,
     membershipChangePending: status.membershipChangePending,

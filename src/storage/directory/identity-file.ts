@@ -26,10 +26,8 @@ export interface IdentityRecord extends Identity {
   readonly initialized: boolean;
   readonly knownDirectories: ReadonlyMap<MemberId, string>;
   readonly restoredFrom: string | undefined;
-  /** Why this directory must never be used again, as text. '' = it may be used. */
-  readonly condemned: string;
-  /** Not valid while `condemned` is ''. */
-  readonly condemnedAs: CondemnedAs;
+  /** Why this directory must never be used again. Undefined: it may be used. */
+  readonly condemned: { readonly what: string; readonly as: CondemnedAs } | undefined;
   /** Never lower than the level in the catalog. Undefined: the members have not agreed on one yet. */
   readonly featureLevel: FeatureLevel | undefined;
 }
@@ -65,7 +63,9 @@ export async function writeIdentity(files: DurableFiles, record: IdentityRecord)
     initialized: record.initialized,
     known_directories: [...record.knownDirectories].sort(([a], [b]) => a - b),
     ...(record.restoredFrom === undefined ? {} : { restored_from: record.restoredFrom }),
-    ...(record.condemned === '' ? {} : { condemned: record.condemned, condemned_as: record.condemnedAs }),
+    ...(record.condemned === undefined
+      ? {}
+      : { condemned: record.condemned.what, condemned_as: record.condemned.as }),
     ...(featureLevel === undefined
       ? {}
       : { feature_level: featureLevel.level, program_version: featureLevel.programVersion }),
@@ -109,8 +109,10 @@ export async function readIdentity(
     initialized: stored.initialized,
     knownDirectories: new Map(stored.known_directories),
     restoredFrom: stored.restored_from,
-    condemned: stored.condemned ?? '',
-    condemnedAs: stored.condemned_as ?? 'CATALOG_DIVERGED',
+    condemned:
+      stored.condemned === undefined
+        ? undefined
+        : { what: stored.condemned, as: stored.condemned_as ?? 'CATALOG_DIVERGED' },
     featureLevel,
   };
 }
@@ -120,8 +122,8 @@ function checksum(json: string): string {
 }
 
 /** A node on a condemned directory never serves, votes or purges again, however often it is started. */
-export function checkNotCondemned({ condemned, condemnedAs }: IdentityRecord, owner: DirectoryOwner): void {
-  if (condemned !== '') throw CONDEMNED_ERRORS[condemnedAs](condemned, owner);
+export function checkNotCondemned({ condemned }: IdentityRecord, owner: DirectoryOwner): void {
+  if (condemned !== undefined) throw CONDEMNED_ERRORS[condemned.as](condemned.what, owner);
 }
 
 export function condemnedError(what: string, owner: DirectoryOwner): FatalError {

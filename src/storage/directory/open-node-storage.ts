@@ -128,8 +128,10 @@ function newIdentity(options: NodeStorageOptions): IdentityRecord {
     initialized: false,
     knownDirectories: new Map([[options.memberId, directoryId]]),
     restoredFrom: options.restoredFrom,
-    condemned: options.restoredFrom === undefined ? '' : 'the restore of a backup did not finish',
-    condemnedAs: options.restoredFrom === undefined ? 'CATALOG_DIVERGED' : 'RESTORE_INCOMPLETE',
+    condemned:
+      options.restoredFrom === undefined
+        ? undefined
+        : { what: 'the restore of a backup did not finish', as: 'RESTORE_INCOMPLETE' },
     featureLevel: undefined,
   };
 }

@@ -12,6 +12,7 @@ import type {
 import type { HandshakeResponse__Output } from '../../generated/sexton/raft/v1/HandshakeResponse.js';
 import type { RememberedPromise__Output } from '../../generated/sexton/raft/v1/RememberedPromise.js';
 import { type FeatureLevel, whyTooOld } from '../../catalog/feature-level.js';
+import { unlessZero } from '../../shared/absent.js';
 import { asMemberId, type MemberId } from '../../shared/ids.js';
 import type { HandshakeInfo, HandshakeRefusal } from '../transport.js';
 import type { Decoded } from './decoded.js';
@@ -39,7 +40,7 @@ export function toHandshake(info: HandshakeInfo): HandshakeRequest {
     protocolVersion: PEER_PROTOCOL_VERSION,
     clusterId: info.clusterId,
     from: info.from,
-    to: info.to,
+    to: info.to ?? 0,
     directoryId: info.directoryId,
     state: info.initialized ? 'DIRECTORY_STATE_INITIALIZED' : 'DIRECTORY_STATE_JOINING',
     knownDirectories: Object.fromEntries(info.knownDirectories),
@@ -73,7 +74,7 @@ export function fromHandshake(
   const info: HandshakeInfo = {
     clusterId,
     from,
-    to,
+    to: unlessZero(to),
     directoryId,
     initialized: state === 'DIRECTORY_STATE_INITIALIZED',
     knownDirectories,
@@ -113,7 +114,7 @@ function membersOf(map: Readonly<Record<number, string>>, value: RegExp): Map<Me
 export function checkHello(hello: PeerHello): string | undefined {
   if (hello.from === 0 || hello.to === 0) return 'the Hello has no `from` or no `to`';
   if (!DIRECTORY_ID.test(hello.directoryId)) return 'directory_id is not 32 lower-case hexadecimal digits';
-  if (hello.address !== '' && !ADDRESS.test(hello.address)) return 'address is not valid';
+  if (hello.address !== undefined && !ADDRESS.test(hello.address)) return 'address is not valid';
   return undefined;
 }
 

@@ -2,6 +2,7 @@
  * PeerReport on the wire (`raft-wire.ts` puts it into frames). Times are milliseconds here and whole
  * microseconds on the wire, which is far more precise than any machine's clock.
  */
+import { unlessZero } from '../../shared/absent.js';
 import type { HeardMember, PeerReport } from '../transport.js';
 import { type ProtoReader, type ReverseProtoWriter, WireError } from '../../rpc/protobuf-wire.js';
 import type { MemberId } from '../../shared/ids.js';
@@ -22,7 +23,7 @@ export function peerReportBytes(report: PeerReport): number {
 
 export function writePeerReport(writer: ReverseProtoWriter, report: PeerReport): void {
   if (report.logWriteMs !== undefined) writer.uint(8, Math.max(1, micros(report.logWriteMs)));
-  writer.uint(7, report.featureLevel);
+  writer.uint(7, report.featureLevel ?? 0);
   if (report.runningMs !== undefined) writer.uint(6, Math.max(1, micros(report.runningMs)));
   for (let at = report.heard.length - 1; at >= 0; at--) {
     const { member, agoMs, clock } = report.heard[at] as HeardMember;
@@ -36,7 +37,7 @@ export function writePeerReport(writer: ReverseProtoWriter, report: PeerReport):
     writer.endMessage(5, start);
   }
   writer.uint(4, micros(report.echoHeldMs));
-  writer.uint(3, report.echo);
+  writer.uint(3, report.echo ?? 0);
   writer.uint(2, Math.max(0, report.wallMs));
   writer.uint(1, report.sequence);
 }
@@ -82,6 +83,8 @@ export function readPeerReport(reader: ProtoReader): PeerReport {
   if (report.sequence === 0) throw new WireError('a peer report has no sequence');
   return {
     ...report,
+    echo: unlessZero(report.echo),
+    featureLevel: unlessZero(report.featureLevel),
     heard,
     ...(runningUs === 0 ? {} : { runningMs: runningUs / 1000 }),
     ...(logWriteUs === 0 ? {} : { logWriteMs: logWriteUs / 1000 }),

@@ -6,6 +6,7 @@
  * checkEnvelopes}. Items keep the order in which they were produced.
  */
 import type { LogIndex, MemberId } from '../../raft/types.js';
+import { unlessEmpty, unlessZero } from '../../shared/absent.js';
 import type {
   DigestNotice,
   ForwardedProposal,
@@ -33,10 +34,10 @@ export interface PeerHello {
   readonly directoryId: string;
   /** A safe integer, random at each start of the process. */
   readonly bootId: number;
-  /** Empty if the node does not know its address. */
-  readonly address: string;
-  /** The highest feature level that the sender's program knows. 0: its version does not report it. */
-  readonly featureLevelMax: number;
+  /** Undefined if the node does not know its address. */
+  readonly address: string | undefined;
+  /** The highest feature level that the sender's program knows. Undefined: its version does not report it. */
+  readonly featureLevelMax: number | undefined;
 }
 
 export type PeerFrame =
@@ -82,8 +83,8 @@ export function encodeFrame(frame: PeerFrame): Buffer {
 
 function encodeHello(hello: PeerHello): Buffer {
   const writer = new ReverseProtoWriter(256);
-  writer.uint(8, hello.featureLevelMax);
-  writer.string(7, hello.address);
+  writer.uint(8, hello.featureLevelMax ?? 0);
+  writer.string(7, hello.address ?? '');
   writer.uint(6, hello.bootId);
   writer.string(5, hello.directoryId);
   writer.uint(4, hello.to);
@@ -220,7 +221,11 @@ function readHello(reader: ProtoReader): PeerHello {
         reader.skip();
     }
   }
-  return hello;
+  return {
+    ...hello,
+    address: unlessEmpty(hello.address),
+    featureLevelMax: unlessZero(hello.featureLevelMax),
+  };
 }
 
 function readBatch(reader: ProtoReader): PeerItem[] {

@@ -58,7 +58,11 @@ class Catalog implements AuditCatalog {
   apply(command: Command): StreamRecord {
     const index = ++this.#index;
     const proposal = { member: 1, processEpoch: 1, sequence: index };
-    const { result, writes } = applyEntry(this, { proposal, requestId: '', stampMs: OLD_MS, command }, index);
+    const { result, writes } = applyEntry(
+      this,
+      { proposal, requestId: undefined, stampMs: OLD_MS, command },
+      index,
+    );
     for (const { key, value } of writes) {
       const text = Buffer.from(key).toString('latin1');
       if (value === undefined) this.#values.delete(text);
@@ -106,7 +110,14 @@ function ownersIn(catalog: Catalog): Owners {
   const remove = (name: string): StreamRecord =>
     catalog.apply({
       kind: 'markDeleted',
-      ...{ tenant: '', name, incarnation: 0, gracePeriodMs: 0, ifRevision: 0, allowMissing: false },
+      ...{
+        tenant: '',
+        name,
+        incarnation: undefined,
+        gracePeriodMs: 0,
+        ifRevision: undefined,
+        allowMissing: false,
+      },
     });
   const create = (names: readonly string[]): void => names.forEach((name) => own(name, `${name}/`));
   const counts = { objectsDeleted: 0, bytesDeleted: 0, uploadsAborted: 0 };
@@ -122,10 +133,10 @@ function ownersIn(catalog: Catalog): Owners {
         const { prefix, incarnation } = own(name);
         remove(name);
         const { drainRevision } = catalog.apply({ kind: 'beginDrain', incarnation });
-        catalog.apply({ kind: 'beginPurge', incarnation, drainRevision });
+        catalog.apply({ kind: 'beginPurge', incarnation, drainRevision: drainRevision! });
         catalog.apply({
           kind: 'markPurged',
-          ...{ incarnation, ...counts, reusableAfterMs: 0, nextSweepTimeMs: 0 },
+          ...{ incarnation, ...counts, reusableAfterMs: 0, nextSweepTimeMs: undefined },
         });
         if (nth >= names.length / 2) catalog.apply({ kind: 'forgetStream', incarnation });
         return prefix;
@@ -185,7 +196,7 @@ async function auditInProcess(): Promise<boolean> {
     let peak = before.rss;
     const timer = setInterval(() => (peak = Math.max(peak, rssMiB())), 20);
     const said: string[] = [];
-    const request = { prefix: '', minimumAgeMs: 3_600_000, includeUsage, resumeToken: '' };
+    const request = { prefix: '', minimumAgeMs: 3_600_000, includeUsage, resumeToken: undefined };
     const startMs = performance.now();
     for await (const item of audit(deps, request, new AbortController().signal)) {
       const line = item.kind === 'finding' ? saidOf(item.finding) : undefined;

@@ -21,7 +21,7 @@ export const beginAfterDeadline: Invariant = {
     proposedByPurger: ({ machine, command }) => {
       const allowed = ALLOWED[command.kind];
       if (allowed === undefined || !('incarnation' in command)) return;
-      const state = lifeStateOf(machine.appliedStream(command.incarnation));
+      const state = lifeStateOf(machine.appliedStream(command.incarnation!));
       if (state === 'ABSENT' || allowed.includes(state)) return;
       fail(`member ${machine.member} proposes ${command.kind} of ${command.incarnation}, which is ${state}`);
     },

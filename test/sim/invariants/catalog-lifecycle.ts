@@ -38,7 +38,7 @@ export const catalogLifecycle: Invariant = {
       }
       if (was === 'DELETED' && is === 'DRAINING') {
         const stampMs = command?.envelope.stampMs ?? 0;
-        if (stampMs < before.purgeAfterMs) {
+        if (stampMs < before.purgeAfterMs!) {
           fail(
             `entry ${entry.index} begins a drain at ${stampMs}, which was to wait until ${before.purgeAfterMs}`,
           );

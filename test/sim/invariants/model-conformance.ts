@@ -33,7 +33,7 @@ export const modelConformance: Invariant = {
       },
       proposedByPurger: (proposal) => {
         const { machine, command } = proposal;
-        const incarnation = 'incarnation' in command ? command.incarnation : 0;
+        const incarnation = 'incarnation' in command ? (command.incarnation ?? 0) : 0;
         const verdict = replay.proposed({
           command,
           seen: seenBy(machine, incarnation),

@@ -9,7 +9,7 @@ export const sweptBeforeForgotten: Invariant = {
       if (before === undefined || command?.envelope.command.kind !== 'forgetStream') return;
       if (!command.result.ok || !command.result.changed) return;
       const { incarnation, sweep } = before;
-      if (sweep.done > 0 && sweep.nextTimeMs === 0) return;
+      if (sweep.done > 0 && sweep.nextTimeMs === undefined) return;
       fail(
         `entry ${entry.index} forgets incarnation ${incarnation} after ${sweep.done} sweeps, the next due at ${sweep.nextTimeMs}`,
       );

@@ -36,7 +36,7 @@ export const trueTime: Invariant = {
       if (before === undefined || after === undefined) return;
       const { incarnation } = after;
       if (before.state === 'ACTIVE' && after.state === 'DELETED') {
-        tombstones.set(incarnation, { appendedMs, graceMs: after.purgeAfterMs - after.deleteTimeMs });
+        tombstones.set(incarnation, { appendedMs, graceMs: after.purgeAfterMs! - after.deleteTimeMs! });
       }
       const tombstone = tombstones.get(incarnation);
       if (before.state !== 'DELETED' || after.state !== 'PURGING' || tombstone === undefined) return;
@@ -51,7 +51,7 @@ export const trueTime: Invariant = {
     const checkReuse = ({ entry, appendedMs, before, after }: Committed): void => {
       if (after === undefined || !after.prefixReusable) return;
       const { incarnation, prefix } = after;
-      if (before?.state === 'PURGING' && after.state === 'PURGED' && after.reusableAfterMs < TIME_MS_MAX) {
+      if (before?.state === 'PURGING' && after.state === 'PURGED' && after.reusableAfterMs! < TIME_MS_MAX) {
         purged.set(prefix, { incarnation, appendedMs });
       }
       const last = purged.get(prefix);
@@ -65,9 +65,9 @@ export const trueTime: Invariant = {
     };
 
     const checkRequests = ({ entry, appendedMs, command }: Committed): void => {
-      const requestId = command?.envelope.requestId ?? '';
+      const requestId = command?.envelope.requestId;
       if (
-        requestId !== '' &&
+        requestId !== undefined &&
         !known.has(requestId) &&
         readRequest(world.committed, requestId) !== undefined
       ) {

@@ -89,7 +89,7 @@ export class Caretaker {
 
   /** The condition for the alarm about a sweep. */
   #isUnclear({ prefix, incarnation, deleteTimeMs, purge, purgeTimeMs, sweep }: StreamRecord): boolean {
-    if (sweep.nextTimeMs === 0 || sweep.nextTimeMs > this.#clock.wallMs()) return false;
+    if (sweep.nextTimeMs === undefined || sweep.nextTimeMs > this.#clock.wallMs()) return false;
     const isOwned = this.#deps
       .streams()
       .some((other) => other.prefix === prefix && other.incarnation > incarnation);
@@ -99,7 +99,7 @@ export class Caretaker {
       key,
       metadata: parseStreamMetadata(this.#deps.bucket.contents.current(key)?.body ?? new Uint8Array()),
     }));
-    const times = { deletedMs: deleteTimeMs, purgeBeganMs: purge.beginTimeMs, purgedMs: purgeTimeMs };
+    const times = { deletedMs: deleteTimeMs!, purgeBeganMs: purge.beginTimeMs, purgedMs: purgeTimeMs };
     return lifeOfMetadata(files, times).kind === 'unclear';
   }
 

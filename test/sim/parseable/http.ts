@@ -103,7 +103,7 @@ export class SimulatedHttp {
                 () =>
                   settle(() => {
                     answered({ status, body }, heardMs);
-                    resolve({ status, body, location: '' });
+                    resolve({ status, body, location: undefined });
                   }),
                 // The answer is lost, and the caller runs into its timeout.
                 () => undefined,

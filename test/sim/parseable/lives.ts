@@ -195,7 +195,7 @@ export class Lives {
     const phase: string = purge.phase;
     if (phase !== 'DRAINING') owner.drainedMs ??= nowMs;
     if (state !== 'PURGED') return;
-    if (sweep.nextTimeMs === 0) owner.lastSweptMs ??= nowMs;
+    if (sweep.nextTimeMs === undefined) owner.lastSweptMs ??= nowMs;
     if (owner.purgedMs !== undefined) return;
     owner.purgedMs = nowMs;
     for (const life of present()) spare(owner, life);

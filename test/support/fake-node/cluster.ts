@@ -21,15 +21,15 @@ export const CALM_PURGES: PurgeStatus = {
   ...IDLE_PURGES,
   running: true,
   stopKind: undefined,
-  notReadyReason: '',
+  notReadyReason: undefined,
   concurrencyLimit: 8,
   concurrencyMax: 16,
 };
 
 export class FakeCluster implements ClusterApi {
   readonly clusterId = 'test-cluster';
-  /** '' = the cluster has none yet. */
-  uid = '';
+  /** Undefined: the cluster has none yet. */
+  uid: string | undefined;
   timeMs: number | undefined;
   purges: PurgeStatus = CALM_PURGES;
   links: LinkView[] = [];
@@ -49,7 +49,7 @@ export class FakeCluster implements ClusterApi {
     return this.#node.memberId;
   }
 
-  clusterUid(): string {
+  clusterUid(): string | undefined {
     return this.uid;
   }
 
@@ -98,9 +98,9 @@ export class FakeCluster implements ClusterApi {
         trailingEntries: 0,
         lastContactMs: id === this.#node.memberId ? 0 : id === 3 ? undefined : 12.5,
         reachable: id !== 3,
-        digestEqualIndex: id === 3 ? 0 : this.#node.index,
+        digestEqualIndex: id === 3 ? undefined : this.#node.index,
         directoryId: String(id).repeat(32),
-        promotionObstacle: id === 3 ? 'learner 3 is 12 entries behind (snapshot)' : '',
+        promotionObstacle: id === 3 ? 'learner 3 is 12 entries behind (snapshot)' : undefined,
         clock: id === 2 ? { offsetMs: -40.5, errorMs: 0.25 } : undefined,
       })),
       links: this.links,
@@ -133,7 +133,7 @@ export class FakeCluster implements ClusterApi {
       diskFreeBytes: 8192,
       eventLoopLagMs: 1.5,
       diskSyncP50Ms: 0.25,
-      diskSyncP99Ms: 0,
+      diskSyncP99Ms: undefined,
       residentBytes: 123_456_789,
       openWatches: this.#node.watches.openCount,
       pendingProposals: 0,
@@ -167,8 +167,8 @@ export class FakeCluster implements ClusterApi {
     };
   }
 
-  whyNoLeader(): string {
-    return '';
+  whyNoLeader(): string | undefined {
+    return undefined;
   }
 
   leaderHint(): LeaderHint | undefined {
@@ -188,7 +188,7 @@ export class FakeCluster implements ClusterApi {
   async addMember(input: NewMember, context: CallContext): Promise<MembershipAnswer> {
     this.#node.note('addMember', contextOf(context));
     const { configuration } = this.core();
-    const member = { ...input, id: input.id ?? 4 };
+    const member = { ...input, id: input.id ?? 4, directoryId: input.directoryId ?? '' };
     return {
       changed: true,
       member,

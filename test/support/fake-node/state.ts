@@ -27,7 +27,7 @@ export interface FakeNodeOptions {
 export interface SeenCall {
   readonly method: string;
   readonly command?: Command;
-  readonly requestId?: string;
+  readonly requestId?: string | undefined;
   readonly deadlineMs?: number;
   readonly consistency?: Consistency;
   readonly signal?: AbortSignal;
@@ -115,7 +115,7 @@ export class FakeNodeState {
   }
 
   /** Applies a command as its own entry, as the log would. */
-  apply(command: Command, requestId = ''): ProposeResult {
+  apply(command: Command, requestId?: string): ProposeResult {
     const index = ++this.#index;
     const applied = applyEntry(
       this.catalog,

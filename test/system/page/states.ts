@@ -75,13 +75,13 @@ export function blocked(cluster: PageCluster): void {
   leader.cluster.alarms = [
     {
       kind: 'NO_FAULT_TOLERANCE',
-      memberId: 0,
+      memberId: undefined,
       message: 'no fault tolerance left: one more lost member stops all writes',
       raisedMs: undefined,
     },
     {
       kind: 'PURGE_BLOCKED',
-      memberId: 0,
+      memberId: undefined,
       message: "1 purges are blocked and need an operator: see 'sexton purge list'",
       raisedMs: undefined,
     },

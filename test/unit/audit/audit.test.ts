@@ -120,8 +120,8 @@ describe('objects without an owner', () => {
     world.live('web', NOW_MS - HOUR_MS);
     const { deleteTimeMs } = world.remove('web');
     expect((await world.audit()).said).toEqual([]);
-    const ulid = ulidAt(deleteTimeMs + 50_000);
-    world.bucket.put(dataKey('web', '2026-06-01', NODE_B, 0, ulid), deleteTimeMs + 60_000, 7);
+    const ulid = ulidAt(deleteTimeMs! + 50_000);
+    world.bucket.put(dataKey('web', '2026-06-01', NODE_B, 0, ulid), deleteTimeMs! + 60_000, 7);
     const { said, findings } = await world.audit();
     expect(said).toEqual(['LATE_OBJECTS web/']);
     expect(findings[0]).toMatchObject({
@@ -142,7 +142,7 @@ describe('objects without an owner', () => {
     const world = new World();
     world.create('web', 'web/');
     const deleted = world.remove('web');
-    world.bucket.put(dataKey('web'), deleted.deleteTimeMs + 60_000, 7);
+    world.bucket.put(dataKey('web'), deleted.deleteTimeMs! + 60_000, 7);
     expect((await world.audit()).summary).toMatchObject({
       findings: 1,
       leftoverObjects: 0,
@@ -324,7 +324,7 @@ describe('objects of other programs', () => {
     expect(said).toEqual(['FOREIGN lake/', 'RESIDUE gone/']);
     expect(items[0]).toMatchObject({
       kind: 'header',
-      parseableDeploymentId: '',
+      parseableDeploymentId: undefined,
       note: expect.stringContaining('no Parseable'),
     });
   });
@@ -368,11 +368,11 @@ describe('resuming', () => {
     for (let nth = 0; nth < 40; nth++) world.data(`gone-${String(nth).padStart(2, '0')}`);
     const whole = (await world.audit()).said;
     const first: string[] = [];
-    let token = '';
+    let token: string | undefined;
     for await (const item of audit(world.deps, request(), new AbortController().signal)) {
       if (item.kind === 'finding') first.push(`${item.finding.kind} ${item.finding.prefix}`);
       if (item.kind === 'progress') token = item.resumeToken;
-      if (first.length === 17 && token !== '') break;
+      if (first.length === 17 && token !== undefined) break;
     }
     const rest = (await world.audit({ resumeToken: token })).said;
     expect([...new Set([...first, ...rest])].sort()).toEqual(whole);
@@ -388,7 +388,7 @@ describe('resuming', () => {
     const { items, summary } = await world.audit();
     expect(summary?.complete).toBe(false);
     world.bucket.onRequest = () => undefined;
-    const token = items.findLast((item) => item.kind === 'progress')?.resumeToken ?? '';
+    const token = items.findLast((item) => item.kind === 'progress')?.resumeToken;
     expect((await world.audit({ resumeToken: token })).said).toEqual(
       [4, 5, 6, 7, 8].map((nth) => `RESIDUE gone${nth}/`),
     );
@@ -397,7 +397,7 @@ describe('resuming', () => {
   it('refuses invalid tokens and those of another audit', async () => {
     const world = new World();
     world.data('gone');
-    const token = (await world.audit()).items.find((item) => item.kind === 'progress')?.resumeToken ?? '';
+    const token = (await world.audit()).items.find((item) => item.kind === 'progress')?.resumeToken;
     await expect(world.audit({ resumeToken: token, prefix: 'web/' })).rejects.toMatchObject({
       reason: 'INVALID_ARGUMENT',
     });

@@ -209,7 +209,7 @@ describe('sexton adopt', () => {
     expect(stdout.match(/adopted/g)).toHaveLength(1);
     expect(stderr).toContain('skipped young/: its data is younger than --minimum-age\n');
     const { stream: record } = await world.node.streams.getStream(
-      { tenant: '', name: 'gone', incarnation: 0 },
+      { tenant: '', name: 'gone', incarnation: undefined },
       'local',
       {
         signal: new AbortController().signal,

@@ -79,7 +79,7 @@ describe('failing closed', () => {
         for (const { bytes, oldestWriteMs, newestWriteMs, newestMadeMs } of findings) {
           expect(Number.isSafeInteger(bytes) && bytes >= 0).toBe(true);
           for (const timeMs of [oldestWriteMs, newestWriteMs, newestMadeMs])
-            expect(Number.isSafeInteger(timeMs) && timeMs >= 0 && timeMs <= TIME_MS_MAX).toBe(true);
+            expect(Number.isSafeInteger(timeMs) && timeMs! >= 0 && timeMs! <= TIME_MS_MAX).toBe(true);
         }
       }),
       { numRuns: 60 },

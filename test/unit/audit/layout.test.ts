@@ -130,7 +130,7 @@ const PLANTS: Readonly<Record<string, Plant>> = {
   late: (world, name) => {
     world.create(name, `${name}/`);
     const { deleteTimeMs } = world.remove(name);
-    world.bucket.put(dataKey(name), deleteTimeMs + DAY_MS);
+    world.bucket.put(dataKey(name), deleteTimeMs! + DAY_MS);
     return [`LATE_OBJECTS ${name}/`];
   },
   purged: (world, name) => {

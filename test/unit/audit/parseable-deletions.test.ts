@@ -54,13 +54,15 @@ describe("Parseable's own deletion in progress", () => {
     );
     // Once it has ended, the next life is like any other.
     world.bucket.remove(marker);
-    expect((await world.audit()).findings).toMatchObject([{ prefix, adoptable: true, note: '' }]);
+    expect((await world.audit()).findings).toMatchObject([{ prefix, adoptable: true, note: undefined }]);
     await expect(inspect(world, prefix, 'ACTIVE')).resolves.toMatchObject({ objects: 5 });
   });
 
   it.each(OTHERS)('of another stream does not count for this one: %s', async (marker) => {
     const world = markedWorld('web', marker);
-    expect((await world.audit()).findings).toMatchObject([{ prefix: 'web/', adoptable: true, note: '' }]);
+    expect((await world.audit()).findings).toMatchObject([
+      { prefix: 'web/', adoptable: true, note: undefined },
+    ]);
     await expect(inspect(world, 'web/', 'ACTIVE')).resolves.toMatchObject({ objects: 5 });
   });
 

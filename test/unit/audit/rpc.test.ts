@@ -188,7 +188,7 @@ describe('AdoptStream', () => {
     world.bucket.put('acme/.parseable.json', OLD_MS, '{}');
     const { findings } = await world.audit();
     expect(findings).toMatchObject([
-      { kind: 'UNKNOWN_STREAM', prefix, tenant: '', name: 'Größe', adoptable: true, note: '' },
+      { kind: 'UNKNOWN_STREAM', prefix, tenant: '', name: 'Größe', adoptable: true, note: undefined },
       { kind: 'RESIDUE', prefix: 'acme/%E6%97%A5%E5%BF%97/', tenant: 'acme', name: '日志', adoptable: true },
     ]);
     expect(await adopt({ name: 'Größe', adoptAs: 'ADOPT_AS_ACTIVE', execute: true })).toMatchObject({

@@ -43,7 +43,13 @@ async function scenario(store: ObjectStore): Promise<FakeNode> {
   const put = (key: string, body = 'x'): Promise<void> => store.putObject(key, Buffer.from(body), {}, call);
   const create = (name: string, prefix = '') =>
     node.apply({ kind: 'createStream', tenant: '', name, prefix, labels: [] }).stream!;
-  const rest = { tenant: '', incarnation: 0, gracePeriodMs: 0, ifRevision: 0, allowMissing: false };
+  const rest = {
+    tenant: '',
+    incarnation: undefined,
+    gracePeriodMs: 0,
+    ifRevision: undefined,
+    allowMissing: false,
+  };
   await put('.parseable/.parseable.json', DEPLOYMENT);
   await put(`.parseable/ingestor.${NODE_A}.json`, '{}');
   for (const name of ['web', 'mine']) {

@@ -57,7 +57,7 @@ export function manifestKey(stream: string, day = '2026-05-02', nodeId = NODE_A)
 }
 
 export function request(fields: Partial<AuditRequest> = {}): AuditRequest {
-  return { prefix: '', minimumAgeMs: DAY_MS, includeUsage: false, resumeToken: '', ...fields };
+  return { prefix: '', minimumAgeMs: DAY_MS, includeUsage: false, resumeToken: undefined, ...fields };
 }
 
 export interface Answer {
@@ -112,13 +112,13 @@ export class World {
   }
 
   remove(name: string, tenant = ''): StreamRecord {
-    const rest = { incarnation: 0, gracePeriodMs: 0, ifRevision: 0, allowMissing: false };
+    const rest = { incarnation: undefined, gracePeriodMs: 0, ifRevision: undefined, allowMissing: false };
     return this.node.apply({ kind: 'markDeleted', tenant, name, ...rest }).stream!;
   }
 
   begin({ incarnation }: StreamRecord): void {
     const { drainRevision } = this.node.apply({ kind: 'beginDrain', incarnation }).stream!;
-    this.node.apply({ kind: 'beginPurge', incarnation, drainRevision });
+    this.node.apply({ kind: 'beginPurge', incarnation, drainRevision: drainRevision! });
   }
 
   purge(
@@ -134,7 +134,7 @@ export class World {
       bytesDeleted: 0,
       uploadsAborted: 0,
       reusableAfterMs: options.reusableAfterMs ?? 0,
-      nextSweepTimeMs: 0,
+      nextSweepTimeMs: undefined,
     });
     if (options.forget === true) this.node.apply({ kind: 'forgetStream', incarnation });
   }

@@ -42,7 +42,7 @@ const restore = async (file: string, name: string, fields: Partial<RestoreSettin
     clusterId: 'new',
     memberId: 1,
     directory: join(fixture.path, name),
-    afterRevision: 0,
+    afterRevision: undefined,
     logger: silentLogger,
     ...fields,
   });
@@ -169,7 +169,12 @@ describe('the directory of a stopped member', () => {
     const directory = await fixture.member('last', COMMANDS);
     const before = await contentOf(directory);
     const member = await openStoppedMember(directory, fixture.path, CREATED_MS, silentLogger);
-    expect(member).toMatchObject({ clusterId: 'test', memberId: 1, uncommittedCount: 4, condemned: '' });
+    expect(member).toMatchObject({
+      clusterId: 'test',
+      memberId: 1,
+      uncommittedCount: 4,
+      condemned: undefined,
+    });
     await member.close();
     expect(await readdir(fixture.path)).toEqual(['last']);
     expect(await contentOf(directory)).toEqual(before);

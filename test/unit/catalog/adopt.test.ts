@@ -14,7 +14,7 @@ describe('adopting a stream', () => {
       state: 'ACTIVE',
       prefix: 'app/',
       prefixReusable: true,
-      tombstoneRevision: 0,
+      tombstoneRevision: undefined,
       purge: { phase: 'NONE' },
     });
     expect(catalog.last?.event?.kind).toBe('CREATED');

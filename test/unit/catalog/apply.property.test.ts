@@ -198,7 +198,7 @@ describe('any log', () => {
         const store = new MemoryCatalog();
         log.forEach((entry, at) => {
           const foretold = validateAgainst(store, entry.command, entry.stampMs);
-          const { result, writes } = applyEntry(store, { ...entry, requestId: '' }, at + 1);
+          const { result, writes } = applyEntry(store, { ...entry, requestId: undefined }, at + 1);
           store.write(writes);
           if (result.ok) expect(foretold).toMatchObject({ ok: true, changed: result.changed });
           else expect(foretold).toMatchObject({ ok: false, refusal: { reason: result.refusal.reason } });

@@ -163,13 +163,13 @@ describe('one life after another', () => {
     const catalog = new TestCatalog();
     const first = catalog.streamIn('PURGED').incarnation;
     const second = catalog.stream(create('app')).incarnation;
-    const read = (incarnation: number): unknown => {
+    const read = (incarnation: number | undefined): unknown => {
       const answer = readStream(catalog.store, { tenant: '', name: 'app', incarnation });
       return answer.ok ? answer.stream.incarnation : answer.refusal.reason;
     };
-    expect([read(0), read(first), read(second)]).toEqual([second, first, second]);
+    expect([read(undefined), read(first), read(second)]).toEqual([second, first, second]);
     catalog.stream(forget(first));
-    expect([read(0), read(first)]).toEqual([second, 'INCARNATION_MISMATCH']);
+    expect([read(undefined), read(first)]).toEqual([second, 'INCARNATION_MISMATCH']);
     expect(readStreamByIncarnation(catalog.store, first)).toBeUndefined();
   });
 
@@ -233,10 +233,14 @@ describe('a purge', () => {
     const paused = catalog.stream(pause(blocked.name, true));
     expect(paused.purge).toMatchObject({ pauseTimeMs: START_MS, blockedReason: 'OBJECT_LOCKED' });
     expect(readSummary(catalog.store).pausedStreams).toBe(1);
-    expect(catalog.stream(pause(blocked.name, false)).purge.pauseTimeMs).toBe(0);
+    expect(catalog.stream(pause(blocked.name, false)).purge.pauseTimeMs).toBeUndefined();
     expect(readSummary(catalog.store).pausedStreams).toBe(0);
     const going = catalog.stream(progress(incarnation, { uploadsAborted: 2 }));
-    expect(going.purge).toMatchObject({ blockedReason: 'NONE', lastErrorTimeMs: 0, uploadsAborted: 3 });
+    expect(going.purge).toMatchObject({
+      blockedReason: 'NONE',
+      lastErrorTimeMs: undefined,
+      uploadsAborted: 3,
+    });
   });
 
   it('refuses a blocked reason without the phase BLOCKED', () => {
@@ -278,14 +282,14 @@ describe('a purge', () => {
       bytesDeleted: 200,
       uploadsAborted: 0,
       attempts: 1,
-      lastError: '',
-      lastErrorTimeMs: 0,
-      nextAttemptTimeMs: 0,
+      lastError: undefined,
+      lastErrorTimeMs: undefined,
+      nextAttemptTimeMs: undefined,
       drainTimeMs: START_MS,
       beginTimeMs: START_MS,
       discardNewWrites: false,
       paused: false,
-      pauseTimeMs: 0,
+      pauseTimeMs: undefined,
     });
     const purged = catalog.stream(markPurged(incarnation, { objectsDeleted: 12, bytesDeleted: 200 }));
     expect(purged).toMatchObject({ purgeTimeMs: START_MS, purge: { phase: 'DONE', objectsDeleted: 12 } });
@@ -313,7 +317,7 @@ describe('a purge', () => {
       catalog.stream(progress(incarnation, { phase, lastError: 'denied', nextAttemptTimeMs: START_MS + 5 }));
       expect(catalog.stream(retryPurge('app')).purge).toMatchObject({
         phase: 'RUNNING',
-        nextAttemptTimeMs: 0,
+        nextAttemptTimeMs: undefined,
         lastError: 'denied',
       });
     }
@@ -334,7 +338,7 @@ describe('a purge', () => {
     (state) => {
       const catalog = new TestCatalog();
       const { incarnation, drainRevision } = catalog.streamIn(state);
-      const next = state === 'DELETED' ? beginDrain(incarnation) : beginPurge(incarnation, drainRevision);
+      const next = state === 'DELETED' ? beginDrain(incarnation) : beginPurge(incarnation, drainRevision!);
       catalog.apply(pause('', true));
       expect(readSummary(catalog.store).purgesPaused).toBe(true);
       expect(catalog.refusal(next)).toMatchObject({
@@ -363,9 +367,9 @@ describe('a purge', () => {
     catalog.stream(pause('app', true));
     expect(catalog.stream(undelete('app'))).toMatchObject({
       state: 'ACTIVE',
-      deleteTimeMs: 0,
-      purgeAfterMs: 0,
-      tombstoneRevision: 0,
+      deleteTimeMs: undefined,
+      purgeAfterMs: undefined,
+      tombstoneRevision: undefined,
       purge: { phase: 'NONE', paused: false },
     });
     expect(catalog.stream(markDeleted('app')).purge).toMatchObject({ phase: 'WAITING', paused: false });

@@ -10,7 +10,7 @@ const TWO = '2'.repeat(32);
 describe('the uid of a cluster', () => {
   it('is assigned once: the first one is kept', () => {
     const catalog = new TestCatalog();
-    expect(readClusterUid(catalog.store)).toBe('');
+    expect(readClusterUid(catalog.store)).toBeUndefined();
     expect(catalog.apply({ kind: 'assignClusterUid', clusterUid: ONE })).toMatchObject({ changed: true });
     expect(catalog.apply({ kind: 'assignClusterUid', clusterUid: TWO })).toMatchObject({ changed: false });
     catalog.apply(create('web'));

@@ -282,7 +282,11 @@ describe('the command encoding', () => {
   it('reads the bytes of all older versions', () => {
     const read = (text: string): Command => decodeCommand(Buffer.from(text.replaceAll(' ', ''), 'hex'));
     // version, tag, incarnation
-    expect(read('01 04 07')).toEqual({ kind: 'beginPurgeUndrained', incarnation: 7, tombstoneRevision: 0 });
+    expect(read('01 04 07')).toEqual({
+      kind: 'beginPurgeUndrained',
+      incarnation: 7,
+      tombstoneRevision: undefined,
+    });
     // version, tag, incarnation, tombstone
     expect(read('02 04 07 05')).toEqual({
       kind: 'beginPurgeUndrained',
@@ -322,7 +326,7 @@ describe('the command encoding', () => {
       objectsDeleted: 3,
       bytesDeleted: 8,
       reusableAfterMs: 9,
-      nextSweepTimeMs: 0,
+      nextSweepTimeMs: undefined,
       uploadsAborted: 0,
     });
     // version, tag, incarnation, phase, objects, bytes, attempts, last error, next attempt
@@ -350,7 +354,12 @@ describe('records of older versions', () => {
     const none = { done: 0, nextTimeMs: 0, objectsFound: 0, bytesFound: 0, newestWriteMs: 0 };
     const times = { lastErrorTimeMs: 0, drainTimeMs: 0, beginTimeMs: 0, pauseTimeMs: 0 };
     const said = { blockedReason: 'NONE' as const, uploadsAborted: 0, discardNewWrites: false };
-    const plain = { ...stream, purge: { ...stream.purge, ...times, ...said }, sweep: none, drainRevision: 0 };
+    const plain = {
+      ...stream,
+      purge: { ...stream.purge, ...times, ...said },
+      sweep: none,
+      drainRevision: undefined,
+    };
     // Version 4 added three values at the end, version 2 added five before those, and version 3 five before them all. Each is
     // one byte here.
     const bytes = encodeStream(plain);
@@ -372,7 +381,7 @@ describe('records of older versions', () => {
       pausedByRestore: false,
       pausedStreams: 0,
       purges: { ...meta.purges, DRAINING: 0 },
-      bucketId: '',
+      bucketId: undefined,
     };
     const body = encodeMetaBody({ ...meta, ...none });
     for (const [version, added] of [

@@ -27,7 +27,7 @@ describe('a drain', () => {
       state: 'PURGING',
       revision: catalog.index,
       drainRevision: catalog.index,
-      purge: { phase: 'DRAINING', drainTimeMs: START_MS + 5, beginTimeMs: 0 },
+      purge: { phase: 'DRAINING', drainTimeMs: START_MS + 5, beginTimeMs: undefined },
     });
     expect(catalog.last?.event?.kind).toBe('PURGE_STARTED');
     expect(readSummary(catalog.store)).toMatchObject({
@@ -56,7 +56,7 @@ describe('a drain', () => {
     const catalog = new TestCatalog();
     const { incarnation, drainRevision } = catalog.streamIn('DRAINING');
     catalog.nowMs = START_MS + 7;
-    const stream = catalog.stream(beginPurge(incarnation, drainRevision));
+    const stream = catalog.stream(beginPurge(incarnation, drainRevision!));
     expect(stream).toMatchObject({
       state: 'PURGING',
       revision: catalog.index,
@@ -72,7 +72,7 @@ describe('a drain', () => {
   it('cannot be ended for another drain, or without naming a drain', () => {
     const catalog = new TestCatalog();
     const { incarnation, drainRevision } = catalog.streamIn('DRAINING');
-    for (const other of [0, drainRevision - 1, drainRevision + 1]) {
+    for (const other of [0, drainRevision! - 1, drainRevision! + 1]) {
       expect(catalog.refusal(beginPurge(incarnation, other))).toMatchObject({
         reason: 'PURGE_PENDING',
         metadata: { drain_revision: String(drainRevision) },
@@ -95,7 +95,7 @@ describe('a drain', () => {
     const catalog = new TestCatalog();
     const { incarnation, drainRevision, revision } = catalog.streamIn('DRAINING');
     expect(catalog.stream(pause('app', true))).toMatchObject({ revision, purge: { phase: 'DRAINING' } });
-    expect(catalog.refusal(beginPurge(incarnation, drainRevision)).metadata['paused']).toBe('stream');
+    expect(catalog.refusal(beginPurge(incarnation, drainRevision!)).metadata['paused']).toBe('stream');
     expect(readSummary(catalog.store).pausedStreams).toBe(1);
   });
 });
@@ -109,7 +109,7 @@ describe('discarding new writes', () => {
     expect(catalog.stream(discard).purge).toMatchObject({ phase: 'DRAINING', discardNewWrites: true });
     expect(catalog.apply(discard)).toMatchObject({ ok: true, changed: false });
     expect(catalog.last?.event).toBeUndefined();
-    expect(catalog.stream(beginPurge(incarnation, drainRevision)).purge.discardNewWrites).toBe(true);
+    expect(catalog.stream(beginPurge(incarnation, drainRevision!)).purge.discardNewWrites).toBe(true);
   });
 
   it('is accepted while the purge is retried, and a retry without it does not revoke it', () => {
@@ -148,8 +148,8 @@ describe('an entry of an older log', () => {
     const stream = catalog.stream(beginPurgeUndrained(incarnation, tombstoneRevision));
     expect(lifeStateOf(stream)).toBe('PURGING');
     expect(stream).toMatchObject({
-      drainRevision: 0,
-      purge: { phase: 'RUNNING', drainTimeMs: 0, beginTimeMs: START_MS },
+      drainRevision: undefined,
+      purge: { phase: 'RUNNING', drainTimeMs: undefined, beginTimeMs: START_MS },
     });
     expect(catalog.last?.event?.kind).toBe('PURGE_STARTED');
     expect(catalog.stream(markPurged(incarnation)).state).toBe('PURGED');

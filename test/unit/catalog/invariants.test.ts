@@ -125,7 +125,7 @@ describe('the checker detects', () => {
       {
         key: prefixKey('z/'),
         value: encodePrefixNode({
-          owner: 0,
+          owner: undefined,
           ownerLive: false,
           fencedUntilMs: 0,
           ownedBelow: 0,
@@ -136,7 +136,7 @@ describe('the checker detects', () => {
     ],
     ['an escaping prefix', record(1, { prefix: '../' }), 'C6'],
     ['a moved deadline', record(2, { purgeAfterMs: START_MS + 5 }), 'purge queue: 2'],
-    ['a state without its tombstone', record(2, { tombstoneRevision: 0 }), 'tombstone'],
+    ['a state without its tombstone', record(2, { tombstoneRevision: undefined }), 'tombstone'],
     ['a state without its phase', record(2, { state: 'PURGING' }), 'phase WAITING'],
     ['a record from the future', record(1, { createTimeMs: START_MS + 1 }), 'C3'],
     ['a record beyond the revision', record(1, { revision: 99 }), 'revision 99'],
@@ -164,7 +164,7 @@ describe('the checker detects', () => {
       meta({ purges: { DRAINING: 0, RUNNING: 0, RETRYING: 0, BLOCKED: 0 } }),
       'counter: 0 DRAINING, not 1',
     ],
-    ['a drain without a beginning', record(12, { drainRevision: 0 }), 'P3: drains since no revision'],
+    ['a drain without a beginning', record(12, { drainRevision: undefined }), 'P3: drains since no revision'],
     [
       'a drain from before the tombstone',
       record(12, { drainRevision: 13 }),
@@ -188,11 +188,17 @@ describe('the checker detects', () => {
     ['a sweep of nothing', { key: sweepQueueKey(5, 77), value: NO_VALUE }, 'P8: 77 is in the sweep queue'],
     [
       'a sweep of an ACTIVE stream',
-      record(1, { sweep: { done: 1, nextTimeMs: 0, objectsFound: 0, bytesFound: 0, newestWriteMs: 0 } }),
+      record(1, {
+        sweep: { done: 1, nextTimeMs: undefined, objectsFound: 0, bytesFound: 0, newestWriteMs: undefined },
+      }),
       'P8: 1 is ACTIVE and has sweeps',
     ],
     ['a session without its count', gone(sessionKey(9)), 'counter: 1 sessions OPEN, not 0'],
-    ['an expired session without an end', session(10, { settledAfterMs: 0 }), 'P3: session 10 (EXPIRED)'],
+    [
+      'an expired session without an end',
+      session(10, { settledAfterMs: undefined }),
+      'P3: session 10 (EXPIRED)',
+    ],
     ['an open session with an end', session(9, { settledAfterMs: START_MS + 1 }), 'P3: session 9 (OPEN)'],
     ['a session that ends too soon', session(10, { settledAfterMs: START_MS + 1 }), 'settles before'],
     ['a session that never ends', session(10, { settledAfterMs: START_MS + 90_001 }), ', after'],

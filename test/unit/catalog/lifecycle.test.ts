@@ -129,12 +129,15 @@ const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
   },
 };
 
-const COMMANDS: Record<StreamCommandKind, (incarnation: number, drainRevision: number) => Command> = {
+const COMMANDS: Record<
+  StreamCommandKind,
+  (incarnation: number, drainRevision: number | undefined) => Command
+> = {
   createStream: () => create('app'),
   markDeleted: () => markDeleted('app', { gracePeriodMs: 5 }),
   undelete: () => undelete('app'),
   beginDrain: (incarnation) => beginDrain(incarnation),
-  beginPurge: (incarnation, drainRevision) => beginPurge(incarnation, drainRevision),
+  beginPurge: (incarnation, drainRevision) => beginPurge(incarnation, drainRevision!),
   beginPurgeUndrained: (incarnation) => beginPurgeUndrained(incarnation),
   recordPurgeProgress: (incarnation) => progress(incarnation, { objectsDeleted: 5 }),
   markPurged: (incarnation) => markPurged(incarnation),
@@ -146,7 +149,10 @@ const COMMANDS: Record<StreamCommandKind, (incarnation: number, drainRevision: n
   adoptStream: () => adopt('app', { prefix: 'old/' }),
 };
 
-const NOTHING: Pick<StreamRecord, 'incarnation' | 'drainRevision'> = { incarnation: 1, drainRevision: 0 };
+const NOTHING: Pick<StreamRecord, 'incarnation' | 'drainRevision'> = {
+  incarnation: 1,
+  drainRevision: undefined,
+};
 
 function observe(state: LifeState, kind: StreamCommandKind): Expected {
   const catalog = new TestCatalog();

@@ -73,7 +73,7 @@ describe('a session', () => {
       uploadDeadlineMs: 1000,
       openedRevision: 2,
       openTimeMs: START_MS,
-      settledAfterMs: 0,
+      settledAfterMs: undefined,
     });
     expect(readSession(catalog.store, 2)).toEqual(session);
     expect(readSummary(catalog.store)).toMatchObject({ revision: 2, sessions: { OPEN: 1, EXPIRED: 0 } });

@@ -28,7 +28,7 @@ function purged(name = 'app'): { catalog: TestCatalog; incarnation: number } {
     nextTimeMs: START_MS + HOUR_MS,
     objectsFound: 0,
     bytesFound: 0,
-    newestWriteMs: 0,
+    newestWriteMs: undefined,
   });
   return { catalog, incarnation };
 }
@@ -55,7 +55,13 @@ describe('a sweep', () => {
     expect(stream).toMatchObject({
       state: 'PURGED',
       revision,
-      sweep: { done: 2, nextTimeMs: 0, objectsFound: 4, bytesFound: 350, newestWriteMs: START_MS + 5 },
+      sweep: {
+        done: 2,
+        nextTimeMs: undefined,
+        objectsFound: 4,
+        bytesFound: 350,
+        newestWriteMs: START_MS + 5,
+      },
     });
     catalog.stream(forget(incarnation));
     expect(readSummary(catalog.store)).toMatchObject({ objectsSweptTotal: 4, bytesSweptTotal: 350 });

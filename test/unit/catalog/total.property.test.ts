@@ -76,7 +76,7 @@ describe('any committed entry', () => {
     const apply = (command: Command): unknown => {
       const entry = {
         proposal: { member: 1, processEpoch: 1, sequence: 0 },
-        requestId: '',
+        requestId: undefined,
         stampMs: START_MS,
         command,
       };
@@ -84,9 +84,9 @@ describe('any committed entry', () => {
       store.write(writes);
       return result;
     };
-    const target = { tenant: '', name: 'web', incarnation: 0 };
-    apply({ kind: 'createStream', tenant: '', name: 'web', prefix: '', labels: [] });
-    apply({ kind: 'markDeleted', ...target, gracePeriodMs: 0, ifRevision: 0, allowMissing: false });
+    const target = { tenant: '', name: 'web', incarnation: undefined };
+    apply({ kind: 'createStream', tenant: '', name: 'web', prefix: undefined, labels: [] });
+    apply({ kind: 'markDeleted', ...target, gracePeriodMs: 0, ifRevision: undefined, allowMissing: false });
     apply({ kind: 'setPurgePaused', ...target, paused: true });
     // As written by a version that did not count streams paused by name.
     const meta = readMeta(store);

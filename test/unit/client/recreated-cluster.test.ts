@@ -23,7 +23,7 @@ afterEach(async () => {
 /** Starts a new cluster with one node, waits until it has a uid, and returns its address. */
 async function start(address = '127.0.0.1:0'): Promise<string> {
   nodes = await NodeCluster.start(1);
-  await nodes.until(() => (nodes.node(1).cluster.clusterUid() === '' ? undefined : true));
+  await nodes.until(() => (nodes.node(1).cluster.clusterUid() === undefined ? undefined : true));
   const metrics = { requestFinished: () => undefined };
   server = createGrpcServer({ node: nodes.node(1), logger: silentLogger, metrics });
   return `127.0.0.1:${await server.listen(address)}`;

@@ -180,7 +180,7 @@ it('neither a slow call nor a watch that nobody reads delays the other calls', a
   const labels = Array.from({ length: 30 }, (_, at) => [`k${at}`, 'x'.repeat(250)] as const);
   // Much more than the flow control of HTTP/2 lets through to a stream that is not read.
   for (const name of namesOf(0, 100))
-    node.apply({ kind: 'createStream', tenant: '', name, prefix: '', labels });
+    node.apply({ kind: 'createStream', tenant: '', name, prefix: undefined, labels });
   node.readsHang = true;
   const slow = transport.unary(address, 'GetStream', { name: 's0' }, settings());
   await until(() => node.seen.some(({ method }) => method === 'getStream'));

@@ -18,7 +18,7 @@ describe('the uid of a cluster', () => {
   it('is the same on every member, and stays through restarts', async () => {
     cluster = await NodeCluster.start(3, { electionTicks: 50, heartbeatTicks: 5 });
     const of = cluster;
-    const uids = (): readonly string[] => [...of.nodes.values()].map((node) => node.cluster.clusterUid());
+    const uids = () => [...of.nodes.values()].map((node) => node.cluster.clusterUid());
     const uid = await of.until(() => {
       const [first = '', ...others] = uids();
       return first !== '' && others.every((other) => other === first) ? first : undefined;

@@ -7,7 +7,7 @@ import type { ProposeOptions } from '../../../src/node/api/calls.js';
 import type { SextonNode } from '../../../src/node/node.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 
-const call = (requestId = ''): ProposeOptions => ({
+const call = (requestId?: string): ProposeOptions => ({
   requestId,
   deadlineMs: 5_000,
   signal: new AbortController().signal,
@@ -16,10 +16,10 @@ const create = (name: string): CreateStream => ({
   kind: 'createStream',
   tenant: '',
   name,
-  prefix: '',
+  prefix: undefined,
   labels: [],
 });
-const selector = (name: string) => ({ tenant: '', name, incarnation: 0 });
+const selector = (name: string) => ({ tenant: '', name, incarnation: undefined });
 
 let cluster: NodeCluster | undefined;
 afterEach(async () => {
@@ -164,7 +164,7 @@ describe('three nodes', () => {
         startRevision: 0,
         tenant: undefined,
         namePrefix: '',
-        progressIntervalMs: 0,
+        progressIntervalMs: undefined,
         signal: abort.signal,
       })) {
         if (item.kind === 'event') seen.push(`${item.event.kind} ${item.event.stream.name}`);
@@ -176,14 +176,14 @@ describe('three nodes', () => {
       kind: 'markDeleted',
       tenant: '',
       name: 'web',
-      incarnation: 0,
+      incarnation: undefined,
       gracePeriodMs: 60_000,
-      ifRevision: 0,
+      ifRevision: undefined,
       allowMissing: false,
     } as const;
     await leader.streams.propose(marked, call());
     await leader.streams.propose(
-      { kind: 'undelete', tenant: '', name: 'web', incarnation: 0, ifRevision: 0 },
+      { kind: 'undelete', tenant: '', name: 'web', incarnation: undefined, ifRevision: undefined },
       call(),
     );
     await following;

@@ -13,7 +13,7 @@ import { silentLogger } from '../../../src/shared/logger.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 
 const call = (): ProposeOptions => ({
-  requestId: '',
+  requestId: undefined,
   deadlineMs: 5_000,
   signal: new AbortController().signal,
 });
@@ -21,7 +21,7 @@ const create = (name: string): CreateStream => ({
   kind: 'createStream',
   tenant: '',
   name,
-  prefix: '',
+  prefix: undefined,
   labels: [],
 });
 

@@ -10,7 +10,7 @@ import { FatalError } from '../../../src/shared/fatal.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 
 const call = (): ProposeOptions => ({
-  requestId: '',
+  requestId: undefined,
   deadlineMs: 5_000,
   signal: new AbortController().signal,
 });
@@ -18,7 +18,7 @@ const create = (name: string): CreateStream => ({
   kind: 'createStream',
   tenant: '',
   name,
-  prefix: '',
+  prefix: undefined,
   labels: [],
 });
 
@@ -119,7 +119,7 @@ describe('a member that holds what the others have lost', () => {
       reason: 'NODE_STOPPING',
     });
     await expect(
-      holder.streams.getStream({ tenant: '', name: 'acked', incarnation: 0 }, 'local', call()),
+      holder.streams.getStream({ tenant: '', name: 'acked', incarnation: undefined }, 'local', call()),
     ).rejects.toMatchObject({ reason: 'NODE_STOPPING' });
     expect((await holder.cluster.nodeView()).alarms).toMatchObject([
       { kind: 'COMMITTED_ENTRIES_LOST', memberId: L },
@@ -148,7 +148,13 @@ describe('a member that holds what the others have lost', () => {
     });
 
     // The operator's word ends the pause, and with it the alarm.
-    const resume = { kind: 'setPurgePaused', tenant: '', name: '', incarnation: 0, paused: false } as const;
+    const resume = {
+      kind: 'setPurgePaused',
+      tenant: '',
+      name: undefined,
+      incarnation: undefined,
+      paused: false,
+    } as const;
     await lead.streams.propose(resume, call());
     await cluster.until(async () => {
       const alarms = (await lead.cluster.leaderView())?.alarms ?? [];
@@ -198,7 +204,7 @@ describe('a member that holds what the others have lost', () => {
     const served: string[] = [];
     const probe = async (): Promise<FatalError | undefined> => {
       await holder.streams
-        .getStream({ tenant: '', name: 'lost-3', incarnation: 0 }, 'linearizable', call())
+        .getStream({ tenant: '', name: 'lost-3', incarnation: undefined }, 'linearizable', call())
         .then(
           ({ stream }) => served.push(stream.name),
           () => undefined,

@@ -202,7 +202,7 @@ describe('a member that hears from a stranger', () => {
       clock,
       transport,
       known: () => [member(2), member(3)],
-      info: (to) => info(1, to),
+      info: (to) => info(1, to!),
       found: (members) => {
         for (const { id, address } of members) found.push(`${id} at ${address}`);
       },
@@ -225,13 +225,15 @@ describe('a member that hears from a stranger', () => {
       clock: new ManualClock(),
       transport,
       known: () => [member(2)],
-      info: (to) => info(1, to),
+      info: (to) => info(1, to!),
       found: (members) => {
         for (const { id, address } of members) found.push(`${id} at ${address}`);
       },
     });
     transport.answers = (_, { to }) =>
-      to === 0 ? answered(info(5, 1, { addresses: new Map([[5, 'host-2:7401']]) })) : refused('WRONG_MEMBER');
+      to === undefined
+        ? answered(info(5, 1, { addresses: new Map([[5, 'host-2:7401']]) }))
+        : refused('WRONG_MEMBER');
     discovery.seek();
     await settled();
     expect(found).toEqual(['5 at host-2:7401']);
@@ -295,7 +297,7 @@ describe('a node that joins', () => {
 
   it('asks the current members, if every member that it knows has been replaced', async () => {
     const { transport, initialized, start } = joining();
-    transport.answers = (_, { to }) => (to === 0 ? knowing(OWN) : refused('WRONG_MEMBER'));
+    transport.answers = (_, { to }) => (to === undefined ? knowing(OWN) : refused('WRONG_MEMBER'));
     await start();
     expect(initialized).toHaveLength(1);
   });

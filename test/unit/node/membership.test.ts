@@ -10,7 +10,7 @@ import { SextonError } from '../../../src/shared/errors.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 
 const call = (deadlineMs = 5_000): ProposeOptions => ({
-  requestId: '',
+  requestId: undefined,
   deadlineMs,
   signal: new AbortController().signal,
 });
@@ -18,7 +18,7 @@ const create = (name: string): CreateStream => ({
   kind: 'createStream',
   tenant: '',
   name,
-  prefix: '',
+  prefix: undefined,
   labels: [],
 });
 const newcomer = (id?: number, address = `host-${id ?? 4}:7401`, directoryId = '') => ({
@@ -87,7 +87,11 @@ describe('a new member', () => {
     const view = await leader.cluster.leaderView();
     expect(view?.peers.find(({ id }) => id === 4)).toMatchObject({ role: 'voter', directoryId });
     expect(
-      await node.streams.getStream({ tenant: '', name: 'before', incarnation: 0 }, 'linearizable', call()),
+      await node.streams.getStream(
+        { tenant: '', name: 'before', incarnation: undefined },
+        'linearizable',
+        call(),
+      ),
     ).toBeDefined();
     // It counts: with one of the old ones gone, three of four still decide.
     await cluster.stopNode((await follower(cluster)).memberId);
@@ -132,7 +136,7 @@ describe('a new member', () => {
     );
     expect(await refusal()).toMatchObject({ metadata: {} });
     await cluster.joinNode(4);
-    await cluster.until(async () => ((await obstacle()) === '' ? true : undefined));
+    await cluster.until(async () => ((await obstacle()) === undefined ? true : undefined));
     await cluster.stopNode(4);
     await cluster.until(async () =>
       (await obstacle())?.includes('does not answer') === true ? true : undefined,

@@ -8,7 +8,7 @@ import { deferred } from '../../../src/shared/deferred.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 
 const call = (deadlineMs = 5_000): ProposeOptions => ({
-  requestId: '',
+  requestId: undefined,
   deadlineMs,
   signal: new AbortController().signal,
 });
@@ -16,7 +16,7 @@ const create = (name: string): CreateStream => ({
   kind: 'createStream',
   tenant: '',
   name,
-  prefix: '',
+  prefix: undefined,
   labels: [],
 });
 

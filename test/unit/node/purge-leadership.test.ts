@@ -18,7 +18,7 @@ const DOOMED = ['a', 'b', 'c', 'd'];
 const LIVE = ['x', 'y'];
 
 const call = (): ProposeOptions => ({
-  requestId: '',
+  requestId: undefined,
   deadlineMs: 5_000,
   signal: new AbortController().signal,
 });
@@ -83,7 +83,7 @@ async function createAll(nodes: NodeCluster, store: MemoryObjectStore): Promise<
   const incarnations = new Map<string, number>();
   for (const name of [...DOOMED, ...LIVE]) {
     const { stream } = await leader.streams.propose(
-      { kind: 'createStream', tenant: '', name, prefix: '', labels: [] },
+      { kind: 'createStream', tenant: '', name, prefix: undefined, labels: [] },
       call(),
     );
     if (stream === undefined) throw new Error('no stream');
@@ -101,9 +101,9 @@ async function markDeleted(nodes: NodeCluster, name: string): Promise<void> {
     kind: 'markDeleted',
     tenant: '',
     name,
-    incarnation: 0,
+    incarnation: undefined,
     gracePeriodMs: 0,
-    ifRevision: 0,
+    ifRevision: undefined,
     allowMissing: false,
   };
   await nodes.until(async () => {

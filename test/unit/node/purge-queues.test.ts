@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { PurgeCluster } from '../../../src/purge/purge-cluster.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 
-const call = () => ({ requestId: '', deadlineMs: 5_000, signal: new AbortController().signal });
+const call = () => ({ requestId: undefined, deadlineMs: 5_000, signal: new AbortController().signal });
 
 let cluster: NodeCluster | undefined;
 afterEach(async () => {
@@ -30,10 +30,16 @@ describe('a queue of the catalog', () => {
     const names = ['a', 'b', 'c'];
     for (const name of names) {
       await leader.streams.propose(
-        { kind: 'createStream', tenant: '', name, prefix: '', labels: [] },
+        { kind: 'createStream', tenant: '', name, prefix: undefined, labels: [] },
         call(),
       );
-      const mark = { tenant: '', name, incarnation: 0, ifRevision: 0, allowMissing: false } as const;
+      const mark = {
+        tenant: '',
+        name,
+        incarnation: undefined,
+        ifRevision: undefined,
+        allowMissing: false,
+      } as const;
       await leader.streams.propose({ kind: 'markDeleted', ...mark, gracePeriodMs: 0 }, call());
     }
     const queues = await cluster.until(() => purges);

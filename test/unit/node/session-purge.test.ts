@@ -22,7 +22,7 @@ import { MemoryObjectStore } from '../../support/memory-object-store.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 
 const call = (): ProposeOptions => ({
-  requestId: '',
+  requestId: undefined,
   deadlineMs: 5_000,
   signal: new AbortController().signal,
 });
@@ -149,7 +149,7 @@ describe('a purge', () => {
       kind: 'retryPurge',
       tenant: '',
       name: 'busy',
-      incarnation: 0,
+      incarnation: undefined,
       discardNewWrites: true,
     });
     await untilPurged(nodes, busy);

@@ -8,7 +8,7 @@ import { silentLogger } from '../../../src/shared/logger.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 
 const call = (): ProposeOptions => ({
-  requestId: '',
+  requestId: undefined,
   deadlineMs: 5_000,
   signal: new AbortController().signal,
 });
@@ -16,7 +16,7 @@ const create = (name: string): CreateStream => ({
   kind: 'createStream',
   tenant: '',
   name: name.padEnd(120, 'x'),
-  prefix: '',
+  prefix: undefined,
   labels: [],
 });
 const STREAMS = 1_500;

@@ -101,18 +101,24 @@ describe('the leader, of streams that live on', () => {
     }));
     const nodes = cluster;
     const leader = await nodes.leader();
-    const propose = (command: Command) => leader.streams.propose(command, { ...call(), requestId: '' });
+    const propose = (command: Command) =>
+      leader.streams.propose(command, { ...call(), requestId: undefined });
     const base = { tenant: '', name: 'app' };
-    const { stream } = await propose({ kind: 'createStream', ...base, prefix: '', labels: [] });
+    const { stream } = await propose({ kind: 'createStream', ...base, prefix: undefined, labels: [] });
     const { incarnation } = stream!;
     const lease = { ttlMs: 60_000, uploadDeadlineMs: 60_000, coversEarlier: false };
     const { session } = await propose({ kind: 'openSession', nodeId: 'ingest-1', ...lease });
-    const life = { incarnation, gracePeriodMs: 0, ifRevision: 0, allowMissing: false };
+    const life = { incarnation, gracePeriodMs: 0, ifRevision: undefined, allowMissing: false };
     await propose({ kind: 'markDeleted', ...base, ...life });
     const { drainRevision: drainedRevision } = (await propose({ kind: 'beginDrain', incarnation })).stream!;
     const sessions = await nodes.until(() => leader.sessions.asLeader());
     const named = { incarnation, lastSeenTimeMs: 1_000 };
-    await sessions.keepAlive({ sessionId: session!.id, drainedRevision, takenUp: [named], renewOnly: false });
+    await sessions.keepAlive({
+      sessionId: session!.id,
+      drainedRevision: drainedRevision!,
+      takenUp: [named],
+      renewOnly: false,
+    });
     const calm = await leader.cluster.leaderView();
     expect(calm?.alarms.filter(({ kind }) => kind === 'CLIENTS_STILL_SENDING')).toEqual([]);
     const draining = await nodes.until(() => purger?.stream(incarnation));
@@ -149,7 +155,7 @@ describe('a node that waits to be added', () => {
         "If 'sexton member list' shows member 4, the leader tries to reach it",
       ) as string,
     });
-    await leader.cluster.addMember({ id: 4, address: 'host-4:7401', directoryId: '' }, call());
+    await leader.cluster.addMember({ id: 4, address: 'host-4:7401', directoryId: undefined }, call());
     await joining;
     expect(await node.cluster.nodeView()).toMatchObject({ joining: false });
   });

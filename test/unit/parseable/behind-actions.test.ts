@@ -24,7 +24,7 @@ const KINDS: Readonly<Record<Mode, NodeKind>> = {
 };
 
 function worker(fake: FakeParseable, state: NodeState = 'UP'): ComparedNode {
-  const settings = { credentials: USER, callTimeoutMs: 1_000, deploymentId: '' };
+  const settings = { credentials: USER, callTimeoutMs: 1_000, deploymentId: undefined };
   return { node: new ParseableNode(fake.url, KINDS[fake.mode], settings, memoryHttp([fake], clock)), state };
 }
 
@@ -41,7 +41,7 @@ describe('the question to every node whether it holds a stream', () => {
     ingest.streams.clear();
     expect(await obstacleOf(workers, WEB, signal)).toBe(`${query.url} holds it`);
     query.streams.clear();
-    expect(await obstacleOf(workers, WEB, signal)).toBe('');
+    expect(await obstacleOf(workers, WEB, signal)).toBeUndefined();
   });
 
   it.each<NodeState>(['DOWN', 'UNKNOWN'])(
@@ -100,7 +100,7 @@ describe('a missing stream', () => {
     ['was listed before', true, HOUR_MS],
     ['was never listed, and may be about to be created', false, 24 * HOUR_MS],
   ])('that %s must have a minimum age in the catalog', async (_what, wasListed, minimumAgeMs) => {
-    expect(await deleteMissing(catalog.client, { ...APP, wasListed }, signal)).toBe('');
+    expect(await deleteMissing(catalog.client, { ...APP, wasListed }, signal)).toBeUndefined();
     expect(catalog.audits).toEqual([{ prefix: 'app/', minimumAgeMs }]);
     expect(catalog.deletions).toEqual([{ tenant: '', name: 'app', incarnation: 7, etag: 'as seen' }]);
   });

@@ -161,7 +161,7 @@ class World {
     for (const stream of this.behind.missing.toAsk(nowMs)) {
       const isProof = !obstacles.has(stream.prefix);
       this.histories.get(stream.prefix)!.proofs.push({ atMs: nowMs, isProof });
-      this.behind.missing.answered(stream, isProof ? '' : 'a node holds it', nowMs);
+      this.behind.missing.answered(stream, isProof ? undefined : 'a node holds it', nowMs);
     }
     this.check();
   }
@@ -215,7 +215,7 @@ describe('the comparison of the catalog with what nodes list', () => {
           missingCount: missing.length,
           unlistedCount: missing.length,
         });
-        expect(world.behind.heldBack === '').toBe(missing.length * 2 <= active);
+        expect(world.behind.heldBack === undefined).toBe(missing.length * 2 <= active);
       }),
       { numRuns: 400 },
     );

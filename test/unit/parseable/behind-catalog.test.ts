@@ -41,7 +41,7 @@ function look(lists: Readonly<Record<string, readonly string[]>>): void {
   behind.endLook();
 }
 
-function ask(obstacle = ''): readonly string[] {
+function ask(obstacle?: string): readonly string[] {
   return behind.missing
     .toAsk(nowMs)
     .filter((stream) => behind.missing.answered(stream, obstacle, nowMs))
@@ -51,7 +51,7 @@ function ask(obstacle = ''): readonly string[] {
 const due = (): readonly string[] => behind.added.due(nowMs).map(({ prefix }) => prefix);
 const missing = (): readonly string[] => behind.view().missingStreams.map(({ name }) => name);
 const followable = (): readonly string[] =>
-  behind.heldBack === '' ? behind.missing.toFollow(nowMs).map(({ name }) => name) : [];
+  behind.heldBack === undefined ? behind.missing.toFollow(nowMs).map(({ name }) => name) : [];
 
 beforeEach(() => {
   behind = new BehindCatalog({ missingAfterMs: MISSING_AFTER_MS }, seededRandom(1));
@@ -186,7 +186,7 @@ describe('a stream of the catalog that no node lists', () => {
         incarnation: 7,
         wasListed: true,
         sinceTimeMs: VIRTUAL_EPOCH_MS + 2 * MINUTE_MS,
-        problem: '',
+        problem: undefined,
       },
     ]);
     expect(followable()).toEqual(['app']);
@@ -286,7 +286,12 @@ describe('a stream of the catalog that no node lists', () => {
   it('is not compared when its name is encoded in the key: a query node never lists it', () => {
     catalogHas({ name: 'web' }, { name: 'app' }, { name: 'Größe' });
     untilMissing({ '': ['web', 'app'] });
-    expect(behind.view()).toMatchObject({ missingCount: 0, unlistedCount: 0, problem: '', heldBack: '' });
+    expect(behind.view()).toMatchObject({
+      missingCount: 0,
+      unlistedCount: 0,
+      problem: undefined,
+      heldBack: undefined,
+    });
   });
 });
 
@@ -307,7 +312,7 @@ describe('the comparison', () => {
     expect(behind.view().problem).toMatch(/more than 2 streams of Parseable/);
     catalogHas({ name: 'a' }, { tenant: 'x', name: 'b' });
     look({ '': ['a'], x: ['b'] });
-    expect(behind.view().problem).toBe('');
+    expect(behind.view().problem).toBeUndefined();
     step({ tenant: 'y', name: 'b' });
     expect(behind.beginLook()).toEqual([]);
   });

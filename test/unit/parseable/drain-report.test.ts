@@ -5,7 +5,10 @@ import { tombstoneOf } from './support.js';
 
 const VIEW = 1_000_000;
 
-function streamAt(drainRevision: number, takenUpTimeMs = 0): DrainingStream & { takenUpTimeMs: number } {
+function streamAt(
+  drainRevision: number,
+  takenUpTimeMs?: number,
+): DrainingStream & { takenUpTimeMs: number | undefined } {
   const incarnation = drainRevision + VIEW;
   return { tombstone: tombstoneOf(`s${drainRevision}/`, drainRevision, incarnation), takenUpTimeMs };
 }

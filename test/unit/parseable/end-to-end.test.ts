@@ -130,7 +130,7 @@ function help(
       ingestNodes: ingest.map(({ url }) => url),
       queryNodes: query.map(({ url }) => url),
       standaloneNodes: standalone.map(({ url }) => url),
-      discover: '',
+      discover: undefined,
       credentials: USER,
       deploymentId: '',
       sessionTtlMs,

@@ -174,9 +174,9 @@ export class FakeParseable {
     const answer = this.#take(request.headers, request.method, pathname);
     switch (fault.kind) {
       case 'none':
-        return { ...answer, location: '' };
+        return { ...answer, location: undefined };
       case 'status':
-        return { status: fault.status, body: fault.body ?? 'as ordered', location: fault.location ?? '' };
+        return { status: fault.status, body: fault.body ?? 'as ordered', location: fault.location };
       case 'hang':
         return undefined;
       default:

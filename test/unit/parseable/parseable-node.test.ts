@@ -24,7 +24,7 @@ async function start(mode: Mode = 'Distributed (Ingest)'): Promise<FakeParseable
 }
 
 function nodeOf(fake: FakeParseable, kind: NodeKind = 'ingest', settings = {}): ParseableNode {
-  const all = { credentials: USER, callTimeoutMs: 5_000, deploymentId: '', ...settings };
+  const all = { credentials: USER, callTimeoutMs: 5_000, deploymentId: undefined, ...settings };
   const node = new ParseableNode(fake.url, kind, all, new HttpCaller({ clock: systemClock }));
   ends.push(() => node.close());
   return node;

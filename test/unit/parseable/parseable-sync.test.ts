@@ -293,7 +293,7 @@ describe('clients that never stop', () => {
     expect(sessions.holdsUp(ingest.url, web, 8)).toBe(true);
     expect(sessions.holdsUp(ingest.url, app, 9)).toBe(false);
     const [name] = sessions.named.get(ingest.url) ?? [];
-    expect(clock.wallMs() - name!.lastSeenTimeMs).toBeLessThanOrEqual(MINUTE_MS + 30_000);
+    expect(clock.wallMs() - name!.lastSeenTimeMs!).toBeLessThanOrEqual(MINUTE_MS + 30_000);
     expect(statusOf(sync, ingest)).toMatchObject({ takenUp: 1, settling: 1, pending: 0 });
     expect(statusOf(sync, ingest).heldAgainTotal).toBeGreaterThan(30);
     // They stop.
@@ -320,7 +320,7 @@ describe('clients that never stop', () => {
     await clock.runUntil(() => sync.status().revision !== undefined);
     expect(sessions.holdsUp(ingest.url, web)).toBe(true);
     expect(sessions.renewals).toBe(1);
-    expect(sessions.named.get(ingest.url)).toEqual([{ incarnation: 7, lastSeenTimeMs: 0 }]);
+    expect(sessions.named.get(ingest.url)).toEqual([{ incarnation: 7, lastSeenTimeMs: undefined }]);
     await clock.advance(DEADLINE_MS + 1_000);
     expect(sessions.holdsUp(ingest.url, web)).toBe(false);
   });
@@ -335,7 +335,7 @@ describe('clients that never stop', () => {
     sessions.refuse = undefined;
     sessions.reportsAtOpen = true;
     await clock.runUntil(() => sessions.holders.has(ingest.url));
-    expect(sessions.named.get(ingest.url)).toEqual([{ incarnation: 7, lastSeenTimeMs: 0 }]);
+    expect(sessions.named.get(ingest.url)).toEqual([{ incarnation: 7, lastSeenTimeMs: undefined }]);
     expect(sessions.holdsUp(ingest.url, web)).toBe(true);
   });
 
@@ -497,7 +497,7 @@ describe('the catalog', () => {
         ingestNodes: [ingest.url],
         queryNodes: [],
         standaloneNodes: [],
-        discover: '',
+        discover: undefined,
         credentials: USER,
         deploymentId: '',
         sessionTtlMs: 3_600_000,

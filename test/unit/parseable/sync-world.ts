@@ -59,7 +59,7 @@ export function run(settings: Partial<ParseableSyncSettings>): ParseableSync {
       ingestNodes: [],
       queryNodes: [],
       standaloneNodes: [],
-      discover: '',
+      discover: undefined,
       credentials: USER,
       deploymentId: '',
       sessionTtlMs: 3_600_000,

@@ -18,7 +18,13 @@ describe('a cluster restored from a backup (P10)', () => {
     expect(world.state(undeletedSince)).toBe('DELETED');
     expect(world.store.requestsOf('delete')).toEqual([]);
     // The operator sees the reason and undeletes the stream before anything is purged.
-    world.catalog.must({ kind: 'undelete', tenant: '', name: 'app', incarnation: 0, ifRevision: 0 });
+    world.catalog.must({
+      kind: 'undelete',
+      tenant: '',
+      name: 'app',
+      incarnation: undefined,
+      ifRevision: undefined,
+    });
     const dead = world.stream('dead', 10);
     world.catalog.markDeleted('dead');
     const { purger } = world.lead();

@@ -48,7 +48,7 @@ export class FakeCatalog {
     this.log.push(command);
     const envelope = {
       proposal: { member: 1, processEpoch: 1, sequence: this.index },
-      requestId: '',
+      requestId: undefined,
       stampMs: this.clock.wallMs(),
       command,
     };
@@ -86,19 +86,19 @@ export class FakeCatalog {
       kind: 'markDeleted',
       tenant: '',
       name,
-      incarnation: 0,
+      incarnation: undefined,
       gracePeriodMs,
-      ifRevision: 0,
+      ifRevision: undefined,
       allowMissing: false,
     });
   }
 
   pause(name: string, paused: boolean): void {
-    this.apply({ kind: 'setPurgePaused', tenant: '', name, incarnation: 0, paused });
+    this.apply({ kind: 'setPurgePaused', tenant: '', name, incarnation: undefined, paused });
   }
 
   retry(name: string, discardNewWrites = false): CommandResult {
-    return this.apply({ kind: 'retryPurge', tenant: '', name, incarnation: 0, discardNewWrites });
+    return this.apply({ kind: 'retryPurge', tenant: '', name, incarnation: undefined, discardNewWrites });
   }
 
   stream(incarnation: number): StreamRecord | undefined {

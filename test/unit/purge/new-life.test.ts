@@ -207,7 +207,7 @@ describe('a purge that finds a new life', () => {
     const { reusableAfterMs, sweep } = recordOf(scene);
     expect(sweep.nextTimeMs).toBe(reusableAfterMs);
     await world.clock.runUntil(() => (rebornOf(scene)?.length ?? 0) > 0, 10 * MINUTE_MS);
-    expect(world.clock.wallMs()).toBeGreaterThanOrEqual(reusableAfterMs);
+    expect(world.clock.wallMs()).toBeGreaterThanOrEqual(reusableAfterMs!);
     const [reborn] = rebornOf(scene) ?? [];
     const adopted = world.catalog.stream(reborn?.adoptedAs ?? 0);
     expect(adopted).toMatchObject({ name: 'app', state: 'ACTIVE', prefix: 'app/', prefixReusable: true });
@@ -268,7 +268,7 @@ describe('a purge that finds a new life', () => {
   ])('is blocked by metadata that %s, and continues when the metadata is gone', async (_what, content) => {
     const scene = await deleted();
     const { world, dead } = scene;
-    world.store.put('app/.stream/.stream.json', content(recordOf(scene).deleteTimeMs));
+    world.store.put('app/.stream/.stream.json', content(recordOf(scene).deleteTimeMs!));
     world.lead();
     await world.untilPhase(dead, 'BLOCKED');
     expect(recordOf(scene).purge.blockedReason).toBe('METADATA_UNCLEAR');
@@ -622,7 +622,7 @@ describe('a sweep whose writer uploads faster than it deletes', () => {
     const { sweep } = recordOf(scene);
     expect(sweep.done).toBe(1);
     expect(sweep.objectsFound).toBeGreaterThan(1);
-    expect(sweep.nextTimeMs - world.clock.wallMs()).toBeLessThanOrEqual(MINUTE_MS);
+    expect(sweep.nextTimeMs! - world.clock.wallMs()).toBeLessThanOrEqual(MINUTE_MS);
     // It is still reported as failing: an operator must look at the node if the notification does not help.
     expect(world.terms.at(-1)?.purger.status().retryingSweeps).toMatchObject([
       { incarnation: dead.incarnation },

@@ -77,7 +77,7 @@ async function successor({ world, dead, first }: Scene, more: object = {}): Prom
   await world.until(dead, 'PURGED');
   const { reusableAfterMs } = world.catalog.stream(dead.incarnation) ?? dead;
   const create = { kind: 'createStream', tenant: '', name: 'app', prefix: 'app/', labels: [] } as const;
-  await world.clock.advance(reusableAfterMs - world.clock.wallMs() - 1);
+  await world.clock.advance(reusableAfterMs! - world.clock.wallMs() - 1);
   const early = world.catalog.apply(create);
   expect(early.ok ? 'created' : early.refusal.reason).toBe('PURGE_PENDING');
   await world.clock.advance(1);
@@ -165,7 +165,7 @@ describe('a leader stopped between its round trip and the send (P11)', () => {
     const create = { kind: 'createStream', tenant: '', name: 'app', prefix: 'app/', labels: [] } as const;
     expect(world.catalog.apply(create)).toMatchObject({ ok: false, refusal: { reason: 'PURGE_PENDING' } });
     const { reusableAfterMs } = world.catalog.stream(dead.incarnation) ?? dead;
-    await world.clock.advance(reusableAfterMs - world.clock.wallMs());
+    await world.clock.advance(reusableAfterMs! - world.clock.wallMs());
     world.stream('app', 3, 'app/');
     await wakeUp({ world, dead, sleeper, first });
     expect(world.store.keys('app/')).toHaveLength(5);

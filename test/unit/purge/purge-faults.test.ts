@@ -371,7 +371,7 @@ describe('pause and resume', () => {
       expect(requestsFor(stream.prefix)).toBe(sent);
       expect(world.state(stream)).toBe('PURGING');
       expect(world.state(other)).toBe(whole ? 'PURGING' : 'PURGED');
-      expect(purger.status().notReadyReason).toBe(whole ? 'paused' : '');
+      expect(purger.status().notReadyReason).toBe(whole ? 'paused' : undefined);
       expect(world.catalog.stream(stream.incarnation)?.purge.objectsDeleted).toBeGreaterThan(0);
       world.catalog.pause(whole ? '' : 'app', false);
       await world.until(stream, 'PURGED', 60_000);

@@ -21,14 +21,14 @@ const PROGRESS: PurgeProgress = {
   bytesDeleted: 0,
   uploadsAborted: 0,
   attempts: 0,
-  lastError: '',
-  lastErrorTimeMs: 0,
-  nextAttemptTimeMs: 0,
-  drainTimeMs: 0,
-  beginTimeMs: 0,
+  lastError: undefined,
+  lastErrorTimeMs: undefined,
+  nextAttemptTimeMs: undefined,
+  drainTimeMs: undefined,
+  beginTimeMs: undefined,
   discardNewWrites: false,
   paused: false,
-  pauseTimeMs: 0,
+  pauseTimeMs: undefined,
 };
 
 function record(change: Partial<StreamRecord> = {}, purge: Partial<PurgeProgress> = {}): StreamRecord {
@@ -46,9 +46,9 @@ function record(change: Partial<StreamRecord> = {}, purge: Partial<PurgeProgress
     purgeAfterMs: 1_000,
     tombstoneRevision: 8,
     drainRevision: 9,
-    purgeTimeMs: 0,
-    reusableAfterMs: 0,
-    sweep: { done: 0, nextTimeMs: 0, objectsFound: 0, bytesFound: 0, newestWriteMs: 0 },
+    purgeTimeMs: undefined,
+    reusableAfterMs: undefined,
+    sweep: { done: 0, nextTimeMs: undefined, objectsFound: 0, bytesFound: 0, newestWriteMs: undefined },
     ...change,
     purge: { ...PROGRESS, ...purge },
   };

@@ -78,7 +78,7 @@ async function storm(seed: number): Promise<void> {
       if (chance(0.5)) world.catalog.pause('', false);
       if (chance(0.3)) world.catalog.retry(name);
       if (chance(0.2))
-        world.catalog.apply({ kind: 'undelete', tenant: '', name, incarnation, ifRevision: 0 });
+        world.catalog.apply({ kind: 'undelete', tenant: '', name, incarnation, ifRevision: undefined });
       // A node that no barrier covers writes late. The running purge must notice it. What is written between the proof
       // and its commit is found by a sweep (P8).
       const proving = world.terms.some(({ purger }) =>

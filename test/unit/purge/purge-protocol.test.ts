@@ -31,7 +31,7 @@ describe('a purge', () => {
     const { purgeAfterMs } = world.catalog.markDeleted('app', 3_600_000);
     const { leader } = world.lead();
     leader.proposeMs = 500;
-    await world.clock.advance(purgeAfterMs - world.clock.wallMs() - 1);
+    await world.clock.advance(purgeAfterMs! - world.clock.wallMs() - 1);
     expect(world.catalog.count('beginPurge')).toBe(0);
     await world.until(stream, 'PURGED');
     const begun = world.store.requestsOf('delete')[0]?.atMs ?? 0;
@@ -91,7 +91,7 @@ describe('a purge', () => {
       bytesDeleted: 0,
       uploadsAborted: 0,
       reusableAfterMs: 0,
-      nextSweepTimeMs: 0,
+      nextSweepTimeMs: undefined,
     });
     const sent = world.store.requestsOf('delete').length;
     await world.clock.advance(600_000);
@@ -105,7 +105,13 @@ describe('a purge', () => {
     world.catalog.markDeleted('app', 60_000);
     world.lead();
     await world.clock.advance(59_000);
-    world.catalog.apply({ kind: 'undelete', tenant: '', name: 'app', incarnation: 0, ifRevision: 0 });
+    world.catalog.apply({
+      kind: 'undelete',
+      tenant: '',
+      name: 'app',
+      incarnation: undefined,
+      ifRevision: undefined,
+    });
     await world.clock.advance(600_000);
     expect(world.state(stream)).toBe('ACTIVE');
     expect(world.store.requestsOf('delete')).toEqual([]);

@@ -181,7 +181,10 @@ describe('a purge over S3, when the server', () => {
     first(3, action);
     // Only this test needs a short deadline. In the others it would end requests that are slow because the machine is.
     await purge(name.includes('does not answer') ? 1_000 : undefined);
-    expect(catalog.stream(stream.incarnation)?.purge).toMatchObject({ uploadsAborted: 1, lastError: '' });
+    expect(catalog.stream(stream.incarnation)?.purge).toMatchObject({
+      uploadsAborted: 1,
+      lastError: undefined,
+    });
   });
 
   it.each<[string, Quirks]>([

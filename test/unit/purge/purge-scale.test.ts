@@ -142,7 +142,7 @@ describe('a large purge', () => {
     const { purger } = world.lead({ streamConcurrency: 1 });
     await world.clock.advance(5_000);
     const status = purger.status();
-    expect(status).toMatchObject({ running: true, notReadyReason: '', waiting: 1, throttledTotal: 0 });
+    expect(status).toMatchObject({ running: true, notReadyReason: undefined, waiting: 1, throttledTotal: 0 });
     expect(status.oldestPendingAgeMs).toBe(10_000);
     const [active] = status.active;
     expect(active).toMatchObject({ incarnation: stream.incarnation, step: 'data' });
@@ -158,7 +158,7 @@ describe('a large purge', () => {
     expect(status.requestsPerSecond).toBeGreaterThan(10);
     expect(status.store?.capabilities.deleteBatchMax).toBe(1_000);
     await world.clock.runUntil(() => world.catalog.summary().streams.PURGED === 2);
-    expect(purger.status()).toMatchObject({ active: [], waiting: 0, oldestPendingAgeMs: 0 });
+    expect(purger.status()).toMatchObject({ active: [], waiting: 0, oldestPendingAgeMs: undefined });
     await world.assertClean();
   });
 });

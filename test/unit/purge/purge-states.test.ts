@@ -51,7 +51,7 @@ describe('P5: a blocked purge', () => {
       await world.untilPhase(bad, 'BLOCKED', 600_000);
       const { purge } = world.catalog.stream(bad.incarnation)!;
       expect(purge.blockedReason).toBe(reason);
-      expect(purge.lastError).not.toBe('');
+      expect(purge.lastError).not.toBeUndefined();
       expect(purge.lastErrorTimeMs).toBeGreaterThan(0);
       expect(purge.nextAttemptTimeMs).toBeGreaterThan(world.clock.wallMs());
 
@@ -66,8 +66,8 @@ describe('P5: a blocked purge', () => {
       await world.until(bad, 'PURGED', 1_200_000);
       expect(world.catalog.stream(bad.incarnation)?.purge).toMatchObject({
         blockedReason: 'NONE',
-        lastError: '',
-        lastErrorTimeMs: 0,
+        lastError: undefined,
+        lastErrorTimeMs: undefined,
       });
       await world.assertClean();
     },
@@ -106,13 +106,25 @@ describe('the reason that stops every purge', () => {
     expect(world.store.requestsOf('delete')).toEqual([]);
 
     // It takes precedence over a pause, because an operator must resolve it first.
-    world.catalog.apply({ kind: 'setPurgePaused', tenant: '', name: '', incarnation: 0, paused: true });
+    world.catalog.apply({
+      kind: 'setPurgePaused',
+      tenant: '',
+      name: undefined,
+      incarnation: undefined,
+      paused: true,
+    });
     expect(purger.status().stopKind).toBe('stateInDoubt');
     world.catalog.inDoubt = false;
     expect(purger.status()).toMatchObject({ stopKind: 'paused', notReadyReason: 'paused' });
-    world.catalog.apply({ kind: 'setPurgePaused', tenant: '', name: '', incarnation: 0, paused: false });
+    world.catalog.apply({
+      kind: 'setPurgePaused',
+      tenant: '',
+      name: undefined,
+      incarnation: undefined,
+      paused: false,
+    });
     await world.until(stream, 'PURGED', 10_000);
-    expect(purger.status()).toMatchObject({ running: true, stopKind: undefined, notReadyReason: '' });
+    expect(purger.status()).toMatchObject({ running: true, stopKind: undefined, notReadyReason: undefined });
     leader.depose();
     expect(purger.status().stopKind).toBe('starting');
     await world.assertClean();

@@ -146,9 +146,9 @@ describe('sweeps after PURGED (P8)', () => {
     expect(world.store.requestsOf('delete').length - before).toBeGreaterThanOrEqual(10);
     expect(new Set(refusals)).toEqual(new Set(['PURGE_PENDING']));
     expect(world.catalog.count('beginSweep')).toBe(1);
-    const fenceMs = world.catalog.stream(dead.incarnation)?.reusableAfterMs ?? 0;
+    const fenceMs = world.catalog.stream(dead.incarnation)?.reusableAfterMs;
     expect(fenceMs).toBeGreaterThan(world.clock.wallMs() + 60_000);
-    await world.clock.advance(fenceMs - world.clock.wallMs());
+    await world.clock.advance(fenceMs! - world.clock.wallMs());
     const alive = world.stream('second', 3, 'app/');
     await world.clock.advance(2 * DAY_MS);
     expect(world.store.keys(alive.prefix)).toHaveLength(5);
@@ -301,7 +301,7 @@ describe('sweeps after PURGED (P8)', () => {
     world.lead({}, { sweepAfterMs: [] });
     await world.until(dead, 'PURGED');
     const { reusableAfterMs } = world.catalog.stream(dead.incarnation) ?? dead;
-    await world.clock.advance(reusableAfterMs - world.clock.wallMs() - 1);
+    await world.clock.advance(reusableAfterMs! - world.clock.wallMs() - 1);
     expect(world.state(dead)).toBe('PURGED');
     await world.clock.advance(1_000);
     expect(world.state(dead)).toBeUndefined();
@@ -313,9 +313,9 @@ describe('the times of sweeps', () => {
   it('one sweep covers all times that have passed', () => {
     const after = [HOUR_MS, DAY_MS];
     expect(nextSweepTimeMs(after, 1_000, 1_000 + HOUR_MS, true)).toBe(1_000 + DAY_MS);
-    expect(nextSweepTimeMs(after, 1_000, 1_000 + DAY_MS, false)).toBe(0);
+    expect(nextSweepTimeMs(after, 1_000, 1_000 + DAY_MS, false)).toBeUndefined();
     expect(nextSweepTimeMs(after, 1_000, 1_000 + DAY_MS, true)).toBe(1_000 + 2 * DAY_MS);
-    expect(nextSweepTimeMs([], 1_000, 5_000, true)).toBe(0);
+    expect(nextSweepTimeMs([], 1_000, 5_000, true)).toBeUndefined();
   });
 
   it.each([

@@ -174,7 +174,7 @@ describe('page tokens', () => {
     const other = await startGrpc(own);
     try {
       for (const name of ['a', 'b', 'c'])
-        own.apply({ kind: 'createStream', tenant: '', name, prefix: '', labels: [] });
+        own.apply({ kind: 'createStream', tenant: '', name, prefix: undefined, labels: [] });
       const list = (request: object) => unary(other.streams, other.streams.ListStreams, request);
       const { nextPageToken: token } = await list({ pageSize: 1, namePrefix: '' });
       expect((await list({ pageSize: 3, pageToken: token })).streams.map((stream) => stream.name)).toEqual([

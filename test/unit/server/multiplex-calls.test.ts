@@ -94,7 +94,7 @@ describe('a call in the stream', () => {
     ['with a wrong field', { name: 'no/good' }, undefined],
     ['that fails unexpectedly', { name: 'other' }, new Error('a bug')],
   ])('%s has the status, reason and details of the single call', async (_, request, failNext) => {
-    node.apply({ kind: 'createStream', tenant: '', name: 'app', prefix: '', labels: [] });
+    node.apply({ kind: 'createStream', tenant: '', name: 'app', prefix: undefined, labels: [] });
     node.failNext = failNext;
     const single = await unary(grpc.streams, grpc.streams.CreateStream, request).catch(
       (error: unknown) => error as ServiceError,

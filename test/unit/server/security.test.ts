@@ -56,7 +56,7 @@ describe('a node that listens on a network', () => {
     JSON.stringify({ principals: [{ name: 'alice', role: 'admin', certificates: ['alice.example'] }] }),
   );
 
-  function insecurity(changes: Partial<SecuritySettings>): string {
+  function insecurity(changes: Partial<SecuritySettings>): string | undefined {
     const security = openSecurity(
       {
         tls: clientTls('member'),
@@ -78,7 +78,7 @@ describe('a node that listens on a network', () => {
   }
 
   it('has no alarm with TLS and an access file', () => {
-    expect(insecurity({})).toBe('');
+    expect(insecurity({})).toBeUndefined();
   });
 
   it('needs --insecure with TLS alone, and then has an alarm', () => {

@@ -21,7 +21,7 @@ afterEach(async () => {
 });
 
 function create(name: string, tenant = ''): void {
-  node.apply({ kind: 'createStream', tenant, name, prefix: '', labels: [] });
+  node.apply({ kind: 'createStream', tenant, name, prefix: undefined, labels: [] });
 }
 
 /** Reads messages one by one. Rejects with the error that ended the call. */
@@ -99,9 +99,9 @@ describe('a watch', () => {
       kind: 'markDeleted',
       tenant: '',
       name: 'a',
-      incarnation: 0,
+      incarnation: undefined,
       gracePeriodMs: 0,
-      ifRevision: 0,
+      ifRevision: undefined,
       allowMissing: false,
     });
     node.apply({ kind: 'beginDrain', incarnation: 1 });
@@ -117,8 +117,8 @@ describe('a watch', () => {
     const other = new Watch({});
     await Promise.all([asked.next(), other.next()]);
     const gracePeriodMs = 0;
-    const target = { tenant: '', name: 'app', incarnation: 0 };
-    node.apply({ kind: 'markDeleted', ...target, gracePeriodMs, ifRevision: 0, allowMissing: false });
+    const target = { tenant: '', name: 'app', incarnation: undefined };
+    node.apply({ kind: 'markDeleted', ...target, gracePeriodMs, ifRevision: undefined, allowMissing: false });
     node.apply({ kind: 'setPurgePaused', ...target, paused: true });
     node.apply({ kind: 'setPurgePaused', ...target, paused: true });
     node.apply({ kind: 'setPurgePaused', ...target, paused: false });
@@ -272,7 +272,7 @@ describe('a slow receiver', () => {
     };
     const labels = Array.from({ length: 30 }, (_, at) => [`key${at}`, 'v'.repeat(250)] as const);
     for (let at = 0; at < COUNT; at++)
-      node.apply({ kind: 'createStream', tenant: '', name: `s${at}`, prefix: '', labels });
+      node.apply({ kind: 'createStream', tenant: '', name: `s${at}`, prefix: undefined, labels });
   });
 
   async function restart(

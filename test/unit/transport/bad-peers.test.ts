@@ -162,8 +162,8 @@ async function unharmed(): Promise<void> {
   const name = `s${Math.floor(Math.random() * 1e9)}`;
   const commit = () =>
     node.streams.propose(
-      { kind: 'createStream', tenant: '', name, prefix: '', labels: [] },
-      { requestId: '', deadlineMs: 2_000, signal: new AbortController().signal },
+      { kind: 'createStream', tenant: '', name, prefix: undefined, labels: [] },
+      { requestId: undefined, deadlineMs: 2_000, signal: new AbortController().signal },
     );
   for (let tries = 1; ; tries++) {
     const refusal = await commit().then(
@@ -198,7 +198,7 @@ const hello = (overrides: Partial<PeerHello> = {}): Buffer =>
       directoryId: directory(2),
       bootId: 7,
       address: 'peer-2:7401',
-      featureLevelMax: 0,
+      featureLevelMax: undefined,
       ...overrides,
     },
   });

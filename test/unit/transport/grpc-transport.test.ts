@@ -191,7 +191,7 @@ const hello = (
     directoryId: directory(from),
     bootId: 9,
     address: `peer-${from}:7401`,
-    featureLevelMax: 0,
+    featureLevelMax: undefined,
     ...overrides,
   },
 });

@@ -256,7 +256,7 @@ function aim(command: Command, model: ModelCatalog, pick: number): Command {
     command.kind === 'raiseFeatureLevel'
   )
     return command;
-  if (command.kind === 'setPurgePaused' && command.name === '') return command;
+  if (command.kind === 'setPurgePaused' && command.name === undefined) return command;
   const ready = model.lives.filter(({ state }) => state === AIMS[command.kind]);
   const lives = ready.length > 0 ? ready : model.lives;
   const life = lives[pick % lives.length];
@@ -266,7 +266,7 @@ function aim(command: Command, model: ModelCatalog, pick: number): Command {
   if (command.kind === 'beginPurge' && pick % 8 !== 0)
     return { ...command, incarnation: which, drainRevision: life.drain };
   if (!('name' in command)) return { ...command, incarnation: which };
-  return { ...command, tenant, name: of, incarnation: pick % 2 === 0 ? 0 : which };
+  return { ...command, tenant, name: of, incarnation: pick % 2 === 0 ? undefined : which };
 }
 
 /** Logs with stamps that move forwards and sometimes backwards, because the clocks of leaders differ. */

@@ -66,7 +66,7 @@ export function hex(bytes: Uint8Array): string {
 export function envelope(command: Command, fields: Partial<CommandEnvelope> = {}): CommandEnvelope {
   return {
     proposal: { member: 1, processEpoch: 7, sequence: 1 },
-    requestId: '',
+    requestId: undefined,
     stampMs: START_MS,
     ...fields,
     command,
@@ -81,7 +81,7 @@ export class TestCatalog {
   last: AppliedEntry | undefined;
   #image = readImage([]);
 
-  apply(command: Command, requestId = ''): CommandResult {
+  apply(command: Command, requestId?: string): CommandResult {
     return this.applyEnvelope(envelope(command, { requestId, stampMs: this.nowMs }));
   }
 
@@ -115,7 +115,7 @@ export class TestCatalog {
   }
 
   /** Applies a command that must be refused, and returns the refusal. */
-  refusal(command: Command, requestId = ''): Refusal {
+  refusal(command: Command, requestId?: string): Refusal {
     const result = this.apply(command, requestId);
     if (result.ok) throw new Error(`${command.kind} succeeded`);
     return result.refusal;
@@ -130,7 +130,7 @@ export class TestCatalog {
     const { incarnation } = stream;
     stream = this.stream(beginDrain(incarnation));
     if (state === 'DRAINING') return stream;
-    stream = this.stream(beginPurge(incarnation, stream.drainRevision));
+    stream = this.stream(beginPurge(incarnation, stream.drainRevision!));
     if (state === 'PURGING') return stream;
     return this.stream(markPurged(incarnation));
   }
@@ -138,7 +138,7 @@ export class TestCatalog {
   /** From DELETED to PURGING: drained at once. */
   purging(incarnation: number): StreamRecord {
     const { drainRevision } = this.stream(beginDrain(incarnation));
-    return this.stream(beginPurge(incarnation, drainRevision));
+    return this.stream(beginPurge(incarnation, drainRevision!));
   }
 }
 
@@ -147,16 +147,22 @@ export class TestCatalog {
 type Fields<K extends Command['kind']> = Partial<Omit<Extract<Command, { kind: K }>, 'kind'>>;
 
 export function create(name: string, fields: Fields<'createStream'> = {}): Command {
-  return { kind: 'createStream', tenant: '', name, prefix: '', labels: [], ...fields };
+  return { kind: 'createStream', tenant: '', name, prefix: undefined, labels: [], ...fields };
 }
 
 export function markDeleted(name: string, fields: Fields<'markDeleted'> = {}): Command {
-  const defaults = { tenant: '', incarnation: 0, gracePeriodMs: 0, ifRevision: 0, allowMissing: false };
+  const defaults = {
+    tenant: '',
+    incarnation: undefined,
+    gracePeriodMs: 0,
+    ifRevision: undefined,
+    allowMissing: false,
+  };
   return { kind: 'markDeleted', name, ...defaults, ...fields };
 }
 
 export function undelete(name: string, fields: Fields<'undelete'> = {}): Command {
-  return { kind: 'undelete', tenant: '', name, incarnation: 0, ifRevision: 0, ...fields };
+  return { kind: 'undelete', tenant: '', name, incarnation: undefined, ifRevision: undefined, ...fields };
 }
 
 export function beginDrain(incarnation: number): Command {
@@ -168,7 +174,7 @@ export function beginPurge(incarnation: number, drainRevision: number): Command 
 }
 
 /** In older logs only. */
-export function beginPurgeUndrained(incarnation: number, tombstoneRevision = 0): Command {
+export function beginPurgeUndrained(incarnation: number, tombstoneRevision?: number): Command {
   return { kind: 'beginPurgeUndrained', incarnation, tombstoneRevision };
 }
 
@@ -182,8 +188,8 @@ export function progress(incarnation: number, fields: Fields<'recordPurgeProgres
     bytesDeleted: 0,
     uploadsAborted: 0,
     attempts: 1,
-    lastError: '',
-    nextAttemptTimeMs: 0,
+    lastError: undefined,
+    nextAttemptTimeMs: undefined,
     ...fields,
   };
 }
@@ -196,7 +202,7 @@ export function markPurged(incarnation: number, fields: Fields<'markPurged'> = {
     bytesDeleted: 0,
     uploadsAborted: 0,
     reusableAfterMs: 0,
-    nextSweepTimeMs: 0,
+    nextSweepTimeMs: undefined,
     ...fields,
   };
 }
@@ -206,8 +212,8 @@ export function beginSweep(incarnation: number, reusableAfterMs = 0): Command {
 }
 
 export function recordSweep(incarnation: number, fields: Fields<'recordSweep'> = {}): Command {
-  const found = { objectsFound: 0, bytesFound: 0, newestWriteMs: 0, foundDataOnly: false };
-  return { kind: 'recordSweep', incarnation, ...found, nextSweepTimeMs: 0, ...fields };
+  const found = { objectsFound: 0, bytesFound: 0, newestWriteMs: undefined, foundDataOnly: false };
+  return { kind: 'recordSweep', incarnation, ...found, nextSweepTimeMs: undefined, ...fields };
 }
 
 export function adopt(name: string, fields: Fields<'adoptStream'> = {}): Command {
@@ -241,11 +247,11 @@ export function forget(incarnation: number): Command {
 }
 
 export function retryPurge(name: string, fields: Fields<'retryPurge'> = {}): Command {
-  return { kind: 'retryPurge', tenant: '', name, incarnation: 0, discardNewWrites: false, ...fields };
+  return { kind: 'retryPurge', tenant: '', name, incarnation: undefined, discardNewWrites: false, ...fields };
 }
 
 /** name '' = the whole cluster. */
-export function pause(name: string, paused: boolean, incarnation = 0): Command {
+export function pause(name: string, paused: boolean, incarnation?: number): Command {
   return { kind: 'setPurgePaused', tenant: '', name, incarnation, paused };
 }
 

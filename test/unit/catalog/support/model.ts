@@ -51,8 +51,8 @@ export class ModelCatalog {
   apply({ command, requestId, stampMs }: CommandEnvelope, index: number): ModelAnswer {
     this.#nowMs = Math.max(this.#nowMs, stampMs);
     const text = JSON.stringify(command);
-    const known = this.#requests.get(requestId);
-    if (requestId !== '' && known !== undefined) {
+    const known = requestId === undefined ? undefined : this.#requests.get(requestId);
+    if (requestId !== undefined && known !== undefined) {
       if (known.command !== text) return 'INVALID_ARGUMENT';
       if (typeof known.answer === 'string') return known.answer;
       if (command.kind.endsWith('Session')) return { changed: false, life: undefined };
@@ -63,7 +63,7 @@ export class ModelCatalog {
       return { changed: false, life: life?.incarnation };
     }
     const answer = this.#execute(command, index);
-    if (requestId !== '') this.#requests.set(requestId, { command: text, answer });
+    if (requestId !== undefined) this.#requests.set(requestId, { command: text, answer });
     return answer;
   }
 
@@ -99,7 +99,7 @@ export class ModelCatalog {
       if (changed) this.#bucket = command.bucketId;
       return { changed, life: undefined };
     }
-    if (command.kind === 'setPurgePaused' && command.name === '') {
+    if (command.kind === 'setPurgePaused' && command.name === undefined) {
       const changed = this.#paused !== command.paused;
       this.#paused = command.paused;
       return { changed, life: undefined };
@@ -107,8 +107,8 @@ export class ModelCatalog {
     if ('name' in command) {
       const { tenant, name, incarnation } = command;
       const named = this.#kept().filter((life) => life.tenant === tenant && life.name === name);
-      const current = this.#current(tenant, name);
-      const life = incarnation === 0 ? current : named.find((one) => one.incarnation === incarnation);
+      const current = this.#current(tenant, name!);
+      const life = incarnation === undefined ? current : named.find((one) => one.incarnation === incarnation);
       if (command.kind === 'markDeleted') {
         if (life === undefined && current === undefined) {
           return command.allowMissing ? { changed: false, life: undefined } : 'STREAM_NOT_FOUND';
@@ -149,7 +149,7 @@ export class ModelCatalog {
   #create(command: Extract<Command, { kind: 'createStream' | 'adoptStream' }>, index: number): ModelAnswer {
     const { tenant, name } = command;
     const standard = `${tenant === '' ? '' : `${tenant}/`}${name}/${index}/`;
-    const prefix = command.prefix === '' ? standard : command.prefix;
+    const prefix = command.prefix === undefined ? standard : command.prefix;
     const reasons = new Set<string>();
     for (const life of this.#kept()) {
       const isSame = life.tenant === tenant && life.name === name;
@@ -197,7 +197,7 @@ export class ModelCatalog {
       life.revision = index;
       return done(true);
     };
-    if ('ifRevision' in command && command.ifRevision !== 0 && command.ifRevision !== life.revision) {
+    if ('ifRevision' in command && command.ifRevision !== undefined && command.ifRevision !== life.revision) {
       return 'ETAG_MISMATCH';
     }
     switch (command.kind) {
@@ -237,14 +237,14 @@ export class ModelCatalog {
         if (life.state === 'PURGED') return 'PURGE_STARTED';
         if (life.state === 'DRAINING') return 'PURGE_PENDING';
         if (this.#nowMs < life.purgeAfterMs || life.paused || this.#paused) return 'PURGE_PENDING';
-        if (![0, life.tombstone].includes(command.tombstoneRevision)) return 'PURGE_PENDING';
+        if (![undefined, life.tombstone].includes(command.tombstoneRevision)) return 'PURGE_PENDING';
         life.progress = 'RUNNING,,0';
         return moveTo('PURGING');
       case 'recordPurgeProgress': {
         if (life.state === 'ACTIVE') return 'STREAM_NOT_DELETED';
         if (life.state === 'DELETED' || life.state === 'DRAINING') return 'PURGE_PENDING';
         if (life.state === 'PURGED') return 'PURGE_STARTED';
-        const nextMs = command.phase === 'RUNNING' ? 0 : command.nextAttemptTimeMs;
+        const nextMs = command.phase === 'RUNNING' ? undefined : command.nextAttemptTimeMs;
         const before = JSON.stringify([life.progress, life.totals]);
         life.progress = `${command.phase},${command.lastError},${nextMs}`;
         life.totals = [
@@ -259,7 +259,7 @@ export class ModelCatalog {
         if (life.state === 'DELETED' || life.state === 'DRAINING') return 'PURGE_PENDING';
         if (life.state === 'PURGED') return done(false);
         life.reusableAfterMs = command.reusableAfterMs;
-        life.nextSweepMs = command.nextSweepTimeMs;
+        life.nextSweepMs = command.nextSweepTimeMs ?? 0;
         return moveTo('PURGED');
       case 'beginSweep': {
         if (life.state === 'ACTIVE') return 'STREAM_NOT_DELETED';
@@ -275,7 +275,7 @@ export class ModelCatalog {
         if (life.state === 'ACTIVE') return 'STREAM_NOT_DELETED';
         if (life.state !== 'PURGED') return 'PURGE_PENDING';
         if (life.nextSweepMs === 0 || this.#nowMs < life.nextSweepMs) return done(false);
-        life.nextSweepMs = command.nextSweepTimeMs;
+        life.nextSweepMs = command.nextSweepTimeMs ?? 0;
         life.sweeps++;
         return done(true);
       case 'forgetStream':

@@ -12,8 +12,8 @@ import { ManualClock } from '../../../support/manual-clock.js';
 const LEADER: Leadership = { isLeader: true, leader: 1, term: 3 };
 const FOLLOWER: Leadership = { isLeader: false, leader: 2, term: 3 };
 const NOBODY: Leadership = { isLeader: false, leader: undefined, term: 3 };
-const CREATE: CreateStream = { kind: 'createStream', tenant: '', name: 'web', prefix: '', labels: [] };
-const COMMAND = { requestId: '', commandBytes: encodeCommand(CREATE) };
+const CREATE: CreateStream = { kind: 'createStream', tenant: '', name: 'web', prefix: undefined, labels: [] };
+const COMMAND = { requestId: undefined, commandBytes: encodeCommand(CREATE) };
 const TIMEOUT = { timeoutMs: 1_000 };
 const APPENDED: StepOutcome = { kind: 'appended', firstIndex: 10, term: 3 };
 

@@ -155,10 +155,10 @@ describe('a purge', () => {
     });
     expect(await world.keepAlive(id, id)).toMatchObject({ awaitedRevision: dead.drainRevision });
     expect(service.readyToBegin(dead)).toBe(false);
-    expect(await world.keepAlive(id, dead.drainRevision)).toEqual({
+    expect(await world.keepAlive(id, dead.drainRevision!)).toEqual({
       leaseMs: TTL_MS,
       drainedRevision: dead.drainRevision,
-      awaitedRevision: 0,
+      awaitedRevision: undefined,
       revision: readSummary(world.catalog.store).revision,
     });
     expect(world.freed).toEqual(['app']);
@@ -223,13 +223,13 @@ describe('a purge', () => {
     await start();
     const id = world.open();
     const dead = world.draining('app');
-    await world.keepAlive(id, dead.drainRevision);
+    await world.keepAlive(id, dead.drainRevision!);
     expect(world.service.readyToBegin(dead)).toBe(true);
     await world.lead();
     expect(world.service.list()).toMatchObject([{ drainedRevision: undefined, waitingPurges: 0 }]);
     expect(world.service.readyToBegin(dead)).toBe(false);
     expect(world.service.list()).toMatchObject([{ drainedRevision: undefined, waitingPurges: 1 }]);
-    await world.keepAlive(id, dead.drainRevision);
+    await world.keepAlive(id, dead.drainRevision!);
     expect(world.service.readyToBegin(dead)).toBe(true);
   });
 
@@ -435,8 +435,8 @@ describe('a report of streams that a node has taken up again', () => {
     const busy = world.draining('busy');
     const calm = world.draining('calm');
     for (const dead of [busy, calm]) expect(service.readyToBegin(dead)).toBe(false);
-    await world.keepAlive(one, calm.drainRevision, { takenUp: [seen(busy, 5_000)] });
-    await world.keepAlive(two, calm.drainRevision, { takenUp: [seen(busy, 7_000)] });
+    await world.keepAlive(one, calm.drainRevision!, { takenUp: [seen(busy, 5_000)] });
+    await world.keepAlive(two, calm.drainRevision!, { takenUp: [seen(busy, 7_000)] });
     expect(world.freed).toEqual(['calm']);
     expect(service.waitingFor(busy)).toEqual({
       count: 0,
@@ -452,9 +452,9 @@ describe('a report of streams that a node has taken up again', () => {
       { takenUpStreams: 1, waitingPurges: 1 },
       { takenUpStreams: 1, waitingPurges: 1 },
     ]);
-    await world.keepAlive(one, calm.drainRevision);
+    await world.keepAlive(one, calm.drainRevision!);
     expect(world.freed).toEqual(['calm']);
-    await world.keepAlive(two, calm.drainRevision);
+    await world.keepAlive(two, calm.drainRevision!);
     expect(world.freed).toEqual(['calm', 'busy']);
   });
 
@@ -463,7 +463,7 @@ describe('a report of streams that a node has taken up again', () => {
     const id = world.open();
     const dead = world.draining('app');
     expect(service.readyToBegin(dead)).toBe(false);
-    await world.keepAlive(id, dead.drainRevision, { takenUp: [seen(dead)] });
+    await world.keepAlive(id, dead.drainRevision!, { takenUp: [seen(dead)] });
     await world.clock.advance(1_000);
     expect([world.freed, service.readyToBegin(dead)]).toEqual([[], false]);
   });
@@ -472,9 +472,15 @@ describe('a report of streams that a node has taken up again', () => {
     const { service } = await start();
     const id = world.open();
     const dead = world.draining('app');
-    await world.keepAlive(id, dead.drainRevision, { takenUp: [seen(dead)] });
+    await world.keepAlive(id, dead.drainRevision!, { takenUp: [seen(dead)] });
     expect(service.readyToBegin(dead)).toBe(false);
-    world.apply({ kind: 'retryPurge', tenant: '', name: 'app', incarnation: 0, discardNewWrites: true });
+    world.apply({
+      kind: 'retryPurge',
+      tenant: '',
+      name: 'app',
+      incarnation: undefined,
+      discardNewWrites: true,
+    });
     const discarded = readStreamByIncarnation(world.catalog.store, dead.incarnation);
     expect(discarded?.purge.discardNewWrites).toBe(true);
     expect(service.readyToBegin(discarded ?? dead)).toBe(true);
@@ -484,7 +490,7 @@ describe('a report of streams that a node has taken up again', () => {
     const { service } = await start();
     const id = world.open();
     const dead = world.draining('app');
-    await world.keepAlive(id, dead.drainRevision, { takenUp: [seen(dead)] });
+    await world.keepAlive(id, dead.drainRevision!, { takenUp: [seen(dead)] });
     expect(service.readyToBegin(dead)).toBe(false);
     world.apply(closeSession(id, true));
     await world.clock.advance(0);
@@ -495,7 +501,7 @@ describe('a report of streams that a node has taken up again', () => {
     const { service } = await start();
     const id = world.open();
     const dead = world.draining('app');
-    await world.keepAlive(id, dead.drainRevision, { takenUp: [seen(dead)] });
+    await world.keepAlive(id, dead.drainRevision!, { takenUp: [seen(dead)] });
     expect(await world.reasonOf(id, id)).toBe('INVALID_ARGUMENT');
     expect(service.readyToBegin(dead)).toBe(false);
   });
@@ -507,7 +513,7 @@ describe('a frame that only renews', () => {
     const id = world.open();
     const busy = world.draining('busy');
     const named = { incarnation: busy.incarnation, lastSeenTimeMs: 1_000 };
-    await world.keepAlive(id, busy.drainRevision, { takenUp: [named] });
+    await world.keepAlive(id, busy.drainRevision!, { takenUp: [named] });
     const later = world.draining('later');
     service.readyToBegin(later);
     await world.clock.advance(TTL_MS / 2);
@@ -526,12 +532,12 @@ describe('a frame that only renews', () => {
     await start();
     const id = world.open();
     const dead = world.draining('app');
-    await world.keepAlive(id, dead.drainRevision);
+    await world.keepAlive(id, dead.drainRevision!);
     await world.lead();
-    await world.keepAlive(id, dead.drainRevision, { renewOnly: true });
+    await world.keepAlive(id, dead.drainRevision!, { renewOnly: true });
     expect(world.service.list()).toMatchObject([{ drainedRevision: undefined }]);
     expect(world.service.readyToBegin(dead)).toBe(false);
-    await world.keepAlive(id, dead.drainRevision);
+    await world.keepAlive(id, dead.drainRevision!);
     expect(world.freed).toEqual(['app']);
   });
 });
@@ -547,7 +553,7 @@ describe('a session that covers earlier drains', () => {
     expect(world.service.readyToBegin(dead)).toBe(false);
     expect(await world.keepAlive(id, 0)).toMatchObject({ drainedRevision: 0 });
     expect(world.service.readyToBegin(dead)).toBe(false);
-    await world.keepAlive(id, dead.drainRevision);
+    await world.keepAlive(id, dead.drainRevision!);
     expect(world.freed).toEqual(['app']);
   });
 });
@@ -559,7 +565,7 @@ describe('the list', () => {
     const dead = world.draining('app');
     world.service.readyToBegin(dead);
     await world.clock.advance(10_000);
-    await world.keepAlive(ids[1] ?? 0, dead.drainRevision);
+    await world.keepAlive(ids[1] ?? 0, dead.drainRevision!);
     world.apply(closeSession(ids[2] ?? 0, false));
     expect(
       world.service.list().map(({ record, waitingPurges }) => [record.nodeId, record.id, waitingPurges]),

@@ -21,7 +21,7 @@ function start(whoIsThere: HandshakeOutcome): Promise<void> {
   } as unknown as NodeStorage;
   return bootstrap({
     storage,
-    transport: { handshake: (_, { to }) => Promise.resolve(to === 0 ? whoIsThere : WRONG) },
+    transport: { handshake: (_, { to }) => Promise.resolve(to === undefined ? whoIsThere : WRONG) },
     members: [member(1), member(2)],
     clock: new ManualClock(),
     logger: silentLogger,

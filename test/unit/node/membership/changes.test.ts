@@ -6,7 +6,7 @@ import { configurationOf, entry, member } from '../../raft/harness.js';
 import { accepted, appendRequest, heartbeatRequest, nodeWith, settledLeader } from '../../raft/messages.js';
 import { ManualClock } from '../../../support/manual-clock.js';
 
-const newcomer = { id: 4, address: 'host-4:7401', directoryId: '' };
+const newcomer = { id: 4, address: 'host-4:7401', directoryId: undefined };
 
 function changesOf(node: TestNode, confirm: () => Promise<unknown> = () => Promise.resolve()) {
   const clock = new ManualClock();
@@ -114,7 +114,7 @@ describe('a change', () => {
     const node = settledLeader({ configuration: configurationOf([1, 2, 3], [4]) });
     let confirm: (value: unknown) => void = () => undefined;
     const { changes } = changesOf(node, () => new Promise((resolve) => (confirm = resolve)));
-    const again = { id: 4, address: member(4).address, directoryId: '' };
+    const again = { id: 4, address: member(4).address, directoryId: undefined };
     const call = changes.add(again, 5_000);
     expect(await fate(call)).toBe('waits');
     confirm(undefined);

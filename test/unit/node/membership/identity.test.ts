@@ -82,8 +82,10 @@ describe('a peer', () => {
   });
 
   it('may ask any member, and is judged by the rest', async () => {
-    expect(await judged(peer(4, { to: 0, initialized: false }), three)).toBe('let in');
-    expect(await judged(peer(2, { to: 0, directoryId: directory(9) }), three)).toBe('DIRECTORY_MISMATCH');
+    expect(await judged(peer(4, { to: undefined, initialized: false }), three)).toBe('let in');
+    expect(await judged(peer(2, { to: undefined, directoryId: directory(9) }), three)).toBe(
+      'DIRECTORY_MISMATCH',
+    );
   });
 
   it('with the directory that is bound to it is let in, with any other refused', async () => {

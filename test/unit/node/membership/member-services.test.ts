@@ -209,6 +209,6 @@ describe('an address that has changed', () => {
     expect(members.addressProblem).toContain('old-host:7401');
     answers(() => ({ addresses: new Map([[1, own]]) }));
     for (let count = 0; count < 20; count++) await tick();
-    expect(members.addressProblem).toBe('');
+    expect(members.addressProblem).toBeUndefined();
   });
 });

@@ -56,8 +56,8 @@ describe('DigestComparison', () => {
     const comparison = new DigestComparison(1, history(10));
     expect(comparison.compare(2, report(11), VOTERS)).toEqual({ kind: 'notComparable' });
     expect(comparison.compare(2, report(11, 'bad'), VOTERS)).toEqual({ kind: 'notComparable' });
-    expect(comparison.equalUpTo(2)).toBe(0);
-    expect(comparison.equalUpTo(3)).toBe(0);
+    expect(comparison.equalUpTo(2)).toBeUndefined();
+    expect(comparison.equalUpTo(3)).toBeUndefined();
     expect(comparison.compare(2, report(8), VOTERS)).toEqual({ kind: 'equal' });
     expect(comparison.compare(2, report(4), VOTERS)).toEqual({ kind: 'equal' });
     expect(comparison.equalUpTo(2)).toBe(8);
@@ -121,6 +121,6 @@ describe('DigestComparison', () => {
     expect(comparison.mismatches().map(({ member }) => member)).toEqual([3]);
     comparison.reset();
     expect(comparison.mismatches()).toEqual([]);
-    expect(comparison.equalUpTo(3)).toBe(0);
+    expect(comparison.equalUpTo(3)).toBeUndefined();
   });
 });

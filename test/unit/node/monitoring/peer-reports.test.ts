@@ -159,13 +159,13 @@ describe('clocks of members', () => {
     const cluster = new Cluster({ 1: 0, 2: 0 });
     const reports = cluster.at(1);
     reports.heardFrom(2);
-    let echo = 0;
+    let echo: number | undefined;
     cluster.delayMs = () => undefined;
     cluster.onSent = (from, { sequence }) => (echo = from === 1 ? sequence : echo);
     cluster.run(INTERVAL_MS);
     const heard = Array.from({ length: 64 }, () => ({ member: 9, agoMs: Number.MAX_SAFE_INTEGER }));
     const wallMs = Number.MAX_SAFE_INTEGER;
-    reports.receive(2, { sequence: 1, wallMs, echo, echoHeldMs: 0, heard, featureLevel: 0 });
+    reports.receive(2, { sequence: 1, wallMs, echo, echoHeldMs: 0, heard, featureLevel: undefined });
     const { offsetMs = NaN } = reports.clockOf(2) ?? {};
     expect(offsetMs).toBeGreaterThan(1e12);
     // google/protobuf/duration.proto: 10,000 years.
@@ -271,7 +271,14 @@ describe('who hears whom', () => {
     cluster.run(2 * INTERVAL_MS);
     const reports = cluster.at(1);
     reports.heardFrom(3);
-    reports.receive(9, { sequence: 1, wallMs: 0, echo: 0, echoHeldMs: 0, heard: [], featureLevel: 0 });
+    reports.receive(9, {
+      sequence: 1,
+      wallMs: 0,
+      echo: undefined,
+      echoHeldMs: 0,
+      heard: [],
+      featureLevel: undefined,
+    });
     expect(reports.links().map(({ from, to }) => `${from}${to}`)).toEqual(['12', '21']);
   });
 });
@@ -340,12 +347,12 @@ describe('the lowest feature level', () => {
   it('is 0 until every member has reported one, and again for a member of an older version', () => {
     const cluster = new Cluster({ 1: 0, 2: 0, 3: 0 });
     const reports = cluster.at(1);
-    expect(reports.lowestLevel).toBe(0);
+    expect(reports.lowestLevel).toBeUndefined();
     cluster.run(2 * INTERVAL_MS);
     expect(reports.lowestLevel).toBe(FEATURE_LEVEL);
-    const report = { wallMs: 0, echo: 0, echoHeldMs: 0, heard: [], featureLevel: 0 };
+    const report = { wallMs: 0, echo: undefined, echoHeldMs: 0, heard: [], featureLevel: undefined };
     reports.receive(3, { sequence: Number.MAX_SAFE_INTEGER, ...report });
-    expect(reports.lowestLevel).toBe(0);
+    expect(reports.lowestLevel).toBeUndefined();
   });
 
   it('is kept for a silent member, but is no longer current', () => {
@@ -371,7 +378,7 @@ describe('the duration of log writes', () => {
     cluster.run(2 * INTERVAL_MS);
     expect(reports.logWriteMsOf(2, 0)).toBe(LOG_WRITE_MS);
     expect(reports.logWriteMsOf(2, Infinity)).toBeUndefined();
-    const report = { wallMs: 0, echo: 0, echoHeldMs: 0, heard: [], featureLevel: FEATURE_LEVEL };
+    const report = { wallMs: 0, echo: undefined, echoHeldMs: 0, heard: [], featureLevel: FEATURE_LEVEL };
     reports.receive(2, { sequence: Number.MAX_SAFE_INTEGER, ...report });
     expect(reports.logWriteMsOf(2, 0)).toBe(0);
   });
@@ -388,8 +395,8 @@ describe('alarms of clocks and disks', () => {
     lastContactMs: 0,
     reachable: true,
     directoryId: '',
-    promotionObstacle: '',
-    digestEqualIndex: 0,
+    promotionObstacle: undefined,
+    digestEqualIndex: undefined,
     clock,
   });
   const store = {

@@ -5,7 +5,7 @@ import type { PurgeListPosition } from '../../../../src/node/api/purges-api.js';
 import type { SextonNode } from '../../../../src/node/node.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
 
-const call = () => ({ requestId: '', deadlineMs: 5_000, signal: new AbortController().signal });
+const call = () => ({ requestId: undefined, deadlineMs: 5_000, signal: new AbortController().signal });
 const ALL = { tenant: undefined, namePrefix: '', states: [], pageSize: 100, after: undefined };
 
 let cluster: NodeCluster;
@@ -19,15 +19,15 @@ afterEach(() => cluster.stop());
 const apply = async (command: Command): Promise<number> =>
   (await node.streams.propose(command, call())).index;
 const create = (name: string): Promise<number> =>
-  apply({ kind: 'createStream', tenant: '', name, prefix: '', labels: [] });
+  apply({ kind: 'createStream', tenant: '', name, prefix: undefined, labels: [] });
 const remove = (name: string): Promise<number> =>
   apply({
     kind: 'markDeleted',
     tenant: '',
     name,
-    incarnation: 0,
+    incarnation: undefined,
     gracePeriodMs: 0,
-    ifRevision: 0,
+    ifRevision: undefined,
     allowMissing: false,
   });
 
@@ -150,7 +150,7 @@ describe('a page of purges', () => {
           bytesDeleted: 0,
           uploadsAborted: 0,
           reusableAfterMs: 0,
-          nextSweepTimeMs: 0,
+          nextSweepTimeMs: undefined,
         });
       }
     });

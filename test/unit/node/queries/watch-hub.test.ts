@@ -39,7 +39,7 @@ function setUp(history: StreamEvent[] = [], floor = 0) {
       startRevision: undefined,
       tenant: undefined,
       namePrefix: '',
-      progressIntervalMs: 0,
+      progressIntervalMs: undefined,
       signal: new AbortController().signal,
       ...options,
     });

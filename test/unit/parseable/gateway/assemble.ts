@@ -27,8 +27,8 @@ export interface World {
 export const SETTINGS: GatewaySettings = {
   listen: '127.0.0.1:0',
   ingest: [],
-  query: '',
-  node: '',
+  query: undefined,
+  node: undefined,
   gracePeriodMs: 3_600_000,
   staleAfterMs: 600_000,
   unknownStreams: 'pass',

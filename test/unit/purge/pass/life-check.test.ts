@@ -32,7 +32,7 @@ class Scene {
       prefix: PREFIX,
       prefixReusable: true,
       deleteTimeMs: this.deletedMs,
-      purgeTimeMs: 0,
+      purgeTimeMs: undefined,
       purge: { phase: 'RUNNING', discardNewWrites: false },
     } as StreamRecord;
     this.check = this.checkOf(this.record, store);

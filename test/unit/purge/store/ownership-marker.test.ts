@@ -24,8 +24,8 @@ const call = { signal: new AbortController().signal };
 function unbound() {
   let bound = '';
   return {
-    takeOverFrom: '',
-    bucketReplaces: '',
+    takeOverFrom: undefined,
+    bucketReplaces: undefined,
     random: systemRandom,
     boundId: () => bound,
     bind: (bucketId: string) => {
@@ -191,7 +191,7 @@ describe('the ownership marker (P9)', () => {
           }),
       );
       await world.clock.run(Promise.all(claims.map((claim) => claim.verify(capabilities, call.signal))));
-      expect(claims.filter(({ obstacle }) => obstacle === '')).toHaveLength(1);
+      expect(claims.filter(({ obstacle }) => obstacle === undefined)).toHaveLength(1);
       expect(claims.map(({ obstacle }) => obstacle).join()).toMatch(/belongs to the Sexton cluster/);
     },
   );
@@ -211,7 +211,7 @@ describe('the bucket that a cluster has marked (P9)', () => {
     expect(bucketId).toMatch(/^[0-9a-f]{32}$/);
     const stream = world.stream('app', 3);
     world.catalog.markDeleted('app');
-    return { world, id: bucketId, stream };
+    return { world, id: bucketId!, stream };
   }
 
   it('is bound once, by the first leader that finds the marker unbound', async () => {
@@ -341,11 +341,11 @@ describe('the ownership marker on real stores', () => {
     '%s: nodes that restart on an empty bucket instead of theirs purge nothing there',
     async (kind) => {
       const deps = { clock: systemClock, logger: silentLogger, clusterId: 'ours', ...unbound() };
-      const claim = async (store: ObjectStore, bucketReplaces = ''): Promise<string> => {
+      const claim = async (store: ObjectStore, bucketReplaces?: string): Promise<string> => {
         stores.push(store);
         const ownership = new BucketOwnership({ ...deps, store, bucketReplaces });
         await ownership.verify(await store.probe(call), call.signal);
-        return ownership.obstacle;
+        return ownership.obstacle!;
       };
       expect(await claim(open(kind))).toBe('');
       const id = deps.boundId();
@@ -379,10 +379,10 @@ describe('the ownership marker on real stores', () => {
           }),
       );
       await Promise.all(claims.map((claim) => claim.verify(capabilities, call.signal)));
-      const owners = claims.filter(({ obstacle }) => obstacle === '');
+      const owners = claims.filter(({ obstacle }) => obstacle === undefined);
       expect(owners).toHaveLength(1);
       for (const claim of claims) await claim.verify(capabilities, call.signal);
-      expect(claims.filter(({ obstacle }) => obstacle === '')).toEqual(owners);
+      expect(claims.filter(({ obstacle }) => obstacle === undefined)).toEqual(owners);
       await store.probe(call);
       expect(await store.getObject(OWNERSHIP_MARKER_KEY, call)).toBeDefined();
     },

@@ -86,7 +86,7 @@ describe('etags', () => {
       fc.property(fc.string(), (text) => {
         const checks = new Checks();
         const revision = fromEtag(text, checks);
-        expect(toEtag(revision) === text).toBe(checks.isEmpty);
+        expect(toEtag(revision ?? 0) === text).toBe(checks.isEmpty);
       }),
     );
   });

@@ -88,7 +88,7 @@ describe('the id of a session', () => {
     const [here, elsewhere] = ['1234abcd'.repeat(4), 'f'.repeat(32)];
     expect(sessionIdOf('17.1234abcd', here)).toBe(17);
     expect(sessionIdOf('17.1234abcd', elsewhere)).toBeUndefined();
-    expect(sessionIdOf('17.1234abcd', '')).toBe(17);
+    expect(sessionIdOf('17.1234abcd', undefined)).toBe(17);
     // Opened before the cluster had a uid.
     expect(sessionIdOf('17', here)).toBe(17);
     expect(sessionIdOf('17.', here)).toBeUndefined();

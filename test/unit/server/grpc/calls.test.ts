@@ -53,7 +53,7 @@ function server(): { readonly calls: Calls; readonly stop: AbortController } {
     logger: silentLogger,
     limits: SERVER_LIMITS,
     metrics: { requestFinished: () => undefined },
-    cluster: new ClusterBinding(() => ''),
+    cluster: new ClusterBinding(() => undefined),
     access: new CallAccess({ clock, gate: new MemberGate({ clock }), authenticator: undefined }),
     stopping: stop.signal,
   });

@@ -38,7 +38,7 @@ describe('a token', () => {
   it('is accepted by the cluster that issued it, and by one that had no uid at that time', () => {
     const marked = markToken('dG9rZW4', HERE);
     expect(markToken(marked, HERE)).toBe(marked);
-    expect([unmarkToken(marked, HERE), unmarkToken(marked, ''), unmarkToken('dG9rZW4', HERE)]).toEqual(
+    expect([unmarkToken(marked, HERE), unmarkToken(marked, undefined), unmarkToken('dG9rZW4', HERE)]).toEqual(
       Array(3).fill('dG9rZW4'),
     );
     expect(() => unmarkToken(marked, ELSEWHERE)).toThrow(

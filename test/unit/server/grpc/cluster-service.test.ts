@@ -42,7 +42,7 @@ const transfer = (at: GrpcFixture, targetMemberId: number) =>
 
 describe('GetLeaderStatus', () => {
   it('returns the leader’s view', async () => {
-    leader.apply({ kind: 'createStream', tenant: '', name: 'app', prefix: '', labels: [] });
+    leader.apply({ kind: 'createStream', tenant: '', name: 'app', prefix: undefined, labels: [] });
     const message = 'member 3 at 127.0.0.1:7403 is unreachable';
     leader.cluster.alarms = [
       { kind: 'MEMBER_UNREACHABLE', memberId: 3, message, raisedMs: 1_700_000_000_000 },

@@ -49,14 +49,14 @@ async function opened(at: GrpcFixture, nodeId = 'node-1'): Promise<number> {
 
 /** A stream that drains and that the purger has asked about. Returns the revision of the drain. */
 function draining(name: string): number {
-  const { stream } = leader.apply({ kind: 'createStream', tenant: '', name, prefix: '', labels: [] });
+  const { stream } = leader.apply({ kind: 'createStream', tenant: '', name, prefix: undefined, labels: [] });
   leader.apply({
     kind: 'markDeleted',
     tenant: '',
     name,
-    incarnation: 0,
+    incarnation: undefined,
     gracePeriodMs: 0,
-    ifRevision: 0,
+    ifRevision: undefined,
     allowMissing: false,
   });
   const incarnation = stream?.incarnation ?? 0;
@@ -64,7 +64,7 @@ function draining(name: string): number {
   const record = readStreamByIncarnation(leader.catalog, incarnation);
   if (record === undefined) throw new Error('no stream');
   leader.sessions.askBarrier(record);
-  return record.drainRevision;
+  return record.drainRevision!;
 }
 
 /** One call, answers in order. */

@@ -28,20 +28,20 @@ const pause = (request: object, at = atFollower) => unary(at.storage, at.storage
 const resume = (request: object, at = atFollower) => unary(at.storage, at.storage.ResumePurges, request);
 
 function create(name: string, tenant = ''): number {
-  return leader.apply({ kind: 'createStream', tenant, name, prefix: '', labels: [] }).index;
+  return leader.apply({ kind: 'createStream', tenant, name, prefix: undefined, labels: [] }).index;
 }
 function remove(name: string, gracePeriodMs = 0, tenant = ''): void {
   leader.apply({
     kind: 'markDeleted',
     tenant,
     name,
-    incarnation: 0,
+    incarnation: undefined,
     gracePeriodMs,
-    ifRevision: 0,
+    ifRevision: undefined,
     allowMissing: false,
   });
 }
-const progress = (incarnation: number, phase: 'RUNNING' | 'RETRYING' | 'BLOCKED', lastError = '') =>
+const progress = (incarnation: number, phase: 'RUNNING' | 'RETRYING' | 'BLOCKED', lastError?: string) =>
   leader.apply({
     kind: 'recordPurgeProgress',
     incarnation,
@@ -52,7 +52,7 @@ const progress = (incarnation: number, phase: 'RUNNING' | 'RETRYING' | 'BLOCKED'
     uploadsAborted: 3,
     attempts: 2,
     lastError,
-    nextAttemptTimeMs: phase === 'RUNNING' ? 0 : 1_900_000_000_500,
+    nextAttemptTimeMs: phase === 'RUNNING' ? undefined : 1_900_000_000_500,
   });
 
 /** One stream in each phase. */
@@ -67,11 +67,11 @@ function populate(): { running: number; verifying: number; done: number } {
     incarnations[name] = create(name);
     remove(name);
     const { drainRevision } = leader.apply({ kind: 'beginDrain', incarnation: incarnations[name] }).stream!;
-    leader.apply({ kind: 'beginPurge', incarnation: incarnations[name], drainRevision });
+    leader.apply({ kind: 'beginPurge', incarnation: incarnations[name], drainRevision: drainRevision! });
   }
   progress(incarnations['retrying']!, 'RETRYING', 'SlowDown');
   progress(incarnations['blocked']!, 'BLOCKED', 'access denied');
-  leader.apply({ kind: 'setPurgePaused', tenant: '', name: 'paused', incarnation: 0, paused: true });
+  leader.apply({ kind: 'setPurgePaused', tenant: '', name: 'paused', incarnation: undefined, paused: true });
   leader.apply({
     kind: 'markPurged',
     incarnation: incarnations['done']!,
@@ -79,7 +79,7 @@ function populate(): { running: number; verifying: number; done: number } {
     bytesDeleted: 70,
     uploadsAborted: 0,
     reusableAfterMs: 0,
-    nextSweepTimeMs: 0,
+    nextSweepTimeMs: undefined,
   });
   const active = (incarnation: number, step: 'data' | 'verifying') => ({
     incarnation,

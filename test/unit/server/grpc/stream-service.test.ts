@@ -108,7 +108,7 @@ describe('GetStream', () => {
     // Acknowledged on another node. This node applies it while the read waits for its index.
     node.duringReadIndex = () => {
       node.duringReadIndex = () => undefined;
-      node.apply({ kind: 'createStream', tenant: '', name: 'other', prefix: '', labels: [] });
+      node.apply({ kind: 'createStream', tenant: '', name: 'other', prefix: undefined, labels: [] });
     };
     expect((await get({ name: 'app' })).revision).toBe(2);
   });
@@ -199,15 +199,15 @@ describe('ListStreams', () => {
   beforeEach(() => {
     for (const tenant of ['', 'acme']) {
       for (const name of ['app', 'api', 'db', 'web'])
-        node.apply({ kind: 'createStream', tenant, name, prefix: '', labels: [] });
+        node.apply({ kind: 'createStream', tenant, name, prefix: undefined, labels: [] });
     }
     node.apply({
       kind: 'markDeleted',
       tenant: '',
       name: 'db',
-      incarnation: 0,
+      incarnation: undefined,
       gracePeriodMs: 0,
-      ifRevision: 0,
+      ifRevision: undefined,
       allowMissing: false,
     });
   });
@@ -234,7 +234,13 @@ describe('ListStreams', () => {
       seen.push(...page.streams.map((stream) => `${stream.tenant}/${stream.name}`));
       pageToken = page.nextPageToken;
       // A stream that is created meanwhile does not change the revision where a watch starts.
-      node.apply({ kind: 'createStream', tenant: '', name: `aa${seen.length}`, prefix: '', labels: [] });
+      node.apply({
+        kind: 'createStream',
+        tenant: '',
+        name: `aa${seen.length}`,
+        prefix: undefined,
+        labels: [],
+      });
     } while (pageToken !== '');
     expect(new Set(seen).size).toBe(seen.length);
     expect(seen).toEqual(['/api', '/app', '/web', 'acme/api', 'acme/app', 'acme/db', 'acme/web']);
@@ -243,7 +249,7 @@ describe('ListStreams', () => {
   it('shortens a page of large streams, so that clients can read it', async () => {
     const labels = Array.from({ length: 30 }, (_, at) => [`key${at}`, 'v'.repeat(250)] as const);
     for (let at = 0; at < 12; at++)
-      node.apply({ kind: 'createStream', tenant: 'big', name: `s${at}`, prefix: '', labels });
+      node.apply({ kind: 'createStream', tenant: 'big', name: `s${at}`, prefix: undefined, labels });
     await grpc.close();
     grpc = await startGrpc(node, { limits: { pageBytesMax: 30_000 } });
     const seen: string[] = [];

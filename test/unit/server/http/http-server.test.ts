@@ -126,13 +126,17 @@ const LINKS: readonly LinkView[] = [
   { from: 1, to: 3, state: 'silent', lastHeardMs: undefined, clock: undefined },
 ];
 
-const alarm = (kind: AlarmView['kind'], memberId: number): AlarmView => ({
+const alarm = (kind: AlarmView['kind'], memberId: number | undefined): AlarmView => ({
   kind,
   memberId,
   message: 'what to do',
   raisedMs: undefined,
 });
-const ALARMS = [alarm('STREAM_REBORN', 0), alarm('STREAM_REBORN', 0), alarm('MEMBER_UNREACHABLE', 3)];
+const ALARMS = [
+  alarm('STREAM_REBORN', undefined),
+  alarm('STREAM_REBORN', undefined),
+  alarm('MEMBER_UNREACHABLE', 3),
+];
 
 describe('/metrics', () => {
   const bind = (): void =>
@@ -197,8 +201,8 @@ describe('/metrics', () => {
 
   it('shows positions and sizes at the time of the scrape', async () => {
     bind();
-    node.apply({ kind: 'createStream', tenant: '', name: 'a', prefix: '', labels: [] });
-    node.apply({ kind: 'createStream', tenant: '', name: 'b', prefix: '', labels: [] });
+    node.apply({ kind: 'createStream', tenant: '', name: 'a', prefix: undefined, labels: [] });
+    node.apply({ kind: 'createStream', tenant: '', name: 'b', prefix: undefined, labels: [] });
     node.apply({
       kind: 'openSession',
       nodeId: 'n',

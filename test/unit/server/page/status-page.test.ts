@@ -121,9 +121,15 @@ describe('a node', () => {
 
   it('lists streams by state and by a part of the name, page by page', async () => {
     for (let at = 0; at < 120; at++) {
-      node.apply({ kind: 'createStream', tenant: 'acme', name: `web-${at}`, prefix: '', labels: [] });
+      node.apply({ kind: 'createStream', tenant: 'acme', name: `web-${at}`, prefix: undefined, labels: [] });
     }
-    const target = { tenant: 'acme', name: 'web-7', incarnation: 0, ifRevision: 0, allowMissing: false };
+    const target = {
+      tenant: 'acme',
+      name: 'web-7',
+      incarnation: undefined,
+      ifRevision: undefined,
+      allowMissing: false,
+    };
     node.apply({ kind: 'markDeleted', gracePeriodMs: 1_000, ...target });
     const names = ({ streams: rows }: StreamList): string[] => rows.map(({ name }) => name);
 

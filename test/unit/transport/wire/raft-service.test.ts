@@ -132,8 +132,8 @@ describe('over gRPC', () => {
       to: 2,
       directoryId: A,
       bootId: 7,
-      address: '',
-      featureLevelMax: 0,
+      address: undefined,
+      featureLevelMax: undefined,
     };
     const call = client.Connect(new Metadata());
     const ended = new Promise((resolve) => call.on('end', resolve));

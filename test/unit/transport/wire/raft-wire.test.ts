@@ -244,10 +244,10 @@ describe('frames', () => {
     const report = {
       sequence: 1,
       wallMs: 0,
-      echo: 0,
+      echo: undefined,
       echoHeldMs: 0,
       heard: [{ member: 2, agoMs: 0, clock }],
-      featureLevel: 0,
+      featureLevel: undefined,
     };
     const decoded = decodeFrame(encodeFrame({ kind: 'batch', items: [{ kind: 'report', report }] }));
     const read = [{ member: 2, agoMs: 0, clock: { offsetMs: -4e12, errorMs: 0.001 } }];
