@@ -184,7 +184,7 @@ describe('a catalog that breaks a rule', () => {
 
 describe('a purger that breaks a rule', () => {
   /** PURGING, nothing deleted yet. */
-  function purging(prefix = ''): { readonly run: ReplayedRun; readonly web: number } {
+  function purging(prefix?: string): { readonly run: ReplayedRun; readonly web: number } {
     const run = new ReplayedRun();
     const web = run.create('web', prefix);
     run.delete(web);

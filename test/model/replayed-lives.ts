@@ -5,7 +5,7 @@ import type { Incarnation, Revision } from '../../src/catalog/types.js';
 interface Born {
   readonly tenant: string;
   readonly name: string;
-  readonly prefix: string;
+  readonly prefix: string | undefined;
 }
 
 export class ReplayedLife {
@@ -25,7 +25,7 @@ export class ReplayedLife {
     this.incarnation = incarnation;
     this.name = `${born.tenant}/${born.name}`;
     this.prefix = prefix;
-    this.prefixReusable = born.prefix !== '';
+    this.prefixReusable = born.prefix !== undefined;
   }
 
   get state(): LifeState {

@@ -76,7 +76,7 @@ export class ReplayedRun {
   // -------------------------------------------------------------------------------- streams
 
   /** 0: refused. */
-  create(name: string, prefix = ''): number {
+  create(name: string, prefix?: string): number {
     const result = this.#commit(create(name, { prefix }));
     return result.ok ? (result.stream?.incarnation ?? 0) : 0;
   }

@@ -75,7 +75,7 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/catalog/ownership.ts',
-        find: "if (own.ownerLive) return overlapWith(reader, claim, own.owner, 'equal');",
+        find: "if (own.ownerLive) return overlapWith(reader, claim, liveOwnerOf(own), 'equal');",
         replace: '',
       },
     ],

@@ -12,9 +12,9 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
       },
       {
         file: 'src/purge/streams/purge-job.ts',
-        find: 'const { incarnation, drainRevision } = stream;\n  return begun(',
+        find: 'const drainRevision = drainRevisionOf(stream);\n  return begun(',
         replace:
-          'const { incarnation, drainRevision } = stream;\n  if (incarnation > 0) return Promise.resolve(stream);\n  return begun(',
+          'const drainRevision = drainRevisionOf(stream);\n  if (incarnation > 0) return Promise.resolve(stream);\n  return begun(',
       },
     ],
     withinSeeds: 20,
@@ -27,7 +27,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         file: 'src/purge/streams/purge-job.ts',
         find: "return begun(env, { kind: 'beginDrain', incarnation: stream.incarnation }, ['DRAINING', 'PURGING']);",
         replace:
-          "return begun(env, { kind: 'beginPurgeUndrained', incarnation: stream.incarnation, tombstoneRevision: 0 }, ['PURGING']);",
+          "return begun(env, { kind: 'beginPurgeUndrained', incarnation: stream.incarnation, tombstoneRevision: undefined }, ['PURGING']);",
       },
     ],
     withinSeeds: 20,
@@ -130,13 +130,13 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/purge/sweep/sweep-attempt.ts',
-        find: 'if (record !== undefined && record.reusableAfterMs >= neededMs) return;',
+        find: 'if (record?.reusableAfterMs !== undefined && record.reusableAfterMs >= neededMs) return;',
         replace: 'if (record !== undefined && neededMs > 0) return;',
       },
       {
         file: 'src/purge/sweep/sweep-attempt.ts',
-        find: 'if (requestDiesMs !== 0 && this.#fenceFor(requestDiesMs) > record.reusableAfterMs) {',
-        replace: 'if (requestDiesMs < 0 && this.#fenceFor(requestDiesMs) > record.reusableAfterMs) {',
+        find: 'if (requestDiesMs !== undefined && this.#fenceFor(requestDiesMs) > purgeEndOf(record).reusableAfterMs) {',
+        replace: 'if (requestDiesMs < 0 && this.#fenceFor(requestDiesMs) > purgeEndOf(record).reusableAfterMs) {',
       },
     ],
     withinSeeds: 500,
@@ -159,12 +159,12 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/purge/streams/dueness.ts',
-        find: "if (stream.purgeAfterMs > nowMs) return { kind: 'at', timeMs: stream.purgeAfterMs };",
+        find: "if (stream.purgeAfterMs !== undefined && stream.purgeAfterMs > nowMs)\n        return { kind: 'at', timeMs: stream.purgeAfterMs };",
         replace: '',
       },
       {
         file: 'src/catalog/purge-commands.ts',
-        find: 'if (nowMs >= before.purgeAfterMs) return undefined;',
+        find: 'if (nowMs >= purgeAfterMs) return undefined;',
         replace: 'if (nowMs >= 0) return undefined;',
       },
     ],
