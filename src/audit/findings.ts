@@ -3,19 +3,9 @@
  * the same terms and specifies each field.
  */
 import type { Revision, StreamRecord } from '../catalog/types.js';
+import type { AUDIT_FINDING_KINDS } from '../shared/enum-names.js';
 
-export const FINDING_KINDS = [
-  'RESIDUE',
-  'PURGED_PREFIX',
-  'LATE_OBJECTS',
-  'UNFINISHED_UPLOAD',
-  'UNKNOWN_STREAM',
-  'FOREIGN',
-  'USAGE',
-  'GONE_NODE_METADATA',
-  'MISSING_METADATA',
-] as const;
-export type FindingKind = (typeof FINDING_KINDS)[number];
+export type FindingKind = (typeof AUDIT_FINDING_KINDS)[number];
 
 /** The kinds that can be leftovers: objects that will never be needed again. The other kinds are only information. */
 export const LEFTOVER_KINDS: ReadonlySet<FindingKind> = new Set([

@@ -8,16 +8,20 @@
  *
  * Times are milliseconds since the epoch, stamped by the leader before the proposal (C3).
  */
+import * as api from '../shared/enum-names.js';
 import type { FieldViolation, Reason } from '../shared/errors.js';
 import type { Incarnation, MemberId, Revision, SessionId } from '../shared/ids.js';
 
 export type { Incarnation, Revision, SessionId };
 
-export const STREAM_STATES = ['ACTIVE', 'DELETED', 'PURGING', 'PURGED'] as const;
+/** The catalog stores only some values of these enums of the API, each as its position in the list here. */
+type PartOf<Names extends readonly string[]> = readonly Names[number][];
+
+export const STREAM_STATES = api.STREAM_STATES;
 export type StreamState = (typeof STREAM_STATES)[number];
 
 /** A session that no longer delays any purge is deleted, so there is no third state. */
-export const SESSION_STATES = ['OPEN', 'EXPIRED'] as const;
+export const SESSION_STATES = ['OPEN', 'EXPIRED'] as const satisfies PartOf<typeof api.SESSION_STATES>;
 export type SessionState = (typeof SESSION_STATES)[number];
 
 /** The phase of a purge, in addition to the stream's state. */
@@ -36,7 +40,7 @@ export const PURGE_PHASES = [
   'DONE',
   /** PURGING, past the point of no return: nodes are asked to forget the stream, and sessions drain it. Nothing is deleted yet. */
   'DRAINING',
-] as const;
+] as const satisfies PartOf<['NONE', ...typeof api.PURGE_PHASES]>;
 export type PurgePhase = (typeof PURGE_PHASES)[number];
 
 /** The phases of a stream that is PURGING. */
@@ -48,29 +52,11 @@ export const PURGING_PHASES = [
 ] as const satisfies readonly PurgePhase[];
 export type PurgingPhase = (typeof PURGING_PHASES)[number];
 
-/** The cause that an operator must remove before a BLOCKED purge can continue. New reasons are only appended. */
+/** The cause that an operator must remove before a BLOCKED purge can continue. */
 export const BLOCKED_REASONS = [
   /** Not BLOCKED, or blocked by a version without reasons. */
   'NONE',
-  /** The identity may not list, or may not delete, below the prefix. */
-  'ACCESS_DENIED',
-  /** The store rejects the credentials. */
-  'BAD_CREDENTIALS',
-  /** Retention or a legal hold on some version. */
-  'OBJECT_LOCKED',
-  'BUCKET_MISSING',
-  /** The bucket's marker names another cluster (P9). */
-  'FOREIGN_MARKER',
-  /** The store lacks an operation that a complete and safe purge of this prefix needs. */
-  'STORE_UNSUITABLE',
-  /** Repeated attempts delete everything listed, but something is listed again. */
-  'NO_PROGRESS',
-  /** A listing contained keys that were not requested, so it cannot be used for deletes. */
-  'LISTING_UNTRUSTED',
-  /** The metadata below the prefix belongs to a life that began after the tombstone, and objects of the deleted life are beside it. */
-  'STREAM_REBORN',
-  /** The metadata below the prefix cannot be read, or does not show which life it belongs to. */
-  'METADATA_UNCLEAR',
+  ...api.BLOCKED_REASONS,
 ] as const;
 export type BlockedReason = (typeof BLOCKED_REASONS)[number];
 
@@ -441,7 +427,7 @@ export const EVENT_KINDS = [
   'DRAINED',
   /** P8: a sweep removed data without metadata. A node that still holds the stream wrote it. */
   'RESIDUE_SWEPT',
-] as const;
+] as const satisfies PartOf<typeof api.STREAM_EVENT_TYPES>;
 export type EventKind = (typeof EVENT_KINDS)[number];
 
 export interface StreamEvent {

@@ -10,6 +10,7 @@ import type { ListStreamsResponse__Output } from '../generated/sexton/v1/ListStr
 import type { PurgeStatus__Output } from '../generated/sexton/v1/PurgeStatus.js';
 import type { Stream__Output } from '../generated/sexton/v1/Stream.js';
 import type { StreamState__Output } from '../generated/sexton/v1/StreamState.js';
+import { STREAM_STATES } from '../shared/enum-names.js';
 import { messageType, streamServiceDefinition } from './proto.js';
 import { ProtoReader, ReverseProtoWriter } from './protobuf-wire.js';
 
@@ -26,10 +27,7 @@ const purgeStatus = messageType<PurgeStatus__Output, PurgeStatus__Output>('sexto
 /** By number, as in `stream.proto`. */
 const STATES: readonly StreamState__Output[] = [
   'STREAM_STATE_UNSPECIFIED',
-  'STREAM_STATE_ACTIVE',
-  'STREAM_STATE_DELETED',
-  'STREAM_STATE_PURGING',
-  'STREAM_STATE_PURGED',
+  ...STREAM_STATES.map((state) => `STREAM_STATE_${state}` as const),
 ];
 
 /** A stream without long labels. */

@@ -26,7 +26,14 @@
  * The pure folders may import single files of `shared/`, not the folder: its clock, logger and
  * backoff are exactly what they must not see.
  */
-const PURE_HELPERS = ['shared/absent', 'shared/assert', 'shared/binary', 'shared/errors', 'shared/ids'];
+const PURE_HELPERS = [
+  'shared/absent',
+  'shared/assert',
+  'shared/binary',
+  'shared/enum-names',
+  'shared/errors',
+  'shared/ids',
+];
 const GRPC = ['@grpc/grpc-js', '@grpc/proto-loader'];
 
 export const LAYERS = {

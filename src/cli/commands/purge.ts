@@ -1,7 +1,7 @@
 /** `sexton purge ...`: lists purges and what delays them, and retries, pauses and resumes them. */
 import { setTimeout } from 'node:timers/promises';
 import { type Command, Option } from 'commander';
-import { PURGE_PHASES } from '../../client/enum-names.js';
+import { PURGE_PHASES } from '../../shared/enum-names.js';
 import type { PauseAnswer, Purge, PurgePage, SextonClient } from '../../client/index.js';
 import { assertDefined } from '../../shared/assert.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';

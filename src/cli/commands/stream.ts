@@ -3,7 +3,7 @@
  * `tenant/name`.
  */
 import { type Command, Option } from 'commander';
-import { STREAM_STATES } from '../../client/enum-names.js';
+import { STREAM_STATES } from '../../shared/enum-names.js';
 import type { SextonClient, Stream, StreamPage, WatchItem } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';

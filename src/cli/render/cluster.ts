@@ -1,5 +1,5 @@
 /** Formats streams, purges and the cluster for a terminal. JSON output uses the types of the client instead. */
-import { STREAM_STATES } from '../../client/enum-names.js';
+import { STREAM_STATES } from '../../shared/enum-names.js';
 import type {
   DrainWait,
   HealthAnswer,

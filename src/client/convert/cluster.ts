@@ -9,7 +9,7 @@ import type { MemberLink__Output } from '../../generated/sexton/v1/MemberLink.js
 import type { MemberProgress__Output } from '../../generated/sexton/v1/MemberProgress.js';
 import type { ObjectStoreStatus__Output } from '../../generated/sexton/v1/ObjectStoreStatus.js';
 import { durationMs, enumName, hex, streamState, timeMs, toPurgeSummary, toStoreLoad } from './streams.js';
-import { LINK_STATES, MEMBER_ROLES, NODE_ROLES, REPLICATION_STATES } from '../enum-names.js';
+import { LINK_STATES, MEMBER_ROLES, NODE_ROLES, REPLICATION_STATES } from '../../shared/enum-names.js';
 import type {
   Alarm,
   ClockMeasurement,

@@ -1,7 +1,7 @@
 /** Converts session messages to the client's own types. The rules are those of `streams.ts`. */
 import type { Session__Output } from '../../generated/sexton/v1/Session.js';
 import { durationMs, enumName, timeMs } from './streams.js';
-import { SESSION_STATES } from '../enum-names.js';
+import { SESSION_STATES } from '../../shared/enum-names.js';
 import type { Session } from '../types.js';
 
 export function toSession(wire: Session__Output): Session {

@@ -20,7 +20,7 @@ import {
   STOP_REASONS,
   STREAM_EVENT_TYPES,
   STREAM_STATES,
-} from '../enum-names.js';
+} from '../../shared/enum-names.js';
 import type {
   Purge,
   PurgeEstimate,

@@ -1,6 +1,6 @@
 /** The inputs and results of audits and adoptions. `storage_service.proto` specifies every field. */
 import type { StreamName } from '../convert/requests.js';
-import type { AUDIT_FINDING_KINDS } from '../enum-names.js';
+import type { AUDIT_FINDING_KINDS } from '../../shared/enum-names.js';
 import type { Stream } from '../types.js';
 
 /** What to examine. */

@@ -10,7 +10,7 @@ import type { AuditStorageResponse__Output } from '../../generated/sexton/v1/Aud
 import { backoffMs } from '../../shared/backoff.js';
 import { delay } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
-import { AUDIT_FINDING_KINDS } from '../enum-names.js';
+import { AUDIT_FINDING_KINDS } from '../../shared/enum-names.js';
 import type {
   AdoptAnswer,
   AdoptStreamInput,

@@ -1,5 +1,5 @@
 /** Members, and the status of the cluster and of its nodes. */
-import type { LINK_STATES, MEMBER_ROLES, NODE_ROLES, REPLICATION_STATES } from '../enum-names.js';
+import type { LINK_STATES, MEMBER_ROLES, NODE_ROLES, REPLICATION_STATES } from '../../shared/enum-names.js';
 import type { PurgeSummary, StoreLoad } from './purges.js';
 import type { StreamState } from './streams.js';
 

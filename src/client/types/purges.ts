@@ -1,5 +1,5 @@
 /** Purges, and their load on the object store. */
-import type { ESTIMATE_BASES, PAUSE_REASONS, STOP_REASONS } from '../enum-names.js';
+import type { ESTIMATE_BASES, PAUSE_REASONS, STOP_REASONS } from '../../shared/enum-names.js';
 import type { Stream } from './streams.js';
 
 /** A stream that is being purged or waits for it, as the leader sees it. */

@@ -1,5 +1,5 @@
 /** The sessions of ingest nodes. */
-import type { SESSION_STATES } from '../enum-names.js';
+import type { SESSION_STATES } from '../../shared/enum-names.js';
 
 /**
  * EXPIRED: the lease ran out; the session counts as drained one upload deadline later. CLOSED: no purge waits for it.

@@ -5,7 +5,7 @@ import type {
   PURGE_PHASES,
   STREAM_EVENT_TYPES,
   STREAM_STATES,
-} from '../enum-names.js';
+} from '../../shared/enum-names.js';
 
 /** The states follow each other in this order. The only way back is an undelete, from DELETED to ACTIVE. */
 export type StreamState = (typeof STREAM_STATES)[number] | 'UNKNOWN';

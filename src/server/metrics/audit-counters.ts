@@ -1,6 +1,6 @@
 /** Metrics of the last audit of the whole bucket, on the node that ran it. */
 import { Counter, Gauge, type Registry } from 'prom-client';
-import { FINDING_KINDS } from '../../audit/findings.js';
+import { AUDIT_FINDING_KINDS } from '../../shared/enum-names.js';
 import type { AuditMetrics } from '../../audit/metrics.js';
 
 export function auditCounters(registry: Registry): AuditMetrics {
@@ -27,7 +27,7 @@ export function auditCounters(registry: Registry): AuditMetrics {
       audits.inc({ complete: String(complete) });
       // Objects that an incomplete audit did not find may still exist, so the old values stay.
       if (!complete) return;
-      for (const kind of FINDING_KINDS) {
+      for (const kind of AUDIT_FINDING_KINDS) {
         const label = { kind: kind.toLowerCase() };
         objects.set(label, byKind.get(kind)?.objects ?? 0);
         bytes.set(label, byKind.get(kind)?.bytes ?? 0);

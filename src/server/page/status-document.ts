@@ -2,8 +2,10 @@
  * What the status page shows, as JSON. Each message is complete, so that a viewer may miss any of them. All lists are
  * bounded. `null`: not known. A field with "time" in its name is a time of the day, the other milliseconds are durations.
  *
- * The scripts in `page/` are checked against these types. This file therefore imports nothing.
+ * The scripts in `page/` are checked against these types. This file therefore imports only names.
  */
+import type { PURGE_PHASES, STREAM_STATES } from '../../shared/enum-names.js';
+
 export interface StatusDocument {
   /** The clock of the node that answers. */
   readonly timeMs: number;
@@ -48,7 +50,7 @@ export interface FeaturesPart {
   readonly waitsFor: readonly number[];
 }
 
-export type StreamStateName = 'ACTIVE' | 'DELETED' | 'PURGING' | 'PURGED';
+export type StreamStateName = (typeof STREAM_STATES)[number];
 
 export interface PurgesPart {
   /** In the order of their deadlines. */
@@ -65,16 +67,7 @@ export interface PurgesPart {
   readonly sweepsRetrying: number;
 }
 
-export type PhaseName =
-  | 'WAITING'
-  | 'DRAINING'
-  | 'QUEUED'
-  | 'HELD'
-  | 'RUNNING'
-  | 'VERIFYING'
-  | 'RETRYING'
-  | 'BLOCKED'
-  | 'PAUSED';
+export type PhaseName = Exclude<(typeof PURGE_PHASES)[number], 'DONE'>;
 
 export interface PurgeRow {
   readonly tenant: string;

@@ -136,7 +136,8 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
       {
         file: 'src/purge/sweep/sweep-attempt.ts',
         find: 'if (requestDiesMs !== undefined && this.#fenceFor(requestDiesMs) > purgeEndOf(record).reusableAfterMs) {',
-        replace: 'if (requestDiesMs < 0 && this.#fenceFor(requestDiesMs) > purgeEndOf(record).reusableAfterMs) {',
+        replace:
+          'if (requestDiesMs < 0 && this.#fenceFor(requestDiesMs) > purgeEndOf(record).reusableAfterMs) {',
       },
     ],
     withinSeeds: 500,

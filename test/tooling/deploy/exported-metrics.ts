@@ -3,7 +3,7 @@
  * closed set of labels was counted once.
  */
 import { status } from '@grpc/grpc-js';
-import { FINDING_KINDS } from '../../../src/audit/findings.js';
+import { AUDIT_FINDING_KINDS } from '../../../src/shared/enum-names.js';
 import { readSummary } from '../../../src/catalog/queries.js';
 import { ALARM_KINDS } from '../../../src/node/api/alarm.js';
 import type { LinkView } from '../../../src/node/api/cluster-api.js';
@@ -78,7 +78,7 @@ export async function exportedSeries(): Promise<Series[]> {
     complete: true,
     elapsedMs: 1,
     endMs: 1,
-    byKind: new Map(FINDING_KINDS.map((kind) => [kind, TOTALS])),
+    byKind: new Map(AUDIT_FINDING_KINDS.map((kind) => [kind, TOTALS])),
   });
   for (const code of Object.values(status)) {
     if (typeof code === 'string') requests.requestFinished('StreamService/CreateStream', code, 1);

@@ -4,7 +4,11 @@ import { h, section, table } from './elements.js';
 
 /** @import { StatusDocument, StreamList, StreamRow, StreamStateName } from '../status-document.js' */
 
-const STATES = /** @type {const} */ (['', 'ACTIVE', 'DELETED', 'PURGING', 'PURGED']);
+/**
+ * The browser cannot import the list of states. The type keeps this copy equal to it.
+ * @type {readonly ['', ...typeof import('../../../shared/enum-names.js').STREAM_STATES]}
+ */
+const STATES = ['', 'ACTIVE', 'DELETED', 'PURGING', 'PURGED'];
 const TYPING_MS = 250;
 const RELOAD_MS = 2_000;
 /** A search that takes long is repeated less often: at most this part of the time is spent on it. */

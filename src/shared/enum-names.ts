@@ -1,9 +1,9 @@
 /**
- * The names of the API's enum values, without the prefixes that they have in the proto files. The client's types and
- * the flags of the command line are derived from these lists; a test compares each list with its proto enum.
+ * The names of the API's enum values, without the prefixes that they have in the proto files. The client, the server,
+ * the status page and the command line use these lists; a test compares each list with its proto enum.
  */
 
-/** The values of `StreamState`. */
+/** The values of `StreamState`. Nodes store a value as its position: only append. */
 export const STREAM_STATES = ['ACTIVE', 'DELETED', 'PURGING', 'PURGED'] as const;
 
 /** The values of `StreamEventType`. */
@@ -33,17 +33,26 @@ export const PURGE_PHASES = [
   'HELD',
 ] as const;
 
-/** The values of `BlockedReason`. */
+/** The values of `BlockedReason`. Nodes store a value by its position: only append. */
 export const BLOCKED_REASONS = [
+  /** The identity may not list, or may not delete, below the prefix. */
   'ACCESS_DENIED',
+  /** The store rejects the credentials. */
+  'BAD_CREDENTIALS',
+  /** Retention or a legal hold on some version. */
   'OBJECT_LOCKED',
   'BUCKET_MISSING',
+  /** The bucket's marker names another cluster (P9). */
   'FOREIGN_MARKER',
+  /** The store lacks an operation that a complete and safe purge of this prefix needs. */
   'STORE_UNSUITABLE',
+  /** Repeated attempts delete everything listed, but something is listed again. */
   'NO_PROGRESS',
-  'BAD_CREDENTIALS',
+  /** A listing contained keys that were not requested, so it cannot be used for deletes. */
   'LISTING_UNTRUSTED',
+  /** The metadata below the prefix belongs to a life that began after the tombstone, and objects of the deleted life are beside it. */
   'STREAM_REBORN',
+  /** The metadata below the prefix cannot be read, or does not show which life it belongs to. */
   'METADATA_UNCLEAR',
 ] as const;
 

@@ -1,8 +1,7 @@
-/** The lists of enum names in the client have exactly the values of the proto enums, except UNSPECIFIED. */
+/** The lists of enum names have exactly the values of the proto enums, except UNSPECIFIED. */
 import { describe, expect, it } from 'vitest';
-import { FINDING_KINDS } from '../../../src/audit/findings.js';
-import { STREAM_STATES } from '../../../src/catalog/types.js';
-import * as names from '../../../src/client/enum-names.js';
+import { BLOCKED_REASONS, STREAM_STATES } from '../../../src/catalog/types.js';
+import { AlarmKind } from '../../../src/generated/sexton/v1/AlarmKind.js';
 import { AuditFindingKind } from '../../../src/generated/sexton/v1/AuditFindingKind.js';
 import { BlockedReason } from '../../../src/generated/sexton/v1/BlockedReason.js';
 import { DrainWait } from '../../../src/generated/sexton/v1/DrainWait.js';
@@ -17,6 +16,8 @@ import { SessionState } from '../../../src/generated/sexton/v1/SessionState.js';
 import { StopReason } from '../../../src/generated/sexton/v1/StopReason.js';
 import { StreamEventType } from '../../../src/generated/sexton/v1/StreamEventType.js';
 import { StreamState } from '../../../src/generated/sexton/v1/StreamState.js';
+import { ALARM_KINDS } from '../../../src/node/api/alarm.js';
+import * as names from '../../../src/shared/enum-names.js';
 
 /** For each list: its proto enum, and the prefix of the enum's values. */
 const PROTO_ENUMS: Readonly<Record<keyof typeof names, readonly [values: object, prefix: string]>> = {
@@ -36,18 +37,32 @@ const PROTO_ENUMS: Readonly<Record<keyof typeof names, readonly [values: object,
   NODE_ROLES: [NodeRole, 'NODE_ROLE_'],
 };
 
-describe('enum names of the client', () => {
+describe('enum names', () => {
   it.each(Object.entries(PROTO_ENUMS))('%s has the values of the proto enum', (list, [values, prefix]) => {
     const expected = Object.keys(values).filter((value) => value !== `${prefix}UNSPECIFIED`);
     const actual = names[list as keyof typeof names].map((name) => prefix + name);
     expect([...actual].sort()).toEqual(expected.sort());
   });
 
-  // The client is a package of its own and cannot import these lists.
-  it.each([
-    ['STREAM_STATES', STREAM_STATES],
-    ['AUDIT_FINDING_KINDS', FINDING_KINDS],
-  ] as const)('%s has the same values in the server', (list, inServer) => {
-    expect([...inServer].sort()).toEqual([...names[list]].sort());
+  it('ALARM_KINDS has the values of the proto enum', () => {
+    const actual = ['UNSPECIFIED', ...ALARM_KINDS].map((name) => `ALARM_KIND_${name}`);
+    expect(actual.sort()).toEqual(Object.keys(AlarmKind).sort());
+  });
+
+  it('keep the positions that are stored on disk', () => {
+    expect(STREAM_STATES).toEqual(['ACTIVE', 'DELETED', 'PURGING', 'PURGED']);
+    expect(BLOCKED_REASONS).toEqual([
+      'NONE',
+      'ACCESS_DENIED',
+      'BAD_CREDENTIALS',
+      'OBJECT_LOCKED',
+      'BUCKET_MISSING',
+      'FOREIGN_MARKER',
+      'STORE_UNSUITABLE',
+      'NO_PROGRESS',
+      'LISTING_UNTRUSTED',
+      'STREAM_REBORN',
+      'METADATA_UNCLEAR',
+    ]);
   });
 });
