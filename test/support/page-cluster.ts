@@ -11,7 +11,7 @@ import { createMetrics } from '../../src/server/metrics/metrics.js';
 import { type Clock, systemClock } from '../../src/shared/clock.js';
 import { silentLogger } from '../../src/shared/logger.js';
 import { MemberGate } from '../../src/transport/member-gate.js';
-import { CALM_PURGES } from './fake-node/cluster.js';
+import { CALM_PURGES } from './fake-node/status.js';
 import { FakeNode } from './fake-node/node.js';
 import { type GrpcFixture, startGrpc } from './grpc-fixture.js';
 

@@ -12,7 +12,7 @@ import type { PeerStatus } from '../../../src/raft/types.js';
 import { streamServiceDefinition } from '../../../src/rpc/proto.js';
 import { createMetrics } from '../../../src/server/metrics/metrics.js';
 import { PEER_REFUSAL_CAUSES } from '../../../src/transport/peer-refusals.js';
-import { CALM_PURGES } from '../../support/fake-node/cluster.js';
+import { CALM_PURGES } from '../../support/fake-node/status.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 
 export interface Series {

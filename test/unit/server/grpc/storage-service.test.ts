@@ -1,7 +1,7 @@
 /** StorageService over real gRPC: the purge list as the leader sees it, and the operators' commands. */
 import { status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { CALM_PURGES } from '../../../support/fake-node/cluster.js';
+import { CALM_PURGES } from '../../../support/fake-node/status.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
 

@@ -8,7 +8,7 @@ import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { ALARM_KINDS, type AlarmView } from '../../../../src/node/api/alarm.js';
 import type { LinkView } from '../../../../src/node/api/cluster-api.js';
-import { CALM_PURGES } from '../../../support/fake-node/cluster.js';
+import { CALM_PURGES } from '../../../support/fake-node/status.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 
 let node: FakeNode;

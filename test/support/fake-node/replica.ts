@@ -1,0 +1,114 @@
+/** The real catalog, reads and watches of a node, in memory. Only consensus is missing: a command is applied at once. */
+import { applyEntry } from '../../../src/catalog/apply.js';
+import type { CatalogReader, Command } from '../../../src/catalog/types.js';
+import type { ProposeResult } from '../../../src/node/api/calls.js';
+import { CatalogReads } from '../../../src/node/queries/catalog-reads.js';
+import { WatchHub } from '../../../src/node/queries/watch-hub.js';
+import type { MemberId } from '../../../src/raft/types.js';
+import { type Clock, systemClock } from '../../../src/shared/clock.js';
+import { SextonError } from '../../../src/shared/errors.js';
+import type { CatalogSnapshot } from '../../../src/storage/node-storage.js';
+import { type FakeRange, FakeView, hex, snapshotOf } from './catalog-view.js';
+
+export interface FakeNodeOptions {
+  readonly memberId?: MemberId;
+  readonly clock?: Clock;
+  readonly maxWatches?: number;
+}
+
+export class FakeReplica {
+  readonly memberId: MemberId;
+  readonly clock: Clock;
+  readonly reads: CatalogReads;
+  readonly watches: WatchHub;
+  /** Called with each applied entry. */
+  readonly appliedListeners = new Set<(index: number, result: ProposeResult) => void>();
+  /** What a node that lags applies while it waits for a majority to confirm a read. */
+  beforeConfirmed: () => void = () => undefined;
+  /** Raised by tests of REVISION_COMPACTED, which drop what was kept in memory too. */
+  eventFloor = 0;
+
+  readonly #store = new Map<string, Uint8Array>();
+  #index = 0;
+
+  constructor(options: FakeNodeOptions = {}) {
+    this.memberId = options.memberId ?? 1;
+    this.clock = options.clock ?? systemClock;
+    const appliedIndex = (): number => this.#index;
+    this.reads = new CatalogReads({
+      catalog: this.catalog,
+      get appliedIndex() {
+        return appliedIndex();
+      },
+      iterateCatalog: (range, view) => (view instanceof FakeView ? view.iterate(range) : this.iterate(range)),
+      openCatalogView: () => Promise.resolve(new FakeView(this.#index, this.#store)),
+    });
+    this.watches = new WatchHub({
+      clock: this.clock,
+      maxWatches: options.maxWatches ?? 100,
+      appliedIndex: () => this.#index,
+      confirmedIndex: () => {
+        this.beforeConfirmed();
+        return Promise.resolve(this.#index);
+      },
+      eventFloor: () => this.eventFloor,
+      readHistory: (after, limit) => this.reads.events(after, limit),
+    });
+  }
+
+  get catalog(): CatalogReader {
+    return { get: (key) => this.#store.get(hex(key)) };
+  }
+
+  get index(): number {
+    return this.#index;
+  }
+
+  compactEvents(floor: number): void {
+    this.eventFloor = floor;
+    this.watches.reset();
+  }
+
+  /** Applies a command as its own entry, as the log would. */
+  apply(command: Command, requestId?: string): ProposeResult {
+    const index = ++this.#index;
+    const applied = applyEntry(
+      this.catalog,
+      {
+        proposal: { member: this.memberId, processEpoch: 1, sequence: index },
+        requestId,
+        stampMs: this.clock.wallMs(),
+        command,
+      },
+      index,
+    );
+    for (const { key, value } of applied.writes) {
+      if (value === undefined) {
+        this.#store.delete(hex(key));
+      } else {
+        this.#store.set(hex(key), value);
+      }
+    }
+    const { event, result } = applied;
+    if (event !== undefined) this.watches.publish([event]);
+    else if (result.ok && result.changed && result.stream !== undefined)
+      this.watches.publish([], [{ revision: this.#index, stream: result.stream }]);
+    this.watches.applied();
+    if (!applied.result.ok) {
+      const { reason, message, metadata } = applied.result.refusal;
+      throw new SextonError(reason, message, { metadata });
+    }
+    const { stream, session, changed } = applied.result;
+    const answer = { stream, session, changed, index };
+    for (const listener of this.appliedListeners) listener(index, answer);
+    return answer;
+  }
+
+  openSnapshot(): Promise<CatalogSnapshot> {
+    return snapshotOf(new FakeView(this.#index, this.#store), this.memberId);
+  }
+
+  iterate(range: FakeRange): AsyncGenerator<readonly [Uint8Array, Uint8Array], void, undefined> {
+    return new FakeView(this.#index, this.#store).iterate(range);
+  }
+}
