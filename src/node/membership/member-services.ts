@@ -170,7 +170,7 @@ export class MemberServices {
   handshakeInfo(to: MemberId | undefined): HandshakeInfo {
     const { storage, options } = this.#deps;
     const info = handshakeInfo(storage, to, this.#addressed(this.#committed));
-    const remembered = this.promises.of(to);
+    const remembered = to === undefined ? undefined : this.promises.of(to);
     return {
       ...info,
       addresses: new Map(info.addresses).set(options.memberId, options.address),

@@ -105,7 +105,7 @@ class Catalog implements AuditCatalog {
 
 /** As a cluster would have come to know them, long ago. */
 function ownersIn(catalog: Catalog): Owners {
-  const own = (name: string, prefix = ''): StreamRecord =>
+  const own = (name: string, prefix?: string): StreamRecord =>
     catalog.apply({ kind: 'createStream', tenant: '', name, prefix, labels: [] });
   const remove = (name: string): StreamRecord =>
     catalog.apply({

@@ -81,7 +81,7 @@ describe('objects without an owner', () => {
 
   it('finds a forgotten life of a forgotten name and tenant by its log data', async () => {
     const world = new World();
-    const web = world.create('web', '', 'acme');
+    const web = world.create('web', undefined, 'acme');
     world.purge(world.remove('web', 'acme'), { forget: true });
     world.data(web.prefix.slice(0, -1));
     const { findings, said } = await world.audit();

@@ -23,7 +23,7 @@ describe('in a restored cluster', () => {
   ])('a prefix with incarnation %i is %s', (incarnation, judgement, note) => {
     const prefix = `web/${incarnation}/`;
     expect(isPastIncarnation(prefix, view) ? 'past' : 'unknown').toBe(judgement);
-    expect(futureNote(prefix, view)!.endsWith(note)).toBe(true);
+    expect((futureNote(prefix, view) ?? '').endsWith(note)).toBe(true);
     expect(futureNote(prefix, view) === undefined).toBe(note === '');
   });
 });

@@ -41,7 +41,7 @@ afterEach(async () => {
 async function scenario(store: ObjectStore): Promise<FakeNode> {
   const node = new FakeNode({ clock: past });
   const put = (key: string, body = 'x'): Promise<void> => store.putObject(key, Buffer.from(body), {}, call);
-  const create = (name: string, prefix = '') =>
+  const create = (name: string, prefix?: string) =>
     node.apply({ kind: 'createStream', tenant: '', name, prefix, labels: [] }).stream!;
   const rest = {
     tenant: '',

@@ -107,7 +107,7 @@ export class World {
     this.bucket.put(manifestKey(stream, '2026-05-02', nodeId), writtenMs, 10);
   }
 
-  create(name: string, prefix = '', tenant = ''): StreamRecord {
+  create(name: string, prefix?: string, tenant = ''): StreamRecord {
     return this.node.apply({ kind: 'createStream', tenant, name, prefix, labels: [] }).stream!;
   }
 

@@ -339,15 +339,15 @@ describe('a purge', () => {
       const catalog = new TestCatalog();
       const { incarnation, drainRevision } = catalog.streamIn(state);
       const next = state === 'DELETED' ? beginDrain(incarnation) : beginPurge(incarnation, drainRevision!);
-      catalog.apply(pause('', true));
+      catalog.apply(pause(undefined, true));
       expect(readSummary(catalog.store).purgesPaused).toBe(true);
       expect(catalog.refusal(next)).toMatchObject({
         reason: 'PURGE_PENDING',
         metadata: { paused: 'cluster' },
       });
-      expect(catalog.apply(pause('', true))).toMatchObject({ ok: true, changed: false });
+      expect(catalog.apply(pause(undefined, true))).toMatchObject({ ok: true, changed: false });
       catalog.stream(pause('app', true));
-      catalog.apply(pause('', false));
+      catalog.apply(pause(undefined, false));
       expect(catalog.refusal(next).metadata['paused']).toBe('stream');
       catalog.stream(pause('app', false));
       expect(catalog.stream(next).state).toBe('PURGING');
@@ -357,7 +357,7 @@ describe('a purge', () => {
   it('P10: can end while paused, once it has begun', () => {
     const catalog = new TestCatalog();
     const { incarnation } = catalog.streamIn('PURGING');
-    catalog.apply(pause('', true));
+    catalog.apply(pause(undefined, true));
     expect(catalog.stream(markPurged(incarnation)).state).toBe('PURGED');
   });
 

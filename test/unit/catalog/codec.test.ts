@@ -34,6 +34,7 @@ import {
   type SessionRecord,
   type StreamRecord,
 } from '../../../src/catalog/types.js';
+import { unlessEmpty, unlessZero } from '../../../src/shared/absent.js';
 import { DecodeError } from '../../../src/shared/binary.js';
 import { REASONS } from '../../../src/shared/errors.js';
 import { anyCommands } from './support/arbitraries.js';
@@ -43,46 +44,60 @@ const text = fc.string({ unit: 'grapheme', maxLength: 100 });
 const count = fc.maxSafeNat();
 const u32 = fc.nat({ max: 0xffff_ffff });
 
-const streams: fc.Arbitrary<StreamRecord> = fc.record({
-  tenant: text,
-  name: text,
-  incarnation: count,
-  state: fc.constantFrom(...STREAM_STATES),
-  prefix: text,
-  prefixReusable: fc.boolean(),
-  labels: fc.array(fc.tuple(text, text), { maxLength: 5 }),
-  revision: count,
-  createTimeMs: count,
-  deleteTimeMs: count,
-  purgeAfterMs: count,
-  tombstoneRevision: count,
-  drainRevision: count,
-  purgeTimeMs: count,
-  reusableAfterMs: count,
-  purge: fc.record({
-    phase: fc.constantFrom(...PURGE_PHASES),
-    blockedReason: fc.constantFrom(...BLOCKED_REASONS),
-    objectsDeleted: count,
-    bytesDeleted: count,
-    uploadsAborted: count,
-    attempts: count,
-    lastError: text,
-    lastErrorTimeMs: count,
-    nextAttemptTimeMs: count,
-    drainTimeMs: count,
-    beginTimeMs: count,
-    discardNewWrites: fc.boolean(),
-    paused: fc.boolean(),
-    pauseTimeMs: count,
-  }),
-  sweep: fc.record({
-    done: count,
-    nextTimeMs: count,
-    objectsFound: count,
-    bytesFound: count,
-    newestWriteMs: count,
-  }),
-});
+const streams: fc.Arbitrary<StreamRecord> = fc
+  .record({
+    tenant: text,
+    name: text,
+    incarnation: count,
+    state: fc.constantFrom(...STREAM_STATES),
+    prefix: text,
+    prefixReusable: fc.boolean(),
+    labels: fc.array(fc.tuple(text, text), { maxLength: 5 }),
+    revision: count,
+    createTimeMs: count,
+    deleteTimeMs: count,
+    purgeAfterMs: count,
+    tombstoneRevision: count.map(unlessZero),
+    drainRevision: count.map(unlessZero),
+    purgeTimeMs: count,
+    reusableAfterMs: count,
+    purge: fc.record({
+      phase: fc.constantFrom(...PURGE_PHASES),
+      blockedReason: fc.constantFrom(...BLOCKED_REASONS),
+      objectsDeleted: count,
+      bytesDeleted: count,
+      uploadsAborted: count,
+      attempts: count,
+      lastError: text.map(unlessEmpty),
+      lastErrorTimeMs: count.map(unlessZero),
+      nextAttemptTimeMs: count.map(unlessZero),
+      drainTimeMs: count.map(unlessZero),
+      beginTimeMs: count.map(unlessZero),
+      discardNewWrites: fc.boolean(),
+      paused: fc.boolean(),
+      pauseTimeMs: count.map(unlessZero),
+    }),
+    sweep: fc.record({
+      done: count,
+      nextTimeMs: count.map(unlessZero),
+      objectsFound: count,
+      bytesFound: count,
+      newestWriteMs: count.map(unlessZero),
+    }),
+  })
+  .map((stream) => {
+    // A time of 0 exists only in the states that require the time.
+    const deleted = stream.state === 'ACTIVE' ? unlessZero : Number;
+    const purged = stream.state === 'PURGED' ? Number : unlessZero;
+    return {
+      ...stream,
+      deleteTimeMs: deleted(stream.deleteTimeMs),
+      purgeAfterMs: deleted(stream.purgeAfterMs),
+      purgeTimeMs: purged(stream.purgeTimeMs),
+      reusableAfterMs: purged(stream.reusableAfterMs),
+    };
+  });
+
 const namedStreams = fc
   .tuple(streams, fc.string({ minLength: 1 }), fc.string({ minLength: 1 }))
   .map(([stream, createdBy, deletedBy]): StreamRecord => ({ ...stream, createdBy, deletedBy }));
@@ -95,7 +110,7 @@ const sessions: fc.Arbitrary<SessionRecord> = fc.record({
   uploadDeadlineMs: count,
   openedRevision: count,
   openTimeMs: count,
-  settledAfterMs: count,
+  settledAfterMs: count.map(unlessZero),
 });
 
 const ownedSessions = fc.tuple(sessions, text).map(([session, by]): SessionRecord => ({ ...session, by }));
@@ -108,7 +123,7 @@ const metas: fc.Arbitrary<CatalogMeta> = fc.record({
   purges: fc.record({ DRAINING: count, RUNNING: count, RETRYING: count, BLOCKED: count }),
   purgesPaused: fc.boolean(),
   pausedByRestore: fc.boolean(),
-  bucketId: fc.string({ maxLength: 64 }),
+  bucketId: fc.string({ maxLength: 64 }).map(unlessEmpty),
   pausedStreams: count,
   objectsDeletedTotal: count,
   bytesDeletedTotal: count,
@@ -160,7 +175,7 @@ const FORMATS: Record<string, Format<unknown>> = {
   envelope: format(
     fc.record({
       proposal: fc.record({ member: count, processEpoch: count, sequence: count }),
-      requestId: text,
+      requestId: text.map(unlessEmpty),
       stampMs: count,
       command: anyCommands(),
     }),
@@ -176,7 +191,7 @@ const FORMATS: Record<string, Format<unknown>> = {
   ),
   'prefix node': format(
     fc.record({
-      owner: count,
+      owner: count.map(unlessZero),
       ownerLive: fc.boolean(),
       fencedUntilMs: count,
       ownedBelow: count,
@@ -351,8 +366,13 @@ describe('records of older versions', () => {
   it('a stream has no sweeps, no drain, and no times of its purge', () => {
     const [stream] = fc.sample(streams, { numRuns: 1, seed: 1 });
     if (stream === undefined) throw new Error('nothing sampled');
-    const none = { done: 0, nextTimeMs: 0, objectsFound: 0, bytesFound: 0, newestWriteMs: 0 };
-    const times = { lastErrorTimeMs: 0, drainTimeMs: 0, beginTimeMs: 0, pauseTimeMs: 0 };
+    const none = { done: 0, nextTimeMs: undefined, objectsFound: 0, bytesFound: 0, newestWriteMs: undefined };
+    const times = {
+      lastErrorTimeMs: undefined,
+      drainTimeMs: undefined,
+      beginTimeMs: undefined,
+      pauseTimeMs: undefined,
+    };
     const said = { blockedReason: 'NONE' as const, uploadsAborted: 0, discardNewWrites: false };
     const plain = {
       ...stream,

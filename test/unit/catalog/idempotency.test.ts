@@ -85,9 +85,13 @@ describe('a repeated request id (AIP-155)', () => {
 
   it('remembers successes without a stream', () => {
     const catalog = new TestCatalog();
-    catalog.apply(pause('', true), uuid(1));
-    expect(catalog.apply(pause('', true), uuid(1))).toEqual({ ok: true, stream: undefined, changed: false });
-    catalog.apply(pause('', false));
+    catalog.apply(pause(undefined, true), uuid(1));
+    expect(catalog.apply(pause(undefined, true), uuid(1))).toEqual({
+      ok: true,
+      stream: undefined,
+      changed: false,
+    });
+    catalog.apply(pause(undefined, false));
   });
 
   it('reports that the stream has been forgotten since, which for a delete is a success', () => {

@@ -168,7 +168,11 @@ describe('other fields', () => {
   });
 
   it('accepts a UUID in its canonical form as a request id, in upper and lower case', () => {
-    for (const id of ['', '8a6c1f0e-5d0b-4c9e-9c57-2f1f2f0d3b11', '8A6C1F0E-5D0B-4C9E-9C57-2F1F2F0D3B11']) {
+    for (const id of [
+      undefined,
+      '8a6c1f0e-5d0b-4c9e-9c57-2f1f2f0d3b11',
+      '8A6C1F0E-5D0B-4C9E-9C57-2F1F2F0D3B11',
+    ]) {
       expect(requestIdViolations(id)).toEqual([]);
     }
     for (const id of ['x', '8a6c1f0e5d0b4c9e9c572f1f2f0d3b11', '{8a6c1f0e-5d0b-4c9e-9c57-2f1f2f0d3b11}']) {
@@ -196,7 +200,7 @@ describe('other fields', () => {
     expect(validateCommand(markPurged(1, { reusableAfterMs: 2 ** 52 }))).toMatchObject([
       { field: 'reusable_after' },
     ]);
-    expect(validateCommand(pause('', true))).toEqual([]);
-    expect(validateCommand(pause('', true, 5))).toMatchObject([{ field: 'name' }]);
+    expect(validateCommand(pause(undefined, true))).toEqual([]);
+    expect(validateCommand(pause(undefined, true, 5))).toMatchObject([{ field: 'name' }]);
   });
 });

@@ -10,7 +10,7 @@ import {
   undelete,
 } from './support/memory-catalog.js';
 
-function reasonFor(catalog: TestCatalog, name: string, prefix: string): string {
+function reasonFor(catalog: TestCatalog, name: string, prefix: string | undefined): string {
   const result = catalog.apply(create(name, { prefix }));
   return result.ok ? 'ok' : result.refusal.reason;
 }
@@ -101,7 +101,7 @@ describe('a prefix whose owner is being deleted', () => {
 
 describe('P11: a purged prefix', () => {
   /** `app` purged at START_MS, with its prefix fenced for a minute. */
-  function purged(prefix: string): { catalog: TestCatalog; incarnation: number } {
+  function purged(prefix: string | undefined): { catalog: TestCatalog; incarnation: number } {
     const catalog = new TestCatalog();
     const { incarnation } = catalog.streamIn('PURGING', 'app', prefix);
     catalog.stream(markPurged(incarnation, { reusableAfterMs: START_MS + 60_000 }));
@@ -130,10 +130,10 @@ describe('P11: a purged prefix', () => {
   });
 
   it('is fenced too if it was a default prefix, because a caller may request it explicitly', () => {
-    const { catalog } = purged('');
+    const { catalog } = purged(undefined);
     expect(reasonFor(catalog, 'other', 'app/1/')).toBe('PURGE_PENDING');
     expect(reasonFor(catalog, 'other', 'app/')).toBe('PURGE_PENDING');
-    expect(reasonFor(catalog, 'app', '')).toBe('ok');
+    expect(reasonFor(catalog, 'app', undefined)).toBe('ok');
   });
 
   it('can be reassigned while the old record still exists, and stays owned when that is forgotten', () => {

@@ -13,6 +13,7 @@ import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
 import { readMeta } from '../../../src/catalog/queries.js';
 import { encodeMeta, encodeMetaBody } from '../../../src/catalog/record-codec.js';
 import type { Command } from '../../../src/catalog/types.js';
+import { unlessZero } from '../../../src/shared/absent.js';
 import { anyCommands, commands } from './support/arbitraries.js';
 import { MemoryCatalog, START_MS } from './support/memory-catalog.js';
 
@@ -29,13 +30,24 @@ const TARGETS: ReadonlySet<string> = new Set([
   'drainRevision',
 ]);
 
+/** Their encoding has no 0: it means that the time is absent. */
+const OPTIONAL_TIMES: ReadonlySet<string> = new Set([
+  'nextAttemptTimeMs',
+  'nextSweepTimeMs',
+  'newestWriteMs',
+]);
+
 const hostile: fc.Arbitrary<Command> = fc
   .tuple(commands(START_MS), fc.array(extreme, { minLength: 8, maxLength: 8 }), fc.nat({ max: 255 }))
   .map(([command, values, which]) => {
     let at = 0;
     const fields = Object.entries(command).map(([field, value]) => {
-      const isExtreme = typeof value === 'number' && !TARGETS.has(field) && ((which >> at) & 1) === 1;
-      return [field, isExtreme ? values[at++ % values.length] : (at++, value)] as const;
+      const isOptional = OPTIONAL_TIMES.has(field);
+      const isExtreme =
+        (isOptional || typeof value === 'number') && !TARGETS.has(field) && ((which >> at) & 1) === 1;
+      const other = values[at++ % values.length];
+      if (!isExtreme) return [field, value] as const;
+      return [field, isOptional ? unlessZero(other) : other] as const;
     });
     return Object.fromEntries(fields) as unknown as Command;
   });
@@ -45,7 +57,7 @@ const log = fc.array(
     command: fc.oneof({ weight: 8, arbitrary: hostile }, { weight: 1, arbitrary: anyCommands() }),
     stampMs: fc.oneof({ weight: 6, arbitrary: fc.constant(START_MS) }, { weight: 1, arbitrary: extreme }),
     requestId: fc.oneof(
-      { weight: 4, arbitrary: fc.constant('') },
+      { weight: 4, arbitrary: fc.constant(undefined) },
       fc.constantFrom('8a6c1f0e-5d0b-4c9e-9c57-2f1f2f0d3b11', 'no uuid'),
     ),
   }),

@@ -66,7 +66,7 @@ describe('the leader, of streams that live on', () => {
       prefix: 'acme/web/',
       createdTimeMs: Date.UTC(2026, 0, 2),
       adoptedAs: 12,
-      obstacle: '',
+      obstacle: undefined,
     };
     const held = {
       ...reborn,

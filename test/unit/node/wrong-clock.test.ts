@@ -56,7 +56,7 @@ async function start(settings: Partial<NodeSettings> = {}): Promise<NodeCluster>
   return cluster;
 }
 
-async function propose(nodes: NodeCluster, command: Command, requestId = ''): Promise<ProposeResult> {
+async function propose(nodes: NodeCluster, command: Command, requestId?: string): Promise<ProposeResult> {
   const context = { requestId, deadlineMs: 5_000, signal: new AbortController().signal };
   return (await nodes.leader()).streams.propose(command, context);
 }

@@ -28,7 +28,7 @@ describe('a cluster restored from a backup (P10)', () => {
     const dead = world.stream('dead', 10);
     world.catalog.markDeleted('dead');
     const { purger } = world.lead();
-    world.catalog.pause('', false);
+    world.catalog.pause(undefined, false);
     await world.until(dead, 'PURGED');
     expect(purger.status()).toMatchObject({ running: true, stopKind: undefined });
     expect(world.store.keys(undeletedSince.prefix)).toHaveLength(12);
@@ -51,7 +51,7 @@ describe('a cluster restored from a backup (P10)', () => {
     world.lead();
     await world.clock.advance(7_200_000);
     expect(world.store.requestsOf('delete')).toHaveLength(sent);
-    world.catalog.pause('', false);
+    world.catalog.pause(undefined, false);
     await world.until(begun, 'PURGED');
     await world.clock.runUntil(() => world.store.keys('purged/').length === 0, 60_000);
     await world.assertClean();
@@ -62,9 +62,9 @@ describe('a cluster restored from a backup (P10)', () => {
     world.catalog.restored();
     world.catalog.restored();
     expect(world.catalog.summary()).toMatchObject({ purgesPaused: true, pausedByRestore: true });
-    world.catalog.pause('', false);
+    world.catalog.pause(undefined, false);
     expect(world.catalog.summary()).toMatchObject({ purgesPaused: false, pausedByRestore: false });
-    world.catalog.pause('', true);
+    world.catalog.pause(undefined, true);
     expect(world.catalog.summary()).toMatchObject({ purgesPaused: true, pausedByRestore: false });
   });
 });

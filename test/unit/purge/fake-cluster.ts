@@ -77,7 +77,7 @@ export class FakeCatalog {
     return result.stream;
   }
 
-  create(name: string, prefix = ''): StreamRecord {
+  create(name: string, prefix?: string): StreamRecord {
     return this.must({ kind: 'createStream', tenant: '', name, prefix, labels: [] });
   }
 
@@ -93,7 +93,7 @@ export class FakeCatalog {
     });
   }
 
-  pause(name: string, paused: boolean): void {
+  pause(name: string | undefined, paused: boolean): void {
     this.apply({ kind: 'setPurgePaused', tenant: '', name, incarnation: undefined, paused });
   }
 

@@ -5,6 +5,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
+import { unlessZero } from '../../../src/shared/absent.js';
 import { PurgeWorld, streamJson } from './purge-world.js';
 
 const HOUR_MS = 3_600_000;
@@ -57,7 +58,7 @@ it('purges and sweeps succeed and are counted, whatever numbers the store report
       if (isNumber) {
         expect(sweep?.objectsFound).toBe(3);
         const latestMs = Math.max(first.writtenMs, second.writtenMs, 0);
-        expect(sweep?.newestWriteMs).toBe(Math.floor(Math.min(latestMs, TIME_MS_MAX)));
+        expect(sweep?.newestWriteMs).toBe(unlessZero(Math.floor(Math.min(latestMs, TIME_MS_MAX))));
       }
       isMended = true;
       await world.clock.advance(HOUR_MS);

@@ -9,6 +9,7 @@ import type { StreamRecord } from '../../../src/catalog/types.js';
 import { EXPOSED_EXPIRY_MS } from '../../../src/purge/pass/life-check.js';
 import { noPurgeMetrics } from '../../../src/purge/metrics.js';
 import { RebornStreams } from '../../../src/purge/sweep/reborn-streams.js';
+import { unlessEmpty } from '../../../src/shared/absent.js';
 import { storeError, type StoreRequest } from '../../support/memory-object-store.js';
 import { VirtualClock } from '../../support/virtual-clock.js';
 import { PurgeWorld, streamJson, type WorldOptions } from './purge-world.js';
@@ -74,7 +75,7 @@ async function purged(
   prefix = 'app/',
 ): Promise<Scene> {
   const world = new PurgeWorld(options);
-  const dead = world.stream('app', 2, prefix);
+  const dead = world.stream('app', 2, unlessEmpty(prefix));
   world.catalog.markDeleted('app');
   world.lead({}, more);
   await world.until(dead, 'PURGED');
@@ -211,7 +212,7 @@ describe('a purge that finds a new life', () => {
     const [reborn] = rebornOf(scene) ?? [];
     const adopted = world.catalog.stream(reborn?.adoptedAs ?? 0);
     expect(adopted).toMatchObject({ name: 'app', state: 'ACTIVE', prefix: 'app/', prefixReusable: true });
-    expect(reborn).toMatchObject({ incarnation: dead.incarnation, prefix: 'app/', obstacle: '' });
+    expect(reborn).toMatchObject({ incarnation: dead.incarnation, prefix: 'app/', obstacle: undefined });
     // The sweeps of the deleted life do not touch the new one, and they end.
     await world.clock.advance(3 * DAY_MS);
     expect(world.store.keys('app/')).toEqual([...keys].sort());
@@ -227,7 +228,7 @@ describe('a purge that finds a new life', () => {
     const scene = await rebornInTheEnd({ sweepAfterMs: [] });
     const { world, dead } = scene;
     await world.clock.runUntil(() => world.catalog.stream(dead.incarnation) === undefined, HOUR_MS);
-    expect(rebornOf(scene)).toMatchObject([{ obstacle: '' }]);
+    expect(rebornOf(scene)).toMatchObject([{ obstacle: undefined }]);
     expect(world.catalog.summary().streams.ACTIVE).toBe(1);
     await world.assertClean();
   });
@@ -328,7 +329,7 @@ describe('keys that recur in every life', () => {
     prefix = 'app/',
   ): Promise<{ world: PurgeWorld; sent: Sent[] }> {
     const world = new PurgeWorld({ ...options, latencyMs: 0 });
-    const dead = world.stream('app', 3, prefix);
+    const dead = world.stream('app', 3, unlessEmpty(prefix));
     world.store.put(`${dead.prefix}date=2026-01-01/node.manifest.json`);
     const sent: Sent[] = [];
     const { onSend } = world.store;
@@ -451,7 +452,9 @@ describe('a sweep', () => {
     const sent = world.store.requestsOf('delete').length;
     const keys = world.rebirth('app/');
     await world.clock.advance(HOUR_MS);
-    expect(rebornOf(scene)).toMatchObject([{ incarnation: dead.incarnation, name: 'app', obstacle: '' }]);
+    expect(rebornOf(scene)).toMatchObject([
+      { incarnation: dead.incarnation, name: 'app', obstacle: undefined },
+    ]);
     expect(world.store.requestsOf('delete')).toHaveLength(sent);
     expect(world.catalog.count('beginSweep')).toBe(0);
     expect(world.store.keys('app/')).toEqual([...keys].sort());
@@ -526,7 +529,7 @@ describe('a sweep', () => {
     world.catalog.markDeleted('app');
     await world.until(other, 'PURGED');
     await world.clock.advance(HOUR_MS);
-    expect(rebornOf(scene)).toMatchObject([{ obstacle: '' }]);
+    expect(rebornOf(scene)).toMatchObject([{ obstacle: undefined }]);
     await world.assertClean();
   });
 
@@ -570,7 +573,7 @@ describe('a sweep', () => {
     world.store.put('app/.stream/.stream.json', streamJson(0, more));
     world.newLife.add('app/.stream/.stream.json');
     await world.clock.advance(HOUR_MS);
-    expect(rebornOf(scene)).toMatchObject([{ obstacle: '' }]);
+    expect(rebornOf(scene)).toMatchObject([{ obstacle: undefined }]);
     await world.assertClean();
   });
 

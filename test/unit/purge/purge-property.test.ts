@@ -75,7 +75,7 @@ async function storm(seed: number): Promise<void> {
       const { name, prefix, incarnation } = dead[randomBelow(random, dead.length)] ?? alive[0] ?? streams[0]!;
       const state = world.catalog.stream(incarnation)?.state;
       if (chance(0.2)) world.catalog.pause(chance(0.3) ? '' : name, true);
-      if (chance(0.5)) world.catalog.pause('', false);
+      if (chance(0.5)) world.catalog.pause(undefined, false);
       if (chance(0.3)) world.catalog.retry(name);
       if (chance(0.2))
         world.catalog.apply({ kind: 'undelete', tenant: '', name, incarnation, ifRevision: undefined });
@@ -96,7 +96,7 @@ async function storm(seed: number): Promise<void> {
   }
 
   badWeather.rate = 0;
-  world.catalog.pause('', false);
+  world.catalog.pause(undefined, false);
   for (const { name, incarnation } of dead) {
     world.catalog.pause(name, false);
     if (world.catalog.stream(incarnation)?.state === 'ACTIVE') world.catalog.markDeleted(name);

@@ -115,7 +115,7 @@ export class PurgeWorld {
   readonly newLife = new Set<string>();
 
   /** A stream with `objects` data objects and two of metadata. */
-  stream(name: string, objects: number, prefix = ''): StreamRecord {
+  stream(name: string, objects: number, prefix?: string): StreamRecord {
     const record = this.catalog.create(name, prefix);
     this.owners.push(record);
     this.store.put(`${record.prefix}.stream/.stream.json`, streamJson(this.clock.wallMs() - DAY_MS));

@@ -264,11 +264,11 @@ describe('sweeps after PURGED (P8)', () => {
   it('wait while the cluster, or the stream, is paused (P10)', async () => {
     const { world, dead } = await purgedWorld();
     world.store.put(`app/${LATE}`);
-    world.catalog.pause('', true);
+    world.catalog.pause(undefined, true);
     await world.clock.advance(2 * HOUR_MS);
     expect(world.store.keys('app/')).toHaveLength(1);
     world.catalog.pause('app', true);
-    world.catalog.pause('', false);
+    world.catalog.pause(undefined, false);
     await world.clock.advance(2 * HOUR_MS);
     expect(world.store.keys('app/')).toHaveLength(1);
     world.catalog.pause('app', false);

@@ -2,15 +2,19 @@
 import fc from 'fast-check';
 import { NEWEST_LEVEL } from '../../../../src/catalog/features.js';
 import { BLOCKED_REASONS, type Command, type CommandEnvelope } from '../../../../src/catalog/types.js';
+import { unlessEmpty, unlessZero } from '../../../../src/shared/absent.js';
 import { ModelCatalog } from './model.js';
 
 const tenant = fc.constantFrom('', '', 'acme');
 const name = fc.constantFrom('a', 'b', 'app');
 const prefix = fc.constantFrom('', '', 'a/', 'a/b/', 'ab/', 'a/b/c/', 'b/', 'app/', 'acme/a/');
-/** One of the first indexes of a log, which is often the incarnation of a stream. 0 = the current one. */
+/** One of the first indexes of a log, which is often the incarnation of a stream. */
 const incarnation = fc.integer({ min: 1, max: 25 });
-const maybeIncarnation = fc.oneof({ weight: 4, arbitrary: fc.constant(0) }, incarnation);
-const ifRevision = fc.oneof({ weight: 15, arbitrary: fc.constant(0) }, fc.integer({ min: 1, max: 30 }));
+const maybeIncarnation = fc.oneof({ weight: 4, arbitrary: fc.constant(undefined) }, incarnation);
+const ifRevision = fc.oneof(
+  { weight: 15, arbitrary: fc.constant(undefined) },
+  fc.integer({ min: 1, max: 30 }),
+);
 const small = fc.integer({ min: 0, max: 50 });
 /** The time unit of the tests. Grace periods and fences last a few of these steps. */
 export const STEP_MS = 1000;
@@ -29,7 +33,7 @@ export function commands(baseMs: number): fc.Arbitrary<Command> {
         kind: fc.constant('createStream' as const),
         tenant,
         name,
-        prefix,
+        prefix: prefix.map(unlessEmpty),
         labels: fc.constantFrom([], [['team', 'x'] as const]),
       }),
     },
@@ -73,7 +77,7 @@ export function commands(baseMs: number): fc.Arbitrary<Command> {
         kind: fc.constant('beginPurgeUndrained' as const),
         incarnation,
         tombstoneRevision: fc.oneof(
-          { weight: 9, arbitrary: fc.constant(0) },
+          { weight: 9, arbitrary: fc.constant(undefined) },
           fc.integer({ min: 1, max: 30 }),
         ),
       }),
@@ -89,8 +93,8 @@ export function commands(baseMs: number): fc.Arbitrary<Command> {
         bytesDeleted: small,
         uploadsAborted: fc.constant(0),
         attempts: small,
-        lastError: fc.constantFrom('', 'SlowDown'),
-        nextAttemptTimeMs: steps,
+        lastError: fc.constantFrom(undefined, 'SlowDown'),
+        nextAttemptTimeMs: steps.map(unlessZero),
       }),
     },
     {
@@ -102,7 +106,7 @@ export function commands(baseMs: number): fc.Arbitrary<Command> {
         bytesDeleted: small,
         uploadsAborted: fc.constant(0),
         reusableAfterMs: steps.map((ms) => baseMs + 4 * ms),
-        nextSweepTimeMs: fc.oneof(fc.constant(0), dueTimes(baseMs)),
+        nextSweepTimeMs: fc.oneof(fc.constant(undefined), dueTimes(baseMs)),
       }),
     },
     {
@@ -120,9 +124,9 @@ export function commands(baseMs: number): fc.Arbitrary<Command> {
         incarnation,
         objectsFound: small,
         bytesFound: small,
-        newestWriteMs: steps,
+        newestWriteMs: steps.map(unlessZero),
         foundDataOnly: fc.boolean(),
-        nextSweepTimeMs: fc.oneof(fc.constant(0), dueTimes(baseMs)),
+        nextSweepTimeMs: fc.oneof(fc.constant(undefined), dueTimes(baseMs)),
       }),
     },
     {
@@ -169,7 +173,7 @@ export function commands(baseMs: number): fc.Arbitrary<Command> {
       arbitrary: fc.record({
         kind: fc.constant('bindBucket' as const),
         bucketId: fc.constantFrom('one', 'two'),
-        replaces: fc.constantFrom('', 'one', 'two'),
+        replaces: fc.constantFrom(undefined, 'one', 'two'),
       }),
     },
     {
@@ -213,8 +217,8 @@ export function commands(baseMs: number): fc.Arbitrary<Command> {
       arbitrary: fc.boolean().map((paused) => ({
         kind: 'setPurgePaused' as const,
         tenant: '',
-        name: '',
-        incarnation: 0,
+        name: undefined,
+        incarnation: undefined,
         paused,
       })),
     },
@@ -223,7 +227,7 @@ export function commands(baseMs: number): fc.Arbitrary<Command> {
 
 /** Only a few ids, so that some occur twice, with the same command or with another. */
 const requestId = fc.oneof(
-  { weight: 8, arbitrary: fc.constant('') },
+  { weight: 8, arbitrary: fc.constant(undefined) },
   fc.integer({ min: 0, max: 9 }).map((digit) => `8a6c1f0e-5d0b-4c9e-9c57-2f1f2f0d3b1${digit}`),
 );
 
@@ -303,15 +307,21 @@ export function anyCommands(): fc.Arbitrary<Command> {
   const labels = fc
     .uniqueArray(fc.tuple(text, text), { maxLength: 5, selector: ([key]) => key })
     .map((list) => list.sort(([a], [b]) => (a < b ? -1 : 1)));
-  const target = { tenant: text, name: text, incarnation: count };
+  const target = { tenant: text, name: text, incarnation: count.map(unlessZero) };
   const totals = { incarnation: count, objectsDeleted: count, bytesDeleted: count, uploadsAborted: count };
   return fc.oneof(
-    fc.record({ kind: fc.constant('createStream' as const), tenant: text, name: text, prefix: text, labels }),
     fc.record({
       kind: fc.constant('createStream' as const),
       tenant: text,
       name: text,
-      prefix: text,
+      prefix: text.map(unlessEmpty),
+      labels,
+    }),
+    fc.record({
+      kind: fc.constant('createStream' as const),
+      tenant: text,
+      name: text,
+      prefix: text.map(unlessEmpty),
       labels,
       by: text,
     }),
@@ -319,16 +329,16 @@ export function anyCommands(): fc.Arbitrary<Command> {
       kind: fc.constant('markDeleted' as const),
       ...target,
       gracePeriodMs: count,
-      ifRevision: count,
+      ifRevision: count.map(unlessZero),
       allowMissing: fc.boolean(),
     }),
-    fc.record({ kind: fc.constant('undelete' as const), ...target, ifRevision: count }),
+    fc.record({ kind: fc.constant('undelete' as const), ...target, ifRevision: count.map(unlessZero) }),
     fc.record({ kind: fc.constant('beginDrain' as const), incarnation: count }),
     fc.record({ kind: fc.constant('beginPurge' as const), incarnation: count, drainRevision: count }),
     fc.record({
       kind: fc.constant('beginPurgeUndrained' as const),
       incarnation: count,
-      tombstoneRevision: count,
+      tombstoneRevision: count.map(unlessZero),
     }),
     fc.record({
       kind: fc.constant('recordPurgeProgress' as const),
@@ -336,26 +346,31 @@ export function anyCommands(): fc.Arbitrary<Command> {
       phase: fc.constantFrom('RUNNING' as const, 'RETRYING' as const, 'BLOCKED' as const),
       blockedReason: fc.constantFrom(...BLOCKED_REASONS),
       attempts: count,
-      lastError: text,
-      nextAttemptTimeMs: count,
+      lastError: text.map(unlessEmpty),
+      nextAttemptTimeMs: count.map(unlessZero),
     }),
     fc.record({
       kind: fc.constant('markPurged' as const),
       ...totals,
       reusableAfterMs: count,
-      nextSweepTimeMs: count,
+      nextSweepTimeMs: count.map(unlessZero),
     }),
     fc.record({ kind: fc.constant('forgetStream' as const), incarnation: count }),
     fc.record({ kind: fc.constant('retryPurge' as const), ...target, discardNewWrites: fc.boolean() }),
-    fc.record({ kind: fc.constant('setPurgePaused' as const), ...target, paused: fc.boolean() }),
+    fc.record({
+      kind: fc.constant('setPurgePaused' as const),
+      ...target,
+      name: text.map(unlessEmpty),
+      paused: fc.boolean(),
+    }),
     fc.record({ kind: fc.constant('beginSweep' as const), incarnation: count, reusableAfterMs: count }),
     fc.record({
       kind: fc.constant('recordSweep' as const),
       incarnation: count,
       objectsFound: count,
       bytesFound: count,
-      newestWriteMs: count,
-      nextSweepTimeMs: count,
+      newestWriteMs: count.map(unlessZero),
+      nextSweepTimeMs: count.map(unlessZero),
       foundDataOnly: fc.boolean(),
     }),
     fc.record({
@@ -382,7 +397,7 @@ export function anyCommands(): fc.Arbitrary<Command> {
       by: text,
     }),
     fc.record({ kind: fc.constant('expireSession' as const), sessionId: count }),
-    fc.record({ kind: fc.constant('bindBucket' as const), bucketId: text, replaces: text }),
+    fc.record({ kind: fc.constant('bindBucket' as const), bucketId: text, replaces: text.map(unlessEmpty) }),
     fc.record({ kind: fc.constant('assignClusterUid' as const), clusterUid: text }),
     fc.record({ kind: fc.constant('raiseFeatureLevel' as const), level: count, programVersion: text }),
   );

@@ -122,7 +122,7 @@ export class TestCatalog {
   }
 
   /** A stream called `name`, brought into a state by the fewest commands. */
-  streamIn(state: Exclude<LifeState, 'ABSENT'>, name = 'app', prefix = ''): StreamRecord {
+  streamIn(state: Exclude<LifeState, 'ABSENT'>, name = 'app', prefix?: string): StreamRecord {
     let stream = this.stream(create(name, { prefix }));
     if (state === 'ACTIVE') return stream;
     stream = this.stream(markDeleted(name));
@@ -251,7 +251,7 @@ export function retryPurge(name: string, fields: Fields<'retryPurge'> = {}): Com
 }
 
 /** name '' = the whole cluster. */
-export function pause(name: string, paused: boolean, incarnation?: number): Command {
+export function pause(name: string | undefined, paused: boolean, incarnation?: number): Command {
   return { kind: 'setPurgePaused', tenant: '', name, incarnation, paused };
 }
 

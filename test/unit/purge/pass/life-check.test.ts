@@ -32,6 +32,7 @@ class Scene {
       prefix: PREFIX,
       prefixReusable: true,
       deleteTimeMs: this.deletedMs,
+      purgeAfterMs: this.deletedMs,
       purgeTimeMs: undefined,
       purge: { phase: 'RUNNING', discardNewWrites: false },
     } as StreamRecord;

@@ -22,7 +22,7 @@ const call = { signal: new AbortController().signal };
 
 /** For a cluster whose catalog remembers the bound id, and whose operator has set no flag. */
 function unbound() {
-  let bound = '';
+  let bound: string | undefined;
   return {
     takeOverFrom: undefined,
     bucketReplaces: undefined,
@@ -341,13 +341,13 @@ describe('the ownership marker on real stores', () => {
     '%s: nodes that restart on an empty bucket instead of theirs purge nothing there',
     async (kind) => {
       const deps = { clock: systemClock, logger: silentLogger, clusterId: 'ours', ...unbound() };
-      const claim = async (store: ObjectStore, bucketReplaces?: string): Promise<string> => {
+      const claim = async (store: ObjectStore, bucketReplaces?: string): Promise<string | undefined> => {
         stores.push(store);
         const ownership = new BucketOwnership({ ...deps, store, bucketReplaces });
         await ownership.verify(await store.probe(call), call.signal);
-        return ownership.obstacle!;
+        return ownership.obstacle;
       };
-      expect(await claim(open(kind))).toBe('');
+      expect(await claim(open(kind))).toBeUndefined();
       const id = deps.boundId();
       // The volume is not mounted, so its mount point is an empty directory. Or the name of the bucket is mistyped.
       await rename(directory, `${directory}-unmounted`);
@@ -355,7 +355,7 @@ describe('the ownership marker on real stores', () => {
       endpoint.buckets.clear();
       for (let start = 0; start < 2; start++)
         expect(await claim(open(kind))).toContain(`--bucket-replaces ${id}`);
-      expect(await claim(open(kind), id)).toBe('');
+      expect(await claim(open(kind), id)).toBeUndefined();
       await rm(`${directory}-unmounted`, { recursive: true });
     },
   );

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { COUNT_MAX } from '../../../../src/raft/message-check.js';
+import { unlessZero } from '../../../../src/shared/absent.js';
 import type { PeerItem } from '../../../../src/transport/transport.js';
 import type { Entry, EntryPayload, Message } from '../../../../src/raft/types.js';
 import { messageType } from '../../../../src/rpc/proto.js';
@@ -173,7 +174,7 @@ const item: fc.Arbitrary<PeerItem> = fc.oneof(
       {
         sequence: fc.integer({ min: 1, max: 2 ** 53 - 1 }),
         wallMs: number,
-        echo: number,
+        echo: number.map(unlessZero),
         echoHeldMs: milliseconds(0),
         heard: fc.array(
           fc.oneof(
@@ -187,7 +188,7 @@ const item: fc.Arbitrary<PeerItem> = fc.oneof(
           { maxLength: 5 },
         ),
         runningMs: milliseconds(1),
-        featureLevel: fc.nat({ max: 255 }),
+        featureLevel: fc.nat({ max: 255 }).map(unlessZero),
         logWriteMs: milliseconds(1),
       },
       { requiredKeys: ['sequence', 'wallMs', 'echo', 'echoHeldMs', 'heard', 'featureLevel'] },
