@@ -13,12 +13,13 @@ import type { BackupTrailer__Output } from '../generated/sexton/v1/BackupTrailer
 import { BACKUP_FORMAT } from '../server/convert/backup.js';
 import { assertDefined } from '../shared/assert.js';
 import { checkVersion, DecodeError } from '../shared/binary.js';
+import type { LogIndex, Term } from '../shared/ids.js';
 import { type CatalogRecord, decodeChunk } from '../storage/snapshot/chunk.js';
 
 export interface BackupSummary {
   readonly clusterId: string;
-  readonly index: number;
-  readonly term: number;
+  readonly index: LogIndex;
+  readonly term: Term;
   readonly revision: number;
   readonly createTimeMs: number;
   readonly memberAddresses: readonly string[];

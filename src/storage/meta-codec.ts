@@ -5,7 +5,9 @@
  */
 import { readConfiguration, writeConfiguration } from '../raft/configuration-codec.js';
 import type { Configuration, HardState, LogIndex, SnapshotMeta, Term } from '../raft/types.js';
+import { unlessZero } from '../shared/absent.js';
 import { BinaryReader, BinaryWriter, DecodeError, readVersion } from '../shared/binary.js';
+import { asLogIndex, asTerm, asMemberId } from '../shared/ids.js';
 import type { Chain } from './log/chain.js';
 import type { Operation } from './key-value-store.js';
 import { LOG_START_KEY } from './keys.js';
@@ -45,9 +47,9 @@ export function encodeHardState(state: HardState): Uint8Array {
 export function decodeHardState(bytes: Uint8Array): HardState {
   const reader = open(bytes);
   const state: HardState = {
-    term: reader.varint(),
-    votedFor: reader.varint() || undefined,
-    commitIndex: reader.varint(),
+    term: asTerm(reader.varint()),
+    votedFor: unlessZero(asMemberId(reader.varint())),
+    commitIndex: asLogIndex(reader.varint()),
   };
   reader.end();
   return state;
@@ -66,8 +68,8 @@ export function logStartOperation(start: LogStart): Operation {
 export function decodeLogStart(bytes: Uint8Array): LogStart {
   const reader = open(bytes);
   const start: LogStart = {
-    index: reader.varint(),
-    term: reader.varint(),
+    index: asLogIndex(reader.varint()),
+    term: asTerm(reader.varint()),
     chain: reader.u32(),
     configuration: readConfiguration(reader),
   };
@@ -93,7 +95,7 @@ export function encodeApplied(index: LogIndex): Uint8Array {
 
 export function decodeApplied(bytes: Uint8Array): LogIndex {
   const reader = open(bytes);
-  const index = reader.varint();
+  const index = asLogIndex(reader.varint());
   reader.end();
   return index;
 }

@@ -10,6 +10,7 @@ import type { LogIndex, MemberId, Term } from '../../raft/types.js';
 import { BinaryReader, DecodeError } from '../../shared/binary.js';
 import { errorText } from '../../shared/error-text.js';
 import { FatalError } from '../../shared/fatal.js';
+import { asLogIndex, asTerm } from '../../shared/ids.js';
 import type { Chain } from '../log/chain.js';
 import type { DurableFiles } from './durable-file.js';
 import { damageError } from './rejoin-advice.js';
@@ -68,10 +69,10 @@ function decodeSlot(bytes: Uint8Array): Slot {
   const sequence = reader.u64();
   const directoryId = reader.string();
   const mark = {
-    term: reader.u64(),
+    term: asTerm(reader.u64()),
     votedFor: reader.u64(),
-    lastIndex: reader.u64(),
-    lastTerm: reader.u64(),
+    lastIndex: asLogIndex(reader.u64()),
+    lastTerm: asTerm(reader.u64()),
     chain: reader.u32(),
   };
   const length = bytes.length - reader.remaining;

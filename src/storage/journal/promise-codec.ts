@@ -8,7 +8,9 @@
  * Integers are varints. Entries are the bytes that LevelDB gets too, so that an entry is encoded once.
  */
 import type { HardState, LogIndex } from '../../raft/types.js';
+import { unlessZero } from '../../shared/absent.js';
 import { BinaryReader, BinaryWriter, DecodeError, readVersion } from '../../shared/binary.js';
+import { asLogIndex, asTerm, asMemberId } from '../../shared/ids.js';
 import type { LogPosition } from '../log/log.js';
 
 const VERSION = 1;
@@ -48,12 +50,16 @@ export function decodePromise(payload: Uint8Array): StoragePromise {
   readVersion(reader, VERSION, 'a promise in the journal');
   const kind = reader.u8();
   const hardState: HardState = {
-    term: reader.varint(),
-    votedFor: reader.varint() || undefined,
-    commitIndex: reader.varint(),
+    term: asTerm(reader.varint()),
+    votedFor: unlessZero(asMemberId(reader.varint())),
+    commitIndex: asLogIndex(reader.varint()),
   };
   if (kind === KIND.restart) {
-    const start: LogPosition = { index: reader.varint(), term: reader.varint(), chain: reader.u32() };
+    const start: LogPosition = {
+      index: asLogIndex(reader.varint()),
+      term: asTerm(reader.varint()),
+      chain: reader.u32(),
+    };
     reader.end();
     return { kind: 'restart', hardState, start };
   }

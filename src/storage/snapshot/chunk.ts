@@ -11,6 +11,7 @@
 import { crc32c } from '@node-rs/crc32';
 import type { LogIndex } from '../../raft/types.js';
 import { BinaryReader, BinaryWriter, DecodeError, readVersion } from '../../shared/binary.js';
+import { asLogIndex } from '../../shared/ids.js';
 
 export type CatalogRecord = readonly [key: Uint8Array, value: Uint8Array];
 
@@ -56,7 +57,7 @@ export function decodeChunk(bytes: Uint8Array): SnapshotChunk {
   }
   const reader = new BinaryReader(body);
   readVersion(reader, VERSION, 'a chunk of the snapshot');
-  const snapshotIndex = reader.varint();
+  const snapshotIndex = asLogIndex(reader.varint());
   const sequence = reader.varint();
   const kind = reader.u8();
   if (kind === END) {

@@ -13,7 +13,7 @@ import type { HandshakeResponse__Output } from '../../generated/sexton/raft/v1/H
 import type { RememberedPromise__Output } from '../../generated/sexton/raft/v1/RememberedPromise.js';
 import { type FeatureLevel, whyTooOld } from '../../catalog/feature-level.js';
 import { unlessZero } from '../../shared/absent.js';
-import { asMemberId, type MemberId } from '../../shared/ids.js';
+import { asLogIndex, asMemberId, asTerm, type MemberId } from '../../shared/ids.js';
 import type { HandshakeInfo, HandshakeRefusal } from '../transport.js';
 import type { Decoded } from './decoded.js';
 import { PEER_PROTOCOL_VERSION, type PeerHello } from './raft-wire.js';
@@ -92,7 +92,7 @@ function promiseOf(message: RememberedPromise__Output | null): HandshakeInfo['re
   const isCount = (value: number | undefined): value is number =>
     Number.isSafeInteger(value) && Number(value) >= 0;
   if (!isCount(term) || !isCount(ackTerm) || !isCount(ackIndex)) return 'bad';
-  return { term, ackTerm, ackIndex };
+  return { term: asTerm(term), ackTerm: asTerm(ackTerm), ackIndex: asLogIndex(ackIndex) };
 }
 
 /** Returns a map by member id, or a text that describes the error. */

@@ -148,11 +148,11 @@ export function readMessage(reader: ProtoReader): Message | undefined {
 function readBody(reader: ProtoReader, field: number): ((envelope: Envelope) => Message) | undefined {
   switch (field) {
     case BODY.preVoteRequest: {
-      const [lastLogIndex, lastLogTerm] = readNumbers(reader, 2);
+      const [lastLogIndex, lastLogTerm]: Fields<[LogIndex, Term]> = readNumbers(reader, 2);
       return ({ from, to, term }) => ({ kind: 'preVoteRequest', from, to, term, lastLogIndex, lastLogTerm });
     }
     case BODY.voteRequest: {
-      const [lastLogIndex, lastLogTerm, transfer] = readNumbers(reader, 3);
+      const [lastLogIndex, lastLogTerm, transfer]: Fields<[LogIndex, Term, number]> = readNumbers(reader, 3);
       const leadershipTransfer = transfer !== 0;
       return ({ from, to, term }) => ({
         kind: 'voteRequest',
@@ -175,10 +175,9 @@ function readBody(reader: ProtoReader, field: number): ((envelope: Envelope) => 
     case BODY.appendRequest:
       return reader.message(readAppendRequest);
     case BODY.appendResponse: {
-      const [rejected, matchIndex, conflictIndex, hintIndex, hintTerm, , contradicts] = readNumbers(
-        reader,
-        7,
-      );
+      const [rejected, matchIndex, conflictIndex, hintIndex, hintTerm, , contradicts]: Fields<
+        [number, LogIndex, LogIndex, LogIndex, Term, number, number]
+      > = readNumbers(reader, 7);
       if (rejected === 0) {
         return ({ from, to, term }): AppendResponse => ({
           kind: 'appendResponse',
@@ -202,7 +201,7 @@ function readBody(reader: ProtoReader, field: number): ((envelope: Envelope) => 
       });
     }
     case BODY.heartbeatRequest: {
-      const [commitIndex, readSequence] = readNumbers(reader, 2);
+      const [commitIndex, readSequence]: Fields<[LogIndex, number]> = readNumbers(reader, 2);
       return ({ from, to, term }): HeartbeatRequest => ({
         kind: 'heartbeatRequest',
         from,
@@ -221,7 +220,7 @@ function readBody(reader: ProtoReader, field: number): ((envelope: Envelope) => 
       return ({ from, to, term }) => ({ kind: 'readIndexRequest', from, to, term, context });
     }
     case BODY.readIndexResponse: {
-      const [context, index, refused] = readNumbers(reader, 3);
+      const [context, index, refused]: Fields<[number, LogIndex, number]> = readNumbers(reader, 3);
       return ({ from, to, term }): ReadIndexResponse => ({
         kind: 'readIndexResponse',
         from,
@@ -239,6 +238,9 @@ function readBody(reader: ProtoReader, field: number): ((envelope: Envelope) => 
       return undefined;
   }
 }
+
+/** Gives the first fields of a body their kinds, so that a swapped term and index does not compile. */
+type Fields<Kinds extends number[]> = readonly [...Kinds, ...number[]];
 
 type Numbers = readonly [number, number, number, number, number, number, number];
 

@@ -7,6 +7,7 @@
  */
 import type { LogIndex, MemberId } from '../../raft/types.js';
 import { unlessEmpty, unlessZero } from '../../shared/absent.js';
+import { asLogIndex, asTerm } from '../../shared/ids.js';
 import type {
   DigestNotice,
   ForwardedProposal,
@@ -303,7 +304,14 @@ function readDigest(reader: ProtoReader): StateDigest {
 }
 
 function readDigestNotice(reader: ProtoReader): DigestNotice {
-  const notice = { term: 0, index: 0, reported: '', expected: '', agreeing: 0, voters: 0 };
+  const notice = {
+    term: asTerm(0),
+    index: asLogIndex(0),
+    reported: '',
+    expected: '',
+    agreeing: 0,
+    voters: 0,
+  };
   while (reader.next()) {
     switch (reader.field) {
       case 1:

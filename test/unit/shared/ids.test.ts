@@ -2,7 +2,7 @@
  * Ids of one kind do not compile where another kind is expected. The type checker tests this file: an expected error
  * that does not occur is an error itself (`npm run typecheck`).
  */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, expectTypeOf, it } from 'vitest';
 import type { BeginPurge, CloseSession, MarkDeleted, SessionRecord } from '../../../src/catalog/types.js';
 import type { Entry, HardState, LogReader, SnapshotMeta, VoteRequest } from '../../../src/raft/types.js';
 import {
@@ -12,7 +12,20 @@ import {
   asRevision,
   asSessionId,
   asTerm,
+  type LogIndex,
+  type Term,
 } from '../../../src/shared/ids.js';
+import type { decodeEntry } from '../../../src/storage/log/entry-codec.js';
+import type { decodeApplied, decodeHardState, decodeLogStart } from '../../../src/storage/meta-codec.js';
+import type { CatalogView, NodeStorage } from '../../../src/storage/node-storage.js';
+import type { readEntry } from '../../../src/transport/wire/raft-entry-codec.js';
+import type { readMessage } from '../../../src/transport/wire/raft-message-codec.js';
+
+/** The parameters that a value fits. A plain number fits both. */
+type Fits<Value> = Value extends number
+  ? (Value extends Term ? 'term' : never) | (Value extends LogIndex ? 'index' : never)
+  : never;
+type EachFits<Values extends unknown[]> = { [At in keyof Values]: Fits<Values[At]> }[number];
 
 const index = asLogIndex(7);
 const term = asTerm(2);
@@ -52,6 +65,40 @@ describe('ids', () => {
     // @ts-expect-error a term and an index are never the same
     expect(termAt(index) === index).toBe(false);
     expect([position, request, hardState]).toHaveLength(3);
+  });
+
+  it('have their kinds where bytes are decoded', () => {
+    type Stored = ReturnType<typeof decodeEntry>['entry'];
+    type Start = ReturnType<typeof decodeLogStart>;
+    type Hard = ReturnType<typeof decodeHardState>;
+    type Sent = ReturnType<typeof readEntry>;
+    type Append = Extract<ReturnType<typeof readMessage>, { kind: 'appendRequest' }>;
+    type Terms = [Stored['term'], Start['term'], Hard['term'], Sent['term'], Append['prevLogTerm']];
+    type Indexes = [
+      Stored['index'],
+      Start['index'],
+      Hard['commitIndex'],
+      Sent['index'],
+      Append['prevLogIndex'],
+      ReturnType<typeof decodeApplied>,
+    ];
+    expectTypeOf<EachFits<Terms>>().toEqualTypeOf<'term'>();
+    expectTypeOf<EachFits<Indexes>>().toEqualTypeOf<'index'>();
+    expectTypeOf<EachFits<[Term, number]>>().toEqualTypeOf<'term' | 'index'>();
+  });
+
+  it('have their kinds where storage hands them out', () => {
+    type Log = NodeStorage['log'];
+    type Meta = NodeStorage['snapshotMeta'];
+    type Terms = [NodeStorage['hardState']['term'], Meta['term'], ReturnType<Log['termAt']>];
+    type Indexes = [
+      NodeStorage['appliedIndex'],
+      CatalogView['appliedIndex'],
+      Meta['index'],
+      Log['lastIndex'],
+    ];
+    expectTypeOf<EachFits<Terms>>().toEqualTypeOf<'term'>();
+    expectTypeOf<EachFits<Indexes>>().toEqualTypeOf<'index'>();
   });
 
   it('of the catalog cannot be swapped', () => {
