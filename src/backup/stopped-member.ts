@@ -1,5 +1,5 @@
 /**
- * Reads the state of a stopped member, for a cluster that has lost its majority for good. The directory may be the only copy of
+ * Reads the state of a stopped member, for a cluster that has lost its majority permanently. The directory may be the only copy of
  * acknowledged writes. Therefore it is copied, and only the copy is opened.
  *
  * All entries of the log are applied, also those that this member does not know to be committed: the members that are lost may

@@ -39,7 +39,7 @@ import { TTL_MS } from './timing.js';
 
 export type Method = 'ListStreams' | 'WatchStreams' | 'OpenSession' | 'KeepAlive' | 'CloseSession';
 
-/** Runs before each answer. It may wait, for ever if the call shall get no answer, or throw the refusal. */
+/** Runs before each answer. It may wait, forever if the call shall get no answer, or throw the refusal. */
 export type Gate = (method: Method) => Promise<void>;
 
 export interface ScriptedNodeDeps {

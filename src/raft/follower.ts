@@ -37,7 +37,7 @@ export function tickFollower(state: RaftState, role: FollowerRole): void {
   for (const context of role.reads.expire(state.nowTick)) state.outbox.answerRead(context, undefined);
   if (role.elapsedTicks < role.timeoutTicks) return;
   if (state.mayCampaign) campaign(state);
-  // A learner cannot replace the leader. It forgets it, because otherwise it would send calls to it for ever.
+  // A learner cannot replace the leader. It forgets it, because otherwise it would send calls to it forever.
   else if (role.leader !== undefined) state.becomeFollower(state.term, undefined);
 }
 

@@ -154,7 +154,7 @@ export class Progress {
     return true;
   }
 
-  /** A lost request must not stop a follower for ever. Any sign of life allows the next probe. */
+  /** A lost request must not stop a follower forever. Any sign of life allows the next probe. */
   heartbeatAnswered(): void {
     if (this.#state.kind === 'probe') this.#state.paused = false;
     else if (this.#state.kind === 'replicate' && this.#matchIndex < this.#nextIndex - 1) this.pingDue = true;

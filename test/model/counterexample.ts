@@ -16,9 +16,11 @@ export function counterexampleText(off: Rule, config: Config, result: SearchResu
     `broken   ${broken}`,
     '',
     withForgettingNode
-      ? '     life 1 is ACTIVE, a node that is no client holds it and a helper watches for it, A leads'
+      ? '     life 1 is ACTIVE, a node that is not a client holds it and a helper watches for it, A leads'
       : '     life 1 is ACTIVE, the ingest node watches, A leads',
-    ...steps.map(({ action, told }, at) => `${String(at + 1).padStart(3)}  ${action.padEnd(19)}${told}`),
+    ...steps.map(
+      ({ action, description }, at) => `${String(at + 1).padStart(3)}  ${action.padEnd(19)}${description}`,
+    ),
     '',
   ].join('\n');
 }

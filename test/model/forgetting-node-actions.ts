@@ -1,6 +1,6 @@
 /**
- * A node that is no client of this program, as Parseable's are: it uploads what it is sent, without asking anybody. A
- * helper that holds a session for it can ask it to forget a stream, and whether it has it. Forgetting is for good: what
+ * A node that is not a client of this program, as Parseable's are: it uploads what it is sent, without asking anybody. A
+ * helper that holds a session for it can ask it to forget a stream, and whether it has it. Forgetting is permanent: what
  * the node had uploaded before is not found by the stream's readers any more, even if the stream comes back.
  *
  * Taken for granted: a node gives a stream up only when it is asked to, and no client sends to a stream any more once
@@ -38,8 +38,8 @@ export const forgettingNodeActions: Actions = (state, config, emit) => {
     const uploadsAreOver = uploads.every(({ client }) => client !== 'unknown');
     const verdict = may.forgotten({ uploadsAreOver, isHeld: state.isHeld }, rules);
     if (verdict === undefined) {
-      const told = 'a deadline later the node counts as drained';
-      emit('forgotten', told, { ...state, helper: 'settled' });
+      const description = 'a deadline later the node counts as drained';
+      emit('forgotten', description, { ...state, helper: 'settled' });
     } else if (uploadsAreOver) {
       forget(state, emit);
     }

@@ -9,8 +9,8 @@ import { storeActions } from './store-actions.js';
 
 export function successors(state: State, config: Config): readonly Step[] {
   const steps: Step[] = [];
-  const emit = (action: string, told: string, next: State, broken?: string): void => {
-    steps.push({ action, told, next: forgetful(next, config), broken });
+  const emit = (action: string, description: string, next: State, broken?: string): void => {
+    steps.push({ action, description, next: forgetful(next, config), broken });
   };
   catalogActions(state, config, emit);
   sessionActions(state, config, emit);

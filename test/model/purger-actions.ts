@@ -63,19 +63,19 @@ const proposals: Actions = (state, config, emit) => {
     });
   }
 
-  function drain(from: State, told: string): void {
+  function drain(from: State, description: string): void {
     const { life1, graceOver } = from;
     if (may.beginDrain({ state: life1, graceOver }, rules) !== undefined) return;
     const broken = graceOver ? undefined : 'a stream is past the point of no return before its deadline';
     const isAwaited = from.session === 'OPEN' || from.session === 'EXPIRED';
     const after: State = { ...from, life1: 'DRAINING', graceOver: false, pending: `${from.pending}P1` };
-    emit('beginDrain', told, { ...after, barrier: isAwaited ? 'owed' : 'free' }, broken);
+    emit('beginDrain', description, { ...after, barrier: isAwaited ? 'owed' : 'free' }, broken);
   }
 
-  function begin(from: State, told: string): void {
+  function begin(from: State, description: string): void {
     if (may.beginPurge({ state: from.life1, sameDrain: true }) !== undefined) return;
     // The drain is not waited for any more.
-    emit('beginPurge', told, { ...from, life1: 'PURGING', barrier: 'free' });
+    emit('beginPurge', description, { ...from, life1: 'PURGING', barrier: 'free' });
   }
 
   function waitedFor(from: State): readonly may.WaitedFor[] {

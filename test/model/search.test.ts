@@ -9,7 +9,7 @@ function counting(promises: Partial<System<number>>): System<number> {
     successors: (state) =>
       [state + 1, state * 2]
         .filter((next) => next <= 20)
-        .map((next) => ({ action: `to ${next}`, told: '', next, broken: undefined })),
+        .map((next) => ({ action: `to ${next}`, description: '', next, broken: undefined })),
     violation: () => undefined,
     goal: () => true,
     ...promises,

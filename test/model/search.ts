@@ -6,7 +6,7 @@ import { assert, assertDefined } from '../../src/shared/assert.js';
 
 export interface SearchStep<S> {
   readonly action: string;
-  readonly told: string;
+  readonly description: string;
   readonly next: S;
   /** The step itself breaks a promise. */
   readonly broken: string | undefined;
@@ -22,18 +22,18 @@ export interface System<S> {
   readonly goal: (state: S) => boolean;
 }
 
-export interface Told {
+export interface DescribedStep {
   readonly action: string;
-  readonly told: string;
+  readonly description: string;
 }
 
 export interface SearchResult {
   readonly states: number;
   readonly transitions: number;
   readonly depth: number;
-  readonly counterexample: { readonly broken: string; readonly steps: readonly Told[] } | undefined;
+  readonly counterexample: { readonly broken: string; readonly steps: readonly DescribedStep[] } | undefined;
   /** How to get to a state from which no goal is in reach. Undefined: there is none, or a counterexample came first. */
-  readonly dead: readonly Told[] | undefined;
+  readonly dead: readonly DescribedStep[] | undefined;
   /** Every action that was possible somewhere. */
   readonly actions: ReadonlySet<string>;
 }
@@ -41,7 +41,7 @@ export interface SearchResult {
 interface Found {
   readonly parent: number;
   readonly depth: number;
-  readonly by: Told;
+  readonly by: DescribedStep;
 }
 
 /** Throws when there are more than `statesMax` states: the bounds have grown. */
@@ -49,15 +49,15 @@ export function search<S>(system: System<S>, statesMax: number): SearchResult {
   const { initial, encode, successors, violation, goal } = system;
   const numbers = new Map<string, number>([[encode(initial), 0]]);
   const states: S[] = [initial];
-  const found: Found[] = [{ parent: -1, depth: 0, by: { action: '', told: '' } }];
+  const found: Found[] = [{ parent: -1, depth: 0, by: { action: '', description: '' } }];
   const before: number[][] = [[]];
   const actions = new Set<string>();
   let transitions = 0;
 
   const result = (
     broken: string | undefined,
-    steps: readonly Told[],
-    dead?: readonly Told[],
+    steps: readonly DescribedStep[],
+    dead?: readonly DescribedStep[],
   ): SearchResult => ({
     states: states.length,
     transitions,
@@ -69,10 +69,10 @@ export function search<S>(system: System<S>, statesMax: number): SearchResult {
 
   for (let at = 0; at < states.length; at++) {
     const depth = found[at]!.depth + 1;
-    for (const { action, told, next, broken } of successors(states[at]!)) {
+    for (const { action, description, next, broken } of successors(states[at]!)) {
       transitions += 1;
       actions.add(action);
-      const by = { action, told };
+      const by = { action, description };
       if (broken !== undefined) return result(broken, [...pathTo(found, at), by]);
       const key = encode(next);
       const known = numbers.get(key);
@@ -93,8 +93,8 @@ export function search<S>(system: System<S>, statesMax: number): SearchResult {
   return result(undefined, [], dead === undefined ? undefined : pathTo(found, dead));
 }
 
-function pathTo(found: readonly Found[], to: number): Told[] {
-  const path: Told[] = [];
+function pathTo(found: readonly Found[], to: number): DescribedStep[] {
+  const path: DescribedStep[] = [];
   for (let at = to; at > 0;) {
     const { parent, by } = assertDefined(found[at], 'a state without a way to it');
     path.unshift(by);

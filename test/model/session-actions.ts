@@ -47,8 +47,12 @@ export const sessionActions: Actions = (state, config, emit) => {
     if (may.keepAlive({ state: session, isTakenOver, isExpiring }, rules) === undefined) {
       const barrier = isTakenOver && reportsDrained(state, config) ? 'drained' : state.barrier;
       if (!state.leaseIsSure || barrier !== state.barrier) {
-        const told = barrier === state.barrier ? '' : ', and has drained life 1';
-        emit('keepAlive', `the node renews its lease${told}`, { ...state, leaseIsSure: true, barrier });
+        const description = barrier === state.barrier ? '' : ', and has drained life 1';
+        emit('keepAlive', `the node renews its lease${description}`, {
+          ...state,
+          leaseIsSure: true,
+          barrier,
+        });
       }
     }
     if (isTakenOver) {

@@ -11,7 +11,7 @@ export interface Config {
   /** A node without a session writes once below the purged prefix, and sweeps look for it (P8). */
   readonly withStray: boolean;
   /**
-   * The ingest node is no client of this program: it uploads what it holds, without `guard`. It can only be asked to forget a
+   * The ingest node is not a client of this program: it uploads what it holds, without `guard`. It can only be asked to forget a
    * stream, by a helper that holds a session for it, and takes it up again when one more client sends.
    */
   readonly withForgettingNode: boolean;
@@ -26,11 +26,11 @@ export interface Step {
   /** As the code calls it. */
   readonly action: string;
   /** What happens, for people. */
-  readonly told: string;
+  readonly description: string;
   readonly next: State;
   /** The promise that this step breaks. */
   readonly broken: string | undefined;
 }
 
-export type Emit = (action: string, told: string, next: State, broken?: string) => void;
+export type Emit = (action: string, description: string, next: State, broken?: string) => void;
 export type Actions = (state: State, config: Config, emit: Emit) => void;

@@ -267,7 +267,7 @@ export class World {
     if (isLast) await this.#demands.makeLast();
   }
 
-  /** Not an invariant. It tells the nemesis about elections. */
+  /** Not an invariant. It notifies the nemesis about elections. */
   readonly #elections: Invariant = {
     name: 'elections',
     source: '',
@@ -278,7 +278,7 @@ export class World {
     }),
   };
 
-  /** Not an invariant either. It tells the oracle of Parseable about streams and objects. */
+  /** Not an invariant either. It notifies the oracle of Parseable about streams and objects. */
   readonly #parseable: Invariant = {
     name: 'parseable',
     source: '',

@@ -89,7 +89,7 @@ const EMPTY_START = '\n';
 export function storeError(
   kind: StoreErrorKind,
   code = '',
-  message = `told to fail with ${kind}`,
+  message = `injected failure: ${kind}`,
 ): ObjectStoreError {
   return new ObjectStoreError(kind, code, message);
 }

@@ -1,7 +1,7 @@
 /**
  * Nodes in this process with real LevelDB directories and an in-memory network. A machine that is busy is no reason
  * for an election: time in which this process was not run does not count, and a leader has to be silent for two
- * seconds. So that nobody waits that long for the first one, a node is told to campaign.
+ * seconds. One node campaigns at once, so that no test waits that long for the first one.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -109,7 +109,7 @@ export class NodeCluster {
     return node;
   }
 
-  /** The node asks for votes at once, as if a leader that leaves had told it to. It does not when it knows a leader. */
+  /** The node asks for votes at once, as if a leader that leaves had requested it. It does not when it knows a leader. */
   campaign(id: number): void {
     const term = Math.max(1, this.node(id).engine?.core.term ?? 0);
     const [other = 0] = this.#ids.filter((each) => each !== id);

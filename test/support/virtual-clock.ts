@@ -1,5 +1,5 @@
 /**
- * Time for tests: it moves only when told to, from one timer to the next, and lets everything that a timer
+ * Time for tests: it moves only on request, from one timer to the next, and lets everything that a timer
  * set off run to its end before the next one fires. Deterministic; a day passes in milliseconds.
  */
 import type { Clock, Timer } from '../../src/shared/clock.js';

@@ -248,7 +248,7 @@ describe('rules for every file', () => {
       },
       { what: 'an enum', rule: 'sexton(banned-syntax)', code: 'export enum E { A }' },
       {
-        what: 'a signal that Node 20 keeps for good',
+        what: 'a signal that Node 20 keeps permanently',
         rule: 'sexton(banned-syntax)',
         code: 'export const x = AbortSignal.any([]);',
       },

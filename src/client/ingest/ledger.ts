@@ -11,7 +11,7 @@
  * - L3 The drained revision is lower than the tombstone of every stream with an unsettled upload. It is never higher
  *   than the revision of the view, and never decreases.
  * - L4 Each upload belongs to the ACTIVE period in which it began. Otherwise a stream that was undeleted, and that is
- *   written to without a pause, would block the tombstones in between for ever.
+ *   written to without a pause, would block the tombstones in between forever.
  *
  * Memory: one entry for each upload in flight, at most `uploadsMax`, and one for each stream that was written to.
  */

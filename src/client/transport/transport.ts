@@ -186,7 +186,7 @@ export interface ClientTransport {
  */
 export type TransportFailure = 'unreachable' | 'broken' | 'timeout' | 'cancelled';
 
-/** A try that got no answer from a server. Calls that fail for good reject with `SextonError`; this is its cause. */
+/** A try that got no answer from a server. Calls that fail permanently reject with `SextonError`; this is its cause. */
 export class TransportError extends Error {
   override readonly name = 'TransportError';
   readonly kind: TransportFailure;

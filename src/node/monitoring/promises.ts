@@ -2,7 +2,7 @@
  * Detects that a member's disk was set back to an earlier state, for example by restoring a copy of the directory. The copy
  * itself is intact. But the member could vote twice in one term, or elect a leader that lacks entries which it acknowledged.
  *
- * While its process runs, each node remembers what the other members have promised. A handshake tells a member what the
+ * While its process runs, each node remembers what the other members have promised. A handshake reports to a member what the
  * sender remembers of it, and the member compares that with its own disk. A promise is sent only after it is durable.
  * Therefore nobody remembers more than an intact disk contains. If the member is in a later term than its acknowledgement,
  * a shorter log is not an error: the leader of a later term may have cut off entries.

@@ -90,8 +90,9 @@ function toAlarm({ kind, memberId, message, raisedMs }: AlarmView): Alarm {
 /** Paused purges and differing members are not problems of the store. */
 function toObjectStore({ objectStore, purge }: LeaderView): ObjectStoreStatus {
   const { stopKind, notReadyReason, store } = purge;
-  const isTrouble = stopKind === 'storage' || stopKind === 'foreignMarker' || stopKind === 'starting';
-  const problem = isTrouble && notReadyReason !== undefined ? notReadyReason.replace(/^storage: /, '') : '';
+  const isStoreProblem = stopKind === 'storage' || stopKind === 'foreignMarker' || stopKind === 'starting';
+  const problem =
+    isStoreProblem && notReadyReason !== undefined ? notReadyReason.replace(/^storage: /, '') : '';
   const status: ObjectStoreStatus = {
     description: objectStore,
     ready: problem === '',

@@ -22,7 +22,7 @@ export class FakeNodeState extends FakeReplica {
   readonly leaderListeners = new Set<() => void>();
   /** Thrown by the next call of any method. */
   failNext: unknown;
-  /** Reads wait for ever, as behind a blocked log writer (etcd #22214). */
+  /** Reads wait forever, as behind a blocked log writer (etcd #22214). */
   readsHang = false;
   /** Called while a linearizable read waits for its read index. */
   duringReadIndex: () => void = () => undefined;

@@ -3,7 +3,7 @@
  * each write split into what it did and what its answer showed.
  *
  * The split is the service's promise to a repeated request: it is executed once, and the answer to
- * the repetition shows the stream as it is *then*. A client that repeats a call under its request id can so
+ * the repetition shows the stream as it is *then*. A client that repeats a call under its request id can therefore
  * see a later state than the one that its write made. Both have their point within the call, in this order.
  */
 import { checkLinearizable } from './check.js';

@@ -394,14 +394,14 @@ function withRevision(state: StreamModelState, at: number, ifRevision: number): 
   const life = state.lives[at];
   if (life === undefined) return NONE;
   if (ifRevision === 0 || life.revision === ifRevision) return [state];
-  const told = (told: Life): States =>
-    ifRevision > told.revisionAbove
-      ? [{ ...state, lives: replace(state.lives, at, { ...told, revision: ifRevision }) }]
+  const withEtag = (seen: Life): States =>
+    ifRevision > seen.revisionAbove
+      ? [{ ...state, lives: replace(state.lives, at, { ...seen, revision: ifRevision }) }]
       : NONE;
-  const asItIs = life.revision === 0 ? told(life) : NONE;
+  const asItIs = life.revision === 0 ? withEtag(life) : NONE;
   if (life.state === 'ACTIVE') return asItIs;
   const later = BY_ITSELF.filter((to) => ORDER.indexOf(to) > ORDER.indexOf(life.state));
-  return [...asItIs, ...later.flatMap((to) => told(advance(life, to)))];
+  return [...asItIs, ...later.flatMap((to) => withEtag(advance(life, to)))];
 }
 
 /** A caller's change: its index lies above everything known. */

@@ -70,6 +70,6 @@ function list(text: string): string[] {
 
 function network(text: string): NetworkKind {
   const known = NETWORKS.find((each) => each === text);
-  if (known === undefined) throw new Error(`--network: '${text}' is none of ${NETWORKS.join(', ')}`);
+  if (known === undefined) throw new Error(`--network: '${text}' is not one of ${NETWORKS.join(', ')}`);
   return known;
 }

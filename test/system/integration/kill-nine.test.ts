@@ -66,7 +66,7 @@ describe('SIGKILL', () => {
         (error: unknown) => error,
       );
     // The leader that lost its followers steps down within an election timeout; a write that it took in
-    // that time may still commit, and is told apart.
+    // that time may still commit, and is counted separately.
     expect(await refusal(left.createStream({ name: 'lost' }))).toSatisfy(
       (error) => error instanceof SextonError && ['NO_LEADER', 'OUTCOME_UNKNOWN'].includes(error.reason),
     );

@@ -217,7 +217,7 @@ export class Stage {
     await inParallel(layout, ({ key, body }) => this.bucket.put(key, body));
     if (this.isVersioned) {
       const some = layout.filter((_, at) => at % 20 === 0);
-      // Metadata keeps what it says: it is what tells the lives of a stream apart.
+      // Metadata keeps its contents, because they distinguish the lives of a stream.
       const again = (key: string, body: string): string =>
         key.endsWith('.json') ? body : 'a second version';
       await inParallel(some, ({ key, body }) => this.bucket.put(key, again(key, body)));

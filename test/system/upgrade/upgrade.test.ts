@@ -1,5 +1,5 @@
 /**
- * A rolling upgrade while clients write and read: from the version before to this one, back, and up again for good. No call may
+ * A rolling upgrade while clients write and read: from the version before to this one, back, and up again permanently. No call may
  * fail, and nothing that was acknowledged may be missing.
  */
 import { join } from 'node:path';

@@ -90,7 +90,7 @@ describe('the access file', () => {
       /https:\/\//,
     ],
     [
-      'a rate that is no number',
+      'a rate that is not a number',
       { principals: [{ name: 'a', role: 'reader', requestsPerSecond: '5' }] },
       /requestsPerSecond: must be a number from 0.1/,
     ],

@@ -383,7 +383,7 @@ describe('resuming', () => {
     const world = new World();
     for (let nth = 0; nth < 9; nth++) world.data(`gone${nth}`);
     world.bucket.onRequest = ({ prefix }) => {
-      if (prefix === 'gone4/date=2026-05-02/') throw new ObjectStoreError('ACCESS_DENIED', '', 'told to');
+      if (prefix === 'gone4/date=2026-05-02/') throw new ObjectStoreError('ACCESS_DENIED', '', 'injected');
     };
     const { items, summary } = await world.audit();
     expect(summary?.complete).toBe(false);
@@ -565,7 +565,7 @@ describe('streams of the catalog that Parseable does not have', () => {
     const world = new World();
     world.create('web', 'web/');
     world.bucket.onRequest = ({ prefix }) => {
-      if (prefix === 'web/.stream/') throw new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'told to');
+      if (prefix === 'web/.stream/') throw new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'injected');
     };
     const { findings, summary } = await world.audit({}, {}, LATER);
     expect(findings).toEqual([]);

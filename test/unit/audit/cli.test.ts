@@ -34,7 +34,7 @@ function sexton(args: readonly string[], io: Partial<CliIo> = {}): Promise<CliRu
   return run([...args, `--endpoints=${servers.map(({ address }) => address).join(',')}`], io);
 }
 
-const denied = new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'told to');
+const denied = new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'injected');
 
 describe('sexton audit', () => {
   it('prints a table', async () => {
@@ -81,7 +81,7 @@ describe('sexton audit', () => {
     const first = await sexton(['audit', '--resume', file]);
     expect(first.status).toBe(1);
     expect(first.stderr).toBe(
-      'error: the audit is not complete: listing "b/date=2026-05-02/": AccessDenied: told to. Correct the cause, and repeat the audit\nNext: sexton doctor --object-store URL\n',
+      'error: the audit is not complete: listing "b/date=2026-05-02/": AccessDenied: injected. Correct the cause, and repeat the audit\nNext: sexton doctor --object-store URL\n',
     );
     expect(first.stdout).toContain('NO: listing "b/');
     expect(JSON.parse(await readFile(file, 'utf8'))).toMatchObject({ version: 1, prefix: '' });

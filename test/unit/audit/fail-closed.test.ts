@@ -15,7 +15,7 @@ async function turns(count: number): Promise<void> {
 }
 
 describe('failing closed', () => {
-  const broken = new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'told to');
+  const broken = new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'injected');
 
   it('reports nothing about a prefix with a failed listing, and is not complete', async () => {
     const world = new World();
@@ -28,7 +28,7 @@ describe('failing closed', () => {
     expect(said).toEqual(['RESIDUE other/']);
     expect(summary).toMatchObject({
       complete: false,
-      incompleteReason: 'listing "gone/date=2026-05-15/": AccessDenied: told to',
+      incompleteReason: 'listing "gone/date=2026-05-15/": AccessDenied: injected',
     });
   });
 
@@ -94,7 +94,7 @@ describe('failing closed', () => {
     let pages = 0;
     bucket.listUploads = async (options, call) => {
       const page = await listUploads({ prefix: options.prefix }, call);
-      if (++pages > 100) throw new Error('it goes on for ever');
+      if (++pages > 100) throw new Error('it continues forever');
       return { ...page, next: `p${pages % 3}` };
     };
     expect((await world.audit()).summary?.incompleteReason).toContain('does not advance');

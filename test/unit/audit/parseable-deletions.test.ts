@@ -89,7 +89,7 @@ describe("Parseable's own deletion in progress", () => {
   it('is read first, and without that listing there is no audit', async () => {
     const world = markedWorld('web', '.tombstones/web/.tombstone');
     world.bucket.onRequest = ({ prefix }) => {
-      if (prefix === '.tombstones/') throw new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'told to');
+      if (prefix === '.tombstones/') throw new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'injected');
     };
     await expect(world.audit()).rejects.toMatchObject({ reason: 'STORAGE_NOT_READY' });
     await expect(inspect(world, 'web/', 'ACTIVE')).rejects.toMatchObject({ reason: 'STORAGE_NOT_READY' });

@@ -349,7 +349,7 @@ describe('AdoptStream', () => {
     const { ObjectStoreError } = await import('../../../src/objectstore/object-store.js');
     world.bucket.onRequest = ({ prefix }) => {
       if (prefix === 'gone/date=2026-05-02/')
-        throw new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'told to');
+        throw new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'injected');
     };
     expect(await failure(adopt({ name: 'gone', ...deleted, execute: true }))).toMatchObject({
       reason: 'STORAGE_NOT_READY',

@@ -46,7 +46,7 @@ describe('lifeOfMetadata', () => {
   it.each<[string, number | undefined, string]>([
     ['no event', undefined, 'dead'],
     ['a first event of the dead life', DELETED_MS - 60_000, 'dead'],
-    // A node that had not let go yet: what it wrote goes with the purge.
+    // A node that had not forgotten the stream yet: what it wrote goes with the purge.
     ['a first event between tombstone and purge', DELETED_MS + 60_000, 'dead'],
     ['a first event at the bound', PURGED_MS + SKEW_MS, 'dead'],
     ['a first event after the prefix was empty', PURGED_MS + SKEW_MS + 1, 'reborn'],

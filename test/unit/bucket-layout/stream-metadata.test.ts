@@ -33,7 +33,7 @@ describe('parseStreamMetadata', () => {
     ['no offset', '2026-01-02T03:04:05'],
     ['a date alone', '2026-01-02'],
     ['what Date would guess at', 'Fri, 02 Jan 2026 03:04:05 GMT'],
-    ['a month that is none', '2026-13-02T03:04:05Z'],
+    ['a month that is not valid', '2026-13-02T03:04:05Z'],
     ['a year of five digits', '12026-01-02T03:04:05Z'],
     ['text around it', ' 2026-01-02T03:04:05Z'],
     ['two lines', '2026-01-02T03:04:05Z\n'],

@@ -379,11 +379,11 @@ describe('a purge', () => {
 describe('events', () => {
   it('report each change of a lifecycle, with the record after it', () => {
     const catalog = new TestCatalog();
-    const told: string[] = [];
+    const reported: string[] = [];
     const apply = (command: Parameters<TestCatalog['apply']>[0]): void => {
       catalog.apply(command);
       const event = catalog.last?.event;
-      if (event !== undefined) told.push(`${event.revision} ${event.kind} ${event.stream.state}`);
+      if (event !== undefined) reported.push(`${event.revision} ${event.kind} ${event.stream.state}`);
     };
     apply(create('app'));
     apply(markDeleted('app'));
@@ -396,7 +396,7 @@ describe('events', () => {
     apply(markPurged(1));
     apply(forget(1));
     apply(forget(1));
-    expect(told).toEqual([
+    expect(reported).toEqual([
       '1 CREATED ACTIVE',
       '2 DELETED DELETED',
       '3 UNDELETED ACTIVE',

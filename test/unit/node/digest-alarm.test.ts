@@ -155,8 +155,8 @@ describe('the digest alarm (S7)', () => {
       /after entry \d+ the catalog here has digest [0-9a-f]{16}, but 2 of 3 voters/,
     );
 
-    const told = (await watched.cluster.node(odd).cluster.nodeView()).alarms;
-    expect(told).toMatchObject([{ kind: 'DIGEST_MISMATCH', memberId: odd }]);
+    const reported = (await watched.cluster.node(odd).cluster.nodeView()).alarms;
+    expect(reported).toMatchObject([{ kind: 'DIGEST_MISMATCH', memberId: odd }]);
     const alarmsOf = async () =>
       (await leader.cluster.leaderView())?.alarms.filter(({ kind }) => kind === 'DIGEST_MISMATCH');
     const digests =

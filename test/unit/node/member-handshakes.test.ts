@@ -123,7 +123,7 @@ describe('a member without a leader', () => {
     const node = nodeWith();
     const clock = new ManualClock();
     const transport = new Peers();
-    const told: string[] = [];
+    const reported: string[] = [];
     const service = new MembershipWatch({
       core: node.core,
       memberId: 1,
@@ -134,9 +134,9 @@ describe('a member without a leader', () => {
       known: () => [member(2), member(3)],
       info: (to) => info(1, to),
       patienceMs: 1_000,
-      removed: (by) => told.push(`removed, says ${by}`),
-      wiped: (by) => told.push(`wiped, says ${by}`),
-      tooOld: (by) => told.push(`too old, says ${by}`),
+      removed: (by) => reported.push(`removed, says ${by}`),
+      wiped: (by) => reported.push(`wiped, says ${by}`),
+      tooOld: (by) => reported.push(`too old, says ${by}`),
       answered: () => undefined,
       reminded: () => undefined,
     });
@@ -144,7 +144,7 @@ describe('a member without a leader', () => {
       service.tick();
       await settled();
     };
-    return { node, clock, transport, told, tick };
+    return { node, clock, transport, reported, tick };
   }
 
   it('asks at once when it has just started, and then once a second', async () => {
@@ -184,12 +184,12 @@ describe('a member without a leader', () => {
     ['WRONG_MEMBER', []],
     ['PROTOCOL_MISMATCH', []],
   ] as const)('takes %s for %j, and only once', async (refusal, expected) => {
-    const { clock, transport, told, tick } = watch();
+    const { clock, transport, reported, tick } = watch();
     transport.answers = () => refused(refusal);
     await tick();
     clock.advance(1_000);
     await tick();
-    expect(told).toEqual(expected);
+    expect(reported).toEqual(expected);
   });
 });
 

@@ -90,7 +90,7 @@ describe('the S3 store, when the server', () => {
     expect(await list()).toEqual(['a/3']);
   });
 
-  it('closes every connection: the request is not repeated for ever', async () => {
+  it('closes every connection: the request is not repeated forever', async () => {
     endpoint.onRequest = () => ({ kind: 'cut', when: 'before' });
     expect(await caught(list())).toMatchObject({ kind: 'TRANSIENT' });
     // The kept connection, and a new one.
@@ -445,7 +445,7 @@ describe('the S3 store, when the server', () => {
       await expect(calls.PutObject()).rejects.toMatchObject({ kind: 'THROTTLED' });
     });
 
-    it('ends with the reason of its signal, even if that is no error', async () => {
+    it('ends with the reason of its signal, even if that is not an error', async () => {
       on('GetObject', { kind: 'silence' });
       for (const reason of [new Error('leadership is over'), 'over']) {
         const controller = new AbortController();

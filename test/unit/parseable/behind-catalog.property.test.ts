@@ -115,10 +115,10 @@ class World {
     this.revision += 1;
     if (to === 'ACTIVE' && before !== 'DELETED') this.incarnations.set(prefix, this.revision);
     this.states.set(prefix, to);
-    this.tell(prefix);
+    this.announce(prefix);
   }
 
-  tell(prefix: string): void {
+  announce(prefix: string): void {
     const [name = '', tenant = ''] = prefix.slice(0, -1).split('/').reverse();
     const incarnation = this.incarnations.get(prefix) ?? 0;
     const state = this.states.get(prefix) ?? 'PURGED';
@@ -128,7 +128,7 @@ class World {
 
   relist(): void {
     this.behind.beginListing();
-    for (const prefix of this.states.keys()) this.tell(prefix);
+    for (const prefix of this.states.keys()) this.announce(prefix);
     this.behind.endListing();
   }
 

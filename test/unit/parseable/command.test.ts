@@ -38,13 +38,13 @@ describe('sexton parseable sync', () => {
       /--standalone-node: names http:\/\/127\.0\.0\.1:1, which another flag names too/,
     ],
     [
-      'a standalone node that is none',
+      'a standalone node that is not valid',
       ['--standalone-node', 'http://'],
       USER_ENV,
       /--standalone-node: is not the URL of a node/,
     ],
     [
-      'a node that is none',
+      'a node that is not valid',
       ['--ingest-node', 'http://'],
       USER_ENV,
       /--ingest-node: is not the URL of a node/,
@@ -58,7 +58,7 @@ describe('sexton parseable sync', () => {
       /--credentials-file: cannot read the file/,
     ],
     [
-      'certificates that are none, which TLS would pass over in silence',
+      'certificates that are not valid, which TLS would silently ignore',
       [...NODE, '--ca-file', fileURLToPath(import.meta.url)],
       USER_ENV,
       /--ca-file: the file has no certificate/,

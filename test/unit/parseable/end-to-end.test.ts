@@ -186,7 +186,7 @@ describe('sexton parseable sync', () => {
     const leader = await cluster.leader();
     await servers.get(`host-${leader.memberId}:7401`)?.server.stop(0);
     await cluster.stopNode(leader.memberId);
-    // The node that has let go is settled, as the new leader has confirmed; the other one is not.
+    // The node that has forgotten the stream is settled, as the new leader has confirmed; the other one is not.
     const settled = (url: string) =>
       sync.status().nodes.find(({ node: each }) => each === url)?.drainedRevision ?? 0;
     const { stream } = await client.getStream({ name: 'web' });

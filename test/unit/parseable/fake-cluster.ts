@@ -115,7 +115,7 @@ export class FakeCatalog {
     return this.change('PURGE_STARTED', { name, state: 'PURGING', drainRevision, purge, ...fields });
   }
 
-  /** Everybody has let go: objects are deleted from here on. */
+  /** Everybody has forgotten the stream: objects are deleted from here on. */
   beginPurge(name: string): number {
     const purge = purgeOf({ phase: 'RUNNING', drainTimeMs: VIRTUAL_EPOCH_MS, beginTimeMs: VIRTUAL_EPOCH_MS });
     return this.change('DRAINED', { name, state: 'PURGING', purge });

@@ -116,7 +116,7 @@ describe('an ingest node', () => {
     expect(new Set(ingest.deletes)).toEqual(new Set(['/api/v1/logstream/web/sync']));
   });
 
-  it('that is down holds up purges until it is back and has let go, and delays no other node', async () => {
+  it('that is down holds up purges until it is back and has forgotten the stream, and delays no other node', async () => {
     const [up, down] = [await node(), await node()];
     up.streams.add('web');
     down.streams.add('web');

@@ -43,7 +43,9 @@ it('purges and sweeps succeed and are counted, whatever numbers the store report
       world.catalog.markDeleted('app');
       const { purger } = world.lead();
       await world.clock.advance(60_000);
-      const isNumber = [first, second].every((told) => !Number.isNaN(told.writtenMs) && told.sizeBytes >= 0);
+      const isNumber = [first, second].every(
+        (reported) => !Number.isNaN(reported.writtenMs) && reported.sizeBytes >= 0,
+      );
       // A listing with a value that is not a number is rejected and requested again.
       expect(world.state(dead)).toBe(isNumber ? 'PURGED' : 'PURGING');
       isMended = true;

@@ -545,10 +545,10 @@ describe('a sweep', () => {
     world.rebirth('app/');
     const propose = leader.propose.bind(leader);
     leader.propose = (command) =>
-      command.kind === 'adoptStream' ? Promise.reject(new Error('refused for good')) : propose(command);
+      command.kind === 'adoptStream' ? Promise.reject(new Error('refused permanently')) : propose(command);
     await world.clock.advance(2 * HOUR_MS);
     expect(world.catalog.stream(second.incarnation)?.sweep.done).toBe(1);
-    expect(world.terms[0]?.purger.status().rebornStreams[0]?.obstacle).toContain('refused for good');
+    expect(world.terms[0]?.purger.status().rebornStreams[0]?.obstacle).toContain('refused permanently');
     await world.assertClean();
   });
 
@@ -595,8 +595,8 @@ describe('a sweep', () => {
       for (const key of found) world.store.put(dead.prefix + key, streamJson(0));
       await world.clock.advance(HOUR_MS);
       expect(recordOf(scene).sweep).toMatchObject({ done: 1, objectsFound: found.length });
-      const told = world.catalog.events.filter(({ kind }) => kind === 'RESIDUE_SWEPT');
-      expect(told.map(({ stream }) => stream.incarnation)).toEqual(Array(events).fill(dead.incarnation));
+      const reported = world.catalog.events.filter(({ kind }) => kind === 'RESIDUE_SWEPT');
+      expect(reported.map(({ stream }) => stream.incarnation)).toEqual(Array(events).fill(dead.incarnation));
       await world.assertClean();
     },
   );
@@ -620,8 +620,8 @@ describe('a sweep whose writer uploads faster than it deletes', () => {
     const { world, dead } = scene;
     busyWriter(scene);
     await world.clock.advance(50 * MINUTE_MS + 2_000);
-    const told = world.catalog.events.filter(({ kind }) => kind === 'RESIDUE_SWEPT');
-    expect(told.map(({ stream }) => stream.incarnation)).toEqual([dead.incarnation]);
+    const reported = world.catalog.events.filter(({ kind }) => kind === 'RESIDUE_SWEPT');
+    expect(reported.map(({ stream }) => stream.incarnation)).toEqual([dead.incarnation]);
     const { sweep } = recordOf(scene);
     expect(sweep.done).toBe(1);
     expect(sweep.objectsFound).toBeGreaterThan(1);

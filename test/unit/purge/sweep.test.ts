@@ -235,11 +235,11 @@ describe('sweeps after PURGED (P8)', () => {
     expect(sweepOf(world, stuck)).toMatchObject({ done: 0 });
     expect(sweepOf(world, other)).toMatchObject({ done: 1, objectsFound: 1 });
     // The leader's status shows what failed, when, and when it is retried.
-    const [told, ...others] = purger.status().retryingSweeps;
-    expect([told?.incarnation, others]).toEqual([stuck.incarnation, []]);
-    expect(told?.lastError).toMatch(/AccessDenied|ACCESS_DENIED/);
-    expect(told?.failedTimeMs).toBeLessThanOrEqual(world.clock.wallMs());
-    expect(told?.nextTryTimeMs).toBeGreaterThan(world.clock.wallMs());
+    const [reported, ...others] = purger.status().retryingSweeps;
+    expect([reported?.incarnation, others]).toEqual([stuck.incarnation, []]);
+    expect(reported?.lastError).toMatch(/AccessDenied|ACCESS_DENIED/);
+    expect(reported?.failedTimeMs).toBeLessThanOrEqual(world.clock.wallMs());
+    expect(reported?.nextTryTimeMs).toBeGreaterThan(world.clock.wallMs());
     const fresh = world.stream('fresh', 100);
     world.catalog.markDeleted('fresh');
     await world.until(fresh, 'PURGED', 10_000);

@@ -19,7 +19,7 @@ import {
   voteRequest,
 } from './messages.js';
 
-/** Five committed entries, the last two of term 2; the log goes on to 6. */
+/** Five committed entries, the last two of term 2; the log continues to 6. */
 function holder(): TestNode {
   return nodeWith({ terms: [1, 1, 1, 2, 2, 2], hardState: { term: 2, commitIndex: 5 } });
 }

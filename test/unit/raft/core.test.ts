@@ -240,7 +240,7 @@ describe('a membership change', () => {
     expect(change(node, bind)).toMatchObject({ reason: 'MEMBERSHIP_CHANGE_PENDING' });
   });
 
-  it('makes a learner forget a leader that has fallen silent, so that calls do not go there for ever', () => {
+  it('makes a learner forget a leader that has fallen silent, so that calls do not go there forever', () => {
     const node = nodeWith({ id: 4, configuration: configurationOf([1, 2, 3], [4]) });
     node.receive(heartbeatRequest({ to: 4, term: 3 }));
     expect(node.core.leader).toBe(2);

@@ -98,7 +98,7 @@ class Witness {
     this.#votes.set(term, votedFor);
   }
 
-  /** A vote that has left the node binds it for ever, also after a crash. */
+  /** A vote that has left the node binds it forever, also after a crash. */
   heard(messages: readonly Message[]): void {
     for (const { kind, term, from, to, ...rest } of messages) {
       const isVote = kind === 'voteResponse' && 'granted' in rest && rest.granted;

@@ -202,7 +202,7 @@ const localInput: fc.Arbitrary<Input> = fc.oneof(
   { weight: 2, arbitrary: anId.map((peer): Input => ({ kind: 'peerUnreachable', member: peer })) },
   { weight: 2, arbitrary: aChange.map((change): Input => ({ kind: 'changeMembership', change })) },
   { weight: 1, arbitrary: fc.nat(3).map((context): Input => ({ kind: 'readIndex', context })) },
-  { weight: 1, arbitrary: fc.constant<Input>({ kind: 'stepDown', cause: 'told to' }) },
+  { weight: 1, arbitrary: fc.constant<Input>({ kind: 'stepDown', cause: 'injected' }) },
 );
 
 export type Action =

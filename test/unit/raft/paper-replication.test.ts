@@ -206,7 +206,7 @@ describe('§5.3 a leader and its followers', () => {
     expect(node.core.status().peers).toMatchObject([{ matchIndex: 1 }, { matchIndex: 1 }]);
   });
 
-  it('it tries for ever: a follower that was away for long receives everything', () => {
+  it('it tries forever: a follower that was away for long receives everything', () => {
     const cluster = TestCluster.of(3);
     const lead = cluster.elect(1);
     cluster.partition([3], [1, 2]);

@@ -196,7 +196,7 @@ export class RandomCluster {
     else if (roll < 0.95)
       node.step({ kind: 'transferLeadership', target: this.#below(this.#nodes.length + 1) || undefined });
     else if (roll < 0.96) node.step({ kind: 'peerUnreachable', member: 1 + this.#below(this.#nodes.length) });
-    else if (roll < 0.965) node.step({ kind: 'stepDown', cause: 'told to' });
+    else if (roll < 0.965) node.step({ kind: 'stepDown', cause: 'injected' });
     else if (roll < 0.97) this.#crash(node);
     else this.#settle(node);
   }

@@ -328,7 +328,7 @@ describe('a stream of chunks', () => {
     ['with a chunk twice', [data(0), data(0)]],
     ['with keys that go back', [data(0), data(1)]],
     ['with too few records', [data(0), end(1, 3)]],
-    ['that goes on after its end', [data(0), end(1, 2), data(2)]],
+    ['that continues after its end', [data(0), end(1, 2), data(2)]],
   ])('%s is refused', async (_name, chunks) => {
     const receiver = await follower.open();
     const meta = { index: 40, term: 1, configuration: VOTERS };

@@ -68,7 +68,7 @@ function connect(from: MemberGate, address: string): RaftClient {
   return client;
 }
 
-/** 'answered', or what the caller is told. */
+/** 'answered', or the error that the caller receives. */
 function call(client: RaftClient, method: 'Handshake' | 'Connect' | 'OfferSnapshot' | 'InstallSnapshot') {
   const options = { deadline: Date.now() + 10_000 };
   return new Promise<string>((resolve) => {

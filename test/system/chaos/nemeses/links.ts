@@ -44,7 +44,7 @@ const oneWay: Nemesis = {
   name: 'one-way',
   lane: 'links',
   whyNot: ({ network }) =>
-    Promise.resolve(network.cutsOneWay ? undefined : 'this system does not tell who opened a connection'),
+    Promise.resolve(network.cutsOneWay ? undefined : 'this system does not report who opened a connection'),
   strike: async (arena) => {
     const node = await pickVictim(arena);
     const isDeaf = arena.prng.chance(0.5);
@@ -65,7 +65,7 @@ const bridge: Nemesis = {
   name: 'bridge',
   lane: 'links',
   whyNot: ({ network }) =>
-    Promise.resolve(network.cutsOneWay ? undefined : 'this system does not tell who opened a connection'),
+    Promise.resolve(network.cutsOneWay ? undefined : 'this system does not report who opened a connection'),
   strike: async (arena) => {
     const [middle, ...rest] = arena.prng.shuffle(arena.cluster.nodes.map(({ slot }) => slot));
     const half = rest.length >> 1;

@@ -52,7 +52,7 @@ async function remove(arena: Arena, node: NodeProcess): Promise<void> {
   node.start();
   const exit = await Promise.race([node.exited, pause(ENDS_WITHIN_MS)]);
   if (exit?.status !== EXIT_STATUS.MEMBER_REMOVED) {
-    const how = exit === undefined ? 'goes on' : `ended with ${exit.signal ?? String(exit.status)}`;
+    const how = exit === undefined ? 'continues' : `ended with ${exit.signal ?? String(exit.status)}`;
     fail(`member ${node.memberId} was removed, and ${how} after a restart: ${node.lastWords}`);
   }
   await cluster.dropNode(node);

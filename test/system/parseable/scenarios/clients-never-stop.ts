@@ -103,7 +103,7 @@ async function waitForThem(stage: Stage): Promise<void> {
 
 export const clientsNeverStop: Scenario = {
   name: 'clients-never-stop',
-  about: 'a purge waits for clients that go on sending, and deletes nothing meanwhile',
+  about: 'a purge waits for clients that keep sending, and deletes nothing meanwhile',
   kind: 'distributed',
   turn: 'beside others',
   run: waitForThem,

@@ -1,6 +1,6 @@
 /**
- * An ingest node as a process of its own: one session, uploads under its `guard`, told by its parent what to do. Its
- * settings are the one argument, as JSON. Tells its parent 'ready' when uploads may begin.
+ * An ingest node as a process of its own: one session, uploads under its `guard`, controlled by its parent. Its
+ * settings are the one argument, as JSON. Sends 'ready' to its parent when uploads may begin.
  */
 import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { SextonClient, SextonError, type IngestSession } from '../../../../src/client/index.js';

@@ -1,6 +1,6 @@
 /**
  * P3, with an ingest node of its own process: the stream is deleted while an upload under `guard` is on its way. The
- * upload is told to stop; the purge does not begin before it has settled, not even under a new leader; what it
+ * upload is asked to stop; the purge does not begin before it has settled, not even under a new leader; what it
  * still wrote is purged with the rest.
  */
 import { IngestProcess } from '../ingest-process.js';

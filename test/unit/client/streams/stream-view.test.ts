@@ -84,7 +84,7 @@ describe('a view of the streams', () => {
     await clock.runUntil(() => view.state === 'CURRENT');
   });
 
-  it('does not wait for ever', async () => {
+  it('does not wait forever', async () => {
     const { clock, view } = await follow();
     const waiting = view.atLeast(99, { timeoutMs: 500 });
     await expect(clock.run(waiting)).rejects.toMatchObject({ reason: 'DEADLINE_EXCEEDED' });

@@ -184,7 +184,7 @@ describe('a stream', () => {
     };
     await expect(receiver.receive(snapshot(wrong()))).rejects.toThrow(/expected 1 of 40/);
     expect(held().chunks).toBe(0);
-    // Ended, it says, and is not: not to be continued for ever.
+    // Ended, it says, and is not: not to be continued forever.
     await expect(receiver.receive(snapshot(stream(0, 2, 'done')))).rejects.toThrow(/ends before its last/);
     expect(held().chunks).toBe(0);
     expect(fatal).toEqual([]);

@@ -24,10 +24,14 @@ describe('sexton parseable gateway', () => {
       /--node: is a complete Parseable/,
     ],
     ['a node with an invalid URL', ['--node', 'http://'], /--node: is not the URL of a node/],
-    ['an address that is none', ['--node', '127.0.0.1:1', '--listen', 'here'], /--listen: is not host:port/],
-    ['a limit that is none', ['--node', '127.0.0.1:1', '--max-requests', 'many'], /from 1 to 100000/],
     [
-      'a rule that is none',
+      'an address that is not valid',
+      ['--node', '127.0.0.1:1', '--listen', 'here'],
+      /--listen: is not host:port/,
+    ],
+    ['a limit that is not valid', ['--node', '127.0.0.1:1', '--max-requests', 'many'], /from 1 to 100000/],
+    [
+      'a rule that is not valid',
       ['--node', '127.0.0.1:1', '--unknown-streams', 'some'],
       /Allowed choices are pass, refuse/,
     ],

@@ -259,7 +259,7 @@ describe('TransferLeadership', () => {
       code: status.NOT_FOUND,
       reason: 'MEMBER_NOT_FOUND',
     });
-    leader.failNext = new SextonError('TRANSFER_FAILED', 'the leader goes on', { retryAfterMs: 1000 });
+    leader.failNext = new SextonError('TRANSFER_FAILED', 'the leader continues', { retryAfterMs: 1000 });
     expect(await failure(transfer(atFollower, 2))).toMatchObject({
       reason: 'TRANSFER_FAILED',
       retryAfterMs: 1000,

@@ -39,7 +39,7 @@ const found = (): Promise<Uint8Array> => Promise.resolve(Buffer.from(DEPLOYMENT)
 const absent = (): Promise<undefined> => Promise.resolve(undefined);
 const silent = (): Promise<never> => new Promise(() => undefined);
 const denied = (): Promise<never> =>
-  Promise.reject(new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'told to'));
+  Promise.reject(new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'injected'));
 
 function world(answer: OneFile['answer']) {
   const file = new OneFile();
@@ -54,7 +54,7 @@ describe('what a node knows about its bucket', () => {
     ['a deployment', found, 'parseable', /^the Parseable deployment 01J0000000000000000000000A uses/],
     ['no deployment', absent, 'per-life', /^$/],
     ['a file without a deployment id', () => Promise.resolve(Buffer.from('{}')), 'per-life', /^$/],
-    ['no permission to read', denied, 'per-life', /^could not check whether .* \(told to\)/],
+    ['no permission to read', denied, 'per-life', /^could not check whether .* \(injected\)/],
   ] as const)('%s', async (_, answer, current, note) => {
     const { prefixes } = world(answer);
     await prefixes.ready();

@@ -127,10 +127,11 @@ describe('CreateStream with check_prefix', () => {
 
   it('succeeds when the store does not answer, and names the field of an invalid prefix', async () => {
     const { bucket } = await serve();
-    bucket.onRequest = () => Promise.reject(new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'told to'));
+    bucket.onRequest = () =>
+      Promise.reject(new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'injected'));
     expect(await create({ name: 'web', prefix: 'web/', checkPrefix: true })).toMatchObject({
       stream: { prefix: 'web/' },
-      note: 'could not check whether objects already exist below "web/" (told to)',
+      note: 'could not check whether objects already exist below "web/" (injected)',
     });
     expect((await failure(create({ name: 'x', prefix: 'web', checkPrefix: true }))).fields).toEqual([
       'prefix',
