@@ -104,10 +104,12 @@ async function report(deps: UploadsDeps, { prefix, stream, isWhole, old, young }
 }
 
 /** If the prefix has no objects, adopting it as DELETED aborts its uploads. */
-async function unownedObstacle({ lister }: UploadsDeps, prefix: string): Promise<string> {
+async function unownedObstacle({ lister }: UploadsDeps, prefix: string): Promise<string | undefined> {
   if (nameOfPrefix(prefix) === undefined) return 'its name is not valid for a stream; give another name';
   try {
-    return (await lister.peek(prefix, 1)).length === 0 ? '' : 'see the other findings about this prefix';
+    return (await lister.peek(prefix, 1)).length === 0
+      ? undefined
+      : 'see the other findings about this prefix';
   } catch (error) {
     if (error instanceof ListingFailed) return 'its objects could not be listed';
     throw error;

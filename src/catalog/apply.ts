@@ -224,7 +224,7 @@ function write(change: StreamChange, index: Revision, nowMs: number): Pick<Effec
   if (current !== undefined) {
     writes.push({
       key: currentKey(tenant, name),
-      value: current === 0 ? undefined : encodeIncarnation(current),
+      value: current === 'deleted' ? undefined : encodeIncarnation(current),
     });
   }
 

@@ -33,8 +33,8 @@ export interface StreamChange {
   readonly after: StreamRecord | undefined;
   /** Undefined: watches get no event. */
   readonly event: EventKind | undefined;
-  /** The new value of the name's `current` key. Undefined: unchanged. 0: deleted. */
-  readonly current: Incarnation | undefined;
+  /** The new value of the name's `current` key. Undefined: unchanged. */
+  readonly current: Incarnation | 'deleted' | undefined;
   /** C1: prefix nodes. */
   readonly writes: readonly CatalogWrite[];
 }

@@ -114,7 +114,7 @@ export function forgetStream(context: ExecutionContext, command: ForgetStream): 
     before,
     after: undefined,
     event: 'FORGOTTEN',
-    current: isCurrent ? 0 : undefined,
+    current: isCurrent ? 'deleted' : undefined,
     writes: forgetPrefix(reader, before, nowMs),
   });
 }

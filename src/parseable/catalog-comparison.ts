@@ -190,7 +190,7 @@ export class CatalogComparison {
       const { tenant, name, incarnation } = stream;
       const facts = { tenant, stream: name, incarnation };
       const obstacle = await obstacleOf(workers(), stream, signal);
-      const problem = obstacle === undefined ? await deleteMissing(client, stream, signal) : obstacle;
+      const problem = obstacle ?? (await deleteMissing(client, stream, signal));
       if (problem === undefined) {
         this.#followed += 1;
         missing.followed(stream);

@@ -217,7 +217,7 @@ export class DurableNodeStorage implements NodeStorage {
     return this.#logLane.run(async () => {
       const { condemned } = this.#identity;
       // Its words say to keep the directory; all others lead to giving it up.
-      if (condemned !== undefined && condemned.as === 'COMMITTED_ENTRIES_LOST') return;
+      if (condemned?.as === 'COMMITTED_ENTRIES_LOST') return;
       await this.#replaceIdentity({ ...this.#identity, condemned: { what, as } });
     });
   }

@@ -44,7 +44,7 @@ export interface GrpcTransportDeps {
   /** What the cluster has agreed on, as far as this node knows. */
   readonly featureLevel: () => FeatureLevel | undefined;
   readonly dropped: (peer: MemberId) => void;
-  /** Something that a peer sent was refused. 0: the peer is not known here. */
+  /** Something that a peer sent was refused. Undefined: the peer is not known here. */
   readonly refused: (peer: MemberId | undefined, cause: PeerRefusalCause) => void;
 }
 

@@ -53,7 +53,7 @@ export class PeerRefusals {
     this.#deps = deps;
   }
 
-  /** `claimed`: the id that the peer claims. 0: it has not sent one yet. */
+  /** `claimed`: the id that the peer claims. Undefined: it has not sent one yet. */
   refused(claimed: MemberId | undefined, cause: PeerRefusalCause, details: string): void {
     const peer = claimed !== undefined && this.#deps.isMember(claimed) ? claimed : undefined;
     this.#deps.count(peer, cause);

@@ -50,8 +50,9 @@ async function doctor(io: CliIo, flags: DoctorFlags, client: SextonClient): Prom
     examine(io, flags, client, begin),
   );
   const sorted = worstFirst(findings);
+  const forJson = sorted.map((finding) => ({ ...finding, next: finding.next ?? '' }));
   const worst = sorted[0]?.severity ?? 'ok';
-  if (flags.output === 'json') io.stdout(`${JSON.stringify({ worst, findings: sorted }, undefined, 2)}\n`);
+  if (flags.output === 'json') io.stdout(`${JSON.stringify({ worst, findings: forJson }, undefined, 2)}\n`);
   else for (const finding of sorted) io.stdout(findingText(finding, paintFor(io)));
   return STATUS_OF[worst];
 }

@@ -18,7 +18,7 @@ export interface NodeMetrics {
   messageDropped(peer: number): void;
   /** Leader: a member's state was compared with this node's at one index (S7). */
   digestCompared(peer: number, equal: boolean): void;
-  /** This node refused something from a peer. `peer`: 0 = not a known member. */
+  /** This node refused something from a peer. `peer`: undefined if it is not a known member. */
   peerRefused(peer: number | undefined, cause: PeerRefusalCause): void;
 }
 

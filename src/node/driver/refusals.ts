@@ -5,7 +5,7 @@ import { SextonError } from '../../shared/errors.js';
 
 /** `because`: the reason as a clause, if it is known. */
 export function noLeader(because?: string): SextonError {
-  const why = because === undefined ? 'a majority of the members must be up and connected' : because;
+  const why = because ?? 'a majority of the members must be up and connected';
   return new SextonError('NO_LEADER', `no leader is known: ${why}`);
 }
 

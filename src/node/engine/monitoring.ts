@@ -5,7 +5,7 @@ import type { PeerItem } from '../../transport/transport.js';
 import type { LeadershipServices } from '../leader/leadership.js';
 import { DigestMonitor } from '../monitoring/digest-monitor.js';
 import { FeatureLevels } from '../monitoring/feature-levels.js';
-import { LostEntries } from '../monitoring/lost-entries.js';
+import { LostEntries, PAUSE_ALL_PURGES } from '../monitoring/lost-entries.js';
 import { PeerReports } from '../monitoring/peer-reports.js';
 import { ClockHandover } from '../time/clock-handover.js';
 import type { ClusterClock } from '../time/cluster-clock.js';
@@ -64,15 +64,7 @@ export function openMonitoring(
     leadership: () => driver.leadership,
     isMember: (id) => membership.addressOf(id) !== undefined,
     purgesPaused: () => readSummary(storage.catalog).purgesPaused,
-    // This has the same effect as `sexton purge pause --all`.
-    pausePurges: () =>
-      leadership().propose({
-        kind: 'setPurgePaused',
-        tenant: '',
-        name: undefined,
-        incarnation: undefined,
-        paused: true,
-      }),
+    pausePurges: () => leadership().propose(PAUSE_ALL_PURGES),
     doubtChanged,
   });
   const featureLevels: FeatureLevels = new FeatureLevels({

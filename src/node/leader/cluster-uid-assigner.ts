@@ -32,7 +32,7 @@ export class ClusterUidAssigner {
 
   /** From applied state. Undefined: not assigned yet. */
   get clusterUid(): string | undefined {
-    if (this.#known === undefined) this.#known = readClusterUid(this.#deps.storage.catalog);
+    this.#known ??= readClusterUid(this.#deps.storage.catalog);
     return this.#known;
   }
 

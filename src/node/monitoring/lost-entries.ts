@@ -37,6 +37,15 @@ export function describeContradiction(memberId: MemberId, contradiction: Contrad
   );
 }
 
+/** This has the same effect as `sexton purge pause --all`. */
+export const PAUSE_ALL_PURGES = {
+  kind: 'setPurgePaused',
+  tenant: '',
+  name: undefined,
+  incarnation: undefined,
+  paused: true,
+} as const;
+
 export interface LostEntriesDeps {
   readonly memberId: MemberId;
   readonly clock: Clock;

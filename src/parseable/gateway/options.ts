@@ -105,7 +105,7 @@ export function checkedListen(listen: string): { readonly host: string; readonly
 
 /** Two gateways must not share a session, and a gateway that restarts does not resume its old one. */
 export function nodeIdOf({ nodeId, listen }: GatewaySettings): string {
-  const id = nodeId === undefined ? `gateway ${hostname()} ${listen}` : nodeId;
+  const id = nodeId ?? `gateway ${hostname()} ${listen}`;
   if (Buffer.byteLength(id) > 255) throw invalidArgument('--node-id', 'is longer than 255 bytes');
   return id;
 }

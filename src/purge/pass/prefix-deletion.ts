@@ -23,7 +23,7 @@ export interface DeletionPolicy {
   readonly kind: 'purge' | 'sweep';
   /**
    * P1: throws PurgeStopped unless this purge or sweep may still delete the stream, as applied here. `requestDiesMs`: the
-   * wall-clock expiry of the prepared delete; 0 if no delete is prepared.
+   * wall-clock expiry of the prepared delete; undefined if no delete is prepared.
    */
   assertOwned(record: StreamRecord | undefined, requestDiesMs: number | undefined): void;
   /** P11: resolves when the fence of the prefix covers a delete that is prepared from now on. Throws PurgeStopped. */

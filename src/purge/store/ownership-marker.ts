@@ -154,7 +154,7 @@ export class BucketOwnership {
       {
         format: 1,
         cluster_id: clusterId,
-        bucket_id: bucketId === undefined ? randomHexId(random) : bucketId,
+        bucket_id: bucketId ?? randomHexId(random),
         claimed_time: new Date(clock.wallMs()).toISOString(),
         about:
           'Only the Sexton cluster named here purges this bucket. ' +

@@ -209,7 +209,10 @@ export function toPurgeSummary({
     paused: summary.pausedStreams,
     clusterPaused: summary.purgesPaused,
     pauseReason: summary.purgesPaused ? pauseReason(purges) : 'PAUSE_REASON_UNSPECIFIED',
-    oldestPendingAge: purges.oldestPendingAgeMs !== undefined ? toDuration(purges.oldestPendingAgeMs) : null,
+    oldestPendingAge:
+      purges.oldestPendingAgeMs !== undefined && purges.oldestPendingAgeMs > 0
+        ? toDuration(purges.oldestPendingAgeMs)
+        : null,
     objectsDeletedTotal: summary.objectsDeletedTotal,
     bytesDeletedTotal: summary.bytesDeletedTotal,
     lateObjectsTotal: summary.objectsSweptTotal,

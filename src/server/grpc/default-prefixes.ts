@@ -105,7 +105,7 @@ export class DefaultPrefixes {
       this.#nextLookMs = this.#clock.monotonicMs() + LOOK_AGAIN_MS;
       if (this.#deploymentId !== before) {
         this.#logger.info(
-          { parseableDeploymentId: this.#deploymentId },
+          { parseableDeploymentId: this.#deploymentId ?? '' },
           this.#isParseable
             ? 'a Parseable deployment uses the bucket: streams created without a prefix get the one that it uses'
             : 'no Parseable deployment uses the bucket any more',
@@ -113,7 +113,7 @@ export class DefaultPrefixes {
       }
     } catch (error) {
       this.#problem = errorText(error);
-      const isKnown = this.#deploymentId !== undefined;
+      const isKnown = this.#hasChecked;
       this.#nextLookMs = this.#clock.monotonicMs() + (isKnown ? LOOK_AGAIN_MS : RETRY_MS);
       this.#logger.warn(
         { cause: this.#problem },

@@ -68,7 +68,7 @@ export class PrefixContents {
 function foundNote(prefix: string, { key, lastModifiedMs }: ObjectInfo): string {
   // A store may return any time. An invalid one is left out instead of causing an error.
   const isTime = lastModifiedMs >= 0 && lastModifiedMs <= TIME_MS_MAX;
-  const written = isTime ? `, written ${timeText(lastModifiedMs)}` : undefined;
+  const written = isTime ? `, written ${timeText(lastModifiedMs)}` : '';
   return (
     `objects already exist below ${JSON.stringify(prefix)}, the first is ${JSON.stringify(key)}${written}: ` +
     'they belong to this stream now, and no sweep removes them. ' +

@@ -10,6 +10,7 @@ import { Overlay } from '../../../src/catalog/overlay.js';
 import { readDigest, readStreamByIncarnation, readSummary } from '../../../src/catalog/queries.js';
 import { validateAgainst } from '../../../src/catalog/validate-against.js';
 import type { CommandEnvelope, CommandResult } from '../../../src/catalog/types.js';
+import { unlessZero } from '../../../src/shared/absent.js';
 import { envelopes } from './support/arbitraries.js';
 import { MemoryCatalog, START_MS } from './support/memory-catalog.js';
 import { ModelCatalog, type ModelAnswer } from './support/model.js';
@@ -55,7 +56,7 @@ describe('any log', () => {
           const lives = model.lives.map((life) => {
             const { incarnation, state, prefix, revision, paused, sweeps, drain, discards } = life;
             if (state === 'FORGOTTEN') return [incarnation];
-            return [incarnation, state, prefix, revision, paused, sweeps, drain, discards];
+            return [incarnation, state, prefix, revision, paused, sweeps, unlessZero(drain), discards];
           });
           const streams = model.lives.map(({ incarnation }) => {
             const stream = readStreamByIncarnation(store, incarnation);
@@ -85,7 +86,7 @@ describe('any log', () => {
           const expectedSessions = model.sessions.map(({ id, openedRevision, settledAfterMs }) => [
             id,
             openedRevision,
-            settledAfterMs ?? 0,
+            settledAfterMs,
           ]);
           if (JSON.stringify(sessions) !== JSON.stringify(expectedSessions))
             expect(sessions).toEqual(expectedSessions);

@@ -89,7 +89,7 @@ describe('a sweep', () => {
   it('that is reported twice is counted once, whether it was the last or not', () => {
     const { catalog, incarnation } = purged();
     catalog.nowMs = START_MS + HOUR_MS;
-    for (const nextSweepTimeMs of [catalog.nowMs + HOUR_MS, 0]) {
+    for (const nextSweepTimeMs of [catalog.nowMs + HOUR_MS, undefined]) {
       const sweep = recordSweep(incarnation, { objectsFound: 1, nextSweepTimeMs });
       expect(catalog.apply(sweep)).toMatchObject({ ok: true, changed: true });
       expect(catalog.apply(sweep)).toMatchObject({ ok: true, changed: false });

@@ -87,6 +87,7 @@ describe('a bucket', () => {
     expect(status).toBe(2);
     const { worst, findings } = JSON.parse(stdout) as { worst: string; findings: Finding[] };
     expect(worst).toBe('error');
+    for (const { next } of findings) expect(next).toBeTypeOf('string');
     expect(wrong(findings)).toEqual([
       expect.stringMatching(/^error: .*: put fails: .*AccessDenied/),
       expect.stringContaining('belongs to the cluster other, and this one is logs'),

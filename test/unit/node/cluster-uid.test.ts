@@ -56,7 +56,7 @@ describe('the uid of a cluster', () => {
     now.isServing = true;
     expect(await tick()).toBe(0);
     now.everyoneCanApply = true;
-    expect([await tick(), assigner.clusterUid]).toEqual([1, '']);
+    expect([await tick(), assigner.clusterUid]).toEqual([1, undefined]);
     now.hasMajority = true;
     expect(await tick()).toBe(2);
     expect(proposed[1]).toEqual({ kind: 'assignClusterUid', clusterUid: assigner.clusterUid });

@@ -69,12 +69,7 @@ describe('a stream that Parseable has created itself', () => {
       { tenant: 'acme', name: 'app', prefix: 'acme/app/', as: 'ACTIVE', execute: true },
     ]);
     await clock.advance(10 * MINUTE_MS);
-    expect(comparison(sync)).toMatchObject({
-      adoptedTotal: 2,
-      newCount: 0,
-      missingCount: 0,
-      problem: undefined,
-    });
+    expect(comparison(sync)).toMatchObject({ adoptedTotal: 2, newCount: 0, missingCount: 0, problem: '' });
     expect(catalog.adoptions).toHaveLength(2);
     // No audit: nothing of the name was ever purged.
     expect(catalog.audits).toEqual([]);
@@ -86,10 +81,7 @@ describe('a stream that Parseable has created itself', () => {
     const sync = start({ ...SETTINGS, adoptNew: false });
     await clock.advance(5 * MINUTE_MS);
     expect(catalog.adoptions).toEqual([]);
-    expect(comparison(sync)).toMatchObject({
-      newCount: 1,
-      newStreams: [{ name: 'app', problem: undefined }],
-    });
+    expect(comparison(sync)).toMatchObject({ newCount: 1, newStreams: [{ name: 'app', problem: '' }] });
   });
 
   it.each(['PREFIX_OVERLAP', 'PURGE_PENDING', 'PREFIX_EMPTY', 'STORAGE_NOT_READY'] as const)(
@@ -120,7 +112,7 @@ describe('a stream that Parseable has created itself', () => {
     expect(comparison(sync).problem).toMatch(/^the cluster cannot be reached: .*an election/);
     catalog.adoptionRefusals.clear();
     await clock.advance(MINUTE_MS);
-    expect(comparison(sync)).toMatchObject({ adoptedTotal: 1, problem: undefined });
+    expect(comparison(sync)).toMatchObject({ adoptedTotal: 1, problem: '' });
   });
 
   it.each<[string, AuditFindingKind, boolean, string | undefined]>([
@@ -157,7 +149,7 @@ describe('a stream that Parseable has created itself', () => {
     catalog.streams.set('/app', streamOf({ name: 'app', incarnation: 200 }));
     await clock.advance(10 * MINUTE_MS);
     expect(catalog.adoptions).toEqual([]);
-    expect(comparison(sync)).toMatchObject({ adoptedTotal: 0, problem: undefined });
+    expect(comparison(sync)).toMatchObject({ adoptedTotal: 0, problem: '' });
   });
 });
 
@@ -173,7 +165,7 @@ describe("a stream that Parseable's own API has deleted", () => {
     await clock.advance(5 * MINUTE_MS);
     expect(comparison(sync)).toMatchObject({
       missingCount: 1,
-      missingStreams: [{ name: 'app', incarnation: 7, wasListed: true, problem: undefined }],
+      missingStreams: [{ name: 'app', incarnation: 7, wasListed: true, problem: '' }],
     });
     await clock.advance(24 * 60 * MINUTE_MS);
     expect(catalog.deletions).toEqual([]);
@@ -274,7 +266,7 @@ describe('nothing is concluded', () => {
     expect(comparison(sync)).toMatchObject({ problem: 'none of the nodes that can list streams answers' });
     await query.listen();
     await clock.advance(5 * MINUTE_MS);
-    expect(comparison(sync)).toMatchObject({ problem: undefined, adoptedTotal: 1 });
+    expect(comparison(sync)).toMatchObject({ problem: '', adoptedTotal: 1 });
   });
 
   it('while the catalog is not followed', async () => {
@@ -290,7 +282,7 @@ describe('nothing is concluded', () => {
     expect(comparison(sync).problem).toMatch(/^the catalog is not followed: .*nobody leads/);
     gate.resolve();
     await clock.advance(5 * MINUTE_MS);
-    expect(comparison(sync)).toMatchObject({ problem: undefined, adoptedTotal: 1 });
+    expect(comparison(sync)).toMatchObject({ problem: '', adoptedTotal: 1 });
   });
 
   it('when a standalone node answers the request for its streams with an error', async () => {
@@ -301,10 +293,10 @@ describe('nothing is concluded', () => {
     await clock.advance(MINUTE_MS + 1_000);
     standalone.aboutFault = { kind: 'status', status: 500 };
     await clock.advance(5 * MINUTE_MS);
-    expect(comparison(sync).problem).not.toBeUndefined();
+    expect(comparison(sync).problem).not.toBe('');
     expect(catalog.adoptions).toEqual([]);
     standalone.aboutFault = { kind: 'none' };
     await clock.advance(5 * MINUTE_MS);
-    expect(comparison(sync)).toMatchObject({ problem: undefined, adoptedTotal: 1 });
+    expect(comparison(sync)).toMatchObject({ problem: '', adoptedTotal: 1 });
   });
 });

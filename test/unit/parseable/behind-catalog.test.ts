@@ -186,7 +186,7 @@ describe('a stream of the catalog that no node lists', () => {
         incarnation: 7,
         wasListed: true,
         sinceTimeMs: VIRTUAL_EPOCH_MS + 2 * MINUTE_MS,
-        problem: undefined,
+        problem: '',
       },
     ]);
     expect(followable()).toEqual(['app']);
@@ -289,8 +289,8 @@ describe('a stream of the catalog that no node lists', () => {
     expect(behind.view()).toMatchObject({
       missingCount: 0,
       unlistedCount: 0,
-      problem: undefined,
-      heldBack: undefined,
+      problem: '',
+      heldBack: '',
     });
   });
 });
@@ -312,7 +312,7 @@ describe('the comparison', () => {
     expect(behind.view().problem).toMatch(/more than 2 streams of Parseable/);
     catalogHas({ name: 'a' }, { tenant: 'x', name: 'b' });
     look({ '': ['a'], x: ['b'] });
-    expect(behind.view().problem).toBeUndefined();
+    expect(behind.view().problem).toBe('');
     step({ tenant: 'y', name: 'b' });
     expect(behind.beginLook()).toEqual([]);
   });

@@ -19,7 +19,7 @@ function reportOf(...streams: readonly DrainingStream[]): DrainReport {
   return report;
 }
 
-const named = (drainRevision: number, lastSeenTimeMs = 0) => ({
+const named = (drainRevision: number, lastSeenTimeMs?: number) => ({
   incarnation: drainRevision + VIEW,
   lastSeenTimeMs,
 });

@@ -132,7 +132,7 @@ function help(
       standaloneNodes: standalone.map(({ url }) => url),
       discover: undefined,
       credentials: USER,
-      deploymentId: '',
+      deploymentId: undefined,
       sessionTtlMs,
       uploadDeadlineMs: 1_000,
       callTimeoutMs: 1_000,

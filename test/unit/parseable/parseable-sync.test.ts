@@ -499,7 +499,7 @@ describe('the catalog', () => {
         standaloneNodes: [],
         discover: undefined,
         credentials: USER,
-        deploymentId: '',
+        deploymentId: undefined,
         sessionTtlMs: 3_600_000,
         uploadDeadlineMs: DEADLINE_MS,
         callTimeoutMs: 10_000,

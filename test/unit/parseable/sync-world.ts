@@ -61,7 +61,7 @@ export function run(settings: Partial<ParseableSyncSettings>): ParseableSync {
       standaloneNodes: [],
       discover: undefined,
       credentials: USER,
-      deploymentId: '',
+      deploymentId: undefined,
       sessionTtlMs: 3_600_000,
       uploadDeadlineMs: DEADLINE_MS,
       callTimeoutMs: 10_000,

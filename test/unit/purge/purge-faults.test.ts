@@ -363,7 +363,7 @@ describe('pause and resume', () => {
       world.catalog.markDeleted('other');
       const { purger } = world.lead();
       await world.clock.runUntil(() => world.store.requestsOf('delete').length > 20);
-      world.catalog.pause(whole ? '' : 'app', true);
+      world.catalog.pause(whole ? undefined : 'app', true);
       const requestsFor = (prefix: string): number =>
         world.store.requests.filter(({ request }) => JSON.stringify(request).includes(`"${prefix}`)).length;
       const sent = requestsFor(stream.prefix);
@@ -373,7 +373,7 @@ describe('pause and resume', () => {
       expect(world.state(other)).toBe(whole ? 'PURGING' : 'PURGED');
       expect(purger.status().notReadyReason).toBe(whole ? 'paused' : undefined);
       expect(world.catalog.stream(stream.incarnation)?.purge.objectsDeleted).toBeGreaterThan(0);
-      world.catalog.pause(whole ? '' : 'app', false);
+      world.catalog.pause(whole ? undefined : 'app', false);
       await world.until(stream, 'PURGED', 60_000);
       await world.until(other, 'PURGED', 60_000);
       await world.assertClean();

@@ -30,7 +30,7 @@ async function storm(seed: number): Promise<void> {
   world.store.ignoresStartAfter = chance(0.1);
 
   const streams = Array.from({ length: STREAMS }, (_, at) =>
-    world.stream(`s${at}`, randomBelow(random, 120), chance(0.3) ? `s${at}/` : ''),
+    world.stream(`s${at}`, randomBelow(random, 120), chance(0.3) ? `s${at}/` : undefined),
   );
   for (const stream of streams) {
     // More folders, so that a listing is divided.
@@ -74,7 +74,7 @@ async function storm(seed: number): Promise<void> {
       await world.clock.advance(randomBelow(random, 8_000));
       const { name, prefix, incarnation } = dead[randomBelow(random, dead.length)] ?? alive[0] ?? streams[0]!;
       const state = world.catalog.stream(incarnation)?.state;
-      if (chance(0.2)) world.catalog.pause(chance(0.3) ? '' : name, true);
+      if (chance(0.2)) world.catalog.pause(chance(0.3) ? undefined : name, true);
       if (chance(0.5)) world.catalog.pause(undefined, false);
       if (chance(0.3)) world.catalog.retry(name);
       if (chance(0.2))

@@ -59,6 +59,23 @@ describe('a purge', () => {
     },
   );
 
+  it('skips a stream that was undeleted after the scan had read its key', async () => {
+    const world = new PurgeWorld();
+    const undeleted = world.stream('web', 1);
+    const keys = world.store.keys(undeleted.prefix);
+    const stream = world.stream('app', 1);
+    world.catalog.markDeleted('app');
+    const pending = world.catalog.pending.bind(world.catalog);
+    world.catalog.pending = function* () {
+      yield undeleted;
+      yield* pending();
+    };
+    world.lead();
+    await world.until(stream, 'PURGED');
+    expect(world.store.keys(undeleted.prefix)).toEqual(keys);
+    await world.assertClean();
+  });
+
   it('C5: a tombstone waits for the end of its grace period although committed time has jumped past it', async () => {
     const world = new PurgeWorld();
     const before = world.stream('before', 10);

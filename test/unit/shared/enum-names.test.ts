@@ -45,7 +45,8 @@ describe('enum names', () => {
   });
 
   it('ALARM_KINDS has the values of the proto enum', () => {
-    const actual = ['UNSPECIFIED', ...ALARM_KINDS].map((name) => `ALARM_KIND_${name}`);
+    // No node raises DISK_SLOW.
+    const actual = ['UNSPECIFIED', 'DISK_SLOW', ...ALARM_KINDS].map((name) => `ALARM_KIND_${name}`);
     expect(actual.sort()).toEqual(Object.keys(AlarmKind).sort());
   });
 

@@ -43,7 +43,7 @@ export class ModelCatalog {
   #nowMs = 0;
   #clusterUid = '';
   #featureLevel = 0;
-  #bucket = '';
+  #bucket: string | undefined;
   #paused = false;
   #activations = 0;
   readonly #requests = new Map<string, { command: string; answer: ModelAnswer }>();
@@ -246,7 +246,7 @@ export class ModelCatalog {
         if (life.state === 'PURGED') return 'PURGE_STARTED';
         const nextMs = command.phase === 'RUNNING' ? undefined : command.nextAttemptTimeMs;
         const before = JSON.stringify([life.progress, life.totals]);
-        life.progress = `${command.phase},${command.lastError},${nextMs}`;
+        life.progress = `${command.phase},${command.lastError ?? ''},${nextMs ?? 0}`;
         life.totals = [
           Math.max(life.totals[0], command.objectsDeleted),
           Math.max(life.totals[1], command.bytesDeleted),

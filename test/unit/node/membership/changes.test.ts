@@ -46,8 +46,8 @@ describe('a change', () => {
     changes.settle();
     expect(await call).toMatchObject({
       changed: true,
-      member: newcomer,
-      configuration: { learners: [newcomer] },
+      member: { ...newcomer, directoryId: '' },
+      configuration: { learners: [{ ...newcomer, directoryId: '' }] },
     });
   });
 

@@ -347,12 +347,12 @@ describe('the lowest feature level', () => {
   it('is 0 until every member has reported one, and again for a member of an older version', () => {
     const cluster = new Cluster({ 1: 0, 2: 0, 3: 0 });
     const reports = cluster.at(1);
-    expect(reports.lowestLevel).toBeUndefined();
+    expect(reports.lowestLevel).toBe(0);
     cluster.run(2 * INTERVAL_MS);
     expect(reports.lowestLevel).toBe(FEATURE_LEVEL);
     const report = { wallMs: 0, echo: undefined, echoHeldMs: 0, heard: [], featureLevel: undefined };
     reports.receive(3, { sequence: Number.MAX_SAFE_INTEGER, ...report });
-    expect(reports.lowestLevel).toBeUndefined();
+    expect(reports.lowestLevel).toBe(0);
   });
 
   it('is kept for a silent member, but is no longer current', () => {
@@ -417,9 +417,9 @@ describe('alarms of clocks and disks', () => {
     ];
     const ahead = { ...store, clockOffsetMs: 1_200, clockErrorMs: 520 };
     const alarms = clockAlarms(peers, ahead, 500);
-    expect(alarms.map(({ memberId, message }) => `${memberId} ${message}`)).toEqual([
+    expect(alarms.map(({ memberId, message }) => `${memberId ?? 'all'} ${message}`)).toEqual([
       "2 the clock of member 2 is 0.620 s (error up to 0.100 s) behind the leader's: check time synchronisation",
-      "0 the clock of the object store is 1.200 s (error up to 0.520 s) ahead of the leader's: check time synchronisation",
+      "all the clock of the object store is 1.200 s (error up to 0.520 s) ahead of the leader's: check time synchronisation",
     ]);
     expect(clockAlarms([], { ...store, clockOffsetMs: undefined }, 500)).toEqual([]);
     expect(clockAlarms([], { ...store, clockOffsetMs: 900, clockErrorMs: 520 }, 500)).toEqual([]);

@@ -18,7 +18,7 @@ const from = (clusterUid: string): Metadata => {
 
 describe('a call', () => {
   it('is refused by another cluster, and for now by a node without a uid, and is served if it names no cluster', () => {
-    const now = { clusterUid: '' };
+    const now: { clusterUid?: string } = {};
     const binding = new ClusterBinding(() => now.clusterUid);
     expect(() => binding.check(from(HERE))).toThrow(expect.objectContaining({ reason: 'NO_LEADER' }));
     now.clusterUid = HERE;

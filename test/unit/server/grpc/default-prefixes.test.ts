@@ -59,7 +59,7 @@ describe('what a node knows about its bucket', () => {
     const { prefixes } = world(answer);
     await prefixes.ready();
     expect(prefixes.current).toBe(current);
-    expect(prefixes.note).toMatch(note);
+    expect(prefixes.note ?? '').toMatch(note);
   });
 
   it('is checked once a minute, with one request for all waiting creates', async () => {

@@ -67,9 +67,9 @@ describe('objects below a prefix', () => {
       asked++;
       return Promise.resolve({ items: [], commonPrefixes: [], next: undefined });
     });
-    expect(await below.note('web/', signal)).toBe('');
+    expect(await below.note('web/', signal)).toBeUndefined();
     for (const prefix of ['', 'web', '/web/', 'a//b/', '.sexton/'])
-      expect(await below.note(prefix, signal)).toBe('');
+      expect(await below.note(prefix, signal)).toBeUndefined();
     expect(asked).toBe(1);
   });
 
