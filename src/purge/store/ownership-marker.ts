@@ -231,7 +231,7 @@ function parse(bytes: Uint8Array): Marker {
   return {
     kind: 'owned',
     clusterId,
-    bucketId: typeof bucketId === 'string' ? bucketId : undefined,
+    bucketId: typeof bucketId === 'string' && bucketId !== '' ? bucketId : undefined,
     sinceText,
   };
 }
