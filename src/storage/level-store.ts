@@ -12,6 +12,7 @@ import { Level } from 'level';
 import { KEY_SPACE } from '../catalog/keys.js';
 import { assert } from '../shared/assert.js';
 import { FatalError } from '../shared/fatal.js';
+import { withoutPlaceholder, withPlaceholder } from './empty-values.js';
 import type { IterateOptions, KeyValueSnapshot, KeyValueStore, Operation } from './key-value-store.js';
 import { KeyFilter } from './key-filter.js';
 import { catalogSpaceOf, catalogSpaceRanges } from './keys.js';
@@ -128,6 +129,11 @@ export class LevelStore implements KeyValueStore {
   }
 
   getSync(key: Uint8Array, snapshot?: KeyValueSnapshot): Uint8Array | undefined {
+    const stored = this.#read(key, snapshot);
+    return stored && withoutPlaceholder(key, stored);
+  }
+
+  #read(key: Uint8Array, snapshot: KeyValueSnapshot | undefined): Uint8Array | undefined {
     if (snapshot !== undefined)
       return this.#database.getSync(key, { ...ENCODINGS, snapshot: innerOf(snapshot) });
     const space = catalogSpaceOf(key);
@@ -166,14 +172,15 @@ export class LevelStore implements KeyValueStore {
     }
   }
 
-  getMany(
+  async getMany(
     keys: readonly Uint8Array[],
     snapshot?: KeyValueSnapshot,
   ): Promise<readonly (Uint8Array | undefined)[]> {
-    return this.#database.getMany([...keys], {
+    const values = await this.#database.getMany([...keys], {
       ...ENCODINGS,
       ...(snapshot !== undefined && { snapshot: innerOf(snapshot) }),
     });
+    return values.map((stored, at) => stored && withoutPlaceholder(keys[at] as Uint8Array, stored));
   }
 
   async batch(operations: readonly Operation[], options: { readonly sync: boolean }): Promise<void> {
@@ -190,7 +197,7 @@ export class LevelStore implements KeyValueStore {
         }
         // Before the write: the filter must never deny a key that can be read.
         filter?.add(operation.key);
-        batch.put(operation.key, operation.value);
+        batch.put(operation.key, withPlaceholder(operation.key, operation.value));
       }
       const written = batch.write({ sync: options.sync });
       this.#writing.add(written);
@@ -212,7 +219,7 @@ export class LevelStore implements KeyValueStore {
         const chunk = await iterator.nextv(Math.min(CHUNK_ENTRIES, left));
         if (chunk.length === 0) return;
         left -= chunk.length;
-        yield* chunk;
+        for (const [key, stored] of chunk) yield [key, withoutPlaceholder(key, stored)];
       }
     } finally {
       await iterator.close();
