@@ -41,7 +41,7 @@ export interface SextonClientOptions extends ClientCredentials {
   readonly random?: Random;
   /**
    * The module `@opentelemetry/api`, if the program uses OpenTelemetry: each call then is a span below the active one, and the
-   * nodes continue its trace. Default: calls are not traced. Watches, pipelines and keep-alives never are.
+   * nodes continue its trace. Default: calls are not traced.
    */
   readonly openTelemetry?: OpenTelemetryApi;
   /** Creates the request ids of writes, which must be UUIDs. Default `crypto.randomUUID`. */

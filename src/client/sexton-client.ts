@@ -98,10 +98,9 @@ export class SextonClient {
   /** Connects at the first call. Throws INVALID_ARGUMENT, which names the option. */
   constructor(options: SextonClientOptions) {
     this.#options = resolveOptions(options);
-    const { endpoints, random } = this.#options;
+    const { endpoints, random, logger, tracer } = this.#options;
     this.#transport =
-      options.transport ??
-      new GrpcTransport(options.clusterUid, openCredentials(options, this.#options.logger));
+      options.transport ?? new GrpcTransport(options.clusterUid, openCredentials(options, logger), tracer);
     this.#routing = new LeaderRouting({
       endpoints,
       startAt: randomBelow(random, endpoints.length),

@@ -10,6 +10,7 @@ import type { ConnectRequest as _sexton_raft_v1_ConnectRequest, ConnectRequest__
 import type { ConnectResponse as _sexton_raft_v1_ConnectResponse, ConnectResponse__Output as _sexton_raft_v1_ConnectResponse__Output } from './sexton/raft/v1/ConnectResponse.js';
 import type { DigestNotice as _sexton_raft_v1_DigestNotice, DigestNotice__Output as _sexton_raft_v1_DigestNotice__Output } from './sexton/raft/v1/DigestNotice.js';
 import type { Entry as _sexton_raft_v1_Entry, Entry__Output as _sexton_raft_v1_Entry__Output } from './sexton/raft/v1/Entry.js';
+import type { EntryTrace as _sexton_raft_v1_EntryTrace, EntryTrace__Output as _sexton_raft_v1_EntryTrace__Output } from './sexton/raft/v1/EntryTrace.js';
 import type { ForwardedProposal as _sexton_raft_v1_ForwardedProposal, ForwardedProposal__Output as _sexton_raft_v1_ForwardedProposal__Output } from './sexton/raft/v1/ForwardedProposal.js';
 import type { HandshakeRequest as _sexton_raft_v1_HandshakeRequest, HandshakeRequest__Output as _sexton_raft_v1_HandshakeRequest__Output } from './sexton/raft/v1/HandshakeRequest.js';
 import type { HandshakeResponse as _sexton_raft_v1_HandshakeResponse, HandshakeResponse__Output as _sexton_raft_v1_HandshakeResponse__Output } from './sexton/raft/v1/HandshakeResponse.js';
@@ -58,6 +59,7 @@ export interface ProtoGrpcType {
         DirectoryState: EnumTypeDefinition
         Entry: MessageTypeDefinition<_sexton_raft_v1_Entry, _sexton_raft_v1_Entry__Output>
         EntryKind: EnumTypeDefinition
+        EntryTrace: MessageTypeDefinition<_sexton_raft_v1_EntryTrace, _sexton_raft_v1_EntryTrace__Output>
         ForwardedProposal: MessageTypeDefinition<_sexton_raft_v1_ForwardedProposal, _sexton_raft_v1_ForwardedProposal__Output>
         HandshakeRequest: MessageTypeDefinition<_sexton_raft_v1_HandshakeRequest, _sexton_raft_v1_HandshakeRequest__Output>
         HandshakeResponse: MessageTypeDefinition<_sexton_raft_v1_HandshakeResponse, _sexton_raft_v1_HandshakeResponse__Output>

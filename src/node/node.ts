@@ -9,6 +9,7 @@ import { delay, type Clock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
+import type { Tracer } from '../shared/tracing.js';
 import type { NodeStorage } from '../storage/node-storage.js';
 import type { HandshakeInfo, PeerItem, Transport } from '../transport/transport.js';
 import type { AlarmView } from './api/alarm.js';
@@ -46,6 +47,8 @@ export interface NodeDeps {
   readonly processEpoch: number;
   readonly logger: Logger;
   readonly metrics?: NodeMetrics;
+  /** Undefined: tracing is off. */
+  readonly tracer?: Tracer | undefined;
   readonly version: string;
   readonly startService: LeadershipDeps['startService'];
   readonly purgeStatus: () => PurgeStatus;

@@ -1,7 +1,7 @@
 /** The span of a call, in the client and in the server, with the attributes of OpenTelemetry's conventions for gRPC. */
 import { status } from '@grpc/grpc-js';
 import { SextonError } from '../shared/errors.js';
-import { failureName, type Span, type SpanOptions } from '../shared/tracing.js';
+import { failureName, type Span, type SpanAttributes, type SpanOptions } from '../shared/tracing.js';
 import { STATUS_CODE } from './status.js';
 
 /** The header, and in MultiplexCalls the field, that names the caller's span: https://www.w3.org/TR/trace-context/ */
@@ -28,6 +28,18 @@ export function endCallSpan(span: Span, kind: 'client' | 'server', error?: unkno
   span.set({ 'rpc.response.status_code': status[code] });
   const isFault = kind === 'client' ? code !== status.OK : FAULTS.has(code);
   span.end(isFault ? failureName(error) : undefined);
+}
+
+/** Ends the client's span of a streaming call. Cancelling is the ordinary way to end one, and therefore no error. */
+export function endStreamSpan(span: Span, code: status): void {
+  span.set({ 'rpc.response.status_code': status[code] });
+  span.end(code === status.OK || code === status.CANCELLED ? undefined : status[code]);
+}
+
+/** `endpoint`: `host:port`. */
+export function serverAttributes(endpoint: string): SpanAttributes {
+  const [, address = endpoint, port = ''] = /^(.*):(\d+)$/.exec(endpoint) ?? [];
+  return { 'server.address': address, 'server.port': Number(port) };
 }
 
 /** An error that is not ours is a bug of the server, and in the client the caller's own reason to abort the call. */

@@ -234,6 +234,7 @@ class RunningNode {
       processEpoch,
       logger,
       metrics: metrics.node,
+      tracer,
       version,
       directory: settings.dataDirectory,
       objectStoreDescription: store.description,

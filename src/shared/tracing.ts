@@ -136,6 +136,14 @@ export function failureName(error: unknown): string {
   return [reason, kind].find((value) => typeof value === 'string') ?? error.name;
 }
 
+/** The length of {@link Span.traceparent}. */
+export const TRACEPARENT_LENGTH = 55;
+
+/** Whether the text names a span that is recorded. */
+export function isSampled(traceparent: string): boolean {
+  return ((parseTraceparent(traceparent)?.traceFlags ?? 0) & 1) === 1;
+}
+
 function parseTraceparent(text: string): (SpanContext & { readonly isRemote: true }) | undefined {
   const match = /^(?!ff)[0-9a-f]{2}-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(?:$|-)/.exec(text);
   if (match === null) return undefined;

@@ -18,6 +18,15 @@ export interface ForwardedProposal {
   readonly processEpoch: number;
   /** Request id and command; see `node/driver/proposal-codec.ts`. */
   readonly command: Uint8Array;
+  /** Names the span of the proposal. Undefined: it is not traced. */
+  readonly traceparent?: string | undefined;
+}
+
+/** Names the span of the proposal that made an entry; see `node/driver/entry-traces.ts`. */
+export interface EntryTrace {
+  readonly index: LogIndex;
+  readonly term: Term;
+  readonly traceparent: string;
 }
 
 export const PROPOSAL_REFUSAL_CAUSES = ['notLeader', 'overloaded', 'transferring', 'tooLarge'] as const;
@@ -95,7 +104,8 @@ export type PeerItem =
   /** A member's state at an index, for the leader to compare (S7). */
   | { readonly kind: 'digest'; readonly digest: StateDigest }
   | { readonly kind: 'digestNotice'; readonly notice: DigestNotice }
-  | { readonly kind: 'report'; readonly report: PeerReport };
+  | { readonly kind: 'report'; readonly report: PeerReport }
+  | { readonly kind: 'trace'; readonly trace: EntryTrace };
 
 /** A peer's state during the first start (S6). Request and response have the same shape. */
 export interface HandshakeInfo {

@@ -2,7 +2,7 @@
  * The span of one call: all tries and the waits between them. A failed try is an event in it. The nodes that receive a try add
  * their own spans below it.
  */
-import { callSpanOptions, endCallSpan } from '../../rpc/call-span.js';
+import { callSpanOptions, endCallSpan, serverAttributes } from '../../rpc/call-span.js';
 import {
   clusterServiceDefinition,
   ingestServiceDefinition,
@@ -33,8 +33,7 @@ export class CallSpan {
     settings: TrySettings,
     send: (settings: TrySettings) => Promise<T>,
   ): Promise<T> {
-    const [, address = endpoint, port = ''] = /^(.*):(\d+)$/.exec(endpoint) ?? [];
-    const server = { 'server.address': address, 'server.port': Number(port) };
+    const server = serverAttributes(endpoint);
     try {
       const answer = await send({ ...settings, traceparent: this.#span.traceparent });
       this.#span.set(server);

@@ -19,6 +19,7 @@ import {
   type ClientDuplexStream,
   type ClientReadableStream,
   type ServiceError,
+  type StatusObject,
 } from '@grpc/grpc-js';
 import type { KeepAliveRequest } from '../../generated/sexton/v1/KeepAliveRequest.js';
 import type { KeepAliveResponse__Output } from '../../generated/sexton/v1/KeepAliveResponse.js';
@@ -36,7 +37,7 @@ import {
   storageServiceDefinition,
   streamServiceDefinition,
 } from '../../rpc/proto.js';
-import { TRACEPARENT_HEADER } from '../../rpc/call-span.js';
+import { callSpanOptions, endStreamSpan, serverAttributes, TRACEPARENT_HEADER } from '../../rpc/call-span.js';
 import { CLUSTER_UID_HEADER } from '../../rpc/cluster-uid.js';
 import { callErrorText, openConnection } from '../../rpc/connection.js';
 import { multiplexCallsDefinition, type AnswerItem, type CallItem } from '../../rpc/multiplexed-calls.js';
@@ -45,6 +46,7 @@ import { decodeCallStatus, errorDetails, fromCallError, fromRpcStatus } from '..
 import { systemClock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import type { SextonError } from '../../shared/errors.js';
+import type { Tracer } from '../../shared/tracing.js';
 import type { CallLink, CallLinkEvents } from './call-multiplexer.js';
 import { CallStreams } from './call-streams.js';
 import { silentLogger } from '../../shared/logger.js';
@@ -134,11 +136,17 @@ export class GrpcTransport implements ClientTransport {
   #closed = false;
   #clusterUid: string;
   readonly #credentials: OpenCredentials;
+  readonly #tracer: Tracer | undefined;
 
   /** `clusterUid`: the cluster that the transport is bound to; '' = the first one that answers. */
-  constructor(clusterUid = '', credentials: OpenCredentials = openCredentials({}, silentLogger)) {
+  constructor(
+    clusterUid = '',
+    credentials: OpenCredentials = openCredentials({}, silentLogger),
+    tracer?: Tracer,
+  ) {
     this.#clusterUid = clusterUid;
     this.#credentials = credentials;
+    this.#tracer = tracer;
   }
 
   get clusterUid(): string {
@@ -163,8 +171,7 @@ export class GrpcTransport implements ClientTransport {
     return new Promise((resolve, reject) => {
       const { channel, release } = this.#acquire(endpoint);
       const { path, requestSerialize, responseDeserialize } = UNARY[method];
-      const metadata = this.#binding();
-      if (settings.traceparent !== undefined) metadata.set(TRACEPARENT_HEADER, settings.traceparent);
+      const metadata = this.#binding(settings.traceparent);
       const call = channel.makeUnaryRequest(
         path,
         requestSerialize,
@@ -211,8 +218,9 @@ export class GrpcTransport implements ClientTransport {
   mutateStreams(endpoint: string, signal: AbortSignal): MutationCall {
     const { channel, release } = this.#acquire(endpoint);
     const { path, requestSerialize, responseDeserialize } = streamServiceDefinition.MutateStreams;
-    const call = channel.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, this.#binding());
-    this.#learnFrom(call);
+    const call = this.#openStream(endpoint, path, (metadata) =>
+      channel.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata),
+    );
     return {
       answers: mutationAnswers(answersOf(endpoint, call, signal, release)),
       send: (frame) => sendFrame(endpoint, call, frame),
@@ -225,9 +233,11 @@ export class GrpcTransport implements ClientTransport {
   openKeepAlive(endpoint: string, handlers: KeepAliveHandlers): KeepAliveCall {
     const { channel, release } = this.#acquire(endpoint);
     const { path, requestSerialize, responseDeserialize } = ingestServiceDefinition.KeepAlive;
-    const call: ClientDuplexStream<KeepAliveRequest, KeepAliveResponse__Output> =
-      channel.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, this.#binding());
-    this.#learnFrom(call);
+    const call: ClientDuplexStream<KeepAliveRequest, KeepAliveResponse__Output> = this.#openStream(
+      endpoint,
+      path,
+      (metadata) => channel.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata),
+    );
     const live = new AbortController();
     const end = (error: Error): void => {
       if (live.signal.aborted) return;
@@ -304,21 +314,34 @@ export class GrpcTransport implements ClientTransport {
     signal: AbortSignal,
   ): AsyncIterable<Answer> {
     const { channel, release } = this.#acquire(endpoint);
-    const call = channel.makeServerStreamRequest(
-      path,
-      requestSerialize,
-      responseDeserialize,
-      request,
-      this.#binding(),
+    const call = this.#openStream(endpoint, path, (metadata) =>
+      channel.makeServerStreamRequest(path, requestSerialize, responseDeserialize, request, metadata),
     );
-    this.#learnFrom(call);
     return answersOf(endpoint, call, signal, release);
   }
 
-  /** The metadata by which a node of any other cluster detects and refuses the call. */
-  #binding(): Metadata {
+  /** Each stream to a node has its own span, so that a watch that lasts for days shows when it moved to another node. */
+  #openStream<Call extends ClientReadableStream<unknown>>(
+    endpoint: string,
+    path: string,
+    open: (metadata: Metadata) => Call,
+  ): Call {
+    const method = path.slice(1);
+    const span = this.#tracer?.startInContext(method, callSpanOptions('client', method));
+    const call = open(this.#binding(span?.traceparent));
+    this.#learnFrom(call);
+    if (span !== undefined) {
+      span.set(serverAttributes(endpoint));
+      call.once('status', ({ code }: StatusObject) => endStreamSpan(span, code));
+    }
+    return call;
+  }
+
+  /** The metadata by which a node of any other cluster detects and refuses the call, and the caller's span if it has one. */
+  #binding(traceparent?: string): Metadata {
     const metadata = new Metadata();
     if (this.#clusterUid !== '') metadata.set(CLUSTER_UID_HEADER, this.#clusterUid);
+    if (traceparent !== undefined) metadata.set(TRACEPARENT_HEADER, traceparent);
     return metadata;
   }
 

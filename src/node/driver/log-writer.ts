@@ -11,6 +11,8 @@ import type { Entry, HardState, LogIndex, Message, Term } from '../../raft/types
 import type { LogBatch, NodeStorage } from '../../storage/node-storage.js';
 import type { Clock } from '../../shared/clock.js';
 import { deferred, type Deferred } from '../../shared/deferred.js';
+import type { Span } from '../../shared/tracing.js';
+import type { EntryTraces } from './entry-traces.js';
 
 export interface WriteJob {
   readonly hardState: HardState | undefined;
@@ -27,6 +29,8 @@ export interface LogWriterDeps {
   readonly persisted: (index: LogIndex, term: Term) => void;
   readonly compacted: (upTo: LogIndex) => void;
   readonly observeSync: (durationMs: number) => void;
+  /** Undefined: tracing is off. */
+  readonly traces?: EntryTraces | undefined;
   readonly fatal: (error: unknown) => void;
 }
 
@@ -52,7 +56,7 @@ export function mergeJobs(jobs: readonly WriteJob[]): LogBatch {
 
 export class LogWriter {
   readonly #deps: LogWriterDeps;
-  #queue: WriteJob[] = [];
+  #queue: (WriteJob & { readonly spans?: readonly Span[] })[] = [];
   #compactUpTo: LogIndex = 0;
   #running = false;
   #stopped = false;
@@ -65,7 +69,8 @@ export class LogWriter {
   }
 
   enqueue(job: WriteJob): void {
-    this.#queue.push(job);
+    const spans = this.#deps.traces?.startAppends(job.entries);
+    this.#queue.push(spans === undefined ? job : { ...job, spans });
     this.#kick();
   }
 
@@ -136,6 +141,7 @@ export class LogWriter {
       this.#startedAtMs = undefined;
     }
     for (const job of jobs) this.#deps.send(job.sendAfterPersist);
+    for (const job of jobs) job.spans?.forEach((span) => span.end());
     if (last !== undefined) this.#deps.persisted(last.index, last.term);
   }
 

@@ -1,10 +1,6 @@
 /**
  * The span of one proposal: from its submission on this node until the entry is applied here. On the leader its events show
- * where the time went.
- *
- * The trace ends here, and followers have no spans for what they append. An entry consists of the same bytes on every member, so that a
- * context in it would be replicated, synced and kept with the state. A context beside it has no one to belong to: one append request
- * and one sync of the disk serve the entries of many callers. `sexton_disk_sync_duration_seconds` shows how fast each member appends.
+ * where the time went. The appends of the members are spans below it (`entry-traces.ts`).
  */
 import type { Command, CommandResult } from '../../catalog/types.js';
 import type { LogIndex } from '../../shared/ids.js';

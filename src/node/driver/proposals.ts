@@ -15,6 +15,7 @@ import { SextonError } from '../../shared/errors.js';
 import type { Span } from '../../shared/tracing.js';
 import type { AppliedCommand } from './applier.js';
 import type { Leadership } from './driver.js';
+import type { EntryTraces } from './entry-traces.js';
 import { decodeProposal, encodeProposal, type ProposedCommand } from './proposal-codec.js';
 import { RequestsInLog } from './requests-in-log.js';
 import type {
@@ -46,6 +47,8 @@ export interface ProposalsDeps {
   readonly whyNoLeader?: () => string | undefined;
   /** Asks the driver for a turn, in which `appendBatch` proposes everything that has gathered. */
   readonly wake: () => void;
+  /** Undefined: tracing is off. */
+  readonly traces?: EntryTraces | undefined;
 }
 
 export interface ProposalOutcome {
@@ -78,6 +81,7 @@ interface Candidate {
   readonly proposed: ProposedCommand;
   /** Only this term's leader may append it; undefined = whoever leads. */
   readonly onlyTerm: Term | undefined;
+  readonly traceparent: string | undefined;
 }
 
 export class Proposals {
@@ -127,6 +131,7 @@ export class Proposals {
       );
     }
     const sequence = ++this.#sequence;
+    const traceparent = options.span?.traceparent;
     return new Promise<ProposalOutcome>((resolve, reject) => {
       const pending: Pending = {
         resolve,
@@ -143,6 +148,7 @@ export class Proposals {
           sequence,
           proposed,
           onlyTerm,
+          traceparent,
         });
         this.#deps.wake();
       } else {
@@ -150,7 +156,12 @@ export class Proposals {
         options.span?.event('forwarded to the leader');
         this.#deps.send(leader, {
           kind: 'proposal',
-          proposal: { sequence, processEpoch: this.#deps.processEpoch, command: encodeProposal(proposed) },
+          proposal: {
+            sequence,
+            processEpoch: this.#deps.processEpoch,
+            command: encodeProposal(proposed),
+            traceparent,
+          },
         });
       }
     });
@@ -172,6 +183,7 @@ export class Proposals {
         sequence: forwarded.sequence,
         proposed,
         onlyTerm: undefined,
+        traceparent: forwarded.traceparent,
       });
       this.#deps.wake();
     }
@@ -229,6 +241,7 @@ export class Proposals {
     }));
     const outcome = step(payloads);
     if (outcome.kind === 'appended') {
+      this.#rememberTraces(candidates, outcome.firstIndex, outcome.term);
       for (const candidate of candidates) {
         this.#inLog.appended(candidate.proposed.requestId, candidate.proposed.commandBytes);
         if (candidate.origin !== this.#deps.memberId) continue;
@@ -252,6 +265,14 @@ export class Proposals {
           ? outcome.target
           : undefined;
     for (const candidate of candidates) this.#refuseCandidate(candidate, cause, hint);
+  }
+
+  #rememberTraces(candidates: readonly Candidate[], firstIndex: LogIndex, term: Term): void {
+    const { traces } = this.#deps;
+    if (traces === undefined) return;
+    for (const [at, { traceparent }] of candidates.entries()) {
+      if (traceparent !== undefined) traces.remember({ index: firstIndex + at, term, traceparent });
+    }
   }
 
   /** The request is in the log already: this proposal gets the same answer, and no entry of its own. */

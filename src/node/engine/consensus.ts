@@ -3,6 +3,7 @@ import { raftConfig } from '../../raft/config.js';
 import { RaftCore } from '../../raft/core.js';
 import { Applier } from '../driver/applier.js';
 import { Driver } from '../driver/driver.js';
+import { EntryTraces } from '../driver/entry-traces.js';
 import { LatencyWindow } from '../driver/latency-window.js';
 import { LogWriter } from '../driver/log-writer.js';
 import type { EngineDeps } from './deps.js';
@@ -13,6 +14,8 @@ export interface Consensus {
   readonly writer: LogWriter;
   readonly applier: Applier;
   readonly diskSyncs: LatencyWindow;
+  /** Undefined: tracing is off. */
+  readonly traces: EntryTraces | undefined;
 }
 
 export function openConsensus(deps: EngineDeps): Consensus {
@@ -31,11 +34,13 @@ export function openConsensus(deps: EngineDeps): Consensus {
     appliedIndex: storage.appliedIndex,
     random: () => random.next(),
   });
-  const driver = new Driver({ core, transport, defer, fatal });
+  const traces = deps.tracer && new EntryTraces(deps.tracer, options.memberId);
+  const driver = new Driver({ core, transport: traces?.sendingWith(transport) ?? transport, defer, fatal });
   const diskSyncs = new LatencyWindow();
   const writer = new LogWriter({
     storage,
     clock,
+    traces,
     send: (messages) => {
       driver.send(messages);
     },
@@ -59,5 +64,5 @@ export function openConsensus(deps: EngineDeps): Consensus {
       }),
     fatal,
   });
-  return { core, driver, writer, applier, diskSyncs };
+  return { core, driver, writer, applier, diskSyncs, traces };
 }

@@ -3,6 +3,7 @@ import type { Contradiction, RoleChange } from '../../raft/types.js';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
+import type { Tracer } from '../../shared/tracing.js';
 import type { DirectoryOwner } from '../../storage/directory/rejoin-advice.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { Transport } from '../../transport/transport.js';
@@ -31,6 +32,8 @@ export interface EngineDeps {
   readonly processEpoch: number;
   readonly logger: Logger;
   readonly metrics: NodeMetrics;
+  /** Undefined: tracing is off. */
+  readonly tracer?: Tracer | undefined;
   /** For messages: the owner of the data directory, and how it would rejoin. */
   readonly owner: () => DirectoryOwner;
   readonly startService: LeadershipDeps['startService'];

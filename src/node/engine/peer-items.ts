@@ -46,6 +46,9 @@ export function peerItemHandler(
       case 'report':
         reports.receive(from, item.report);
         return;
+      case 'trace':
+        parts.traces?.remember(item.trace);
+        return;
     }
   };
 }

@@ -22,7 +22,7 @@ export interface Serving {
 
 export function openServing(
   deps: EngineDeps,
-  { core, driver, applier }: Consensus,
+  { core, driver, applier, traces }: Consensus,
   clusterClock: ClusterClock,
 ): Serving {
   const { options, storage, transport, clock, logger } = deps;
@@ -58,6 +58,7 @@ export function openServing(
     addressOf: (member) => membership.addressOf(member),
     whyNoLeader,
     wake,
+    traces,
   });
   const catalogReads = new CatalogReads(storage);
   const watches = new WatchHub({

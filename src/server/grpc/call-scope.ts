@@ -30,7 +30,7 @@ export class CallScope implements CallContext {
   readonly #call: SurfaceCall;
   /** Who makes the call. It is set before the handler sees the call. */
   principal: Principal = ANYONE;
-  /** Undefined: tracing is off, or the call is a streaming one. */
+  /** Undefined: tracing is off, or the call only carries other calls. */
   span: Span | undefined;
   /** Created on demand: most calls end before anything asks for it. */
   #controller: AbortController | undefined;

@@ -3,8 +3,7 @@
  * a CallContext. Every error becomes a status through `rpc/status.ts`, and an unexpected one also gets a log
  * line with an id. Each call is counted once.
  *
- * Where tracing is on, a unary call has a span, below the caller's if the call names it. A streaming call has none: it lasts as
- * long as its caller, and a span would be exported only at its end.
+ * Where tracing is on, a call has a span, below the caller's if the call names it.
  */
 import type {
   handleBidiStreamingCall,
@@ -146,13 +145,13 @@ export class Calls {
       scope: StreamScope<Response>,
     ) => Promise<void>,
     /**
-     * `isLimited` false: the stream does not count against the caller's limit, because the calls in it do. An empty stream costs
-     * no more than a call above the limit.
+     * `carriesCalls`: the stream has no span and does not count against the caller's limit, because the calls in it do. An empty
+     * stream costs no more than a call above the limit.
      */
-    { isLimited = true }: { readonly isLimited?: boolean } = {},
+    { carriesCalls = false }: { readonly carriesCalls?: boolean } = {},
   ): handleBidiStreamingCall<Guarded<Request>, Response> {
     return (call) => {
-      this.#runStream(method, call, (scope) => handle(call, scope), isLimited);
+      this.#runStream(method, call, (scope) => handle(call, scope), carriesCalls);
     };
   }
 
@@ -161,11 +160,12 @@ export class Calls {
     call: SurfaceCall &
       Sink<Response> & { end(): unknown; emit(event: 'error', status: CallStatus): boolean },
     run: (scope: StreamScope<Response>) => Promise<void>,
-    isLimited = true,
+    carriesCalls = false,
   ): void {
     const done = this.#observe(method);
     const scope = new CallScope(call);
-    const { clock, limits, stopping } = this.#deps;
+    const { clock, limits, stopping, tracer } = this.#deps;
+    if (tracer !== undefined && !carriesCalls) scope.span = startSpan(tracer, method, call);
     // AbortSignal.any would leak: Node 20 keeps its signal for as long as one of the sources lives
     // (nodejs/node#64476).
     const ending = new AbortController();
@@ -180,7 +180,7 @@ export class Calls {
         const { cluster, access } = this.#deps;
         const principal = access.admit(method, call);
         scope.principal = principal instanceof Promise ? await principal : principal;
-        if (isLimited) access.count(scope.principal);
+        if (!carriesCalls) access.count(scope.principal);
         cluster.check(call.metadata);
         call.sendMetadata(cluster.header);
         await run({
@@ -199,12 +199,14 @@ export class Calls {
         scope.markAnswered();
         done(status.OK);
         this.#record(method, scope);
+        if (scope.span !== undefined) endCallSpan(scope.span, 'server');
         call.end();
       },
       (error: unknown) => {
         const ended = this.#statusOf(error, method);
         done(ended.code);
         this.#record(method, scope, undefined, error);
+        if (scope.span !== undefined) endCallSpan(scope.span, 'server', error);
         // The caller is gone, and gRPC has already ended the call.
         if (scope.isCancelled) return;
         scope.markAnswered();
@@ -248,7 +250,7 @@ export class Calls {
 function startSpan(
   tracer: Tracer,
   method: string,
-  call: SurfaceCall & { readonly request: Guarded<unknown> },
+  call: SurfaceCall & { readonly request?: Guarded<unknown> },
 ): Span {
   const traceparent =
     call.traceparent === undefined ? call.metadata.get(TRACEPARENT_HEADER)[0] : call.traceparent();
@@ -257,7 +259,9 @@ function startSpan(
     callSpanOptions('server', `sexton.v1.${method}`),
     traceparent?.toString(),
   );
-  const { tenant, name } = (call.request.ok ? call.request.request : {}) as Readonly<Record<string, unknown>>;
+  const { tenant, name } = (call.request?.ok === true ? call.request.request : {}) as Readonly<
+    Record<string, unknown>
+  >;
   if (typeof tenant === 'string' && tenant !== '') span.set({ 'sexton.tenant': tenant });
   if (typeof name === 'string' && name !== '') span.set({ 'sexton.stream': name });
   return span;

@@ -61,7 +61,7 @@ export class LeaderRouter {
         path,
         requestSerialize,
         responseDeserialize,
-        forwardingMetadata(this.#cluster.memberId, call.principal),
+        forwardingMetadata(this.#cluster.memberId, call.principal, call.span),
       );
   }
 

@@ -46,6 +46,8 @@ type MutationCall = ServerDuplexStream<Guarded<MutateStreamsRequest__Output>, Mu
 
 /** The approximate size of a refusal on the wire. */
 const ERROR_BYTES = 512;
+/** A pipeline may last for days, and collectors refuse a trace without an end. */
+const TRACED_MUTATIONS_MAX = 1_000;
 
 export class MutationPipeline {
   readonly #deps: PipelineDeps;
@@ -55,6 +57,7 @@ export class MutationPipeline {
   readonly #finished: Deferred<void> = deferred();
   #lastSequence = 0;
   #inFlight = 0;
+  #proposed = 0;
   #reading = true;
   /**
    * Why the call ends when nothing is in flight any more. `error` undefined: the sender half-closed the call.
@@ -166,7 +169,8 @@ export class MutationPipeline {
     const { streams } = this.#deps;
     if (validateOnly) return streams.validate(command, this.#context);
     const { signal, deadlineMs } = this.#context;
-    return (await streams.propose(command, { requestId, signal, deadlineMs })).stream;
+    const span = ++this.#proposed <= TRACED_MUTATIONS_MAX ? this.#scope.call.span : undefined;
+    return (await streams.propose(command, { requestId, signal, deadlineMs, span })).stream;
   }
 
   #toWrite({ createStream, deleteStream }: StreamMutation__Output): WriteRequest {

@@ -119,7 +119,7 @@ export function streamService(deps: StreamServiceDeps): UntypedServiceImplementa
     MultiplexCalls: calls.bidi<readonly CallItem[], readonly AnswerItem[]>(
       'StreamService/MultiplexCalls',
       (call, scope) => new MultiplexedCalls({ handlers, clock, limits }, call, scope).run(),
-      { isLimited: false },
+      { carriesCalls: true },
     ),
   };
 }

@@ -10,6 +10,7 @@ import { unlessEmpty, unlessZero } from '../../shared/absent.js';
 import { asLogIndex, asTerm } from '../../shared/ids.js';
 import type {
   DigestNotice,
+  EntryTrace,
   ForwardedProposal,
   PeerItem,
   ProposalRefusal,
@@ -17,6 +18,7 @@ import type {
   StateDigest,
 } from '../transport.js';
 import { assertNever } from '../../shared/assert.js';
+import { TRACEPARENT_LENGTH } from '../../shared/tracing.js';
 import type { Decoded } from './decoded.js';
 import { ProtoReader, ReverseProtoWriter, WireError } from '../../rpc/protobuf-wire.js';
 import { ChecksumError, ENTRY_OVERHEAD_BYTES, readCount } from './raft-entry-codec.js';
@@ -57,7 +59,9 @@ const DIGEST_BYTES = 8;
 
 /** The approximate size that `item` adds to a frame, never too low. Used to keep frames below their limit. */
 export function estimateItemBytes(item: PeerItem): number {
-  if (item.kind === 'proposal') return MESSAGE_OVERHEAD_BYTES + item.proposal.command.length;
+  if (item.kind === 'proposal')
+    return MESSAGE_OVERHEAD_BYTES + item.proposal.command.length + (item.proposal.traceparent?.length ?? 0);
+  if (item.kind === 'trace') return MESSAGE_OVERHEAD_BYTES + item.trace.traceparent.length;
   if (item.kind === 'report') return MESSAGE_OVERHEAD_BYTES + peerReportBytes(item.report);
   if (item.kind !== 'message' || item.message.kind !== 'appendRequest') return MESSAGE_OVERHEAD_BYTES;
   let bytes = MESSAGE_OVERHEAD_BYTES;
@@ -103,6 +107,7 @@ function writeItem(writer: ReverseProtoWriter, item: PeerItem): void {
       writeMessage(writer, 1, item.message);
       return;
     case 'proposal':
+      if (item.proposal.traceparent !== undefined) writer.string(4, item.proposal.traceparent);
       writer.bytes(3, item.proposal.command);
       writer.uint(2, item.proposal.processEpoch);
       writer.uint(1, item.proposal.sequence);
@@ -132,6 +137,12 @@ function writeItem(writer: ReverseProtoWriter, item: PeerItem): void {
     case 'report':
       writePeerReport(writer, item.report);
       writer.endMessage(6, start);
+      return;
+    case 'trace':
+      writer.string(3, item.trace.traceparent);
+      writer.uint(2, item.trace.term);
+      writer.uint(1, item.trace.index);
+      writer.endMessage(7, start);
       return;
     default:
       assertNever(item);
@@ -253,6 +264,11 @@ function readBatch(reader: ProtoReader): PeerItem[] {
       case 6:
         items.push({ kind: 'report', report: reader.message(readPeerReport) });
         break;
+      case 7: {
+        const trace = reader.message(readEntryTrace);
+        if (trace !== undefined) items.push({ kind: 'trace', trace });
+        break;
+      }
       default:
         reader.skip();
     }
@@ -264,15 +280,37 @@ function readProposal(reader: ProtoReader): ForwardedProposal {
   let sequence = 0;
   let processEpoch = 0;
   let command: Uint8Array | undefined;
+  let traceparent: string | undefined;
   while (reader.next()) {
     if (reader.field === 1) sequence = reader.uint();
     else if (reader.field === 2) processEpoch = reader.uint();
     else if (reader.field === 3) command = reader.bytes();
+    else if (reader.field === 4) traceparent = readTraceparent(reader);
     else reader.skip();
   }
   if (sequence === 0 || command === undefined)
     throw new WireError('a proposal has no sequence or no command');
-  return { sequence, processEpoch, command };
+  const proposal = { sequence, processEpoch, command };
+  return traceparent === undefined ? proposal : { ...proposal, traceparent };
+}
+
+function readEntryTrace(reader: ProtoReader): EntryTrace | undefined {
+  let index = 0;
+  let term = 0;
+  let traceparent: string | undefined;
+  while (reader.next()) {
+    if (reader.field === 1) index = readCount(reader);
+    else if (reader.field === 2) term = readCount(reader);
+    else if (reader.field === 3) traceparent = readTraceparent(reader);
+    else reader.skip();
+  }
+  return traceparent === undefined ? undefined : { index, term, traceparent };
+}
+
+/** A context of another length is ignored: it must neither fill the memory nor cost the frame. */
+function readTraceparent(reader: ProtoReader): string | undefined {
+  const bytes = reader.bytes();
+  return bytes.length === TRACEPARENT_LENGTH ? bytes.toString('latin1') : undefined;
 }
 
 function readRefusal(reader: ProtoReader): ProposalRefusal {

@@ -1,5 +1,5 @@
-/** One trace from a program that calls the client to the proposal on the leader, with a real node and a real SDK. */
-import { afterEach, expect, it } from 'vitest';
+/** One trace from a program that calls the client to the disks of the members, with real nodes and a real SDK. */
+import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { SextonClient } from '../../../src/client/index.js';
 import { createGrpcServer, type GrpcServer } from '../../../src/server/grpc/grpc-server.js';
 import { silentLogger } from '../../../src/shared/logger.js';
@@ -73,6 +73,55 @@ it('leads from the caller through the client and the server to the applied entry
     { 'rpc.response.status_code': 'ALREADY_EXISTS', 'error.type': 'STREAM_EXISTS' },
   ]);
   expect(calls.at(-2)).not.toHaveProperty('error.type');
+});
+
+it.each(['leader', 'follower'])(
+  'shows the append of each member below a pipeline to the %s',
+  async (role) => {
+    const spans = new RecordedSpans();
+    const tracer = new Tracer(spans.api);
+    cluster = await NodeCluster.start(3, {}, () => ({ tracer }));
+    const leader = await cluster.leader();
+    const node = role === 'leader' ? leader : cluster.node((leader.memberId % 3) + 1);
+    await cluster.until(() => node.engine?.core.leader);
+    server = createGrpcServer({
+      node,
+      logger: silentLogger,
+      metrics: { requestFinished: () => undefined },
+      tracer,
+    });
+    const port = await server.listen('127.0.0.1:0');
+    client = new SextonClient({ endpoints: `127.0.0.1:${port}`, openTelemetry: spans.api });
+
+    const mutations = ['web', 'app'].map((name) => ({ kind: 'create' as const, name }));
+    for await (const result of client.mutateStreams(mutations)) expect(result.ok).toBe(true);
+
+    const method = 'sexton.v1.StreamService/MutateStreams';
+    const named = (name: string) => spans.ended.filter((span) => span.name === name);
+    await cluster.until(() => (named('sexton.append').length >= 6 && named(method).length >= 2) || undefined);
+    expect(named('sexton.append').map((span) => spans.lineOf(span))).toEqual(
+      Array(6).fill(['sexton.append', 'sexton.propose', method, method]),
+    );
+    for (const proposal of named('sexton.propose')) {
+      const appends = spans.ended
+        .filter((span) => span.parentSpanContext?.spanId === proposal.spanContext().spanId)
+        .map(({ attributes }) => [attributes['sexton.member'], attributes['sexton.raft.index']]);
+      expect(new Set(appends)).toEqual(
+        new Set([1, 2, 3].map((id) => [id, proposal.attributes['sexton.raft.index']])),
+      );
+    }
+  },
+);
+
+it('ends both spans of a watch without an error when the caller stops reading', async () => {
+  const spans = new RecordedSpans();
+  const served = await startGrpc(new FakeNode(), { tracer: new Tracer(spans.api) });
+  onTestFinished(() => served.close());
+  client = new SextonClient({ endpoints: served.address, openTelemetry: spans.api });
+  for await (const item of client.watchStreams({ from: 'list' })) if (item.kind === 'snapshot') break;
+  const watches = () => spans.ended.filter(({ name }) => name.endsWith('/WatchStreams'));
+  await expect.poll(watches, { timeout: 60_000 }).toHaveLength(2);
+  expect(watches().map(({ attributes }) => attributes['error.type'])).toEqual([undefined, undefined]);
 });
 
 it('continues at the leader when a follower forwards the call', async () => {

@@ -19,6 +19,7 @@ const number = fc.oneof(
   fc.constantFrom(0, 127, 128, 2 ** 31, 2 ** 32, COUNT_MAX),
 );
 const position = fc.integer({ min: 1, max: COUNT_MAX });
+const TRACEPARENT = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
 const digestText = fc
   .uint8Array({ minLength: 8, maxLength: 8 })
   .map((array) => Buffer.from(array).toString('hex'));
@@ -135,7 +136,12 @@ const item: fc.Arbitrary<PeerItem> = fc.oneof(
       sequence: fc.integer({ min: 1, max: 2 ** 53 - 1 }),
       processEpoch: number,
       command: fc.uint8Array({ minLength: 1, maxLength: 200 }).map((array) => Buffer.from(array)),
+      traceparent: fc.constantFrom(undefined, TRACEPARENT),
     }),
+  }),
+  fc.record({
+    kind: fc.constant('trace' as const),
+    trace: fc.record({ index: position, term: position, traceparent: fc.constant(TRACEPARENT) }),
   }),
   fc.record({
     kind: fc.constant('refusal' as const),
@@ -255,6 +261,12 @@ describe('frames', () => {
     expect(decoded).toMatchObject({ value: { items: [{ report: { heard: read } }] } });
   });
 
+  it('lose only the trace context if it is too long', () => {
+    const trace = { index: 1, term: 1, traceparent: `${TRACEPARENT}-more` };
+    const bytes = encodeFrame({ kind: 'batch', items: [{ kind: 'trace', trace }] });
+    expect(decodeFrame(bytes)).toEqual({ ok: true, value: { kind: 'batch', items: [] } });
+  });
+
   it('carry a hello', () => {
     const hello = {
       protocolVersion: 1,
@@ -279,8 +291,8 @@ describe('frames', () => {
         const theirs = connectRequest.serialize(connectRequest.deserialize(ours));
         expect(decodeFrame(theirs)).toMatchObject({ ok: true });
         const sorted = (list: readonly PeerItem[]): PeerItem[] =>
-          (['message', 'proposal', 'refusal', 'digest', 'digestNotice', 'report'] as const).flatMap((kind) =>
-            list.filter((each) => each.kind === kind),
+          (['message', 'proposal', 'refusal', 'digest', 'digestNotice', 'report', 'trace'] as const).flatMap(
+            (kind) => list.filter((each) => each.kind === kind),
           );
         expect(decodeFrame(theirs)).toEqual({ ok: true, value: { kind: 'batch', items: sorted(sent) } });
       }),

@@ -6,6 +6,7 @@ import type { ProposalRefusal as _sexton_raft_v1_ProposalRefusal, ProposalRefusa
 import type { StateDigest as _sexton_raft_v1_StateDigest, StateDigest__Output as _sexton_raft_v1_StateDigest__Output } from '../../../sexton/raft/v1/StateDigest.js';
 import type { DigestNotice as _sexton_raft_v1_DigestNotice, DigestNotice__Output as _sexton_raft_v1_DigestNotice__Output } from '../../../sexton/raft/v1/DigestNotice.js';
 import type { PeerReport as _sexton_raft_v1_PeerReport, PeerReport__Output as _sexton_raft_v1_PeerReport__Output } from '../../../sexton/raft/v1/PeerReport.js';
+import type { EntryTrace as _sexton_raft_v1_EntryTrace, EntryTrace__Output as _sexton_raft_v1_EntryTrace__Output } from '../../../sexton/raft/v1/EntryTrace.js';
 
 /**
  * Everything that was queued for this peer when the connection could accept more data, in the order in
@@ -33,6 +34,10 @@ export interface Batch {
    * Every member sends one to every other member from time to time.
    */
   'reports'?: (_sexton_raft_v1_PeerReport)[];
+  /**
+   * From a leader that traces, each before the AppendRequest that carries its entry.
+   */
+  'traces'?: (_sexton_raft_v1_EntryTrace)[];
 }
 
 /**
@@ -61,4 +66,8 @@ export interface Batch__Output {
    * Every member sends one to every other member from time to time.
    */
   'reports': (_sexton_raft_v1_PeerReport__Output)[];
+  /**
+   * From a leader that traces, each before the AppendRequest that carries its entry.
+   */
+  'traces': (_sexton_raft_v1_EntryTrace__Output)[];
 }

@@ -21,6 +21,10 @@ export interface ForwardedProposal {
    * At most 1 MiB.
    */
   'command'?: (Buffer | Uint8Array | string);
+  /**
+   * See EntryTrace. Empty if the proposal is not traced.
+   */
+  'traceparent'?: (string);
 }
 
 /**
@@ -42,4 +46,8 @@ export interface ForwardedProposal__Output {
    * At most 1 MiB.
    */
   'command': (Buffer);
+  /**
+   * See EntryTrace. Empty if the proposal is not traced.
+   */
+  'traceparent': (string);
 }
