@@ -4,6 +4,7 @@ import { mkdir, open, readFile, writeFile } from 'node:fs/promises';
 import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { SextonClient } from '../client/index.js';
+import { checkVersion } from '../shared/binary.js';
 import { errorText } from '../shared/error-text.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { type ExitInfo, LocalCluster, type MemberProcess } from './local-cluster.js';
@@ -25,6 +26,7 @@ export interface DevHooks {
   readonly stop: AbortSignal;
 }
 
+const ID_FILE_FORMAT = 1;
 const START_TIMEOUT_MS = 30_000;
 /** How much of the end of a log is searched for the error that ended the node. */
 const LOG_TAIL_BYTES = 16_384;
@@ -119,10 +121,16 @@ async function fatalErrorIn(logFile: string): Promise<string> {
  * Returns the cluster id. It is created once and stored with the data, so that the next start continues the same
  * cluster.
  */
-async function clusterIdOf(directory: string): Promise<string> {
+export async function clusterIdOf(directory: string): Promise<string> {
   const file = join(directory, 'cluster-id');
-  if (existsSync(file)) return (await readFile(file, 'utf8')).trim();
+  if (existsSync(file)) {
+    const text = await readFile(file, 'utf8');
+    // The first versions wrote only the id.
+    const [formatLine = '', format = '1'] = /^format (\d+)\s/.exec(text) ?? [];
+    checkVersion(Number(format), ID_FILE_FORMAT, file);
+    return text.slice(formatLine.length).trim();
+  }
   const id = `dev-${randomUUID().slice(0, 8)}`;
-  await writeFile(file, `${id}\n`, { flag: 'wx' });
+  await writeFile(file, `format ${ID_FILE_FORMAT}\n${id}\n`, { flag: 'wx' });
   return id;
 }

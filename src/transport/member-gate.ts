@@ -21,8 +21,9 @@ import { openConnection } from '../rpc/connection.js';
 import type { ClientConstructor } from '../rpc/proto.js';
 import type { Clock } from '../shared/clock.js';
 import { isNonce, newNonce, PROOF_TIMEOUT_MS, proofOf, ProvenClient, provenSecret } from './member-proof.js';
-import { plainStatus } from './peer-error.js';
+import { newerProtocol, plainStatus } from './peer-error.js';
 import type { GuardedRaftServiceHandlers, RaftServiceHandlers } from './wire/raft-service.js';
+import { PEER_PROTOCOL_VERSION } from './wire/raft-wire.js';
 
 export interface MemberGateOptions {
   readonly clock: Clock;
@@ -145,14 +146,22 @@ export class MemberGate {
       end(grpcStatus.FAILED_PRECONDITION, 'this node was started without --cluster-secret-file');
       return;
     }
-    call.on('data', ({ nonce, proof }: AuthenticateRequest__Output) => {
-      if (caller === undefined) {
+    call.on('data', (request: AuthenticateRequest__Output) => {
+      const { nonce, proof } = request;
+      const mismatch = newerProtocol(request);
+      if (mismatch) {
+        end(grpcStatus.FAILED_PRECONDITION, mismatch.message);
+      } else if (caller === undefined) {
         if (!isNonce(nonce)) {
           end(grpcStatus.INVALID_ARGUMENT, 'the first message must have a nonce of 32 bytes');
           return;
         }
         caller = nonce;
-        call.write({ nonce: callee, proof: proofOf(first, 'callee', caller, callee) });
+        call.write({
+          nonce: callee,
+          proof: proofOf(first, 'callee', caller, callee),
+          protocolVersion: PEER_PROTOCOL_VERSION,
+        });
       } else if (provenSecret(secrets, 'caller', [caller, callee], proof) !== undefined) {
         timer.cancel();
         if (this.#proven.size < CONNECTIONS_MAX) this.#proven.add(call.getPeer());

@@ -20,6 +20,8 @@ import type { AuthenticateResponse__Output } from '../generated/sexton/raft/v1/A
 import { callErrorText } from '../rpc/connection.js';
 import { raftProtoDefinition } from '../rpc/proto.js';
 import { errorText } from '../shared/error-text.js';
+import { newerProtocol } from './peer-error.js';
+import { PEER_PROTOCOL_VERSION } from './wire/raft-wire.js';
 
 const NONCE_BYTES = 32;
 export const PROOF_TIMEOUT_MS = 5_000;
@@ -122,12 +124,16 @@ export class ProvenClient {
       call.on('data', (response: AuthenticateResponse__Output) => {
         answered = true;
         const secret = provenSecret(this.#secrets(), 'callee', [nonce, response.nonce], response.proof);
-        if (secret === undefined) {
-          reject(new Error('the peer does not know the secret in --cluster-secret-file'));
+        const mismatch = newerProtocol(response);
+        if (mismatch || secret === undefined) {
+          reject(mismatch ?? new Error('the peer does not know the secret in --cluster-secret-file'));
           call.cancel();
           return;
         }
-        call.write({ proof: proofOf(secret, 'caller', nonce, response.nonce) });
+        call.write({
+          proof: proofOf(secret, 'caller', nonce, response.nonce),
+          protocolVersion: PEER_PROTOCOL_VERSION,
+        });
         call.end();
       });
       call.on('error', (error: Error & { code: number; details: string }) =>
@@ -137,7 +143,7 @@ export class ProvenClient {
         if (code === status.OK && answered) resolve();
         else reject(new Error('the peer ended the proof of the cluster secret'));
       });
-      call.write({ nonce });
+      call.write({ nonce, protocolVersion: PEER_PROTOCOL_VERSION });
     });
   }
 }

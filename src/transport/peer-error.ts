@@ -49,6 +49,15 @@ export function protocolMismatch(version: number): PeerError {
   );
 }
 
+/** For messages that had no version at first, where 0 therefore means 1. Undefined: this node can read the message. */
+export function newerProtocol({
+  protocolVersion,
+}: {
+  readonly protocolVersion: number;
+}): PeerError | undefined {
+  return protocolVersion > PEER_PROTOCOL_VERSION ? protocolMismatch(protocolVersion) : undefined;
+}
+
 export function badInput(cause: PeerRefusalCause, details: string): PeerError {
   return new PeerError(plainStatus(grpcStatus.INVALID_ARGUMENT, details), cause);
 }

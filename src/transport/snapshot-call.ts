@@ -10,6 +10,7 @@ import type { InstallSnapshotResponse__Output } from '../generated/sexton/raft/v
 import type { OfferSnapshotResponse__Output } from '../generated/sexton/raft/v1/OfferSnapshotResponse.js';
 import type { LogIndex, Term } from '../raft/types.js';
 import { callErrorText } from '../rpc/connection.js';
+import { newerProtocol } from './peer-error.js';
 import type { RaftClient } from './wire/raft-service.js';
 import { SnapshotFrameWriter, type SnapshotPreamble, toSnapshotHeader } from './wire/raft-snapshot-wire.js';
 import type { Clock } from '../shared/clock.js';
@@ -36,6 +37,8 @@ export async function sendSnapshotTo(deps: SnapshotCallDeps): Promise<SnapshotSe
   const { preamble, source, signal } = deps;
   const answer = await offer(deps);
   if ('kind' in answer) return answer;
+  const mismatch = newerProtocol(answer);
+  if (mismatch) return { kind: 'failed', message: mismatch.message };
   if (!answer.wanted) return outcomeOf(answer, preamble.term);
   const held = { chunks: answer.heldChunks, checksum: answer.heldChecksum };
   const after = held.chunks > 0 && source.canResume(held) ? held : undefined;
@@ -114,6 +117,8 @@ function answerOf(
 ): SnapshotSendOutcome {
   if (error !== null) return { kind: 'failed', message: callErrorText(error) };
   if (response === undefined) return { kind: 'failed', message: 'the peer sent an empty response' };
+  const mismatch = newerProtocol(response);
+  if (mismatch) return { kind: 'failed', message: mismatch.message };
   return outcomeOf(response, term);
 }
 

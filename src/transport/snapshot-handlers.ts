@@ -16,9 +16,10 @@ import {
   SnapshotFrameReader,
   type SnapshotPreamble,
 } from './wire/raft-snapshot-wire.js';
+import { PEER_PROTOCOL_VERSION } from './wire/raft-wire.js';
 import type { CallStatus } from '../rpc/status.js';
 import { DecodeError } from '../shared/binary.js';
-import { badInput, peerErrorOf, refuse, unavailable, undecodable } from './peer-error.js';
+import { badInput, newerProtocol, peerErrorOf, refuse, unavailable, undecodable } from './peer-error.js';
 import type { PeerRefusals } from './peer-refusals.js';
 import type { HandshakeInfo, TransportHandler } from './transport.js';
 
@@ -56,7 +57,7 @@ export class SnapshotHandlers {
   ): void {
     this.#offer(request).then(
       (response) => {
-        callback(null, response);
+        callback(null, { ...response, protocolVersion: PEER_PROTOCOL_VERSION });
       },
       (error: unknown) => {
         const from = request.ok ? (request.value.header?.from ?? 0) : 0;
@@ -68,6 +69,8 @@ export class SnapshotHandlers {
   async #offer(request: Decoded<OfferSnapshotRequest__Output>): Promise<OfferSnapshotResponse> {
     if (!request.ok) throw undecodable(request, 'bad_frame');
     if (!request.value.header) throw badInput('bad_snapshot', 'the snapshot offer has no header');
+    const mismatch = newerProtocol(request.value.header);
+    if (mismatch) throw mismatch;
     const header = readSnapshotHeader(request.value.header);
     if (!header.ok) throw undecodable(header, 'bad_snapshot');
     const { preamble } = header.value;
@@ -97,7 +100,7 @@ export class SnapshotHandlers {
     });
     install.then(
       ({ term, matchIndex }) => {
-        callback(null, { term, matchIndex });
+        callback(null, { term, matchIndex, protocolVersion: PEER_PROTOCOL_VERSION });
       },
       (error: unknown) => {
         callback(this.#refused(from, error));
@@ -159,6 +162,8 @@ function takeFrame(
   request: Decoded<InstallSnapshotRequest__Output>,
 ): SnapshotFrame {
   if (!request.ok) throw undecodable(request, 'bad_frame');
+  const mismatch = request.value.header && newerProtocol(request.value.header);
+  if (mismatch) throw mismatch;
   const frame = reader.read(request.value);
   if (!frame.ok) throw undecodable(frame, 'bad_snapshot');
   return frame.value;

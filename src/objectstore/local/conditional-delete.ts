@@ -29,6 +29,11 @@ import { errnoOf, isAbsent } from './errors.js';
 import { ObjectStoreError } from '../object-store.js';
 
 const FOLDER_SUFFIX = '.deletes';
+/**
+ * A record is a JSON list of pairs, and the last pair is `["format", 1]`. Versions without it may share the directory during an
+ * upgrade. They look pairs up by position, and therefore never use that one. An etag is never a number.
+ */
+const RECORD_FORMAT = 1;
 /** Disk space for the records of some batches. A purge must work on a full disk, because it frees the space. */
 const RESERVE_NAME = 'reserve';
 const RESERVE_BYTES = 256 * 1024;
@@ -98,7 +103,9 @@ export class ConditionalDeletes {
     const { root, durable } = this.#deps;
     await mkdir(join(folder, 'moved'), { recursive: true });
     const record = batch.map(({ path, etag }) => [relative(root, path), etag]);
-    await writeFile(join(folder, 'record'), JSON.stringify(record), { flush: durable });
+    await writeFile(join(folder, 'record'), JSON.stringify([...record, ['format', RECORD_FORMAT]]), {
+      flush: durable,
+    });
   }
 
   /** Does nothing on a full disk. The next batch that frees space tries again. */
@@ -215,7 +222,16 @@ export class ConditionalDeletes {
   async #readRecord(folder: string): Promise<ConditionalDelete[] | undefined> {
     const file = join(folder, 'record');
     try {
-      const entries = JSON.parse(await readFile(file, 'utf8')) as [string, string][];
+      const pairs = JSON.parse(await readFile(file, 'utf8')) as [string, string | number][];
+      const format = pairs.at(-1)?.[1];
+      if (typeof format === 'number' && format > RECORD_FORMAT) {
+        throw new ObjectStoreError(
+          'UNSUPPORTED',
+          '',
+          `${file} has format version ${format}, but this program knows only versions up to ${RECORD_FORMAT}: use a newer version`,
+        );
+      }
+      const entries = pairs.filter((pair): pair is [string, string] => typeof pair[1] === 'string');
       return entries.map(([path, etag]) => ({ path: join(this.#deps.root, path), etag }));
     } catch (error) {
       if (isAbsent(error) || error instanceof SyntaxError) return undefined;

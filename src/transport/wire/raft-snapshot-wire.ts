@@ -19,6 +19,7 @@ import { assert } from '../../shared/assert.js';
 import { DecodeError } from '../../shared/binary.js';
 import { decodeConfiguration, encodeConfiguration } from '../../raft/configuration-codec.js';
 import type { Decoded } from './decoded.js';
+import { PEER_PROTOCOL_VERSION } from './raft-wire.js';
 
 /** The maximum size of a chunk on the wire. The storage creates chunks of at most a quarter of it. */
 const CHUNK_BYTES_MAX = 2 * 1024 * 1024;
@@ -43,6 +44,7 @@ export function toSnapshotHeader(
 ): SnapshotHeaderMessage {
   const { meta, chain } = preamble.header;
   return {
+    protocolVersion: PEER_PROTOCOL_VERSION,
     clusterId: preamble.clusterId,
     from: preamble.from,
     to: preamble.to,

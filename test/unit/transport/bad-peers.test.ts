@@ -487,6 +487,7 @@ describe('a snapshot from a connected peer', () => {
     ['from another cluster', [first({ clusterId: 'x' })], '2 cluster_mismatch', /this is cluster 'c'/],
     ['for another member', [first({ to: 3 })], '2 wrong_member', /this is member 1/],
     ['with a changed chunk', [first(), chunk({ checksum: 1 })], '2 checksum', /checksum of chunk 1/],
+    ['of a newer version', [first({ protocolVersion: 2 })], '0 protocol_mismatch', /protocol version 2/],
     ['with a gap', [first(), chunk({ sequence: 2 })], '2 checksum', /received chunk 2, expected 1/],
     ['with a second header', [first(), first()], '2 bad_snapshot', /neither chunk nor end/],
     ['that ends early', [first(), chunk()], '2 bad_snapshot', /ended before its end frame/],
@@ -527,6 +528,7 @@ describe('a snapshot from a connected peer', () => {
       '2 cluster_mismatch',
       /this is cluster 'c'/,
     ],
+    ['of a newer version', offerOf(header({ protocolVersion: 2 })), '2 protocol_mismatch', /version 2/],
     ['without an index', offerOf(header({ snapshotIndex: 0 })), '2 bad_snapshot', /snapshotIndex is 0/],
   ])('is not even offered: %s', async (_what, bytes, counted, details) => {
     expect((await offer(bytes))?.details).toMatch(details);

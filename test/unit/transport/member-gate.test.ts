@@ -104,6 +104,23 @@ describe('a listener whose members know a secret', () => {
     expect(listener.reached).toBe(METHODS.length);
   });
 
+  it.each([
+    [0, /^answered in version 1$/],
+    [2, /uses protocol version 2, but this node uses version 1/],
+  ])('reads a nonce without a version, and refuses a newer one: %i', async (protocolVersion, expected) => {
+    const client = connect(gate({}), await new Listener(gate({ secrets: () => [SECRET] })).listen());
+    const { path, requestSerialize, responseDeserialize } = raftServiceDefinition.Authenticate;
+    const stream = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+    const answer = new Promise<string>((resolve) => {
+      stream.on('data', (response: { protocolVersion: number }) =>
+        resolve(`answered in version ${response.protocolVersion}`),
+      );
+      stream.on('error', (error) => resolve(error.message));
+    });
+    stream.write({ nonce: Buffer.alloc(32), protocolVersion });
+    expect(await answer).toMatch(expected);
+  });
+
   it('is not trusted by a member if it does not know the secret itself', async () => {
     const impostor = new Listener(gate({}));
     const refused = await callAll(connect(gate({ secrets: () => [SECRET] }), await impostor.listen()));

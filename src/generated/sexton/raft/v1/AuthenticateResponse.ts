@@ -7,6 +7,10 @@
 export interface AuthenticateResponse {
   'nonce'?: (Buffer | Uint8Array | string);
   'proof'?: (Buffer | Uint8Array | string);
+  /**
+   * See HandshakeRequest. 0 means 1: the sender's version does not have this field.
+   */
+  'protocolVersion'?: (number);
 }
 
 /**
@@ -15,4 +19,8 @@ export interface AuthenticateResponse {
 export interface AuthenticateResponse__Output {
   'nonce': (Buffer);
   'proof': (Buffer);
+  /**
+   * See HandshakeRequest. 0 means 1: the sender's version does not have this field.
+   */
+  'protocolVersion': (number);
 }

@@ -16,6 +16,10 @@ export interface InstallSnapshotResponse {
    * receiver had caught up meanwhile, and nothing was installed.
    */
   'matchIndex'?: (number | string | Long);
+  /**
+   * See HandshakeRequest. 0 means 1: the sender's version does not have this field.
+   */
+  'protocolVersion'?: (number);
 }
 
 /**
@@ -32,4 +36,8 @@ export interface InstallSnapshotResponse__Output {
    * receiver had caught up meanwhile, and nothing was installed.
    */
   'matchIndex': (number);
+  /**
+   * See HandshakeRequest. 0 means 1: the sender's version does not have this field.
+   */
+  'protocolVersion': (number);
 }

@@ -25,6 +25,10 @@ export interface OfferSnapshotResponse {
    * again with the first chunk.
    */
   'heldChecksum'?: (number);
+  /**
+   * See HandshakeRequest. 0 means 1: the sender's version does not have this field.
+   */
+  'protocolVersion'?: (number);
 }
 
 /**
@@ -50,4 +54,8 @@ export interface OfferSnapshotResponse__Output {
    * again with the first chunk.
    */
   'heldChecksum': (number);
+  /**
+   * See HandshakeRequest. 0 means 1: the sender's version does not have this field.
+   */
+  'protocolVersion': (number);
 }

@@ -39,6 +39,10 @@ export interface SnapshotHeader {
    * CRC-32C of the data of these chunks, in order. The checksum in SnapshotEnd continues from it.
    */
   'resumeChecksum'?: (number);
+  /**
+   * See HandshakeRequest. 0 means 1: the sender's version does not have this field.
+   */
+  'protocolVersion'?: (number);
 }
 
 /**
@@ -78,4 +82,8 @@ export interface SnapshotHeader__Output {
    * CRC-32C of the data of these chunks, in order. The checksum in SnapshotEnd continues from it.
    */
   'resumeChecksum': (number);
+  /**
+   * See HandshakeRequest. 0 means 1: the sender's version does not have this field.
+   */
+  'protocolVersion': (number);
 }
