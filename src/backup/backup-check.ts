@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { crc32c } from '@node-rs/crc32';
 import { CLUSTER_UID_KEY, LOST_REVISIONS_KEY, META_KEY } from '../catalog/keys.js';
-import { readDigest, readSummary } from '../catalog/queries.js';
+import { readDigest, readMeta, readSummary } from '../catalog/queries.js';
 import type { BackupChunk__Output } from '../generated/sexton/v1/BackupChunk.js';
 import type { BackupHeader__Output } from '../generated/sexton/v1/BackupHeader.js';
 import type { BackupResponse__Output } from '../generated/sexton/v1/BackupResponse.js';
@@ -35,6 +35,9 @@ const SINGLE_KEYS: ReadonlySet<number> = new Set(
   [META_KEY, CLUSTER_UID_KEY, LOST_REVISIONS_KEY].map(([first = 0]) => first),
 );
 
+/** The stream, its name, its place in listings, and the two nodes of a default prefix. */
+const RECORDS_PER_STREAM = 5;
+
 export class BackupCheck {
   readonly #sha256 = createHash('sha256');
   readonly #single = new Map<number, Uint8Array>();
@@ -60,6 +63,18 @@ export class BackupCheck {
   /** The records of the catalog that exist only once. Complete after the trailer. */
   get catalog(): { get(key: Uint8Array): Uint8Array | undefined } {
     return { get: ([first = 0]) => this.#single.get(first) };
+  }
+
+  /**
+   * An estimate for progress displays, from the counters in the first record (`catalog/keys.ts` lists the records). The size in the
+   * header is not suitable: it is that of the database's files, which are compressed and contain the log.
+   */
+  get recordsLeft(): number {
+    const { streams, requestsFirst, requestsEnd, revision, eventFloor } = readMeta(this.catalog);
+    const queued = streams.DELETED + streams.PURGING + streams.PURGED;
+    const ofStreams = RECORDS_PER_STREAM * (streams.ACTIVE + queued) + queued;
+    const total = ofStreams + 2 * (requestsEnd - requestsFirst) + Math.max(0, revision - eventFloor);
+    return Math.max(0, total - this.#recordCount);
   }
 
   /** Throws DecodeError if the trailer is missing. */

@@ -7,7 +7,7 @@
  * write may always take effect later.
  */
 import { constants } from 'node:fs';
-import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BackupResponse } from '../generated/sexton/v1/BackupResponse.js';
 import { Applier } from '../node/driver/applier.js';
@@ -47,6 +47,7 @@ export async function openStoppedMember(
   workDirectory: string,
   createTimeMs: number,
   logger: Logger,
+  onProgress: (step: string, remaining?: number) => void = () => undefined,
 ): Promise<StoppedMember> {
   const identity = await readIdentity(new LocalDurableFiles(directory), { directory, memberId: 0 });
   if (identity?.state !== 'ready' || !identity.initialized)
@@ -66,13 +67,19 @@ export async function openStoppedMember(
     await rm(copy, { recursive: true, force: true });
   };
   try {
+    let filesLeft = (await readdir(directory, { recursive: true })).length + 1;
+    const filter = (): boolean => {
+      onProgress('copying the directory', filesLeft--);
+      return true;
+    };
     // Some file systems can share the blocks of both files. The copy then needs no space.
-    await cp(directory, copy, { recursive: true, mode: constants.COPYFILE_FICLONE });
+    await cp(directory, copy, { recursive: true, mode: constants.COPYFILE_FICLONE, filter });
+    onProgress('checking the copy');
     if (condemned !== undefined)
       await writeIdentity(new LocalDurableFiles(copy), { ...identity, condemned: undefined });
     storage = await openNodeStorage({ directory: copy, clusterId, memberId, logger });
     const uncommittedCount = storage.log.lastIndex - storage.hardState.commitIndex;
-    await applyAll(storage);
+    await applyAll(storage, (count) => onProgress('applying the log', count));
     const snapshot = await storage.openSnapshot();
     const { header, catalog, approximateSizeBytes } = snapshot;
     const source = { header, catalog, approximateSizeBytes, chunks: snapshot.chunks() };
@@ -96,7 +103,7 @@ export async function openStoppedMember(
   }
 }
 
-async function applyAll(storage: NodeStorage): Promise<void> {
+async function applyAll(storage: NodeStorage, onEntriesLeft: (count: number) => void): Promise<void> {
   let failure: Error | undefined;
   const applier = new Applier({
     storage,
@@ -108,6 +115,7 @@ async function applyAll(storage: NodeStorage): Promise<void> {
   applier.start(() => undefined);
   const { log } = storage;
   while (applier.appliedIndex < log.lastIndex) {
+    onEntriesLeft(log.lastIndex - applier.appliedIndex);
     applier.enqueue(log.entries(applier.appliedIndex + 1, log.lastIndex + 1, APPLIED_AT_ONCE_BYTES));
     await applier.idle();
     if (failure !== undefined) throw failure;

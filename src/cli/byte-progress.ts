@@ -1,4 +1,4 @@
-/** The progress of a command that reads or writes a backup, on one line of the terminal. */
+/** The progress of a command that reads a backup, on one line of the terminal. */
 import { formatDuration } from './duration.js';
 import type { CliIo } from './io.js';
 import { bytes } from './render/cluster.js';

@@ -21,7 +21,14 @@ export interface BucketInspection {
   readonly lifecycleProblem: string | undefined;
 }
 
-export async function inspectBucket(store: ObjectStore, call: CallOptions): Promise<BucketInspection> {
+/** Four permissions, the marker and the lifecycle rules. */
+const REQUESTS = 6;
+
+export async function inspectBucket(
+  store: ObjectStore,
+  call: CallOptions,
+  onRequestsLeft: (count: number) => void,
+): Promise<BucketInspection> {
   const key = `${SCRATCH_PREFIX}${randomUUID()}/doctor`;
   const body = Buffer.from('doctor\n');
   const permissions: PermissionCheck[] = [];
@@ -29,6 +36,7 @@ export async function inspectBucket(store: ObjectStore, call: CallOptions): Prom
     permission: PermissionCheck['permission'],
     act: () => Promise<unknown>,
   ): Promise<void> => {
+    onRequestsLeft(REQUESTS - permissions.length);
     let problem: string | undefined;
     try {
       await act();
@@ -50,10 +58,13 @@ export async function inspectBucket(store: ObjectStore, call: CallOptions): Prom
       throw new Error('an object that was just written does not come back as it was');
   });
   await check('delete', () => store.deleteObject(key, call));
+  onRequestsLeft(2);
+  const ownerClusterId = await ownerOf(store, call);
+  onRequestsLeft(1);
   return {
     description: store.description,
     permissions,
-    ownerClusterId: await ownerOf(store, call),
+    ownerClusterId,
     ...(await expiryOfMarker(store, call)),
   };
 }

@@ -6,7 +6,7 @@ import type { BackupSummary } from '../../backup/backup-check.js';
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { silentLogger } from '../../shared/logger.js';
-import { type ReportBytes, withByteProgress } from '../byte-progress.js';
+import { withByteProgress } from '../byte-progress.js';
 import {
   addClientOptions,
   type ClientFlags,
@@ -18,6 +18,7 @@ import { nextForBackup } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { bytes, count, time } from '../render/cluster.js';
 import { printable, renderFields } from '../render/table.js';
+import { withStepProgress } from '../step-progress.js';
 
 const STDOUT = '-';
 
@@ -109,7 +110,11 @@ async function saveOffline(io: CliIo, file: string, flags: SaveFlags, directory:
     const { openStoppedMember } = await import('../../backup/stopped-member.js');
     const isLocal = file !== STDOUT && !file.startsWith('s3://');
     const workDirectory = isLocal ? dirname(resolve(file)) : tmpdir();
-    const member = await openStoppedMember(directory, workDirectory, Date.now(), silentLogger);
+    const member = await withStepProgress(io, { name: 'copying the directory' }, (report) =>
+      openStoppedMember(directory, workDirectory, Date.now(), silentLogger, (name, remaining) =>
+        report({ name, remaining }),
+      ),
+    );
     try {
       const { memberId, clusterId, condemned, uncommittedCount } = member;
       io.stderr(`reading member ${memberId} of cluster '${printable(clusterId)}'\n`);
@@ -140,8 +145,10 @@ async function save(io: CliIo, file: string, output: OutputFormat, frames: Frame
   const { BackupCheck } = await import('../../backup/backup-check.js');
   const { encodeBackup } = await import('../../backup/backup-file.js');
   const check = new BackupCheck();
-  await withByteProgress(io, async (report) => {
-    const encoded = counted(encodeBackup(frames, check), report);
+  await withStepProgress(io, { name: 'saving' }, async (report) => {
+    const encoded = reported(encodeBackup(frames, check), () =>
+      report({ name: 'saving', remaining: check.recordsLeft }),
+    );
     if (file === STDOUT) {
       for await (const part of encoded) await io.stdoutBytes(part);
       return;
@@ -153,13 +160,13 @@ async function save(io: CliIo, file: string, output: OutputFormat, frames: Frame
   print(described(check.summary, output));
 }
 
-/** Reports no total: the header has only the size of the database's files, which can differ much from that of the backup. */
-async function* counted(parts: AsyncIterable<Uint8Array>, report: ReportBytes): AsyncGenerator<Uint8Array> {
-  let doneBytes = 0;
+async function* reported(
+  parts: AsyncIterable<Uint8Array>,
+  afterEach: () => void,
+): AsyncGenerator<Uint8Array> {
   for await (const part of parts) {
     yield part;
-    doneBytes += part.length;
-    report('saving', doneBytes);
+    afterEach();
   }
 }
 

@@ -10,7 +10,7 @@ import { type Finding, ok, type Severity, worstFirst } from '../doctor/finding.j
 import type { CliIo } from '../io.js';
 import { paintFor, type Paint } from '../render/style.js';
 import { printable } from '../render/table.js';
-import { withStepProgress } from '../step-progress.js';
+import { type ReportStep, withStepProgress } from '../step-progress.js';
 
 interface DoctorFlags extends ClientFlags {
   readonly objectStore?: string;
@@ -46,8 +46,8 @@ export function addDoctor(program: Command, io: CliIo, exit: (status: number) =>
 }
 
 async function doctor(io: CliIo, flags: DoctorFlags, client: SextonClient): Promise<number> {
-  const findings = await withStepProgress(io, 'checking the nodes', (begin) =>
-    examine(io, flags, client, begin),
+  const findings = await withStepProgress(io, { name: 'starting' }, (report) =>
+    examine(io, flags, client, report),
   );
   const sorted = worstFirst(findings);
   const forJson = sorted.map((finding) => ({ ...finding, next: finding.next ?? '' }));
@@ -61,20 +61,20 @@ async function examine(
   io: CliIo,
   flags: DoctorFlags,
   client: SextonClient,
-  begin: (step: string) => void,
+  report: ReportStep,
 ): Promise<readonly Finding[]> {
   const { objectStore, tlsCaFile: caFile, tlsCertFile: certFile } = flags;
   const tls: TlsPaths = { usesTls: flags.tls || (caFile ?? certFile) !== undefined, caFile, certFile };
   // Loaded here, so that other commands do not load TLS.
   const { examineCertificates, examineDeployment } = await import('../doctor/examine.js');
-  const look = await examineDeployment(client, flags.timeout, tls);
-  begin('checking the certificates');
-  const certificates = await examineCertificates(look, tls);
+  const look = await examineDeployment(client, flags.timeout, tls, report);
+  const certificates = await examineCertificates(look, tls, report);
   const findings = [...judgeDeployment(look), ...certificates];
   if (tls.usesTls && certificates.length === 0) findings.push(ok('the certificates are valid'));
   if (objectStore !== undefined) {
-    begin('checking the bucket');
-    const bucket = await examineBucket(objectStore, io.env, io.interrupt);
+    const bucket = await examineBucket(objectStore, io.env, io.interrupt, (remaining) =>
+      report({ name: 'checking the bucket', remaining }),
+    );
     findings.push(...judgeBucket(bucket, look.leader instanceof Error ? undefined : look.leader.clusterId));
   }
   return findings;

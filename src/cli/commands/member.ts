@@ -1,12 +1,11 @@
 /** `member`: lists the members of the cluster, and adds, promotes or removes one at a time. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
-import { formatDuration } from '../duration.js';
 import { tableColumns, type CliIo } from '../io.js';
 import { addedText, memberTable, promotedText, removedText } from '../render/member.js';
 import { hostPort } from '../serve-flags.js';
 import { paintFor } from '../render/style.js';
-import { withStepProgress } from '../step-progress.js';
+import { promoteWithProgress } from '../promotion-progress.js';
 import { wholeNumberFlag } from './parse.js';
 
 const ID_MAX = 0xffff_ffff;
@@ -67,8 +66,7 @@ export function addMember(program: Command, io: CliIo, exit: (status: number) =>
     .action(async (id: number, flags: ClientFlags) => {
       exit(
         await withClient(io, flags, async (client) => {
-          const step = `waiting up to ${formatDuration(flags.timeout)} for learner ${id} to catch up`;
-          const answer = await withStepProgress(io, step, () => client.promoteMember(id));
+          const answer = await promoteWithProgress(io, client, id, flags.timeout);
           print(flags, answer, () => promotedText(answer));
         }),
       );

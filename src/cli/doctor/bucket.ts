@@ -16,6 +16,7 @@ export async function examineBucket(
   url: string,
   env: NodeJS.ProcessEnv,
   signal: AbortSignal,
+  onRequestsLeft: (count: number) => void,
 ): Promise<BucketInspection> {
   const [{ parseObjectStoreUrl, resolveObjectStoreConfig }, { openObjectStore }, { inspectBucket }] =
     await Promise.all([
@@ -26,7 +27,7 @@ export async function examineBucket(
   const config = resolveObjectStoreConfig(parseObjectStoreUrl(url), env);
   const store = await openObjectStore(config, { clock: systemClock, logger: silentLogger });
   try {
-    return await inspectBucket(store, { signal });
+    return await inspectBucket(store, { signal }, onRequestsLeft);
   } finally {
     await store.close();
   }

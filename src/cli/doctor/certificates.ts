@@ -4,7 +4,7 @@ import { checkServerIdentity, connect } from 'node:tls';
 import { errorText } from '../../shared/error-text.js';
 import { type Finding, error, warning } from './finding.js';
 
-const CONNECT_MS_MAX = 3_000;
+export const CONNECT_MS_MAX = 3_000;
 const DAY_MS = 86_400_000;
 /** Authorities and operators need time to renew a certificate. */
 const EXPIRES_SOON_MS = 21 * DAY_MS;

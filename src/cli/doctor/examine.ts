@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import type { ClockMeasurement, SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { packageVersion } from '../../shared/package-version.js';
-import { judgeCertificate, judgeExpiry, lookAtCertificate } from './certificates.js';
+import type { ReportStep } from '../step-progress.js';
+import { CONNECT_MS_MAX, judgeCertificate, judgeExpiry, lookAtCertificate } from './certificates.js';
 import type { DeploymentLook, NodeLook } from './deployment.js';
 import type { Finding } from './finding.js';
 
@@ -20,6 +21,7 @@ export async function examineDeployment(
   client: SextonClient,
   timeoutMs: number,
   { usesTls }: TlsPaths,
+  report: ReportStep,
 ): Promise<DeploymentLook> {
   const call = { timeoutMs: Math.min(timeoutMs, CALL_MS_MAX) };
   const ask = async (endpoint: string, isNamed: boolean): Promise<NodeLook> => {
@@ -32,6 +34,9 @@ export async function examineDeployment(
       return { endpoint, isNamed, status: error, speaksTls: look?.kind === 'shown' };
     }
   };
+  // A node answers at once or not at all. The time limit is therefore the best estimate.
+  const limitMs = call.timeoutMs + (usesTls ? 0 : CONNECT_MS_MAX);
+  report({ name: 'checking the nodes', limitMs });
   const named = await Promise.all(client.endpoints.map((endpoint) => ask(endpoint, true)));
   const members = named.flatMap(({ status }) => (status instanceof Error ? [] : status.members));
   const answering = new Set(
@@ -43,10 +48,12 @@ export async function examineDeployment(
       .filter(({ memberId, address }) => !answering.has(memberId) && !client.endpoints.includes(address))
       .map(({ address }) => address),
   );
+  report({ name: 'checking the other members', limitMs });
   const nodes = [...named, ...(await Promise.all([...others].map((endpoint) => ask(endpoint, false))))];
   const version = packageVersion();
   try {
     if (answering.size === 0) return { nodes, leader: firstError(named), clock: undefined, version };
+    report({ name: 'checking the leader', limitMs: 2 * call.timeoutMs });
     return { nodes, leader: await client.leaderStatus(call), clock: await clockOf(client, call), version };
   } catch (error) {
     if (!(error instanceof SextonError) || error.reason === 'CANCELLED') throw error;
@@ -74,8 +81,10 @@ async function clockOf(
 export async function examineCertificates(
   { nodes }: DeploymentLook,
   { usesTls, caFile, certFile }: TlsPaths,
+  report: ReportStep,
 ): Promise<readonly Finding[]> {
   if (!usesTls) return [];
+  report({ name: 'checking the certificates', limitMs: CONNECT_MS_MAX });
   const nowMs = Date.now();
   const ca = caFile === undefined ? undefined : readFileSync(caFile);
   const found = await Promise.all(

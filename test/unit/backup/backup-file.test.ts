@@ -1,4 +1,5 @@
 /** A damaged backup is recognised, whichever byte is wrong, and a failed save leaves nothing behind. */
+import { createReadStream } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BackupCheck } from '../../../src/backup/backup-check.js';
@@ -33,6 +34,18 @@ async function verdictOn(content: Buffer): Promise<string> {
 }
 
 describe('a backup file', () => {
+  it('shows after its first chunk how many records follow', async () => {
+    const large = await fixture.backup(
+      'large',
+      Array.from({ length: 2_000 }, (_, at) => create(`stream-${at}`)),
+    );
+    const check = new BackupCheck();
+    let estimate: number | undefined;
+    for await (const records of decodeBackup(createReadStream(large), 'the file', check))
+      estimate ??= records.length + check.recordsLeft;
+    expect((estimate ?? 0) / check.summary.recordCount).toBeCloseTo(1, 1);
+  });
+
   it('of a newer version is refused with the advice to use that version', async () => {
     const newer = Buffer.from(bytes);
     newer.write('2', 'SEXTON-BACKUP '.length);
