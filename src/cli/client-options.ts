@@ -94,6 +94,7 @@ export async function withClient(
   io: CliIo,
   flags: ClientFlags,
   act: (client: SextonClient) => Promise<number | void>,
+  nextFor: (error: unknown) => string | undefined = nextForFile,
 ): Promise<number> {
   const loaded = await import('../client/index.js');
   const client = new loaded.SextonClient(clientOptions(flags));
@@ -102,7 +103,7 @@ export async function withClient(
     const status = await act(client);
     return io.interrupt.aborted ? EXIT_STATUS.INTERRUPTED : (status ?? EXIT_STATUS.OK);
   } catch (error) {
-    if (!io.interrupt.aborted) return reportError(io, error, flags.output);
+    if (!io.interrupt.aborted) return reportError(io, error, flags.output, nextFor(error));
     // The user asked for the interrupt, but must know if a write may still take effect.
     if (error instanceof SextonError && error.reason === 'OUTCOME_UNKNOWN')
       reportError(io, error, flags.output);
@@ -134,7 +135,7 @@ export function reportError(
   for (const { field, description } of hasReason ? error.violations : []) {
     if (!text.includes(description)) io.stderr(`  ${printable(field)}: ${printable(description)}\n`);
   }
-  const advice = hasReason ? adviceLine(error) : localAdviceLine(error, nextCommand);
+  const advice = hasReason ? adviceLine(io, error) : localAdviceLine(io, error, nextCommand);
   if (advice !== undefined) io.stderr(`${printable(advice)}\n`);
   return status;
 }

@@ -1,10 +1,12 @@
 /** The next command to try after an error, by its reason. The message says what went wrong; this is where an operator looks next. */
 import { dirname } from 'node:path';
+import { ObjectStoreError } from '../objectstore/object-store.js';
 import { DecodeError, NewerVersionError } from '../shared/binary.js';
 import { errorText } from '../shared/error-text.js';
 import type { Reason, SextonError } from '../shared/errors.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { exitStatusOf } from './exit-status.js';
+import type { CliIo } from './io.js';
 
 const STREAMS = 'sexton stream list --all';
 const PURGES = 'sexton purge list';
@@ -17,7 +19,9 @@ const VERSION = 'sexton --version';
 export const CHECK_BUCKET = 'sexton doctor --object-store URL';
 
 /** The last line after an invalid argument. */
-export const SEE_HELP = 'Run the command with --help to see all options.';
+export function seeHelp({ commandName = 'sexton' }: Pick<CliIo, 'commandName'>): string {
+  return `Next: ${commandName} --help`;
+}
 
 /** Undefined: the command itself has to be corrected, or the caller has ended it. */
 export const NEXT_COMMAND: Readonly<Record<Reason, string | undefined>> = {
@@ -62,31 +66,72 @@ export const NEXT_COMMAND: Readonly<Record<Reason, string | undefined>> = {
 };
 
 /** The last line of an error for people; undefined: there is no next command, or the message already names one. */
-export function adviceLine({ reason, rawMessage, metadata }: SextonError): string | undefined {
+export function adviceLine(io: CliIo, error: SextonError): string | undefined {
+  const { reason, rawMessage, metadata } = error;
   const requestId = metadata['request_id'];
   if (requestId !== undefined)
     return `To find out whether it took effect, repeat the command with --request-id ${requestId}`;
-  if (reason === 'INVALID_ARGUMENT') return SEE_HELP;
+  if (reason === 'INVALID_ARGUMENT') return localAdviceLine(io, error, nextForFile(error));
   const command = NEXT_COMMAND[reason];
   return command === undefined || rawMessage.includes("'sexton ") ? undefined : `Next: ${command}`;
 }
 
 /** Like {@link adviceLine}, for an error without a reason. `command`: the next command, if the caller knows one. */
-export function localAdviceLine(error: unknown, command: string | undefined): string | undefined {
+export function localAdviceLine(io: CliIo, error: unknown, command: string | undefined): string | undefined {
   if (command !== undefined) return `Next: ${command}`;
   if (exitStatusOf(error) === EXIT_STATUS.BUG)
     return `Please report this bug with the output of '${VERSION}'.`;
-  return /(?:'|\n\s*)sexton /.test(errorText(error)) ? undefined : SEE_HELP;
+  return /(?:'|\n\s*)sexton /.test(errorText(error)) ? undefined : seeHelp(io);
 }
 
-/** The next command after an error that carries the path of a file, as those of the file system do. */
+/** The next command after an error of the file system, or one that quotes such an error. */
 export function nextForFile(error: unknown): string | undefined {
-  if (!(error instanceof Error && 'path' in error && typeof error.path === 'string')) return undefined;
-  return `ls -la '${dirname(error.path).replaceAll("'", String.raw`'\''`)}'`;
+  const hasPath = error instanceof Error && 'path' in error;
+  const path = hasPath ? error.path : /\bE[A-Z]+: [^']*, \w+ '([^']+)'/.exec(errorText(error))?.[1];
+  return typeof path === 'string' ? `ls -la ${quoted(dirname(path))}` : undefined;
 }
 
-/** The next command if the content of a backup cannot be read. */
-export function nextForBackup(error: unknown): string | undefined {
+/** The next command if the backup at `location` cannot be read or written. */
+export function nextForBackup(error: unknown, location: string): string | undefined {
   if (error instanceof NewerVersionError) return VERSION;
-  return error instanceof DecodeError ? 'sexton backup verify ANOTHER_BACKUP' : undefined;
+  if (error instanceof DecodeError) return 'sexton backup verify ANOTHER_BACKUP';
+  if (error instanceof ObjectStoreError) return nextForBucket(error, location);
+  if (!(error instanceof Error && 'syscall' in error && 'code' in error)) return undefined;
+  // Errors of an open file have no path.
+  if (error.code === 'ENOSPC' || error.code === 'EDQUOT') return 'df -h';
+  return nextForFile(error) ?? `ls -la ${quoted(location)}`;
+}
+
+/** The store has accepted `location`, which therefore contains no credentials. */
+function nextForBucket({ code }: ObjectStoreError, location: string): string {
+  const [, bucket = '', key = '', query = ''] = /^(s3:\/\/[^/?]+)([^?]*)(.*)$/s.exec(location) ?? [];
+  if (code !== 'NoSuchKey') return `${DOCTOR} --object-store ${quoted(bucket + query)}`;
+  const endpoint = new URLSearchParams(query).get('endpoint');
+  const list = `aws s3 ls ${quoted(bucket + key.slice(0, key.lastIndexOf('/') + 1))}`;
+  return endpoint === null ? list : `${list} --endpoint-url ${quoted(endpoint)}`;
+}
+
+/**
+ * The next command after work on a data directory has ended with this exit status. Undefined: the status is not one of a node, or
+ * its message has the commands to rejoin.
+ */
+export function nextForNode(status: number, directory: string): string | undefined {
+  const commands: Readonly<Record<number, string>> = {
+    [EXIT_STATUS.CONFIG]: DOCTOR,
+    [EXIT_STATUS.STORAGE_WRITE_FAILED]: `df -h ${quoted(directory)}`,
+    [EXIT_STATUS.WRONG_DATA_DIRECTORY]: `ls -la ${quoted(directory)}`,
+    [EXIT_STATUS.DATA_DIRECTORY_UNUSABLE]: `ls -ld ${quoted(dirname(directory))} ${quoted(directory)}`,
+    [EXIT_STATUS.DATA_DIRECTORY_LOCKED]: `lsof +D ${quoted(directory)}`,
+    [EXIT_STATUS.PORT_IN_USE]: 'lsof -nP -iTCP -sTCP:LISTEN',
+    [EXIT_STATUS.OBJECT_STORE_UNUSABLE]: CHECK_BUCKET,
+    [EXIT_STATUS.MEMBER_REMOVED]: MEMBERS,
+    [EXIT_STATUS.COMMITTED_ENTRIES_LOST]: `sexton backup save --from-data-dir ${quoted(directory)} sexton.backup`,
+    [EXIT_STATUS.PROGRAM_TOO_OLD]: VERSION,
+    [EXIT_STATUS.BUG]: VERSION,
+  };
+  return commands[status];
+}
+
+function quoted(argument: string): string {
+  return `'${argument.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -12,6 +12,8 @@ export interface CliIo {
   readonly drained: () => Promise<void>;
   /** Writes bytes unchanged to stdout. Resolves when more can be written. */
   readonly stdoutBytes: (bytes: Uint8Array) => Promise<void>;
+  /** The command that runs, without its arguments: `sexton stream create`. `runCli` sets it. */
+  readonly commandName?: string;
   readonly env: NodeJS.ProcessEnv;
   /** stdout is a terminal. Colours and in-place updates are used only there. */
   readonly isTerminal: boolean;

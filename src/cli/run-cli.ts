@@ -19,12 +19,22 @@ import { addStatus } from './commands/status.js';
 import { addToken } from './commands/token.js';
 import { addStream } from './commands/stream.js';
 import { reportError } from './client-options.js';
-import { SEE_HELP } from './error-advice.js';
+import { seeHelp } from './error-advice.js';
 import { applyEnvironment, variableOf } from './environment.js';
 import type { CliIo } from './io.js';
 import { packageVersion } from '../shared/package-version.js';
 
-export async function runCli(args: readonly string[], io: CliIo): Promise<number> {
+export async function runCli(args: readonly string[], outer: CliIo): Promise<number> {
+  const io = {
+    ...outer,
+    commandName: 'sexton',
+    get columns() {
+      return outer.columns;
+    },
+    get rows() {
+      return outer.rows;
+    },
+  };
   let status: number = EXIT_STATUS.OK;
   const exit = (code: number): void => {
     status = code;
@@ -32,10 +42,11 @@ export async function runCli(args: readonly string[], io: CliIo): Promise<number
   const program = new Command('sexton')
     .description('Keeps the lifecycle of log streams, and purges deleted streams from object storage.')
     .version(packageVersion(), '-V, --version')
-    .showHelpAfterError(SEE_HELP)
+    .showHelpAfterError(seeHelp(io))
     .exitOverride()
     .configureHelp({ optionDescription })
     .hook('preAction', (_program, command) => {
+      io.commandName = nameOf(command);
       applyEnvironment(command, io.env);
     })
     .configureOutput({ writeOut: io.stdout, writeErr: io.stderr })
@@ -84,7 +95,11 @@ function optionDescription(option: Option): string {
  */
 function inherit(command: Command): void {
   for (const child of command.commands) {
-    child.copyInheritedSettings(command);
+    child.copyInheritedSettings(command).showHelpAfterError(seeHelp({ commandName: nameOf(child) }));
     inherit(child);
   }
+}
+
+function nameOf(command: Command): string {
+  return command.parent === null ? command.name() : `${nameOf(command.parent)} ${command.name()}`;
 }

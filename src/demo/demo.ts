@@ -162,7 +162,7 @@ async function deleteAndKillLeader(
     if (done >= killAt) break;
     if (performance.now() - startedMs > PURGE_TIMEOUT_MS) {
       throw new Error(
-        `the purge deleted only ${grouped(done)} objects in ${PURGE_TIMEOUT_MS / 1_000} s; run the demo again with --keep, and look at the logs`,
+        `the purge deleted only ${grouped(done)} objects in ${PURGE_TIMEOUT_MS / 1_000} s; to look at the logs, run 'sexton demo --keep'`,
       );
     }
     await sleep(POLL_MS);
@@ -203,7 +203,7 @@ async function awaitPurged({ say, client }: DemoContext, name: string): Promise<
     say.progress(`the new leader continues: ${counted} deleted objects are counted in the log`);
     if (performance.now() - startedMs > PURGE_TIMEOUT_MS) {
       throw new Error(
-        `'${name}' is still ${stream.state} after ${PURGE_TIMEOUT_MS / 1_000} s; run the demo again with --keep, and look at the logs`,
+        `'${name}' is still ${stream.state} after ${PURGE_TIMEOUT_MS / 1_000} s; to look at the logs, run 'sexton demo --keep'`,
       );
     }
     await sleep(POLL_MS);
@@ -222,7 +222,7 @@ async function awaitMembers({ client, say }: DemoContext): Promise<void> {
     }
     if (performance.now() - startedMs > CALL_TIMEOUT_MS) {
       throw new Error(
-        `not all members were up to date after ${CALL_TIMEOUT_MS / 1_000} s; run the demo again with --keep, and look at the logs`,
+        `not all members were up to date after ${CALL_TIMEOUT_MS / 1_000} s; to look at the logs, run 'sexton demo --keep'`,
       );
     }
     await sleep(POLL_MS);

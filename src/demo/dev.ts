@@ -100,7 +100,7 @@ async function describeEnd(member: MemberProcess, { code, signal, error }: ExitI
   if (error !== undefined) return `cannot start node ${member.id}: ${errorText(error)}`;
   const how = code === null ? `was killed by ${signal ?? 'the system'}` : `ended with exit status ${code}`;
   const reason = code === null || code === EXIT_STATUS.OK ? '' : await fatalErrorIn(logFile);
-  return `node ${member.id} ${how}${reason === '' ? '' : `: ${reason}`}\n  see its log: ${logFile}`;
+  return `node ${member.id} ${how}${reason === '' ? '' : `: ${reason}`}\nNext: tail '${logFile}'`;
 }
 
 /** Returns the error that ended a node. It is in the log as a line `KIND: message`; lines of JSON may follow it. */
@@ -111,7 +111,7 @@ async function fatalErrorIn(logFile: string): Promise<string> {
     const start = Math.max(0, size - LOG_TAIL_BYTES);
     const { buffer, bytesRead } = await file.read(Buffer.alloc(LOG_TAIL_BYTES), 0, LOG_TAIL_BYTES, start);
     const lines = buffer.toString('utf8', 0, bytesRead).split('\n');
-    return lines.findLast((line) => /^[A-Z][A-Z_]+: /.test(line)) ?? '';
+    return lines.findLast((line) => /^([A-Z][A-Z_]+|error): /.test(line)) ?? '';
   } finally {
     await file.close();
   }

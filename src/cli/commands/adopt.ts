@@ -7,7 +7,7 @@ import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { AuditProgressLine } from '../audit-progress.js';
 import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-options.js';
-import { CHECK_BUCKET, SEE_HELP } from '../error-advice.js';
+import { CHECK_BUCKET, seeHelp } from '../error-advice.js';
 import { tableColumns, type CliIo } from '../io.js';
 import { qualifiedName } from '../render/cluster.js';
 import { adoptionColumns, adoptionRow } from '../render/audit.js';
@@ -76,7 +76,7 @@ export function addAdopt(program: Command, io: CliIo, exit: (status: number) => 
     .action(async (streams: readonly string[], flags: AdoptFlags) => {
       const problem = problemOf(streams, flags);
       if (problem !== undefined) {
-        io.stderr(`error: ${problem}\n${SEE_HELP}\n`);
+        io.stderr(`error: ${problem}\n${seeHelp(io)}\n`);
         exit(EXIT_STATUS.INVALID_INPUT);
         return;
       }

@@ -14,7 +14,8 @@ import {
   reportError,
   withClient,
 } from '../client-options.js';
-import { nextForBackup } from '../error-advice.js';
+import { nextForBackup, nextForNode } from '../error-advice.js';
+import { exitStatusOf } from '../exit-status.js';
 import type { CliIo } from '../io.js';
 import { bytes, count, time } from '../render/cluster.js';
 import { printable, renderFields } from '../render/table.js';
@@ -77,7 +78,7 @@ export function addBackup(program: Command, io: CliIo, exit: (status: number) =>
         );
         io.stdout(described(summary, output));
       } catch (error) {
-        exit(reportError(io, error, output, nextForBackup(error)));
+        exit(reportError(io, error, output, nextForBackup(error, file)));
       }
     });
 }
@@ -90,8 +91,11 @@ async function saveOnline(io: CliIo, file: string, flags: SaveFlags): Promise<nu
     });
     if (status !== EXIT_STATUS.OK) return status;
   }
-  return withClient(io, { ...flags, endpoints }, (client) =>
-    save(io, file, flags.output, client.backup({ allowLocal: flags.allowLocal })),
+  return withClient(
+    io,
+    { ...flags, endpoints },
+    (client) => save(io, file, flags.output, client.backup({ allowLocal: flags.allowLocal })),
+    (error) => nextForBackup(error, file),
   );
 }
 
@@ -130,7 +134,8 @@ async function saveOffline(io: CliIo, file: string, flags: SaveFlags, directory:
     }
     return EXIT_STATUS.OK;
   } catch (error) {
-    return io.interrupt.aborted ? EXIT_STATUS.INTERRUPTED : reportError(io, error, flags.output);
+    const next = nextForBackup(error, file) ?? nextForNode(exitStatusOf(error), directory);
+    return io.interrupt.aborted ? EXIT_STATUS.INTERRUPTED : reportError(io, error, flags.output, next);
   }
 }
 

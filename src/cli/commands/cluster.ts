@@ -57,5 +57,7 @@ async function health(io: CliIo, flags: ClientFlags, client: SextonClient): Prom
   } else {
     for (const answer of answers) io.stdout(healthLine(answer, paintFor(io)));
   }
-  return answers.every(({ healthy }) => healthy) ? EXIT_STATUS.OK : EXIT_STATUS.UNAVAILABLE;
+  if (answers.every(({ healthy }) => healthy)) return EXIT_STATUS.OK;
+  if (flags.output === 'table') io.stderr('Next: sexton doctor\n');
+  return EXIT_STATUS.UNAVAILABLE;
 }

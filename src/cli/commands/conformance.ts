@@ -62,12 +62,16 @@ async function conformance(
   const { runConformance } = await import('../../conformance/run.js');
   const { env, interrupt: signal } = io;
   const paint = paintFor(io);
+  let failed: string | undefined;
   const onResult = (result: ScenarioResult): void => {
+    if (!result.passed) failed ??= result.scenario;
     io.stdout(output === 'json' ? `${JSON.stringify(result)}\n` : resultText(result, paint));
     if (output === 'table' && result.output !== '')
       io.stderr(`the last output of the program in ${result.scenario}:\n${printable(result.output)}\n`);
   };
   const passed = await runConformance({ command, env, scenarios, atOnce, signal, onResult });
+  if (failed !== undefined && output === 'table')
+    io.stderr(`Next: sexton conformance ingest --scenario ${failed} -- PROGRAM\n`);
   return passed ? EXIT_STATUS.OK : EXIT_STATUS.ERROR;
 }
 

@@ -6,7 +6,7 @@ import type { PauseAnswer, Purge, PurgePage, SextonClient } from '../../client/i
 import { assertDefined } from '../../shared/assert.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
-import { SEE_HELP } from '../error-advice.js';
+import { seeHelp } from '../error-advice.js';
 import { tableColumns, type CliIo } from '../io.js';
 import { LiveView } from '../render/live.js';
 import { streamDetails } from '../render/cluster.js';
@@ -106,7 +106,7 @@ export function addPurge(program: Command, io: CliIo, exit: (status: number) => 
       .action(async (name: string | undefined, flags: TargetFlags & { readonly all: boolean }) => {
         if ((name === undefined) !== flags.all) {
           io.stderr(
-            `error: either name one stream, or use --all to ${verb} the purges of the whole cluster\n${SEE_HELP}\n`,
+            `error: either name one stream, or use --all to ${verb} the purges of the whole cluster\n${seeHelp(io)}\n`,
           );
           exit(EXIT_STATUS.INVALID_INPUT);
           return;

@@ -6,7 +6,8 @@ import { invalidArgument } from '../../shared/errors.js';
 import { silentLogger } from '../../shared/logger.js';
 import { type ReportBytes, withByteProgress } from '../byte-progress.js';
 import { reportError } from '../client-options.js';
-import { nextForBackup } from '../error-advice.js';
+import { nextForBackup, nextForNode } from '../error-advice.js';
+import { exitStatusOf } from '../exit-status.js';
 import type { CliIo } from '../io.js';
 import { time } from '../render/cluster.js';
 import { printable } from '../render/table.js';
@@ -48,7 +49,8 @@ export function addRestore(program: Command, io: CliIo, exit: (status: number) =
       try {
         io.stdout(await withByteProgress(io, (report) => restore(file, flags, io.env, report)));
       } catch (error) {
-        exit(reportError(io, error, 'table', nextForBackup(error)));
+        const next = nextForBackup(error, file) ?? nextForNode(exitStatusOf(error), flags.dataDir ?? '.');
+        exit(reportError(io, error, 'table', next));
       }
     });
 }

@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import type { ServeHooks } from '../../server/serve.js';
 import { reportError } from '../client-options.js';
+import { nextForNode } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { addServeOptions, serveSettings, type ServeFlags } from '../serve-options.js';
 
@@ -44,7 +45,10 @@ export function addServe(program: Command, io: CliIo, exit: (status: number) => 
         // Loaded here, so that client commands load neither the database nor the object store SDK.
         const { runServe } = await import('../../server/serve.js');
         const whileLeading = await scheduledBackups(flags, io.env);
-        exit(await runServe(settings, { stop: io.interrupt, env: io.env, whileLeading }));
+        const status = await runServe(settings, { stop: io.interrupt, env: io.env, whileLeading });
+        const next = nextForNode(status, settings.dataDirectory);
+        if (next !== undefined) io.stderr(`Next: ${next}\n`);
+        exit(status);
       } catch (error) {
         exit(reportError(io, error));
       }

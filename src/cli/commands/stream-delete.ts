@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander';
 import type { DeleteStreamInput, SextonClient, Stream } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
+import { seeHelp } from '../error-advice.js';
 import { deletePreview } from '../delete-preview.js';
 import { parseDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
@@ -63,7 +64,7 @@ export function addStreamDelete(stream: Command, io: CliIo, exit: (status: numbe
       if (!flags.yes && !flags.validateOnly && io.ask === undefined) {
         io.stderr(
           'error: there is no terminal to ask on before the delete: add --yes to delete without a question, ' +
-            'or --validate-only to check the request\n',
+            `or --validate-only to check the request\n${seeHelp(io)}\n`,
         );
         exit(EXIT_STATUS.INVALID_INPUT);
         return;

@@ -7,7 +7,7 @@ import { STREAM_STATES } from '../../shared/enum-names.js';
 import type { SextonClient, Stream, StreamPage, WatchItem } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
-import { SEE_HELP } from '../error-advice.js';
+import { seeHelp } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { printPages } from '../print-pages.js';
 import { qualifiedName, STREAM_COLUMNS, streamDetails, streamRow, time } from '../render/cluster.js';
@@ -92,7 +92,7 @@ export function addStream(program: Command, io: CliIo, exit: (status: number) =>
       const { prefix, prefixPerLife, label: labels, wait } = flags;
       const problem = waitProblem(flags);
       if (problem !== undefined) {
-        io.stderr(`error: ${problem}\n${SEE_HELP}\n`);
+        io.stderr(`error: ${problem}\n${seeHelp(io)}\n`);
         exit(EXIT_STATUS.INVALID_INPUT);
         return;
       }

@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { reportError } from '../../../src/cli/client-options.js';
 import { REASONS, SextonError, type SextonErrorDetails } from '../../../src/shared/errors.js';
 import { FatalError } from '../../../src/shared/fatal.js';
+import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import { run, testIo } from './run.js';
 
 function lastLine(error: Error): string {
@@ -28,7 +29,7 @@ it.each(REASONS.filter((reason) => reason !== 'CANCELLED' && reason !== 'INVALID
 );
 
 it('an invalid argument points to --help, an unknown outcome to the request id, and an interrupt to nothing', () => {
-  expect(failed('INVALID_ARGUMENT')).toBe('Run the command with --help to see all options.');
+  expect(failed('INVALID_ARGUMENT')).toBe('Next: sexton --help');
   expect(failed('OUTCOME_UNKNOWN', 'unclear', { metadata: { request_id: 'r1' } })).toMatch(
     /--request-id r1$/,
   );
@@ -62,4 +63,29 @@ it('other local errors point to --help, unless they are bugs or already name a c
   expect((await run(['purge', 'pause'])).stderr).toMatch(/--help.*\n$/);
   expect(lastLine(new FatalError('BUG', 'it failed'))).toContain('sexton --version');
   expect(lastLine(new Error("see 'sexton status'"))).toBe("error: see 'sexton status'");
+});
+
+it.each([
+  ['stream create', 'sexton stream create --help'],
+  ['stream delete web', 'sexton stream delete --help'],
+  ['restore file', 'sexton restore --help'],
+  ['status --token-file=/missing/token', "ls -la '/missing'"],
+  ['backup verify src', "ls -la 'src'"],
+  ['backup save file --from-data-dir=src', "ls -la 'src'"],
+])('`%s` ends with `%s`', async (args, command) => {
+  expect((await run(args.split(' '))).stderr.split('\n').at(-2)).toBe(`Next: ${command}`);
+});
+
+it('a backup that is missing in a bucket points to the others, and a missing bucket to doctor', async () => {
+  const s3 = await S3Endpoint.start();
+  onTestFinished(() => s3.stop());
+  s3.createBucket('vault');
+  const verify = async (bucket: string): Promise<string> => {
+    const location = s3.storeUrl(bucket).replace('?', '/daily/today?');
+    return (
+      await run(['backup', 'verify', location], { env: { AWS_REGION: 'us-east-1', ...s3.environment } })
+    ).stderr;
+  };
+  expect(await verify('vault')).toContain("Next: aws s3 ls 's3://vault/daily/' --endpoint-url 'http");
+  expect(await verify('other')).toContain(`Next: sexton doctor --object-store '${s3.storeUrl('other')}'`);
 });
