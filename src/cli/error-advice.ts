@@ -1,6 +1,5 @@
 /** The next command to try after an error, by its reason. The message says what went wrong; this is where an operator looks next. */
 import { dirname } from 'node:path';
-import { ObjectStoreError } from '../objectstore/object-store.js';
 import { DecodeError, NewerVersionError } from '../shared/binary.js';
 import { errorText } from '../shared/error-text.js';
 import type { Reason, SextonError } from '../shared/errors.js';
@@ -12,7 +11,7 @@ const STREAMS = 'sexton stream list --all';
 const PURGES = 'sexton purge list';
 const MEMBERS = 'sexton member list';
 const SESSIONS = 'sexton session list';
-const DOCTOR = 'sexton doctor';
+export const DOCTOR = 'sexton doctor';
 const VERSION = 'sexton --version';
 
 /** The next command after an audit that could not list the whole bucket. */
@@ -95,15 +94,17 @@ export function nextForFile(error: unknown): string | undefined {
 export function nextForBackup(error: unknown, location: string): string | undefined {
   if (error instanceof NewerVersionError) return VERSION;
   if (error instanceof DecodeError) return 'sexton backup verify ANOTHER_BACKUP';
-  if (error instanceof ObjectStoreError) return nextForBucket(error, location);
-  if (!(error instanceof Error && 'syscall' in error && 'code' in error)) return undefined;
+  if (!(error instanceof Error && 'code' in error)) return undefined;
+  // By its name, because the command line loads the object store only on demand.
+  if (error.name === 'ObjectStoreError') return nextForBucket(error.code, location);
+  if (!('syscall' in error)) return undefined;
   // Errors of an open file have no path.
   if (error.code === 'ENOSPC' || error.code === 'EDQUOT') return 'df -h';
   return nextForFile(error) ?? `ls -la ${quoted(location)}`;
 }
 
 /** The store has accepted `location`, which therefore contains no credentials. */
-function nextForBucket({ code }: ObjectStoreError, location: string): string {
+function nextForBucket(code: unknown, location: string): string {
   const [, bucket = '', key = '', query = ''] = /^(s3:\/\/[^/?]+)([^?]*)(.*)$/s.exec(location) ?? [];
   if (code !== 'NoSuchKey') return `${DOCTOR} --object-store ${quoted(bucket + query)}`;
   const endpoint = new URLSearchParams(query).get('endpoint');
