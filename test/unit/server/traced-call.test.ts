@@ -118,7 +118,11 @@ it('ends both spans of a watch without an error when the caller stops reading', 
   const served = await startGrpc(new FakeNode(), { tracer: new Tracer(spans.api) });
   onTestFinished(() => served.close());
   client = new SextonClient({ endpoints: served.address, openTelemetry: spans.api });
-  for await (const item of client.watchStreams({ from: 'list' })) if (item.kind === 'snapshot') break;
+  const { revision } = await client.createStream({ name: 'web' });
+  await client.createStream({ name: 'app' });
+  const watch = client.watchStreams({ from: revision })[Symbol.asyncIterator]();
+  await watch.next();
+  await watch.return?.();
   const watches = () => spans.ended.filter(({ name }) => name.endsWith('/WatchStreams'));
   await expect.poll(watches, { timeout: 60_000 }).toHaveLength(2);
   expect(watches().map(({ attributes }) => attributes['error.type'])).toEqual([undefined, undefined]);

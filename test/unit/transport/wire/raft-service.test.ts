@@ -172,7 +172,7 @@ describe('over gRPC', () => {
       const call = client.InstallSnapshot(new Metadata(), {}, (error, response) => {
         if (error !== null) reject(error);
         else {
-          expect(response).toEqual({ term: 9, matchIndex: 1234 });
+          expect(response).toEqual({ term: 9, matchIndex: 1234, protocolVersion: 0 });
           resolve();
         }
       });
