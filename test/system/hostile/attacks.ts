@@ -1,14 +1,16 @@
 /** Attacks on a port. Each of them continues until its process ends, and replaces the connections that the node closes. */
 import { randomBytes } from 'node:crypto';
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { callHeaders, END_HEADERS, END_STREAM, FILLER, frame, OPENING, TYPE } from './http2-frames.js';
 
 export interface Attack {
   readonly name: string;
   readonly port: 'grpc' | 'http';
+  /** It attacks TLS itself, on a bare TCP connection. */
+  readonly isBelowTls?: boolean;
   /** Never resolves. */
-  run(port: number): Promise<void>;
+  run(connect: () => Socket): Promise<void>;
 }
 
 const LIST = '/sexton.v1.StreamService/ListStreams';
@@ -16,10 +18,10 @@ const FRAMES_AT_ONCE = 500;
 
 /** Keeps `count` connections open. A connection that the node closes is opened again. */
 function connections(count: number, use: (socket: Socket) => Promise<void>): Attack['run'] {
-  return async (port) => {
+  return async (connect) => {
     const one = async (): Promise<void> => {
       for (;;) {
-        const socket = connect({ host: '127.0.0.1', port });
+        const socket = connect();
         const closed = new Promise<void>((resolve) => {
           socket.once('close', () => resolve());
         });
@@ -190,3 +192,36 @@ export const ATTACKS: readonly Attack[] = [
   },
   { name: '10,000 idle connections', port: 'http', run: connections(10_000, hold(Buffer.alloc(0))) },
 ];
+
+/** The header of a TLS record with a handshake message of 16,000 bytes. */
+const HANDSHAKE_RECORD = Buffer.from([0x16, 3, 1, 0x3e, 0x80]);
+
+/** For ports with TLS, in addition to {@link ATTACKS}, which then run inside TLS. */
+export const TLS_ATTACKS = (['grpc', 'http'] as const).flatMap((port): Attack[] => [
+  {
+    name: 'random bytes as a handshake',
+    port,
+    isBelowTls: true,
+    run: connections(
+      50,
+      flood(HANDSHAKE_RECORD, () => randomBytes(16_384)),
+    ),
+  },
+  {
+    name: 'a handshake byte each second',
+    port,
+    isBelowTls: true,
+    run: connections(500, hold(HANDSHAKE_RECORD, 1_000)),
+  },
+  {
+    name: '10,000 that begin no handshake',
+    port,
+    isBelowTls: true,
+    run: connections(10_000, hold(Buffer.alloc(0))),
+  },
+  {
+    name: 'handshakes without end',
+    port,
+    run: connections(50, (socket) => new Promise((resolve) => void socket.once('secureConnect', resolve))),
+  },
+]);

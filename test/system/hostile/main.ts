@@ -1,5 +1,5 @@
 /**
- * Strangers attack the ports of a leader while clients use the cluster: `npm run test:hostile [-- --seconds 5]`. After each attack the
+ * Strangers attack the ports of a leader while clients use the cluster: `npm run test:hostile [-- --seconds 5 --tls]`. After each attack the
  * output shows the latency of the clients' calls, and the CPU and memory of the node. The exit status is 1 if a call failed, a node ended or changed the leader, or
  * memory grew beyond its bound. Needs a built program; memory is measured on Linux only.
  *
@@ -8,9 +8,11 @@
 import { fork } from 'node:child_process';
 import { once, setMaxListeners } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { connect as connectTls, createSecureContext } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { SextonClient } from '../../../src/client/index.js';
@@ -18,12 +20,22 @@ import { LocalCluster, type MemberProcess } from '../../../src/demo/local-cluste
 import { errorText } from '../../../src/shared/error-text.js';
 import { cpuSecondsOf, peakMiBDuring } from '../../bench/suite/processes.js';
 import { quantile } from '../../bench/suite/statistics.js';
-import { ATTACKS, type Attack } from './attacks.js';
+import { clientTls, pemPath } from '../../support/tls/files.js';
+import { ATTACKS, type Attack, TLS_ATTACKS } from './attacks.js';
 
 const PROGRAM = join(import.meta.dirname, '../../../dist/cli/main.js');
 const GROWTH_MIB_MAX = 256;
 const PAUSE_MS = 20;
+const TLS_FLAGS = [
+  `--tls-cert-file=${pemPath('member')}`,
+  `--tls-key-file=${pemPath('member-key')}`,
+  `--tls-client-ca-file=${pemPath('authority')}`,
+];
 
+const { values } = parseArgs({
+  options: { seconds: { type: 'string', default: '5' }, tls: { type: 'boolean', default: false } },
+});
+const attacks = values.tls ? [...ATTACKS, ...TLS_ATTACKS] : ATTACKS;
 const attackAt = process.env['SEXTON_HOSTILE_ATTACK'];
 if (attackAt === undefined) process.exitCode = await main();
 else await attack(Number(attackAt), Number(process.env['SEXTON_HOSTILE_PORT']));
@@ -32,11 +44,19 @@ else await attack(Number(attackAt), Number(process.env['SEXTON_HOSTILE_PORT']));
 async function attack(at: number, port: number): Promise<void> {
   setMaxListeners(0);
   process.once('disconnect', () => process.exit());
-  await ATTACKS[at]?.run(port);
+  const chosen = attacks[at];
+  const address = { host: '127.0.0.1', port };
+  const tls = {
+    ...address,
+    // One context for all connections: making one costs the attacker more than a handshake costs the node.
+    secureContext: createSecureContext(),
+    rejectUnauthorized: false,
+    ALPNProtocols: [chosen?.port === 'grpc' ? 'h2' : 'http/1.1'],
+  };
+  await chosen?.run(() => (values.tls && chosen.isBelowTls !== true ? connectTls(tls) : connect(address)));
 }
 
 async function main(): Promise<number> {
-  const { values } = parseArgs({ options: { seconds: { type: 'string', default: '5' } } });
   const seconds = Number(values.seconds);
   if (!(seconds >= 1 && seconds <= 3_600)) throw new Error('--seconds must be a number from 1 to 3600');
   const directory = await mkdtemp(join(tmpdir(), 'sexton-hostile-'));
@@ -46,20 +66,20 @@ async function main(): Promise<number> {
     members: 3,
     basePort: 0,
     objectStore: `local:${join(directory, 'bucket')}`,
-    serveArguments: ['--log-level=warn'],
+    serveArguments: ['--log-level=warn', ...(values.tls ? TLS_FLAGS : [])],
     program: PROGRAM,
   });
-  const client = new SextonClient({ endpoints: cluster.endpoints });
+  const client = new SextonClient({ endpoints: cluster.endpoints, tls: values.tls && clientTls() });
   try {
     cluster.start();
     await client.createStream({ name: 'first' }, { timeoutMs: 30_000 });
     let failed = 0;
     // The first row is what calls take without an attack.
-    for (const each of [undefined, ...ATTACKS]) {
+    for (const each of [undefined, ...attacks]) {
       const problems = await endure(client, cluster, each, seconds);
       if (problems.length > 0) failed++;
     }
-    console.log(failed === 0 ? `${ATTACKS.length} attacks, no harm done` : `${failed} attacks did harm`);
+    console.log(failed === 0 ? `${attacks.length} attacks, no harm done` : `${failed} attacks did harm`);
     return failed === 0 ? 0 : 1;
   } finally {
     client.close();
@@ -124,10 +144,10 @@ async function endure(
 
 function startAttackers(attack: Attack, { options }: MemberProcess) {
   const port = attack.port === 'grpc' ? options.grpcPort : options.httpPort;
-  return fork(fileURLToPath(import.meta.url), {
+  return fork(fileURLToPath(import.meta.url), process.argv.slice(2), {
     env: {
       ...process.env,
-      SEXTON_HOSTILE_ATTACK: String(ATTACKS.indexOf(attack)),
+      SEXTON_HOSTILE_ATTACK: String(attacks.indexOf(attack)),
       SEXTON_HOSTILE_PORT: String(port),
     },
   });
