@@ -4,7 +4,8 @@ import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { freePorts } from '../../../src/demo/local-cluster.js';
 import { parseableObjects } from '../../../src/demo/parseable-layout.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
-import { testCluster, type TestCluster } from './processes.js';
+import { namesMissingAt } from '../../tooling/deploy/real-scrape.js';
+import { collect, testCluster, type TestCluster } from './processes.js';
 
 const OBJECTS = 6_000;
 const START_MS = Date.UTC(2026, 0, 1);
@@ -66,6 +67,11 @@ describe('a purge on S3', () => {
         expect(targets.filter(({ key }) => !key.startsWith('traces/'))).toEqual([]);
         expect(expiresAtMs).toBeDefined();
       }
+
+      // This cluster has seen a failover and a purge. With an audit it has what alerts and dashboard ask for.
+      await collect(client.auditStorage());
+      const urls = cluster.members.filter(({ isRunning }) => isRunning).map(({ httpUrl }) => httpUrl);
+      await expect.poll(() => namesMissingAt(urls), { timeout: 60_000, interval: 500 }).toEqual([]);
     },
   );
 

@@ -86,7 +86,12 @@ export async function exportedSeries(): Promise<Series[]> {
   for (const method of Object.keys(streamServiceDefinition)) {
     requests.requestFinished(`StreamService/${method}`, 'OK', 1);
   }
-  return (await metrics.render())
+  return seriesIn(await metrics.render());
+}
+
+/** `scrape`: the text of /metrics. */
+export function seriesIn(scrape: string): Series[] {
+  return scrape
     .split('\n')
     .filter((line) => line !== '' && !line.startsWith('#'))
     .map((line) => {
