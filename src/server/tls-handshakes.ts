@@ -4,7 +4,14 @@
  */
 import type { Server, Socket } from 'node:net';
 import { Server as TlsServer } from 'node:tls';
+import { assertDefined } from '../shared/assert.js';
 import type { ConnectionLimit } from './connection-limit.js';
+
+/**
+ * Beyond this, the oldest one is closed. A real handshake takes two round trips. Thousands of waiting connections that all
+ * continue or end at the same moment would occupy one turn of the event loop, and a leader would miss its heartbeats.
+ */
+export const UNFINISHED_MAX = 1_024;
 
 export class TlsHandshakes {
   readonly #limit: Pick<ConnectionLimit<Socket>, 'opened' | 'closed'>;
@@ -19,6 +26,7 @@ export class TlsHandshakes {
   watch(server: Server): void {
     if (!(server instanceof TlsServer)) return;
     server.on('connection', (socket: Socket) => {
+      if (this.#unfinished.size >= UNFINISHED_MAX) this.#closeOldest();
       const ends = endsOf(socket);
       this.#unfinished.set(ends, socket);
       this.#limit.opened(socket);
@@ -35,6 +43,13 @@ export class TlsHandshakes {
   /** A server that closes would wait for these connections. */
   closeAll(): void {
     for (const socket of this.#unfinished.values()) socket.destroy();
+  }
+
+  #closeOldest(): void {
+    const [oldest] = this.#unfinished;
+    const [ends, socket] = assertDefined(oldest, 'there is no unfinished handshake');
+    this.#release(ends, socket);
+    socket.destroy();
   }
 
   #release(ends: string, socket: Socket): void {
