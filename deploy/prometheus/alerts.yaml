@@ -256,9 +256,13 @@ groups:
             next fault will leave no trace.
 
       - alert: SextonInternalErrors
+        # A series begins with its first error, which increase() does not see.
         expr: >-
           sum by (job, namespace, instance, method)
           (increase(sexton_grpc_requests_total{code=~"INTERNAL|UNKNOWN|DATA_LOSS"}[15m])) > 0
+          or sum by (job, namespace, instance, method)
+          (sexton_grpc_requests_total{code=~"INTERNAL|UNKNOWN|DATA_LOSS"}
+          unless sexton_grpc_requests_total{code=~"INTERNAL|UNKNOWN|DATA_LOSS"} offset 15m)
         labels:
           severity: warning
         annotations:

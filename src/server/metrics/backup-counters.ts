@@ -15,6 +15,8 @@ export function backupCounters(registry: Registry): BackupMetrics {
     labelNames: ['complete'],
     registers,
   });
+  // Prometheus sees no increase in a series that begins with 1.
+  for (const complete of ['true', 'false']) backups.inc({ complete }, 0);
   const last = new Gauge({
     name: 'sexton_backup_last_timestamp_seconds',
     help: 'When the last complete scheduled backup of this node began.',

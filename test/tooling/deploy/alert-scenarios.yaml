@@ -461,7 +461,7 @@ tests:
     interval: 1m
     input_series:
       - series: sexton_grpc_requests_total{job="logs", instance="a", method="StreamService/CreateStream", code="INTERNAL"}
-        values: 1 1 2x60
+        values: _ _ 1x30 2x30
       - series: sexton_grpc_requests_total{job="logs", instance="a", method="StreamService/CreateStream", code="NOT_FOUND"}
         values: 0+5x60
     promql_expr_test:
@@ -470,6 +470,14 @@ tests:
         exp_samples: []
       - expr: ALERTS{alertstate="firing"}
         eval_time: 3m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonInternalErrors", severity="warning", job="logs", instance="a", method="StreamService/CreateStream"}
+            value: 1
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 35m
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonInternalErrors", severity="warning", job="logs", instance="a", method="StreamService/CreateStream"}
             value: 1

@@ -4,8 +4,7 @@ import { seriesIn } from './exported-metrics.js';
 import { unknownNames } from './unknown-names.js';
 
 /** These series begin with an event that a short run need not have. `exported-metrics.ts` covers them. */
-const OF_OTHER_RUNS =
-  /^sexton_(backups_total|peer_refusals_total|grpc_\w+\{(code|method)=|purge_requests_total\{outcome=)/;
+const OF_OTHER_RUNS = /^sexton_(peer_refusals_total|grpc_\w+\{(code|method)=|purge_requests_total\{outcome=)/;
 
 /** The names in their expressions that none of these nodes exports now. */
 export async function namesMissingAt(httpUrls: readonly string[]): Promise<string[]> {
