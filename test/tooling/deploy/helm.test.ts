@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { parseAllDocuments } from 'yaml';
+import { parseAllDocuments, stringify } from 'yaml';
 import { SERVE_FLAGS } from '../../../src/cli/serve-flags.js';
 import { readText, readYaml, root } from './deploy-files.js';
 
@@ -209,5 +209,27 @@ describe('the schemas of Kubernetes', () => {
     } finally {
       rmSync(directory, { recursive: true });
     }
+  });
+});
+
+describe('the schemas of cert-manager and the Prometheus Operator', () => {
+  const catalog = process.env['CRD_CATALOG'] ?? '';
+  if (!hasHelm || catalog === '' || call('kubeconform', ['-v']).status !== 0) {
+    it.skip('SKIPPED: install helm and kubeconform, and set CRD_CATALOG to a clone of datreeio/CRDs-catalog', () =>
+      undefined);
+    return;
+  }
+
+  it('accept what the chart renders for them', () => {
+    const manifests = rendered(ALL_OPTIONS);
+    const documents = ['Certificate', 'ServiceMonitor', 'PrometheusRule'].map((kind) =>
+      stringify(manifests[`${kind}/sexton`]),
+    );
+    const schemas = path.join(catalog, '{{.Group}}/{{.ResourceKind}}_{{.ResourceAPIVersion}}.json');
+    const check = (text: string): string =>
+      call('kubeconform', ['-strict', '-summary', '-schema-location', schemas], text).stdout;
+    const text = documents.join('---\n');
+    expect(check(text)).toContain('Valid: 3, Invalid: 0');
+    expect(check(text.replaceAll('\nspec:', '\nspec:\n  misspelt: true'))).toContain('Invalid: 3');
   });
 });
