@@ -295,8 +295,8 @@ function readProposal(reader: ProtoReader): ForwardedProposal {
 }
 
 function readEntryTrace(reader: ProtoReader): EntryTrace | undefined {
-  let index = 0;
-  let term = 0;
+  let index = asLogIndex(0);
+  let term = asTerm(0);
   let traceparent: string | undefined;
   while (reader.next()) {
     if (reader.field === 1) index = readCount(reader);
