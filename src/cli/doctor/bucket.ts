@@ -40,7 +40,9 @@ export function judgeBucket(bucket: BucketInspection, clusterId: string | undefi
   const found = refused.map(({ permission, problem }) =>
     error(
       `${description}: ${permission} fails: ${problem}`,
-      `check the credentials, and allow ${S3_PERMISSION[permission]} to them`,
+      description.startsWith('s3:')
+        ? `check the credentials, and allow ${S3_PERMISSION[permission]} to them`
+        : 'check that the directory exists, and that this user may read and write it',
     ),
   );
   if (refused.length === 0) found.push(ok(`${description}: list, put, get and delete are allowed`));
