@@ -3,7 +3,7 @@ import { catalogActions } from './catalog-actions.js';
 import { forgettingNodeActions } from './forgetting-node-actions.js';
 import { purgerActions } from './purger-actions.js';
 import { sessionActions } from './session-actions.js';
-import { withUploads, type Purger, type State, type Upload } from './state.js';
+import { copyOf, withUploads, type Purger, type State, type Upload } from './state.js';
 import type { Config, Step } from './step.js';
 import { storeActions } from './store-actions.js';
 
@@ -48,18 +48,20 @@ function isQuiet({ uploads, a, b, late }: State): boolean {
  * upload again needs no view, and only the store matters to its uploads. A prefix of its own needs no fence.
  */
 function forgetful(state: State, { layout, rules, withForgettingNode }: Config): State {
-  let next = state;
-  if (withForgettingNode) return state;
+  let next = copyOf(state);
+  if (withForgettingNode) return next;
   const hasLost = state.session === 'gone' || (state.session === 'EXPIRED' && rules.leaseChecked);
   if (hasLost && !state.leaseIsSure) {
-    if (next.pending !== '' || next.sees !== 0) next = { ...next, pending: '', sees: 0, behind: 0 };
+    if (next.pending !== '' || next.sees !== 0) next = copyOf({ ...next, pending: '', sees: 0, behind: 0 });
     if (next.uploads.some(({ client, isFlying }) => client === 'awaited' || !isFlying)) {
       const flying = next.uploads.filter(({ isFlying }) => isFlying);
       next = withUploads(next, flying.map(forgotten));
     }
   }
   if (layout === 'reused' || (next.a.isFenced && next.b.isFenced)) return next;
-  return { ...next, a: fenced(next.a), b: fenced(next.b) };
+  next.a = fenced(next.a);
+  next.b = fenced(next.b);
+  return next;
 }
 
 function forgotten(upload: Upload): Upload {

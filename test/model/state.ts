@@ -8,6 +8,7 @@
  * Where a prefix is reused both lives have the same key. Nothing counts up, so the space is finite, and
  * uploads and requests may follow each other without end.
  */
+import { assert } from '../../src/shared/assert.js';
 import type { LifeState } from '../../src/catalog/lifecycle.js';
 import type { UploadOutcome } from './guards.js';
 import type { Config } from './step.js';
@@ -137,10 +138,49 @@ export function lifeOf(state: State, life: Life): LifeState {
   return life === 1 ? state.life1 : state.life2;
 }
 
+/**
+ * Copies field by field. In Node 20 each spread gives its result another hidden class, and a spread that sees many classes is
+ * slow: it took most of the time of a search.
+ */
+export function copyOf(state: State): { -readonly [Field in keyof State]: State[Field] } {
+  return {
+    life1: state.life1,
+    life2: state.life2,
+    graceOver: state.graceOver,
+    fencePassed: state.fencePassed,
+    undeletes: state.undeletes,
+    strays: state.strays,
+    sweepFenced: state.sweepFenced,
+    pending: state.pending,
+    sees: state.sees,
+    behind: state.behind,
+    session: state.session,
+    leaseIsSure: state.leaseIsSure,
+    barrier: state.barrier,
+    uploads: state.uploads,
+    leadership: state.leadership,
+    frozen: state.frozen,
+    proposal: state.proposal,
+    a: state.a,
+    b: state.b,
+    late: state.late,
+    lateIfLife: state.lateIfLife,
+    isHeld: state.isHeld,
+    hasForgotten: state.hasForgotten,
+    helper: state.helper,
+    takeUps: state.takeUps,
+    reborn: state.reborn,
+    object1: state.object1,
+    object2: state.object2,
+  };
+}
+
 export function withUploads(state: State, uploads: readonly Upload[]): State {
   const [first, second] = uploads;
   const isSorted = first === undefined || second === undefined || codeOf(first) <= codeOf(second);
-  return { ...state, uploads: isSorted ? uploads : [second, first] };
+  const next = copyOf(state);
+  next.uploads = isSorted ? uploads : [second, first];
+  return next;
 }
 
 export function withPurger(state: State, leader: Leader, purger: Purger): State {
@@ -161,12 +201,46 @@ export function encode(state: State): string {
     (state.sweepFenced ? 128 : 0) +
     (state.isHeld ? 256 : 0) +
     (state.hasForgotten ? 512 : 0);
-  let text = `${state.life1}${state.life2}${flags} ${state.undeletes}${state.strays}${state.sees}${state.behind}${state.pending}`;
-  text += `${state.session}${state.barrier}${state.leadership}${state.frozen}${state.proposal}`;
-  text += `${a.step}${a.ifLife}${b.step}${b.ifLife}${state.late}${state.lateIfLife}`;
-  text += `${state.helper}${state.takeUps}${state.reborn}`;
-  for (const upload of uploads) text += codeOf(upload);
-  return text;
+  let uploadsText = '';
+  for (const upload of uploads) uploadsText += codeOf(upload);
+  // One character for each field: a long text that was joined from parts is slow as a key.
+  return String.fromCharCode(
+    flags,
+    state.undeletes,
+    state.strays,
+    state.sees,
+    state.behind,
+    state.lateIfLife,
+    state.takeUps,
+    a.ifLife,
+    b.ifLife,
+    numberOf(state.life1),
+    numberOf(state.life2),
+    numberOf(state.pending),
+    numberOf(state.session),
+    numberOf(state.barrier),
+    numberOf(state.leadership),
+    numberOf(state.frozen),
+    numberOf(state.proposal),
+    numberOf(state.late),
+    numberOf(state.helper),
+    numberOf(state.reborn),
+    numberOf(a.step),
+    numberOf(b.step),
+    numberOf(uploadsText),
+  );
+}
+
+const CHARACTER_CODES = 2 ** 16;
+const numbers = new Map<string, number>();
+
+/** Gives each text a number of its own. */
+function numberOf(text: string): number {
+  const known = numbers.get(text);
+  if (known !== undefined) return known;
+  assert(numbers.size < CHARACTER_CODES, 'more texts than character codes');
+  numbers.set(text, numbers.size);
+  return numbers.size - 1;
 }
 
 function codeOf({ life, client, isFlying }: Upload): string {
