@@ -18,6 +18,8 @@ import { SteadyClock } from './steady-clock.js';
 
 const POLL_MS = 5;
 const PATIENCE_MS = 60_000;
+/** A start writes and reads both segments in full. With the default size that is most of what a test costs. */
+const JOURNAL_SEGMENT_BYTES = 1024 * 1024;
 
 export class NodeCluster {
   readonly network = new MemoryNetwork();
@@ -75,6 +77,7 @@ export class NodeCluster {
       clusterId: 'test',
       memberId: id,
       logger: silentLogger,
+      journalSegmentBytes: JOURNAL_SEGMENT_BYTES,
     });
     const node = new SextonNode({
       options,

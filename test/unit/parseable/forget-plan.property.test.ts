@@ -4,6 +4,7 @@
  * considers a stream drained that is not (F1 to F3, F6), no request comes before its time (F4), and every stream drains
  * after clients have stopped (F5).
  */
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ForgetPlan, type Ask } from '../../../src/parseable/forget-plan.js';
@@ -236,19 +237,20 @@ class World {
     this.plan.endListing();
   }
 
+  /** Runs after every step, for which `expect` is too slow. */
   check(): void {
     const { pending, settling } = this.plan.counts();
-    expect(pending + settling).toBeLessThanOrEqual(TOMBSTONES_MAX); // F5
+    assert.ok(pending + settling <= TOMBSTONES_MAX, 'F5: the plan is too large');
     const report = this.plan.report(this.revision, this.reportedRevision);
     if (report !== undefined) {
-      expect(report.drainedRevision).toBeLessThanOrEqual(this.revision); // F2
+      assert.ok(report.drainedRevision <= this.revision, 'F2: the report is ahead of the catalog');
       this.reportedRevision = Math.max(this.reportedRevision, report.drainedRevision);
       this.named = report.takenUp.map(({ incarnation }) => incarnation);
-      expect(new Set(this.named).size).toBe(this.named.length);
+      assert.equal(new Set(this.named).size, this.named.length);
     }
     for (const { incarnation, drainRevision, hasDrained } of this.facts.values()) {
       const mayBePurged = drainRevision <= this.reportedRevision && !this.named.includes(incarnation);
-      if (mayBePurged) expect(hasDrained).toBe(true); // F1, F2, F6
+      if (mayBePurged) assert.ok(hasDrained, 'F1, F2, F6: an undrained stream may be purged');
     }
   }
 }

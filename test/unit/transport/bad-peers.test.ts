@@ -57,7 +57,13 @@ beforeEach(async () => {
       if (message.startsWith('refused')) logged.push((fields as { cause: string }).cause);
     },
   };
-  storage = await openNodeStorage({ directory: path, clusterId: 'c', memberId: 1, logger: silentLogger });
+  storage = await openNodeStorage({
+    directory: path,
+    journalSegmentBytes: 1024 * 1024,
+    clusterId: 'c',
+    memberId: 1,
+    logger: silentLogger,
+  });
   const learner: Member = { id: 2, address: '127.0.0.1:9', directoryId: directory(2) };
   const self: Member = { id: 1, address: '127.0.0.1:8', directoryId: storage.identity.directoryId };
   const known = new Map([
