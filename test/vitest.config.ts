@@ -1,64 +1,82 @@
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { FileOrder } from './support/suite/file-order.js';
 
 /**
- * Four projects by what they need. `unit` is pure code and in-process endpoints. `isolated` is the same for files that
- * replace a module (`vi.mock`). `sim` runs whole clusters in simulated worlds, on all cores. `integration` runs the built
- * program as real processes with real LevelDB directories. It needs `dist/`, which `npm test` builds first, and runs after the
- * others, two files at a time: nodes that share two cores with much else measure the machine, not the code.
+ * Four projects by what they need. `sim` runs whole clusters in simulated worlds. `integration` runs the built program as real
+ * processes with real LevelDB directories, and needs `dist/`, which `npm test` builds first. `unit` is pure code and in-process
+ * endpoints. `isolated` is the same for files that replace a module (`vi.mock`) or a global.
+ *
+ * All projects share the workers, and start in the order below. The two files of `sim` keep two workers for most of the run. They
+ * have a low priority, and use the processor while the other tests wait. On a small machine that leaves two workers for
+ * `integration`: nodes that share two cores with much else measure the machine, not the code.
  */
 
-/** More than the cores of a small machine: most of these tests wait for timers, disks and loopback. */
-const UNIT_WORKERS = Math.max(3, availableParallelism());
-const ISOLATED = 'test/unit/**/*.isolated.test.ts';
+const WORLDS = ['test/sim/mutants.test.ts', 'test/sim/simulator.test.ts'];
+const ISOLATED = ['test/unit/**/*.isolated.test.ts', 'test/sim/**/*.test.ts'];
+const SUITE = join(import.meta.dirname, 'support', 'suite');
+const PROPERTY_SEED = join(SUITE, 'property-seed.ts');
+const LATE_OPTIMIZER = pathToFileURL(join(SUITE, 'late-optimizer.js')).href;
+
+const COMMON = {
+  maxWorkers: Math.max(WORLDS.length + 2, availableParallelism()),
+  // Memory for processor time: fewer collections of garbage.
+  execArgv: ['--max-semi-space-size=64', '--initial-old-space-size=512'],
+  // The slowest tests lint forged files with types, or storm the purger: seconds, and many times that on a busy machine.
+  testTimeout: 90_000,
+  // They start and stop nodes and servers.
+  hookTimeout: 90_000,
+};
 
 export default defineConfig({
   test: {
+    sequence: { sequencer: FileOrder },
     projects: [
       {
         test: {
-          name: 'unit',
-          include: ['test/**/*.test.ts'],
-          exclude: ['test/system/**', 'test/sim/**', ISOLATED, 'node_modules/**'],
-          // The files of a worker share their modules: loading them anew for each file took half of the processor time.
-          isolate: false,
-          maxWorkers: UNIT_WORKERS,
-          // The slowest tests lint forged files with types, or storm the purger: seconds, and many times that on a busy machine.
-          testTimeout: 90_000,
-          // They start and stop nodes and servers.
-          hookTimeout: 90_000,
-        },
-      },
-      {
-        test: {
-          name: 'isolated',
-          include: [ISOLATED],
-          maxWorkers: UNIT_WORKERS,
-          testTimeout: 90_000,
-        },
-      },
-      {
-        test: {
+          ...COMMON,
           name: 'sim',
-          include: ['test/sim/**/*.test.ts'],
-          testTimeout: 120_000,
-          // They build the simulator.
-          hookTimeout: 90_000,
-          // Its runs use all cores by themselves.
-          fileParallelism: false,
+          include: WORLDS,
+          setupFiles: [join(SUITE, 'low-priority.ts')],
+          // A busy machine leaves them little time. A world that does not end fails by its count of events.
+          testTimeout: 3_600_000,
+          hookTimeout: 3_600_000,
           maxConcurrency: availableParallelism(),
         },
       },
       {
         test: {
+          ...COMMON,
           name: 'integration',
           include: ['test/system/**/*.test.ts'],
           // They have configurations of their own, and need a browser or the history of the repository.
           exclude: ['test/system/page/**', 'test/system/upgrade/**'],
+          isolate: false,
+          env: { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${LATE_OPTIMIZER}` },
           testTimeout: 240_000,
-          hookTimeout: 90_000,
-          maxWorkers: 2,
-          sequence: { groupOrder: 1 },
+        },
+      },
+      {
+        test: {
+          ...COMMON,
+          name: 'unit',
+          include: ['test/**/*.test.ts'],
+          exclude: ['test/system/**', ...ISOLATED, 'node_modules/**'],
+          setupFiles: [PROPERTY_SEED],
+          // The files of a worker share their modules: loading them anew for each file took half of the processor time.
+          isolate: false,
+        },
+      },
+      {
+        test: {
+          ...COMMON,
+          name: 'isolated',
+          include: ISOLATED,
+          exclude: WORLDS,
+          setupFiles: [PROPERTY_SEED],
+          testTimeout: 120_000,
         },
       },
     ],

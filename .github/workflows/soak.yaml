@@ -1,4 +1,4 @@
-# Every night: new seeds in the simulator, every known bug hunted, and real processes under real faults.
+# Every night: new seeds in the simulator and in property tests, every known bug hunted, and real processes under real faults.
 name: soak
 on:
   schedule:
@@ -20,6 +20,20 @@ jobs:
       # Each night has seeds of its own. A failure prints the seed and the command that repeats it.
       - run: npm run sim -- --seeds 20000 --from $((GITHUB_RUN_NUMBER * 20000)) --keep-going
       - run: npm run sim -- --mutants
+  properties:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version-file: .nvmrc
+          cache: npm
+      - run: npm ci --no-audit --no-fund
+      # A failure prints the seed. The same variable repeats it.
+      - run: npm run test:unit
+        env:
+          SEXTON_TEST_SEED: ${{ github.run_number }}
   page:
     # The image of the runner has Chrome.
     runs-on: ubuntu-latest

@@ -4,7 +4,7 @@
  */
 import { build } from 'esbuild';
 import { cpSync, readFileSync, rmSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { basename, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Edit, Mutant } from './mutants/mutant.js';
 
@@ -37,16 +37,20 @@ export async function buildSimulator(mutant?: Mutant): Promise<SimulatorBuild> {
     format: 'esm',
     platform: 'node',
     target: 'node20',
-    sourcemap: 'inline',
+    // A mutant is built for one or two worlds, and the map slows its build.
+    sourcemap: mutant === undefined ? 'inline' : false,
     sourcesContent: false,
     logLevel: 'error',
     plugins: [
       {
         name: 'mutant',
         setup: ({ onLoad }) => {
-          onLoad({ filter: /\.ts$/ }, ({ path }) => {
+          if (mutant === undefined) return;
+          // Each file that matches costs a call from the bundler's process into this one.
+          const filter = new RegExp(mutant.edits.map(({ file }) => basename(file)).join('|'));
+          onLoad({ filter }, ({ path }) => {
             const name = relative(ROOT, path).split(sep).join('/');
-            const edits = mutant?.edits.filter(({ file }) => file === name) ?? [];
+            const edits = mutant.edits.filter(({ file }) => file === name);
             if (edits.length === 0) return undefined;
             applied += edits.length;
             return { contents: edits.reduce(mutate, readFileSync(path, 'utf8')), loader: 'ts' };

@@ -111,6 +111,8 @@ export class DiskFiles {
 
   /** Returns the old bytes, the new ones, or a mixture. */
   #mixture(before: Uint8Array, after: Uint8Array): Uint8Array {
+    // The usual case, and much faster than the search below.
+    if (Buffer.compare(before, after) === 0) return after;
     const first = before.findIndex((byte, at) => byte !== after[at]);
     if (first < 0) return after;
     const draw = this.#random.next();

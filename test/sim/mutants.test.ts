@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import '../support/suite/late-optimizer.js';
 import { mutate } from './build.js';
 import { FOUND_AT } from './mutants/found-at.js';
 import { hunt } from './mutants/hunt.js';
@@ -40,11 +41,7 @@ describe('mutants', () => {
       const from = FOUND_AT[mutant.name];
       return from === undefined ? [] : [{ name: mutant.name, mutant, from }];
     }),
-  )(
-    '$name is found from seed $from on',
-    async ({ mutant, from }) => {
-      expect(await hunt(mutant, { from, threads: 1 })).toBeDefined();
-    },
-    900_000,
-  );
+  )('$name is found from seed $from on', async ({ mutant, from }) => {
+    expect(await hunt(mutant, { from, threads: 1 })).toBeDefined();
+  });
 });

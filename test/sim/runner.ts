@@ -10,11 +10,11 @@ const YOUNG_GENERATION_MB = 64;
 
 export interface SimulatorOptions {
   readonly mutant?: Mutant;
-  /** Default: one for each core. */
-  readonly threads?: number;
 }
 
 export interface RunOptions {
+  /** Default: one for each core. */
+  readonly threads?: number;
   readonly trace?: boolean;
   /** Whether worlds contain a Parseable. Default: the seed decides. */
   readonly parseable?: boolean;
@@ -29,20 +29,21 @@ export function* seedsFrom(from: number, count: number): Generator<number> {
 
 export class Simulator {
   readonly #build: SimulatorBuild;
-  readonly #threads: number;
   readonly #idle: Worker[] = [];
 
-  private constructor(build: SimulatorBuild, threads: number) {
+  private constructor(build: SimulatorBuild) {
     this.#build = build;
-    this.#threads = threads;
   }
 
-  static async open({ mutant, threads }: SimulatorOptions = {}): Promise<Simulator> {
-    return new Simulator(await buildSimulator(mutant), threads ?? availableParallelism());
+  static async open({ mutant }: SimulatorOptions = {}): Promise<Simulator> {
+    return new Simulator(await buildSimulator(mutant));
   }
 
   /** Only one call at a time is allowed. */
-  async run(seeds: Iterable<number>, { trace = false, parseable, ended }: RunOptions): Promise<void> {
+  async run(
+    seeds: Iterable<number>,
+    { threads = availableParallelism(), trace = false, parseable, ended }: RunOptions,
+  ): Promise<void> {
     const left = seeds[Symbol.iterator]();
     let isOver = false;
     const next = (): WorkerRequest | undefined => {
@@ -65,7 +66,7 @@ export class Simulator {
         }
       }
     };
-    const all = await Promise.allSettled(Array.from({ length: this.#threads }, work));
+    const all = await Promise.allSettled(Array.from({ length: threads }, work));
     for (const each of all) if (each.status === 'rejected') throw each.reason;
   }
 

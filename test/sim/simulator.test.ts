@@ -1,4 +1,5 @@
 /** The default run of the simulator. `npm run sim` runs any number of seeds, and shows single ones. */
+import { availableParallelism } from 'node:os';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { KEPT_PARSEABLE_SEEDS, KEPT_SEEDS } from './kept-seeds.js';
 import { failureText } from './report.js';
@@ -6,6 +7,8 @@ import { seedsFrom, Simulator, type RunOptions } from './runner.js';
 
 /** Every night thousands more run (`.github/workflows/soak.yaml`). */
 const DEFAULT_SEEDS = 100;
+/** Each thread compiles the code anew, which costs as much as twenty worlds. The other cores hunt mutants meanwhile. */
+const THREADS = Math.ceil(availableParallelism() / 2);
 
 describe('the simulator', () => {
   let simulator: Simulator;
@@ -23,6 +26,7 @@ describe('the simulator', () => {
     const failures: string[] = [];
     await simulator.run(seeds, {
       ...world,
+      threads: THREADS,
       ended: (answer) => {
         if (answer.violation !== undefined) failures.push(failureText(answer, world));
         return answer.violation === undefined;
@@ -51,7 +55,7 @@ describe('the simulator', () => {
 
   it(`finds nothing in ${DEFAULT_SEEDS} worlds`, async () => {
     expect(await failuresIn(seedsFrom(1, DEFAULT_SEEDS))).toBe('');
-  }, 900_000);
+  });
 
   it('finds nothing in the worlds that once revealed a bug', async () => {
     expect(await failuresIn(KEPT_SEEDS, { parseable: false })).toBe('');
