@@ -146,7 +146,7 @@ describe('the client', () => {
   });
 
   it('reports an error when no node accepts the audit', async () => {
-    const client = new SextonClient({ endpoints: '127.0.0.1:1', maxTries: 2 });
+    const client = new SextonClient({ endpoints: '127.0.0.1:1', maxTries: 2, requestTimeoutMs: 2_000 });
     const items = client.auditStorage();
     await expect(items.next()).rejects.toMatchObject({ reason: 'UNREACHABLE' });
     client.close();
