@@ -20,8 +20,8 @@ const VALUE_BYTES_MAX = 25;
 const SLOT_BYTES = KEY_BYTES + 1 + VALUE_BYTES_MAX;
 
 export class RequestQueueCache {
-  /** 9 MiB. The system provides the memory when it is first written. */
-  readonly #slots = new Uint8Array(SLOTS * SLOT_BYTES);
+  /** 9 MiB from the first record on. The system provides the memory when it is first written. */
+  #slots = new Uint8Array(0);
 
   /** Call it for every operation that the database has carried out. */
   stored(operation: Operation): void {
@@ -29,6 +29,7 @@ export class RequestQueueCache {
     const at = slotOf(key);
     if (at === undefined) return;
     if (operation.kind === 'put' && operation.value.length <= VALUE_BYTES_MAX) {
+      if (this.#slots.length === 0) this.#slots = new Uint8Array(SLOTS * SLOT_BYTES);
       this.#slots.set(key, at);
       this.#slots[at + KEY_BYTES] = operation.value.length;
       this.#slots.set(operation.value, at + KEY_BYTES + 1);
