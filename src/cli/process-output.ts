@@ -59,7 +59,9 @@ function writeToFile(output: string | Uint8Array, onError: (error: NodeJS.ErrnoE
 function isStream(): boolean {
   if (process.stdout.isTTY) return true;
   try {
-    const stats = fstatSync(STDOUT);
+    // Without `bigint`, Node leaves the result in a buffer that its loader reads. After a pipe or a socket it then resolves no
+    // symbolic links, and a package behind one is imported without its exports.
+    const stats = fstatSync(STDOUT, { bigint: true });
     return stats.isFIFO() || stats.isSocket();
   } catch {
     // stdout is closed: Node has replaced it with a harmless stream.
