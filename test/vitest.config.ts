@@ -43,7 +43,8 @@ export default defineConfig({
           // A busy machine leaves them little time. A world that does not end fails by its count of events.
           testTimeout: 3_600_000,
           hookTimeout: 3_600_000,
-          maxConcurrency: availableParallelism(),
+          // Mutants get half of the cores, and the other worlds the rest. Both files then end at about the same time.
+          maxConcurrency: Math.ceil(availableParallelism() / 2),
         },
       },
       {

@@ -35,7 +35,7 @@ describe('mutants', () => {
     }
   });
 
-  // One thread for each mutant, and as many mutants at a time as there are cores. Nearly all of them need only one world.
+  // One thread for each mutant. Nearly all of them need only one world.
   it.concurrent.each(
     MUTANTS.flatMap((mutant) => {
       const from = FOUND_AT[mutant.name];
