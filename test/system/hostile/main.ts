@@ -26,6 +26,7 @@ import { ATTACKS, type Attack, TLS_ATTACKS } from './attacks.js';
 const PROGRAM = join(import.meta.dirname, '../../../dist/cli/main.js');
 const GROWTH_MIB_MAX = 256;
 const PAUSE_MS = 20;
+const START_MS_MAX = 60_000;
 const TLS_FLAGS = [
   `--tls-cert-file=${pemPath('member')}`,
   `--tls-key-file=${pemPath('member-key')}`,
@@ -53,7 +54,11 @@ async function attack(at: number, port: number): Promise<void> {
     rejectUnauthorized: false,
     ALPNProtocols: [chosen?.port === 'grpc' ? 'h2' : 'http/1.1'],
   };
-  await chosen?.run(() => (values.tls && chosen.isBelowTls !== true ? connectTls(tls) : connect(address)));
+  const running = chosen?.run(() =>
+    values.tls && chosen.isBelowTls !== true ? connectTls(tls) : connect(address),
+  );
+  process.send?.('begun');
+  await running;
 }
 
 async function main(): Promise<number> {
@@ -97,11 +102,14 @@ async function endure(
   const before = (await client.leaderStatus()).leader;
   const victim = cluster.member(before.memberId);
   const pids = victim.pid === undefined ? [] : [victim.pid];
+  const startMiB = (await peakMiBDuring(pids, () => Promise.resolve())) ?? NaN;
   const attackers = attack === undefined ? undefined : startAttackers(attack, victim);
+  // On a busy machine their process may take longer to start than the attack lasts.
+  if (attackers !== undefined)
+    await once(attackers, 'message', { signal: AbortSignal.timeout(START_MS_MAX) });
   const latenciesMs: number[] = [];
   const problems: string[] = [];
   const cpuBefore = cpuSecondsOf(pids) ?? NaN;
-  const startMiB = (await peakMiBDuring(pids, () => Promise.resolve())) ?? NaN;
   const peakMiB = await peakMiBDuring(pids, async () => {
     const endMs = performance.now() + seconds * 1_000;
     for (let call = 0; performance.now() < endMs; call++) {
