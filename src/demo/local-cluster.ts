@@ -4,6 +4,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
 import { closeSync, openSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
@@ -264,11 +265,27 @@ export async function freePorts(host: string, count: number): Promise<number[]> 
   const held = new Map<number, Server>();
   while (held.size < count) {
     const port = randomInt(FREE_PORT_MIN, FREE_PORT_MAX);
-    const server = held.has(port) ? undefined : await hold(host, port);
+    const server = (await claim(host, port)) ? await hold(host, port) : undefined;
     if (server !== undefined) held.set(port, server);
   }
   await Promise.all([...held.values()].map((server) => new Promise((resolve) => server.close(resolve))));
   return [...held.keys()];
+}
+
+/**
+ * A member's port is free until the member starts, and whenever it is down. To keep other local clusters from choosing it then, this
+ * process holds the UDP port of the same number until it ends. Returns false if that port is in use.
+ */
+function claim(host: string, port: number): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const socket = createSocket('udp4').unref();
+    socket.once('error', (error: NodeJS.ErrnoException) => {
+      socket.close();
+      if (error.code === 'EADDRINUSE') resolve(false);
+      else reject(error);
+    });
+    socket.bind(port, host, () => resolve(true));
+  });
 }
 
 /** Listens on a port. Returns undefined if the port is in use. */
