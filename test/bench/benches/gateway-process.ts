@@ -6,7 +6,7 @@ import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createProxyServer } from 'httpxy';
-import { streamOf } from '../../unit/parseable/support.js';
+import { streamOf } from '../../support/parseable/fixtures.js';
 import { assembleGateway } from '../../unit/parseable/gateway/assemble.js';
 
 const [role, nodePort = '', deadStreams = ''] = process.argv.slice(2);

@@ -1,14 +1,14 @@
 /** Runs commands against fake nodes, and checks their requests, their output as table and JSON, and their exit status. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { FakeNode, never, refuse, startNodes, wireStream } from '../client/fake-node.js';
+import { ScriptedNode, never, refuse, startNodes, wireStream } from '../../support/scripted-node.js';
 import { run, type CliRun } from './run.js';
 import type { CliIo } from '../../../src/cli/io.js';
 import { summaryText } from '../../../src/cli/render/cluster.js';
 import { toPurgeSummary } from '../../../src/client/convert/streams.js';
 
-const nodes: FakeNode[] = [];
+const nodes: ScriptedNode[] = [];
 
-async function cluster(count: number): Promise<FakeNode[]> {
+async function cluster(count: number): Promise<ScriptedNode[]> {
   const started = await startNodes(count);
   nodes.push(...started);
   for (const node of started) node.on('GetNodeStatus', () => ({}));
@@ -19,7 +19,7 @@ afterEach(() => {
   for (const node of nodes.splice(0)) node.stop();
 });
 
-function ask(at: readonly FakeNode[], args: readonly string[], io: Partial<CliIo> = {}): Promise<CliRun> {
+function ask(at: readonly ScriptedNode[], args: readonly string[], io: Partial<CliIo> = {}): Promise<CliRun> {
   return run([...args, `--endpoints=${at.map(({ address }) => address).join(',')}`], io);
 }
 
@@ -67,7 +67,7 @@ const LEADER_STATUS = {
 
 describe('status', () => {
   it('shows leader, members, streams, purges and alarms', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('GetLeaderStatus', () => LEADER_STATUS);
     const { status, stdout, stderr } = await ask([node], ['status']);
     expect(stderr).toBe('');
@@ -95,7 +95,7 @@ describe('status', () => {
   });
 
   it('shows why purges are stopped, the store and its load, the links between members, and clock offsets', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const clock = { clockOffset: { seconds: -1, nanos: -250_000_000 }, clockOffsetError: { nanos: 400_000 } };
     node.on('GetLeaderStatus', () => ({
       ...LEADER_STATUS,
@@ -167,7 +167,7 @@ describe('status', () => {
   });
 
   it('shows the feature level, and whether a higher one will follow', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const shown = async (featureLevel: number, ...featureLevelWaitsFor: number[]): Promise<string> => {
       const features = { featureLevel, featureLevelMax: 21, featureLevelWaitsFor };
       node.on('GetLeaderStatus', () => ({ ...LEADER_STATUS, ...features }));
@@ -182,7 +182,7 @@ describe('status', () => {
   });
 
   it('is the client’s own type as JSON', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('GetLeaderStatus', () => LEADER_STATUS);
     const { stdout } = await ask([node], ['status', '-o', 'json']);
     expect(JSON.parse(stdout)).toMatchObject({
@@ -194,7 +194,7 @@ describe('status', () => {
   });
 
   it('without a leader, shows what each node reports and exits with 2', async () => {
-    const [node, gone] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [node, gone] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     gone.stop();
     node
       .on('GetLeaderStatus', () => refuse('NO_LEADER'))
@@ -224,7 +224,7 @@ describe('status', () => {
   });
 
   it('does not wait for a leader if no node can be reached', async () => {
-    const [gone] = (await cluster(1)) as [FakeNode];
+    const [gone] = (await cluster(1)) as [ScriptedNode];
     gone.stop();
     // The timeout is longer than the time limit of the test.
     const { status, stderr } = await ask([gone], ['status', '--timeout=10m']);
@@ -233,7 +233,7 @@ describe('status', () => {
   });
 
   it('says first that all is well, or what to do about the worst alarm, also about one that only a node knows', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('GetLeaderStatus', () => ({ ...LEADER_STATUS, alarms: [] }));
     const firstLine = async (): Promise<string> =>
       (await ask([node], ['status'])).stdout.split('\n')[0] ?? '';
@@ -252,7 +252,7 @@ describe('status', () => {
   });
 
   it('--watch redraws in place and restores the terminal; elsewhere it prints the first line when it changes', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     for (const isTerminal of [true, false]) {
       const interrupt = new AbortController();
       let polls = 0;
@@ -281,7 +281,7 @@ describe('status', () => {
   });
 
   it('is coloured on a terminal, unless NO_COLOR is set', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('GetLeaderStatus', () => LEADER_STATUS);
     const colored = await ask([node], ['status'], { isTerminal: true });
     expect(colored.stdout).toContain('\u001b[31mALARM\u001b[39m');
@@ -292,7 +292,7 @@ describe('status', () => {
 
 describe('health', () => {
   it('exits with 0 only if a linearizable read succeeds through every endpoint', async () => {
-    const [good, bad] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [good, bad] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     good.on('ListStreams', () => ({}));
     bad.on('ListStreams', () => refuse('NO_LEADER'));
     const fine = await ask([good], ['health']);
@@ -322,7 +322,7 @@ describe('stream', () => {
   });
 
   it('create sends its flags and prints the stream', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('CreateStream', () => ({ stream: wireStream({ createTime: seconds(T0) }) }));
     const args = ['stream', 'create', 'acme/web', '--prefix=acme/web/', '--label=a=1', '--label', 'b=x=y'];
     const { status, stdout } = await ask([node], args);
@@ -348,7 +348,7 @@ describe('stream', () => {
   });
 
   it('create waits for the prefix of an earlier incarnation, with a new request id for each try', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     let tries = 0;
     node.on('CreateStream', () => {
       if (++tries > 2) return { stream: wireStream({ createTime: seconds(T0) }) };
@@ -373,7 +373,7 @@ describe('stream', () => {
   });
 
   it('delete takes the grace period from flag or variable', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('DeleteStream', () => ({ stream: deleted }));
     const { stdout } = await ask(
       [node],
@@ -404,7 +404,7 @@ describe('stream', () => {
   });
 
   it('delete --allow-missing succeeds and reports that the stream does not exist', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('DeleteStream', () => ({}));
     const { status, stdout } = await ask([node], ['stream', 'delete', 'x', '--yes', '--allow-missing']);
     expect([status, stdout]).toEqual([0, "there is no stream 'x'\n"]);
@@ -414,7 +414,7 @@ describe('stream', () => {
   });
 
   it('list prints the titles once for all pages; as JSON it prints one object on each line', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('ListStreams', ({ pageToken }: { pageToken: string }) =>
       pageToken === ''
         ? { streams: [wireStream({ createTime: seconds(T0) })], nextPageToken: 'more' }
@@ -449,7 +449,7 @@ describe('stream', () => {
   });
 
   it('watch prints changes until it is interrupted, and exits with 5', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('ListStreams', () => ({ streams: [wireStream()], revision: 7 }));
     node.onWatch((call) => {
       call.write({ revision: 7, header: { clusterId: 'c' } });
@@ -486,7 +486,7 @@ describe('stream', () => {
   ] as const)(
     'after a refusal with %s, exits with %d and prints the reason on stderr',
     async (reason, expected) => {
-      const [node] = (await cluster(1)) as [FakeNode];
+      const [node] = (await cluster(1)) as [ScriptedNode];
       const violations = [{ field: 'name', description: 'is odd' }];
       node.on('GetStream', () => refuse(reason, reason === 'INVALID_ARGUMENT' ? { violations } : {}));
       const { status, stdout, stderr } = await ask([node], ['stream', 'get', 'x']);
@@ -499,7 +499,7 @@ describe('stream', () => {
   );
 
   it('explains how to find out the outcome of a write without an answer', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('CreateStream', never);
     const { status, stderr } = await ask([node], ['stream', 'create', 'x', '--timeout=3s']);
     expect(status).toBe(2);
@@ -508,7 +508,7 @@ describe('stream', () => {
   });
 
   it('when interrupted during a write, exits with 5 and reports that the write may have taken effect', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const interrupt = new AbortController();
     node.on('CreateStream', () => {
       interrupt.abort();
@@ -549,7 +549,7 @@ describe('purge', () => {
   });
 
   it('list shows the progress of each purge and what delays it', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('ListPurges', () => purging(1_000));
     const { stdout } = await ask([node], ['purge', 'list', '--phase=blocked']);
     expect(node.requests('ListPurges')[0]).toMatchObject({
@@ -565,7 +565,7 @@ describe('purge', () => {
   });
 
   it('list shows what a purge waits for: sessions first, then clients that still send', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const draining = (name: string, waitingSessions: number, more: object): object => ({
       stream: wireStream({
         name,
@@ -608,7 +608,7 @@ describe('purge', () => {
   });
 
   it('list --watch prints a document only after a change, and redraws the table on a terminal', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     for (const isTerminal of [false, true]) {
       const interrupt = new AbortController();
       let polls = 0;
@@ -638,7 +638,7 @@ describe('purge', () => {
   });
 
   it('list shows how many objects are left, and how exact the number is', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const active = (name: string, estimate: object | undefined): object => ({
       stream: wireStream({
         name,
@@ -670,7 +670,7 @@ describe('purge', () => {
   });
 
   it('pause and resume apply to one stream, or to the cluster with --all', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node
       .on('PausePurges', () => ({ summary: { clusterPaused: true } }))
       .on('ResumePurges', () => ({ stream: wireStream(), summary: {} }));
@@ -687,7 +687,7 @@ describe('purge', () => {
   });
 
   it('retry sends the request for one stream', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('RetryPurge', () => ({ stream: wireStream() }));
     expect((await ask([node], ['purge', 'retry', 'web'])).status).toBe(0);
     expect(node.requests('RetryPurge')[0]).toMatchObject({
@@ -698,7 +698,7 @@ describe('purge', () => {
   });
 
   it('retry --discard-new-writes sends the flag, shows that it applies, and prints a refusal', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const purge = {
       phase: 'PURGE_PHASE_DRAINING',
       drainTime: seconds(T0),
@@ -729,7 +729,7 @@ describe('purge', () => {
 
 describe('leader transfer', () => {
   it('prints the new leader', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('TransferLeadership', () => ({ leader: { memberId: 3, address: 'c:7401' }, term: 6 }));
     const { status, stdout } = await ask([node], ['leader', 'transfer', '--to=3']);
     expect([status, stdout]).toEqual([0, 'member 3 at c:7401 is the leader in term 6\n']);

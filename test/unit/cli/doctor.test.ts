@@ -13,7 +13,7 @@ import { SextonError } from '../../../src/shared/errors.js';
 import { packageVersion } from '../../../src/shared/package-version.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import { pemPath } from '../../support/tls/files.js';
-import { FakeNode } from '../client/fake-node.js';
+import { ScriptedNode } from '../../support/scripted-node.js';
 import { run, type CliRun } from './run.js';
 
 const ended: (() => unknown)[] = [];
@@ -28,7 +28,7 @@ const wrong = (findings: readonly Finding[]): string[] =>
 
 /** One node that leads a cluster of its own, and a bucket. */
 async function examine(url: string, env: NodeJS.ProcessEnv, ...flags: string[]): Promise<CliRun> {
-  const node = await FakeNode.start();
+  const node = await ScriptedNode.start();
   ended.push(() => node.stop());
   const member = { memberId: 1, address: node.address, role: 'MEMBER_ROLE_VOTER' };
   node
@@ -221,7 +221,7 @@ describe('a certificate', () => {
   });
 
   it('is missing where a node speaks plain text', async () => {
-    const node = await FakeNode.start();
+    const node = await ScriptedNode.start();
     ended.push(() => node.stop());
     const look = await lookAtCertificate(node.address, undefined);
     expect(wrong(judgeCertificate('node', look, 0))).toEqual([

@@ -1,14 +1,14 @@
 /** Runs the member commands against fake nodes, and checks their requests, their output and their exit status. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { FakeNode, refuse, startNodes } from '../client/fake-node.js';
+import { ScriptedNode, refuse, startNodes } from '../../support/scripted-node.js';
 import { run, type CliRun } from './run.js';
 
-const nodes: FakeNode[] = [];
+const nodes: ScriptedNode[] = [];
 afterEach(() => {
   for (const node of nodes.splice(0)) node.stop();
 });
 
-async function oneNode(): Promise<FakeNode> {
+async function oneNode(): Promise<ScriptedNode> {
   const [node] = await startNodes(1);
   if (node === undefined) throw new Error('no node started');
   nodes.push(node);
@@ -16,7 +16,7 @@ async function oneNode(): Promise<FakeNode> {
   return node;
 }
 
-const ask = (node: FakeNode, ...args: readonly string[]): Promise<CliRun> =>
+const ask = (node: ScriptedNode, ...args: readonly string[]): Promise<CliRun> =>
   run(['member', ...args, `--endpoints=${node.address}`]);
 
 const voter = (memberId: number): object => ({

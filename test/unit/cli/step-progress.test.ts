@@ -1,7 +1,7 @@
 /** The progress line of commands that wait for a node. */
 import { expect, it, onTestFinished } from 'vitest';
 import { withStepProgress } from '../../../src/cli/step-progress.js';
-import { FakeNode } from '../client/fake-node.js';
+import { ScriptedNode } from '../../support/scripted-node.js';
 import { run, testIo } from './run.js';
 
 const CLEAR_LINE = '\r\u001b[K';
@@ -10,7 +10,7 @@ it.each([
   ['member promote 4 --timeout=10m', /^waiting for learner 4 to catch up: \d+s, at most \d.* left$/],
   ['doctor', /^checking the nodes: \d+s, at most \ds left$/],
 ])('%s shows what it waits for, and clears the line when it ends', async (command, line) => {
-  const node = await FakeNode.start();
+  const node = await ScriptedNode.start();
   onTestFinished(() => node.stop());
   const neverAnswer = (): Promise<never> => new Promise(() => undefined);
   node.on('GetNodeStatus', neverAnswer).on('PromoteMember', neverAnswer);
@@ -60,7 +60,7 @@ it('estimates from how fast the work falls, and shows the time limit while it do
 });
 
 it('member promote estimates from the lag that the leader reports', async () => {
-  const node = await FakeNode.start();
+  const node = await ScriptedNode.start();
   onTestFinished(() => node.stop());
   let trailingEntries = 9_000;
   node

@@ -2,12 +2,12 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { SextonClient, SextonError, type SextonClientOptions } from '../../../src/client/index.js';
 import type { ClientTransport, TrySettings } from '../../../src/client/transport/transport.js';
-import { FakeNode, never, refuse, startNodes, wireStream } from './fake-node.js';
+import { ScriptedNode, never, refuse, startNodes, wireStream } from '../../support/scripted-node.js';
 
-const nodes: FakeNode[] = [];
+const nodes: ScriptedNode[] = [];
 const clients: SextonClient[] = [];
 
-async function cluster(count: number): Promise<FakeNode[]> {
+async function cluster(count: number): Promise<ScriptedNode[]> {
   const started = await startNodes(count);
   nodes.push(...started);
   for (const node of started) node.on('GetNodeStatus', () => ({ leaderAddress: '' }));
@@ -15,7 +15,10 @@ async function cluster(count: number): Promise<FakeNode[]> {
 }
 
 /** The client starts with the first endpoint, so that a test knows which node receives a call. */
-function clientOf(endpoints: readonly FakeNode[], options: Partial<SextonClientOptions> = {}): SextonClient {
+function clientOf(
+  endpoints: readonly ScriptedNode[],
+  options: Partial<SextonClientOptions> = {},
+): SextonClient {
   const client = new SextonClient({
     endpoints: endpoints.map(({ address }) => address),
     random: { next: () => 0 },
@@ -46,7 +49,7 @@ afterEach(() => {
 
 describe('answers', () => {
   it('converts a stream to plain values', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const purge = {
       phase: 'PURGE_PHASE_BLOCKED' as const,
       objectsDeleted: 12,
@@ -78,7 +81,7 @@ describe('answers', () => {
   });
 
   it('sends the given fields, with a request id for writes and without one for `validateOnly`', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('CreateStream', created).on('DeleteStream', () => ({ stream: null }));
     const client = clientOf([node]);
     await client.createStream({ tenant: 't', name: 'app', labels: { a: 'b' } });
@@ -96,7 +99,7 @@ describe('answers', () => {
   });
 
   it('returns a refusal unchanged, after a single try', async () => {
-    const [node, other] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [node, other] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     node.on('CreateStream', () => refuse('STREAM_EXISTS', { metadata: { incarnation: '7' } }));
     const error = await failure(clientOf([node, other]).createStream({ name: 'app' }));
     expect(error.reason).toBe('STREAM_EXISTS');
@@ -106,7 +109,7 @@ describe('answers', () => {
   });
 
   it('names the fields of an invalid argument', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const violations = [{ field: 'name', description: 'is empty' }];
     node.on('CreateStream', () => refuse('INVALID_ARGUMENT', { violations }));
     const error = await failure(clientOf([node]).createStream({ name: '' }));
@@ -114,7 +117,7 @@ describe('answers', () => {
   });
 
   it('follows page tokens to the end, but requests only pages that are read', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const pages = ['', 'p2', 'p3'];
     node.on('ListStreams', ({ pageToken }: { pageToken: string }) => {
       const at = pages.indexOf(pageToken);
@@ -141,7 +144,7 @@ describe('a listing of many pages', () => {
   const ALL = Array.from({ length: PAGES }, (_, at) => `s${at}`);
 
   it('is one page ahead of a slow caller, and never more', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('ListStreams', answer);
     const requested = (): number => node.requests('ListStreams').length;
     const pages = clientOf([node]).listStreamPages();
@@ -158,7 +161,7 @@ describe('a listing of many pages', () => {
   });
 
   it('continues on another node after the last page that arrived', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     a.on('ListStreams', answer);
     b.on('ListStreams', answer);
     const names: string[] = [];
@@ -171,7 +174,7 @@ describe('a listing of many pages', () => {
   });
 
   it('yields everything before the page that was refused', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('ListStreams', ({ pageToken }: { pageToken: string }) =>
       pageToken === '3' ? refuse('PERMISSION_DENIED') : page(pageToken),
     );
@@ -205,7 +208,7 @@ describe('a listing of many pages', () => {
 
 describe('finding the leader', () => {
   it('follows the hint of a refusal and remembers it', async () => {
-    const [a, b, c] = (await cluster(3)) as [FakeNode, FakeNode, FakeNode];
+    const [a, b, c] = (await cluster(3)) as [ScriptedNode, ScriptedNode, ScriptedNode];
     a.on('CreateStream', () => refuse('NOT_LEADER', { metadata: { leader_address: c.address } }));
     c.on('CreateStream', created);
     const client = clientOf([a, b, c]);
@@ -217,7 +220,7 @@ describe('finding the leader', () => {
   });
 
   it('finds out the leader in the background after another node forwarded a call', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     const asked = new Promise<void>((resolve) => {
       a.on('GetNodeStatus', () => {
         resolve();
@@ -239,7 +242,7 @@ describe('finding the leader', () => {
   });
 
   it('tries the next node without waiting when the leader is down', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     a.on('CreateStream', created);
     b.on('CreateStream', created);
     const client = clientOf([a, b], { initialBackoffMs: 60_000, maxBackoffMs: 60_000 });
@@ -250,7 +253,7 @@ describe('finding the leader', () => {
   });
 
   it('repeats a call while there is no leader, and succeeds when there is one', async () => {
-    const three = (await cluster(3)) as [FakeNode, FakeNode, FakeNode];
+    const three = (await cluster(3)) as [ScriptedNode, ScriptedNode, ScriptedNode];
     let refusals = 0;
     for (const node of three) {
       node.on('CreateStream', () => {
@@ -265,7 +268,7 @@ describe('finding the leader', () => {
   });
 
   it('fails with NO_LEADER if no leader is elected in time', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('CreateStream', () => refuse('NO_LEADER'));
     const error = await failure(
       clientOf([node]).createStream({ name: 'app' }, { timeoutMs: WHILE_IT_TRIES_MS }),
@@ -275,7 +278,7 @@ describe('finding the leader', () => {
   });
 
   it('uses a node again after its restart', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('GetStream', () => ({ stream: wireStream(), revision: 1 }));
     const client = clientOf([node]);
     await client.getStream({ name: 'app' });
@@ -288,7 +291,7 @@ describe('finding the leader', () => {
 
 describe('the outcome of a call', () => {
   it('is UNREACHABLE, with the address, if no node listens', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.stop();
     const error = await failure(
       clientOf([node]).createStream({ name: 'app' }, { timeoutMs: WHILE_IT_TRIES_MS }),
@@ -299,7 +302,7 @@ describe('the outcome of a call', () => {
   });
 
   it('comes from another node, with the same request id, if the first node hangs', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     a.on('CreateStream', never);
     b.on('CreateStream', created);
     const client = clientOf([a, b], { perTryTimeoutMs: 500 });
@@ -309,7 +312,7 @@ describe('the outcome of a call', () => {
   });
 
   it('is definite after an OUTCOME_UNKNOWN was repeated with the same request id', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     a.on('DeleteStream', () => refuse('OUTCOME_UNKNOWN'));
     b.on('DeleteStream', () => ({ stream: wireStream({ state: 'STREAM_STATE_DELETED' }) }));
     const requestId = '7c9a1c1e-3f65-4d0e-9a53-0d9f6f4be111';
@@ -320,7 +323,7 @@ describe('the outcome of a call', () => {
   });
 
   it('is OUTCOME_UNKNOWN only at the deadline, even if the last refusal was NO_LEADER', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('CreateStream', (_request, nth) => refuse(nth === 1 ? 'OUTCOME_UNKNOWN' : 'NO_LEADER'));
     const error = await failure(
       clientOf([node]).createStream({ name: 'app' }, { timeoutMs: WHILE_IT_TRIES_MS }),
@@ -330,7 +333,7 @@ describe('the outcome of a call', () => {
   });
 
   it('is OUTCOME_UNKNOWN for a write with a broken connection, and DEADLINE_EXCEEDED for a read', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('CreateStream', () => {
       node.stop();
       return never();
@@ -339,14 +342,14 @@ describe('the outcome of a call', () => {
     expect(
       (await failure(client.createStream({ name: 'app' }, { timeoutMs: WHILE_IT_TRIES_MS }))).reason,
     ).toBe('OUTCOME_UNKNOWN');
-    const [mute] = (await cluster(1)) as [FakeNode];
+    const [mute] = (await cluster(1)) as [ScriptedNode];
     mute.on('GetStream', never);
     const late = await failure(clientOf([mute]).getStream({ name: 'app' }, { timeoutMs: 100 }));
     expect(late.reason).toBe('DEADLINE_EXCEEDED');
   });
 
   it('arrives after the wait that a busy node asks for, but not after the deadline of the call', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('CreateStream', (_request, nth) =>
       nth === 1 ? refuse('TOO_MANY_REQUESTS', { retryAfterMs: 30 }) : created(),
     );
@@ -357,7 +360,7 @@ describe('the outcome of a call', () => {
   });
 
   it('is OUTCOME_UNKNOWN for a transfer without a target, which is never repeated', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     a.on('TransferLeadership', never);
     b.on('TransferLeadership', () => ({ leader: { memberId: 2, address: b.address }, term: 4 }));
     const client = clientOf([a, b], { perTryTimeoutMs: 500 });
@@ -367,7 +370,7 @@ describe('the outcome of a call', () => {
   });
 
   it('is the reason of the caller’s signal after an abort', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('GetStream', never);
     const controller = new AbortController();
     const pending = clientOf([node]).getStream({ name: 'app' }, { signal: controller.signal });
@@ -376,7 +379,7 @@ describe('the outcome of a call', () => {
   });
 
   it('is CANCELLED or OUTCOME_UNKNOWN when the client is closed; later calls are refused', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('GetStream', never).on('CreateStream', never);
     const client = clientOf([node]);
     const read = failure(client.getStream({ name: 'app' }));
@@ -391,7 +394,7 @@ describe('the outcome of a call', () => {
 
 describe('one node', () => {
   it('receives the calls for its own status and health', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     b.on('GetNodeStatus', () => ({
       memberId: 2,
       role: 'NODE_ROLE_LEADER',

@@ -6,7 +6,7 @@ import { TransportError } from '../../../src/client/transport/transport.js';
 import { invalidArgument, SextonError } from '../../../src/shared/errors.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { type GrpcFixture, startGrpc } from '../../support/grpc-fixture.js';
-import { FakeNode as OlderNode, wireStream } from './fake-node.js';
+import { ScriptedNode as OlderNode, wireStream } from '../../support/scripted-node.js';
 
 const UID = 'ab'.repeat(16);
 

@@ -9,9 +9,9 @@ import {
 import { ParseableNode, type NodeKind } from '../../../src/parseable/parseable-node.js';
 import type { NodeState } from '../../../src/parseable/status.js';
 import { SextonError } from '../../../src/shared/errors.js';
-import { FakeCatalog } from './fake-cluster.js';
-import { memoryHttp, USER, type FakeParseable, type Mode } from './fake-parseable.js';
-import { findingOf, streamOf } from './support.js';
+import { FakeCatalog } from '../../support/parseable/fake-catalog.js';
+import { memoryHttp, USER, type FakeParseable, type Mode } from '../../support/parseable/fake-parseable.js';
+import { findingOf, streamOf } from '../../support/parseable/fixtures.js';
 import { clock, node, useSyncWorld } from './sync-world.js';
 
 useSyncWorld();

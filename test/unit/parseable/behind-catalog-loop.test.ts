@@ -6,9 +6,9 @@ import type { ParseableSync } from '../../../src/parseable/parseable-sync.js';
 import type { ComparisonStatus } from '../../../src/parseable/status.js';
 import { deferred } from '../../../src/shared/deferred.js';
 import { SextonError } from '../../../src/shared/errors.js';
-import type { FakeParseable } from './fake-parseable.js';
+import type { FakeParseable } from '../../support/parseable/fake-parseable.js';
 import { catalog, clock, MINUTE_MS, node, run, useSyncWorld } from './sync-world.js';
-import { findingOf, streamOf } from './support.js';
+import { findingOf, streamOf } from '../../support/parseable/fixtures.js';
 
 useSyncWorld();
 

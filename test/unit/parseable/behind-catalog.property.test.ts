@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { BehindCatalog } from '../../../src/parseable/behind-catalog.js';
 import { stepOf } from '../../../src/parseable/tombstone.js';
 import { seededRandom } from '../../support/virtual-clock.js';
-import { streamOf } from './support.js';
+import { streamOf } from '../../support/parseable/fixtures.js';
 
 const MISSING_AFTER_MS = 1_000;
 const NAMES = ['a', 'b', 'c', 'd', 'e'];

@@ -7,7 +7,7 @@ import { OwnedStreams } from '../../../src/parseable/owned-streams.js';
 import { stepOf } from '../../../src/parseable/tombstone.js';
 import type { Stream } from '../../../src/client/index.js';
 import { seededRandom, VIRTUAL_EPOCH_MS } from '../../support/virtual-clock.js';
-import { streamOf } from './support.js';
+import { streamOf } from '../../support/parseable/fixtures.js';
 
 const MINUTE_MS = 60_000;
 const MISSING_AFTER_MS = 10 * MINUTE_MS;

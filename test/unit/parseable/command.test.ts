@@ -7,7 +7,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { StatusLines, syncTable } from '../../../src/cli/commands/parseable-status.js';
 import type { NodeStatus, SyncStatus } from '../../../src/parseable/status.js';
 import { run } from '../cli/run.js';
-import { FakeParseable } from './fake-parseable.js';
+import { FakeParseable } from '../../support/parseable/fake-parseable.js';
 
 const ends: (() => unknown)[] = [];
 

@@ -1,7 +1,7 @@
 /** The report of the session of one node (F2, F5, F6). */
 import { describe, expect, it } from 'vitest';
 import { DrainReport, NAMED_MAX, type DrainingStream } from '../../../src/parseable/drain-report.js';
-import { tombstoneOf } from './support.js';
+import { tombstoneOf } from '../../support/parseable/fixtures.js';
 
 const VIEW = 1_000_000;
 

@@ -21,8 +21,8 @@ import { systemRandom } from '../../../src/shared/random.js';
 import { run as runCommand } from '../cli/run.js';
 import { MemoryObjectStore } from '../../support/memory-object-store.js';
 import { NodeCluster } from '../../support/node-cluster.js';
-import { FakeParseable, USER, type Mode } from './fake-parseable.js';
-import { OLD_STREAM_JSON } from './support.js';
+import { FakeParseable, USER, type Mode } from '../../support/parseable/fake-parseable.js';
+import { OLD_STREAM_JSON } from '../../support/parseable/fixtures.js';
 
 const OBJECTS = 50;
 

@@ -9,7 +9,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ForgetPlan, type Ask } from '../../../src/parseable/forget-plan.js';
 import { seededRandom } from '../../support/virtual-clock.js';
-import { tombstoneOf } from './support.js';
+import { tombstoneOf } from '../../support/parseable/fixtures.js';
 
 const DEADLINE_MS = 1_000;
 const AGAIN_MS = DEADLINE_MS / 4;

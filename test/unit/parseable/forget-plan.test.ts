@@ -1,7 +1,7 @@
 /** The plan, rule by rule. */
 import { describe, expect, it } from 'vitest';
 import { ForgetPlan, type Ask } from '../../../src/parseable/forget-plan.js';
-import { tombstoneOf } from './support.js';
+import { tombstoneOf } from '../../support/parseable/fixtures.js';
 
 const DEADLINE_MS = 300_000;
 const AGAIN_MS = 30_000;

@@ -1,7 +1,7 @@
 /** Stale entries of ingest nodes, and standalone nodes. */
 import { describe, expect, it } from 'vitest';
 import { SextonError } from '../../../src/shared/errors.js';
-import { streamOf } from './support.js';
+import { streamOf } from '../../support/parseable/fixtures.js';
 import {
   bucket,
   catalog,

@@ -8,7 +8,7 @@ import {
   type NodeKind,
 } from '../../../src/parseable/parseable-node.js';
 import { systemClock } from '../../../src/shared/clock.js';
-import { FakeParseable, USER, type Fault, type Mode } from './fake-parseable.js';
+import { FakeParseable, USER, type Fault, type Mode } from '../../support/parseable/fake-parseable.js';
 
 const never = new AbortController().signal;
 const ends: (() => unknown)[] = [];

@@ -4,8 +4,8 @@ import { ParseableSync } from '../../../src/parseable/parseable-sync.js';
 import { deferred } from '../../../src/shared/deferred.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import { VIRTUAL_EPOCH_MS } from '../../support/virtual-clock.js';
-import { NONE, USER } from './fake-parseable.js';
-import { streamOf } from './support.js';
+import { NONE, USER } from '../../support/parseable/fake-parseable.js';
+import { streamOf } from '../../support/parseable/fixtures.js';
 import {
   catalog,
   clock,

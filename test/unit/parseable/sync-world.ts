@@ -9,8 +9,8 @@ import { ParseableSync } from '../../../src/parseable/parseable-sync.js';
 import type { NodeStatus } from '../../../src/parseable/status.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { seededRandom, VIRTUAL_EPOCH_MS, VirtualClock } from '../../support/virtual-clock.js';
-import { FakeCatalog, FakeSessions } from './fake-cluster.js';
-import { FakeParseable, memoryHttp, USER, type Mode } from './fake-parseable.js';
+import { FakeCatalog, FakeSessions } from '../../support/parseable/fake-catalog.js';
+import { FakeParseable, memoryHttp, USER, type Mode } from '../../support/parseable/fake-parseable.js';
 
 export const MINUTE_MS = 60_000;
 export const DEADLINE_MS = 5 * MINUTE_MS;

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { queryWindowEndMs } from '../../../src/parseable/query-window.js';
 import { stepOf } from '../../../src/parseable/tombstone.js';
-import { purgeOf, streamOf } from './support.js';
+import { purgeOf, streamOf } from '../../support/parseable/fixtures.js';
 
 const record = streamOf({ name: 'web', incarnation: 40, revision: 90 });
 const tombstone = { tenant: '', name: 'web', prefix: 'web/', incarnation: 40, drainRevision: 80 };

@@ -16,7 +16,7 @@ import type { Bucket } from '../../support/s3-endpoint/bucket.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import type { EndpointRequest } from '../../support/s3-endpoint/exchange.js';
 import type { Action, Quirks } from '../../support/s3-endpoint/faults.js';
-import { FakeCatalog, FakeLeader } from './fake-cluster.js';
+import { FakeCatalog, FakeLeader } from '../../support/fake-purge-cluster.js';
 
 const OBJECTS = 40;
 

@@ -16,7 +16,7 @@ import {
   type StoreRequest,
 } from '../../support/memory-object-store.js';
 import { seededRandom, TimerCount, VirtualClock } from '../../support/virtual-clock.js';
-import { FakeCatalog, FakeLeader } from './fake-cluster.js';
+import { FakeCatalog, FakeLeader } from '../../support/fake-purge-cluster.js';
 
 export interface Term {
   readonly leader: FakeLeader;

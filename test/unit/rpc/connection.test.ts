@@ -2,17 +2,17 @@ import { Client, status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { SextonClient } from '../../../src/client/index.js';
 import { callErrorText, openConnection } from '../../../src/rpc/connection.js';
-import { type FakeNode, startNodes, wireStream } from '../client/fake-node.js';
+import { type ScriptedNode, startNodes, wireStream } from '../../support/scripted-node.js';
 
 describe('with a proxy in the environment', () => {
-  let node: FakeNode;
+  let node: ScriptedNode;
 
   beforeEach(async () => {
     // Nothing listens on port 9. If the proxy were used, every connection would fail.
     for (const name of ['http_proxy', 'https_proxy', 'grpc_proxy']) vi.stubEnv(name, 'http://127.0.0.1:9');
     vi.stubEnv('no_proxy', '');
     vi.stubEnv('no_grpc_proxy', '');
-    [node] = (await startNodes(1)) as [FakeNode];
+    [node] = (await startNodes(1)) as [ScriptedNode];
   });
 
   afterEach(() => {

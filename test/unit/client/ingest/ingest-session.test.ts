@@ -10,7 +10,7 @@ import {
 } from '../../../../src/client/index.js';
 import { FRAME_GAP_MS } from '../../../../src/client/ingest/keeper.js';
 import { settle, VirtualClock } from '../../../support/virtual-clock.js';
-import { wireStream } from '../fake-node.js';
+import { wireStream } from '../../../support/scripted-node.js';
 import { FakeIngestTransport } from '../ingest-transport.js';
 
 const ACTIVE = wireStream({ name: 'web', incarnation: 7, revision: 7 });

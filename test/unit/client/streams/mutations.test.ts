@@ -7,18 +7,18 @@ import {
   type MutationResult,
 } from '../../../../src/client/index.js';
 import { toRpcStatus } from '../../../../src/rpc/status.js';
-import { endWith, FakeNode, startNodes, wireStream } from '../fake-node.js';
+import { endWith, ScriptedNode, startNodes, wireStream } from '../../../support/scripted-node.js';
 
-const nodes: FakeNode[] = [];
+const nodes: ScriptedNode[] = [];
 const clients: SextonClient[] = [];
 
-async function cluster(count: number): Promise<FakeNode[]> {
+async function cluster(count: number): Promise<ScriptedNode[]> {
   const started = await startNodes(count);
   nodes.push(...started);
   return started;
 }
 
-function clientOf(endpoints: readonly FakeNode[], perTryTimeoutMs = 2_000): SextonClient {
+function clientOf(endpoints: readonly ScriptedNode[], perTryTimeoutMs = 2_000): SextonClient {
   const client = new SextonClient({
     endpoints: endpoints.map(({ address }) => address),
     random: { next: () => 0 },
@@ -41,7 +41,7 @@ interface SeenMutation {
 }
 
 /** Calls `each` for every mutation that arrives, and answers with its result. */
-function answering(node: FakeNode, each: (seen: SeenMutation) => object | undefined): SeenMutation[] {
+function answering(node: ScriptedNode, each: (seen: SeenMutation) => object | undefined): SeenMutation[] {
   const all: SeenMutation[] = [];
   node.onMutate((call) => {
     call.on('data', ({ mutations }: { mutations: Parameters<typeof seenOf>[0][] }) => {
@@ -82,7 +82,7 @@ async function all(results: AsyncIterable<MutationResult>): Promise<MutationResu
 
 describe('mutateStreams', () => {
   it('sends thousands in a few frames, in order, and yields each answer', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const seen = answering(node, done);
     const results = await all(clientOf([node]).mutateStreams(creates(3_000)));
     expect(results).toHaveLength(3_000);
@@ -95,7 +95,7 @@ describe('mutateStreams', () => {
   });
 
   it('continues after a failed mutation; a delete of a missing stream has a result without a stream', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     answering(node, (seen) =>
       seen.name === 's1'
         ? refused(new SextonError('STREAM_EXISTS', 'there'))
@@ -111,7 +111,7 @@ describe('mutateStreams', () => {
   });
 
   it('sends the unanswered mutations of a broken call again, in order and with the same ids', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     const first = answering(a, (seen) => {
       if (seen.name === 's9') setImmediate(() => a.stop());
       return seen.sequence % 2 === 0 ? done(seen) : undefined;
@@ -127,7 +127,7 @@ describe('mutateStreams', () => {
   });
 
   it('without retry, reports unanswered mutations as unknown, and continues with the others', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     answering(a, () => {
       a.stop();
       return undefined;
@@ -147,7 +147,7 @@ describe('mutateStreams', () => {
   });
 
   it('follows the leader that a refusal names, and keeps the order of each stream', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     const metadata = { leader_address: b.address };
     answering(a, () => refused(new SextonError('NOT_LEADER', 'moved', { metadata })));
     const seen = answering(b, done);
@@ -162,7 +162,7 @@ describe('mutateStreams', () => {
   });
 
   it('waits if a node asks for it', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     let refusals = 0;
     answering(node, (seen) => {
       refusals += 1;
@@ -175,7 +175,7 @@ describe('mutateStreams', () => {
   });
 
   it('leaves a node that accepts frames but never answers', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     answering(a, () => undefined);
     answering(b, done);
     expect(await all(clientOf([a, b], 500).mutateStreams(creates(3)))).toHaveLength(3);
@@ -183,7 +183,7 @@ describe('mutateStreams', () => {
   });
 
   it('gives up a mutation after its timeout: OUTCOME_UNKNOWN if it was sent, UNREACHABLE if not', async () => {
-    const [mute, gone] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [mute, gone] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     answering(mute, () => undefined);
     const unknown = await all(clientOf([mute]).mutateStreams(creates(1), { timeoutMs: 800 }));
     expect(unknown).toMatchObject([{ ok: false, error: { reason: 'OUTCOME_UNKNOWN' } }]);
@@ -193,7 +193,7 @@ describe('mutateStreams', () => {
   });
 
   it('limits the number of unanswered mutations', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     let open = 0;
     let most = 0;
     node.onMutate((call) => {
@@ -212,7 +212,7 @@ describe('mutateStreams', () => {
   });
 
   it('ends when the whole call is refused permanently', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.onMutate((call) => endWith(call, new SextonError('UNIMPLEMENTED', 'no')));
     await expect(all(clientOf([node]).mutateStreams(creates(2)))).rejects.toMatchObject({
       reason: 'UNIMPLEMENTED',
@@ -220,7 +220,7 @@ describe('mutateStreams', () => {
   });
 
   it('throws the error of the source after all earlier mutations are answered', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     answering(node, done);
     function* source(): Generator<Mutation> {
       yield* creates(2);
@@ -235,7 +235,7 @@ describe('mutateStreams', () => {
   });
 
   it('ends with the signal’s reason, and ends at once when the caller stops reading', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     answering(node, () => undefined);
     const controller = new AbortController();
     const pending = all(clientOf([node]).mutateStreams(creates(2), { signal: controller.signal }));
@@ -254,7 +254,7 @@ describe('mutateStreams', () => {
   });
 
   it('refuses a mutation that is too large for a frame, and executes the others', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     answering(node, done);
     const big: Mutation = { kind: 'create', name: 'big', labels: { a: 'x'.repeat(400_000) } };
     const results = await all(clientOf([node]).mutateStreams([big, ...creates(1)]));

@@ -7,18 +7,24 @@ import {
   type WatchItem,
   type WatchOptions,
 } from '../../../../src/client/index.js';
-import { endWith, FakeNode, startNodes, wireStream, type WatchCall } from '../fake-node.js';
+import {
+  endWith,
+  ScriptedNode,
+  startNodes,
+  wireStream,
+  type WatchCall,
+} from '../../../support/scripted-node.js';
 
-const nodes: FakeNode[] = [];
+const nodes: ScriptedNode[] = [];
 const clients: SextonClient[] = [];
 
-async function cluster(count: number): Promise<FakeNode[]> {
+async function cluster(count: number): Promise<ScriptedNode[]> {
   const started = await startNodes(count);
   nodes.push(...started);
   return started;
 }
 
-function clientOf(endpoints: readonly FakeNode[]): SextonClient {
+function clientOf(endpoints: readonly ScriptedNode[]): SextonClient {
   const client = new SextonClient({
     endpoints: endpoints.map(({ address }) => address),
     random: { next: () => 0 },
@@ -76,7 +82,7 @@ const untilEvents =
 
 describe('watchStreams', () => {
   it('yields its start revision, every event, and a progress item after each message', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.onWatch((call) => send(call, header(5), events(6, 8), { revision: 11, progress: {} }));
     const items = await collect(
       clientOf([node]),
@@ -97,7 +103,7 @@ describe('watchStreams', () => {
   });
 
   it('repeats the progress item while nothing changes, but ignores a node that lags', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const bookmark = { progress: {} };
     node.onWatch((call) =>
       send(
@@ -119,7 +125,7 @@ describe('watchStreams', () => {
   });
 
   it('W1 W2 continues with another node from the last revision, and drops repeated events', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     a.onWatch((call) => {
       send(call, header(0), events(1, 2), events(3));
       call.end();
@@ -138,7 +144,7 @@ describe('watchStreams', () => {
   });
 
   it('W1 never repeats or loses an event when the node is killed many times', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.onWatch((call) => {
       const from = call.request.startRevision ?? 0;
       send(call, header(from), events(from + 1, from + 2));
@@ -152,7 +158,7 @@ describe('watchStreams', () => {
   });
 
   it('W1 refuses a node that starts at a later revision than requested', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.onWatch((call) => send(call, header(9)));
     await expect(collect(clientOf([node]), { from: 5 }, () => false)).rejects.toMatchObject({
       reason: 'INTERNAL',
@@ -160,7 +166,7 @@ describe('watchStreams', () => {
   });
 
   it('W4 leaves a node that sends nothing more', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     a.onWatch((call) => send(call, header(0), events(1)));
     b.onWatch((call) => send(call, header(1), events(2)));
     const items = await collect(clientOf([a, b]), { from: 0, progressIntervalMs: 100 }, untilEvents(2));
@@ -168,7 +174,7 @@ describe('watchStreams', () => {
   });
 
   it('resumes after a node has refused it as too slow', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.onWatch((call, nth) => {
       send(call, header(nth - 1), events(nth));
       if (nth === 1) endWith(call, new SextonError('TOO_MANY_REQUESTS', 'slow', { retryAfterMs: 5 }));
@@ -177,7 +183,7 @@ describe('watchStreams', () => {
   });
 
   it('ends with REVISION_COMPACTED by default', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const metadata = { oldest_revision: '40' };
     node.onWatch((call) => endWith(call, new SextonError('REVISION_COMPACTED', 'gone', { metadata })));
     const watch = collect(clientOf([node]), { from: 3 }, () => false);
@@ -185,7 +191,7 @@ describe('watchStreams', () => {
   });
 
   it('lists again after compaction with `relist`, and continues from there', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.onWatch((call, nth) => {
       if (nth === 1) endWith(call, new SextonError('REVISION_COMPACTED', 'gone'));
       else send(call, header(50), events(51));
@@ -207,7 +213,7 @@ describe('watchStreams', () => {
   });
 
   it('begins with a listing if `from` is `list`', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('ListStreams', () => ({ streams: [wireStream()], revision: 20 }));
     node.onWatch((call) => send(call, header(20), events(21)));
     const items = await collect(clientOf([node]), { from: 'list' }, untilEvents(1));
@@ -215,7 +221,7 @@ describe('watchStreams', () => {
   });
 
   it('W3 treats a changed cluster like compaction', async () => {
-    const [a, b] = (await cluster(2)) as [FakeNode, FakeNode];
+    const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     a.onWatch((call) => {
       send(call, header(0), events(1));
       call.end();
@@ -228,7 +234,7 @@ describe('watchStreams', () => {
   });
 
   it('ignores events of unknown types, but counts their revisions', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const unknown = { revision: 4, events: { events: [{ type: 99, revision: 4, stream: wireStream() }] } };
     node.onWatch((call) => send(call, header(3), unknown, events(5)));
     const items = await collect(clientOf([node]), {}, untilEvents(1));
@@ -240,7 +246,7 @@ describe('watchStreams', () => {
   });
 
   it('fails if no node accepts it in time, or if the request is invalid', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     node.onWatch((call) => endWith(call, new SextonError('INVALID_ARGUMENT', 'no')));
     await expect(collect(clientOf([node]), {}, () => false)).rejects.toMatchObject({
       reason: 'INVALID_ARGUMENT',
@@ -251,7 +257,7 @@ describe('watchStreams', () => {
   });
 
   it('ends its call to the node when the caller stops reading, aborts the signal or closes the client', async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const ended: Promise<void>[] = [];
     node.onWatch((call) => {
       ended.push(new Promise((resolve) => call.on('cancelled', resolve)));
@@ -277,7 +283,7 @@ describe('watchStreams', () => {
 
 describe('the time of a watch', () => {
   it("yields the cluster's time with each item", async () => {
-    const [node] = (await cluster(1)) as [FakeNode];
+    const [node] = (await cluster(1)) as [ScriptedNode];
     const at = (seconds: number) => ({ clusterTime: { seconds, nanos: 0 } });
     node.onWatch((call) =>
       send(

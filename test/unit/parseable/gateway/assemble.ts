@@ -9,7 +9,7 @@ import { HttpCaller } from '../../../../src/parseable/http-call.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';
-import { FakeCatalog, FakeSessions } from '../fake-cluster.js';
+import { FakeCatalog, FakeSessions } from '../../../support/parseable/fake-catalog.js';
 
 export const NODE_ID = 'gateway-1';
 

@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { gatewayTable } from '../../../../src/cli/commands/parseable-gateway-status.js';
 import { run } from '../../cli/run.js';
-import { FakeNode } from './fake-node.js';
+import { FakeUpstream } from '../../../support/parseable/fake-upstream.js';
 import { call } from './world.js';
 
 const ends: (() => unknown)[] = [];
@@ -42,7 +42,7 @@ describe('sexton parseable gateway', () => {
   });
 
   it('serves requests that need no cluster without one, until it is interrupted', async () => {
-    const node = await FakeNode.start();
+    const node = await FakeUpstream.start();
     ends.push(() => node.stop());
     const interrupt = new AbortController();
     let printed = '';

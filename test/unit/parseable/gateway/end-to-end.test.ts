@@ -13,14 +13,14 @@ import { silentLogger } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';
 import { MemoryObjectStore } from '../../../support/memory-object-store.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
-import { OLD_STREAM_JSON } from '../support.js';
-import { EDITOR, FakeNode } from './fake-node.js';
+import { OLD_STREAM_JSON } from '../../../support/parseable/fixtures.js';
+import { EDITOR, FakeUpstream } from '../../../support/parseable/fake-upstream.js';
 import { call, SETTINGS } from './world.js';
 
 let cluster: NodeCluster;
 let store: MemoryObjectStore;
 let client: SextonClient;
-let node: FakeNode;
+let node: FakeUpstream;
 const ends: (() => unknown)[] = [];
 
 beforeEach(async () => {
@@ -53,7 +53,7 @@ beforeEach(async () => {
   ends.push(() => server.stop(0));
   client = new SextonClient({ endpoints: `127.0.0.1:${await server.listen('127.0.0.1:0')}` });
   ends.push(() => client.close());
-  node = await FakeNode.start();
+  node = await FakeUpstream.start();
   ends.push(() => node.stop());
 });
 

@@ -3,7 +3,7 @@ import http from 'node:http';
 import net from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { SextonError } from '../../../../src/client/index.js';
-import { EDITOR, WRITER } from './fake-node.js';
+import { EDITOR, WRITER } from '../../../support/parseable/fake-upstream.js';
 import {
   call,
   fakeNode,

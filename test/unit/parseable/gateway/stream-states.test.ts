@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Stream, StreamEventType, WatchItem, Timed } from '../../../../src/client/index.js';
 import { StreamStates } from '../../../../src/parseable/gateway/stream-states.js';
-import { streamOf } from '../support.js';
+import { streamOf } from '../../../support/parseable/fixtures.js';
 
 const NOW_MS = 1_000_000;
 const WEB = { tenant: '', name: 'web' };

@@ -1,8 +1,8 @@
 /** Deletes and creates through the gateway: the calls to the catalog and to Parseable, and the answer to the client. */
 import { describe, expect, it } from 'vitest';
 import { SextonError, type AdoptAnswer, type DeleteStreamInput } from '../../../../src/client/index.js';
-import { streamOf } from '../support.js';
-import { EDITOR, WRITER, type FakeNode } from './fake-node.js';
+import { streamOf } from '../../../support/parseable/fixtures.js';
+import { EDITOR, WRITER, type FakeUpstream } from '../../../support/parseable/fake-upstream.js';
 import {
   answerOf,
   call,
@@ -23,7 +23,7 @@ const DELETED = streamOf({ ...ACTIVE, state: 'DELETED', purgeAfterMs: 2_000_000_
 
 async function world(
   settings: Parameters<typeof gateway>[0] = {},
-): Promise<{ node: FakeNode; world: World }> {
+): Promise<{ node: FakeUpstream; world: World }> {
   const node = await fakeNode();
   const made = await gateway({ node: node.url, ...settings });
   await untilReady(made);

@@ -7,9 +7,9 @@ import net from 'node:net';
 import { afterEach } from 'vitest';
 import { SextonError, type Stream } from '../../../../src/client/index.js';
 import type { GatewaySettings } from '../../../../src/parseable/gateway/options.js';
-import type { FakeCatalog, FakeSessions } from '../fake-cluster.js';
+import type { FakeCatalog, FakeSessions } from '../../../support/parseable/fake-catalog.js';
 import { assembleGateway, type World } from './assemble.js';
-import { FakeNode } from './fake-node.js';
+import { FakeUpstream } from '../../../support/parseable/fake-upstream.js';
 
 export { NODE_ID, SETTINGS, type World } from './assemble.js';
 
@@ -22,8 +22,8 @@ export function useGatewayWorld(): void {
   });
 }
 
-export async function fakeNode(): Promise<FakeNode> {
-  const node = await FakeNode.start();
+export async function fakeNode(): Promise<FakeUpstream> {
+  const node = await FakeUpstream.start();
   ends.push(() => node.stop());
   return node;
 }

@@ -19,8 +19,8 @@ import { deferred, type Deferred } from '../../../src/shared/deferred.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import type { HeldSession, LeaseHolder, SessionPort } from '../../../src/parseable/session-keeper.js';
 import type { ParseableSyncDeps } from '../../../src/parseable/parseable-sync.js';
-import { purgeOf, streamOf } from './support.js';
-import { VIRTUAL_EPOCH_MS } from '../../support/virtual-clock.js';
+import { purgeOf, streamOf } from './fixtures.js';
+import { VIRTUAL_EPOCH_MS } from '../virtual-clock.js';
 import type { NamedStream } from '../../../src/parseable/drain-report.js';
 
 export class FakeCatalog {

@@ -12,19 +12,19 @@ import {
   type ServerWritableStream,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import type { MutateStreamsRequest__Output } from '../../../src/generated/sexton/v1/MutateStreamsRequest.js';
-import type { MutateStreamsResponse } from '../../../src/generated/sexton/v1/MutateStreamsResponse.js';
-import type { Stream } from '../../../src/generated/sexton/v1/Stream.js';
-import type { WatchStreamsRequest__Output } from '../../../src/generated/sexton/v1/WatchStreamsRequest.js';
-import type { WatchStreamsResponse } from '../../../src/generated/sexton/v1/WatchStreamsResponse.js';
-import { CLUSTER_UID_HEADER } from '../../../src/rpc/cluster-uid.js';
+import type { MutateStreamsRequest__Output } from '../../src/generated/sexton/v1/MutateStreamsRequest.js';
+import type { MutateStreamsResponse } from '../../src/generated/sexton/v1/MutateStreamsResponse.js';
+import type { Stream } from '../../src/generated/sexton/v1/Stream.js';
+import type { WatchStreamsRequest__Output } from '../../src/generated/sexton/v1/WatchStreamsRequest.js';
+import type { WatchStreamsResponse } from '../../src/generated/sexton/v1/WatchStreamsResponse.js';
+import { CLUSTER_UID_HEADER } from '../../src/rpc/cluster-uid.js';
 import {
   clusterServiceDefinition,
   storageServiceDefinition,
   streamServiceDefinition,
-} from '../../../src/rpc/proto.js';
-import { toCallStatus } from '../../../src/rpc/status.js';
-import { SextonError, type Reason, type SextonErrorDetails } from '../../../src/shared/errors.js';
+} from '../../src/rpc/proto.js';
+import { toCallStatus } from '../../src/rpc/status.js';
+import { SextonError, type Reason, type SextonErrorDetails } from '../../src/shared/errors.js';
 
 /** Returns an answer, an error, or a promise that never settles. */
 // oxlint-disable-next-line typescript/no-explicit-any -- each method has its own request, and tests read fields of it
@@ -44,7 +44,7 @@ export function refuse(reason: Reason, details: SextonErrorDetails = {}): never 
   throw new SextonError(reason, `the fake says ${reason}`, details);
 }
 
-export class FakeNode {
+export class ScriptedNode {
   readonly calls: SeenCall[] = [];
   /** Sent with each answer. '' = none. */
   clusterUid = '';
@@ -54,8 +54,8 @@ export class FakeNode {
   #watch: (call: WatchCall, nth: number) => void = (call) => call.end();
   #mutate: (call: MutateCall, nth: number) => void = (call) => call.end();
 
-  static async start(): Promise<FakeNode> {
-    const node = new FakeNode();
+  static async start(): Promise<ScriptedNode> {
+    const node = new ScriptedNode();
     await node.listen();
     return node;
   }
@@ -158,8 +158,8 @@ function clusterHeader(clusterUid: string): Metadata {
 }
 
 /** Streams of a three-node cluster of fakes, for `afterEach`. */
-export async function startNodes(count: number): Promise<FakeNode[]> {
-  return Promise.all(Array.from({ length: count }, () => FakeNode.start()));
+export async function startNodes(count: number): Promise<ScriptedNode[]> {
+  return Promise.all(Array.from({ length: count }, () => ScriptedNode.start()));
 }
 
 /** A stream message from a server. */

@@ -18,7 +18,7 @@ export const WRITER = `Basic ${Buffer.from('writer:secret').toString('base64')}`
 
 export type Handler = (request: http.IncomingMessage, response: http.ServerResponse) => boolean;
 
-export class FakeNode {
+export class FakeUpstream {
   /** In the bucket: what GET /logstream lists. */
   readonly streams = new Set<string>();
   readonly events: { readonly stream: string; readonly body: string }[] = [];
@@ -30,8 +30,8 @@ export class FakeNode {
   #server: http.Server | undefined;
   #port = 0;
 
-  static async start(): Promise<FakeNode> {
-    const node = new FakeNode();
+  static async start(): Promise<FakeUpstream> {
+    const node = new FakeUpstream();
     await node.listen();
     return node;
   }

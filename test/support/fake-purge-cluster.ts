@@ -3,12 +3,12 @@
  * point. One {@link FakeCatalog} outlives any number of {@link FakeLeader}s, as the log does.
  */
 import { setMaxListeners } from 'node:events';
-import { writesAfterRestore } from '../../../src/catalog/after-restore.js';
-import { applyEntry } from '../../../src/catalog/apply.js';
-import { decodeCommand, encodeCommand } from '../../../src/catalog/codec.js';
-import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../../src/catalog/keys.js';
-import { maySweepPrefix } from '../../../src/catalog/ownership.js';
-import { readStreamByIncarnation, readSummary } from '../../../src/catalog/queries.js';
+import { writesAfterRestore } from '../../src/catalog/after-restore.js';
+import { applyEntry } from '../../src/catalog/apply.js';
+import { decodeCommand, encodeCommand } from '../../src/catalog/codec.js';
+import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/catalog/keys.js';
+import { maySweepPrefix } from '../../src/catalog/ownership.js';
+import { readStreamByIncarnation, readSummary } from '../../src/catalog/queries.js';
 import type {
   CatalogReader,
   CatalogSummary,
@@ -16,10 +16,10 @@ import type {
   CommandResult,
   StreamEvent,
   StreamRecord,
-} from '../../../src/catalog/types.js';
-import type { PurgeCluster } from '../../../src/purge/purge-cluster.js';
-import type { Clock } from '../../../src/shared/clock.js';
-import { SextonError } from '../../../src/shared/errors.js';
+} from '../../src/catalog/types.js';
+import type { PurgeCluster } from '../../src/purge/purge-cluster.js';
+import type { Clock } from '../../src/shared/clock.js';
+import { SextonError } from '../../src/shared/errors.js';
 
 type Listener = (stream: StreamRecord | undefined) => void;
 

@@ -1,4 +1,4 @@
-/** What the tests of this folder share: tombstones, streams, and a logger that remembers. */
+/** Tombstones, streams and findings for the tests of the Parseable helper and gateway. */
 import type { AuditFinding, AuditFindingKind, PurgeStatus, Stream } from '../../../src/client/index.js';
 import type { Tombstone } from '../../../src/parseable/tombstone.js';
 import { prefixOfParseableStream } from '../../../src/shared/parseable-prefix.js';
