@@ -8,7 +8,7 @@ import { Overlay } from '../../src/catalog/overlay.js';
 import { readDigest, readStreamByIncarnation } from '../../src/catalog/queries.js';
 import type { CatalogReader, CommandEnvelope, CommandResult, StreamRecord } from '../../src/catalog/types.js';
 import type { Entry, LogIndex } from '../../src/raft/types.js';
-import { toKey } from './ordered-map.js';
+import { toKey } from '../support/ordered-map.js';
 
 export interface Committed {
   readonly entry: Entry;

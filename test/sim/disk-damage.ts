@@ -12,7 +12,7 @@ import { logRange } from '../../src/storage/keys.js';
 import { SEGMENTS } from '../../src/storage/journal/journal.js';
 import type { DiskDatabase } from './disk-database.js';
 import type { DiskFiles } from './disk-files.js';
-import { toKey } from './ordered-map.js';
+import { toKey } from '../support/ordered-map.js';
 import type { Prng } from './prng.js';
 
 export interface BitFlip {

@@ -7,7 +7,7 @@
  */
 import type { Operation } from '../../src/storage/key-value-store.js';
 import type { CrashKind } from './disk-queue.js';
-import { copyOf, OrderedMap, toKey } from './ordered-map.js';
+import { copyOf, OrderedMap, toKey } from '../support/ordered-map.js';
 import type { Prng } from './prng.js';
 
 /** `value` is never changed in place. Undefined: the key is deleted. */

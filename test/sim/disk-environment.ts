@@ -21,7 +21,7 @@ import type { Change, Records } from './disk-database.js';
 import { diskError } from './disk-faults.js';
 import { DiskFailure } from './disk-queue.js';
 import type { Unfinished } from './disk-queue.js';
-import { copyOf, fromKey, toKey } from './ordered-map.js';
+import { copyOf, fromKey, toKey } from '../support/ordered-map.js';
 import type { ProcessScope } from './process-scope.js';
 
 /** Number of entries that one step of an iteration reads. */

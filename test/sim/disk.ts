@@ -22,7 +22,7 @@ import type { DiskCounts, DiskFaults } from './disk-faults.js';
 import { DiskFiles } from './disk-files.js';
 import { DiskFailure, DiskQueue } from './disk-queue.js';
 import type { CrashKind } from './disk-queue.js';
-import { fromKey, toKey } from './ordered-map.js';
+import { fromKey, toKey } from '../support/ordered-map.js';
 import type { Prng } from './prng.js';
 import type { ProcessScope } from './process-scope.js';
 import type { Scheduler } from './scheduler.js';

@@ -26,7 +26,7 @@ import type {
   VersionPage,
 } from '../../src/objectstore/object-store.js';
 import { StoreTime } from '../../src/objectstore/s3/store-time.js';
-import { firstVersionToken } from './object-store-contents.js';
+import { firstVersionToken } from '../support/bucket-contents.js';
 import type { SimulatedBucket } from './object-store.js';
 import { failure } from './object-store-wire.js';
 import type { Caller } from './object-store-wire.js';

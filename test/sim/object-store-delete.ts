@@ -3,15 +3,15 @@
  * be reported as deleted and still exist, or it may be deleted and missing in the answer.
  */
 import type { DeleteOutcome, DeleteTarget } from '../../src/objectstore/object-store.js';
-import { etagOf } from './object-store-contents.js';
-import type { BucketContents } from './object-store-contents.js';
+import { etagOf } from '../support/bucket-contents.js';
+import type { BucketContents } from '../support/bucket-contents.js';
 import type { BucketCounts, BucketFaults } from './object-store-faults.js';
-import type { Removed } from './object-store-records.js';
+import type { Removed, UploadRecord } from './object-store-records.js';
 import { failure } from './object-store-wire.js';
 import type { Prng } from './prng.js';
 
 export interface DeleteContext {
-  readonly contents: BucketContents;
+  readonly contents: BucketContents<UploadRecord>;
   readonly random: Prng;
   readonly faults: BucketFaults;
   readonly counts: BucketCounts;

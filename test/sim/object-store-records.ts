@@ -1,5 +1,5 @@
 /** The bucket's records of every request that could delete or add something. The invariants use them as evidence. */
-import type { DeleteTarget, UploadInfo } from '../../src/objectstore/object-store.js';
+import type { DeleteTarget } from '../../src/objectstore/object-store.js';
 
 export interface DeleteRecord {
   readonly sequence: number;
@@ -47,9 +47,4 @@ export interface Removed {
   readonly lastModifiedMs: number;
   /** The upload that created it. Undefined for seeded objects. */
   readonly upload: UploadRecord | undefined;
-}
-
-/** An unfinished multipart upload. */
-export interface StoredUpload extends UploadInfo {
-  readonly sequence: number;
 }

@@ -17,16 +17,16 @@ import type {
 } from '../../src/objectstore/object-store.js';
 import { VIRTUAL_EPOCH_MS } from '../support/virtual-clock.js';
 import { BucketClient } from './object-store-client.js';
-import { BucketContents } from './object-store-contents.js';
+import { BucketContents, type StoredUpload } from '../support/bucket-contents.js';
 import { deleteTargets, isUnder } from './object-store-delete.js';
 import { noBucketCounts } from './object-store-faults.js';
 import type { BucketCounts, BucketFaults } from './object-store-faults.js';
-import type { DeleteRecord, Removed, StoredUpload, UploadRecord } from './object-store-records.js';
+import type { DeleteRecord, Removed, UploadRecord } from './object-store-records.js';
 import { BucketUploader } from './object-store-uploader.js';
 import type { Uploader } from './object-store-uploader.js';
 import { failure, Wire } from './object-store-wire.js';
 import type { Caller } from './object-store-wire.js';
-import { copyOf } from './ordered-map.js';
+import { copyOf } from '../support/ordered-map.js';
 import type { Prng } from './prng.js';
 import type { ProcessScope } from './process-scope.js';
 import type { Scheduler } from './scheduler.js';
@@ -92,7 +92,7 @@ export class SimulatedBucket {
   readonly #scheduler: Scheduler;
   readonly #random: Prng;
   /** Only for the clients and uploaders in this folder. Everything else uses those. */
-  readonly contents: BucketContents;
+  readonly contents: BucketContents<UploadRecord>;
   readonly wire: Wire;
 
   constructor(options: SimulatedBucketOptions) {

@@ -1,7 +1,7 @@
 /**
- * A bucket in memory that keeps a record of every request and fails on command: throttles, refuses single
- * keys, forgets keys in the answer, applies a delete after it said no, or long after the caller gave up,
- * breaks off a listing, answers with empty pages, lists in no order. Versions, markers and uploads included.
+ * An object store over {@link BucketContents} that records every request and injects faults. It can throttle, refuse single
+ * keys, omit keys from an answer, and apply a delete after it reported a failure or after the caller gave up. Its listings can
+ * be truncated or unsorted, and can have empty pages.
  */
 import { compareKeys } from '../../src/objectstore/key-order.js';
 import { ObjectStoreError } from '../../src/objectstore/object-store.js';
@@ -23,16 +23,7 @@ import type {
   VersionPage,
 } from '../../src/objectstore/object-store.js';
 import { delay, type Clock } from '../../src/shared/clock.js';
-
-interface Version {
-  readonly sequence: number;
-  readonly versionId: string;
-  readonly sizeBytes: number;
-  readonly isDeleteMarker: boolean;
-  readonly lastModifiedMs: number;
-  /** Undefined: nobody reads it, and it holds zeros. */
-  readonly body: Uint8Array | undefined;
-}
+import { BucketContents, etagOf, type StoredUpload, type Version } from './bucket-contents.js';
 
 export type StoreRequest =
   | { readonly kind: 'probe' }
@@ -83,6 +74,8 @@ export interface MemoryStoreOptions {
 }
 
 const EXPIRY_MS = 60_000;
+/** Stands for a body of zeros, which is allocated only when it is read. */
+const ZEROS = new Uint8Array(0);
 /** A page token that means the beginning. */
 const EMPTY_START = '\n';
 
@@ -97,7 +90,6 @@ export function storeError(
 export class MemoryObjectStore {
   readonly clock: Clock;
   readonly requests: RecordedRequest[] = [];
-  versioning: 'never' | 'enabled' | 'suspended';
   latencyMs: number;
   /** Requests that mention this text are not answered for an hour. */
   hangsOn: string | undefined;
@@ -135,22 +127,18 @@ export class MemoryObjectStore {
   }) => void = () => undefined;
   /** What was written through the port: markers. Apart, so that no test has to count them. */
   readonly small = new Map<string, Uint8Array>();
-  readonly #bears: Pick<Capabilities, 'requestExpiry' | 'conditionalDelete' | 'conditionalCreate'>;
+  readonly #supports: Pick<Capabilities, 'requestExpiry' | 'conditionalDelete' | 'conditionalCreate'>;
   readonly #pageKeys: number;
   readonly #deleteBatchMax: number;
-  /** Newest first. */
-  readonly #keys = new Map<string, Version[]>();
-  readonly #uploads = new Map<string, UploadInfo>();
-  #sorted: string[] | undefined;
-  /** The order of an unsorted listing: by reversed text. */
+  readonly #contents: BucketContents;
+  /** The keys in the order of an unsorted listing. It may contain deleted keys. */
   #reversed: { readonly key: string; readonly text: string }[] | undefined;
-  #versionSequence = 0;
 
   constructor(options: MemoryStoreOptions) {
     this.clock = options.clock;
-    this.versioning = options.versioning ?? 'never';
+    this.#contents = new BucketContents(options.versioning ?? 'never');
     this.latencyMs = options.latencyMs ?? 5;
-    this.#bears = {
+    this.#supports = {
       requestExpiry: options.requestExpiry ?? true,
       conditionalDelete: options.conditionalDelete ?? false,
       conditionalCreate: options.conditionalCreate ?? true,
@@ -161,46 +149,55 @@ export class MemoryObjectStore {
 
   // ------------------------------------------------------------------------------ what a test does
 
-  /** `content`: its size, or what it says. */
-  put(key: string, content: number | string = 10): void {
-    const body = typeof content === 'string' ? Buffer.from(content) : undefined;
-    this.#addVersion(key, body?.length ?? Number(content), false, body);
+  get versioning(): Capabilities['versioning'] {
+    return this.#contents.versioning;
   }
 
-  /** As by somebody else: no request is recorded. */
+  set versioning(versioning: Capabilities['versioning']) {
+    this.#contents.versioning = versioning;
+  }
+
+  /** `content`: the text of the object, or the size of an object that contains zeros. */
+  put(key: string, content: number | string = 10): void {
+    const body = typeof content === 'string' ? Buffer.from(content) : ZEROS;
+    const sizeBytes = typeof content === 'string' ? body.length : content;
+    this.#contents.put({ key, body, sizeBytes, lastModifiedMs: this.clock.wallMs() });
+    this.#reversed = undefined;
+  }
+
+  /** Deletes like another client of the bucket: no request is recorded. */
   remove(key: string): void {
     this.#remove({ key });
-    this.#sorted = this.#reversed = undefined;
   }
 
-  putUpload(key: string, uploadId = `upload-${this.#versionSequence++}`): UploadInfo {
-    const upload = { key, uploadId, initiatedMs: this.clock.wallMs() };
-    this.#uploads.set(uploadId, upload);
-    return upload;
+  putUpload(key: string, sequence?: number): StoredUpload {
+    return this.#contents.beginUpload(key, this.clock.wallMs(), sequence);
   }
 
   /** Current objects. */
   keys(prefix = ''): string[] {
-    return this.#sortedKeys().filter((key) => key.startsWith(prefix) && this.#current(key) !== undefined);
+    return Array.from(this.#contents.objectsUnder(prefix), ({ key }) => key);
   }
 
   versionCount(prefix = ''): number {
-    let count = 0;
-    for (const [key, versions] of this.#keys) if (key.startsWith(prefix)) count += versions.length;
-    return count;
+    return [...this.#contents.versionsUnder(prefix)].length;
   }
 
   uploadCount(prefix = ''): number {
-    return [...this.#uploads.values()].filter(({ key }) => key.startsWith(prefix)).length;
+    return [...this.#contents.uploadsUnder(prefix)].length;
   }
 
-  /** Everything below a prefix by name, as a failing test wants to show it. */
+  /** The names of everything below a prefix, for the message of a failing test. */
   leftBelow(prefix: string): string[] {
-    const versions = [...this.#keys].flatMap(([key, all]) =>
-      all.map(({ versionId }) => `${key}@${versionId}`),
+    const versions = Array.from(
+      this.#contents.versionsUnder(prefix),
+      ({ key, versionId }) => `${key}@${versionId}`,
     );
-    const uploads = [...this.#uploads.values()].map(({ key, uploadId }) => `${key}#${uploadId}`);
-    return [...versions, ...uploads].filter((text) => text.startsWith(prefix));
+    const uploads = Array.from(
+      this.#contents.uploadsUnder(prefix),
+      ({ key, uploadId }) => `${key}#${uploadId}`,
+    );
+    return [...versions, ...uploads];
   }
 
   /** Objects, versions, markers and uploads. */
@@ -230,11 +227,11 @@ export class MemoryObjectStore {
       prepareDelete: (targets, call) => Promise.resolve(this.#prepare(caller, targets, call)),
       abortUpload: (upload, call) =>
         this.#serve(caller, { kind: 'abort', upload }, call, () => {
-          this.#uploads.delete(upload.uploadId);
+          this.#contents.endUpload(upload);
         }),
       putObject: (key, body, { ifNoneMatch }, call) =>
         this.#serve(caller, { kind: 'put', key }, call, () => {
-          const createOnly = ifNoneMatch === true && this.#bears.conditionalCreate;
+          const createOnly = ifNoneMatch === true && this.#supports.conditionalCreate;
           if (createOnly && this.small.has(key)) throw storeError('PRECONDITION_FAILED');
           this.small.set(key, body);
         }),
@@ -281,8 +278,11 @@ export class MemoryObjectStore {
   }
 
   #get(key: string): Uint8Array | undefined {
-    const current = this.#current(key);
-    return this.small.get(key) ?? (current && (current.body ?? new Uint8Array(current.sizeBytes)));
+    const current = this.#contents.current(key);
+    return (
+      this.small.get(key) ??
+      (current && (current.body === ZEROS ? new Uint8Array(current.sizeBytes) : current.body))
+    );
   }
 
   #prepare(caller: string, targets: readonly DeleteTarget[], call: PrepareDeleteOptions): PreparedDelete {
@@ -301,7 +301,7 @@ export class MemoryObjectStore {
         const sentSequence = this.nextSequence++;
         this.onSend({ caller, preparedSequence, sentSequence, targets, expiresAtMs });
         return this.#serve(caller, { kind: 'delete', targets }, sendCall, () => {
-          if (this.#bears.requestExpiry && this.clock.wallMs() >= expiresAtMs) throw storeError('EXPIRED');
+          if (this.#supports.requestExpiry && this.clock.wallMs() >= expiresAtMs) throw storeError('EXPIRED');
           return targets.map((target) => this.#delete(target));
         });
       },
@@ -309,9 +309,9 @@ export class MemoryObjectStore {
   }
 
   #delete(target: DeleteTarget): DeleteOutcome {
-    const current = this.#current(target.key);
+    const current = this.#contents.current(target.key);
     const isOther = current !== undefined && target.ifMatch !== etagOf(current);
-    if (this.#bears.conditionalDelete && target.ifMatch !== undefined && isOther)
+    if (this.#supports.conditionalDelete && target.ifMatch !== undefined && isOther)
       return { kind: 'failed', error: storeError('PRECONDITION_FAILED') };
     const fault = this.onKey(target);
     if (fault?.kind === 'lie') return { kind: 'deleted' };
@@ -324,25 +324,8 @@ export class MemoryObjectStore {
     return { kind: 'deleted' };
   }
 
-  #remove({ key, versionId }: DeleteTarget): void {
-    if (versionId === undefined) {
-      if (this.versioning === 'never') this.#keys.delete(key);
-      else this.#addVersion(key, 0, true);
-      return;
-    }
-    const left = (this.#keys.get(key) ?? []).filter((version) => version.versionId !== versionId);
-    if (left.length === 0) this.#keys.delete(key);
-    else this.#keys.set(key, left);
-  }
-
-  #addVersion(key: string, sizeBytes: number, isDeleteMarker: boolean, body?: Uint8Array): void {
-    const sequence = this.#versionSequence++;
-    const versionId = this.versioning === 'enabled' ? `v${sequence}` : 'null';
-    const lastModifiedMs = this.clock.wallMs();
-    const version = { sequence, versionId, sizeBytes, isDeleteMarker, lastModifiedMs, body };
-    const others = (this.#keys.get(key) ?? []).filter((other) => other.versionId !== versionId);
-    if (!this.#keys.has(key)) this.#sorted = this.#reversed = undefined;
-    this.#keys.set(key, [version, ...others]);
+  #remove(target: DeleteTarget): void {
+    this.#contents.delete(target, this.clock.wallMs());
   }
 
   // --------------------------------------------------------------------------------------- listings
@@ -350,8 +333,8 @@ export class MemoryObjectStore {
   #capabilities(): Capabilities {
     return {
       versioning: this.versioning,
-      ...this.#bears,
-      conditionalBatches: this.#bears.conditionalDelete,
+      ...this.#supports,
+      conditionalBatches: this.#supports.conditionalDelete,
       deleteBatchMax: this.#deleteBatchMax,
       multipartUploads: true,
       clockOffsetMs: 250,
@@ -378,11 +361,13 @@ export class MemoryObjectStore {
       items.push({ key: this.strayKey, sizeBytes: 1, lastModifiedMs: 0, etag: '"stray"' });
     }
     let next: string | undefined;
-    // All on one page: more than any test has.
+    // Folders do not count towards the size of a page.
     const folders = new Set<string>();
-    for (const key of this.#from(options.prefix, after, this.unsorted)) {
-      const version = this.#current(key);
-      if (version === undefined) continue;
+    const objects = this.unsorted
+      ? this.#unsortedObjects(options.prefix, after)
+      : this.#contents.objectsUnder(options.prefix, after);
+    for (const version of objects) {
+      const { key } = version;
       const folderEnd = key.indexOf('/', options.prefix.length);
       if (options.delimiter !== undefined && folderEnd >= 0) {
         if (folders.size < this.foldersCut) folders.add(key.slice(0, folderEnd + 1));
@@ -393,12 +378,7 @@ export class MemoryObjectStore {
         next = `k${items.at(-1)?.key ?? ''}`;
         break;
       }
-      items.push({
-        key,
-        sizeBytes: this.numbersOf(key).sizeBytes ?? version.sizeBytes,
-        lastModifiedMs: this.numbersOf(key).writtenMs ?? version.lastModifiedMs,
-        etag: etagOf(version),
-      });
+      items.push(this.#reported(version));
     }
     return { items, commonPrefixes: [...folders], next };
   }
@@ -411,94 +391,54 @@ export class MemoryObjectStore {
     const [afterKey, afterSequence] = (options.page ?? start).split('\n');
     const items: VersionInfo[] = [];
     const folders = new Set<string>();
-    for (const key of this.#from(options.prefix, undefined, false)) {
+    let previousKey: string | undefined;
+    let next = start;
+    for (const version of this.#contents.versionsUnder(options.prefix)) {
+      const { key, versionId, isDeleteMarker, sequence } = version;
+      const isLatest = key !== previousKey;
+      previousKey = key;
       if (afterKey !== undefined && compareKeys(key, afterKey) < 0) continue;
       const folderEnd = key.indexOf('/', options.prefix.length);
       if (delimiter !== undefined && folderEnd >= 0) {
         if (folders.size < this.foldersCut) folders.add(key.slice(0, folderEnd + 1));
         continue;
       }
-      const versions = this.#keys.get(key) ?? [];
-      for (const version of versions) {
-        if (key === afterKey && version.sequence >= Number(afterSequence)) continue;
-        if (items.length >= this.versionsCut) return { items, commonPrefixes: [...folders], next: undefined };
-        if (items.length === this.#pageKeys) {
-          const last = items.at(-1);
-          const next = `${last?.key ?? ''}\n${last?.etag ?? ''}`;
-          return { items, commonPrefixes: [...folders], next };
-        }
-        const { versionId, isDeleteMarker, sizeBytes, lastModifiedMs, sequence } = version;
-        const isLatest = version === versions[0];
-        items.push({
-          key,
-          versionId,
-          isDeleteMarker,
-          isLatest,
-          sizeBytes: this.numbersOf(key).sizeBytes ?? sizeBytes,
-          lastModifiedMs: this.numbersOf(key).writtenMs ?? lastModifiedMs,
-          etag: String(sequence),
-        });
-      }
+      if (key === afterKey && sequence >= Number(afterSequence)) continue;
+      if (items.length >= this.versionsCut) break;
+      if (items.length === this.#pageKeys) return { items, commonPrefixes: [...folders], next };
+      const { sizeBytes, lastModifiedMs, etag } = this.#reported(version);
+      items.push({ key, sizeBytes, lastModifiedMs, etag, versionId, isDeleteMarker, isLatest });
+      next = `${key}\n${sequence}`;
     }
     return { items, commonPrefixes: [...folders], next: undefined };
   }
 
-  #listUploads(options: Omit<ListOptions, 'startAfter' | 'delimiter'>): Page<UploadInfo> {
-    if (this.emptyPages && options.page === undefined) return { items: [], next: EMPTY_START };
-    const items = [...this.#uploads.values()]
-      .filter(({ key }) => key.startsWith(options.prefix))
-      .map((upload) => ({
-        ...upload,
-        initiatedMs: this.numbersOf(upload.key).writtenMs ?? upload.initiatedMs,
-      }));
-    return { items: items.slice(0, this.#pageKeys), next: undefined };
+  #listUploads({ prefix, page }: Omit<ListOptions, 'startAfter' | 'delimiter'>): Page<UploadInfo> {
+    if (this.emptyPages && page === undefined) return { items: [], next: EMPTY_START };
+    const items = this.#contents.listUploads({ prefix }, this.#pageKeys).items.map((upload) => ({
+      ...upload,
+      initiatedMs: this.numbersOf(upload.key).writtenMs ?? upload.initiatedMs,
+    }));
+    return { items, next: undefined };
   }
 
-  #current(key: string): Version | undefined {
-    const newest = this.#keys.get(key)?.[0];
-    return newest?.isDeleteMarker === false ? newest : undefined;
+  #reported(version: Version): ObjectInfo {
+    const { sizeBytes = version.sizeBytes, writtenMs = version.lastModifiedMs } = this.numbersOf(version.key);
+    return { key: version.key, sizeBytes, lastModifiedMs: writtenMs, etag: etagOf(version) };
   }
 
-  #sortedKeys(): string[] {
-    this.#sorted ??= [...this.#keys.keys()].sort(compareKeys);
-    return this.#sorted;
-  }
-
-  /** Keys below a prefix, after a key; `unsorted`: in an order of its own (by reversed text), like a directory bucket. */
-  *#from(prefix: string, after: string | undefined, unsorted: boolean): Generator<string> {
-    if (unsorted) {
-      this.#reversed ??= Array.from(this.#keys.keys(), (key) => ({ key, text: reversed(key) })).sort((a, b) =>
-        compareKeys(a.text, b.text),
-      );
-      const start = after === undefined ? undefined : reversed(after);
-      for (const { key, text } of this.#reversed) {
-        if (!key.startsWith(prefix) || !this.#keys.has(key)) continue;
-        if (start === undefined || compareKeys(text, start) > 0) yield key;
-      }
-      return;
-    }
-    const sorted = this.#sortedKeys();
-    const start = after === undefined || compareKeys(after, prefix) < 0 ? prefix : after;
-    let low = 0;
-    let high = sorted.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (compareKeys(sorted[middle] as string, start) < 0) low = middle + 1;
-      else high = middle;
-    }
-    for (let at = low; at < sorted.length; at++) {
-      const key = sorted[at] as string;
-      if (!key.startsWith(prefix)) {
-        if (compareKeys(key, prefix) > 0) return;
-        continue;
-      }
-      if (key !== after && this.#keys.has(key)) yield key;
+  /** Orders objects by their reversed keys. Like that of a directory bucket, this order is stable but not lexicographic. */
+  *#unsortedObjects(prefix: string, after: string | undefined): Generator<Version> {
+    this.#reversed ??= [...new Set(Array.from(this.#contents.versionsUnder(''), ({ key }) => key))]
+      .map((key) => ({ key, text: reversed(key) }))
+      .sort((a, b) => compareKeys(a.text, b.text));
+    const start = after === undefined ? undefined : reversed(after);
+    for (const { key, text } of this.#reversed) {
+      if (!key.startsWith(prefix) || (start !== undefined && compareKeys(text, start) <= 0)) continue;
+      const version = this.#contents.current(key);
+      if (version !== undefined) yield version;
     }
   }
-}
-
-function etagOf({ sequence }: Version): string {
-  return `"${sequence}"`;
 }
 
 function listRequest(

@@ -14,28 +14,43 @@ import type {
   VersionInfo,
   VersionPage,
 } from '../../src/objectstore/object-store.js';
-import type { Removed, StoredUpload, UploadRecord } from './object-store-records.js';
 import { OrderedMap } from './ordered-map.js';
 
-interface Version extends Removed {
+/** A version of an object, or a delete marker. */
+export interface Version<Upload = never> {
+  readonly key: string;
+  readonly versionId: string;
+  readonly isDeleteMarker: boolean;
+  readonly lastModifiedMs: number;
+  readonly upload: Upload | undefined;
   readonly sequence: number;
   readonly body: Uint8Array;
+  readonly sizeBytes: number;
 }
 
-export interface NewObject {
+/** An unfinished multipart upload. */
+export interface StoredUpload extends UploadInfo {
+  readonly sequence: number;
+}
+
+export interface NewObject<Upload> {
   readonly key: string;
   readonly body: Uint8Array;
   readonly lastModifiedMs: number;
-  readonly upload?: UploadRecord | undefined;
+  /** Default: the length of the body. A test can list a large object without allocating it. */
+  readonly sizeBytes?: number;
+  readonly upload?: Upload | undefined;
 }
 
 /** The page token for the start of a listing. */
 const BEGINNING = 'k';
+const NOT_ASCII = /[\u0080-\uffff]/;
 
-export class BucketContents {
+/** `Upload`: the caller's record of the request that wrote a version. */
+export class BucketContents<Upload = never> {
   versioning: Capabilities['versioning'];
   /** By key in UTF-8 order. Versions are ordered from newest to oldest, and the list is never empty. */
-  readonly #objects = new OrderedMap<readonly Version[]>();
+  readonly #objects = new OrderedMap<readonly Version<Upload>[]>();
   /** Ordered by key, then by age. */
   readonly #uploads = new OrderedMap<StoredUpload>();
   #sequence = 0;
@@ -46,29 +61,29 @@ export class BucketContents {
 
   // ------------------------------------------------------------------------------------- one object
 
-  current(key: string): Version | undefined {
+  current(key: string): Version<Upload> | undefined {
     return shown(this.#objects.get(utf8(key)));
   }
 
-  put(object: NewObject): void {
+  put(object: NewObject<Upload>): void {
     this.#add(object, false);
   }
 
   /** On a suspended bucket the new version replaces the version without an id, even if that is a delete marker. */
-  #add(object: NewObject, isDeleteMarker: boolean): void {
+  #add(object: NewObject<Upload>, isDeleteMarker: boolean): void {
     const sequence = this.#sequence++;
     const versionId = this.versioning === 'enabled' ? `v${sequence}` : 'null';
     const name = utf8(object.key);
     const others = (this.#objects.get(name) ?? []).filter((other) => other.versionId !== versionId);
-    const { key, body, lastModifiedMs, upload } = object;
+    const { key, body, sizeBytes = body.length, lastModifiedMs, upload } = object;
     this.#objects.set(name, [
-      { key, body, lastModifiedMs, upload, sequence, versionId, isDeleteMarker },
+      { key, body, sizeBytes, lastModifiedMs, upload, sequence, versionId, isDeleteMarker },
       ...others,
     ]);
   }
 
   /** Returns the version that a delete of this target would remove or hide. Undefined: none. */
-  victim({ key, versionId }: DeleteTarget): Version | undefined {
+  victim({ key, versionId }: DeleteTarget): Version<Upload> | undefined {
     const versions = this.#objects.get(utf8(key));
     if (versionId === undefined) return shown(versions);
     return versions?.find((version) => version.versionId === versionId);
@@ -78,7 +93,7 @@ export class BucketContents {
    * Returns the removed or hidden version, if any. A delete without a version id leaves a marker if the bucket has ever kept
    * versions.
    */
-  delete(target: DeleteTarget, nowMs: number): Version | undefined {
+  delete(target: DeleteTarget, nowMs: number): Version<Upload> | undefined {
     const { key, versionId } = target;
     const victim = this.victim(target);
     if (versionId === undefined && this.versioning !== 'never') {
@@ -93,8 +108,8 @@ export class BucketContents {
     return victim;
   }
 
-  beginUpload(key: string, initiatedMs: number): StoredUpload {
-    const sequence = this.#sequence++;
+  /** With the `sequence` of an earlier upload, that upload appears again under its id. */
+  beginUpload(key: string, initiatedMs: number, sequence = this.#sequence++): StoredUpload {
     const upload = { key, uploadId: `u${sequence}`, initiatedMs, sequence };
     this.#uploads.set(uploadName(upload), upload);
     return upload;
@@ -132,7 +147,7 @@ export class BucketContents {
     }
   }
 
-  #nextObject(prefix: string, from: string): readonly [string, Version] | undefined {
+  #nextObject(prefix: string, from: string): readonly [string, Version<Upload>] | undefined {
     for (const [name, versions] of this.#objects.scan(from)) {
       if (!name.startsWith(prefix)) return undefined;
       const version = shown(versions);
@@ -187,8 +202,19 @@ export class BucketContents {
     return { items, next: undefined };
   }
 
+  /** The current objects under a prefix, in the order of a listing. */
+  *objectsUnder(prefix: string, startAfter?: string): Generator<Version<Upload>> {
+    const start = utf8(prefix);
+    const from = startOf(start, startAfter === undefined ? {} : { startAfter });
+    for (const [name, versions] of this.#objects.scan(from)) {
+      if (!name.startsWith(start)) return;
+      const version = shown(versions);
+      if (version !== undefined) yield version;
+    }
+  }
+
   /** All versions and markers under a prefix, in the order of a listing. */
-  *versionsUnder(prefix: string): Generator<Version> {
+  *versionsUnder(prefix: string): Generator<Version<Upload>> {
     const start = utf8(prefix);
     for (const [name, versions] of this.#objects.scan(start)) {
       if (!name.startsWith(start)) return;
@@ -209,19 +235,19 @@ export function etagOf({ sequence }: { readonly sequence: number }): string {
   return `"${sequence.toString(16).padStart(8, '0')}"`;
 }
 
-function infoOf(version: Version): ObjectInfo {
-  const { key, body, lastModifiedMs } = version;
-  return { key, sizeBytes: body.length, lastModifiedMs, etag: etagOf(version) };
+function infoOf(version: Version<unknown>): ObjectInfo {
+  const { key, sizeBytes, lastModifiedMs } = version;
+  return { key, sizeBytes, lastModifiedMs, etag: etagOf(version) };
 }
 
-function shown(versions: readonly Version[] | undefined): Version | undefined {
+function shown<Upload>(versions: readonly Version<Upload>[] | undefined): Version<Upload> | undefined {
   const newest = versions?.[0];
   return newest?.isDeleteMarker === false ? newest : undefined;
 }
 
 /** Converts each byte to one character, so that the map has the same order as S3. */
 function utf8(key: string): string {
-  return Buffer.from(key).toString('latin1');
+  return NOT_ASCII.test(key) ? Buffer.from(key).toString('latin1') : key;
 }
 
 function uploadName({ key, sequence }: { readonly key: string; readonly sequence: number }): string {
