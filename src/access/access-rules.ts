@@ -18,7 +18,7 @@
  */
 import { errorText } from '../shared/error-text.js';
 import { invalidArgument } from '../shared/errors.js';
-import { type Principal, type Role, ROLES } from './roles.js';
+import { type NamedPrincipal, type Role, ROLES } from './roles.js';
 import { parseTokenHash, type TokenHash } from './tokens.js';
 
 export interface Issuer {
@@ -33,11 +33,11 @@ export interface Issuer {
 
 export interface AccessRules {
   /** By the id of the token. */
-  readonly tokens: ReadonlyMap<string, { readonly hash: TokenHash; readonly principal: Principal }>;
+  readonly tokens: ReadonlyMap<string, { readonly hash: TokenHash; readonly principal: NamedPrincipal }>;
   /** By a name in the certificate, in lower case. */
-  readonly certificates: ReadonlyMap<string, Principal>;
+  readonly certificates: ReadonlyMap<string, NamedPrincipal>;
   /** By {@link subjectKey}. */
-  readonly subjects: ReadonlyMap<string, Principal>;
+  readonly subjects: ReadonlyMap<string, NamedPrincipal>;
   readonly issuers: readonly Issuer[];
 }
 
@@ -60,9 +60,9 @@ export function parseAccessRules(text: string): AccessRules {
   }
   const file = new Fields(json, 'access file');
   const issuers = file.list('issuers', ISSUERS_MAX).map(readIssuer);
-  const tokens = new Map<string, { hash: TokenHash; principal: Principal }>();
-  const certificates = new Map<string, Principal>();
-  const subjects = new Map<string, Principal>();
+  const tokens = new Map<string, { hash: TokenHash; principal: NamedPrincipal }>();
+  const certificates = new Map<string, NamedPrincipal>();
+  const subjects = new Map<string, NamedPrincipal>();
   const names = new Set<string>();
   for (const entry of file.list('principals', PRINCIPALS_MAX)) {
     const principal = readPrincipal(entry);
@@ -92,7 +92,7 @@ export function parseAccessRules(text: string): AccessRules {
   return { tokens, certificates, subjects, issuers };
 }
 
-function readPrincipal(entry: Fields): Principal {
+function readPrincipal(entry: Fields): NamedPrincipal {
   const name = entry.text('name');
   if (!/^[!-~]{1,128}$/.test(name))
     throw entry.wrong('name', 'must be 1 to 128 printable characters without spaces');

@@ -56,9 +56,11 @@ export const METHOD_PERMISSION: ReadonlyMap<string, Permission> = new Map<string
   ['StorageService/AdoptStream', 'operate'],
 ]);
 
-/** Somebody who was recognised. */
-export interface Principal {
-  /** As in the access file. '' = access control is off. */
+export type Principal = NamedPrincipal | Anyone;
+
+/** An authenticated caller. */
+export interface NamedPrincipal {
+  /** As in the access file. */
   readonly name: string;
   readonly role: Role;
   /** Streams that it may create and delete. Undefined = all. */
@@ -74,8 +76,15 @@ export interface StreamScope {
   readonly namePrefixes?: readonly string[] | undefined;
 }
 
-/** Everybody, while access control is off. */
-export const ANYONE: Principal = { name: '', role: 'admin' };
+/** Every caller, while access control is off. It has no name and no limits. */
+interface Anyone {
+  readonly name: undefined;
+  readonly role: 'admin';
+  readonly streams?: undefined;
+  readonly requestsPerSecond?: undefined;
+}
+
+export const ANYONE: Principal = { name: undefined, role: 'admin' };
 
 /** Throws PERMISSION_DENIED. `what`: the method, or the action, for the message. */
 export function requirePermission(
@@ -86,11 +95,7 @@ export function requirePermission(
   if (permission !== undefined && PERMISSIONS[principal.role].includes(permission)) return;
   const able = ROLES.filter((role) => permission !== undefined && PERMISSIONS[role].includes(permission));
   const needed = able.length === 0 ? '' : `, which needs the role ${able.join(' or ')}`;
-  throw new SextonError(
-    'PERMISSION_DENIED',
-    `${principal.name} has the role ${principal.role} and may not use ${what}${needed}`,
-    { metadata: { principal: principal.name, role: principal.role } },
-  );
+  throw denied(principal, `has the role ${principal.role} and may not use ${what}${needed}`);
 }
 
 /** The name under which a principal must have opened the sessions that it uses. Undefined: it may use all. */
@@ -107,9 +112,11 @@ export function requireStream(principal: Principal, tenant: string, name: string
   const limit = isTenant
     ? `streams whose names begin with ${namePrefixes?.map(quoted).join(' or ') ?? ''}`
     : `streams of the tenants ${tenants.map(quoted).join(', ')}`;
-  throw new SextonError('PERMISSION_DENIED', `${principal.name} may only change ${limit}`, {
-    metadata: { principal: principal.name, role: principal.role },
-  });
+  throw denied(principal, `may only change ${limit}`);
+}
+
+function denied({ name = 'anyone', role }: Principal, reason: string): SextonError {
+  return new SextonError('PERMISSION_DENIED', `${name} ${reason}`, { metadata: { principal: name, role } });
 }
 
 function quoted(text: string): string {

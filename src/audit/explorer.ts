@@ -288,7 +288,7 @@ export class PrefixExplorer {
     const obstacle = ownershipObstacle(prefix, view, current, nowMs()) ?? unnamed;
     if (nature === 'COMPLETE_STREAM') {
       const notes = [rebornNote(stream, life), await this.#oddStreamJson(contents)];
-      const obstacles = [deletion, internalNote(named?.name ?? ''), unclearNote(life), obstacle];
+      const obstacles = [deletion, internalNote(named?.name), unclearNote(life), obstacle];
       const totals = includeUsage ? contents.everything.totals() : contents.everything.uncounted();
       return [
         finding('UNKNOWN_STREAM', prefix, totals, ages(), {

@@ -37,9 +37,10 @@ export interface Finding extends Totals {
   readonly kind: FindingKind;
   /** Ends in `/`. */
   readonly prefix: string;
-  /** '' if the layout does not determine it. */
+  /** '' is the tenant without a name. A finding without a `name` has this tenant too. */
   readonly tenant: string;
-  readonly name: string;
+  /** Undefined if the layout does not determine it. */
+  readonly name: string | undefined;
   readonly stream: StreamRecord | undefined;
   readonly tooYoung: boolean;
   readonly adoptable: boolean;

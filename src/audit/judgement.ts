@@ -113,7 +113,7 @@ export function ownershipObstacle(
   if (violation !== undefined) return `the prefix ${violation.description}`;
   if (isLive(view.above)) return `it lies inside the prefix of '${view.above.name}'`;
   if (view.ownedBelow > 0) return 'live streams own prefixes below it';
-  if (view.fencedUntilMs > nowMs)
+  if (view.fencedUntilMs !== undefined && view.fencedUntilMs > nowMs)
     return `no stream can own it before ${new Date(view.fencedUntilMs).toISOString()}`;
   if (current?.state === 'ACTIVE')
     return `the name has an ACTIVE stream, incarnation ${current.incarnation}; adopt it under another name`;
@@ -143,8 +143,8 @@ export function unclearNote(life: Life | undefined): string | undefined {
     : undefined;
 }
 
-export function internalNote(name: string): string | undefined {
-  return isInternalStream(name) ? 'an internal stream of Parseable' : undefined;
+export function internalNote(name: string | undefined): string | undefined {
+  return name !== undefined && isInternalStream(name) ? 'an internal stream of Parseable' : undefined;
 }
 
 /** Makes a finding. Tenant and name come from the stream, or otherwise from the prefix. */
@@ -160,7 +160,7 @@ export function finding(
   },
 ): Finding {
   const { stream, obstacle, note } = more;
-  const { tenant, name } = stream ?? nameOfPrefix(prefix) ?? { tenant: '', name: '' };
+  const { tenant, name } = stream ?? nameOfPrefix(prefix) ?? { tenant: '', name: undefined };
   const tooYoung = kind !== 'USAGE' && totals.newestMadeMs > 0 && isTooYoung(totals.newestMadeMs, ages);
   // A young prefix cannot be adopted as DELETED, but as ACTIVE.
   const adoptable = obstacle === undefined && (kind === 'UNKNOWN_STREAM' || !tooYoung);

@@ -247,11 +247,7 @@ export class Lister {
           if (++throttled < THROTTLED_TRIES_MAX) continue;
         }
         if (error.kind !== 'TRANSIENT' || ++died >= DIED_TRIES_MAX)
-          throw new ListingFailed(
-            subject,
-            `${error.code === '' ? error.kind : error.code}: ${error.message}`,
-            error,
-          );
+          throw new ListingFailed(subject, `${error.code ?? error.kind}: ${error.message}`, error);
       } finally {
         permit.release(clean);
       }

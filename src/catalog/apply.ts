@@ -140,18 +140,22 @@ function decide(context: ExecutionContext, { requestId, command }: CommandEnvelo
  * forgotten stream has no state to return; for a delete that is still a success. Only writes are replicated, not results, and a
  * repetition makes no writes. Therefore this result may differ between versions (C3).
  */
-function repeated(reader: CatalogReader, { kind }: Command, subject: number): Outcome {
+function repeated(reader: CatalogReader, { kind }: Command, subject: number | undefined): Outcome {
   if (kind === 'openSession' || kind === 'closeSession' || kind === 'expireSession') {
-    return { kind: 'sessionUnchanged', session: readSession(reader, subject) };
+    return {
+      kind: 'sessionUnchanged',
+      session: subject === undefined ? undefined : readSession(reader, subject),
+    };
   }
-  const stream = subject === 0 ? undefined : readStreamByIncarnation(reader, subject);
-  if (subject === 0 || stream !== undefined || kind === 'markDeleted') return { kind: 'unchanged', stream };
+  const stream = subject === undefined ? undefined : readStreamByIncarnation(reader, subject);
+  if (subject === undefined || stream !== undefined || kind === 'markDeleted')
+    return { kind: 'unchanged', stream };
   return { kind: 'refused', refusal: forgottenSince(subject) };
 }
 
 function rememberedOutcome(result: CommandResult): RequestOutcome {
   return result.ok
-    ? { ok: true, subject: result.stream?.incarnation ?? result.session?.id ?? 0 }
+    ? { ok: true, subject: result.stream?.incarnation ?? result.session?.id }
     : { ok: false, refusal: result.refusal };
 }
 

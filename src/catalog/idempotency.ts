@@ -9,6 +9,7 @@
  * The message of a refusal is stored with the outcome. Members with different texts would write different bytes (S7), so the texts
  * of refusals are part of the replicated format.
  */
+import { unlessZero } from '../shared/absent.js';
 import { assertDefined } from '../shared/assert.js';
 import { BinaryReader, BinaryWriter, DecodeError, readVersion } from '../shared/binary.js';
 import { REASONS, type Reason } from '../shared/errors.js';
@@ -25,8 +26,9 @@ const ID_BYTES = 16;
 const HYPHEN = 0x2d;
 
 export type RequestOutcome =
-  /** The incarnation of a stream or the id of a session, depending on the command. 0: a success without either. */
-  { readonly ok: true; readonly subject: number } | { readonly ok: false; readonly refusal: Refusal };
+  /** The incarnation of a stream or the id of a session, depending on the command. Undefined: a success without either. */
+  | { readonly ok: true; readonly subject: number | undefined }
+  | { readonly ok: false; readonly refusal: Refusal };
 
 export interface RememberedRequest {
   readonly command: CatalogDigest;
@@ -95,14 +97,14 @@ export function evictRequests(
   const { requestsEnd } = queue;
   const writes: CatalogWrite[] = [];
   for (let evicted = 0; evicted < limits.evictedPerEntryMax && requestsFirst < requestsEnd; evicted++) {
-    const isOld = nowMs - oldestRequestMs > limits.retentionMs;
+    const isOld = oldestRequestMs !== undefined && nowMs - oldestRequestMs > limits.retentionMs;
     const isOver = requestsEnd - requestsFirst + (adding ? 1 : 0) > limits.countMax;
     if (!isOld && !isOver) break;
     const oldest = readQueued(reader, requestsFirst);
     writes.push({ key: requestKey(oldest.id), value: undefined });
     writes.push({ key: requestQueueKey(requestsFirst), value: undefined });
     requestsFirst++;
-    oldestRequestMs = requestsFirst < requestsEnd ? readQueued(reader, requestsFirst).timeMs : 0;
+    oldestRequestMs = requestsFirst < requestsEnd ? readQueued(reader, requestsFirst).timeMs : undefined;
   }
   return { queue: { requestsFirst, requestsEnd, oldestRequestMs }, writes };
 }
@@ -126,7 +128,7 @@ function idBytes(requestId: string): Uint8Array {
 
 export function encodeRequest({ command, outcome }: RememberedRequest): Uint8Array {
   const writer = new BinaryWriter(24).u8(REQUEST_VERSION).u32(command.high).u32(command.low).bool(outcome.ok);
-  if (outcome.ok) return writer.varint(outcome.subject).finish();
+  if (outcome.ok) return writer.varint(outcome.subject ?? 0).finish();
   const { reason, message, metadata } = outcome.refusal;
   const keys = Object.keys(metadata).sort();
   // By name: the list of reasons belongs to another file and may be reordered.
@@ -141,7 +143,7 @@ export function decodeRequest(bytes: Uint8Array): RememberedRequest {
   readVersion(reader, REQUEST_VERSION, 'request outcome');
   const command = { high: reader.u32(), low: reader.u32() };
   if (reader.bool()) {
-    const subject = reader.varint();
+    const subject = unlessZero(reader.varint());
     reader.end();
     return { command, outcome: { ok: true, subject } };
   }

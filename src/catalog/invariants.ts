@@ -266,9 +266,11 @@ function checkRequests({ meta, requests, requestQueue }: CatalogImage): string[]
   if (requestQueue.size !== count || requests.size !== count) {
     violations.push(`requests: ${requests.size} outcomes, ${requestQueue.size} queued, ${count} counted`);
   }
-  const oldest = requestQueue.get(meta.requestsFirst)?.timeMs ?? 0;
+  const oldest = requestQueue.get(meta.requestsFirst)?.timeMs;
   if (oldest !== meta.oldestRequestMs)
-    violations.push(`requests: the oldest is of ${oldest}, not ${meta.oldestRequestMs}`);
+    violations.push(
+      `requests: the oldest is of ${oldest ?? 'no time'}, not ${meta.oldestRequestMs ?? 'no time'}`,
+    );
   let lastTimeMs = 0;
   for (const [ordinal, { id, timeMs }] of requestQueue) {
     if (ordinal < meta.requestsFirst || ordinal >= meta.requestsEnd)

@@ -15,6 +15,7 @@
  * then. The fence applies to the prefix, to prefixes above it (belowFencedUntilMs) and to prefixes below it, for default and for
  * caller-chosen prefixes. Forgetting a stream removes its fence, and is allowed only after the fence has passed.
  */
+import { laterOf } from '../shared/absent.js';
 import { assert, assertDefined } from '../shared/assert.js';
 import { prefixKey, streamKey } from './keys.js';
 import { TIME_MS_MAX } from './limits.js';
@@ -27,9 +28,9 @@ import type { CatalogReader, CatalogWrite, Incarnation, Refusal, StreamRecord } 
 const FREE_NODE: PrefixNode = {
   owner: undefined,
   ownerLive: false,
-  fencedUntilMs: 0,
+  fencedUntilMs: undefined,
   ownedBelow: 0,
-  belowFencedUntilMs: 0,
+  belowFencedUntilMs: undefined,
 };
 
 /** `a/b/c/` gives `a/`, `a/b/`. */
@@ -59,25 +60,29 @@ export type PrefixAnswer =
 export function acquirePrefix(reader: CatalogReader, claim: PrefixClaim, nowMs: number): PrefixAnswer {
   const own = readNode(reader, claim.prefix);
   if (own.ownerLive) return overlapWith(reader, claim, liveOwnerOf(own), 'equal');
-  if (own.fencedUntilMs > nowMs) return fenced(claim, claim.prefix, own.fencedUntilMs);
+  if (isFenced(own.fencedUntilMs, nowMs)) return fenced(claim, claim.prefix, own.fencedUntilMs);
 
   const ancestors = ancestorsOf(claim.prefix).map((prefix) => ({ prefix, node: readNode(reader, prefix) }));
   for (const { prefix, node } of ancestors) {
     if (node.ownerLive) return overlapWith(reader, claim, liveOwnerOf(node), 'above');
-    if (node.fencedUntilMs > nowMs) return fenced(claim, prefix, node.fencedUntilMs);
+    if (isFenced(node.fencedUntilMs, nowMs)) return fenced(claim, prefix, node.fencedUntilMs);
   }
 
   if (own.ownedBelow > 0) {
     const message = `prefix '${claim.prefix}' contains ${own.ownedBelow} prefix(es) that other streams own`;
     return { ok: false, refusal: { reason: 'PREFIX_OVERLAP', message, metadata: { prefix: claim.prefix } } };
   }
-  if (own.belowFencedUntilMs > nowMs) return fenced(claim, claim.prefix, own.belowFencedUntilMs);
+  if (isFenced(own.belowFencedUntilMs, nowMs)) return fenced(claim, claim.prefix, own.belowFencedUntilMs);
 
   const writes = ancestors.map(({ prefix, node }) =>
     writeNode(prefix, { ...node, ownedBelow: node.ownedBelow + 1 }, nowMs),
   );
   writes.push(
-    writeNode(claim.prefix, { ...own, owner: claim.incarnation, ownerLive: true, fencedUntilMs: 0 }, nowMs),
+    writeNode(
+      claim.prefix,
+      { ...own, owner: claim.incarnation, ownerLive: true, fencedUntilMs: undefined },
+      nowMs,
+    ),
   );
   return { ok: true, writes };
 }
@@ -97,7 +102,7 @@ export function releasePrefix(
   const writes = ancestorsOf(stream.prefix).map((prefix) => {
     const node = readNode(reader, prefix);
     assert(node.ownedBelow > 0, () => `C1: nothing is owned below '${prefix}'`);
-    const belowFencedUntilMs = Math.max(node.belowFencedUntilMs, reusableAfterMs);
+    const belowFencedUntilMs = laterOf(node.belowFencedUntilMs, reusableAfterMs);
     return writeNode(prefix, { ...node, ownedBelow: node.ownedBelow - 1, belowFencedUntilMs }, nowMs);
   });
   writes.push(writeNode(stream.prefix, { ...own, ownerLive: false, fencedUntilMs: reusableAfterMs }, nowMs));
@@ -113,7 +118,7 @@ export function fencePrefix(
 ): CatalogWrite[] {
   const writes = ancestorsOf(stream.prefix).map((prefix) => {
     const node = readNode(reader, prefix);
-    const belowFencedUntilMs = Math.max(node.belowFencedUntilMs, untilMs);
+    const belowFencedUntilMs = laterOf(node.belowFencedUntilMs, untilMs);
     return writeNode(prefix, { ...node, belowFencedUntilMs }, nowMs);
   });
   const own = readNode(reader, stream.prefix);
@@ -133,8 +138,10 @@ export function forgetPrefix(reader: CatalogReader, stream: StreamRecord, nowMs:
     const isOwner = node.owner === stream.incarnation;
     // Every rewrite drops fences that have passed. When the last of the streams with a fence is forgotten, the fence has passed,
     // so no node outlives its streams.
-    if (isOwner || (node.belowFencedUntilMs > 0 && node.belowFencedUntilMs <= nowMs)) {
-      writes.push(writeNode(prefix, isOwner ? { ...node, owner: undefined, fencedUntilMs: 0 } : node, nowMs));
+    if (isOwner || (node.belowFencedUntilMs !== undefined && node.belowFencedUntilMs <= nowMs)) {
+      writes.push(
+        writeNode(prefix, isOwner ? { ...node, owner: undefined, fencedUntilMs: undefined } : node, nowMs),
+      );
     }
   }
   return writes;
@@ -161,6 +168,10 @@ export function maySweepPrefix(reader: CatalogReader, { prefix, incarnation }: S
   return readNode(reader, prefix).owner === incarnation && !isPrefixInUse(reader, prefix);
 }
 
+function isFenced(untilMs: number | undefined, nowMs: number): untilMs is number {
+  return untilMs !== undefined && untilMs > nowMs;
+}
+
 function readNode(reader: CatalogReader, prefix: string): PrefixNode {
   const bytes = reader.get(prefixKey(prefix));
   return bytes === undefined ? FREE_NODE : decodePrefixNode(bytes);
@@ -169,10 +180,11 @@ function readNode(reader: CatalogReader, prefix: string): PrefixNode {
 function writeNode(prefix: string, node: PrefixNode, nowMs: number): CatalogWrite {
   const current: PrefixNode = {
     ...node,
-    fencedUntilMs: node.fencedUntilMs > nowMs ? node.fencedUntilMs : 0,
-    belowFencedUntilMs: node.belowFencedUntilMs > nowMs ? node.belowFencedUntilMs : 0,
+    fencedUntilMs: isFenced(node.fencedUntilMs, nowMs) ? node.fencedUntilMs : undefined,
+    belowFencedUntilMs: isFenced(node.belowFencedUntilMs, nowMs) ? node.belowFencedUntilMs : undefined,
   };
-  const isFree = current.owner === undefined && current.ownedBelow === 0 && current.belowFencedUntilMs === 0;
+  const isFree =
+    current.owner === undefined && current.ownedBelow === 0 && current.belowFencedUntilMs === undefined;
   return { key: prefixKey(prefix), value: isFree ? undefined : encodePrefixNode(current) };
 }
 

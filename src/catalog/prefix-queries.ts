@@ -2,6 +2,7 @@
  * Finds the owner of a prefix, the owner above it, and whether anything is owned below it. For code that reads a bucket and needs
  * to know to which stream a prefix belongs. Point reads only; for `below`, the caller scans a range.
  */
+import { laterOf } from '../shared/absent.js';
 import { readLostRevisions, type LostRevisions } from './after-restore.js';
 import { prefixKey, streamKey, type CatalogRange } from './keys.js';
 import { ancestorsOf } from './ownership.js';
@@ -15,20 +16,20 @@ export interface PrefixOwnership {
   readonly above: StreamRecord | undefined;
   /** Number of streams that are not PURGED and own a prefix below this one. */
   readonly ownedBelow: number;
-  /** P11: no stream may own the prefix before this time. 0 = no fence is remembered. */
-  readonly fencedUntilMs: number;
+  /** P11: no stream may own the prefix before this time. Undefined: no fence is remembered. */
+  readonly fencedUntilMs: number | undefined;
   /** Streams with these incarnations are unknown to the catalog, and may be alive. */
   readonly lostRevisions: readonly LostRevisions[];
 }
 
 export function readPrefix(reader: CatalogReader, prefix: string): PrefixOwnership {
   const own = nodeOf(reader, prefix);
-  let fencedUntilMs = Math.max(own?.fencedUntilMs ?? 0, own?.belowFencedUntilMs ?? 0);
+  let fencedUntilMs = laterOf(own?.fencedUntilMs, own?.belowFencedUntilMs);
   let above: StreamRecord | undefined;
   for (const ancestor of ancestorsOf(prefix)) {
     const node = nodeOf(reader, ancestor);
     if (node === undefined) continue;
-    fencedUntilMs = Math.max(fencedUntilMs, node.fencedUntilMs);
+    fencedUntilMs = laterOf(fencedUntilMs, node.fencedUntilMs);
     const owner = ownerOf(reader, node.owner);
     if (owner !== undefined && (above === undefined || above.state === 'PURGED')) above = owner;
   }

@@ -262,12 +262,12 @@ export interface PrefixNode {
   readonly owner: Incarnation | undefined;
   /** The owner is not PURGED. */
   readonly ownerLive: boolean;
-  /** The reusable_after of the PURGED owner, or 0. No stream may own this prefix before that time. */
-  readonly fencedUntilMs: number;
+  /** The reusable_after of the PURGED owner, if any. No stream may own this prefix before that time. */
+  readonly fencedUntilMs: number | undefined;
   /** Number of streams that are not PURGED and own a prefix strictly below. */
   readonly ownedBelow: number;
-  /** The latest reusable_after of PURGED streams strictly below, or 0. */
-  readonly belowFencedUntilMs: number;
+  /** The latest reusable_after of PURGED streams strictly below, if any. */
+  readonly belowFencedUntilMs: number | undefined;
 }
 
 export function encodePrefixNode(node: PrefixNode): Uint8Array {
@@ -275,9 +275,9 @@ export function encodePrefixNode(node: PrefixNode): Uint8Array {
     .u8(NODE_VERSION)
     .varint(node.owner ?? 0)
     .bool(node.ownerLive)
-    .varint(node.fencedUntilMs)
+    .varint(node.fencedUntilMs ?? 0)
     .varint(node.ownedBelow)
-    .varint(node.belowFencedUntilMs)
+    .varint(node.belowFencedUntilMs ?? 0)
     .finish();
 }
 
@@ -288,9 +288,9 @@ export function decodePrefixNode(bytes: Uint8Array): PrefixNode {
   const node = {
     owner: unlessZero(asIncarnation(reader.varint())),
     ownerLive: reader.bool(),
-    fencedUntilMs: reader.varint(),
+    fencedUntilMs: unlessZero(reader.varint()),
     ownedBelow: reader.varint(),
-    belowFencedUntilMs: reader.varint(),
+    belowFencedUntilMs: unlessZero(reader.varint()),
   };
   reader.end();
   return node;
@@ -323,8 +323,8 @@ export interface CatalogMeta {
   /** The ordinals of the remembered requests: first inclusive, end exclusive. */
   readonly requestsFirst: number;
   readonly requestsEnd: number;
-  /** When the oldest remembered request was applied. 0 = there is none. */
-  readonly oldestRequestMs: number;
+  /** When the oldest remembered request was applied. Undefined: no request is remembered. */
+  readonly oldestRequestMs: number | undefined;
   readonly digest: CatalogDigest;
 }
 
@@ -346,7 +346,7 @@ export const EMPTY_META: CatalogMeta = {
   eventFloor: 0,
   requestsFirst: 0,
   requestsEnd: 0,
-  oldestRequestMs: 0,
+  oldestRequestMs: undefined,
   digest: { high: 0, low: 0 },
 };
 
@@ -370,7 +370,7 @@ export function encodeMetaBody(meta: Omit<CatalogMeta, 'digest'>): Uint8Array {
     .varint(meta.eventFloor)
     .varint(meta.requestsFirst)
     .varint(meta.requestsEnd)
-    .varint(meta.oldestRequestMs)
+    .varint(meta.oldestRequestMs ?? 0)
     .varint(meta.sessions.OPEN)
     .varint(meta.sessions.EXPIRED)
     .varint(meta.objectsSweptTotal)
@@ -420,7 +420,7 @@ export function decodeMeta(bytes: Uint8Array): CatalogMeta {
     eventFloor: reader.varint(),
     requestsFirst: reader.varint(),
     requestsEnd: reader.varint(),
-    oldestRequestMs: reader.varint(),
+    oldestRequestMs: unlessZero(reader.varint()),
     sessions: version >= 2 ? { OPEN: reader.varint(), EXPIRED: reader.varint() } : EMPTY_META.sessions,
     objectsSweptTotal: version >= 2 ? reader.varint() : 0,
     bytesSweptTotal: version >= 2 ? reader.varint() : 0,
@@ -429,6 +429,8 @@ export function decodeMeta(bytes: Uint8Array): CatalogMeta {
     bucketId: EMPTY_META.bucketId,
     digest: EMPTY_META.digest,
   };
+  // If a request is remembered, 0 is its real time.
+  if (meta.requestsFirst < meta.requestsEnd) meta.oldestRequestMs ??= 0;
   if (version >= 5) meta.purges.DRAINING = reader.varint();
   if (version >= 6) meta.bucketId = unlessEmpty(reader.string());
   meta.digest = { high: reader.u32(), low: reader.u32() };

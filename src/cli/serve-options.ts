@@ -113,7 +113,7 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
       clusterId,
       memberId,
       address,
-      initialMembers: members.map((member) => ({ ...member, directoryId: '' })),
+      initialMembers: members.map((member) => ({ ...member, directoryId: undefined })),
       join: flags.join,
       tickMs: flags.tickInterval,
       electionTicks: flags.electionTicks,

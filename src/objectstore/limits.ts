@@ -17,14 +17,14 @@ export function deleteExpiryMs(expiryMs: number | undefined): number {
   if (expiryMs === undefined) return DELETE_EXPIRY_MS;
   if (!(expiryMs >= 2_000 && expiryMs <= DELETE_EXPIRY_MS)) {
     const text = `expiryMs is ${expiryMs}; it must be from 2000 to ${DELETE_EXPIRY_MS}`;
-    throw new ObjectStoreError('INVALID', '', text);
+    throw new ObjectStoreError('INVALID', undefined, text);
   }
   return Math.floor(expiryMs / 1000) * 1000;
 }
 
 /** Throws INVALID unless S3 could hold `key`: 1 to 1,024 bytes of well-formed Unicode. */
 export function checkKey(key: string): void {
-  if (key === '') throw new ObjectStoreError('INVALID', '', 'an object key must not be empty');
+  if (key === '') throw new ObjectStoreError('INVALID', undefined, 'an object key must not be empty');
   const bytes = Buffer.byteLength(key);
   if (bytes > KEY_BYTES_MAX) {
     throw new ObjectStoreError(
@@ -34,7 +34,11 @@ export function checkKey(key: string): void {
     );
   }
   if (/[\ud800-\udfff]/.test(key) && Buffer.from(key).toString() !== key) {
-    throw new ObjectStoreError('INVALID', '', `object key ${JSON.stringify(key)} is not well-formed Unicode`);
+    throw new ObjectStoreError(
+      'INVALID',
+      undefined,
+      `object key ${JSON.stringify(key)} is not well-formed Unicode`,
+    );
   }
 }
 
@@ -44,7 +48,7 @@ export function pageKeys(maxKeys: number | undefined): number {
   if (!Number.isInteger(maxKeys) || maxKeys < 1) {
     throw new ObjectStoreError(
       'INVALID',
-      '',
+      undefined,
       `maxKeys is ${maxKeys}; it must be a whole number from 1 to ${PAGE_KEYS_MAX}`,
     );
   }
@@ -65,7 +69,7 @@ export function checkDeleteTargets(targets: readonly { readonly key: string }[],
   if (targets.length < 1 || targets.length > max) {
     throw new ObjectStoreError(
       'INVALID',
-      '',
+      undefined,
       `a delete request carries 1 to ${max} keys, not ${targets.length}`,
     );
   }

@@ -12,7 +12,8 @@ export interface ObjectInfo {
   readonly sizeBytes: number;
   /** The store's clock, whole ms since the epoch, from 1970 to 9999. */
   readonly lastModifiedMs: number;
-  readonly etag: string;
+  /** Undefined: the listing has none. */
+  readonly etag: string | undefined;
 }
 
 export interface VersionInfo extends ObjectInfo {
@@ -184,10 +185,10 @@ export type StoreErrorKind = (typeof STORE_ERROR_KINDS)[number];
 export class ObjectStoreError extends Error {
   override readonly name = 'ObjectStoreError';
   readonly kind: StoreErrorKind;
-  /** The store's own code, for example `SlowDown`. Empty if there was none. For messages and metrics. */
-  readonly code: string;
+  /** The store's own code, for example `SlowDown`. Undefined if the store sent none. For messages and metrics. */
+  readonly code: string | undefined;
 
-  constructor(kind: StoreErrorKind, code: string, message: string, options?: ErrorOptions) {
+  constructor(kind: StoreErrorKind, code: string | undefined, message: string, options?: ErrorOptions) {
     super(message, options);
     this.kind = kind;
     this.code = code;

@@ -99,7 +99,7 @@ export function failureOf(
   store: string,
 ): PurgeFailure {
   const { text } = STORE_ACTIONS[action];
-  const code = error.code === '' ? error.kind : error.code;
+  const code = error.code ?? error.kind;
   const what = `${text} in ${store} (${subject}): ${code}: ${error.message}`;
   const { kind } = error;
   if (!isBlockingKind(kind)) return new PurgeFailure('retrying', what, { cause: error });

@@ -9,6 +9,7 @@
  *
  *   message  =  version u8 | configuration
  */
+import { unlessEmpty } from '../shared/absent.js';
 import type { Configuration, Member } from './types.js';
 import { BinaryReader, BinaryWriter, DecodeError, readVersion } from '../shared/binary.js';
 
@@ -41,7 +42,10 @@ export function writeConfiguration(writer: BinaryWriter, configuration: Configur
   for (const members of [voters, learners]) {
     writer.varint(members.length);
     for (const member of [...members].sort((a, b) => a.id - b.id)) {
-      writer.varint(member.id).string(member.address).string(member.directoryId);
+      writer
+        .varint(member.id)
+        .string(member.address)
+        .string(member.directoryId ?? '');
     }
   }
   if (highestId !== undefined) writer.varint(highestId);
@@ -77,7 +81,7 @@ function readMembers(reader: BinaryReader): Member[] {
     const id = reader.varint();
     if (id <= previousId) throw new DecodeError(`member ids not ascending: ${id} after ${previousId}`);
     previousId = id;
-    members.push({ id, address: reader.string(), directoryId: reader.string() });
+    members.push({ id, address: reader.string(), directoryId: unlessEmpty(reader.string()) });
   }
   return members;
 }

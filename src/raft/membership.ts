@@ -191,7 +191,7 @@ export function planChange(current: Configuration, change: MembershipChange): Ch
       const { id, directoryId } = change;
       const member = [...voters, ...learners].find((each) => each.id === id);
       if (member === undefined) return refused('MEMBER_NOT_FOUND', `no member ${id}`);
-      if (member.directoryId !== '') {
+      if (member.directoryId !== undefined) {
         return refused('MEMBER_EXISTS', `member ${id} already has data directory ${member.directoryId}`);
       }
       if (directoryId === '' || [...voters, ...learners].some((each) => each.directoryId === directoryId)) {

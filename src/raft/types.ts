@@ -27,10 +27,10 @@ export interface Member {
   /** `host:port` of the member's gRPC listener, for peers and clients. The core does not interpret it. */
   readonly address: string;
   /**
-   * Random id of the member's data directory; '' until the leader has learned it (S6). The core does not interpret
-   * it.
+   * Random id of the member's data directory. Undefined until the leader has learned it (S6). The core does not
+   * interpret it.
    */
-  readonly directoryId: string;
+  readonly directoryId: string | undefined;
 }
 
 /**

@@ -67,7 +67,7 @@ export class AccessLog {
     const line = `${JSON.stringify({
       time: new Date(this.#options.clock.wallMs()).toISOString(),
       ...(isRefusal(error) ? DENIED : {}),
-      ...(refused ?? (known === undefined ? {} : { principal: known.name, role: known.role })),
+      ...(refused ?? (known === undefined ? {} : { principal: known.name ?? '', role: known.role })),
       peer,
       method,
       ...subjectOf(request),

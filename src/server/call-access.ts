@@ -110,7 +110,7 @@ export class CallAccess {
 
 export function setForwarding(metadata: Metadata, memberId: MemberId, { role, name }: Principal): void {
   metadata.set(FORWARDED_KEY, String(memberId));
-  if (name !== '') metadata.set(PRINCIPAL_KEY, `${role} ${name}`);
+  if (name !== undefined) metadata.set(PRINCIPAL_KEY, `${role} ${name}`);
 }
 
 function permitted(principal: Principal, permission: Permission | undefined, what: string): Principal {

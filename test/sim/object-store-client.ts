@@ -109,10 +109,10 @@ export class BucketClient implements ObjectStore {
       this.#clock.wallMs() >= expiresAtMs || this.#clock.monotonicMs() - preparedAtMs >= expiryMs;
     let isSent = false;
     const send = async ({ signal }: CallOptions): Promise<readonly DeleteOutcome[]> => {
-      if (isSent) throw failure('INVALID', '', 'a prepared delete is sent at most once');
+      if (isSent) throw failure('INVALID', undefined, 'a prepared delete is sent at most once');
       isSent = true;
       const doing = `deleting ${targets.length} keys`;
-      if (isExpired()) throw failure('EXPIRED', '', `${doing}: the request is too old to send`);
+      if (isExpired()) throw failure('EXPIRED', undefined, `${doing}: the request is too old to send`);
       signal.throwIfAborted();
       const record = this.#bucket.recordDelete(this.#caller, prepared, {
         kind: 'objects',

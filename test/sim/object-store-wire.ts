@@ -189,6 +189,6 @@ export class Wire {
   }
 }
 
-export function failure(kind: StoreErrorKind, code: string, message: string): ObjectStoreError {
+export function failure(kind: StoreErrorKind, code: string | undefined, message: string): ObjectStoreError {
   return new ObjectStoreError(kind, code, message);
 }

@@ -70,7 +70,11 @@ export class Trio {
     });
     const { bucket } = this;
     const world: ObservedWorld = { machines: [], committed: new CommittedLog(), bucket, hasParseable: false };
-    const initialMembers = [1, 2, 3].map((id) => ({ id, address: `node-${id}:7401`, directoryId: '' }));
+    const initialMembers = [1, 2, 3].map((id) => ({
+      id,
+      address: `node-${id}:7401`,
+      directoryId: undefined,
+    }));
     const machine = (member: number): Machine =>
       new Machine({
         member,

@@ -378,7 +378,7 @@ export class World {
     const initialMembers = Array.from({ length: plan.voters }, (_, at) => ({
       id: at + 1,
       address: `node-${at + 1}:7401`,
-      directoryId: '',
+      directoryId: undefined,
     }));
     return new Machine({
       member,

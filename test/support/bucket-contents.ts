@@ -296,5 +296,6 @@ function startOfVersions(prefix: string, options: ListOptions): readonly [from: 
 }
 
 function checkToken(page: string): void {
-  if (!/^[kp]/.test(page)) throw new ObjectStoreError('INVALID', '', 'page is not a token of this store');
+  if (!/^[kp]/.test(page))
+    throw new ObjectStoreError('INVALID', undefined, 'page is not a token of this store');
 }

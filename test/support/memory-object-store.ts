@@ -81,7 +81,7 @@ const EMPTY_START = '\n';
 
 export function storeError(
   kind: StoreErrorKind,
-  code = '',
+  code?: string,
   message = `injected failure: ${kind}`,
 ): ObjectStoreError {
   return new ObjectStoreError(kind, code, message);

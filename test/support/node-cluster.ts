@@ -59,7 +59,11 @@ export class NodeCluster {
   /** `overrides`: for this node alone; `join` for one that is not an initial member. */
   async startNode(id: number, overrides: Partial<NodeSettings> = {}): Promise<SextonNode> {
     const directory = join(this.directory, `node-${id}`);
-    const members = this.#ids.map((each) => ({ id: each, address: `host-${each}:7401`, directoryId: '' }));
+    const members = this.#ids.map((each) => ({
+      id: each,
+      address: `host-${each}:7401`,
+      directoryId: undefined,
+    }));
     const options = resolveNodeOptions({
       clusterId: 'test',
       memberId: id,

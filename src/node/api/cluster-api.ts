@@ -21,7 +21,7 @@ export interface PeerView extends MemberView {
   /** Undefined: no contact in this term. 0 for the leader itself. */
   readonly lastContactMs: number | undefined;
   readonly reachable: boolean;
-  readonly directoryId: string;
+  readonly directoryId: string | undefined;
   /** Why it cannot be promoted now, as a clause; undefined: it can be, or is a voter. */
   readonly promotionObstacle: string | undefined;
   /** Its state was equal to the leader's at this index (S7); undefined: not compared in this term. */

@@ -38,7 +38,7 @@ export class DirectoryBinding {
     const { configuration, isLeader, clock } = this.#deps;
     if (!isLeader()) return;
     const { learners, voters } = configuration();
-    const unbound = [...learners, ...voters].filter(({ directoryId }) => directoryId === '');
+    const unbound = [...learners, ...voters].filter(({ directoryId }) => directoryId === undefined);
     if (unbound.length === 0 || clock.monotonicMs() < this.#askAtMs) return;
     this.#askAtMs = clock.monotonicMs() + ASK_AGAIN_MS;
     for (const member of unbound) {

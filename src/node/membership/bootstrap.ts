@@ -53,17 +53,16 @@ export function handshakeInfo(
   members: readonly Member[] = [],
 ): HandshakeInfo {
   const { identity, membership } = storage;
-  const bound = members.filter(({ directoryId }) => directoryId !== '');
+  const bound = members.flatMap(({ id, directoryId }) =>
+    directoryId === undefined ? [] : [[id, directoryId] as const],
+  );
   return {
     clusterId: identity.clusterId,
     from: identity.memberId,
     to,
     directoryId: identity.directoryId,
     initialized: membership.initialized,
-    knownDirectories:
-      members.length === 0
-        ? membership.knownDirectories
-        : new Map(bound.map(({ id, directoryId }) => [id, directoryId])),
+    knownDirectories: members.length === 0 ? membership.knownDirectories : new Map(bound),
     addresses: new Map(members.map(({ id, address }) => [id, address])),
     ...(membership.restoredFrom === undefined ? {} : { restoredFrom: membership.restoredFrom }),
     featureLevelMax: NEWEST_LEVEL,
@@ -83,7 +82,7 @@ export async function bootstrap(deps: BootstrapDeps): Promise<void> {
     const missing = others.filter((_, at) => answers[at] === 'unknown');
     if (missing.length === 0 || (answers.includes('initialized') && clock.monotonicMs() >= insistUntilMs)) {
       const directories = storage.membership.knownDirectories;
-      const voters = members.map((member) => ({ ...member, directoryId: directories.get(member.id) ?? '' }));
+      const voters = members.map((member) => ({ ...member, directoryId: directories.get(member.id) }));
       const catalogWrites =
         storage.membership.restoredFrom === undefined ? [] : [clusterUidWrite(uidOf(directories))];
       await storage.initialize({ configuration: { voters, learners: [] }, catalogWrites }, directories);

@@ -206,7 +206,7 @@ function planAdd(now: Configuration, input: NewMember): MembershipChange | undef
   if (same?.address === address && (directoryId === undefined || same.directoryId === directoryId))
     return undefined;
   if (same !== undefined) {
-    const which = same.directoryId === '' ? '' : `, with data directory ${same.directoryId}`;
+    const which = same.directoryId === undefined ? '' : `, with data directory ${same.directoryId}`;
     throw new SextonError(
       'MEMBER_EXISTS',
       `member ${same.id} is already in the cluster, at ${same.address}${which}`,
@@ -227,13 +227,13 @@ function planAdd(now: Configuration, input: NewMember): MembershipChange | undef
       { metadata: { next_member_id: String(next) } },
     );
   }
-  return { kind: 'addLearner', member: { id: id ?? next, address, directoryId: directoryId ?? '' } };
+  return { kind: 'addLearner', member: { id: id ?? next, address, directoryId } };
 }
 
 function planPromote(now: Configuration, id: MemberId): MembershipChange | undefined {
   if (now.voters.some((member) => member.id === id)) return undefined;
   const learner = now.learners.find((member) => member.id === id);
-  if (learner?.directoryId === '') {
+  if (learner !== undefined && learner.directoryId === undefined) {
     throw new SextonError('LEARNER_NOT_READY', notStarted(learner), { retryAfterMs: NOT_READY_RETRY_MS });
   }
   if (learner === undefined && id <= highestIdOf(now)) {

@@ -53,6 +53,6 @@ export class MemberDiscovery {
       outcome = await transport.handshake(member, info(ANYBODY));
     }
     if (outcome.kind !== 'answered' || outcome.info.addresses === undefined) return;
-    found([...outcome.info.addresses].map(([id, address]) => ({ id, address, directoryId: '' })));
+    found([...outcome.info.addresses].map(([id, address]) => ({ id, address, directoryId: undefined })));
   }
 }

@@ -119,9 +119,9 @@ function backupMismatch({ identity, membership }: NodeStorage, peer: HandshakeIn
 }
 
 function directoryOf(storage: NodeStorage, knowledge: MemberKnowledge, id: MemberId): string | undefined {
-  const bound =
+  const member =
     knowledge.kind === 'member'
-      ? (memberOf(knowledge.committed, id)?.directoryId ?? memberOf(knowledge.inForce, id)?.directoryId ?? '')
-      : '';
-  return bound === '' ? storage.membership.knownDirectories.get(id) : bound;
+      ? (memberOf(knowledge.committed, id) ?? memberOf(knowledge.inForce, id))
+      : undefined;
+  return member?.directoryId ?? storage.membership.knownDirectories.get(id);
 }

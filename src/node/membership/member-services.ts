@@ -159,7 +159,7 @@ export class MemberServices {
     this.#reminded(`member ${from}`, remembered);
     const address = addresses?.get(from);
     if (address === undefined || this.#links.has(from) || this.#learned.size >= LEARNED_MAX) return;
-    this.#found([{ id: from, address, directoryId: '' }]);
+    this.#found([{ id: from, address, directoryId: undefined }]);
   }
 
   knowledge(): MemberKnowledge {
@@ -183,7 +183,7 @@ export class MemberServices {
     const { core } = this.#deps;
     const learner = core.configuration.learners.find((member) => member.id === id);
     if (learner === undefined) return undefined;
-    return learner.directoryId === '' ? notStarted(learner) : core.promotionObstacle(id);
+    return learner.directoryId === undefined ? notStarted(learner) : core.promotionObstacle(id);
   }
 
   /**

@@ -11,11 +11,13 @@ const MUCH_FASTER = 4;
 export function hasFasterDisk(
   diskMs: number,
   { peers, configuration }: Pick<CoreStatus, 'peers' | 'configuration'>,
-  logWriteMsOf: (member: MemberId) => number | undefined,
+  logWriteMsOf: (member: MemberId) => number | 'unsupported' | undefined,
 ): boolean {
   return peers.some(({ id, recentlyActive }) => {
     if (!recentlyActive || !configuration.voters.some((voter) => voter.id === id)) return false;
     const theirsMs = logWriteMsOf(id);
+    // An older version cannot report its disk, and that must not keep a stalled leader in place.
+    if (theirsMs === 'unsupported') return true;
     return theirsMs !== undefined && MUCH_FASTER * theirsMs <= diskMs;
   });
 }

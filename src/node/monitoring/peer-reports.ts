@@ -171,12 +171,14 @@ export class PeerReports implements ClockReadings {
   }
 
   /**
-   * How long the member's log writes take, if it has reported since the given monotonic time. 0: its version does not report it.
-   * Undefined: no report since.
+   * How long the member's log writes take, if it has reported since the given monotonic time. Undefined: no report since.
+   * 'unsupported': its version does not report the duration.
    */
-  logWriteMsOf(member: MemberId, sinceMs: number): number | undefined {
+  logWriteMsOf(member: MemberId, sinceMs: number): number | 'unsupported' | undefined {
     const received = this.#peers.get(member)?.report;
-    return received === undefined || received.atMs < sinceMs ? undefined : (received.report.logWriteMs ?? 0);
+    return received === undefined || received.atMs < sinceMs
+      ? undefined
+      : (received.report.logWriteMs ?? 'unsupported');
   }
 
   /** The lowest feature level that any member accepted in its latest report. A member that has not reported one is at level 0. */

@@ -172,7 +172,7 @@ export class ConditionalDeletes {
         if (!(await exists(join(moved, name)))) continue;
         throw new ObjectStoreError(
           'INVALID',
-          '',
+          undefined,
           `${join(moved, name)} was moved there by an interrupted delete, but ${join(folder, 'record')} has no entry for it; move it back or remove it`,
         );
       }

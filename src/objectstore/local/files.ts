@@ -92,7 +92,11 @@ export class LocalFiles {
     });
     if (now?.dev === this.#device && now.ino === this.#inode) return;
     const what = now === undefined ? 'is gone' : 'is not the same directory as at start (unmounted?)';
-    throw new ObjectStoreError('NO_SUCH_BUCKET', '', `the object store's directory ${this.root} ${what}`);
+    throw new ObjectStoreError(
+      'NO_SUCH_BUCKET',
+      undefined,
+      `the object store's directory ${this.root} ${what}`,
+    );
   }
 
   /** Whether the directory exists. Throws UNSUPPORTED when its path contains a symbolic link. */
@@ -102,7 +106,7 @@ export class LocalFiles {
       if (real === directory) return true;
       throw new ObjectStoreError(
         'UNSUPPORTED',
-        '',
+        undefined,
         `${directory} is reached through a symbolic link, which the local store does not follow`,
       );
     } catch (error) {
@@ -185,14 +189,15 @@ export class LocalFiles {
       if (errnoOf(error) !== 'ELOOP') throw error;
       throw new ObjectStoreError(
         'UNSUPPORTED',
-        '',
+        undefined,
         `${path} is a symbolic link, which the local store does not follow`,
       );
     }
     try {
       const stats = await handle.stat();
       if (stats.isDirectory()) return undefined;
-      if (!stats.isFile()) throw new ObjectStoreError('UNSUPPORTED', '', `${path} is not a regular file`);
+      if (!stats.isFile())
+        throw new ObjectStoreError('UNSUPPORTED', undefined, `${path} is not a regular file`);
       checkObjectSize(stats.size, path);
       return await handle.readFile();
     } finally {

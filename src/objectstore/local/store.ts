@@ -129,7 +129,7 @@ export class LocalStore implements ObjectStore {
         return kept;
       }
       if (!/^[kp]./s.test(options.page))
-        throw new ObjectStoreError('INVALID', '', 'page is not a token of this store');
+        throw new ObjectStoreError('INVALID', undefined, 'page is not a token of this store');
     }
     const { prefix } = options;
     await files.checkDirectory(
@@ -173,7 +173,7 @@ export class LocalStore implements ObjectStore {
       const expiresAtMs = this.#clock.wallMs() + deleteExpiryMs(call.expiryMs);
       let sent = false;
       const send = async (sendCall: CallOptions): Promise<readonly DeleteOutcome[]> => {
-        if (sent) throw new ObjectStoreError('INVALID', '', 'a prepared delete can be sent only once');
+        if (sent) throw new ObjectStoreError('INVALID', undefined, 'a prepared delete can be sent only once');
         sent = true;
         return this.#run('deleting', sendCall, (files) =>
           this.#delete(files, targets, expiresAtMs, sendCall),
@@ -200,7 +200,7 @@ export class LocalStore implements ObjectStore {
     // P11, as far as a process alone can enforce it: no delete starts after the expiry.
     const mustBeFresh = (): void => {
       if (this.#clock.wallMs() >= expiresAtMs)
-        throw new ObjectStoreError('EXPIRED', '', 'the prepared delete is too old to send');
+        throw new ObjectStoreError('EXPIRED', undefined, 'the prepared delete is too old to send');
     };
     const conditions = targets.map(({ ifMatch }, index): ConditionalDelete | undefined =>
       ifMatch === undefined ? undefined : { path: paths[index] as string, etag: ifMatch },
@@ -307,7 +307,7 @@ async function statObject(key: string, path: string): Promise<ObjectInfo | undef
     if (!key.includes('\ufffd')) return undefined;
     throw new ObjectStoreError(
       'UNSUPPORTED',
-      '',
+      undefined,
       `${path}: the file's name is not UTF-8; rename or remove it`,
     );
   }

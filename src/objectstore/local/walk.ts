@@ -138,7 +138,7 @@ async function readEntries(directory: string, continued: string, isRoot: boolean
       // Skipping it would report a prefix as empty that is not (P4).
       throw new ObjectStoreError(
         'UNSUPPORTED',
-        '',
+        undefined,
         `${path} has a name that the local store did not write; move or remove it`,
       );
     }

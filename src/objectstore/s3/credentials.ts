@@ -53,7 +53,7 @@ export class S3Credentials {
     } catch (error) {
       const said = errorText(error);
       const message = `no credentials for ${this.#bucketUrl}: ${said}; ${MISSING_ADVICE}`;
-      throw new ObjectStoreError('BAD_CREDENTIALS', '', message, { cause: error });
+      throw new ObjectStoreError('BAD_CREDENTIALS', undefined, message, { cause: error });
     }
     const identity = JSON.stringify([found.accessKeyId, found.secretAccessKey, found.sessionToken]);
     if (identity !== this.#last) this.#generation++;

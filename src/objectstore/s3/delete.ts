@@ -83,14 +83,14 @@ export async function prepareDelete(
     clock.wallMs() >= expiresAtMs || clock.monotonicMs() - preparedAtMs >= expiryMs;
 
   const send = async (call: CallOptions): Promise<readonly DeleteOutcome[]> => {
-    if (sent) throw new ObjectStoreError('INVALID', '', 'a prepared delete can be sent only once');
+    if (sent) throw new ObjectStoreError('INVALID', undefined, 'a prepared delete can be sent only once');
     sent = true;
     const outcomes: DeleteOutcome[] = targets.map(() => ({ kind: 'unaccounted' }));
     await mapParallel(parts, SINGLE_DELETES, async (part) => {
       if (options.sendExpired !== true && isExpired()) {
         throw new ObjectStoreError(
           'EXPIRED',
-          '',
+          undefined,
           `deleting ${targets.length} keys at ${transport.where}: the request is older than ${expiryMs} ms`,
         );
       }

@@ -3,6 +3,7 @@
  * keys inside a batch response (P6). Servers use different status codes. Therefore the error code decides if there is one, and
  * the status otherwise.
  */
+import { unlessEmpty } from '../../shared/absent.js';
 import { errorText } from '../../shared/error-text.js';
 import { ObjectStoreError, type StoreErrorKind } from '../object-store.js';
 import { childOf, childText, parseXml, XmlError, type XmlElement } from './xml.js';
@@ -136,7 +137,7 @@ export function isWrongDate(code: string): boolean {
 }
 
 /** Whether a delete may count the error as success, because there was nothing to delete. */
-export function isGone(code: string): boolean {
+export function isGone(code: string | undefined): boolean {
   return code === 'NoSuchKey' || code === 'NoSuchVersion' || code === 'NoSuchUpload';
 }
 
@@ -162,7 +163,7 @@ export function s3Error(
   const advice = isWrongDate(code) ? WRONG_DATE_HINT : HINTS[code];
   const hint = advice === undefined ? '' : `; ${advice}`;
   const text = `${doing} at ${where}: ${said}${facts.length > 0 ? ` (${facts.join(', ')})` : ''}${hint}`;
-  return new ObjectStoreError(kind ?? classifyS3Error(status, code, message), code, text);
+  return new ObjectStoreError(kind ?? classifyS3Error(status, code, message), unlessEmpty(code), text);
 }
 
 /** The contents of an `<Error>` element. */
@@ -192,7 +193,12 @@ export function networkError(error: unknown, doing: string, where: string): Obje
   const hint = tls
     ? '; trust its certificate with NODE_EXTRA_CA_CERTS, or set P_S3_TLS_SKIP_VERIFY=true'
     : '';
-  return new ObjectStoreError('TRANSIENT', code, `${doing} at ${where}: ${errorText(error)}${hint}`, {
-    cause: error,
-  });
+  return new ObjectStoreError(
+    'TRANSIENT',
+    unlessEmpty(code),
+    `${doing} at ${where}: ${errorText(error)}${hint}`,
+    {
+      cause: error,
+    },
+  );
 }

@@ -6,6 +6,7 @@
  * prefix. If a server ignored `prefix`, we would otherwise delete live objects. Keys are percent-encoded
  * (`encoding-type=url`), because XML cannot carry all of them. Keys of uploads are not.
  */
+import { unlessEmpty } from '../../shared/absent.js';
 import { sortByKey } from '../key-order.js';
 import { pageKeys } from '../limits.js';
 import { ObjectStoreError } from '../object-store.js';
@@ -206,7 +207,7 @@ class Answer {
       key: this.key(element, 'Key'),
       sizeBytes,
       lastModifiedMs: this.time(element, 'LastModified'),
-      etag: childText(element, 'ETag') ?? '',
+      etag: unlessEmpty(childText(element, 'ETag')),
     };
   }
 

@@ -113,12 +113,16 @@ async function put(calls: S3Calls, key: string, call: CallOptions): Promise<void
 }
 
 async function exists(transport: S3Transport, key: string, call: CallOptions): Promise<boolean> {
-  return (await etagAt(transport, key, call)) !== undefined;
+  return (await listedAt(transport, key, call)) !== undefined;
 }
 
-async function etagAt(transport: S3Transport, key: string, call: CallOptions): Promise<string | undefined> {
+async function listedAt(
+  transport: S3Transport,
+  key: string,
+  call: CallOptions,
+): Promise<ObjectInfo | undefined> {
   const page = await listObjects(transport, { prefix: key, maxKeys: 10 }, call);
-  return page.items.find((item) => item.key === key)?.etag;
+  return page.items.find((item) => item.key === key);
 }
 
 /** True: the server reported each key as deleted. False: it omitted some. Throws the first error of a key. */
@@ -204,9 +208,9 @@ async function honoursCondition(options: ProbeOptions, key: string, call: CallOp
   const { transport, calls } = options;
   await put(calls, key, call);
   const wrong = await tryDelete({ key, ifMatch: WRONG_ETAG }, options, call);
-  const etag = await etagAt(transport, key, call);
-  if (etag === undefined || wrong === 'deleted') return false;
-  const right = await tryDelete({ key, ifMatch: etag }, options, call);
+  const kept = await listedAt(transport, key, call);
+  if (kept === undefined || wrong === 'deleted') return false;
+  const right = await tryDelete({ key, ifMatch: kept.etag ?? '' }, options, call);
   return right === 'deleted' && !(await exists(transport, key, call));
 }
 

@@ -309,7 +309,7 @@ async function readAnswer(stream: Readable, signal: AbortSignal): Promise<Uint8A
       if (bytes > ANSWER_BYTES_MAX) {
         throw new ObjectStoreError(
           'INVALID',
-          '',
+          undefined,
           `the server's response is longer than ${ANSWER_BYTES_MAX} bytes`,
         );
       }

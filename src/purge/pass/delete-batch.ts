@@ -70,7 +70,7 @@ async function sendOnce(
     deletion.assertMayProceed(prepared.expiresAtMs); // P1, and the pause switch.
     if (env.clock.wallMs() >= prepared.expiresAtMs) {
       // P11: a process that slept here must not rely on the store's clock alone.
-      throw new ObjectStoreError('EXPIRED', '', 'the prepared delete expired before it was sent');
+      throw new ObjectStoreError('EXPIRED', undefined, 'the prepared delete expired before it was sent');
     }
     env.metrics.batchSent(batch.length);
     const outcomes = await prepared.send(call);

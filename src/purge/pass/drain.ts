@@ -132,7 +132,7 @@ function retryingFailure(
   const store = deletion.env.store.description;
   if (firstFailure !== undefined) {
     const { error, key } = firstFailure;
-    const code = error.code === '' ? error.kind : error.code;
+    const code = error.code ?? error.kind;
     return new PurgeFailure(
       'retrying',
       `${failed} of ${found} keys could not be deleted in ${store} (pass ${pass}), ` +

@@ -41,7 +41,7 @@ const READS_AT_ONCE = 8;
 const PAGES_MAX = 100;
 
 interface Judged {
-  readonly etag: string;
+  readonly etag: string | undefined;
   readonly metadata: StreamMetadata | undefined;
 }
 
@@ -128,7 +128,8 @@ export class LifeCheck {
   /** Undefined: the file was deleted after it was listed. */
   async #read({ key, etag }: ObjectInfo): Promise<MetadataFile | undefined> {
     const known = this.#judged.get(key);
-    if (known !== undefined && etag !== '' && known.etag === etag) return { key, metadata: known.metadata };
+    if (known !== undefined && etag !== undefined && known.etag === etag)
+      return { key, metadata: known.metadata };
     let bytes: Uint8Array | undefined;
     try {
       bytes = await this.#ask('readMetadata', key, (call) => this.#env.store.getObject(key, call));

@@ -50,7 +50,7 @@ function doomedObject(
   const sendsCondition =
     conditional || (recurringConditional && isRecurringKey(key.slice(stream.prefix.length)));
   // P11, P12: deletes the object that was listed, not one that was written under its key since.
-  const target = sendsCondition && etag !== '' ? { key, ifMatch: etag } : { key };
+  const target = sendsCondition && etag !== undefined ? { key, ifMatch: etag } : { key };
   return { target, sizeBytes, writtenMs, identity: hashOf(`${key}\n${writtenMs}`) };
 }
 

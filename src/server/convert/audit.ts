@@ -155,7 +155,7 @@ function toFinding(finding: Finding): AuditFinding {
     kind: WIRE_KIND[finding.kind],
     prefix: finding.prefix,
     tenant: finding.tenant,
-    name: finding.name,
+    name: finding.name ?? '',
     stream: finding.stream === undefined ? null : toStream(finding.stream),
     objectCount: finding.objects,
     byteCount: finding.bytes,

@@ -51,14 +51,14 @@ export interface WriteRequest<C extends Command = Command> {
 /** The prefix of a stream that is created without one: unique to this life, or in Parseable's own layout. */
 export type CreatePrefixes = 'per-life' | 'parseable';
 
-/** Records who asked, in the commands whose streams or sessions keep it. '' = access control is off. */
+/** Records who asked, in the commands whose streams or sessions keep it. */
 export function withCaller(command: Command, { name }: Principal): Command {
   const isKept =
     command.kind === 'createStream' ||
     command.kind === 'markDeleted' ||
     command.kind === 'adoptStream' ||
     command.kind === 'openSession';
-  return isKept && name !== '' ? { ...command, by: name } : command;
+  return isKept && name !== undefined ? { ...command, by: name } : command;
 }
 
 export function fromCreateStream(

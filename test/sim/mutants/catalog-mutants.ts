@@ -87,7 +87,7 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/catalog/ownership.ts',
-        find: 'if (own.fencedUntilMs > nowMs) return fenced(claim, claim.prefix, own.fencedUntilMs);',
+        find: 'if (isFenced(own.fencedUntilMs, nowMs)) return fenced(claim, claim.prefix, own.fencedUntilMs);',
         replace: '',
       },
     ],

@@ -56,7 +56,7 @@ export async function snapshotOf(catalog: FakeView, memberId: MemberId): Promise
   const records: (readonly [Uint8Array, Uint8Array])[] = [];
   for await (const record of catalog.iterate(CATALOG_RANGE)) records.push(record);
   const snapshotIndex = catalog.appliedIndex;
-  const member = { id: memberId, address: '127.0.0.1:1', directoryId: '' };
+  const member = { id: memberId, address: '127.0.0.1:1', directoryId: undefined };
   const configuration = { voters: [member], learners: [] };
   return {
     header: { meta: { index: snapshotIndex, term: 7, configuration }, chain: 0 },

@@ -64,7 +64,7 @@ export class FakeCluster extends FakeStatus implements ClusterApi {
   async addMember(input: NewMember, context: CallContext): Promise<MembershipAnswer> {
     this.node.note('addMember', contextOf(context));
     const { configuration } = this.core();
-    const member = { ...input, id: input.id ?? 4, directoryId: input.directoryId ?? '' };
+    const member = { ...input, id: input.id ?? 4 };
     return {
       changed: true,
       member,

@@ -383,7 +383,8 @@ describe('resuming', () => {
     const world = new World();
     for (let nth = 0; nth < 9; nth++) world.data(`gone${nth}`);
     world.bucket.onRequest = ({ prefix }) => {
-      if (prefix === 'gone4/date=2026-05-02/') throw new ObjectStoreError('ACCESS_DENIED', '', 'injected');
+      if (prefix === 'gone4/date=2026-05-02/')
+        throw new ObjectStoreError('ACCESS_DENIED', undefined, 'injected');
     };
     const { items, summary } = await world.audit();
     expect(summary?.complete).toBe(false);

@@ -7,7 +7,7 @@ const view: PrefixView = {
   owner: undefined,
   above: undefined,
   ownedBelow: 0,
-  fencedUntilMs: 0,
+  fencedUntilMs: undefined,
   anyBelow: false,
   revision: 1_005,
   lostRevisions: [{ after: 40, upTo: 1_000 }],

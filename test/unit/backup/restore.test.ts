@@ -130,7 +130,7 @@ describe('a restored directory', () => {
   it('can be backed up and restored in its turn', async () => {
     await restore(await fixture.backup('old', COMMANDS), 'new');
     const storage = await open('new');
-    const voters = [{ id: 1, address: 'n1:7070', directoryId: '' }];
+    const voters = [{ id: 1, address: 'n1:7070', directoryId: undefined }];
     await storage.initialize({ configuration: { voters, learners: [] } }, new Map());
     await storage.close();
     const member = await openStoppedMember(join(fixture.path, 'new'), fixture.path, CREATED_MS, silentLogger);

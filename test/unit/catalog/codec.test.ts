@@ -115,32 +115,38 @@ const sessions: fc.Arbitrary<SessionRecord> = fc.record({
 
 const ownedSessions = fc.tuple(sessions, text).map(([session, by]): SessionRecord => ({ ...session, by }));
 
-const metas: fc.Arbitrary<CatalogMeta> = fc.record({
-  lastIndex: count,
-  committedTimeMs: count,
-  revision: count,
-  streams: fc.record({ ACTIVE: count, DELETED: count, PURGING: count, PURGED: count }),
-  purges: fc.record({ DRAINING: count, RUNNING: count, RETRYING: count, BLOCKED: count }),
-  purgesPaused: fc.boolean(),
-  pausedByRestore: fc.boolean(),
-  bucketId: fc.string({ maxLength: 64 }).map(unlessEmpty),
-  pausedStreams: count,
-  objectsDeletedTotal: count,
-  bytesDeletedTotal: count,
-  objectsSweptTotal: count,
-  bytesSweptTotal: count,
-  sessions: fc.record({ OPEN: count, EXPIRED: count }),
-  eventFloor: count,
-  requestsFirst: count,
-  requestsEnd: count,
-  oldestRequestMs: count,
-  digest: fc.record({ high: u32, low: u32 }),
-});
+const metas: fc.Arbitrary<CatalogMeta> = fc
+  .record({
+    lastIndex: count,
+    committedTimeMs: count,
+    revision: count,
+    streams: fc.record({ ACTIVE: count, DELETED: count, PURGING: count, PURGED: count }),
+    purges: fc.record({ DRAINING: count, RUNNING: count, RETRYING: count, BLOCKED: count }),
+    purgesPaused: fc.boolean(),
+    pausedByRestore: fc.boolean(),
+    bucketId: fc.string({ maxLength: 64 }).map(unlessEmpty),
+    pausedStreams: count,
+    objectsDeletedTotal: count,
+    bytesDeletedTotal: count,
+    objectsSweptTotal: count,
+    bytesSweptTotal: count,
+    sessions: fc.record({ OPEN: count, EXPIRED: count }),
+    eventFloor: count,
+    requestsFirst: count,
+    requestsEnd: count,
+    oldestRequestMs: count,
+    digest: fc.record({ high: u32, low: u32 }),
+  })
+  .map((meta) =>
+    meta.requestsFirst < meta.requestsEnd
+      ? meta
+      : { ...meta, oldestRequestMs: unlessZero(meta.oldestRequestMs) },
+  );
 
 const requests: fc.Arbitrary<RememberedRequest> = fc.record({
   command: fc.record({ high: u32, low: u32 }),
   outcome: fc.oneof(
-    fc.record({ ok: fc.constant(true as const), subject: count }),
+    fc.record({ ok: fc.constant(true as const), subject: count.map(unlessZero) }),
     fc.record({
       ok: fc.constant(false as const),
       refusal: fc.record({
@@ -193,9 +199,9 @@ const FORMATS: Record<string, Format<unknown>> = {
     fc.record({
       owner: count.map(unlessZero),
       ownerLive: fc.boolean(),
-      fencedUntilMs: count,
+      fencedUntilMs: count.map(unlessZero),
       ownedBelow: count,
-      belowFencedUntilMs: count,
+      belowFencedUntilMs: count.map(unlessZero),
     }),
     encodePrefixNode,
     decodePrefixNode,

@@ -154,7 +154,7 @@ describe('forgetting request ids', () => {
       command: { high: 0, low: 0 },
       outcome: { ok: true, subject: 1 },
     };
-    let queue: RequestQueue = { requestsFirst: 0, requestsEnd: 0, oldestRequestMs: 0 };
+    let queue: RequestQueue = { requestsFirst: 0, requestsEnd: 0, oldestRequestMs: undefined };
     for (let at = 0; at < 20; at++) {
       const evicted = evictRequests(store, queue, at, true, limits);
       store.write(evicted.writes);
@@ -174,9 +174,9 @@ describe('forgetting request ids', () => {
     const limits = { retentionMs: 1000, countMax: 1, evictedPerEntryMax: 2 };
     const request: RememberedRequest = {
       command: { high: 0, low: 0 },
-      outcome: { ok: true, subject: 0 },
+      outcome: { ok: true, subject: undefined },
     };
-    let queue: RequestQueue = { requestsFirst: 0, requestsEnd: 0, oldestRequestMs: 0 };
+    let queue: RequestQueue = { requestsFirst: 0, requestsEnd: 0, oldestRequestMs: undefined };
     for (let at = 1; at < 5; at++) {
       const evicted = evictRequests(store, queue, at, true, limits);
       const remembered = rememberRequest(evicted.queue, uuid(at), request, at);

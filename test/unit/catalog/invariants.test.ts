@@ -118,7 +118,7 @@ describe('the checker detects', () => {
     ['a live owner that is purged', node('p/q/', { ownerLive: true }), 'wrong ownerLive'],
     ['a lost counter', gone(prefixKey('a/')), `C1: 'a/' has no node`],
     ['a wrong counter', node('a/', { ownedBelow: 2 }), `C1: 'a/' counts 2 below, not 1`],
-    ['a lifted fence', node('p/q/', { fencedUntilMs: 0 }), `P11: 'p/q/' is not fenced`],
+    ['a lifted fence', node('p/q/', { fencedUntilMs: undefined }), `P11: 'p/q/' is not fenced`],
     ['a lifted fence above', node('p/', { belowFencedUntilMs: START_MS + 8 }), `P11: 'p/' is not fenced`],
     [
       'a node without an owner or anything below it',
@@ -127,7 +127,7 @@ describe('the checker detects', () => {
         value: encodePrefixNode({
           owner: undefined,
           ownerLive: false,
-          fencedUntilMs: 0,
+          fencedUntilMs: undefined,
           ownedBelow: 0,
           belowFencedUntilMs: 5,
         }),

@@ -74,7 +74,7 @@ describe('a leader binds the directory of a new member', () => {
     };
     return { transport, bound, state, tick };
   }
-  const unbound = { ...member(4), directoryId: '' };
+  const unbound = { ...member(4), directoryId: undefined };
   const joining = (fields: Partial<HandshakeInfo> = {}) =>
     answered(info(4, 1, { initialized: false, directoryId: OTHER, ...fields }));
 

@@ -21,7 +21,7 @@ const create = (name: string): CreateStream => ({
   prefix: undefined,
   labels: [],
 });
-const newcomer = (id?: number, address = `host-${id ?? 4}:7401`, directoryId = '') => ({
+const newcomer = (id?: number, address = `host-${id ?? 4}:7401`, directoryId?: string) => ({
   id,
   address,
   directoryId,
@@ -79,7 +79,7 @@ describe('a new member', () => {
     const added = await leader.cluster.addMember(newcomer(), call());
     expect(added).toMatchObject({
       changed: true,
-      member: { id: 4, address: 'host-4:7401', directoryId: '' },
+      member: { id: 4, address: 'host-4:7401', directoryId: undefined },
     });
     const node = await joining;
     await promote(cluster, 4);
@@ -160,7 +160,7 @@ describe('a new member', () => {
     const leader = await cluster.leader();
     const other = await follower(cluster);
     await leader.cluster.addMember(newcomer(4), call());
-    const contact = { id: other.memberId, address: `host-${other.memberId}:7401`, directoryId: '' };
+    const contact = { id: other.memberId, address: `host-${other.memberId}:7401`, directoryId: undefined };
     await cluster.startNode(4, { join: true, initialMembers: [contact] });
     await promote(cluster, 4);
   });
@@ -181,7 +181,7 @@ describe('a new member', () => {
   it('that starts without --join gets advice on how to join', async () => {
     cluster = await start();
     await cluster.leader();
-    const members = [1, 2, 3, 4].map((id) => ({ id, address: `host-${id}:7401`, directoryId: '' }));
+    const members = [1, 2, 3, 4].map((id) => ({ id, address: `host-${id}:7401`, directoryId: undefined }));
     await expect(cluster.startNode(4, { initialMembers: members })).rejects.toMatchObject({
       kind: 'CONFIG',
       message: expect.stringContaining('sexton member add 4 --address host-4:7401') as string,

@@ -157,7 +157,7 @@ export function objectStoreContract(name: string, open: () => Promise<Subject>):
       expect(items.map((item) => item.key)).toEqual([...keys].sort(compareKeys));
       for (const item of items) {
         expect(item.sizeBytes).toBe(4);
-        expect(item.etag).not.toBe('');
+        expect(item.etag).toMatch(/./);
         expect(Math.abs(item.lastModifiedMs - Date.now())).toBeLessThan(120_000);
       }
       expect(await keysOf('list/a')).toEqual(['list/a-b', 'list/a.b', 'list/a/1', 'list/a/2']);
@@ -298,7 +298,7 @@ export function objectStoreContract(name: string, open: () => Promise<Subject>):
       await put(['cond/a', 'cond/b'], 'old');
       const before = (await store.listObjects({ prefix: 'cond/' }, call)).items.map(({ key, etag }) => ({
         key,
-        ifMatch: etag,
+        ifMatch: etag!,
       }));
       await put(['cond/a'], 'newer');
       expect(await remove(before)).toEqual(['PRECONDITION_FAILED', 'deleted']);

@@ -115,7 +115,7 @@ async function purge(store: LocalStore): Promise<void> {
   for (;;) {
     const { items } = await store.listObjects({ prefix: 'app/' }, call);
     if (items.length === 0) return;
-    const targets = items.map(({ key, etag }) => ({ key, ifMatch: etag }));
+    const targets = items.map(({ key, etag }) => ({ key, ifMatch: etag! }));
     await (await store.prepareDelete(targets, call)).send(call);
   }
 }
@@ -126,7 +126,7 @@ async function preparedDelete(): Promise<() => Promise<unknown>> {
   write('old');
   const store = openStore();
   const { items } = await store.listObjects({ prefix: 'app/' }, call);
-  const targets = items.map(({ key, etag }) => ({ key, ifMatch: etag }));
+  const targets = items.map(({ key, etag }) => ({ key, ifMatch: etag! }));
   const prepared = await store.prepareDelete(targets, call);
   return () => prepared.send(call);
 }

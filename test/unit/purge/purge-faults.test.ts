@@ -251,7 +251,9 @@ describe('P5: one stream never delays another', () => {
     world.catalog.markDeleted('app');
     let down = true;
     world.onRequest = ({ kind }) =>
-      kind === 'probe' && down ? { error: storeError('TRANSIENT', '', 'connect ECONNREFUSED') } : undefined;
+      kind === 'probe' && down
+        ? { error: storeError('TRANSIENT', undefined, 'connect ECONNREFUSED') }
+        : undefined;
     const { purger } = world.lead();
     await world.clock.advance(300_000);
     expect(purger.status().notReadyReason).toBe('storage: connect ECONNREFUSED');

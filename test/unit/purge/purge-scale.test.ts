@@ -57,7 +57,7 @@ function countingStore(
         key: `${prefix}${number}`,
         sizeBytes: 3,
         lastModifiedMs: 0,
-        etag: '',
+        etag: undefined,
       }));
       return { items, commonPrefixes: [], next: next < total ? String(next) : undefined };
     },

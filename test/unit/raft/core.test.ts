@@ -231,7 +231,7 @@ describe('a membership change', () => {
 
   it('R27: binds a directory one at a time, like any other change', () => {
     const node = settledLeader({
-      configuration: { ...configurationOf([1, 2, 3]), learners: [{ ...member(4), directoryId: '' }] },
+      configuration: { ...configurationOf([1, 2, 3]), learners: [{ ...member(4), directoryId: undefined }] },
     });
     const bind: MembershipChange = { kind: 'bindDirectory', id: 4, directoryId: 'disk' };
     expect(change(node, bind)).toMatchObject({ kind: 'appended', firstIndex: 2 });

@@ -113,7 +113,7 @@ describe('planChange', () => {
 
   it('binds a directory to a member without one, once, and to no second member (S6)', () => {
     const added = configurationOf([1], []);
-    const before = { voters: added.voters, learners: [{ ...member(4), directoryId: '' }] };
+    const before = { voters: added.voters, learners: [{ ...member(4), directoryId: undefined }] };
     const bind = (id: number, directoryId: string): MembershipChange => ({
       kind: 'bindDirectory',
       id,
@@ -123,7 +123,7 @@ describe('planChange', () => {
     expect(planChange(before, bind(4, 'disk'))).toEqual({ kind: 'change', configuration: bound });
     expect(planChange(bound, bind(4, 'disk'))).toMatchObject({ reason: 'MEMBER_EXISTS' });
     expect(planChange(bound, bind(4, 'other'))).toMatchObject({ reason: 'MEMBER_EXISTS' });
-    expect(planChange(before, bind(4, member(1).directoryId))).toMatchObject({ reason: 'INVALID_ARGUMENT' });
+    expect(planChange(before, bind(4, member(1).directoryId!))).toMatchObject({ reason: 'INVALID_ARGUMENT' });
     expect(planChange(before, bind(4, ''))).toMatchObject({ reason: 'INVALID_ARGUMENT' });
     expect(planChange(before, bind(5, 'disk'))).toMatchObject({ reason: 'MEMBER_NOT_FOUND' });
   });

@@ -33,7 +33,7 @@ export function nodeOptions(
 }
 
 export function member(id: number): Configuration['voters'][number] {
-  return { id, address: `n${id}:7070`, directoryId: '' };
+  return { id, address: `n${id}:7070`, directoryId: undefined };
 }
 
 export const VOTERS: Configuration = { voters: [member(1), member(2), member(3)], learners: [] };

@@ -67,8 +67,8 @@ beforeEach(async () => {
   const learner: Member = { id: 2, address: '127.0.0.1:9', directoryId: directory(2) };
   const self: Member = { id: 1, address: '127.0.0.1:8', directoryId: storage.identity.directoryId };
   const known = new Map([
-    [1, self.directoryId],
-    [2, learner.directoryId],
+    [1, storage.identity.directoryId],
+    [2, directory(2)],
   ]);
   const newest: Member = { id: 5, address: '127.0.0.1:7', directoryId: directory(5) };
   await storage.initialize({ configuration: { voters: [self], learners: [learner, newest] } }, known);

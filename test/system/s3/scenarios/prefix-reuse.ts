@@ -53,7 +53,7 @@ async function fallAsleep(stage: Stage): Promise<Sleeper> {
     const { items } = await store.listObjects({ prefix: PREFIX, maxKeys: 1_000 }, call);
     // By key alone where the expiry is the fence: nothing else may be what saves the second life.
     const sendsCondition = !capabilities.requestExpiry && capabilities.conditionalDelete;
-    targets.push(...items.map(({ key, etag }) => (sendsCondition ? { key, ifMatch: etag } : { key })));
+    targets.push(...items.map(({ key, etag }) => (sendsCondition ? { key, ifMatch: etag! } : { key })));
   }
   const late = await store.prepareDelete(targets, call);
   asleep = { wallMs: systemClock.wallMs(), monotonicMs: systemClock.monotonicMs() };

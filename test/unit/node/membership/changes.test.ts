@@ -46,8 +46,8 @@ describe('a change', () => {
     changes.settle();
     expect(await call).toMatchObject({
       changed: true,
-      member: { ...newcomer, directoryId: '' },
-      configuration: { learners: [{ ...newcomer, directoryId: '' }] },
+      member: { ...newcomer, directoryId: undefined },
+      configuration: { learners: [{ ...newcomer, directoryId: undefined }] },
     });
   });
 
@@ -159,7 +159,7 @@ describe('a change', () => {
   });
 
   it('promotes nobody whose directory is not bound, and says how far behind a learner is', async () => {
-    const unbound = { ...configurationOf([1, 2, 3]), learners: [{ ...member(4), directoryId: '' }] };
+    const unbound = { ...configurationOf([1, 2, 3]), learners: [{ ...member(4), directoryId: undefined }] };
     await expect(
       changesOf(settledLeader({ configuration: unbound })).changes.promote(4, 5_000),
     ).rejects.toMatchObject({ reason: 'LEARNER_NOT_READY', retryAfterMs: 500 });

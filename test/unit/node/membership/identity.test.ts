@@ -103,7 +103,7 @@ describe('a peer', () => {
 
   it('that is not known, or not bound yet, is let in: this node may lag, and the peer may lead', async () => {
     expect(await judged(peer(4), three)).toBe('let in');
-    const unbound = { voters: [member(1)], learners: [member(4, '')] };
+    const unbound = { voters: [member(1)], learners: [{ ...member(4), directoryId: undefined }] };
     expect(await judged(peer(4), knows(unbound))).toBe('let in');
     expect(await judged(peer(4), knows({ voters: [], learners: [] }))).toBe('let in');
   });

@@ -170,7 +170,7 @@ describe('links', () => {
 describe('what a node says of itself', () => {
   it('is the directories and addresses of what is committed', async () => {
     const { node, members, tick } = services(configurationOf([1, 2]));
-    const added = { ...configurationOf([1, 2]), learners: [{ ...member(4), directoryId: '' }] };
+    const added = { ...configurationOf([1, 2]), learners: [{ ...member(4), directoryId: undefined }] };
     node.receive(appendRequest({ from: 2, entries: [configurationEntry(1, added)] }));
     node.settle();
     await tick();

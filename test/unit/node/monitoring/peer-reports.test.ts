@@ -380,7 +380,7 @@ describe('the duration of log writes', () => {
     expect(reports.logWriteMsOf(2, Infinity)).toBeUndefined();
     const report = { wallMs: 0, echo: undefined, echoHeldMs: 0, heard: [], featureLevel: FEATURE_LEVEL };
     reports.receive(2, { sequence: Number.MAX_SAFE_INTEGER, ...report });
-    expect(reports.logWriteMsOf(2, 0)).toBe(0);
+    expect(reports.logWriteMsOf(2, 0)).toBe('unsupported');
   });
 });
 
@@ -394,7 +394,7 @@ describe('alarms of clocks and disks', () => {
     trailingEntries: 0,
     lastContactMs: 0,
     reachable: true,
-    directoryId: '',
+    directoryId: undefined,
     promotionObstacle: undefined,
     digestEqualIndex: undefined,
     clock,

@@ -131,7 +131,7 @@ describe('a look at the metadata', () => {
     const check = scene.checkOf(scene.record, {
       listObjects: async (options, call) => {
         const page = await listObjects(options, call);
-        return { ...page, items: page.items.map((item) => ({ ...item, etag: '' })) };
+        return { ...page, items: page.items.map((item) => ({ ...item, etag: undefined })) };
       },
     });
     scene.put(OWN);
@@ -181,7 +181,7 @@ describe('a look at the metadata', () => {
   });
 
   it('reports metadata that is too large for one request as unclear', async () => {
-    const tooLarge = new ObjectStoreError('INVALID', '', 'larger than 1 MiB');
+    const tooLarge = new ObjectStoreError('INVALID', undefined, 'larger than 1 MiB');
     const scene = new Scene({ store: { getObject: () => Promise.reject(tooLarge) } });
     scene.put(OWN);
     expect(await scene.look()).toMatchObject({ blockedReason: 'METADATA_UNCLEAR' });

@@ -5,6 +5,7 @@
 import { credentials, Metadata, Server, ServerCredentials } from '@grpc/grpc-js';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { unlessEmpty } from '../../../../src/shared/absent.js';
 import type { HandshakeResponse__Output } from '../../../../src/generated/sexton/raft/v1/HandshakeResponse.js';
 import type { InstallSnapshotRequest } from '../../../../src/generated/sexton/raft/v1/InstallSnapshotRequest.js';
 import type { InstallSnapshotRequest__Output } from '../../../../src/generated/sexton/raft/v1/InstallSnapshotRequest.js';
@@ -49,7 +50,7 @@ const preamble: SnapshotPreamble = {
       term: 8,
       configuration: {
         voters: [{ id: 1, address: 'a:1', directoryId: A }],
-        learners: [{ id: 2, address: 'b:1', directoryId: '' }],
+        learners: [{ id: 2, address: 'b:1', directoryId: undefined }],
       },
     },
     chain: 0xdead_beef,
@@ -295,7 +296,7 @@ describe('invalid handshakes', () => {
 });
 
 describe('configurations as bytes', () => {
-  const member = fc.record({ address: fc.string(), directoryId: fc.string() });
+  const member = fc.record({ address: fc.string(), directoryId: fc.string().map(unlessEmpty) });
   it('decode to what was encoded, sorted by id', () => {
     fc.assert(
       fc.property(
@@ -321,7 +322,7 @@ describe('configurations as bytes', () => {
   });
 
   it('are refused when truncated, too long, without voters, or with a repeated member', () => {
-    const a = { id: 1, address: 'a', directoryId: '' };
+    const a = { id: 1, address: 'a', directoryId: undefined };
     const bytes = encodeConfiguration({ voters: [a], learners: [] });
     for (let length = 0; length < bytes.length; length++) {
       expect(() => decodeConfiguration(bytes.subarray(0, length)), `${length} bytes`).toThrow(/./);

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { COUNT_MAX } from '../../../../src/raft/message-check.js';
-import { unlessZero } from '../../../../src/shared/absent.js';
+import { unlessEmpty, unlessZero } from '../../../../src/shared/absent.js';
 import type { PeerItem } from '../../../../src/transport/transport.js';
 import type { Entry, EntryPayload, Message } from '../../../../src/raft/types.js';
 import { messageType } from '../../../../src/rpc/proto.js';
@@ -25,7 +25,10 @@ const digestText = fc
   .map((array) => Buffer.from(array).toString('hex'));
 const memberId = fc.oneof(fc.integer({ min: 1, max: 7 }), fc.constant(0xffff_ffff));
 const bytes = fc.uint8Array({ maxLength: 300 }).map((array) => Buffer.from(array));
-const member = fc.record({ address: fc.string({ maxLength: 30 }), directoryId: fc.string({ maxLength: 8 }) });
+const member = fc.record({
+  address: fc.string({ maxLength: 30 }),
+  directoryId: fc.string({ maxLength: 8 }).map(unlessEmpty),
+});
 
 const configuration = fc
   .record({
