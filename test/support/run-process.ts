@@ -1,5 +1,5 @@
 /** Runs a program until it exits, and collects its output. */
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 
 export interface Ran {
   /** Null if a signal ended the process. */
@@ -15,13 +15,23 @@ export function runProcess(
   timeoutMs: number,
   env: NodeJS.ProcessEnv = process.env,
 ): Promise<Ran> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, {
-      env,
-      stdio: ['ignore', 'pipe', 'pipe'],
-      timeout: timeoutMs,
-      killSignal: 'SIGKILL',
-    });
+  return startProcess(command, args, timeoutMs, env).ran;
+}
+
+/** Like {@link runProcess}, for a caller that also observes the process. `timeoutMs` undefined: no limit. */
+export function startProcess(
+  command: string,
+  args: readonly string[],
+  timeoutMs: number | undefined,
+  env: NodeJS.ProcessEnv,
+): { readonly child: ChildProcess; readonly ran: Promise<Ran> } {
+  const child = spawn(command, args, {
+    env,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    timeout: timeoutMs,
+    killSignal: 'SIGKILL',
+  });
+  const ran = new Promise<Ran>((resolve, reject) => {
     let stdout = '';
     let stderr = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
@@ -29,4 +39,5 @@ export function runProcess(
     child.once('error', reject);
     child.once('close', (code) => resolve({ code, stdout, stderr }));
   });
+  return { child, ran };
 }

@@ -9,12 +9,12 @@
  *   BENCH_RCLONE=rclone                          the program to compare with
  *   BENCH_ROUNDS=2                               of each measurement at each size
  */
-import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { startProcess } from '../../support/run-process.js';
 import { SextonClient, SextonError, type Mutation } from '../../../src/client/index.js';
 import { LocalCluster } from '../../../src/demo/local-cluster.js';
 import { fillStreams, judge, plantLeftovers, saidOf, type Owners, type Planted } from './planted.js';
@@ -224,21 +224,18 @@ class Bench implements Owners {
     // Old ones of them refuse to start with it, also where nothing is encrypted.
     delete env['AWS_CA_BUNDLE'];
     const startMs = performance.now();
-    const child = spawn(RCLONE, ['size', '--json', `:s3:${this.#bucket.name}`], {
+    const { child, ran } = startProcess(
+      RCLONE,
+      ['size', '--json', `:s3:${this.#bucket.name}`],
+      undefined,
       env,
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    let output = '';
-    child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
-    const peakMiB = await peakMiBDuring(
-      child.pid,
-      () =>
-        new Promise((resolve, reject) => {
-          child.once('error', reject);
-          child.once('close', () => resolve());
-        }),
     );
-    const { count } = JSON.parse(output) as { readonly count: number };
+    const peakMiB = await peakMiBDuring(child.pid, async () => {
+      await ran;
+    });
+    const { stdout, stderr } = await ran;
+    process.stderr.write(stderr);
+    const { count } = JSON.parse(stdout) as { readonly count: number };
     say(`rclone size: ${seconds(startMs)} s, ${count} objects; RSS ${peakMiB.toFixed(0)} MiB at its highest`);
   }
 }

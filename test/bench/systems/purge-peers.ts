@@ -1,6 +1,5 @@
 /** Other programs that delete everything below a prefix of an S3 bucket: rclone and s3cmd, with their default settings. */
-import { execFile, spawn } from 'node:child_process';
-import { promisify } from 'node:util';
+import { runProcess, startProcess } from '../../support/run-process.js';
 
 export interface PurgePeer {
   readonly name: string;
@@ -49,7 +48,8 @@ function s3cmd({ endpoint, region, env }: Server): PurgePeer {
 
 async function isOnPath(program: string): Promise<boolean> {
   try {
-    await promisify(execFile)(program, ['--version']);
+    const { code, stderr } = await runProcess(program, ['--version'], 60_000);
+    if (code !== 0) throw new Error(`${program} --version has failed with exit code ${code}: ${stderr}`);
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
@@ -63,24 +63,14 @@ async function run(
   env: NodeJS.ProcessEnv,
   timeoutMs: number,
 ): Promise<boolean> {
-  const child = spawn(program, programArguments, {
-    // Old versions of rclone refuse to start with it, even if nothing is encrypted.
-    env: { ...env, AWS_CA_BUNDLE: undefined },
-    stdio: ['ignore', 'ignore', 'inherit'],
+  // Old versions of rclone refuse to start with AWS_CA_BUNDLE, even if nothing is encrypted.
+  const { child, ran } = startProcess(program, programArguments, Math.ceil(timeoutMs), {
+    ...env,
+    AWS_CA_BUNDLE: undefined,
   });
-  let isLate = false;
-  const timer = setTimeout(() => {
-    isLate = true;
-    child.kill('SIGKILL');
-  }, timeoutMs);
-  try {
-    const code = await new Promise<number | null>((resolve, reject) => {
-      child.once('error', reject);
-      child.once('close', resolve);
-    });
-    if (code !== 0 && !isLate) throw new Error(`${program} has failed with exit code ${code}`);
-    return !isLate;
-  } finally {
-    clearTimeout(timer);
-  }
+  const { code, stderr } = await ran;
+  process.stderr.write(stderr);
+  if (child.killed) return false;
+  if (code !== 0) throw new Error(`${program} has failed with exit code ${code}`);
+  return true;
 }
