@@ -47,7 +47,7 @@ export interface ClientTransportDeps {
   readonly host: string;
   readonly scheduler: Scheduler;
   readonly network: Network;
-  /** Returns undefined if nobody listens. */
+  /** Returns undefined if no process listens. */
   readonly listenerAt: (endpoint: string) => Listener | undefined;
   readonly hostOf: (endpoint: string) => string;
   /** The client's process. A dead process gets no answers, and a paused one gets them late. Absent: the client always runs. */
@@ -266,7 +266,7 @@ export class SimulatedClientTransport implements ClientTransport {
     endpoint: string,
     method: string,
     request: unknown,
-    told: {
+    callbacks: {
       readonly onHeader?: () => void;
       readonly onMessage: (response: unknown) => void;
       readonly onEnd: (error?: Error) => void;
@@ -282,7 +282,7 @@ export class SimulatedClientTransport implements ClientTransport {
     const end = (error?: Error): void => {
       if (isOver) return;
       isOver = true;
-      this.#hear(() => told.onEnd(error));
+      this.#hear(() => callbacks.onEnd(error));
     };
     const unreachable = (text: string) => () => end(new TransportError('unreachable', endpoint, text));
     network.reliable(
@@ -296,7 +296,7 @@ export class SimulatedClientTransport implements ClientTransport {
           return;
         }
         if (isOver) return;
-        const { onHeader } = told;
+        const { onHeader } = callbacks;
         const opened = new StreamingCall(
           {
             ...(onHeader === undefined ? {} : { onHeader: () => this.#hear(onHeader) }),
@@ -306,7 +306,7 @@ export class SimulatedClientTransport implements ClientTransport {
             metadata: forwardingMetadata(0, ANYONE),
             onMessage: (response) => {
               const bytes = wire.responseSerialize(response);
-              this.#hear(() => told.onMessage(wire.responseDeserialize(bytes)));
+              this.#hear(() => callbacks.onMessage(wire.responseDeserialize(bytes)));
             },
             onEnd: (how) => {
               if (call !== undefined) this.#calls.delete(call);
@@ -369,8 +369,8 @@ function execute(
   handler(call, (error, response) => {
     if (error === null) answer({ kind: 'response', bytes: wire.responseSerialize(response) });
     else {
-      const told = fromCallError(Object.assign(new Error(), error), { readOnly: false });
-      answer({ kind: 'error', error: told });
+      const reported = fromCallError(Object.assign(new Error(), error), { readOnly: false });
+      answer({ kind: 'error', error: reported });
     }
   });
 }

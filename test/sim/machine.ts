@@ -49,7 +49,7 @@ import { Violation } from './violation.js';
 
 /** Small, so that segments are overwritten within a run and must wait for the database. */
 const JOURNAL_SEGMENT_BYTES = 128 * 1024;
-/** What gathers in memory before the database gets it: nothing, some writes, or as much as the journal allows. */
+/** The amount that is buffered before the database gets it: nothing, some writes, or as much as the journal allows. */
 const BATCH_BYTES = [0, 4_000, 256 * 1024];
 
 export interface MachineDeps {
@@ -240,7 +240,7 @@ export class Machine implements ObservedMachine {
   }
 
   resume(): void {
-    this.deps.trace.write(this.host, 'goes on (SIGCONT)');
+    this.deps.trace.write(this.host, 'resumes (SIGCONT)');
     this.#process?.scope.resume();
   }
 

@@ -92,14 +92,14 @@ export class Wire {
     });
   }
 
-  #send<T>(request: WireRequest<T>, isAwaited: () => boolean, tell: (answer: Answer<T>) => void): void {
+  #send<T>(request: WireRequest<T>, isAwaited: () => boolean, respond: (answer: Answer<T>) => void): void {
     const { random, faults, counts } = this.#options;
     const { doing, isMutation } = request;
     const broken = (): void => {
       // The caller notices a reset connection at once. Without a reset it waits until its deadline.
       if (random.chance(0.5))
         this.#later(this.#oneWayMs(), () =>
-          tell({ error: failure('TRANSIENT', 'ECONNRESET', `${doing}: the connection broke`) }),
+          respond({ error: failure('TRANSIENT', 'ECONNRESET', `${doing}: the connection broke`) }),
         );
     };
     if (faults.unreachableFrom.has(request.caller.label)) {
@@ -125,7 +125,7 @@ export class Wire {
       this.#later(this.#oneWayMs(), () => {
         // The caller was disconnected while the answer was on the way.
         if (faults.unreachableFrom.has(request.caller.label)) counts.lostAnswers += 1;
-        else tell(answer);
+        else respond(answer);
       });
     };
     let delayMs = this.#oneWayMs() + (request.takesMs ?? 0);

@@ -49,9 +49,9 @@ export async function runSeed({ seed, trace, parseable }: WorkerRequest): Promis
   });
   const run = simulate(planOf(seed, parseable), { trace });
   const { violation, ...result } = await Promise.race([run, isBroken]);
-  const told =
+  const reported =
     violation === undefined ? undefined : { invariant: violation.invariant, facts: violation.message };
-  if (told !== undefined || unhandled === undefined) return { seed, result, violation: told };
+  if (reported !== undefined || unhandled === undefined) return { seed, result, violation: reported };
   const facts =
     unhandled instanceof Error ? (unhandled.stack ?? unhandled.message) : JSON.stringify(unhandled);
   return { seed, result, violation: { invariant: 'no rejection goes unhandled', facts } };

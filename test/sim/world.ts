@@ -57,7 +57,7 @@ const ENCORE_MAX_MS = 5_000;
 
 interface Act {
   readonly safetyMs: number;
-  readonly trouble: () => void;
+  readonly injectFaults: () => void;
   readonly poisoned: readonly string[];
   readonly isLast: boolean;
 }
@@ -203,22 +203,22 @@ export class World {
     });
   }
 
-  /** `trouble` replaces the nemesis, so that a test can inject its own faults. */
-  async run(trouble: () => void = () => this.nemesis.start()): Promise<RunResult> {
+  /** `injectFaults` replaces the nemesis, so that a test can inject its own faults. */
+  async run(injectFaults: () => void = () => this.nemesis.start()): Promise<RunResult> {
     const giveBack = this.#turns.take();
     try {
-      return await this.#run(trouble);
+      return await this.#run(injectFaults);
     } finally {
       giveBack();
     }
   }
 
-  async #run(trouble: () => void): Promise<RunResult> {
+  async #run(injectFaults: () => void): Promise<RunResult> {
     const { encore, safetyMs, poisoned } = this.plan;
     for (const machine of this.operator.voters) machine.start();
     await this.#act({
       safetyMs,
-      trouble,
+      injectFaults,
       poisoned: poisoned ? ['s1/'] : [],
       isLast: !encore,
     });
@@ -228,7 +228,7 @@ export class World {
       const again = (): void => this.nemesis.start();
       await this.#act({
         safetyMs: Math.min(safetyMs, ENCORE_MAX_MS),
-        trouble: again,
+        injectFaults: again,
         poisoned: [],
         isLast: true,
       });
@@ -238,7 +238,7 @@ export class World {
   }
 
   /** Runs a safety phase, heals, and checks the demands. `poisoned`: a prefix to which the store denies access for a while. */
-  async #act({ safetyMs, trouble, poisoned, isLast }: Act): Promise<void> {
+  async #act({ safetyMs, injectFaults, poisoned, isLast }: Act): Promise<void> {
     const course = isLast && this.plan.encore ? ' again' : '';
     const clients = this.#cast.clients(course);
     const ingest = this.#cast.uploading(course);
@@ -249,7 +249,7 @@ export class World {
     for (const prefix of poisoned) this.bucket.faults.deniedPrefixes.add(prefix);
     this.operator.start();
     this.#deployment?.begin(course);
-    trouble();
+    injectFaults();
     await this.#loop.advance(safetyMs);
     this.trace.write('world', '--- heal ---');
     this.operator.stop();

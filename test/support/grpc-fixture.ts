@@ -1,4 +1,4 @@
-/** A gRPC server over a fake node on loopback, with clients, taken down after each test. */
+/** A gRPC server over a fake node on loopback, with clients. It is stopped after each test. */
 import { credentials, Metadata, type CallOptions, type ServiceError } from '@grpc/grpc-js';
 import { ClusterClient, IngestClient, StorageClient, StreamClient } from '../../src/rpc/proto.js';
 import {
@@ -89,7 +89,7 @@ export function unary<Request, Response>(
   });
 }
 
-/** What a failed call says: code, reason, violated fields. */
+/** The code, reason and violated fields of a failed call. */
 export async function failure(call: Promise<unknown>): Promise<{
   readonly code: number;
   readonly reason: string | undefined;

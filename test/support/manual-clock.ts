@@ -1,4 +1,4 @@
-/** A clock that stands still until a test moves it; timers fire in order of time, then of making. */
+/** A clock that stands still until a test moves it; timers fire in order of time, then of creation. */
 import type { Clock, Timer } from '../../src/shared/clock.js';
 
 interface Pending {

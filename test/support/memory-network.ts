@@ -1,6 +1,6 @@
 /**
  * Transports that share one process: everything sent arrives in a later turn, unless the link was cut or
- * the receiver is down. Objects pass as they are; what bytes do to them is tested with the codecs.
+ * the receiver is down. Objects are not encoded. The codecs have their own tests.
  */
 import type { Member, MemberId, Term } from '../../src/raft/types.js';
 import type { SnapshotSource } from '../../src/storage/node-storage.js';
@@ -34,7 +34,7 @@ export class MemoryNetwork {
     this.#isolated.clear();
   }
 
-  /** From all others, those too that come later. */
+  /** Cuts the links to all other members, including those that join later. */
   isolate(id: MemberId): void {
     this.#isolated.add(id);
   }
@@ -63,7 +63,7 @@ export class MemoryNetwork {
     return isCut ? undefined : this.#nodes.get(to)?.handler;
   }
 
-  /** As if the member were asked from nearby, whatever is cut. */
+  /** Asks the member directly, even if its links are cut. */
   handlerOf(id: MemberId): TransportHandler | undefined {
     return this.#nodes.get(id)?.handler;
   }

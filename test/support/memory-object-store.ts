@@ -45,18 +45,18 @@ export interface RecordedRequest {
   readonly atMs: number;
 }
 
-/** What happens to a request as a whole, instead of being served. */
+/** A fault of a whole request. */
 export interface RequestFault {
   readonly error: ObjectStoreError;
-  /** The store does what was asked all the same, this long after it said no. Absent: never. */
+  /** The store still applies the request, this long after it reported the failure. Absent: never. */
   readonly appliedAfterMs?: number;
 }
 
-/** What happens to one key inside a served delete request. */
+/** A fault of one key inside a served delete request. */
 export type KeyFault =
   | { readonly kind: 'failed'; readonly error: ObjectStoreError }
   | { readonly kind: 'unaccounted'; readonly applied: boolean }
-  /** Answered `deleted`, and left where it is. */
+  /** The store reports `deleted` and keeps the object. */
   | { readonly kind: 'lie' };
 
 export interface MemoryStoreOptions {
@@ -100,15 +100,15 @@ export class MemoryObjectStore {
   unsorted = false;
   /** Listed by every listing of objects, whatever was asked for. */
   strayKey: string | undefined;
-  /** Listings with a delimiter are those without one. */
+  /** Listings ignore the delimiter. */
   ignoresDelimiter = false;
   /** Listings begin at the first key, wherever they are asked to begin. */
   ignoresStartAfter = false;
-  /** Listings name so many folders and say that these were all. */
+  /** Listings return at most this number of folders and claim to be complete. */
   foldersCut = Infinity;
-  /** Listings of versions end after so many entries and say that this was all. */
+  /** Listings of versions end after this number of entries and claim to be complete. */
   versionsCut = Infinity;
-  /** The same of listings of objects. */
+  /** The same limit for listings of objects. */
   objectsCut = Infinity;
   /** Numbers that listings report for an object, version or upload instead of its own. */
   numbersOf: (key: string) => { readonly sizeBytes?: number; readonly writtenMs?: number } = () => ({});
@@ -125,7 +125,7 @@ export class MemoryObjectStore {
     readonly targets: readonly DeleteTarget[];
     readonly expiresAtMs: number;
   }) => void = () => undefined;
-  /** What was written through the port: markers. Apart, so that no test has to count them. */
+  /** Markers that were written through the port. They are kept separately, so that no test has to count them. */
   readonly small = new Map<string, Uint8Array>();
   readonly #supports: Pick<Capabilities, 'requestExpiry' | 'conditionalDelete' | 'conditionalCreate'>;
   readonly #pageKeys: number;
@@ -243,7 +243,7 @@ export class MemoryObjectStore {
 
   // --------------------------------------------------------------------------------------- requests
 
-  /** Half of the latency, the effect, the other half. A caller that hangs up does not undo the effect. */
+  /** The effect happens after half of the latency. A caller that disconnects does not undo it. */
   async #serve<T>(caller: string, request: StoreRequest, call: CallOptions, effect: () => T): Promise<T> {
     call.signal.throwIfAborted();
     this.requests.push({ sequence: this.nextSequence++, caller, request, atMs: this.clock.monotonicMs() });

@@ -124,7 +124,7 @@ export class NodeCluster {
     this.network.handlerOf(id)?.receive(message.from, { kind: 'message', message });
   }
 
-  /** Repeats the request until the node acts on it. Its log must be complete, or nobody votes for it. */
+  /** Repeats the request until the node acts on it. Its log must be complete, or it gets no votes. */
   async makeLeader(id: number): Promise<void> {
     await this.until(() => {
       const role = this.node(id).engine?.core.role;
@@ -185,7 +185,7 @@ export class NodeCluster {
     this.nodes.delete(id);
   }
 
-  /** All at once, so that nobody is left to hand the lead to, and no leader waits for one who takes it. */
+  /** Stops all nodes at once, so that no leader waits for a leadership transfer. */
   async stopAll(): Promise<void> {
     for (const { memberId, engine } of this.nodes.values()) {
       this.network.isolate(memberId);

@@ -62,7 +62,7 @@ export class PageCluster {
     await this.#grpc[id - 1]?.close();
   }
 
-  /** Undefined: nobody leads. */
+  /** Undefined: there is no leader. */
   elect(id: number | undefined): void {
     const leader = id === undefined ? undefined : { id, address: this.#addressOf(id) };
     for (const node of this.nodes) node.setLeader(leader);

@@ -11,7 +11,7 @@ import type { OpenTelemetryApi } from '../../src/shared/tracing.js';
 export class RecordedSpans {
   readonly #exporter = new InMemorySpanExporter();
   readonly #provider = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(this.#exporter)] });
-  /** What the calling code has active. */
+  /** The active span of the calling code. */
   active: openTelemetry.Span | undefined;
 
   /** The module, with this SDK as the global one. */

@@ -1,7 +1,7 @@
 /**
- * The machine's time, less whatever time this process was not run: between two looks at it, it moves on by
+ * The machine's time, without the time in which this process did not run. Between two readings it advances by
  * `STEP_MAX_MS` at most. Nodes that share a process stand still together, so none of them should take that for the
- * silence of another one, or for a stall of its own. What takes long while the process runs (a disk) still counts.
+ * silence of another one, or for a stall of its own. A slow disk still counts, because the process runs meanwhile.
  */
 import { systemClock, type Clock, type Timer } from '../../src/shared/clock.js';
 
@@ -42,7 +42,7 @@ export class SteadyClock implements Clock {
     };
   }
 
-  /** Ends the look-out; the clock may still be read. */
+  /** Stops the timer. The clock may still be read. */
   stop(): void {
     clearInterval(this.#look);
   }

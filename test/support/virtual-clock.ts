@@ -1,6 +1,6 @@
 /**
  * Time for tests: it moves only on request, from one timer to the next, and lets everything that a timer
- * set off run to its end before the next one fires. Deterministic; a day passes in milliseconds.
+ * started run to its end before the next one fires. Deterministic; a day passes in milliseconds.
  */
 import type { Clock, Timer } from '../../src/shared/clock.js';
 
@@ -138,7 +138,7 @@ export class TimerCount implements Clock {
   }
 }
 
-/** One turn of the event loop: every microtask that was set off has run to its end. */
+/** One turn of the event loop: every queued microtask has run to its end. */
 export function settle(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -11,7 +11,9 @@ export const liveSessionNotRefused: Invariant = {
   watch: ({ committed }, fail) => ({
     sessionRefused: ({ sessionId, refusal }) => {
       if (readSession(committed, sessionId)?.state === 'OPEN')
-        fail(`session ${sessionId} is open, its lease is sure, and a node refuses it for good: ${refusal}`);
+        fail(
+          `session ${sessionId} is open, its lease is valid, and a node refuses it permanently: ${refusal}`,
+        );
     },
   }),
 };

@@ -30,7 +30,7 @@ export const logMatching: Invariant = {
             );
           }
           if (known.entry !== entry && !isSame(known.entry, entry)) {
-            fail(`entry ${key} on member ${member} is another one than elsewhere`);
+            fail(`entry ${key} on member ${member} differs from that of another member`);
           }
         }
       },

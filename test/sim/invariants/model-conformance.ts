@@ -50,8 +50,8 @@ export const modelConformance: Invariant = {
           isLookedAt: (incarnation) => {
             const stream = machine.appliedStream(incarnation);
             if (stream === undefined) return false;
-            const isToldNotTo = stream.state === 'PURGING' && stream.purge.discardNewWrites;
-            return isToldNotTo || lookedSinceConfirmed(stream.prefix);
+            const discardsNewWrites = stream.state === 'PURGING' && stream.purge.discardNewWrites;
+            return discardsNewWrites || lookedSinceConfirmed(stream.prefix);
           },
           expiresAtMs,
         });

@@ -17,7 +17,7 @@ export const stateMachineSafety: Invariant = {
     ): void => {
       if (index === 0) return;
       const truth = committed.at(index);
-      if (truth === undefined) fail(`member ${member} ${when} entry ${index}, which nobody has committed`);
+      if (truth === undefined) fail(`member ${member} ${when} entry ${index}, which no member has committed`);
       else if (truth.digest !== digest) {
         fail(
           `${host} ${when} entry ${index}: its state has digest ${digest}, that of the history ${truth.digest}`,
@@ -29,7 +29,9 @@ export const stateMachineSafety: Invariant = {
         compare(machine, index, digest, 'has applied');
         const truth = committed.at(index);
         if (truth !== undefined && !machine.durable.has(index, truth.entry.term)) {
-          fail(`member ${machine.member} applies entry ${index} of another term than the committed one`);
+          fail(
+            `member ${machine.member} applies entry ${index} with a term that differs from the committed one`,
+          );
         }
       },
       opened: (machine, { appliedIndex, digest }) => {

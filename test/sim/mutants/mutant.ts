@@ -1,7 +1,7 @@
 /** A known bug, as edits of production files. */
 export interface Mutant {
   readonly name: string;
-  /** What it breaks, and where the bug is known from. */
+  /** The rule that it breaks, and the source that describes the bug. */
   readonly about: string;
   readonly edits: readonly Edit[];
   /** One of this many consecutive seeds finds it. Measured, with a margin. */

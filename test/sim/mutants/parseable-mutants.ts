@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.js';
 
-/** What a Parseable that knows nothing of Sexton pays for. */
+/** Bugs that harm an unpatched Parseable. */
 export const PARSEABLE_MUTANTS: readonly Mutant[] = [
   {
     name: 'nodes-told-before-the-point-of-no-return',

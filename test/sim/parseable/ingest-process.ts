@@ -182,7 +182,7 @@ export class IngestProcess implements NodeProcess {
   /** Removes the stream from staging and memory. The bucket does not change. */
   #forget(name: string, lookedMs: number | undefined): NodeAnswer {
     const { host, staging, lives, nowMs, note } = this.#deps;
-    lives.told(name, host, nowMs());
+    lives.notified(name, host, nowMs());
     const entry = this.#memory.get(name);
     if (entry === undefined) return NOT_FOUND;
     this.#memory.delete(name);

@@ -60,7 +60,7 @@ export class Lives {
   readonly #owners = new Map<string, Map<Incarnation, Owner>>();
   readonly #events: StagedEvent[] = [];
   readonly #droppedMs = new Map<number, number>();
-  readonly #told = new Map<string, number[]>();
+  readonly #notified = new Map<string, number[]>();
   readonly #landedMs = new Map<Life, number>();
   readonly #exposed = new Map<Life, Exposure>();
   readonly #deletes = new Map<string, number | undefined>();
@@ -147,16 +147,16 @@ export class Lives {
   }
 
   /** Called when a node has reported that it does not hold the stream, or no longer does. */
-  told(name: string, node: string, nowMs: number): void {
+  notified(name: string, node: string, nowMs: number): void {
     const key = `${node} ${name}`;
-    const times = this.#told.get(key) ?? [];
+    const times = this.#notified.get(key) ?? [];
     times.push(nowMs);
-    this.#told.set(key, times);
+    this.#notified.set(key, times);
   }
 
   /** The time of the last such report up to `untilMs`. Undefined: there was none. */
-  lastToldMs(name: string, node: string, untilMs: number): number | undefined {
-    return this.#told.get(`${node} ${name}`)?.findLast((atMs) => atMs <= untilMs);
+  lastNotifiedMs(name: string, node: string, untilMs: number): number | undefined {
+    return this.#notified.get(`${node} ${name}`)?.findLast((atMs) => atMs <= untilMs);
   }
 
   event(id: number): StagedEvent | undefined {

@@ -204,10 +204,10 @@ export class ParseableOracle {
     const killer = lives.killer(event.life);
     if (killer?.drainedMs === undefined) return false;
     const { drainedMs, spared } = killer;
-    const toldMs = lives.lastToldMs(stream, node, drainedMs);
-    if (toldMs === undefined || acknowledgedMs > toldMs) return false;
+    const notifiedMs = lives.lastNotifiedMs(stream, node, drainedMs);
+    if (notifiedMs === undefined || acknowledgedMs > notifiedMs) return false;
     const uploadedMs = this.#uploadedMs.get(event.id) ?? Infinity;
-    if (uploadedMs > toldMs + uploadDeadlineMs) return false;
+    if (uploadedMs > notifiedMs + uploadDeadlineMs) return false;
     return [...spared].every(({ beganMs }) => uploadedMs < beganMs - SKEW_MS - CLOCKS_DIFFER_MS_MAX);
   }
 

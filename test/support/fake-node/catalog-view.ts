@@ -44,7 +44,7 @@ export class FakeView implements CatalogView {
   }
 
   async close(): Promise<void> {
-    // Memory alone.
+    // The view holds only memory.
   }
 }
 

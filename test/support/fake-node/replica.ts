@@ -23,9 +23,9 @@ export class FakeReplica {
   readonly watches: WatchHub;
   /** Called with each applied entry. */
   readonly appliedListeners = new Set<(index: number, result: ProposeResult) => void>();
-  /** What a node that lags applies while it waits for a majority to confirm a read. */
+  /** A lagging node applies this while it waits for a majority to confirm a read. */
   beforeConfirmed: () => void = () => undefined;
-  /** Raised by tests of REVISION_COMPACTED, which drop what was kept in memory too. */
+  /** Raised by tests of REVISION_COMPACTED, which also drop the events in memory. */
   eventFloor = 0;
 
   readonly #store = new Map<string, Uint8Array>();

@@ -26,7 +26,7 @@ export class FakeSessions implements SessionsApi {
     return this.#sessions?.totals().stillSentTo ?? 0;
   }
 
-  /** Leads, as far as sessions go, until the signal fires. */
+  /** Serves sessions as the leader until the signal fires. */
   async serve(signal: AbortSignal): Promise<void> {
     const sessions = new SessionService({
       storage: { catalog: this.#node.catalog, iterateCatalog: (range) => this.#node.iterate(range) },

@@ -1,4 +1,4 @@
-/** What the fake APIs share: the calls that they received, the leader, and the faults that a test injects. */
+/** The shared state of the fake APIs: the calls that they received, the leader, and the faults that a test injects. */
 import type { Command } from '../../../src/catalog/types.js';
 import { validateCommand } from '../../../src/catalog/validate-command.js';
 import type { CallContext, Consistency, ProposeOptions, ProposeResult } from '../../../src/node/api/calls.js';
@@ -26,7 +26,7 @@ export class FakeNodeState extends FakeReplica {
   readsHang = false;
   /** Called while a linearizable read waits for its read index. */
   duringReadIndex: () => void = () => undefined;
-  /** What linearizable reads are refused with. */
+  /** Linearizable reads fail with this error. */
   readsFail: SextonError | undefined;
   leader: LeaderHint | undefined = { id: this.memberId, address: '127.0.0.1:1' };
   #gate: Deferred<void> | undefined;
@@ -58,7 +58,7 @@ export class FakeNodeState extends FakeReplica {
     if (this.failNext === undefined) return;
     const error = this.failNext;
     this.failNext = undefined;
-    // oxlint-disable-next-line typescript/only-throw-error -- tests throw what nobody expects
+    // oxlint-disable-next-line typescript/only-throw-error -- tests throw unexpected values
     throw error;
   }
 

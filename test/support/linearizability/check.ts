@@ -6,7 +6,7 @@ import type { Model, Operation, SearchLimits, Verdict } from './types.js';
 const STATES_MAX = 300_000;
 
 /**
- * `operations` in any order. The verdict 'undecided' is neither: the search grew beyond `limits.maxStates`,
+ * `operations` in any order. The verdict 'undecided' means that the search grew beyond `limits.maxStates`,
  * mostly because of many operations of unknown outcome.
  */
 export function checkLinearizable<State, Input, Output>(

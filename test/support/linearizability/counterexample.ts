@@ -1,9 +1,9 @@
 /**
- * From a history that cannot be ordered to one that a person can read, by steps that only take demands away,
- * so that what is left is still a proof:
+ * Shrinks a history that cannot be ordered until a person can read it. Each step only removes constraints,
+ * so that the result is still a proof:
  *
- * 1. Cut at a return: what returned later is of unknown outcome. Every beginning of a linearizable history is
- *    linearizable, so the first return at which the cut fails is found by halving.
+ * 1. Cut at a return: later returns become unknown outcomes. Every prefix of a linearizable history is
+ *    linearizable, so the first return at which the cut fails is found by bisection.
  * 2. Leave out single reads, as long as the rest still cannot be ordered. Writes stay: without an answer they
  *    could be what others saw, and without their call those others would have no explanation.
  */
@@ -11,7 +11,7 @@ import { renderCounterexample } from './render.js';
 import { search, type DeadEnd } from './search.js';
 import type { Counterexample, Model, Operation } from './types.js';
 
-/** Of one search while shrinking: what takes longer is kept. */
+/** The limit of one search while shrinking. An operation is kept if the search exceeds it. */
 const SHRINK_STATES_MAX = 20_000;
 const SHRINK_SEARCHES_MAX = 400;
 
@@ -54,7 +54,7 @@ export function counterexampleOf<State, Input, Output>(
   };
 }
 
-/** What was known when the last of the returns up to `at` had happened. */
+/** The history as it was known after the last return up to `at`. */
 function cutAt<Input, Output>(
   operations: readonly Operation<Input, Output>[],
   at: number,
@@ -65,7 +65,7 @@ function cutAt<Input, Output>(
     .reduce<Operation<Input, Output>[]>((rest, operation) => forget(rest, operation), called);
 }
 
-/** The same history, with one answer forgotten. Whoever had to come after it is then free. */
+/** The same history, with one answer forgotten. Other operations then no longer have to follow it. */
 function forget<Input, Output>(
   operations: readonly Operation<Input, Output>[],
   forgotten: Operation<Input, Output>,

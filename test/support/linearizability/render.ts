@@ -1,12 +1,12 @@
 /**
- * Counterexamples as text: one line an operation, with its interval drawn to the order of events (not to
- * scale: what counts is what overlaps), and where every order ends.
+ * Counterexamples as text: one line for each operation, with its interval drawn to the order of events (not to
+ * scale: only overlaps matter), and where every order ends.
  */
 import type { DeadEnd } from './search.js';
 import type { Model, Operation } from './types.js';
 
 const PICTURE_COLUMNS_MAX = 72;
-/** The last ones, where the contradiction is; what came before is counted. */
+/** The last operations contain the contradiction. Earlier ones are only counted. */
 const LINES_MAX = 30;
 const ORDER_MAX = 12;
 
@@ -52,7 +52,7 @@ function positions<Input, Output>({ callAt, returnAt, output }: Operation<Input,
   return output === undefined ? `[${callAt}, ?` : `[${callAt}, ${returnAt}]`;
 }
 
-/** One drawing an operation: `|--|`, or `|---?` for one without an answer. */
+/** One drawing for each operation: `|--|`, or `|---?` for one without an answer. */
 function pictureOf<Input, Output>(operations: readonly Operation<Input, Output>[]): string[] {
   const moments = new Set<number>();
   for (const { callAt, returnAt, output } of operations) {

@@ -5,7 +5,7 @@ import { checkLinearizable, type Model, type Operation } from './index.js';
 import { isLinearizableByDefinition } from './brute-force.js';
 
 type Input = { readonly kind: 'write'; readonly value: number } | { readonly kind: 'read' };
-/** What a read saw; a write answers 0. */
+/** The value that a read returned. A write returns 0. */
 type Output = number;
 
 const register: Model<number, Input, Output> = {

@@ -175,7 +175,7 @@ class Board<Input, Output> {
     this.#returns = this.#known.map(({ callAt, returnAt }, at) =>
       entry(at, false, Math.max(callAt, returnAt)),
     );
-    // At one position calls stand before returns: what touches overlaps.
+    // Calls sort before returns at the same position, so that intervals that touch overlap.
     const entries = [...this.#calls, ...this.#returns].sort(
       (a, b) => a.at - b.at || Number(b.isCall) - Number(a.isCall),
     );

@@ -1,7 +1,7 @@
 /**
  * The checker against the real catalog: random commands applied one after the other, shown as calls that
  * overlap, some repeated under their request id, some without an answer. All of that must be accepted; one
- * answer made wrong must be rejected. Whatever the checker's model and the catalog see differently fails here.
+ * answer made wrong must be rejected. Any difference between the checker's model and the catalog fails here.
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -79,7 +79,7 @@ function record(actions: readonly Action[], withUnknown: boolean): StreamCall[] 
     const incarnation = each.life === 0 ? 0 : (incarnations[incarnations.length - each.life] ?? 0);
     const named = incarnation === 0 ? {} : { incarnation };
     const found = readStream(catalog.store, { tenant: '', name: NAME, incarnation });
-    // One short of what it is, or what it is.
+    // The actual value, or one less.
     const ifRevision = each.withCondition && found.ok ? found.stream.revision - (each.life % 2) : 0;
     const condition = ifRevision === 0 ? {} : { ifRevision };
     const base = { client: `c${step}`, tenant: '', name: NAME, callAt: at - each.early };

@@ -1,5 +1,5 @@
 /**
- * From what clients recorded to what the checker takes: calls on many streams, distinguished by their name, and
+ * Converts the records of clients to the checker's input: calls on many streams, distinguished by their name, and
  * each write split into what it did and what its answer showed.
  *
  * The split is the service's promise to a repeated request: it is executed once, and the answer to
@@ -23,9 +23,9 @@ export type StreamCallOutcome =
       readonly revision: number;
       readonly state: LifeState;
     }
-  /** A delete with `allowMissing` that met nothing. */
+  /** A delete with `allowMissing` that found no stream. */
   | { readonly kind: 'nothing' }
-  /** The catalog's rules said no: STREAM_EXISTS, STREAM_NOT_FOUND, PURGE_STARTED, … */
+  /** The catalog refused the call: STREAM_EXISTS, STREAM_NOT_FOUND, PURGE_STARTED, … */
   | { readonly kind: 'refused'; readonly reason: string }
   /** A write that may have been done, or may still be; a read that failed. */
   | { readonly kind: 'unknown' }
@@ -112,7 +112,7 @@ function operationsOf({ client, input, outcome, callAt, returnAt }: StreamCall):
       const shown: StreamOutput = { kind: 'record', incarnation, revision, state };
       if (input.kind === 'get') return [{ ...base, output: shown }];
       const effect: StreamOperation = { ...base, output: { kind: 'done', incarnation } };
-      // A new life as it was made says nothing more.
+      // An unchanged new life adds no information.
       if (input.kind === 'create' && state === 'ACTIVE' && revision === incarnation) return [effect];
       const get: StreamInput = { kind: 'get', incarnation };
       return [effect, { ...base, input: get, output: shown, after: effect }];

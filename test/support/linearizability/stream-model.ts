@@ -2,14 +2,14 @@
  * The sequential specification of one stream name, as its callers see it: what `StreamService` promises,
  * written down a second time and without a log. One state holds all lives of the name.
  *
- * What a caller cannot see is kept open instead of guessed:
+ * The model does not guess facts that a caller cannot see:
  * - Revisions and incarnations are log indexes. A change whose index no client has seen yet has an unknown
  *   one with a lower bound; the first answer that shows it settles it, and it must lie above the bound: the
  *   log has one order.
  * - DELETED -> DRAINING -> PURGING -> PURGED (-> forgotten) happens by itself once a grace period is over; callers see
  *   PURGING for both in the middle, each with a revision of its own. A life's
- *   state here is the earliest it may be in; an answer that shows a later one moves it there. Putting the
- *   step off to the last moment allows everything that an earlier moment would.
+ *   state here is the earliest it may be in; an answer that shows a later one moves it there. Deferring the
+ *   step to the last moment allows everything that an earlier moment would.
  *
  * Not checked here: when a grace period ends, and prefixes of *other* names, whose refusals are taken as given.
  */
@@ -18,7 +18,7 @@ import type { Model } from './types.js';
 export type LifeState = 'ACTIVE' | 'DELETED' | 'PURGING' | 'PURGED';
 
 export type StreamInput =
-  /** `prefix`: one of the caller's own; '' or absent for the default, which no other life shares. */
+  /** `prefix`: chosen by the caller; '' or absent for the default, which no other life shares. */
   | { readonly kind: 'create'; readonly prefix?: string }
   | { readonly kind: 'get'; readonly incarnation?: number }
   | {
@@ -39,7 +39,7 @@ export type StreamOutput =
     }
   /** A write that succeeded, on this life. What its answer showed beyond that is a read of its own. */
   | { readonly kind: 'done'; readonly incarnation: number }
-  /** A delete with `allowMissing` that met nothing. */
+  /** A delete with `allowMissing` that found no stream. */
   | { readonly kind: 'nothing' }
   /** The catalog's own refusals; not those of a node that did not propose. */
   | { readonly kind: 'refused'; readonly reason: string };
@@ -50,7 +50,7 @@ interface Life {
   /** The incarnation is above this. */
   readonly incarnationAbove: number;
   readonly prefix: string;
-  /** At least so far. */
+  /** The earliest state that the life can be in. */
   readonly state: LifeState | 'DRAINING' | 'FORGOTTEN';
   /** Of the last change; 0: no client has seen it yet. */
   readonly revision: number;
@@ -63,7 +63,7 @@ export interface StreamModelState {
   readonly lives: readonly Life[];
   /** A place in `lives`, or -1. */
   readonly current: number;
-  /** The highest log index known to be behind us: later changes have higher ones. */
+  /** The highest log index known to be in the past: later changes have higher ones. */
   readonly floor: number;
 }
 
@@ -85,7 +85,7 @@ const ORDER = [
   'PURGED',
   'FORGOTTEN',
 ] as const satisfies readonly Life['state'][];
-/** What comes without a caller, each with a revision of its own. */
+/** These steps happen without a caller. Each has its own revision. */
 const BY_ITSELF = ['DRAINING', 'PURGING', 'PURGED'] as const;
 const NONE: States = [];
 
@@ -134,12 +134,12 @@ function stepCreate(
     if (output.reason === 'STREAM_EXISTS') return current?.state === 'ACTIVE' ? [state] : NONE;
     if (current?.state === 'ACTIVE') return NONE;
     if (output.reason === 'PREFIX_OVERLAP') return prefix === '' ? NONE : [state];
-    // An earlier life owns a prefix in the way, or has left it too short a while ago.
+    // An earlier life owns an overlapping prefix, or released it too recently.
     const isInTheWay = state.lives.some((life) => life.prefix !== '');
     return output.reason === 'PURGE_PENDING' && isInTheWay ? [state] : NONE;
   }
   if (current?.state === 'ACTIVE') return NONE;
-  // C1: a prefix has one owner short of PURGED.
+  // C1: a prefix has at most one owner that is not PURGED.
   let { lives } = state;
   for (const [at, life] of state.lives.entries()) {
     if (prefix === '' || life.prefix !== prefix) continue;
@@ -184,7 +184,7 @@ function stepGet(
   });
 }
 
-/** The record as answered, or nothing when this life cannot look so. */
+/** The record as answered, or nothing if this life cannot match the answer. */
 function show(
   state: StreamModelState,
   at: number,
@@ -239,7 +239,7 @@ function stepDelete(
     return current === undefined || isCurrent ? NONE : [state];
   }
   if (output?.kind === 'record') return NONE;
-  // Without an answer, a delete that changes nothing is as good as none.
+  // Without an answer, a delete that changes nothing can be ignored.
   if (output === undefined) return deleted(state, input, undefined);
   return [...deleted(state, input, output.incarnation), ...deletedBefore(state, input, output.incarnation)];
 }
@@ -389,7 +389,7 @@ function etagMismatches(state: StreamModelState, wanted: number, ifRevision: num
   });
 }
 
-/** The condition on the revision holds (0: there is none); it reveals a revision that was unknown. */
+/** The condition on the revision holds (0: no condition). It reveals a revision that was unknown. */
 function withRevision(state: StreamModelState, at: number, ifRevision: number): States {
   const life = state.lives[at];
   if (life === undefined) return NONE;

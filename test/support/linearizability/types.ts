@@ -11,7 +11,7 @@ export interface Operation<Input, Output> {
   readonly client: string;
   readonly input: Input;
   /**
-   * What was answered. Undefined: nobody knows. The operation may then take effect at any time after its
+   * The answer. Undefined: the outcome is unknown. The operation may then take effect at any time after its
    * call, or never; `returnAt` does not count.
    */
   readonly output: Output | undefined;

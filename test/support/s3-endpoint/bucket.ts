@@ -9,7 +9,7 @@ export interface StoredVersion {
   readonly body: Uint8Array;
   readonly etag: string;
   readonly lastModifiedMs: number;
-  /** Object lock: refused until somebody clears it. */
+  /** Object lock: deletes are refused until a test clears it. */
   locked: boolean;
 }
 
@@ -71,7 +71,7 @@ export class Bucket {
     return version;
   }
 
-  /** Ids do not sort by age, as on AWS, so that nobody comes to rely on it. */
+  /** Ids do not sort by age, as on AWS, so that no code can rely on their order. */
   #nextVersionId(): string {
     const count = this.#counter++;
     return createHash('sha256').update(`${this.name}/${count}`).digest('base64url').slice(0, 24);

@@ -109,7 +109,7 @@ export class S3Endpoint {
   }
 
   async #serve(message: IncomingMessage, response: ServerResponse): Promise<void> {
-    // A client that hangs up is part of the game.
+    // Clients may disconnect at any time.
     response.on('error', () => undefined);
     let action: Action | undefined;
     let record: DeleteRecord | undefined;

@@ -1,18 +1,18 @@
 /** How the endpoint misbehaves: always (quirks), or for one request (an action that a test's hook returns). */
 import type { EndpointRequest } from './exchange.js';
 
-/** Servers that are like this exist. */
+/** Real servers have these quirks. */
 export interface Quirks {
   /** If-Match and per-object ETags are parsed and ignored. */
   ignoreConditions?: boolean;
-  /** Only those of a batch are. */
+  /** Only the conditions in a batch are ignored. */
   ignoreBatchConditions?: boolean;
   /** If-None-Match on a put is ignored (radosgw 16, on versioned buckets). */
   ignoreCreateOnly?: boolean;
   ignoreExpiry?: boolean;
   /** Keys of uploads are encoded when that is asked for, and the answer does not say so (radosgw 16). */
   hideUploadEncoding?: boolean;
-  /** CRC32 does not do; Content-MD5 is wanted. */
+  /** The server requires Content-MD5 and does not accept CRC32. */
   requireMd5?: boolean;
   /** DeleteObjects is not implemented. */
   refuseBatches?: boolean;

@@ -91,7 +91,7 @@ interface Targets {
 /** The log of requests and the request itself read the same body. */
 const read = new WeakMap<Uint8Array, Targets>();
 
-/** What a DeleteObjects asks for; throws MalformedXML. */
+/** Parses a DeleteObjects request. Throws MalformedXML. */
 export function readTargets(body: Uint8Array): Targets {
   const known = read.get(body);
   if (known !== undefined) return known;

@@ -1,4 +1,4 @@
-/** Which operation a request asks for, and who carries it out. */
+/** Maps a request to its operation and handler. */
 import { childText, parseXml } from '../../../src/objectstore/s3/xml.js';
 import type { Answer, Context, Operation } from './exchange.js';
 import { listMultipartUploads, listObjectsV1, listObjectsV2, listObjectVersions } from './listings.js';

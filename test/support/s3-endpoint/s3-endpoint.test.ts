@@ -1,6 +1,6 @@
 /**
- * The test endpoint itself, held to the AWS SDK: what a second, independent client can do with it is
- * what the store's tests may rely on.
+ * Checks the test endpoint against the AWS SDK. The store's tests may rely only on behaviour that
+ * this second, independent client confirms.
  */
 import {
   AbortMultipartUploadCommand,

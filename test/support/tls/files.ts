@@ -14,7 +14,7 @@ type Name =
 export const pemPath = (name: Name | `${Name}-key`): string =>
   fileURLToPath(new URL(`${name}.pem`, import.meta.url));
 
-/** What a client shows that trusts `authority`. */
+/** The credentials of a client that trusts `authority`. */
 export const clientTls = (name?: Name) => ({
   caFile: pemPath('authority'),
   ...(name === undefined ? {} : { certFile: pemPath(name), keyFile: pemPath(`${name}-key`) }),
