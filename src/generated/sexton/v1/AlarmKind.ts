@@ -15,6 +15,9 @@ export const AlarmKind = {
    */
   ALARM_KIND_NO_FAULT_TOLERANCE: 'ALARM_KIND_NO_FAULT_TOLERANCE',
   ALARM_KIND_MEMBER_UNREACHABLE: 'ALARM_KIND_MEMBER_UNREACHABLE',
+  /**
+   * No node raises this alarm at present.
+   */
   ALARM_KIND_DISK_SLOW: 'ALARM_KIND_DISK_SLOW',
   ALARM_KIND_DISK_NEARLY_FULL: 'ALARM_KIND_DISK_NEARLY_FULL',
   ALARM_KIND_STORAGE_NOT_READY: 'ALARM_KIND_STORAGE_NOT_READY',
@@ -93,6 +96,9 @@ export type AlarmKind =
   | 2
   | 'ALARM_KIND_MEMBER_UNREACHABLE'
   | 3
+  /**
+   * No node raises this alarm at present.
+   */
   | 'ALARM_KIND_DISK_SLOW'
   | 4
   | 'ALARM_KIND_DISK_NEARLY_FULL'
