@@ -76,8 +76,8 @@ function record(actions: readonly Action[], withUnknown: boolean): StreamCall[] 
       return;
     }
     const at = (step + 1) * STEP;
-    const incarnation = each.life === 0 ? 0 : (incarnations[incarnations.length - each.life] ?? 0);
-    const named = incarnation === 0 ? {} : { incarnation };
+    const incarnation = each.life === 0 ? undefined : incarnations[incarnations.length - each.life];
+    const named = incarnation === undefined ? {} : { incarnation };
     const found = readStream(catalog.store, { tenant: '', name: NAME, incarnation });
     // The actual value, or one less.
     const ifRevision = each.withCondition && found.ok ? found.stream.revision - (each.life % 2) : 0;
