@@ -209,8 +209,9 @@ async function honoursCondition(options: ProbeOptions, key: string, call: CallOp
   await put(calls, key, call);
   const wrong = await tryDelete({ key, ifMatch: WRONG_ETAG }, options, call);
   const kept = await listedAt(transport, key, call);
-  if (kept === undefined || wrong === 'deleted') return false;
-  const right = await tryDelete({ key, ifMatch: kept.etag ?? '' }, options, call);
+  // Without etags in listings, a purge has no condition to send.
+  if (kept?.etag === undefined || wrong === 'deleted') return false;
+  const right = await tryDelete({ key, ifMatch: kept.etag }, options, call);
   return right === 'deleted' && !(await exists(transport, key, call));
 }
 
