@@ -17,6 +17,7 @@ import type { IterateOptions, KeyValueSnapshot, KeyValueStore, Operation } from 
 import { KeyFilter } from './key-filter.js';
 import { catalogSpaceOf, catalogSpaceRanges } from './keys.js';
 import { WriteAheadLogGuard } from './leveldb/write-ahead-log-guard.js';
+import { NativeGarbage } from './native-garbage.js';
 import { RequestQueueCache } from './request-queue-cache.js';
 
 type Database = Level<Uint8Array, Uint8Array>;
@@ -37,6 +38,8 @@ const CACHE_BYTES = 32 * 1024 * 1024;
 /** What one step of an iterator brings over at most, in entries and (about) in bytes. */
 const CHUNK_ENTRIES = 2000;
 const CHUNK_BYTES = 256 * 1024;
+/** What the binding's iterator needs for an entry besides its bytes: two `std::string`, and their allocations. */
+const ENTRY_OVERHEAD_BYTES = 96;
 /** The catalog reads these kinds of keys mostly to make sure that they do not exist. The sizes suit five million streams. */
 const FILTERS = [
   { space: KEY_SPACE.REQUEST, sizeBytes: 1024 * 1024 },
@@ -120,6 +123,7 @@ export class LevelStore implements KeyValueStore {
     FILTERS.map(({ space, sizeBytes }) => [space, new KeyFilter(sizeBytes)]),
   );
   readonly #requestQueue = new RequestQueueCache();
+  readonly #garbage = new NativeGarbage();
   readonly #writing = new Set<Promise<void>>();
   #failure: Error | undefined;
 
@@ -162,7 +166,7 @@ export class LevelStore implements KeyValueStore {
     // The keys of these batches were added before the filling began, and an iterator would not see them yet.
     await Promise.all(this.#writing);
     for (const range of catalogSpaceRanges(space)) {
-      const iterator = this.#database.keys(rangeOf(range));
+      const iterator = this.#database.keys(keyRangeOf(range));
       let keys: Uint8Array[];
       do {
         keys = await iterator.nextv(CHUNK_ENTRIES);
@@ -188,7 +192,9 @@ export class LevelStore implements KeyValueStore {
     try {
       // A third of what the same operations cost in an array, which is read property by property.
       const batch = this.#database.batch();
+      let sizeBytes = 0;
       for (const operation of operations) {
+        sizeBytes += operation.key.length + (operation.kind === 'put' ? operation.value.length : 0);
         const filter = this.#filters.get(catalogSpaceOf(operation.key));
         if (operation.kind === 'delete') {
           filter?.removed();
@@ -203,6 +209,7 @@ export class LevelStore implements KeyValueStore {
       this.#writing.add(written);
       await written;
       this.#writing.delete(written);
+      this.#garbage.add(sizeBytes);
       for (const operation of operations) this.#requestQueue.stored(operation);
       if (options.sync) await this.#guard.syncOlderLogs();
     } catch (error) {
@@ -214,20 +221,24 @@ export class LevelStore implements KeyValueStore {
   async *iterate(options: IterateOptions): AsyncGenerator<readonly [Uint8Array, Uint8Array]> {
     const iterator = this.#database.iterator(rangeOf(options));
     let left = options.limit ?? Infinity;
+    let readBytes = 0;
     try {
       while (left > 0) {
         const chunk = await iterator.nextv(Math.min(CHUNK_ENTRIES, left));
         if (chunk.length === 0) return;
         left -= chunk.length;
+        for (const [key, stored] of chunk) readBytes += key.length + stored.length + ENTRY_OVERHEAD_BYTES;
         for (const [key, stored] of chunk) yield [key, withoutPlaceholder(key, stored)];
       }
     } finally {
       await iterator.close();
+      // An iterator keeps its last chunk.
+      this.#garbage.add(Math.min(readBytes, CHUNK_BYTES + CHUNK_ENTRIES * ENTRY_OVERHEAD_BYTES));
     }
   }
 
   async keys(options: IterateOptions & { readonly limit: number }): Promise<readonly Uint8Array[]> {
-    const iterator = this.#database.keys(rangeOf(options));
+    const iterator = this.#database.keys(keyRangeOf(options));
     const keys: Uint8Array[] = [];
     try {
       while (keys.length < options.limit) {
@@ -238,6 +249,7 @@ export class LevelStore implements KeyValueStore {
     } finally {
       await iterator.close();
     }
+    this.#garbage.add(keys.reduce((bytes, key) => bytes + key.length + ENTRY_OVERHEAD_BYTES, 0));
     return keys;
   }
 
@@ -274,6 +286,11 @@ function rangeOf({ gte, lt, limit, reverse, snapshot }: IterateOptions) {
     ...(reverse !== undefined && { reverse }),
     ...(snapshot !== undefined && { snapshot: innerOf(snapshot) }),
   };
+}
+
+/** The binding makes an empty value for each key. An empty text costs nothing, but an empty Buffer as much as the key. */
+function keyRangeOf(options: IterateOptions) {
+  return { ...rangeOf(options), valueEncoding: 'utf8' };
 }
 
 function innerOf(snapshot: KeyValueSnapshot): LevelSnapshot['inner'] {
