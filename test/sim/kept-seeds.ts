@@ -12,12 +12,19 @@ const BEFORE_EARLY_CAMPAIGNS = {
   ],
 };
 
+/** Likewise, seeds that were found when an idle node still woke up for every tick. */
+const BEFORE_RESTS = [9004386, 9008601, 9012234];
+
 /** Seeds without a Parseable that have found a bug in the product or the simulator. Every run includes them. README.md lists the bugs. */
-export const KEPT_SEEDS: readonly number[] = [...BEFORE_EARLY_CAMPAIGNS.plain, 9004386, 9008601, 9012234];
+export const KEPT_SEEDS: readonly number[] = [...BEFORE_EARLY_CAMPAIGNS.plain, ...BEFORE_RESTS];
 
 /** The same for worlds with a Parseable. */
 export const KEPT_PARSEABLE_SEEDS: readonly number[] = [...BEFORE_EARLY_CAMPAIGNS.parseable];
 
 export function predatesEarlyCampaigns(seed: number): boolean {
   return Object.values(BEFORE_EARLY_CAMPAIGNS).some((seeds) => seeds.includes(seed));
+}
+
+export function predatesRests(seed: number): boolean {
+  return predatesEarlyCampaigns(seed) || BEFORE_RESTS.includes(seed);
 }

@@ -2,7 +2,7 @@
  * The properties of a run that the seed determines before it begins. Swarm testing (Groce et al. 2012): each run has only some
  * kinds of faults, but these occur often. Runs with all kinds of faults find fewer bugs.
  */
-import { predatesEarlyCampaigns } from './kept-seeds.js';
+import { predatesEarlyCampaigns, predatesRests } from './kept-seeds.js';
 import { parseablePlanOf, type ParseablePlan } from './parseable/plan.js';
 import { Prng } from './prng.js';
 
@@ -45,6 +45,7 @@ export interface Plan {
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   readonly campaignsAtStart: boolean;
+  readonly restsWhenIdle: boolean;
   readonly snapshotEntries: number;
   readonly keepEntries: number;
   /** Small, so that a leader's first entry is sent in another message than the entries of earlier terms. */
@@ -140,6 +141,7 @@ function planOfCluster(seed: number): Plan {
     electionTicks: quick ? 20 : 10,
     heartbeatTicks: 2,
     campaignsAtStart: !predatesEarlyCampaigns(seed),
+    restsWhenIdle: !predatesRests(seed),
     snapshotEntries: random.pick([8, 30, 200]),
     keepEntries: random.pick([2, 10, 50]),
     maxMessageBytes: random.pick([1, 1_048_576, 1_048_576]),

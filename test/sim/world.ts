@@ -392,6 +392,7 @@ export class World {
         electionTicks: plan.electionTicks,
         heartbeatTicks: plan.heartbeatTicks,
         campaignsAtStart: plan.campaignsAtStart,
+        restsWhenIdle: plan.restsWhenIdle,
         snapshotEntries: plan.snapshotEntries,
         keepEntries: plan.keepEntries,
         maxMessageBytes: plan.maxMessageBytes,

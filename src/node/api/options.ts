@@ -24,6 +24,8 @@ export interface NodeOptions {
   readonly heartbeatTicks: number;
   /** A member that starts and hears no leader campaigns before its election timeout. Default true. */
   readonly campaignsAtStart: boolean;
+  /** An idle node runs several ticks at each wake-up (`driver/ticker.ts`). */
+  readonly restsWhenIdle: boolean;
 
   /** The longest time for a proposal, whatever the caller's deadline. Default 10 s. */
   readonly proposalTimeoutMs: number;
@@ -64,6 +66,7 @@ export const NODE_DEFAULTS = {
   electionTicks: 20,
   heartbeatTicks: 4,
   campaignsAtStart: true,
+  restsWhenIdle: true,
   proposalTimeoutMs: 10_000,
   maxPendingProposals: 10_000,
   maxUncommittedBytes: 64 * 1024 * 1024,

@@ -52,6 +52,7 @@ export interface Leadership {
  * starts.
  */
 export interface EffectPorts {
+  readonly ticker: { wake(): void };
   readonly writer: QueuePort<WriteJob>;
   readonly applier: QueuePort<readonly Entry[]>;
   readonly proposals: {
@@ -193,9 +194,11 @@ export class Driver {
       entries.length > 0 ||
       sendAfterPersist.length > 0
     ) {
+      ports.ticker.wake();
       ports.writer.enqueue({ hardState, truncateFrom, entries, sendAfterPersist });
     }
     if (effects.roleChange !== undefined) {
+      ports.ticker.wake();
       // Before results: a deposed leader's open proposals become unknown before anything is answered.
       ports.proposals.leadershipChanged(this.leadership);
       ports.roleChanged(effects.roleChange);

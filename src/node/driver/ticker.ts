@@ -5,6 +5,10 @@
  *
  * A leader with a stalled disk stays if no other voter has a faster one. Members often share a disk. To step down would then only
  * add an election to each stall.
+ *
+ * A wake-up costs an idle process far more than a tick does. After an election timeout without a write or a change of role, the
+ * ticker therefore rests: it runs several ticks at each wake-up, and a follower runs them when a heartbeat has woken it anyway.
+ * A tick may then be late, but it is never early.
  */
 import type { Clock, Timer } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
@@ -12,12 +16,16 @@ import type { Logger } from '../../shared/logger.js';
 export interface TickerDeps {
   readonly clock: Clock;
   readonly tickMs: number;
+  /** Ticks for each wake-up at rest. 1: the ticker never rests. */
+  readonly restTicks: number;
   /** An election timeout. A leader that was blocked for this long steps down. */
   readonly stallMs: number;
   readonly logger: Logger;
   readonly diskInFlightMs: () => number;
   /** Whether another voter can lead and writes its log much faster than this node, whose write has taken `diskMs`. */
   readonly hasFasterDisk: (diskMs: number) => boolean;
+  /** A leader is known, and no write is on its way to the disk. */
+  readonly isSettled: () => boolean;
   readonly isLeader: () => boolean;
   readonly tick: () => void;
   readonly stepDown: (cause: string) => void;
@@ -30,7 +38,11 @@ const LAG_WINDOW_TICKS = 200;
 export class Ticker {
   readonly #deps: TickerDeps;
   #timer: Timer | undefined;
+  /** Of the next tick. */
   #dueAtMs = 0;
+  /** The ticks that the timer will run. It expires when the last of them is due. */
+  #plannedTicks = 1;
+  #idleTicks = 0;
   #lags: number[] = [];
 
   constructor(deps: TickerDeps) {
@@ -44,7 +56,7 @@ export class Ticker {
 
   start(): void {
     this.#dueAtMs = this.#deps.clock.monotonicMs() + this.#deps.tickMs;
-    this.#arm();
+    this.#arm(1);
   }
 
   stop(): void {
@@ -52,27 +64,58 @@ export class Ticker {
     this.#timer = undefined;
   }
 
-  #arm(): void {
-    const waitMs = Math.max(0, this.#dueAtMs - this.#deps.clock.monotonicMs());
-    this.#timer = this.#deps.clock.setTimer(waitMs, () => {
-      this.#onTimer();
+  /** The node has work, so a rest ends. Its ticks are dropped: they would shorten timeouts that have only just begun. */
+  wake(): void {
+    this.#idleTicks = 0;
+    if (!this.#isResting()) return;
+    this.#dueAtMs = Math.max(this.#dueAtMs, this.#deps.clock.monotonicMs());
+    this.#arm(1);
+  }
+
+  /** Runs the ticks that are due. After the heartbeat they would count as silence of the leader. */
+  beforeHeartbeat(): void {
+    if (!this.#isResting()) return;
+    const { clock, tickMs, restTicks } = this.#deps;
+    const dueTicks = Math.floor((clock.monotonicMs() - this.#dueAtMs) / tickMs) + 1;
+    // The rest is one tick longer, so that the next heartbeat arrives before the timer expires.
+    if (dueTicks > 0) this.#run(Math.min(dueTicks, this.#plannedTicks), restTicks + 1);
+  }
+
+  #isResting(): boolean {
+    return this.#timer !== undefined && this.#plannedTicks > 1;
+  }
+
+  get #expiresAtMs(): number {
+    return this.#dueAtMs + (this.#plannedTicks - 1) * this.#deps.tickMs;
+  }
+
+  #arm(ticks: number): void {
+    const { clock, restTicks } = this.#deps;
+    this.#timer?.cancel();
+    this.#plannedTicks = ticks;
+    this.#timer = clock.setTimer(Math.max(0, this.#expiresAtMs - clock.monotonicMs()), () => {
+      this.#run(ticks, restTicks);
     });
   }
 
-  #onTimer(): void {
-    const { clock, tickMs } = this.#deps;
+  /** Never runs more ticks than were planned, however late it is. They would time out peers to which nothing was sent. */
+  #run(ticks: number, nextRestTicks: number): void {
+    const { clock, tickMs, stallMs } = this.#deps;
     const nowMs = clock.monotonicMs();
-    const lagMs = Math.max(0, nowMs - this.#dueAtMs);
-    this.#lags.push(lagMs);
-    if (this.#lags.length > LAG_WINDOW_TICKS) this.#lags.shift();
+    const lagMs = Math.max(0, nowMs - this.#expiresAtMs);
     this.#deps.observeLag(lagMs);
     this.#watch(lagMs);
-    // Only one tick, however late it is. Several ticks after a pause would time out peers to which nothing was sent.
-    this.#deps.tick();
-    // The tick may have ended the node.
-    if (this.#timer === undefined) return;
-    this.#dueAtMs = Math.max(this.#dueAtMs + tickMs, nowMs);
-    this.#arm();
+    for (let count = 0; count < ticks; count++) {
+      this.#lags.push(lagMs);
+      if (this.#lags.length > LAG_WINDOW_TICKS) this.#lags.shift();
+      this.#idleTicks++;
+      this.#deps.tick();
+      // The tick may have ended the node.
+      if (this.#timer === undefined) return;
+    }
+    this.#dueAtMs = Math.max(this.#dueAtMs + ticks * tickMs, nowMs);
+    const isIdle = this.#idleTicks * tickMs >= stallMs && this.#deps.isSettled();
+    this.#arm(isIdle ? nextRestTicks : 1);
   }
 
   #watch(lagMs: number): void {

@@ -1,11 +1,13 @@
 /** Connects the driver with the parts that carry out the effects of the core. */
 import type { RoleChange } from '../../raft/types.js';
 import type { EffectPorts } from '../driver/driver.js';
+import type { Ticker } from '../driver/ticker.js';
 import type { EngineDeps } from './deps.js';
 import type { EngineParts } from './parts.js';
 
-export function effectPorts(deps: EngineDeps, parts: EngineParts): EffectPorts {
+export function effectPorts(deps: EngineDeps, parts: EngineParts, ticker: Ticker): EffectPorts {
   return {
+    ticker,
     writer: parts.writer,
     applier: parts.applier,
     proposals: parts.proposals,

@@ -60,12 +60,12 @@ export function openEngine(deps: EngineDeps): Engine {
   return {
     ...parts,
     ticker,
-    receive: peerItemHandler(deps, parts),
+    receive: peerItemHandler(deps, parts, ticker),
     start: () => {
       parts.applier.start((batch) => {
         deliverAppliedBatch(deps, parts, batch);
       });
-      parts.driver.start(effectPorts(deps, parts));
+      parts.driver.start(effectPorts(deps, parts, ticker));
       parts.membership.follow();
       ticker.start();
     },

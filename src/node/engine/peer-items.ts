@@ -3,12 +3,14 @@ import type { MemberId } from '../../raft/types.js';
 import { DecodeError } from '../../shared/binary.js';
 import { PeerRefusals } from '../../transport/peer-refusals.js';
 import type { PeerItem } from '../../transport/transport.js';
+import type { Ticker } from '../driver/ticker.js';
 import type { EngineDeps } from './deps.js';
 import type { EngineParts } from './parts.js';
 
 export function peerItemHandler(
   { logger, metrics }: Pick<EngineDeps, 'logger' | 'metrics'>,
   parts: EngineParts,
+  ticker: Ticker,
 ): (from: MemberId, item: PeerItem) => void {
   const { membership, reports, driver, proposals, digests } = parts;
   const refusals = new PeerRefusals({
@@ -23,6 +25,7 @@ export function peerItemHandler(
     reports.heardFrom(from);
     switch (item.kind) {
       case 'message':
+        if (item.message.kind === 'heartbeatRequest') ticker.beforeHeartbeat();
         membership.promises.heard(from, item.message);
         driver.feed({ kind: 'message', message: item.message });
         return;

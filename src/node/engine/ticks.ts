@@ -21,6 +21,7 @@ export function openTicker(
   return new Ticker({
     clock,
     tickMs: options.tickMs,
+    restTicks: restTicksOf(options),
     stallMs: electionTimeoutMs(options),
     logger,
     diskInFlightMs: () => writer.inFlightMs,
@@ -28,6 +29,7 @@ export function openTicker(
       const sinceMs = clock.monotonicMs() - diskMs;
       return hasFasterDisk(diskMs, core.status(), (voter) => parts.reports.logWriteMsOf(voter, sinceMs));
     },
+    isSettled: () => core.leader !== undefined && writer.inFlightMs === 0,
     isLeader: () => core.role === 'leader',
     tick: () => {
       storage.tick();
@@ -41,6 +43,11 @@ export function openTicker(
       metrics.eventLoopLag(lagMs);
     },
   });
+}
+
+/** One heartbeat interval, but at most a fifth of the election timeout: a heartbeat can be late by a whole rest. */
+function restTicksOf({ restsWhenIdle, heartbeatTicks, electionTicks }: EngineDeps['options']): number {
+  return restsWhenIdle ? Math.max(1, Math.min(heartbeatTicks, Math.floor(electionTicks / 5))) : 1;
 }
 
 function tick(parts: EngineParts): void {

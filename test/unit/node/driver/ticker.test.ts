@@ -30,6 +30,7 @@ let ticks: number;
 let stepDowns: string[];
 let lags: number[];
 let isLeader: boolean;
+let isSettled: boolean;
 let diskMs: number;
 let fastestOtherMs: number;
 let ticker: Ticker;
@@ -41,13 +42,16 @@ beforeEach(() => {
   stepDowns = [];
   lags = [];
   isLeader = true;
+  isSettled = false;
   diskMs = 0;
   fastestOtherMs = 1;
   onTick = () => undefined;
   ticker = new Ticker({
     clock,
     tickMs: TICK_MS,
+    restTicks: 4,
     stallMs: STALL_MS,
+    isSettled: () => isSettled,
     logger: silentLogger,
     diskInFlightMs: () => diskMs,
     hasFasterDisk: (ownMs) => fastestOtherMs < ownMs,
@@ -156,5 +160,61 @@ describe('Ticker', () => {
     clock.inner.advance(100 * TICK_MS);
     expect(ticks).toBe(0);
     expect(clock.inner.timerCount).toBe(0);
+  });
+});
+
+describe('a ticker at rest', () => {
+  beforeEach(() => {
+    isSettled = true;
+    clock.inner.advance(STALL_MS);
+    ticks = 0;
+    lags = [];
+  });
+
+  it('runs every tick, with a quarter of the wake-ups, and reports no lag', () => {
+    clock.inner.advance(8 * TICK_MS);
+    expect({ ticks, lags }).toEqual({ ticks: 8, lags: [0, 0] });
+  });
+
+  it('runs the ticks that are due before a heartbeat, and no others', () => {
+    clock.inner.advance(2.5 * TICK_MS);
+    expect(ticks).toBe(0);
+    ticker.beforeHeartbeat();
+    ticker.beforeHeartbeat();
+    expect(ticks).toBe(2);
+  });
+
+  it('needs no timer while heartbeats arrive, and loses no tick when they stop', () => {
+    clock.inner.advance(1.5 * TICK_MS);
+    for (const expected of [1, 5, 9]) {
+      ticker.beforeHeartbeat();
+      clock.inner.advance(4 * TICK_MS);
+      expect(ticks).toBe(expected);
+    }
+    clock.inner.advance(0.5 * TICK_MS);
+    expect(ticks).toBe(14);
+  });
+
+  it('does not count the rest against work that begins, and then runs single ticks', () => {
+    clock.inner.advance(3.5 * TICK_MS);
+    ticker.wake();
+    clock.inner.advance(2 * TICK_MS);
+    expect({ ticks, lags }).toEqual({ ticks: 3, lags: [0, 0, 0] });
+  });
+
+  it('still notices a stall, and runs only the ticks that it had planned', () => {
+    clock.lateMs = 5 * STALL_MS;
+    clock.inner.advance(8 * TICK_MS + clock.lateMs);
+    expect(ticks).toBe(8);
+    expect(stepDowns).toEqual(['event loop stalled for 5000 ms']);
+  });
+
+  it('stays stopped', () => {
+    ticker.stop();
+    clock.inner.advance(2 * TICK_MS);
+    ticker.beforeHeartbeat();
+    ticker.wake();
+    clock.inner.advance(STALL_MS);
+    expect(ticks).toBe(0);
   });
 });
