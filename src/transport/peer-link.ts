@@ -25,7 +25,7 @@ const FRAME_BYTES = 2 * 1024 * 1024;
 /** The maximum size of the queue for a slow connection. */
 const QUEUE_BYTES = 32 * 1024 * 1024;
 /** How long the announcement of a commit waits for another item. Watches on followers are late by this much. */
-const LINGER_MS = 2;
+const LINGER_MS = 5;
 /** After the peer has forwarded a proposal, announcements do not wait for this long. */
 const AWAITED_MS = 1_000;
 const RECONNECT = { initialMs: 20, maxMs: 1_000 } as const;

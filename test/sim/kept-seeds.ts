@@ -12,7 +12,7 @@ const BEFORE_EARLY_CAMPAIGNS = {
   ],
 };
 
-/** Likewise, seeds that were found when an idle node still woke up for every tick. */
+/** Likewise, seeds that were found when an idle node still woke up for every tick, and followers applied every entry at once. */
 const BEFORE_RESTS = [9004386, 9008601, 9012234];
 
 /** Seeds without a Parseable that have found a bug in the product or the simulator. Every run includes them. README.md lists the bugs. */

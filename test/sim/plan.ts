@@ -46,6 +46,7 @@ export interface Plan {
   readonly heartbeatTicks: number;
   readonly campaignsAtStart: boolean;
   readonly restsWhenIdle: boolean;
+  readonly followerApplyIntervalMs: number;
   readonly snapshotEntries: number;
   readonly keepEntries: number;
   /** Small, so that a leader's first entry is sent in another message than the entries of earlier terms. */
@@ -142,6 +143,8 @@ function planOfCluster(seed: number): Plan {
     heartbeatTicks: 2,
     campaignsAtStart: !predatesEarlyCampaigns(seed),
     restsWhenIdle: !predatesRests(seed),
+    // The long interval makes it likely that entries are held when something else happens.
+    followerApplyIntervalMs: predatesRests(seed) ? 0 : new Prng(seed).fork('apply').pick([25, 25, 300]),
     snapshotEntries: random.pick([8, 30, 200]),
     keepEntries: random.pick([2, 10, 50]),
     maxMessageBytes: random.pick([1, 1_048_576, 1_048_576]),

@@ -393,6 +393,7 @@ export class World {
         heartbeatTicks: plan.heartbeatTicks,
         campaignsAtStart: plan.campaignsAtStart,
         restsWhenIdle: plan.restsWhenIdle,
+        followerApplyIntervalMs: plan.followerApplyIntervalMs,
         snapshotEntries: plan.snapshotEntries,
         keepEntries: plan.keepEntries,
         maxMessageBytes: plan.maxMessageBytes,

@@ -26,6 +26,8 @@ export interface NodeOptions {
   readonly campaignsAtStart: boolean;
   /** An idle node runs several ticks at each wake-up (`driver/ticker.ts`). */
   readonly restsWhenIdle: boolean;
+  /** How long committed entries may gather on a busy follower (`driver/apply-pacer.ts`). 0: they never wait. */
+  readonly followerApplyIntervalMs: number;
 
   /** The longest time for a proposal, whatever the caller's deadline. Default 10 s. */
   readonly proposalTimeoutMs: number;
@@ -67,6 +69,7 @@ export const NODE_DEFAULTS = {
   heartbeatTicks: 4,
   campaignsAtStart: true,
   restsWhenIdle: true,
+  followerApplyIntervalMs: 25,
   proposalTimeoutMs: 10_000,
   maxPendingProposals: 10_000,
   maxUncommittedBytes: 64 * 1024 * 1024,

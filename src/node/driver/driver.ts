@@ -54,7 +54,7 @@ export interface Leadership {
 export interface EffectPorts {
   readonly ticker: { wake(): void };
   readonly writer: QueuePort<WriteJob>;
-  readonly applier: QueuePort<readonly Entry[]>;
+  readonly applier: QueuePort<readonly Entry[]> & { flush(): void };
   readonly proposals: {
     readonly hasBatch: boolean;
     appendBatch(leadership: Leadership, step: (payloads: readonly EntryPayload[]) => StepOutcome): void;
@@ -204,7 +204,11 @@ export class Driver {
       ports.roleChanged(effects.roleChange);
     }
     if (effects.committed.length > 0) ports.applier.enqueue(effects.committed);
-    if (effects.readStates.length > 0) ports.reads.answered(effects.readStates);
+    if (effects.readStates.length > 0) {
+      // The readers may need entries that gathered before they came.
+      ports.applier.flush();
+      ports.reads.answered(effects.readStates);
+    }
     for (const { to, term } of effects.snapshotsToSend) ports.snapshots.start(to, term);
     for (const member of effects.contradictedBy) ports.contradictedBy(member);
   }

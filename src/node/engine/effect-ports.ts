@@ -9,7 +9,7 @@ export function effectPorts(deps: EngineDeps, parts: EngineParts, ticker: Ticker
   return {
     ticker,
     writer: parts.writer,
-    applier: parts.applier,
+    applier: parts.applyPacer,
     proposals: parts.proposals,
     reads: parts.reads,
     snapshots: parts.snapshotSender,

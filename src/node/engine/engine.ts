@@ -93,6 +93,7 @@ async function stop(parts: EngineParts): Promise<void> {
   await parts.snapshotSender.stop();
   await parts.snapshotReceiver.stop();
   parts.driver.stop();
+  parts.applyPacer.discard();
   await parts.applier.stop();
   await parts.writer.stop();
 }

@@ -1,6 +1,7 @@
 /** What answers calls: proposals, linearizable reads, catalog reads, watches, and the members that they go through. */
 import { readSummary } from '../../catalog/queries.js';
 import { electionTimeoutMs } from '../api/options.js';
+import { ApplyPacer } from '../driver/apply-pacer.js';
 import { Proposals } from '../driver/proposals.js';
 import { Reads } from '../driver/reads.js';
 import { MemberServices } from '../membership/member-services.js';
@@ -16,6 +17,7 @@ export interface Serving {
   readonly reads: Reads;
   readonly membership: MemberServices;
   readonly proposals: Proposals;
+  readonly applyPacer: ApplyPacer;
   readonly catalogReads: CatalogReads;
   readonly watches: WatchHub;
 }
@@ -60,6 +62,12 @@ export function openServing(
     wake,
     traces,
   });
+  const applyPacer = new ApplyPacer({
+    applier,
+    clock,
+    intervalMs: options.followerApplyIntervalMs,
+    isAwaited: () => core.role === 'leader' || proposals.pendingCount > 0 || reads.pendingCount > 0,
+  });
   const catalogReads = new CatalogReads(storage);
   const watches = new WatchHub({
     clock,
@@ -69,5 +77,5 @@ export function openServing(
     eventFloor: () => readSummary(storage.catalog).eventFloor,
     readHistory: (after, limit) => catalogReads.events(after, limit),
   });
-  return { reads, membership, proposals, catalogReads, watches };
+  return { reads, membership, proposals, applyPacer, catalogReads, watches };
 }

@@ -16,6 +16,7 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'acknowledged-before-the-fsync': 1,
   'unknown-outcome-told-as-failure': 7,
   'read-before-it-is-applied': 6,
+  'held-entries-applied-after-a-snapshot': 1,
   'stamped-by-the-own-clock': 10,
   'vote-not-persisted': 3,
   'log-written-without-sync': 9,

@@ -44,6 +44,18 @@ export const NODE_MUTANTS: readonly Mutant[] = [
     withinSeeds: 200,
   },
   {
+    name: 'held-entries-applied-after-a-snapshot',
+    about: 'A follower installs a snapshot while committed entries wait to be applied (etcd #18055).',
+    edits: [
+      {
+        file: 'src/node/driver/apply-pacer.ts',
+        find: 'this.flush();\n    return this.#deps.applier.idle();',
+        replace: 'return this.#deps.applier.idle();',
+      },
+    ],
+    withinSeeds: 1_000,
+  },
+  {
     name: 'stamped-by-the-own-clock',
     about: "Entries get the time of the leader's machine, and one clock is wrong by hours (C3).",
     edits: [

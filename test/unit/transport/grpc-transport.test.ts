@@ -414,7 +414,7 @@ describe('the announcement of a commit', () => {
     await b.until(() => b.received.length === 2);
     expect(clock.timerCount).toBe(0);
     a.transport.send(2, commit);
-    clock.advance(2);
+    clock.advance(5);
     await b.until(() => b.received.length === 3);
     expect(b.received.map(({ item }) => item)).toEqual([commit, next, commit]);
   });
