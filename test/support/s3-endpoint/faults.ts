@@ -7,6 +7,10 @@ export interface Quirks {
   ignoreConditions?: boolean;
   /** Only the conditions in a batch are ignored. */
   ignoreBatchConditions?: boolean;
+  /** An empty If-Match or ETag counts as no condition. */
+  ignoreEmptyConditions?: boolean;
+  /** Listings of current objects have no ETag. */
+  omitListedEtags?: boolean;
   /** If-None-Match on a put is ignored (radosgw 16, on versioned buckets). */
   ignoreCreateOnly?: boolean;
   ignoreExpiry?: boolean;

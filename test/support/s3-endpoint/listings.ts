@@ -91,7 +91,7 @@ function listCurrent(
   return { rows, prefixes, last, truncated: false };
 }
 
-function contents({ rows, prefixes }: Listed, encode: Parameters['encode']): string {
+function contents({ quirks }: Context, { rows, prefixes }: Listed, encode: Parameters['encode']): string {
   // One template for each row, because benchmarks list millions of them.
   let time = { ms: NaN, text: '' };
   const objects = rows.map(({ key, version: { lastModifiedMs, etag, body } }) => {
@@ -99,7 +99,8 @@ function contents({ rows, prefixes }: Listed, encode: Parameters['encode']): str
       time = { ms: lastModifiedMs, text: new Date(lastModifiedMs).toISOString() };
     return (
       `<Contents><Key>${escapeXml(encode(key))}</Key><LastModified>${time.text}</LastModified>` +
-      `<ETag>${escapeXml(etag)}</ETag><Size>${body.length}</Size><StorageClass>STANDARD</StorageClass></Contents>`
+      (quirks.omitListedEtags === true ? '' : `<ETag>${escapeXml(etag)}</ETag>`) +
+      `<Size>${body.length}</Size><StorageClass>STANDARD</StorageClass></Contents>`
     );
   });
   return (
@@ -131,7 +132,7 @@ export function listObjectsV2(context: Context): Answer {
       ['IsTruncated', listed.truncated],
       ['NextContinuationToken', listed.truncated ? writeToken(listed.last, empty) : undefined],
     ]) +
-    contents(listed, parameters.encode);
+    contents(context, listed, parameters.encode);
   return { status: 200, body: document('ListBucketResult', body) };
 }
 
@@ -163,7 +164,7 @@ export function listObjectsV1(context: Context): Answer {
       ['IsTruncated', listed.truncated],
       ['NextMarker', listed.truncated ? parameters.encode(listed.last?.text ?? '') : undefined],
     ]) +
-    contents(listed, parameters.encode);
+    contents(context, listed, parameters.encode);
   return { status: 200, body: document('ListBucketResult', body) };
 }
 

@@ -69,12 +69,13 @@ export interface Target {
 
 /** Returns the version id of the marker that it made or removed. */
 function removeOne(
-  { bucket, record }: Context,
+  { bucket, quirks, record }: Context,
   target: Target,
   ignoreCondition: boolean,
 ): string | undefined {
   const current = bucket.current(target.key);
-  if (target.ifMatch !== undefined && !ignoreCondition) {
+  const isIgnored = ignoreCondition || (target.ifMatch === '' && quirks.ignoreEmptyConditions === true);
+  if (target.ifMatch !== undefined && !isIgnored) {
     if (current === undefined) throw new S3Error(404, 'NoSuchKey', 'The specified key does not exist.');
     if (target.ifMatch !== '*' && target.ifMatch !== current.etag) throw preconditionFailed();
   }

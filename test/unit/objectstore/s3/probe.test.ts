@@ -65,6 +65,7 @@ describe('the S3 probe', () => {
     ['no versions, without permission to read the setting', { denyGetVersioning: true }, '', {}],
     ['no API for versions', { refuseVersioning: true }, '', {}],
     ['conditions that are parsed and ignored', { ignoreConditions: true }, '', NO_CONDITIONS],
+    ['listings without etags', { omitListedEtags: true, ignoreEmptyConditions: true }, '', NO_CONDITIONS],
     ['conditions on single deletes only', { ignoreBatchConditions: true }, '', { conditionalBatches: false }],
     ['writes that ignore If-None-Match', { ignoreCreateOnly: true }, '', { conditionalCreate: false }],
     ['no expiry', { ignoreExpiry: true }, '', { requestExpiry: false }],
