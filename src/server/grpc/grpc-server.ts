@@ -13,23 +13,15 @@ import {
   setLogger,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import { ReflectionService } from '@grpc/reflection';
 import type { NodeApi } from '../../node/api/node-api.js';
 import { multiplexCallsDefinition } from '../../rpc/multiplexed-calls.js';
 import { listStreamsDefinition } from '../../rpc/stream-pages.js';
 import {
-  CLUSTER_SERVICE,
   clusterServiceDefinition,
-  INGEST_SERVICE,
   ingestServiceDefinition,
-  packageDefinition,
-  RAFT_SERVICE,
-  STORAGE_SERVICE,
   storageServiceDefinition,
-  STREAM_SERVICE,
   streamServiceDefinition,
 } from '../../rpc/proto.js';
-import { assertDefined } from '../../shared/assert.js';
 import { type Clock, systemClock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
@@ -51,6 +43,7 @@ import { LeaderRouter } from './leader-router.js';
 import { SERVER_LIMITS, type ServerLimits } from '../limits.js';
 import { PrefixContents } from './prefix-contents.js';
 import { ReadProbe } from '../read-probe.js';
+import { addReflection } from './reflection.js';
 import type { Security } from '../security.js';
 import { MemberGate } from '../../transport/member-gate.js';
 import { storageService } from './storage-service.js';
@@ -176,9 +169,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
     server.addService(definition, implementation);
   }
   health.addToServer(server);
-  new ReflectionService(allFilesByOneType(), {
-    services: [STREAM_SERVICE, INGEST_SERVICE, CLUSTER_SERVICE, STORAGE_SERVICE, RAFT_SERVICE],
-  }).addToServer(server);
+  addReflection(server);
 
   const connections = new GrpcConnections(clock, logger, options.connectionsMax ?? Infinity, gate);
   let stopped: Promise<void> | undefined;
@@ -231,15 +222,6 @@ function shutDown(server: Server, clock: Clock, graceMs: number): Promise<void> 
       resolve();
     });
   });
-}
-
-/**
- * Every type in a package definition contains the descriptors of all files, and reflection decodes them once
- * per type: the same work a hundred times, 100 ms at start. One type is enough.
- */
-function allFilesByOneType(): typeof packageDefinition {
-  const type = 'sexton.v1.Stream';
-  return { [type]: assertDefined(packageDefinition[type], `${type} is not defined`) };
 }
 
 /** By default, the library writes plain text to stderr, between the JSON lines of the log. */
