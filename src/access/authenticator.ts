@@ -14,9 +14,9 @@ import { matchesToken, tokenId } from './tokens.js';
 
 /** What a caller shows. */
 export interface Credentials {
-  /** The names in a certificate that was verified. Empty: there is none. */
+  /** The names in a certificate that was verified. Empty if the caller has no such certificate. */
   readonly certificateNames: readonly string[];
-  /** The header `authorization`. Undefined: there is none. */
+  /** The header `authorization`. Undefined if the caller did not send it. */
   readonly authorization: string | undefined;
 }
 

@@ -64,7 +64,7 @@ export class AuditProgressLine {
     this.#prefixes = prefixes;
   }
 
-  /** Undefined: there is none. */
+  /** Returns undefined while no estimate is possible. */
   #estimate(lastKey: string): string | undefined {
     const prefixes = this.#prefixes;
     if (prefixes === undefined || prefixes.length === 0) return undefined;

@@ -70,8 +70,8 @@ function undeleted(state: State): State {
 
 /** Within reusable_after, and not ended. */
 function fencedRequests({ a, b, late }: State): number {
-  const inHand = [a, b].filter(
+  const underWay = [a, b].filter(
     ({ step, isFenced }) => isFenced && (step === 'prepared' || step === 'confirmed' || step === 'sent'),
   );
-  return inHand.length + (late === 'fenced' ? 1 : 0);
+  return underWay.length + (late === 'fenced' ? 1 : 0);
 }

@@ -39,8 +39,8 @@ export function isOver(state: State, { layout }: Config): boolean {
 }
 
 function isQuiet({ uploads, a, b, late }: State): boolean {
-  const inHand = [a, b].some(({ step }) => step === 'prepared' || step === 'confirmed' || step === 'sent');
-  return !inHand && late === 'none' && uploads.every(({ life, isFlying }) => life !== 1 || !isFlying);
+  const underWay = [a, b].some(({ step }) => step === 'prepared' || step === 'confirmed' || step === 'sent');
+  return !underWay && late === 'none' && uploads.every(({ life, isFlying }) => life !== 1 || !isFlying);
 }
 
 /**

@@ -80,12 +80,12 @@ export class LogWriter {
     this.#kick();
   }
 
-  /** Milliseconds that the batch now on its way to the disk has taken; 0 when there is none. */
+  /** Milliseconds that the batch now on its way to the disk has taken; 0 when no batch is in flight. */
   get inFlightMs(): number {
     return this.#startedAtMs === undefined ? 0 : this.#deps.clock.monotonicMs() - this.#startedAtMs;
   }
 
-  /** The same, or how long the latest batch took when there is none. */
+  /** The same, or how long the latest batch took when no batch is in flight. */
   get latestMs(): number {
     return this.#startedAtMs === undefined ? this.#latestMs : this.inFlightMs;
   }

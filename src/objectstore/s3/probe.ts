@@ -236,7 +236,7 @@ async function honoursCreateOnly(options: ProbeOptions, key: string, call: CallO
  */
 async function honoursExpiry(options: ProbeOptions, key: string, call: CallOptions): Promise<boolean> {
   const { transport, calls } = options;
-  if (!transport.time.isTold) return false;
+  if (!transport.time.isReported) return false;
   await put(calls, key, call);
   const signedAtMs = transport.time.nowMs() - EXPIRED_AGE_MS;
   const late = await tryDelete({ key }, { ...options, signedAtMs, sendExpired: true }, call);

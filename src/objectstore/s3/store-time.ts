@@ -58,7 +58,7 @@ export class StoreTime {
   }
 
   /** The store reports its time. RFC 9110 §6.6.1 requires this of every server with a clock. */
-  get isTold(): boolean {
+  get isReported(): boolean {
     return this.#seen !== undefined;
   }
 

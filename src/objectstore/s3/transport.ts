@@ -152,7 +152,7 @@ export class S3Transport {
     const failure = response.status < 400 ? undefined : this.failureOf(response);
     if (failure === undefined) return response;
     // The very first request is signed by our own clock. After a suspension of the machine, later requests have a wrong time too.
-    if (isWrongDate(failure.code)) return this.time.isTold ? sendSigned() : response;
+    if (isWrongDate(failure.code)) return this.time.isReported ? sendSigned() : response;
     return (await this.hasNewCredentials(failure, signedWith)) ? sendSigned() : response;
   }
 

@@ -14,18 +14,18 @@ describe('forEachParallel', () => {
 
   it('pulls only when there is capacity', async () => {
     const pulled = { count: 0 };
-    let inHand = 0;
+    let underWay = 0;
     let worst = 0;
     let done = 0;
     await forEachParallel(
       count(50, pulled),
       () => 3,
       async () => {
-        inHand++;
-        worst = Math.max(worst, inHand);
+        underWay++;
+        worst = Math.max(worst, underWay);
         expect(pulled.count - done).toBeLessThanOrEqual(3);
         await new Promise((resolve) => setImmediate(resolve));
-        inHand--;
+        underWay--;
         done++;
       },
     );

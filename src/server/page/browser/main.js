@@ -1,4 +1,4 @@
-/** Puts the page together, and draws it again for each status, and each second while there is none. */
+/** Puts the page together, and draws it again for each status, and each second while no status arrives. */
 import { historySection } from './charts.js';
 import { Connection } from './connection.js';
 import { h, update } from './elements.js';
