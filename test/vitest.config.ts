@@ -55,7 +55,11 @@ export default defineConfig({
           // They have configurations of their own, and need a browser or the history of the repository.
           exclude: ['test/system/page/**', 'test/system/upgrade/**'],
           isolate: false,
-          env: { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${LATE_OPTIMIZER}` },
+          env: {
+            NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${LATE_OPTIMIZER}`,
+            // If this names a file, Node 20 parses all root certificates at each start (75 ms). The tests bring their own.
+            NODE_EXTRA_CA_CERTS: '',
+          },
           testTimeout: 240_000,
         },
       },

@@ -38,7 +38,9 @@ export class FakeView implements CatalogView {
     lt,
     limit,
   }: FakeRange): AsyncGenerator<readonly [Uint8Array, Uint8Array], void, undefined> {
-    const found = [...this.#store].filter(([key]) => key >= hex(gte) && key < hex(lt));
+    const [from, to] = [hex(gte), hex(lt)];
+    const found: (readonly [string, Uint8Array])[] = [];
+    for (const [key, value] of this.#store) if (key >= from && key < to) found.push([key, value]);
     found.sort(([a], [b]) => (a < b ? -1 : 1));
     for (const [key, value] of found.slice(0, limit)) yield [Buffer.from(key, 'hex'), value];
   }

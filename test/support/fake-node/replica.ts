@@ -29,6 +29,7 @@ export class FakeReplica {
   eventFloor = 0;
 
   readonly #store = new Map<string, Uint8Array>();
+  #view: FakeView | undefined;
   #index = 0;
 
   constructor(options: FakeNodeOptions = {}) {
@@ -41,7 +42,7 @@ export class FakeReplica {
         return appliedIndex();
       },
       iterateCatalog: (range, view) => (view instanceof FakeView ? view.iterate(range) : this.iterate(range)),
-      openCatalogView: () => Promise.resolve(new FakeView(this.#index, this.#store)),
+      openCatalogView: () => Promise.resolve(this.#currentView()),
     });
     this.watches = new WatchHub({
       clock: this.clock,
@@ -105,10 +106,16 @@ export class FakeReplica {
   }
 
   openSnapshot(): Promise<CatalogSnapshot> {
-    return snapshotOf(new FakeView(this.#index, this.#store), this.memberId);
+    return snapshotOf(this.#currentView(), this.memberId);
   }
 
   iterate(range: FakeRange): AsyncGenerator<readonly [Uint8Array, Uint8Array], void, undefined> {
-    return new FakeView(this.#index, this.#store).iterate(range);
+    return this.#currentView().iterate(range);
+  }
+
+  /** A view copies the catalog. Reads at the same index therefore share one. */
+  #currentView(): FakeView {
+    if (this.#view?.appliedIndex !== this.#index) this.#view = new FakeView(this.#index, this.#store);
+    return this.#view;
   }
 }

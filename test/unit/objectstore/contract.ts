@@ -29,6 +29,8 @@ export interface Subject {
   readonly oddKeys: readonly string[];
   /** Begins a multipart upload. Absent: the store has none. */
   readonly beginUpload?: (key: string) => Promise<void>;
+  /** Creates objects without requests, for a test that needs many. Absent: the store writes them. */
+  readonly fill?: (keys: readonly string[]) => void;
   readonly close: () => Promise<void>;
 }
 
@@ -229,7 +231,8 @@ export function objectStoreContract(name: string, open: () => Promise<Subject>):
 
     it('deletes page after page during the listing, with parallel batches', async () => {
       const keys = Array.from({ length: 330 }, (_, index) => `many/date=${index % 4}/file-${index}`);
-      await put(keys);
+      if (subject.fill === undefined) await put(keys);
+      else subject.fill(keys);
       const { deleteBatchMax = 1000 } = subject.capabilities;
       const half = Math.min(60, deleteBatchMax === 1 ? 60 : deleteBatchMax);
       let page: string | undefined;

@@ -13,6 +13,7 @@
  *   it sends in its own name only, with valid numbers
  *   after it has been drained completely, it has nothing more to do
  */
+import { ok, strictEqual } from 'node:assert';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Effects, Entry, HardState, LogIndex, Message, Term } from '../../../src/raft/types.js';
@@ -73,28 +74,29 @@ class Witness {
   }
 
   look(): void {
+    // These checks run after every step. With `expect` they took half of the time of this file.
     const { core, hardState, applied, log } = this.#node;
-    expect(Number.isSafeInteger(core.term) && core.term >= this.#term).toBe(true);
+    ok(Number.isSafeInteger(core.term) && core.term >= this.#term, `term ${core.term} after ${this.#term}`);
     this.#term = core.term;
     this.#checkVote(core.status());
     this.#checkVote(hardState);
-    expect(core.commitIndex).toBeGreaterThanOrEqual(this.#commitIndex);
-    expect(core.commitIndex).toBeLessThanOrEqual(core.lastIndex);
+    ok(core.commitIndex >= this.#commitIndex, 'the commit index decreased');
+    ok(core.commitIndex <= core.lastIndex, 'the commit index is beyond the log');
     this.#commitIndex = core.commitIndex;
     for (let index = log.start.index; index <= core.commitIndex; index++) {
       const term = core.termAt(index);
-      expect(term).toBe(this.#committed.get(index) ?? term);
+      strictEqual(term, this.#committed.get(index) ?? term);
       if (term !== undefined) this.#committed.set(index, term);
     }
     for (const entry of applied.slice(log.start.index)) {
-      expect(entry).toBe(this.#applied.get(entry.index) ?? entry);
+      strictEqual(entry, this.#applied.get(entry.index) ?? entry);
       this.#applied.set(entry.index, entry);
     }
   }
 
   #checkVote({ term, votedFor }: Pick<HardState, 'term' | 'votedFor'>): void {
     if (votedFor === undefined) return;
-    expect(votedFor).toBe(this.#votes.get(term) ?? votedFor);
+    strictEqual(votedFor, this.#votes.get(term) ?? votedFor);
     this.#votes.set(term, votedFor);
   }
 
@@ -104,7 +106,7 @@ class Witness {
       const isVote = kind === 'voteResponse' && 'granted' in rest && rest.granted;
       if (kind !== 'voteRequest' && !isVote) continue;
       const candidate = kind === 'voteRequest' ? from : to;
-      expect(candidate).toBe(this.#promised.get(term) ?? candidate);
+      strictEqual(candidate, this.#promised.get(term) ?? candidate);
       this.#promised.set(term, candidate);
     }
   }

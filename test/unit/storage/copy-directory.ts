@@ -1,9 +1,15 @@
-import { cp, readdir, stat } from 'node:fs/promises';
+import { copyFileSync, mkdirSync, readdirSync } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /** A copy of a node's directory as it is on disk now: what a killed process leaves. */
-export async function copyDirectory(from: string, to: string): Promise<void> {
-  await cp(from, to, { recursive: true });
+export function copyDirectory(from: string, to: string): void {
+  // `cp` makes several trips to the thread pool for each file, which took a third of the time of the damage tests.
+  mkdirSync(to);
+  for (const entry of readdirSync(from, { withFileTypes: true })) {
+    const copy = entry.isDirectory() ? copyDirectory : copyFileSync;
+    copy(join(from, entry.name), join(to, entry.name));
+  }
 }
 
 export interface FileInDirectory {

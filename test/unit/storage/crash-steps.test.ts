@@ -91,7 +91,7 @@ test.each([
     const after = async (): Promise<void> => {
       if (!ready) return;
       const copy = join(temporary.path, `copy-${(copies += 1)}`);
-      await copyDirectory(options.directory, copy);
+      copyDirectory(options.directory, copy);
       const reopened = await openNodeStorageIn(await localEnvironment({ ...options, directory: copy }), {
         ...options,
         directory: copy,

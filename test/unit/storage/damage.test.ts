@@ -75,7 +75,7 @@ let trial = 0;
 /** Opens a damaged copy. Returns what came of it; throws when acknowledged data is silently gone. */
 async function openDamaged(damage: (directory: string) => Promise<void>): Promise<'intact' | 'refused'> {
   const directory = join(temporary.path, `trial-${(trial += 1)}`);
-  await copyDirectory(original, directory);
+  copyDirectory(original, directory);
   await damage(directory);
   let storage: NodeStorage;
   try {

@@ -1,4 +1,5 @@
 /** The local store: the contract, and its special cases: paths, links, a missing root, memory. */
+import { writeFileSync } from 'node:fs';
 import {
   mkdir,
   mkdtemp,
@@ -323,7 +324,7 @@ describe('local store', () => {
     await store.probe(call);
     for (let index = 0; index < 50; index++) await mkdir(join(root, `s/${index}`), { recursive: true });
     const files = Array.from({ length: 10_000 }, (_, index) => join(root, `s/${index % 50}/file-${index}`));
-    await mapParallel(files, 16, (file) => writeFile(file, ''));
+    for (const file of files) writeFileSync(file, '');
     let page: string | undefined;
     let count = 0;
     const before = process.memoryUsage().heapUsed;

@@ -21,14 +21,14 @@ describe('the time of the store', () => {
   it('is our own time before the first response, and while responses have no date', () => {
     const clock = new ManualClock();
     const time = new StoreTime(clock);
-    expect(time).toMatchObject({ hasAnswer: false, isTold: false, offsetMs: undefined });
+    expect(time).toMatchObject({ hasAnswer: false, isReported: false, offsetMs: undefined });
     expect(time.nowMs()).toBe(clock.wallMs());
     time.answered(undefined, clock.monotonicMs());
     time.answered('yesterday', clock.monotonicMs());
     // Requests cannot be signed with this time.
     time.answered('Sun, 01 Jan 200000 00:00:00 GMT', clock.monotonicMs());
     time.answered('Wed, 01 Jan 1969 00:00:00 GMT', clock.monotonicMs());
-    expect(time).toMatchObject({ hasAnswer: true, isTold: false, offsetMs: undefined });
+    expect(time).toMatchObject({ hasAnswer: true, isReported: false, offsetMs: undefined });
     expect(time.nowMs()).toBe(clock.wallMs());
   });
 

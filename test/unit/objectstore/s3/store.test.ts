@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import { describe, it } from 'vitest';
 import type { Capabilities } from '../../../../src/objectstore/object-store.js';
+import { assertDefined } from '../../../../src/shared/assert.js';
 import { S3Endpoint } from '../../../support/s3-endpoint/endpoint.js';
 import type { Quirks } from '../../../support/s3-endpoint/faults.js';
 import { objectStoreContract, ODD_KEYS } from '../contract.js';
@@ -58,6 +59,10 @@ for (const variant of VARIANTS) {
     });
     return {
       ...subject,
+      fill(keys) {
+        const bucket = assertDefined(endpoint.buckets.get('contract'), 'the bucket was not created');
+        for (const key of keys) bucket.put(key, Buffer.from('x'));
+      },
       async close() {
         await subject.close();
         await endpoint.stop();
