@@ -1,26 +1,13 @@
 /** Tests the simulated disk: it makes the same promises as LevelDB and a file system, and each fault behaves as described. */
 import { describe, expect, it } from 'vitest';
-import type { DurableFiles } from '../../src/storage/directory/durable-file.js';
-import { silentLogger } from '../../src/shared/logger.js';
 import { FatalError } from '../../src/shared/fatal.js';
-import type { KeyValueStore, Operation } from '../../src/storage/key-value-store.js';
-import type { NodeStorage } from '../../src/storage/node-storage.js';
-import { openNodeStorageIn } from '../../src/storage/directory/open-node-storage.js';
-import {
-  append,
-  commands,
-  put as write,
-  readCatalog,
-  readLog,
-  VOTERS,
-} from '../unit/storage/node-fixture.js';
+import type { Operation } from '../../src/storage/key-value-store.js';
+import { append, commands, put as write, readCatalog, readLog } from '../unit/storage/node-fixture.js';
 import { keyValueStoreSuite } from '../unit/storage/key-value-store-suite.js';
-import { healthyDisk, SimulatedDisk } from './disk.js';
-import type { DiskFaults } from './disk.js';
 import { Prng } from './prng.js';
 import { ProcessScope } from './process-scope.js';
-import { Scheduler } from './scheduler.js';
 import { settle } from '../support/virtual-clock.js';
+import { Machine } from './disk-fixture.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (value: Uint8Array | undefined): string | undefined =>
@@ -30,83 +17,6 @@ const put = (key: string, value: string): Operation => ({
   key: bytes(key),
   value: bytes(value),
 });
-const LONG_MS = 1e6;
-
-class Machine {
-  readonly scheduler = new Scheduler();
-  readonly faults: DiskFaults = healthyDisk();
-  readonly disk: SimulatedDisk;
-  scope = new ProcessScope('n1');
-
-  constructor(seed = 1) {
-    this.disk = new SimulatedDisk({
-      scheduler: this.scheduler,
-      random: new Prng(seed),
-      faults: this.faults,
-    });
-  }
-
-  /** Runs the world until `promise` has settled. */
-  async run<T>(promise: Promise<T>): Promise<T> {
-    let isSettled = false;
-    const mark = (): void => {
-      isSettled = true;
-    };
-    promise.then(mark, mark);
-    await settle();
-    while (!isSettled) {
-      if (!(await this.scheduler.step(this.scheduler.nowMs + LONG_MS)))
-        throw new Error('nothing happens any more');
-    }
-    return promise;
-  }
-
-  async steps(count: number): Promise<void> {
-    for (let step = 0; step < count; step++) await this.scheduler.step(this.scheduler.nowMs + LONG_MS);
-  }
-
-  async idle(): Promise<void> {
-    while (await this.scheduler.step(this.scheduler.nowMs + LONG_MS));
-  }
-
-  crash(kind: 'process' | 'power'): void {
-    this.scope.kill();
-    this.disk.crash(kind);
-    this.scope = new ProcessScope('n1');
-  }
-
-  get files(): DurableFiles {
-    return this.disk.environment(this.scope).files;
-  }
-
-  create(): Promise<KeyValueStore> {
-    return this.run(this.disk.environment(this.scope).createDatabase());
-  }
-
-  async open(): Promise<KeyValueStore> {
-    return (await this.run(this.disk.environment(this.scope).openDatabase())).store;
-  }
-
-  openNode(batchBytes?: number): Promise<NodeStorage> {
-    const owner = { directory: '/data/n1', memberId: 1 };
-    return this.run(
-      openNodeStorageIn(this.disk.environment(this.scope, owner), {
-        ...owner,
-        clusterId: 'test',
-        logger: silentLogger,
-        makeDirectoryId: () => '0'.repeat(32),
-        journalSegmentBytes: 64 * 1024,
-        ...(batchBytes === undefined ? {} : { batchBytes }),
-      }),
-    );
-  }
-
-  async bootstrapped(batchBytes?: number): Promise<NodeStorage> {
-    const storage = await this.openNode(batchBytes);
-    await this.run(storage.initialize({ configuration: VOTERS }, new Map()));
-    return storage;
-  }
-}
 
 describe('a crash', () => {
   it('of the process keeps everything that has reached the operating system', async () => {

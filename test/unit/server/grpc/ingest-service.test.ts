@@ -2,14 +2,12 @@
  * IngestService over real gRPC, with a leader and a follower: the leader answers, whichever node receives the
  * call.
  */
-import { status, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js';
+import { status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { KeepAliveRequest } from '../../../../src/generated/sexton/v1/KeepAliveRequest.js';
-import type { KeepAliveResponse__Output } from '../../../../src/generated/sexton/v1/KeepAliveResponse.js';
 import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
-import { errorDetails } from '../../../../src/rpc/status.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
+import { KeepAlives } from './keep-alives.js';
 
 let leader: FakeNode;
 let follower: FakeNode;
@@ -65,79 +63,6 @@ function draining(name: string): number {
   if (record === undefined) throw new Error('no stream');
   leader.sessions.askBarrier(record);
   return record.drainRevision!;
-}
-
-/** One call, answers in order. */
-class KeepAlives {
-  readonly #call: ClientDuplexStream<KeepAliveRequest, KeepAliveResponse__Output>;
-  readonly #answers: KeepAliveResponse__Output[] = [];
-  #wake: () => void = () => undefined;
-  error: ServiceError | undefined;
-  ended = false;
-
-  constructor(at: GrpcFixture) {
-    this.#call = at.ingest.KeepAlive();
-    this.#call.on('data', (answer: KeepAliveResponse__Output) => {
-      this.#answers.push(answer);
-      this.#wake();
-    });
-    this.#call.on('error', (error: ServiceError) => {
-      this.error = error;
-      this.#wake();
-    });
-    this.#call.on('end', () => {
-      this.ended = true;
-      this.#wake();
-    });
-  }
-
-  send(
-    sessionId: number | string,
-    sequence: number,
-    drainedRevision: number,
-    fields: Pick<KeepAliveRequest, 'takenUp' | 'renewOnly'> = {},
-  ): void {
-    this.#call.write({ sessionId: String(sessionId), sequence, drainedRevision, ...fields });
-  }
-
-  async answer(): Promise<KeepAliveResponse__Output> {
-    while (this.#answers.length === 0) {
-      if (this.error !== undefined) throw this.error;
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
-    }
-    return this.#answers.shift() as KeepAliveResponse__Output;
-  }
-
-  /** The error that ended the call. */
-  async refusal(): Promise<{ code: number; reason: string | undefined; fields: readonly string[] }> {
-    while (this.error === undefined) {
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
-    }
-    const details = errorDetails(this.error);
-    return {
-      code: this.error.code,
-      reason: details?.reason,
-      fields: details?.violations.map(({ field }) => field) ?? [],
-    };
-  }
-
-  async halfClose(): Promise<void> {
-    this.#call.end();
-    while (!this.ended) {
-      if (this.error !== undefined) throw this.error;
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
-    }
-  }
-
-  cancel(): void {
-    this.#call.cancel();
-  }
 }
 
 describe('OpenSession', () => {
