@@ -29,8 +29,8 @@ export class NativeGarbage {
 }
 
 /**
- * The buffer is never written, so it takes address space and no memory. Node has no better way to request a collection: `gc()` needs
- * a flag and stops the event loop until it is done, and `vm.measureMemory` is experimental.
+ * The buffer is never written, so it takes address space and no memory. Node has no better way to request a collection: the global function needs
+ * a flag and stops the event loop until it is done, and measuring memory with the vm module is experimental.
  */
 function allocateBallast(): void {
   Buffer.allocUnsafeSlow(BALLAST_BYTES);
