@@ -5,8 +5,8 @@ import { cpuSecondsDuring } from '../suite/processes.js';
 import { pidsOf } from '../systems/system.js';
 import { startSystems } from './sides.js';
 
-/** Starting takes CPU time for a while after a node is ready. */
-const SETTLE_MS = 3_000;
+/** Starting takes CPU time for a while after a node is ready: V8 compacts the heap some ten seconds later. */
+const SETTLE_MS = 20_000;
 
 export const idleBench: Bench = {
   name: 'idle',

@@ -5,7 +5,7 @@ import { Load } from '../load/load.js';
 import { keyOf } from '../load/work.js';
 import type { Bench, Contestant, Context, Figures, Measure } from '../suite/bench.js';
 import { Cleanup } from '../suite/cleanup.js';
-import { longestSilenceMsDuring } from '../suite/longest-silence.js';
+import { longestSilenceDuring } from '../suite/longest-silence.js';
 import { cpuSecondsDuring, peakMiBDuring, residentMiB } from '../suite/processes.js';
 import { killAll, pidsOf, startAll, stopAll, type System } from '../systems/system.js';
 import { contestantsOf, newPrefix, starters, startSides, type Side, type Starter } from './sides.js';
@@ -83,9 +83,10 @@ async function measureList(
       figures['clientCpuUs'] = (result.cpuSeconds * 1e6) / done;
     };
     const peakMiB = await peakMiBDuring([pid], async () => {
-      figures['silenceMs'] = await longestSilenceMsDuring(node.pingUrl, async () => {
+      const { longestMs } = await longestSilenceDuring(node, async () => {
         figures['clientMiB'] = await peakMiBDuring([load.pid], list);
       });
+      figures['silenceMs'] = longestMs;
     });
     return { ...figures, beforeMiB, peakMiB };
   } finally {
@@ -159,6 +160,7 @@ export const largeBench: Bench = {
   measures: [
     ...MEMORY_MEASURES,
     { key: 'fillSilenceMs', label: 'longest stall while they are created, ms', better: 'lower' },
+    { key: 'fillCpuMs', label: 'most CPU time of the event loop in a stall, ms', better: 'lower' },
     { key: 'stoppedMs', label: 'restart after SIGTERM, ms', better: 'lower' },
     { key: 'killedMs', label: 'restart after SIGKILL, ms', better: 'lower' },
     { key: 'rate', label: 'listed per second', better: 'higher' },
@@ -191,20 +193,25 @@ async function fillNewCluster(context: Context, starter: Starter, records: numbe
     const load = new Load(own, system.target);
     const startedMs = performance.now();
     const count = context.scaled(records);
-    const { pingUrl } = await system.leader();
+    const leader = await system.leader();
     let prefix = '';
-    let fillSilenceMs = 0;
+    let stalls: Figures = {};
     const whileMiB = await peakMiBDuring(pidsOf(system), async () => {
-      fillSilenceMs = await longestSilenceMsDuring(pingUrl, async () => {
+      const { longestMs, longestCpuMs } = await longestSilenceDuring(leader, async () => {
         prefix = await fill(context, { system, load }, count);
       });
+      // etcd answers on any of its threads.
+      stalls = {
+        fillSilenceMs: longestMs,
+        fillCpuMs: system.target.system === 'sexton' ? longestCpuMs : undefined,
+      };
     });
     const createdPerSecond = (count * 1_000) / (performance.now() - startedMs);
     const restarts = await measureRestarts(own, system, keyOf(prefix, 0));
     const memory = pidsOf(system).map((pid) => residentMiB(pid) ?? NaN);
     const afterMiB = memory.some(Number.isNaN) ? undefined : Math.max(...memory);
     const list = await measureList(own, system, count, 1);
-    return { createdPerSecond, whileMiB, afterMiB, fillSilenceMs, ...restarts, ...list };
+    return { createdPerSecond, whileMiB, afterMiB, ...stalls, ...restarts, ...list };
   } finally {
     await cleanup.run();
   }
