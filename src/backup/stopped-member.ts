@@ -77,7 +77,8 @@ export async function openStoppedMember(
     onProgress('checking the copy');
     if (condemned !== undefined)
       await writeIdentity(new LocalDurableFiles(copy), { ...identity, condemned: undefined });
-    storage = await openNodeStorage({ directory: copy, clusterId, memberId, logger });
+    const onUncheckedBytes = (bytes: number): void => onProgress('checking the copy', bytes);
+    storage = await openNodeStorage({ directory: copy, clusterId, memberId, logger, onUncheckedBytes });
     const uncommittedCount = storage.log.lastIndex - storage.hardState.commitIndex;
     await applyAll(storage, (count) => onProgress('applying the log', count));
     const snapshot = await storage.openSnapshot();

@@ -104,7 +104,7 @@ class LocalEnvironment implements StorageEnvironment {
   async #check(): Promise<LevelDbCheck> {
     const startedAtMs = performance.now();
     try {
-      const check = await checkLevelDb(this.#database);
+      const check = await checkLevelDb(this.#database, this.#options.onUncheckedBytes);
       const tookMs = Math.round(performance.now() - startedAtMs);
       this.#options.logger.debug({ tableBytes: check.tableBytes, tookMs }, 'verified the database files');
       return check;

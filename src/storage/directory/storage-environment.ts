@@ -47,6 +47,8 @@ export interface NodeStorageOptions {
    * (`restore-directory.ts`).
    */
   readonly restoredFrom?: string;
+  /** The progress of the check of LevelDB's tables (S3): the part of opening that grows with the catalog. */
+  readonly onUncheckedBytes?: (bytes: number) => void;
   /** Memory for recent log entries. Default 16 MiB. */
   readonly tailCacheBytes?: number;
   /** What gathers in memory before the database gets it. 0 = the database gets everything at once. Default 256 KiB. */

@@ -28,14 +28,17 @@ export interface LevelDbCheck {
   readonly tableBytes: number;
 }
 
-/** Throws LevelDbDamage. */
-export async function checkLevelDb(database: string): Promise<LevelDbCheck> {
+/** `onBytesLeft`: the size of the tables that are not verified yet. Throws LevelDbDamage. */
+export async function checkLevelDb(
+  database: string,
+  onBytesLeft?: (bytes: number) => void,
+): Promise<LevelDbCheck> {
   const manifest = await readCurrentManifest(database);
   const logs = await liveLogs(database, manifest);
   const contents = [];
   for (const name of logs) contents.push({ name, bytes: await readFile(join(database, name)) });
   const tear = findTear(contents);
-  const tableBytes = await checkTables(database, manifest.tables);
+  const tableBytes = await checkTables(database, manifest.tables, onBytesLeft);
   return { logs, tear, tableBytes };
 }
 
@@ -64,9 +67,15 @@ async function liveLogs(database: string, manifest: Manifest): Promise<string[]>
 }
 
 /** The total size of the tables. */
-async function checkTables(database: string, tables: readonly LiveTable[]): Promise<number> {
+async function checkTables(
+  database: string,
+  tables: readonly LiveTable[],
+  onBytesLeft?: (bytes: number) => void,
+): Promise<number> {
   const queue = [...tables];
-  let total = 0;
+  const total = tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  let bytesLeft = total;
+  onBytesLeft?.(bytesLeft);
   const worker = async (): Promise<void> => {
     for (let table = queue.shift(); table !== undefined; table = queue.shift()) {
       const name = `${String(table.number).padStart(6, '0')}.ldb`;
@@ -76,7 +85,8 @@ async function checkTables(database: string, tables: readonly LiveTable[]): Prom
         throw new LevelDbDamage(name, `the table has ${size} bytes instead of ${table.sizeBytes}`);
       }
       checkTable(name, await readRequired(database, name));
-      total += size;
+      bytesLeft -= size;
+      onBytesLeft?.(bytesLeft);
     }
   };
   await Promise.all(Array.from({ length: TABLES_AT_ONCE }, worker));

@@ -185,6 +185,31 @@ describe('the directory of a stopped member', () => {
     });
   });
 
+  it('reports how much of its copy is still to be checked', async () => {
+    const directory = await fixture.member('last', COMMANDS);
+    // LevelDB turns its write-ahead log into a table when it is opened.
+    const storage = await openNodeStorage({
+      directory,
+      clusterId: 'test',
+      memberId: 1,
+      logger: silentLogger,
+    });
+    await storage.close();
+    const left: number[] = [];
+    const member = await openStoppedMember(
+      directory,
+      fixture.path,
+      CREATED_MS,
+      silentLogger,
+      (step, bytes) => {
+        if (step === 'checking the copy' && bytes !== undefined) left.push(bytes);
+      },
+    );
+    await member.close();
+    expect(left[0]).toBeGreaterThan(0);
+    expect(left.at(-1)).toBe(0);
+  });
+
   it('can be read although no node may start on it, because it may have what the others lost', async () => {
     const directory = await fixture.member('last', COMMANDS);
     const storage = await openNodeStorage({
