@@ -1,37 +1,47 @@
 /** What an operator does about each alarm, in a few words and with the command to begin with. The alarm's own message has the details. */
 import type { AlarmKind } from '../node/api/alarm.js';
 import type { Alarm, LeaderStatus, NodeStatus } from '../client/index.js';
+import { CHECK_BUCKET, CHECK_CLOCK, MEMBERS, type NextCommand, PURGES, VERSION } from './error-advice.js';
 
-type Advice = (member: string) => string;
+type Advice = readonly [whatToDo: string, next: NextCommand];
 
 /** The most serious alarm comes first. */
-export const ALARM_ADVICE: Readonly<Record<AlarmKind, Advice>> = {
-  COMMITTED_ENTRIES_LOST: (member) =>
-    `keep the data directory of ${member}, and do not replace it; 'sexton purge list' shows that purges are paused`,
-  DIGEST_MISMATCH: (member) =>
-    `copy the data directory of ${member}, then let it rejoin as a new member; 'sexton member list' shows all members`,
-  TIME_UNKNOWN: () => `correct the wrong clock, or start another member; 'sexton doctor' shows the clocks`,
-  NO_FAULT_TOLERANCE: () => `start the members that are away; 'sexton member list' shows them`,
-  MEMBER_UNREACHABLE: (member) =>
-    `start the node of ${member}, or repair its network; see 'sexton member list'`,
-  MEMBERS_DISCONNECTED: () => `check the network between the two members; see 'sexton member list'`,
-  DISK_NEARLY_FULL: (member) => `free space on the disk of ${member}, or it will stop`,
-  STORAGE_NOT_READY: () =>
-    `check the object store and its credentials; 'sexton purge list' shows the purges that wait`,
-  FOREIGN_MARKER: () => `check that --object-store names the right bucket; see 'sexton purge list'`,
-  PURGES_PAUSED_AFTER_RESTORE: () =>
-    `compare 'sexton stream list --all' with what you expect, then run 'sexton purge resume --all'`,
-  PURGE_BLOCKED: () =>
-    `remove the cause that 'sexton purge list --phase BLOCKED' shows, then run 'sexton purge retry NAME'`,
-  PURGES_STOPPED: () => `if purges were paused on purpose and may continue, run 'sexton purge resume --all'`,
-  COMMITTED_TIME_AHEAD: () => `check time synchronisation on all members; see 'sexton doctor'`,
-  CLOCK_OFFSET: (member) => `check time synchronisation on ${member}; see 'sexton doctor'`,
-  CLIENTS_STILL_SENDING: () =>
-    `stop the clients of deleted streams; 'sexton purge list --phase DRAINING' names the nodes`,
-  STREAM_REBORN: () =>
-    `stop the clients of streams that were deleted; 'sexton stream list' shows the new incarnations`,
-  INSECURE: (member) =>
-    `start ${member} with TLS and an access file, and without --insecure; see 'sexton serve --help'`,
+const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
+  COMMITTED_ENTRIES_LOST: (member) => [
+    `keep the data directory of ${member}, do not replace it, and leave purges paused`,
+    PURGES,
+  ],
+  DIGEST_MISMATCH: (member) => [
+    `copy the data directory of ${member}, then let it rejoin as a new member`,
+    MEMBERS,
+  ],
+  TIME_UNKNOWN: () => ['correct the wrong clock, or start another member', CHECK_CLOCK],
+  NO_FAULT_TOLERANCE: () => ['start the members that are away', MEMBERS],
+  MEMBER_UNREACHABLE: (member) => [`start the node of ${member}, or repair its network`, MEMBERS],
+  MEMBERS_DISCONNECTED: () => ['check the network between the two members', MEMBERS],
+  DISK_NEARLY_FULL: (member) => [`free space on the disk of ${member}, or it will stop`, 'df -h DATA_DIR'],
+  STORAGE_NOT_READY: () => ['check the object store and its credentials', CHECK_BUCKET],
+  FOREIGN_MARKER: () => ['check that --object-store names the right bucket', CHECK_BUCKET],
+  PURGES_PAUSED_AFTER_RESTORE: () => [
+    `compare the streams with what you expect, then run 'sexton purge resume --all'`,
+    'sexton stream list --all',
+  ],
+  PURGE_BLOCKED: () => [
+    `remove the cause, then run 'sexton purge retry NAME'`,
+    'sexton purge list --phase BLOCKED',
+  ],
+  PURGES_STOPPED: () => [
+    `if purges were paused on purpose and may continue, run 'sexton purge resume --all'`,
+    PURGES,
+  ],
+  COMMITTED_TIME_AHEAD: () => ['check time synchronisation on all members', CHECK_CLOCK],
+  CLOCK_OFFSET: (member) => [`check time synchronisation on ${member}`, CHECK_CLOCK],
+  CLIENTS_STILL_SENDING: () => ['stop the clients of deleted streams', 'sexton purge list --phase DRAINING'],
+  STREAM_REBORN: () => ['stop the clients of streams that were deleted', 'sexton stream list'],
+  INSECURE: (member) => [
+    `start ${member} with TLS and an access file, and without --insecure`,
+    'sexton serve --help',
+  ],
 };
 
 const KINDS = Object.keys(ALARM_ADVICE);
@@ -42,9 +52,11 @@ export function worstFirst(alarms: readonly Alarm[]): readonly Alarm[] {
   return alarms.toSorted((a, b) => rank(a) - rank(b));
 }
 
-export function adviceFor({ kind, memberId, message }: Alarm): string {
+export function adviceFor({ kind, memberId, message }: Alarm): Advice {
   const member = memberId === 0 ? 'the object store' : `member ${memberId}`;
-  return Object.hasOwn(ALARM_ADVICE, kind) ? ALARM_ADVICE[kind as AlarmKind](member) : message;
+  return Object.hasOwn(ALARM_ADVICE, kind)
+    ? ALARM_ADVICE[kind as AlarmKind](member)
+    : [`${message}; a newer version of this command has advice for it`, VERSION];
 }
 
 /** The alarms of the leader, and those that only the nodes know, about themselves. An error is a node that did not answer. */

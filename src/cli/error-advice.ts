@@ -7,12 +7,16 @@ import { EXIT_STATUS } from '../shared/fatal.js';
 import { exitStatusOf } from './exit-status.js';
 import type { CliIo } from './io.js';
 
+/** A line that an operator can run. Words in capital letters stand for values. A sentence of advice does not have this type. */
+export type NextCommand = `${'sexton' | 'aws' | 'df' | 'ls' | 'openssl' | 'timedatectl'} ${string}`;
+
 const STREAMS = 'sexton stream list --all';
-const PURGES = 'sexton purge list';
-const MEMBERS = 'sexton member list';
+export const PURGES = 'sexton purge list';
+export const MEMBERS = 'sexton member list';
 const SESSIONS = 'sexton session list';
 export const DOCTOR = 'sexton doctor';
-const VERSION = 'sexton --version';
+export const CHECK_CLOCK = 'timedatectl status';
+export const VERSION = 'sexton --version';
 
 /** The next command after an audit that could not list the whole bucket. */
 export const CHECK_BUCKET = 'sexton doctor --object-store URL';
@@ -133,6 +137,7 @@ export function nextForNode(status: number, directory: string): string | undefin
   return commands[status];
 }
 
-function quoted(argument: string): string {
+/** One argument of a command for a shell. */
+export function quoted(argument: string): string {
   return `'${argument.replaceAll("'", String.raw`'\''`)}'`;
 }

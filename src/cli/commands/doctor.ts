@@ -50,7 +50,9 @@ async function doctor(io: CliIo, flags: DoctorFlags, client: SextonClient): Prom
     examine(io, flags, client, report),
   );
   const sorted = worstFirst(findings);
-  const forJson = sorted.map((finding) => ({ ...finding, next: finding.next ?? '' }));
+  const forJson = sorted.map((finding) =>
+    finding.severity === 'ok' ? { ...finding, advice: '', next: '' } : finding,
+  );
   const worst = sorted[0]?.severity ?? 'ok';
   if (flags.output === 'json') io.stdout(`${JSON.stringify({ worst, findings: forJson }, undefined, 2)}\n`);
   else for (const finding of sorted) io.stdout(findingText(finding, paintFor(io)));
@@ -75,14 +77,17 @@ async function examine(
     const bucket = await examineBucket(objectStore, io.env, io.interrupt, (remaining) =>
       report({ name: 'checking the bucket', remaining }),
     );
-    findings.push(...judgeBucket(bucket, look.leader instanceof Error ? undefined : look.leader.clusterId));
+    findings.push(
+      ...judgeBucket(objectStore, bucket, look.leader instanceof Error ? undefined : look.leader.clusterId),
+    );
   }
   return findings;
 }
 
 const INDENT = ' '.repeat(9);
 
-function findingText({ severity, message, next }: Finding, paint: Paint): string {
-  const advice = next === undefined ? '' : `${INDENT}${printable(next)}\n`;
-  return `${paint(severity.toUpperCase().padEnd(7))}  ${printable(message)}\n${advice}`;
+function findingText(finding: Finding, paint: Paint): string {
+  const headline = `${paint(finding.severity.toUpperCase().padEnd(7))}  ${printable(finding.message)}\n`;
+  if (finding.severity === 'ok') return headline;
+  return `${headline}${INDENT}${printable(finding.advice)}\n${INDENT}Next: ${printable(finding.next)}\n`;
 }

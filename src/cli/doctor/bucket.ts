@@ -2,6 +2,7 @@
 import type { BucketInspection } from '../../objectstore/bucket-inspection.js';
 import { systemClock } from '../../shared/clock.js';
 import { silentLogger } from '../../shared/logger.js';
+import { DOCTOR, type NextCommand, quoted } from '../error-advice.js';
 import { type Finding, error, ok, warning } from './finding.js';
 
 const S3_PERMISSION = {
@@ -33,8 +34,22 @@ export async function examineBucket(
   }
 }
 
-/** `clusterId`: the cluster that was examined; undefined = not known. */
-export function judgeBucket(bucket: BucketInspection, clusterId: string | undefined): readonly Finding[] {
+function showLifecycle(url: string): NextCommand {
+  const { hostname, searchParams } = new URL(url);
+  const endpoint = searchParams.get('endpoint');
+  const where = endpoint === null ? '' : ` --endpoint-url ${quoted(endpoint)}`;
+  return `aws s3api get-bucket-lifecycle-configuration --bucket ${hostname === '' ? 'BUCKET' : quoted(hostname)}${where}`;
+}
+
+/**
+ * The store has accepted `url`, which therefore contains no credentials. `clusterId`: the cluster that was examined; undefined = not
+ * known.
+ */
+export function judgeBucket(
+  url: string,
+  bucket: BucketInspection,
+  clusterId: string | undefined,
+): readonly Finding[] {
   const { description, permissions, ownerClusterId, markerExpiresBy, lifecycleProblem } = bucket;
   const refused = permissions.filter(({ problem }) => problem !== undefined);
   const found = refused.map(({ permission, problem }) =>
@@ -43,6 +58,7 @@ export function judgeBucket(bucket: BucketInspection, clusterId: string | undefi
       description.startsWith('s3:')
         ? `check the credentials, and allow ${S3_PERMISSION[permission]} to them`
         : 'check that the directory exists, and that this user may read and write it',
+      `${DOCTOR} --object-store ${quoted(url)}`,
     ),
   );
   if (refused.length === 0) found.push(ok(`${description}: list, put, get and delete are allowed`));
@@ -50,7 +66,8 @@ export function judgeBucket(bucket: BucketInspection, clusterId: string | undefi
     found.push(
       error(
         `${description} belongs to the cluster ${ownerClusterId}, and this one is ${clusterId}`,
-        'give each cluster its own bucket',
+        'give each cluster its own bucket, and check which one the nodes use',
+        'sexton status',
       ),
     );
   for (const { id, prefix } of markerExpiresBy)
@@ -58,6 +75,7 @@ export function judgeBucket(bucket: BucketInspection, clusterId: string | undefi
       error(
         `the lifecycle rule '${id}' removes everything below '${prefix}', also the ownership marker`,
         'limit the rule to other prefixes: without the marker, another cluster can take the bucket',
+        showLifecycle(url),
       ),
     );
   if (lifecycleProblem !== undefined)
@@ -65,6 +83,7 @@ export function judgeBucket(bucket: BucketInspection, clusterId: string | undefi
       warning(
         `the lifecycle rules are not known: ${lifecycleProblem}`,
         'check that no rule removes objects below .sexton/',
+        showLifecycle(url),
       ),
     );
   return found;

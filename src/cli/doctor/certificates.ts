@@ -2,6 +2,7 @@
 import { isIP } from 'node:net';
 import { checkServerIdentity, connect } from 'node:tls';
 import { errorText } from '../../shared/error-text.js';
+import { type NextCommand, quoted } from '../error-advice.js';
 import { type Finding, error, warning } from './finding.js';
 
 export const CONNECT_MS_MAX = 3_000;
@@ -53,32 +54,40 @@ export function lookAtCertificate(endpoint: string, ca: Buffer | undefined): Pro
   });
 }
 
-/** `owner`: whose certificate it is, for messages. */
-export function judgeExpiry(owner: string, expiresMs: number, nowMs: number): Finding[] {
+/** `owner`: whose certificate it is, for messages. `show`: the command that shows it. */
+export function judgeExpiry(owner: string, expiresMs: number, nowMs: number, show: NextCommand): Finding[] {
   const leftMs = expiresMs - nowMs;
   const date = new Date(expiresMs).toISOString().slice(0, 10);
-  const next = 'replace its files; a running node reads them again';
-  if (leftMs <= 0) return [error(`the certificate of ${owner} expired on ${date}`, next)];
+  const advice = 'replace its files; a running node reads them again';
+  if (leftMs <= 0) return [error(`the certificate of ${owner} expired on ${date}`, advice, show)];
   if (leftMs > EXPIRES_SOON_MS) return [];
   return [
-    warning(`the certificate of ${owner} expires on ${date}, in ${Math.ceil(leftMs / DAY_MS)} days`, next),
+    warning(
+      `the certificate of ${owner} expires on ${date}, in ${Math.ceil(leftMs / DAY_MS)} days`,
+      advice,
+      show,
+    ),
   ];
 }
 
 export function judgeCertificate(endpoint: string, look: CertificateLook, nowMs: number): Finding[] {
+  const handshake: NextCommand = `openssl s_client -connect ${quoted(endpoint)} </dev/null`;
+  const show: NextCommand = `${handshake} | openssl x509 -noout -issuer -dates -ext subjectAltName`;
   if (look.kind === 'none')
     return [
       error(
         `${endpoint} shows no certificate: ${look.problem}`,
         'start the node with --tls-cert-file, or omit the TLS flags here',
+        handshake,
       ),
     ];
-  const expiry = judgeExpiry(endpoint, look.expiresMs, nowMs);
+  const expiry = judgeExpiry(endpoint, look.expiresMs, nowMs, show);
   if (look.wrongName !== undefined)
     expiry.push(
       error(
         `the certificate of ${endpoint} is for another name: ${look.wrongName}`,
         'use an address that it names, or a certificate that names this address',
+        show,
       ),
     );
   if (look.distrust !== undefined && expiry.length === 0)
@@ -86,6 +95,7 @@ export function judgeCertificate(endpoint: string, look: CertificateLook, nowMs:
       error(
         `the certificate of ${endpoint} is not trusted: ${look.distrust}`,
         'name the authority that signed it with --tls-ca-file',
+        show,
       ),
     );
   return expiry;

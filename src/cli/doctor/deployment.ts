@@ -3,6 +3,7 @@ import type { AlarmKind } from '../../node/api/alarm.js';
 import type { ClockMeasurement, LeaderStatus, Member, NodeStatus } from '../../client/index.js';
 import type { Reason, SextonError } from '../../shared/errors.js';
 import { adviceFor, withNodeAlarms, worstFirst } from '../alarm-advice.js';
+import { CHECK_CLOCK, DOCTOR, MEMBERS, type NextCommand, quoted, VERSION } from '../error-advice.js';
 import { clockText } from '../render/links.js';
 import { type Finding, error, ok, warning } from './finding.js';
 
@@ -46,6 +47,13 @@ const WARNINGS: ReadonlySet<string> = new Set<AlarmKind>([
   'INSECURE',
 ]);
 
+const STATUS = 'sexton status';
+const HEALTH = 'sexton health';
+
+function onNode(command: NextCommand, endpoint: string): NextCommand {
+  return `${command} --endpoints ${quoted(endpoint)}`;
+}
+
 /** The checks, by importance. A check without a finding is reported as passed. */
 export function judgeDeployment(look: DeploymentLook): readonly Finding[] {
   const answered = look.nodes.filter((node): node is Answered => !(node.status instanceof Error));
@@ -66,6 +74,7 @@ function judgeLeader({ leader }: DeploymentLook, answered: readonly Answered[]):
       error(
         `no leader answers: ${leader.message}`,
         'start the nodes that do not answer, and check the network between them',
+        STATUS,
       ),
     ];
   }
@@ -80,6 +89,7 @@ function judgeLeader({ leader }: DeploymentLook, answered: readonly Answered[]):
         warning(
           `${endpoint} follows member ${status.leaderId}, but member ${memberId} leads`,
           'repeat the check: during an election this is normal',
+          DOCTOR,
         ),
       );
 }
@@ -89,12 +99,19 @@ function judgeReachability(nodes: readonly NodeLook[], answered: readonly Answer
   const found = nodes.flatMap(({ endpoint, isNamed, status, speaksTls }) => {
     if (!(status instanceof Error)) return [];
     if (speaksTls)
-      return [error(`${endpoint} speaks TLS, but this command does not`, 'add --tls or --tls-ca-file')];
+      return [
+        error(
+          `${endpoint} speaks TLS, but this command does not`,
+          'name the authority of its certificate, or use --tls for those of the system',
+          onNode(`${DOCTOR} --tls-ca-file FILE`, endpoint),
+        ),
+      ];
     if (REFUSALS.has(status.reason))
       return [
         error(
           `${endpoint} answers, but refuses this caller: ${status.message}`,
           'name a token with --token-file, or a certificate with --tls-cert-file; the access file of the node must have it',
+          onNode(`${DOCTOR} --token-file FILE`, endpoint),
         ),
       ];
     if (!isNamed)
@@ -102,14 +119,21 @@ function judgeReachability(nodes: readonly NodeLook[], answered: readonly Answer
         warning(
           `the members use ${endpoint}, which does not answer here: ${status.message}`,
           'start the node, or give the member an address that clients can reach',
+          onNode(HEALTH, endpoint),
         ),
       ];
     // A name or a forwarded port may still lead to a member, so only answers can tell.
     const isMember = answered.length === 0 || addresses.has(endpoint);
-    const next = isMember
+    const advice = isMember
       ? 'start the node, or check its address and the network'
       : 'no member has this address: start its node, or remove it from --endpoints';
-    return [(isMember ? error : warning)(`${endpoint} does not answer: ${status.message}`, next)];
+    return [
+      (isMember ? error : warning)(
+        `${endpoint} does not answer: ${status.message}`,
+        advice,
+        isMember ? onNode(HEALTH, endpoint) : MEMBERS,
+      ),
+    ];
   });
   return found.length > 0
     ? found
@@ -129,13 +153,15 @@ function judgeMembers(answered: readonly Answered[]): Finding[] {
         error(
           differ('clusters', ours.clusterId, other, theirs.clusterId),
           'name the nodes of one cluster only',
+          onNode(MEMBERS, first.endpoint),
         ),
       );
     else if (listed(ours.members) !== listed(theirs.members))
       found.push(
         warning(
           differ('members', listed(ours.members), other, listed(theirs.members)),
-          "if this lasts, make --members equal on all nodes; see 'sexton member list'",
+          'if this lasts, make --members equal on all nodes',
+          MEMBERS,
         ),
       );
   }
@@ -143,13 +169,18 @@ function judgeMembers(answered: readonly Answered[]): Finding[] {
     const named = status.members.find(({ address }) => address === endpoint);
     if (status.role === 'REMOVED')
       found.push(
-        warning(`${endpoint} was removed from the cluster`, 'stop its node, and remove it from --endpoints'),
+        warning(
+          `${endpoint} was removed from the cluster`,
+          'stop its node, and remove it from --endpoints',
+          MEMBERS,
+        ),
       );
     else if (named !== undefined && named.memberId !== status.memberId)
       found.push(
         error(
           `${endpoint} is the address of member ${named.memberId}, but member ${status.memberId} answers there`,
           'correct --advertise and --members of these nodes',
+          MEMBERS,
         ),
       );
   }
@@ -173,7 +204,7 @@ function judgeAlarms({ leader, nodes }: DeploymentLook): Finding[] {
   );
   if (alarms.length === 0) return leader instanceof Error ? [] : [ok('no alarms')];
   return worstFirst(alarms).map((alarm) =>
-    (WARNINGS.has(alarm.kind) ? warning : error)(`${alarm.kind}: ${alarm.message}`, adviceFor(alarm)),
+    (WARNINGS.has(alarm.kind) ? warning : error)(`${alarm.kind}: ${alarm.message}`, ...adviceFor(alarm)),
   );
 }
 
@@ -183,11 +214,23 @@ function judgeVersions(own: string, answered: readonly Answered[]): Finding[] {
   if (version === undefined) return [];
   if (versions.size > 1) {
     const list = answered.map(({ endpoint, status }) => `${endpoint} ${status.version}`).join(', ');
-    return [warning(`the nodes run different versions: ${list}`, 'complete the upgrade')];
+    return [
+      warning(
+        `the nodes run different versions: ${list}`,
+        'complete the upgrade, one node at a time, and repeat the check',
+        DOCTOR,
+      ),
+    ];
   }
   return version === own
     ? [ok(`version ${version} everywhere`)]
-    : [warning(`the nodes run version ${version}, and this command is ${own}`, 'use the same version')];
+    : [
+        warning(
+          `the nodes run version ${version}, and this command is ${own}`,
+          'use the same version',
+          VERSION,
+        ),
+      ];
 }
 
 /** Alarms report the clocks of members. Here they are listed, and compared with the clock of this machine. */
@@ -198,6 +241,7 @@ function judgeClocks({ leader, clock }: DeploymentLook): Finding[] {
       warning(
         `the clock of the cluster differs from the one of this machine: ${clockText(clock)}`,
         'check time synchronisation on this machine',
+        CHECK_CLOCK,
       ),
     ];
   const clocks = leader.members.flatMap(({ member, clock: offset }) =>

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { ClockMeasurement, SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { packageVersion } from '../../shared/package-version.js';
+import { type NextCommand, quoted } from '../error-advice.js';
 import type { ReportStep } from '../step-progress.js';
 import { CONNECT_MS_MAX, judgeCertificate, judgeExpiry, lookAtCertificate } from './certificates.js';
 import type { DeploymentLook, NodeLook } from './deployment.js';
@@ -95,5 +96,6 @@ export async function examineCertificates(
   if (certFile === undefined) return found.flat();
   const { X509Certificate } = await import('node:crypto');
   const own = new X509Certificate(readFileSync(certFile));
-  return [...found.flat(), ...judgeExpiry(certFile, Date.parse(own.validTo), nowMs)];
+  const show: NextCommand = `openssl x509 -noout -dates -in ${quoted(certFile)}`;
+  return [...found.flat(), ...judgeExpiry(certFile, Date.parse(own.validTo), nowMs, show)];
 }

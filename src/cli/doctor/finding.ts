@@ -1,18 +1,31 @@
 /** What `sexton doctor` reports. */
+import type { NextCommand } from '../error-advice.js';
 
 /** An error stops writes, reads or purges now. A warning will, or hides one. */
 export type Severity = 'error' | 'warning' | 'ok';
 
-export interface Finding {
-  readonly severity: Severity;
+interface Problem {
+  readonly severity: 'error' | 'warning';
   readonly message: string;
-  /** What to do; undefined: the message says it, or nothing is wrong. */
-  readonly next: string | undefined;
+  /** What to do, in words. */
+  readonly advice: string;
+  /** Repairs the problem, shows more about it, or checks the repair. */
+  readonly next: NextCommand;
 }
 
-export const error = (message: string, next?: string): Finding => ({ severity: 'error', message, next });
-export const warning = (message: string, next?: string): Finding => ({ severity: 'warning', message, next });
-export const ok = (message: string): Finding => ({ severity: 'ok', message, next: undefined });
+export type Finding = Problem | { readonly severity: 'ok'; readonly message: string };
+
+export function error(message: string, advice: string, next: NextCommand): Finding {
+  return { severity: 'error', message, advice, next };
+}
+
+export function warning(message: string, advice: string, next: NextCommand): Finding {
+  return { severity: 'warning', message, advice, next };
+}
+
+export function ok(message: string): Finding {
+  return { severity: 'ok', message };
+}
 
 const ORDER: readonly Severity[] = ['error', 'warning', 'ok'];
 

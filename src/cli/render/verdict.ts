@@ -10,7 +10,8 @@ export function verdictLine(alarms: readonly Alarm[], paint: Paint = plain): str
   if (worst === undefined) return `${paint('OK')}  all is well\n`;
   const more = alarms.length === 1 ? '' : ` (${alarms.length - 1} more below)`;
   const name = worst.kind === 'UNKNOWN' ? '' : `${worst.kind}${more}: `;
-  return `${paint('ALARM')}  ${printable(`${name}${adviceFor(worst)}`)}\n`;
+  const [whatToDo, next] = adviceFor(worst);
+  return `${paint('ALARM')}  ${printable(`${name}${whatToDo}; see '${next}'`)}\n`;
 }
 
 /** `error`: why the leader's status could not be read. */

@@ -85,7 +85,10 @@ describe('a bucket', () => {
     };
     const { status, stdout } = await examine(s3.storeUrl('logs'), s3.environment, '-o', 'json');
     expect(status).toBe(2);
-    const { worst, findings } = JSON.parse(stdout) as { worst: string; findings: Finding[] };
+    const { worst, findings } = JSON.parse(stdout) as {
+      worst: string;
+      findings: (Finding & { next: string })[];
+    };
     expect(worst).toBe('error');
     for (const { next } of findings) expect(next).toBeTypeOf('string');
     expect(wrong(findings)).toEqual([
@@ -95,9 +98,19 @@ describe('a bucket', () => {
     ]);
   });
 
+  it('that has a problem ends the finding with a command for this bucket', async () => {
+    const s3 = await endpoint();
+    s3.onRequest = ({ query }) =>
+      query.has('lifecycle') ? { kind: 'error', status: 403, code: 'AccessDenied' } : undefined;
+    const { stdout } = await examine(s3.storeUrl('logs'), s3.environment);
+    expect(stdout).toMatch(
+      /^WARNING .*\n +check that no rule .*\n +Next: aws s3api \S+ --bucket 'logs' --endpoint-url 'http:\S+'\nOK /,
+    );
+  });
+
   it('with unknown lifecycle rules is a warning', () => {
     const known = { description: 's3://logs', permissions: [], ownerClusterId: 'logs', markerExpiresBy: [] };
-    expect(wrong(judgeBucket({ ...known, lifecycleProblem: 'denied' }, 'logs'))).toEqual([
+    expect(wrong(judgeBucket('s3://logs', { ...known, lifecycleProblem: 'denied' }, 'logs'))).toEqual([
       'warning: the lifecycle rules are not known: denied',
     ]);
   });
@@ -215,7 +228,7 @@ describe('a certificate', () => {
       expect.stringMatching(/^error: the certificate of node expired on /),
       expect.stringMatching(/^error: the certificate of node is for another name/),
     ]);
-    expect(wrong(judgeExpiry('node', 5 * 86_400_000, 0))).toEqual([
+    expect(wrong(judgeExpiry('node', 5 * 86_400_000, 0, 'openssl x509'))).toEqual([
       'warning: the certificate of node expires on 1970-01-06, in 5 days',
     ]);
   });
