@@ -24,6 +24,22 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: .ci/run
+  client-reference:
+    # A broken link in a comment, or a type that the client uses and does not export, fails this job.
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version-file: .nvmrc
+          cache: npm
+      - run: npm ci --ignore-scripts --no-audit --no-fund
+      - run: npm run client-reference
+      - uses: actions/upload-artifact@v4
+        with:
+          name: client-reference
+          path: dist/client-reference
   proto-breaking:
     # A published field or method never changes its meaning or its number.
     if: github.event_name == 'pull_request'
