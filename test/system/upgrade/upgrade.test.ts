@@ -4,12 +4,12 @@
  */
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { LEVEL_BEFORE_AGREEMENT, NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { SextonClient } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { collect, PROGRAM, testCluster, type TestCluster } from '../integration/processes.js';
-import { buildVersionBefore, hasVersionBefore } from './version-before.js';
+import { buildVersionBefore, hasVersionBefore, VERSION_BEFORE } from './version-before.js';
 
 const WRITERS = 2;
 /** Between two calls of one writer or reader: the test is about upgrades, not about throughput. */
@@ -78,19 +78,23 @@ async function replace(member: MemberProcess, program: string, ...flags: string[
   await expect.poll(isReady, POLL).toBe(true);
 }
 
-describe.skipIf(!hasVersionBefore())('a rolling upgrade', () => {
+describe.skipIf(!hasVersionBefore())(`a rolling upgrade from ${VERSION_BEFORE}`, () => {
   it(
     'fails no call and loses nothing, can be taken back, and is final once the level has moved',
     async () => {
       const cluster = await testCluster();
       running = cluster;
       const { client } = cluster;
-      const before = await buildVersionBefore(cluster.directory);
+      const { program: before, level: levelBefore } = await buildVersionBefore(cluster.directory);
       for (const member of cluster.cluster.members) {
         members.set(member.id, member.withProgram(before));
         members.get(member.id)?.start();
       }
       await client.leaderStatus();
+      const level = async (): Promise<number | undefined> => (await client.leaderStatus()).featureLevel;
+      const knowsLevels = levelBefore > LEVEL_BEFORE_AGREEMENT;
+      const hasNewFeatures = levelBefore < NEWEST_LEVEL;
+      if (knowsLevels) await expect.poll(level, POLL).toBe(levelBefore);
       const load = new Load(
         new SextonClient({ endpoints: cluster.cluster.endpoints, requestTimeoutMs: 60_000 }),
       );
@@ -113,13 +117,13 @@ describe.skipIf(!hasVersionBefore())('a rolling upgrade', () => {
       await all(PROGRAM);
       // Everybody runs the new version, but may still go back.
       expect(await client.leaderStatus()).toMatchObject({
-        featureLevel: 20,
+        featureLevel: levelBefore,
         featureLevelMax: NEWEST_LEVEL,
-        featureLevelWaitsFor: [1, 2, 3],
+        featureLevelWaitsFor: hasNewFeatures ? [1, 2, 3] : [],
       });
       await all(before);
       await all(PROGRAM, '--rollback-window=0s');
-      await expect.poll(async () => (await client.leaderStatus()).featureLevel, POLL).toBe(NEWEST_LEVEL);
+      await expect.poll(level, POLL).toBe(NEWEST_LEVEL);
 
       await load.stop();
       expect(load.failures).toEqual([]);
@@ -131,6 +135,11 @@ describe.skipIf(!hasVersionBefore())('a rolling upgrade', () => {
         expect(load.acknowledged.filter((name) => !names.has(name))).toEqual([]);
       }
 
+      if (!hasNewFeatures) {
+        // The level has not moved. The way back therefore stays open.
+        await replace(cluster.cluster.member(3), before);
+        return;
+      }
       await members.get(3)?.stop();
       const startBefore = async (...flags: string[]): Promise<number | null> => {
         const refused = cluster.cluster.member(3).withProgram(before, flags);
@@ -138,12 +147,16 @@ describe.skipIf(!hasVersionBefore())('a rolling upgrade', () => {
         refused.start();
         return (await refused.exited).code;
       };
-      expect(await startBefore()).toBe(EXIT_STATUS.WRONG_DATA_DIRECTORY);
-      expect(await cluster.log(3)).toMatch(/the data format is 2, .*run a newer version/);
+      expect(await startBefore()).toBe(
+        knowsLevels ? EXIT_STATUS.PROGRAM_TOO_OLD : EXIT_STATUS.WRONG_DATA_DIRECTORY,
+      );
+      expect(await cluster.log(3)).toMatch(
+        knowsLevels ? /use version \S+ or newer/ : /the data format is 2, .*run a newer version/,
+      );
       // On an empty directory, the other members refuse it.
       const directory = join(cluster.directory, 'new-member');
       expect(await startBefore('--member-id=4', `--data-dir=${directory}`, '--join')).toBe(
-        EXIT_STATUS.CONFIG,
+        knowsLevels ? EXIT_STATUS.PROGRAM_TOO_OLD : EXIT_STATUS.CONFIG,
       );
       expect(await cluster.log(3)).toMatch(
         new RegExp(`has agreed on feature level ${NEWEST_LEVEL}, but .* use version \\S+ or newer`),
