@@ -198,7 +198,7 @@ function alarms(facts: AlarmFacts): AlarmView[] {
     add(
       'PURGE_BLOCKED',
       undefined,
-      `${blockedPurges} purges are blocked and need an operator: see 'sexton purge list'`,
+      `${blockedPurges} ${blockedPurges === 1 ? 'purge is blocked and needs' : 'purges are blocked and need'} an operator: see 'sexton purge list'`,
     );
   }
   if (clientsStillSending > 0) {

@@ -2,7 +2,7 @@
  * The status page in a real browser, in the states in which somebody looks at it: what it says, that no script fails, that nothing
  * violates its own Content-Security-Policy, and that everybody can read it.
  *
- * Needs Chromium; SEXTON_TEST_CHROMIUM names the program.
+ * Needs Chromium; SEXTON_TEST_CHROMIUM names the program. SEXTON_TEST_SCREENSHOTS names a directory for a picture of each state.
  */
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -69,14 +69,23 @@ describe.runIf(program !== undefined)('the status page', () => {
   const shows = (selector: string, what: string | RegExp): Promise<void> =>
     page.locator(selector).filter({ hasText: what }).first().waitFor();
 
+  async function saveScreenshot(): Promise<void> {
+    const directory = process.env['SEXTON_TEST_SCREENSHOTS'];
+    if (directory === undefined) return;
+    const name = expect.getState().currentTestName!.replaceAll(/\W+/g, '-');
+    await page.screenshot({ path: join(directory, `${name}.png`), fullPage: true });
+  }
+
   /** Contrast, labels, roles and structure, as axe-core finds them. */
   async function isReadable(): Promise<void> {
+    await saveScreenshot();
     await page.evaluate(axe);
     const { violations, passes } = await page.evaluate<AxeResults>('axe.run()');
     expect(passes.length).toBeGreaterThan(15);
     const found = violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
     expect(found).toEqual([]);
     expect(errors).toEqual([]);
+    expect(await text('body')).not.toMatch(/\b(undefined|null|NaN)\b/);
   }
 
   it.each([false, true])('of a healthy cluster has no alarm, dark: %s', async (dark) => {

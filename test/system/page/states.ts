@@ -82,7 +82,7 @@ export function blocked(cluster: PageCluster): void {
     {
       kind: 'PURGE_BLOCKED',
       memberId: undefined,
-      message: "1 purges are blocked and need an operator: see 'sexton purge list'",
+      message: "1 purge is blocked and needs an operator: see 'sexton purge list'",
       raisedMs: undefined,
     },
   ];

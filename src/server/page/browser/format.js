@@ -45,7 +45,8 @@ export function duration(ms) {
   const rest = second === undefined ? 0 : Math.floor((rounded % first[0]) / second[0]);
   // Seconds beside many minutes only flicker.
   const isNoise = second?.[1] === 's' && whole >= 10;
-  return `${whole} ${first[1]}${second === undefined || rest === 0 || isNoise ? '' : ` ${rest} ${second[1]}`}`;
+  // A line must not break between a number and its unit.
+  return `${whole}\u00a0${first[1]}${second === undefined || rest === 0 || isNoise ? '' : ` ${rest}\u00a0${second[1]}`}`;
 }
 
 /** A short time, as measured. @param {number | null} ms */

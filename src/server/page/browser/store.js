@@ -11,7 +11,7 @@ export function storeSection({ leader, timeMs }) {
   const { concurrencyLimit, concurrencyMax, requestsPerSecondMax, probeTimeMs } = store;
   /** @type {[string, import('./elements.js').Child][]} */
   const facts = [
-    ['In flight', `${count(store.requestsInFlight)}, ${count(store.requestsWaiting)} waiting`],
+    ['In flight', `${count(store.requestsInFlight)} (${count(store.requestsWaiting)} waiting)`],
     [
       'Limit now',
       concurrencyMax === 0
@@ -31,7 +31,7 @@ export function storeSection({ leader, timeMs }) {
     [
       'Clock',
       store.clockOffsetMs === null
-        ? 'has none'
+        ? 'not known'
         : `${offset(store.clockOffsetMs)} ± ${milliseconds(store.clockErrorMs)}`,
     ],
     [

@@ -102,7 +102,7 @@ export class StreamBrowser {
           ? h('p', { class: 'empty' }, this.#emptyText(list))
           : table(
               'Streams',
-              ['Stream', 'State', 'Prefix', { title: 'Since', class: 'number' }],
+              ['Stream', 'State', 'Prefix', { title: 'When', class: 'number' }],
               list.streams.map((row) => ({ key: row.incarnation, cells: streamCells(row, timeMs) })),
             ),
       list !== undefined && this.#pager(list),

@@ -19,7 +19,7 @@ const SERIOUS = new Set([
 /** @param {StatusDocument} status @returns {readonly AlarmRow[]} */
 export function alarmsOf({ alarms, leaderProblem, leaderProblemTimeMs }) {
   if (leaderProblem === '') return alarms;
-  const message = `nothing is written or purged until a leader answers: ${leaderProblem}`;
+  const message = `nothing is written or purged until a leader answers (${leaderProblem})`;
   return [{ kind: 'NO_LEADER', memberId: 0, message, raiseTimeMs: leaderProblemTimeMs }, ...alarms];
 }
 
