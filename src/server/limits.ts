@@ -14,6 +14,11 @@ export interface ServerLimits {
    * RESOURCE_EXHAUSTED without details. Default 8 MiB: twice the largest frame between members.
    */
   readonly transportBytesMax: number;
+  /**
+   * The metadata and the requests of all open calls of clients. Above it, the connection with the most is closed. Default 80 MiB, or
+   * 40,000 ordinary calls: four for each possible ingest session.
+   */
+  readonly openCallBytesMax: number;
   /** Unanswered mutations of one call. At this number, no more frames are read. Default 4,096. */
   readonly mutationsInFlightMax: number;
   /** One message of MultiplexCalls, encoded. Default 1 MiB, as its proto says. */
@@ -46,6 +51,7 @@ export const SERVER_LIMITS: ServerLimits = {
   mutationFrameBytesMax: 1024 * 1024,
   mutationsPerFrameMax: 1000,
   transportBytesMax: 8 * 1024 * 1024,
+  openCallBytesMax: 80 * 1024 * 1024,
   mutationsInFlightMax: 4096,
   multiplexedBytesMax: 1024 * 1024,
   multiplexedPerMessageMax: 1000,

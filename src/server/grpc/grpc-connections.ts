@@ -6,21 +6,46 @@ import type { IncomingHttpHeaders, Http2Server, ServerHttp2Session, ServerHttp2S
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Server } from '@grpc/grpc-js';
-import { RAFT_SERVICE } from '../../rpc/proto.js';
+import { ingestServiceDefinition, RAFT_SERVICE, streamServiceDefinition } from '../../rpc/proto.js';
 import { assert } from '../../shared/assert.js';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import type { ConnectedCall, MemberGate } from '../../transport/member-gate.js';
 import { FORWARDED_KEY } from '../call-access.js';
+import { CallMemory } from '../call-memory.js';
 import { closedForOthers, ConnectionLimit } from '../connection-limit.js';
 import { TlsHandshakes } from '../tls-handshakes.js';
+
+/** What a call counts at least, for the objects that represent it. */
+const CALL_BYTES_MIN = 2_048;
+/** What HTTP/2 adds for each header field (RFC 9113 §6.5.2). */
+const FIELD_BYTES = 32;
+/** Enough for a large JWT. */
+const USUAL_METADATA_BYTES = 4_096;
+/** Metadata beyond the usual counts this many times. It is cheap to send, and the garbage collector lets several copies pile up. */
+const UNUSUAL_METADATA_WEIGHT = 16;
+const WARN_EVERY_MS = 300_000;
+
+/** These calls carry any number of messages. Their handlers check the caller before they read one, and have limits of their own. */
+const PIPELINES: ReadonlySet<unknown> = new Set(
+  [...Object.values(streamServiceDefinition), ...Object.values(ingestServiceDefinition)]
+    .filter(({ requestStream }) => requestStream)
+    .map(({ path }) => path),
+);
 
 export class GrpcConnections {
   readonly #limit: ConnectionLimit<ServerHttp2Session | Socket>;
   readonly #handshakes: TlsHandshakes;
+  readonly #memory: CallMemory<ServerHttp2Session>;
   readonly #gate: MemberGate;
 
-  constructor(clock: Clock, logger: Logger, connectionsMax: number, gate: MemberGate) {
+  constructor(
+    clock: Clock,
+    logger: Logger,
+    connectionsMax: number,
+    gate: MemberGate,
+    openCallBytesMax: number,
+  ) {
     this.#gate = gate;
     this.#limit = new ConnectionLimit({
       connectionsMax,
@@ -31,6 +56,16 @@ export class GrpcConnections {
       onPressure: () => logger.warn({ event: 'connections.full', connectionsMax }, closedForOthers('gRPC')),
     });
     this.#handshakes = new TlsHandshakes(this.#limit);
+    let warnedMs = -Infinity;
+    this.#memory = new CallMemory(openCallBytesMax, (session) => {
+      session.destroy();
+      if (clock.monotonicMs() - warnedMs < WARN_EVERY_MS) return;
+      warnedMs = clock.monotonicMs();
+      logger.warn(
+        { event: 'calls.full', openCallBytesMax },
+        'open calls hold too much memory: the connections with the most are closed',
+      );
+    });
   }
 
   /** Call this after `server` has started to listen. */
@@ -52,16 +87,46 @@ export class GrpcConnections {
 
   #opened(session: ServerHttp2Session): void {
     this.#limit.opened(session);
+    this.#memory.opened(session);
     const caller = callerOf(session);
     session.once('close', () => {
       this.#limit.closed(session);
+      this.#memory.closed(session);
       this.#gate.connectionClosed(caller.getPeer());
     });
-    session.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
-      const isMembers = claimsMembership(headers) && !session.destroyed && this.#gate.isMember(caller);
-      this.#limit.callBegan(session, isMembers);
-      stream.once('close', () => this.#limit.callEnded(session, isMembers));
-    });
+    session.on(
+      'stream',
+      (
+        stream: ServerHttp2Stream,
+        headers: IncomingHttpHeaders,
+        _flags: number,
+        rawHeaders: readonly string[],
+      ) => {
+        const isMembers = claimsMembership(headers) && !session.destroyed && this.#gate.isMember(caller);
+        this.#limit.callBegan(session, isMembers);
+        stream.once('close', () => this.#limit.callEnded(session, isMembers));
+        if (!isMembers) this.#countMemory(session, stream, headers, rawHeaders);
+      },
+    );
+  }
+
+  #countMemory(
+    session: ServerHttp2Session,
+    stream: ServerHttp2Stream,
+    headers: IncomingHttpHeaders,
+    rawHeaders: readonly string[],
+  ): void {
+    let heldBytes = 0;
+    const hold = (bytes: number): void => {
+      heldBytes += bytes;
+      this.#memory.hold(session, bytes);
+    };
+    stream.once('close', () => this.#memory.release(session, heldBytes));
+    // Unlike `on`, this does not make the stream flow: gRPC decides when to read.
+    if (!PIPELINES.has(headers[':path'])) stream.prependListener('data', (chunk) => hold(chunk.length));
+    const metadataBytes = rawHeaders.reduce((sum, text) => sum + text.length + FIELD_BYTES / 2, 0);
+    const usualBytes = Math.min(metadataBytes, USUAL_METADATA_BYTES);
+    hold(Math.max(CALL_BYTES_MIN, usualBytes) + (metadataBytes - usualBytes) * UNUSUAL_METADATA_WEIGHT);
   }
 }
 

@@ -171,7 +171,13 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   health.addToServer(server);
   addReflection(server);
 
-  const connections = new GrpcConnections(clock, logger, options.connectionsMax ?? Infinity, gate);
+  const connections = new GrpcConnections(
+    clock,
+    logger,
+    options.connectionsMax ?? Infinity,
+    gate,
+    limits.openCallBytesMax,
+  );
   let stopped: Promise<void> | undefined;
   return {
     listen: async (address) => {

@@ -2,7 +2,16 @@
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { callHeaders, END_HEADERS, END_STREAM, FILLER, frame, OPENING, TYPE } from './http2-frames.js';
+import {
+  callHeaders,
+  END_HEADERS,
+  END_STREAM,
+  FILLER,
+  frame,
+  LARGE_FILLER,
+  OPENING,
+  TYPE,
+} from './http2-frames.js';
 
 export interface Attack {
   readonly name: string;
@@ -63,6 +72,24 @@ function hold(first: Buffer, everyMs?: number) {
       if (everyMs !== undefined) socket.write('a');
     }
   };
+}
+
+/** Sends one piece, and then neither reads nor closes: the node sees a peer that has vanished, also after it has closed its own side. */
+function halfOpen(first: Buffer) {
+  return async (socket: Socket): Promise<void> => {
+    socket.allowHalfOpen = true;
+    socket.pause();
+    socket.write(first);
+    while (!socket.destroyed) await sleep(200);
+  };
+}
+
+/** A call that never ends, with 60 KiB of metadata: just below what HTTP/2 accepts by default. */
+function callWithMetadata(stream: number): Buffer {
+  return Buffer.concat([
+    frame(TYPE.headers, 0, stream, callHeaders(LIST)),
+    ...[0, 0, 0, END_HEADERS].map((flags) => frame(TYPE.continuation, flags, stream, LARGE_FILLER)),
+  ]);
 }
 
 const many = (make: (at: number) => Buffer): Buffer =>
@@ -156,6 +183,25 @@ export const ATTACKS: readonly Attack[] = [
       ),
     ),
   },
+  {
+    name: 'huge metadata',
+    port: 'grpc',
+    run: connections(
+      20,
+      flood(OPENING, (at) => callWithMetadata(streamId(0, at))),
+    ),
+  },
+  {
+    name: 'ever more calls with little metadata',
+    port: 'grpc',
+    run: connections(
+      4,
+      flood(OPENING, (batch) =>
+        many((at) => frame(TYPE.headers, END_HEADERS, streamId(batch, at), callHeaders(LIST))),
+      ),
+    ),
+  },
+  { name: 'half-open connections', port: 'grpc', run: connections(2_000, halfOpen(OPENING)) },
   { name: '10,000 idle connections', port: 'grpc', run: connections(10_000, hold(Buffer.alloc(0))) },
   {
     name: 'random bytes',
@@ -189,6 +235,11 @@ export const ATTACKS: readonly Attack[] = [
         Buffer.alloc(16_384),
       ),
     ),
+  },
+  {
+    name: 'half-open connections',
+    port: 'http',
+    run: connections(2_000, halfOpen(Buffer.from('GET / HTTP/1.1\r\nHost: sexton\r\n\r\n'))),
   },
   { name: '10,000 idle connections', port: 'http', run: connections(10_000, hold(Buffer.alloc(0))) },
 ];

@@ -18,9 +18,16 @@ export function frame(type: number, flags: number, stream: number, payload: Uint
 /** Client's first bytes: the preface and empty settings. */
 export const OPENING = Buffer.concat([PREFACE, frame(TYPE.settings, 0, 0, new Uint8Array())]);
 
-/** A header field without compression and without an entry in the table of the receiver. Up to 126 bytes each. */
+/** RFC 7541 §5.1, for up to 16 KiB. */
+function stringLength(length: number): Buffer {
+  const rest = length - 127;
+  return rest < 0 ? Buffer.of(length) : Buffer.of(127, 0x80 | (rest & 0x7f), rest >> 7);
+}
+
+/** A header field without compression and without an entry in the table of the receiver. */
 function field(name: string, value: string): Buffer {
-  const text = (part: string): Buffer => Buffer.concat([Buffer.of(part.length), Buffer.from(part, 'latin1')]);
+  const text = (part: string): Buffer =>
+    Buffer.concat([stringLength(part.length), Buffer.from(part, 'latin1')]);
   return Buffer.concat([Buffer.of(0), text(name), text(value)]);
 }
 
@@ -38,3 +45,6 @@ export function callHeaders(path: string): Buffer {
 
 /** One more header field, for a list that never ends. */
 export const FILLER = field('x-filler', 'y'.repeat(100));
+
+/** Nearly fills a frame. */
+export const LARGE_FILLER = field('x-filler', 'y'.repeat(15 * 1024));

@@ -1,5 +1,5 @@
 /**
- * Strangers attack the ports of a leader while clients use the cluster: `npm run test:hostile [-- --seconds 5 --tls]`. After each attack the
+ * Strangers attack the ports of a leader while clients use the cluster: `npm run test:hostile [-- --seconds 5 --tls --only NAME]`. After each attack the
  * output shows the latency of the clients' calls, and the CPU and memory of the node. The exit status is 1 if a call failed, a node ended or changed the leader, or
  * memory grew beyond its bound. Needs a built program; memory is measured on Linux only.
  *
@@ -34,9 +34,15 @@ const TLS_FLAGS = [
 ];
 
 const { values } = parseArgs({
-  options: { seconds: { type: 'string', default: '5' }, tls: { type: 'boolean', default: false } },
+  options: {
+    seconds: { type: 'string', default: '5' },
+    tls: { type: 'boolean', default: false },
+    only: { type: 'string', default: '' },
+  },
 });
-const attacks = values.tls ? [...ATTACKS, ...TLS_ATTACKS] : ATTACKS;
+const attacks = (values.tls ? [...ATTACKS, ...TLS_ATTACKS] : ATTACKS).filter(({ name }) =>
+  name.includes(values.only),
+);
 const attackAt = process.env['SEXTON_HOSTILE_ATTACK'];
 if (attackAt === undefined) process.exitCode = await main();
 else await attack(Number(attackAt), Number(process.env['SEXTON_HOSTILE_PORT']));
@@ -64,6 +70,7 @@ async function attack(at: number, port: number): Promise<void> {
 async function main(): Promise<number> {
   const seconds = Number(values.seconds);
   if (!(seconds >= 1 && seconds <= 3_600)) throw new Error('--seconds must be a number from 1 to 3600');
+  if (attacks.length === 0) throw new Error('--only must be a part of the name of an attack');
   const directory = await mkdtemp(join(tmpdir(), 'sexton-hostile-'));
   const cluster = await LocalCluster.create({
     clusterId: 'hostile',
