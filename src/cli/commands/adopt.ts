@@ -250,7 +250,8 @@ class Adoption {
     this.flush();
     if (!this.#flags.yes) {
       const streams = this.#count === 1 ? '1 stream' : `${this.#count} streams`;
-      this.#io.stderr(`Nothing was changed. Use --yes to adopt ${streams} as ${this.#flags.as}.\n`);
+      const offer = this.#count === 0 ? 'No stream can be adopted' : `Use --yes to adopt ${streams}`;
+      this.#io.stderr(`Nothing was changed. ${offer} as ${this.#flags.as}.\n`);
     }
     return this.#status;
   }

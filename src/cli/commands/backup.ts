@@ -17,7 +17,7 @@ import {
 import { nextForBackup, nextForNode } from '../error-advice.js';
 import { exitStatusOf } from '../exit-status.js';
 import type { CliIo } from '../io.js';
-import { bytes, count, time } from '../render/cluster.js';
+import { bytes, count, counted, time } from '../render/cluster.js';
 import { printable, renderFields } from '../render/table.js';
 import { withStepProgress } from '../step-progress.js';
 
@@ -126,7 +126,7 @@ async function saveOffline(io: CliIo, file: string, flags: SaveFlags, directory:
         io.stderr(`warning: no node may run on this directory: ${printable(condemned)}\n`);
       if (uncommittedCount > 0)
         io.stderr(
-          `the backup includes the last ${count(uncommittedCount)} log entries; it is unknown whether they were acknowledged\n`,
+          `the backup includes ${counted(uncommittedCount, 'log entry', 'log entries')} that this member did not know to be committed\n`,
         );
       await save(io, file, flags.output, interruptible(member.frames, io.interrupt));
     } finally {

@@ -7,7 +7,7 @@ import { seeHelp } from '../error-advice.js';
 import { deletePreview } from '../delete-preview.js';
 import { parseDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
-import { qualifiedName, streamDetails } from '../render/cluster.js';
+import { qualifiedName, streamDetails, validatedLine } from '../render/cluster.js';
 import { printable } from '../render/table.js';
 import { waitForPurge } from '../wait-for-purge.js';
 import {
@@ -94,9 +94,9 @@ async function run(io: CliIo, name: string, flags: DeleteFlags, client: SextonCl
   let deleted = await client.deleteStream(input, { ...writeOptions(flags), validateOnly });
   if (deleted !== undefined && wait !== undefined && !validateOnly)
     deleted = await waitForPurge(io, client, deleted, { limitMs: wait });
+  const asText = validateOnly ? validatedLine : streamDetails;
   if (flags.output === 'json') io.stdout(`${JSON.stringify(deleted ?? null, undefined, 2)}\n`);
-  else
-    io.stdout(deleted === undefined ? `there is no stream '${printable(name)}'\n` : streamDetails(deleted));
+  else io.stdout(deleted === undefined ? `there is no stream '${printable(name)}'\n` : asText(deleted));
   return EXIT_STATUS.OK;
 }
 

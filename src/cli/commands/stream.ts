@@ -10,7 +10,14 @@ import { addClientOptions, type ClientFlags, withClient } from '../client-option
 import { seeHelp } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { printPages } from '../print-pages.js';
-import { qualifiedName, STREAM_COLUMNS, streamDetails, streamRow, time } from '../render/cluster.js';
+import {
+  qualifiedName,
+  STREAM_COLUMNS,
+  streamDetails,
+  streamRow,
+  time,
+  validatedLine,
+} from '../render/cluster.js';
 import { paintFor } from '../render/style.js';
 import { printable } from '../render/table.js';
 import { addStreamDelete } from './stream-delete.js';
@@ -58,8 +65,9 @@ interface WatchFlags extends ClientFlags {
   readonly relist: boolean;
 }
 
-function print(io: CliIo, flags: ClientFlags, stream: Stream): void {
-  io.stdout(flags.output === 'json' ? `${JSON.stringify(stream, undefined, 2)}\n` : streamDetails(stream));
+function print(io: CliIo, flags: StreamFlags, stream: Stream): void {
+  const asText = flags.validateOnly ? validatedLine : streamDetails;
+  io.stdout(flags.output === 'json' ? `${JSON.stringify(stream, undefined, 2)}\n` : asText(stream));
 }
 
 function writing(flags: StreamFlags) {

@@ -19,7 +19,7 @@ export type CertificateLook =
       /** Why it does not belong to the host; undefined: it does. */
       readonly wrongName: string | undefined;
     }
-  | { readonly kind: 'none'; readonly problem: string };
+  | { readonly kind: 'none' | 'unreachable'; readonly problem: string };
 
 /** `ca`: authorities (PEM). Undefined: those of the system. */
 export function lookAtCertificate(endpoint: string, ca: Buffer | undefined): Promise<CertificateLook> {
@@ -40,8 +40,12 @@ export function lookAtCertificate(endpoint: string, ca: Buffer | undefined): Pro
       socket.destroy();
       resolve(look);
     };
-    socket.setTimeout(CONNECT_MS_MAX, () => end({ kind: 'none', problem: 'no answer in time' }));
-    socket.on('error', (cause) => end({ kind: 'none', problem: errorText(cause) }));
+    let kind: 'none' | 'unreachable' = 'unreachable';
+    socket.once('connect', () => {
+      kind = 'none';
+    });
+    socket.setTimeout(CONNECT_MS_MAX, () => end({ kind, problem: 'no answer in time' }));
+    socket.on('error', (cause) => end({ kind, problem: errorText(cause) }));
     socket.on('secureConnect', () => {
       const certificate = socket.getPeerCertificate();
       end({
@@ -73,7 +77,15 @@ export function judgeExpiry(owner: string, expiresMs: number, nowMs: number, sho
 export function judgeCertificate(endpoint: string, look: CertificateLook, nowMs: number): Finding[] {
   const handshake: NextCommand = `openssl s_client -connect ${quoted(endpoint)} </dev/null`;
   const show: NextCommand = `${handshake} | openssl x509 -noout -issuer -dates -ext subjectAltName`;
-  if (look.kind === 'none')
+  if (look.kind === 'unreachable')
+    return [
+      warning(
+        `the certificate of ${endpoint} was not checked: ${look.problem}`,
+        'check it when the node can be reached',
+        show,
+      ),
+    ];
+  if (look.kind !== 'shown')
     return [
       error(
         `${endpoint} shows no certificate: ${look.problem}`,

@@ -7,7 +7,7 @@ import type {
   AuditSummary,
 } from '../../client/index.js';
 import { formatDuration } from '../duration.js';
-import { bytes, count, qualifiedName, time } from './cluster.js';
+import { bytes, count, counted, qualifiedName, time } from './cluster.js';
 import { printable, renderFields, type Column } from './table.js';
 
 export const FINDING_COLUMNS: readonly Column[] = [
@@ -60,8 +60,8 @@ export function summaryText(summary: AuditSummary): string {
   return `\n${renderFields([
     ['complete', summary.complete ? 'yes' : `NO: ${summary.incompleteReason}`],
     ['findings', count(summary.findingCount)],
-    ['leftovers', `${count(summary.leftoverObjects)} objects, ${bytes(summary.leftoverBytes)}`],
-    ['listed', `${count(summary.objectsListed)} objects, ${bytes(summary.bytesListed)}`],
+    ['leftovers', `${counted(summary.leftoverObjects, 'object')}, ${bytes(summary.leftoverBytes)}`],
+    ['listed', `${counted(summary.objectsListed, 'object')}, ${bytes(summary.bytesListed)}`],
     ['duration', formatDuration(summary.elapsedMs)],
   ])}`;
 }

@@ -25,6 +25,10 @@ export function count(value: number): string {
   return value.toLocaleString('en-US');
 }
 
+export function counted(value: number, one: string, many = `${one}s`): string {
+  return `${count(value)} ${value === 1 ? one : many}`;
+}
+
 export function bytes(value: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'] as const;
   let scaled = value;
@@ -73,6 +77,13 @@ function by(principal: string): string {
   return principal === '' ? '' : ` by ${principal}`;
 }
 
+/** The answer to --validate-only. The details would look as if the change had happened, and have no revision yet. */
+export function validatedLine(stream: Stream): string {
+  const { state, prefix, purgeAfterMs } = stream;
+  const purge = purgeAfterMs === undefined ? '' : `, and ${prefix} purged after ${time(purgeAfterMs)}`;
+  return `${printable(`the request is valid, and nothing was changed: ${qualifiedName(stream)} would be ${state}${purge}`)}\n`;
+}
+
 export function streamDetails(stream: Stream): string {
   const { purge } = stream;
   const fields: [string, string][] = [
@@ -96,7 +107,7 @@ export function streamDetails(stream: Stream): string {
   if (purge !== undefined) {
     fields.push([
       'purge',
-      `${purge.phase}, ${count(purge.objectsDeleted)} objects, ${bytes(purge.bytesDeleted)}` +
+      `${purge.phase}, ${counted(purge.objectsDeleted, 'object')}, ${bytes(purge.bytesDeleted)}` +
         (purge.uploadsAborted > 0 ? `, ${count(purge.uploadsAborted)} uploads` : ''),
     ]);
     if (purge.blockedReason !== undefined) fields.push(['blocked by', purge.blockedReason]);
@@ -109,7 +120,8 @@ export function streamDetails(stream: Stream): string {
     if (purge.lastErrorTimeMs !== undefined) fields.push(['last error at', time(purge.lastErrorTimeMs)]);
     if (purge.lateObjectsDeleted > 0)
       fields.push(['late objects', `${count(purge.lateObjectsDeleted)}, written after the purge`]);
-    if (purge.nextAttemptTimeMs !== undefined) fields.push(['next try', time(purge.nextAttemptTimeMs)]);
+    if (purge.nextAttemptTimeMs !== undefined)
+      fields.push([purge.phase === 'DONE' ? 'next sweep' : 'next try', time(purge.nextAttemptTimeMs)]);
   }
   return renderFields(fields);
 }
@@ -161,7 +173,7 @@ export function leaderStatusText(status: LeaderStatus, nowMs: number, look: Tabl
     ['log', `commit ${status.commitIndex}, applied ${status.appliedIndex}, revision ${status.revision}`],
     ['streams', states],
     ['purges', summaryText(purges)],
-    ['deleted', `${count(purges.objectsDeletedTotal)} objects, ${bytes(purges.bytesDeletedTotal)}`],
+    ['deleted', `${counted(purges.objectsDeletedTotal, 'object')}, ${bytes(purges.bytesDeletedTotal)}`],
     ['object store', storeText(objectStore)],
   ];
   if (status.featureLevel > 0) fields.push(['feature level', featureLevelText(status)]);

@@ -233,6 +233,14 @@ describe('a certificate', () => {
     ]);
   });
 
+  it('is not called missing where no connection is possible', async () => {
+    // Nothing can listen on port 0.
+    const look = await lookAtCertificate('127.0.0.1:0', undefined);
+    expect(wrong(judgeCertificate('node', look, 0))).toEqual([
+      expect.stringMatching(/^warning: the certificate of node was not checked/),
+    ]);
+  });
+
   it('is missing where a node speaks plain text', async () => {
     const node = await ScriptedNode.start();
     ended.push(() => node.stop());

@@ -72,6 +72,11 @@ it('shows the prefix, its contents, what the purge waits for and the grace perio
   expect(await remove('', '--grace-period=0s')).toMatchObject({ status: 0, asked: [] });
 });
 
+it('with --validate-only, says that nothing was changed', async () => {
+  const { stdout } = await remove(undefined, '--validate-only');
+  expect(stdout).toMatch(/nothing was changed: web would be DELETED, and web\/ purged after \d/);
+});
+
 it('without a terminal, needs --yes or --validate-only', async () => {
   const refused = await remove(undefined);
   expect([refused.status, refused.state]).toEqual([3, 'ACTIVE']);
