@@ -173,7 +173,7 @@ interface Stop {
 
 const RESTORED =
   'paused since the restore from a backup (P10): a stream that was undeleted after the backup is DELETED in it again; ' +
-  'check `sexton stream list`, then run `sexton purge resume --all`';
+  'check `sexton stream list --all`, then run `sexton purge resume --all`';
 
 /** A reason that stops all purges. The order is the order in which an operator must resolve them. */
 function stopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefined {
