@@ -2,7 +2,13 @@
  * The connections of the gRPC listener. Calls show which ones belong to members; those are never closed to
  * make room.
  */
-import type { IncomingHttpHeaders, Http2Server, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
+import {
+  constants,
+  type IncomingHttpHeaders,
+  type Http2Server,
+  type ServerHttp2Session,
+  type ServerHttp2Stream,
+} from 'node:http2';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Server } from '@grpc/grpc-js';
@@ -24,6 +30,8 @@ const FIELD_BYTES = 32;
 const USUAL_METADATA_BYTES = 4_096;
 /** Metadata beyond the usual counts this many times. It is cheap to send, and the garbage collector lets several copies pile up. */
 const UNUSUAL_METADATA_WEIGHT = 16;
+/** As on the HTTP port, and in other gRPC servers. A call with more loses its connection. */
+const METADATA_BYTES_MAX = 16_384;
 const WARN_EVERY_MS = 300_000;
 
 /** These calls carry any number of messages. Their handlers check the caller before they read one, and have limits of their own. */
@@ -125,6 +133,10 @@ export class GrpcConnections {
     // Unlike `on`, this does not make the stream flow: gRPC decides when to read.
     if (!PIPELINES.has(headers[':path'])) stream.prependListener('data', (chunk) => hold(chunk.length));
     const metadataBytes = rawHeaders.reduce((sum, text) => sum + text.length + FIELD_BYTES / 2, 0);
+    if (metadataBytes > METADATA_BYTES_MAX) {
+      session.destroy(undefined, constants.NGHTTP2_ENHANCE_YOUR_CALM);
+      return;
+    }
     const usualBytes = Math.min(metadataBytes, USUAL_METADATA_BYTES);
     hold(Math.max(CALL_BYTES_MIN, usualBytes) + (metadataBytes - usualBytes) * UNUSUAL_METADATA_WEIGHT);
   }

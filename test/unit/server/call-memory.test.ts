@@ -10,8 +10,8 @@ const LIMIT_BYTES = 32 * 1024;
 /** The beginning of a message of one mebibyte. */
 const INCOMPLETE = Buffer.concat([Buffer.of(0, 0, 0x10, 0, 0), Buffer.alloc(LIMIT_BYTES)]);
 
-async function start() {
-  const grpc = await startGrpc(new FakeNode(), { limits: { openCallBytesMax: LIMIT_BYTES } });
+async function start(openCallBytesMax = LIMIT_BYTES) {
+  const grpc = await startGrpc(new FakeNode(), { limits: { openCallBytesMax } });
   onTestFinished(() => grpc.close());
   return grpc;
 }
@@ -30,11 +30,12 @@ it('closes the connection that holds the most, and counts its calls no longer', 
 });
 
 it.each([
-  ['many calls', 20, '', Buffer.of(0)],
-  ['large metadata', 1, 'y'.repeat(10_000), Buffer.of(0)],
-  ['an incomplete message', 1, '', INCOMPLETE],
-])('closes a connection with %s, and serves the others', async (_what, calls, filler, body) => {
-  const grpc = await start();
+  ['many calls', 20, '', Buffer.of(0), LIMIT_BYTES],
+  ['large metadata', 1, 'y'.repeat(10_000), Buffer.of(0), LIMIT_BYTES],
+  ['more metadata than a call may have', 1, 'y'.repeat(17_000), Buffer.of(0), Infinity],
+  ['an incomplete message', 1, '', INCOMPLETE, LIMIT_BYTES],
+])('closes a connection with %s, and serves the others', async (_what, calls, filler, body, limitBytes) => {
+  const grpc = await start(limitBytes);
   const session = connect(`http://${grpc.address}`).on('error', () => undefined);
   const headers = {
     ':method': 'POST',
