@@ -397,8 +397,11 @@ describe('a replaced access file', () => {
     await watch.next();
     const next = watch.next();
     writeAccess({ without: 'the-reader' });
-    await authenticator.refresh();
-    await expect(next).rejects.toMatchObject({ reason: 'UNAUTHENTICATED' });
+    // The watch may end before the refresh does.
+    await Promise.all([
+      expect(next).rejects.toMatchObject({ reason: 'UNAUTHENTICATED' }),
+      authenticator.refresh(),
+    ]);
     writeFileSync(accessFile, '{');
     await authenticator.refresh();
     // The last valid file stays in use.
