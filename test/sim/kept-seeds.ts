@@ -14,6 +14,8 @@ const BEFORE_EARLY_CAMPAIGNS = {
 
 /** Likewise, seeds that were found when an idle node still woke up for every tick, and followers applied every entry at once. */
 const BEFORE_RESTS = [9004386, 9008601, 9012234];
+/** Shows the mutant lease-that-is-not-sure under those conditions. Fewer than one world in 500 does. */
+const UNSURE_LEASE_SEED = 344;
 
 /** Seeds without a Parseable that have found a bug in the product or the simulator. Every run includes them. README.md lists the bugs. */
 export const KEPT_SEEDS: readonly number[] = [...BEFORE_EARLY_CAMPAIGNS.plain, ...BEFORE_RESTS];
@@ -26,5 +28,5 @@ export function predatesEarlyCampaigns(seed: number): boolean {
 }
 
 export function predatesRests(seed: number): boolean {
-  return predatesEarlyCampaigns(seed) || BEFORE_RESTS.includes(seed);
+  return predatesEarlyCampaigns(seed) || BEFORE_RESTS.includes(seed) || seed === UNSURE_LEASE_SEED;
 }
