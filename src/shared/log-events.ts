@@ -53,7 +53,7 @@ export const LOG_EVENTS = {
   'access.denied': 'a caller was refused (in the access log)',
   'access_log.failed': 'lines of the access log are lost',
   'connections.full': 'clients have opened as many connections as the node accepts',
-  'calls.full': 'open calls hold too much memory; the connections with the most are closed',
+  'calls.full': 'calls arrive too fast or hold too much memory; the connections with the most are closed',
   'request.error': 'an unexpected error in a call; `errorId` is in the answer to the caller',
   'tracing.failed': 'spans cannot be sent',
   'parseable.node_up': 'a Parseable node answers',

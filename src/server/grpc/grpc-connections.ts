@@ -11,13 +11,14 @@ import {
 } from 'node:http2';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import type { Server } from '@grpc/grpc-js';
+import { type Server, status } from '@grpc/grpc-js';
 import { ingestServiceDefinition, RAFT_SERVICE, streamServiceDefinition } from '../../rpc/proto.js';
 import { assert } from '../../shared/assert.js';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import type { ConnectedCall, MemberGate } from '../../transport/member-gate.js';
 import { FORWARDED_KEY } from '../call-access.js';
+import { CallAdmission } from '../call-admission.js';
 import { CallMemory } from '../call-memory.js';
 import { closedForOthers, ConnectionLimit } from '../connection-limit.js';
 import { TlsHandshakes } from '../tls-handshakes.js';
@@ -33,6 +34,14 @@ const UNUSUAL_METADATA_WEIGHT = 16;
 /** As on the HTTP port, and in other gRPC servers. A call with more loses its connection. */
 const METADATA_BYTES_MAX = 16_384;
 const WARN_EVERY_MS = 300_000;
+/** HTTP/2 announces it, and clients hold further calls back. A connection's calls all end in one turn when it breaks. */
+export const OPEN_CALLS_PER_CONNECTION_MAX = 4_096;
+/** A member forwards the calls of all its clients over one connection. */
+const MEMBER_SETTINGS = { maxConcurrentStreams: 2 ** 31 - 1 };
+/** One client that respects its limit cannot fill the backlog. */
+const ADMISSION = { callsPerTurn: 128, backlogMax: OPEN_CALLS_PER_CONNECTION_MAX + 512, fairShare: 64 };
+
+type CallHandler = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
 
 /** These calls carry any number of messages. Their handlers check the caller before they read one, and have limits of their own. */
 const PIPELINES: ReadonlySet<unknown> = new Set(
@@ -45,6 +54,7 @@ export class GrpcConnections {
   readonly #limit: ConnectionLimit<ServerHttp2Session | Socket>;
   readonly #handshakes: TlsHandshakes;
   readonly #memory: CallMemory<ServerHttp2Session>;
+  readonly #admission: CallAdmission<ServerHttp2Session>;
   readonly #gate: MemberGate;
 
   constructor(
@@ -65,22 +75,25 @@ export class GrpcConnections {
     });
     this.#handshakes = new TlsHandshakes(this.#limit);
     let warnedMs = -Infinity;
-    this.#memory = new CallMemory(openCallBytesMax, (session) => {
+    const shed = (session: ServerHttp2Session): void => {
       session.destroy();
       if (clock.monotonicMs() - warnedMs < WARN_EVERY_MS) return;
       warnedMs = clock.monotonicMs();
       logger.warn(
         { event: 'calls.full', openCallBytesMax },
-        'open calls hold too much memory: the connections with the most are closed',
+        'calls arrive too fast or hold too much memory: the connections with the most are closed',
       );
-    });
+    };
+    this.#memory = new CallMemory(openCallBytesMax, shed);
+    this.#admission = new CallAdmission(ADMISSION, shed);
   }
 
   /** Call this after `server` has started to listen. */
   watch(server: Server): void {
     for (const listener of listenersOf(server)) {
       this.#handshakes.watch(listener);
-      listener.on('session', (session) => this.#opened(session));
+      const handle = takeCallHandler(listener);
+      listener.on('session', (session) => this.#opened(session, handle));
     }
   }
 
@@ -93,13 +106,15 @@ export class GrpcConnections {
     this.#limit.stop();
   }
 
-  #opened(session: ServerHttp2Session): void {
+  #opened(session: ServerHttp2Session, handle: CallHandler): void {
     this.#limit.opened(session);
     this.#memory.opened(session);
     const caller = callerOf(session);
+    let hasMemberSettings = false;
     session.once('close', () => {
       this.#limit.closed(session);
       this.#memory.closed(session);
+      this.#admission.closed(session);
       this.#gate.connectionClosed(caller.getPeer());
     });
     session.on(
@@ -110,10 +125,20 @@ export class GrpcConnections {
         _flags: number,
         rawHeaders: readonly string[],
       ) => {
-        const isMembers = claimsMembership(headers) && !session.destroyed && this.#gate.isMember(caller);
+        // A call that its client resets ends with an error. gRPC ignores it too, and acts on the 'close' that follows.
+        stream.on('error', () => undefined);
+        if (session.destroyed) return;
+        const isMembers = claimsMembership(headers) && this.#gate.isMember(caller);
         this.#limit.callBegan(session, isMembers);
         stream.once('close', () => this.#limit.callEnded(session, isMembers));
-        if (!isMembers) this.#countMemory(session, stream, headers, rawHeaders);
+        if (isMembers) {
+          if (!hasMemberSettings) session.settings(MEMBER_SETTINGS);
+          hasMemberSettings = true;
+          beginCall(stream, headers, handle);
+          return;
+        }
+        this.#countMemory(session, stream, headers, rawHeaders);
+        this.#admission.admit(session, () => beginCall(stream, headers, handle));
       },
     );
   }
@@ -140,6 +165,34 @@ export class GrpcConnections {
     const usualBytes = Math.min(metadataBytes, USUAL_METADATA_BYTES);
     hold(Math.max(CALL_BYTES_MIN, usualBytes) + (metadataBytes - usualBytes) * UNUSUAL_METADATA_WEIGHT);
   }
+}
+
+/** Compressed calls are refused: gRPC would inflate 8 KiB to 8 MiB for any stranger, in the threads that write the log. */
+function beginCall(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, handle: CallHandler): void {
+  if (stream.destroyed || stream.closed) return;
+  if ((headers['grpc-encoding'] ?? 'identity') === 'identity') {
+    handle(stream, headers);
+    return;
+  }
+  const refusal = {
+    'content-type': 'application/grpc',
+    'grpc-accept-encoding': 'identity',
+    'grpc-status': status.UNIMPLEMENTED,
+    'grpc-message': 'grpc-encoding must be identity: turn compression off in the client',
+  };
+  stream.respond(refusal, { endStream: true });
+  stream.resume();
+}
+
+/** Removes gRPC's handler from the listener, so that a call reaches it only when it is admitted. */
+function takeCallHandler(listener: Http2Server): CallHandler {
+  const handlers = listener.listeners('stream');
+  assert(
+    handlers.length === 1,
+    () => `expected one handler for calls from grpc-js, found ${handlers.length}`,
+  );
+  listener.removeAllListeners('stream');
+  return handlers[0] as CallHandler;
 }
 
 /** The other end, as grpc-js describes it to the handlers of its calls. */

@@ -35,7 +35,7 @@ import { Calls, type RequestMetrics } from './calls.js';
 import { ClusterBinding } from './cluster-binding.js';
 import { clusterService } from './cluster-service.js';
 import { DefaultPrefixes } from './default-prefixes.js';
-import { GrpcConnections } from './grpc-connections.js';
+import { GrpcConnections, OPEN_CALLS_PER_CONNECTION_MAX } from './grpc-connections.js';
 import { guardDefinition } from './guarded-definition.js';
 import { Health } from './health.js';
 import { ingestService } from './ingest-service.js';
@@ -119,6 +119,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
 
   const server = new Server({
     'grpc.max_receive_message_length': limits.transportBytesMax,
+    'grpc.max_concurrent_streams': OPEN_CALLS_PER_CONNECTION_MAX,
     // A client that disappeared without closing its connection still holds watches and sessions. This detects
     // it within 30 s.
     'grpc.keepalive_time_ms': 20_000,
