@@ -5,17 +5,16 @@
  * size of these buffers. A node that lists streams or receives a snapshot keeps almost nothing on the heap, so V8 saw no reason to
  * collect: with ten million streams, memory grew by 430 MiB during a list and by 600 MiB on a new learner.
  */
+import { requestFullCollection } from '../shared/full-collection.js';
 
 /** About this much may wait for a collection. */
 const GARBAGE_BYTES_MAX = 32 * 1024 * 1024;
-/** V8 starts an incremental full collection when the memory of array buffers has grown by 64 MiB since the last one. */
-const BALLAST_BYTES = 65 * 1024 * 1024;
 
 export class NativeGarbage {
   readonly #requestCollection: () => void;
   #sizeBytes = 0;
 
-  constructor(requestCollection = allocateBallast) {
+  constructor(requestCollection = requestFullCollection) {
     this.#requestCollection = requestCollection;
   }
 
@@ -26,12 +25,4 @@ export class NativeGarbage {
     this.#sizeBytes = 0;
     this.#requestCollection();
   }
-}
-
-/**
- * The buffer is never written, so it takes address space and no memory. Node has no better way to request a collection: the global function needs
- * a flag and stops the event loop until it is done, and measuring memory with the vm module is experimental.
- */
-function allocateBallast(): void {
-  Buffer.allocUnsafeSlow(BALLAST_BYTES);
 }

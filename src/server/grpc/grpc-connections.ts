@@ -15,6 +15,7 @@ import { type Server, status } from '@grpc/grpc-js';
 import { ingestServiceDefinition, RAFT_SERVICE, streamServiceDefinition } from '../../rpc/proto.js';
 import { assert } from '../../shared/assert.js';
 import type { Clock } from '../../shared/clock.js';
+import { requestFullCollection } from '../../shared/full-collection.js';
 import type { Logger } from '../../shared/logger.js';
 import type { ConnectedCall, MemberGate } from '../../transport/member-gate.js';
 import { FORWARDED_KEY } from '../call-access.js';
@@ -34,6 +35,8 @@ const UNUSUAL_METADATA_WEIGHT = 16;
 /** As on the HTTP port, and in other gRPC servers. A call with more loses its connection. */
 const METADATA_BYTES_MAX = 16_384;
 const WARN_EVERY_MS = 300_000;
+/** While connections are closed under a flood. V8 alone let their calls pile up to 430 MiB. */
+const COLLECT_EVERY_MS = 1_000;
 /** HTTP/2 announces it, and clients hold further calls back. A connection's calls all end in one turn when it breaks. */
 export const OPEN_CALLS_PER_CONNECTION_MAX = 4_096;
 /** A member forwards the calls of all its clients over one connection. */
@@ -75,8 +78,13 @@ export class GrpcConnections {
     });
     this.#handshakes = new TlsHandshakes(this.#limit);
     let warnedMs = -Infinity;
+    let collectedMs = -Infinity;
     const shed = (session: ServerHttp2Session): void => {
       session.destroy();
+      if (clock.monotonicMs() - collectedMs >= COLLECT_EVERY_MS) {
+        collectedMs = clock.monotonicMs();
+        requestFullCollection();
+      }
       if (clock.monotonicMs() - warnedMs < WARN_EVERY_MS) return;
       warnedMs = clock.monotonicMs();
       logger.warn(
