@@ -74,8 +74,8 @@ class Watched {
     return { leader, others: [a, b] };
   }
 
-  /** The node's catalog diverges with the next write. Only the digest shows it. */
-  corrupt(id: number): void {
+  /** The node's catalog diverges at the end of its next batch. Only the digests of the entries after that batch show it. */
+  async corrupt(id: number, leader: SextonNode): Promise<void> {
     const storage = this.cluster.storage(id);
     const applyBatch = storage.applyBatch.bind(storage);
     storage.applyBatch = (index, writes) => {
@@ -88,6 +88,8 @@ class Watched {
       });
       return applyBatch(index, spoilt);
     };
+    await this.write(leader, 1);
+    await this.until(() => storage.applyBatch === applyBatch);
   }
 
   async until(condition: () => Promise<boolean> | boolean): Promise<void> {
@@ -145,7 +147,7 @@ describe('the digest alarm (S7)', () => {
     watched = await Watched.start();
     const { leader, others } = await watched.leader();
     const [odd, good] = others;
-    watched.corrupt(odd);
+    await watched.corrupt(odd, leader);
     await watched.write(leader);
     await watched.until(() => watched!.fatal.has(odd));
     const error = watched.fatal.get(odd);
@@ -184,7 +186,7 @@ describe('the digest alarm (S7)', () => {
     const { leader, others } = await watched.leader();
     const [odd, silent] = others;
     await watched.cluster.stopNode(silent);
-    watched.corrupt(odd);
+    await watched.corrupt(odd, leader);
     await watched.write(leader);
     await watched.until(async () => (await watched!.cluster.node(odd).cluster.nodeView()).alarms.length > 0);
     const reports = () => watched!.compared.filter((each) => each === `${odd} different`).length;
@@ -213,7 +215,7 @@ describe('the digest alarm (S7)', () => {
   it('stops a leader that a majority contradicts', async () => {
     watched = await Watched.start();
     const { leader } = await watched.leader();
-    watched.corrupt(leader.memberId);
+    await watched.corrupt(leader.memberId, leader);
     await watched.write(leader);
     await watched.until(() => watched!.fatal.has(leader.memberId));
     expect(watched.fatal.get(leader.memberId)).toMatchObject({ kind: 'CATALOG_DIVERGED' });
