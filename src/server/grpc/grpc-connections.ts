@@ -58,6 +58,7 @@ export class GrpcConnections {
   readonly #handshakes: TlsHandshakes;
   readonly #memory: CallMemory<ServerHttp2Session>;
   readonly #admission: CallAdmission<ServerHttp2Session>;
+  readonly #expelled = new WeakSet<ServerHttp2Session>();
   readonly #gate: MemberGate;
 
   constructor(
@@ -80,7 +81,7 @@ export class GrpcConnections {
     let warnedMs = -Infinity;
     let collectedMs = -Infinity;
     const shed = (session: ServerHttp2Session): void => {
-      session.destroy();
+      this.#expel(session);
       if (clock.monotonicMs() - collectedMs >= COLLECT_EVERY_MS) {
         collectedMs = clock.monotonicMs();
         requestFullCollection();
@@ -115,6 +116,7 @@ export class GrpcConnections {
   }
 
   #opened(session: ServerHttp2Session, handle: CallHandler): void {
+    deferDestruction(session);
     this.#limit.opened(session);
     this.#memory.opened(session);
     const caller = callerOf(session);
@@ -135,7 +137,7 @@ export class GrpcConnections {
       ) => {
         // A call that its client resets ends with an error. gRPC ignores it too, and acts on the 'close' that follows.
         stream.on('error', () => undefined);
-        if (session.destroyed) return;
+        if (session.destroyed || this.#expelled.has(session)) return;
         const isMembers = claimsMembership(headers) && this.#gate.isMember(caller);
         this.#limit.callBegan(session, isMembers);
         stream.once('close', () => this.#limit.callEnded(session, isMembers));
@@ -146,9 +148,19 @@ export class GrpcConnections {
           return;
         }
         this.#countMemory(session, stream, headers, rawHeaders);
-        this.#admission.admit(session, () => beginCall(stream, headers, handle));
+        if (!this.#expelled.has(session))
+          this.#admission.admit(session, () => beginCall(stream, headers, handle));
       },
     );
+  }
+
+  /** The connection lasts until the end of this turn. GOAWAY makes HTTP/2 ignore the calls of further reads. */
+  #expel(session: ServerHttp2Session): void {
+    if (session.destroyed || this.#expelled.has(session)) return;
+    this.#expelled.add(session);
+    this.#admission.closed(session);
+    session.goaway(constants.NGHTTP2_ENHANCE_YOUR_CALM);
+    session.destroy();
   }
 
   #countMemory(
@@ -167,12 +179,24 @@ export class GrpcConnections {
     if (!PIPELINES.has(headers[':path'])) stream.prependListener('data', (chunk) => hold(chunk.length));
     const metadataBytes = rawHeaders.reduce((sum, text) => sum + text.length + FIELD_BYTES / 2, 0);
     if (metadataBytes > METADATA_BYTES_MAX) {
-      session.destroy(undefined, constants.NGHTTP2_ENHANCE_YOUR_CALM);
+      this.#expel(session);
       return;
     }
     const usualBytes = Math.min(metadataBytes, USUAL_METADATA_BYTES);
     hold(Math.max(CALL_BYTES_MIN, usualBytes) + (metadataBytes - usualBytes) * UNUSUAL_METADATA_WEIGHT);
   }
+}
+
+/**
+ * Node 22.24 aborts the process if a session is destroyed during a read that contains another call with data ("Assertion failed:
+ * onread->IsFunction()"). Node itself destroys a session when it reads a GOAWAY, so any stranger could end a node with one packet.
+ */
+function deferDestruction(session: ServerHttp2Session): void {
+  const destroy = session.destroy.bind(session);
+  let pending: NodeJS.Immediate | undefined;
+  session.destroy = (error, code) => {
+    pending ??= setImmediate(destroy, error, code);
+  };
 }
 
 /** Compressed calls are refused: gRPC would inflate 8 KiB to 8 MiB for any stranger, in the threads that write the log. */

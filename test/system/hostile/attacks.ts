@@ -1,5 +1,5 @@
 /** Attacks on a port. Each of them continues until its process ends, and replaces the connections that the node closes. */
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomInt } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -89,6 +89,13 @@ function callWithMetadata(stream: number): Buffer {
   return Buffer.concat([
     frame(TYPE.headers, 0, stream, callHeaders(LIST)),
     ...[0, 0, 0, END_HEADERS].map((flags) => frame(TYPE.continuation, flags, stream, LARGE_FILLER)),
+  ]);
+}
+
+function callWithData(stream: number): Buffer {
+  return Buffer.concat([
+    frame(TYPE.headers, END_HEADERS, stream, callHeaders(LIST)),
+    frame(TYPE.data, END_STREAM, stream, Buffer.alloc(5)),
   ]);
 }
 
@@ -200,6 +207,24 @@ export const ATTACKS: readonly Attack[] = [
         many((at) => frame(TYPE.headers, END_HEADERS, streamId(batch, at), callHeaders(LIST))),
       ),
     ),
+  },
+  {
+    name: 'ever more calls with data',
+    port: 'grpc',
+    run: connections(
+      4,
+      flood(OPENING, (batch) => many((at) => callWithData(streamId(batch, at)))),
+    ),
+  },
+  {
+    name: 'calls after a GOAWAY',
+    port: 'grpc',
+    run: connections(4, (socket) => {
+      // Node treats a GOAWAY with an error code differently from one without.
+      const goAway = frame(TYPE.goAway, 0, 0, Buffer.of(0, 0, 0, 0, 0, 0, 0, randomInt(2)));
+      const before = randomInt(2) === 0 ? [] : [callWithData(1)];
+      return hold(Buffer.concat([OPENING, ...before, goAway, callWithData(3)]))(socket);
+    }),
   },
   { name: 'half-open connections', port: 'grpc', run: connections(2_000, halfOpen(OPENING)) },
   { name: '10,000 idle connections', port: 'grpc', run: connections(10_000, hold(Buffer.alloc(0))) },

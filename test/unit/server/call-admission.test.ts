@@ -1,11 +1,20 @@
 /** A flood of calls must neither stall a node nor lock its other clients out. */
 import { once } from 'node:events';
 import { connect } from 'node:http2';
+import { createConnection } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { CallAdmission } from '../../../src/server/call-admission.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { startGrpc, unary } from '../../support/grpc-fixture.js';
+import {
+  callHeaders,
+  END_HEADERS,
+  END_STREAM,
+  frame,
+  OPENING,
+  TYPE,
+} from '../../system/hostile/http2-frames.js';
 
 function admission() {
   const begun: string[] = [];
@@ -67,6 +76,24 @@ describe('the gRPC port', () => {
     expect(session.remoteSettings.maxConcurrentStreams).toBe(4_096);
     session.request({ ':method': 'POST', ':path': '/sexton.raft.v1.RaftService/Handshake' }).end().resume();
     expect(await once(session, 'remoteSettings')).toMatchObject([{ maxConcurrentStreams: 2 ** 31 - 1 }]);
+  });
+
+  it.each([0, 1])('survives a call that follows a GOAWAY with code %i in the same read', async (code) => {
+    const { address, cluster } = (await start()).grpc;
+    const { hostname, port } = new URL(`http://${address}`);
+    const socket = createConnection(Number(port), hostname).on('error', () => undefined);
+    socket
+      .resume()
+      .end(
+        Buffer.concat([
+          OPENING,
+          frame(TYPE.goAway, 0, 0, Buffer.of(0, 0, 0, 0, 0, 0, 0, code)),
+          frame(TYPE.headers, END_HEADERS, 1, callHeaders('/sexton.v1.StreamService/GetStream')),
+          frame(TYPE.data, END_STREAM, 1, Buffer.alloc(5)),
+        ]),
+      );
+    await new Promise((resolve) => void socket.once('close', resolve));
+    await expect(unary(cluster, cluster.GetNodeStatus.bind(cluster), {})).resolves.toBeDefined();
   });
 
   it('refuses a compressed call, and says what it accepts', async () => {
