@@ -10,8 +10,9 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Level } from 'level';
 import { KEY_SPACE } from '../catalog/keys.js';
-import { assert } from '../shared/assert.js';
+import { assert, assertDefined } from '../shared/assert.js';
 import { FatalError } from '../shared/fatal.js';
+import type { MemberId } from '../shared/ids.js';
 import { withoutPlaceholder, withPlaceholder } from './empty-values.js';
 import type { IterateOptions, KeyValueSnapshot, KeyValueStore, Operation } from './key-value-store.js';
 import { KeyFilter } from './key-filter.js';
@@ -31,8 +32,11 @@ const BYTES = {
 } as const;
 const ENCODINGS = { keyEncoding: BYTES, valueEncoding: BYTES } as const;
 
-/** Two memtables of this size live in memory, and as much write-ahead log is replayed at open. */
-const WRITE_BUFFER_BYTES = 8 * 1024 * 1024;
+/**
+ * Two memtables of this size live in memory, and as much write-ahead log is replayed at open. Members store the same bytes. With
+ * equal sizes they would all compact at the same moment, and no majority would be left that writes at full speed.
+ */
+const WRITE_BUFFER_MIB = [8, 11, 13, 15, 9] as const;
 /** Uncompressed blocks in memory: what keeps point reads of a large catalog at microseconds. */
 const CACHE_BYTES = 32 * 1024 * 1024;
 /** What one step of an iterator brings over at most, in entries and (about) in bytes. */
@@ -51,16 +55,21 @@ export interface LevelStoreOptions {
   readonly directory: string;
   /** True only when the directory is initialised for the first time. */
   readonly create: boolean;
+  /** Chooses the size of the write buffer. Default: the smallest. */
+  readonly memberId?: MemberId;
 }
 
 /** Throws FatalError DATA_DIRECTORY_LOCKED, or LevelDB's own error. */
 export async function openLevelStore(options: LevelStoreOptions): Promise<LevelStore> {
-  const { directory, create } = options;
+  const { directory, create, memberId = 0 } = options;
   const database: Database = new Level(directory, {
     ...ENCODINGS,
     createIfMissing: create,
     errorIfExists: create,
-    writeBufferSize: WRITE_BUFFER_BYTES,
+    writeBufferSize:
+      assertDefined(WRITE_BUFFER_MIB[memberId % WRITE_BUFFER_MIB.length], 'a size for each member') *
+      1024 *
+      1024,
     cacheSize: CACHE_BYTES,
   });
   try {

@@ -68,7 +68,11 @@ class LocalEnvironment implements StorageEnvironment {
   }
 
   async createDatabase(): Promise<KeyValueStore> {
-    const store = await openLevelStore({ directory: this.#database, create: true });
+    const store = await openLevelStore({
+      directory: this.#database,
+      create: true,
+      memberId: this.#options.memberId,
+    });
     await syncDirectory(this.#options.directory);
     return store;
   }
@@ -118,7 +122,11 @@ class LocalEnvironment implements StorageEnvironment {
 
   async #open(): Promise<KeyValueStore> {
     try {
-      return await openLevelStore({ directory: this.#database, create: false });
+      return await openLevelStore({
+        directory: this.#database,
+        create: false,
+        memberId: this.#options.memberId,
+      });
     } catch (error) {
       if (!isCorrupt(error)) throw error;
       throw this.#damaged({ file: '', what: `LevelDB cannot open it: ${errorText(error)}` }, error);

@@ -17,7 +17,7 @@ import { readManifest } from './manifest.js';
 import type { LiveTable, Manifest } from './manifest.js';
 import { checkTable } from './table-check.js';
 
-/** Tables that are read and verified in parallel. A table has 2 to 8 MiB. */
+/** Tables that are read and verified in parallel. A table has 2 to 15 MiB. */
 const TABLES_AT_ONCE = 4;
 
 export interface LevelDbCheck {
