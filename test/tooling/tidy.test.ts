@@ -63,7 +63,8 @@ function matches(files: readonly SourceFile[], pattern: RegExp): string[] {
 
 describe('the top level', () => {
   it('has four folders of ours', () => {
-    const local = ['node_modules', 'dist', 'coverage', 'data'];
+    // Git ignores them. The commands of the README create the last two.
+    const local = ['node_modules', 'dist', 'coverage', 'data', 'sexton-data', 'certificates'];
     const folders = readdirSync(root, { withFileTypes: true })
       .filter((entry) => entry.isDirectory() && !entry.name.startsWith('.') && !local.includes(entry.name))
       .map((entry) => entry.name);
