@@ -19,7 +19,7 @@ export interface ApplyPacerDeps {
   readonly clock: Clock;
   /** The time between two batches that nobody waits for. 0: entries never wait. */
   readonly intervalMs: number;
-  /** This node leads, or one of its callers waits for a proposal or a linearizable read. */
+  /** This node leads, or one of its callers waits for a proposal, a linearizable read or a change of members. */
   readonly isAwaited: () => boolean;
 }
 

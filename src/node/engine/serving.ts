@@ -66,7 +66,11 @@ export function openServing(
     applier,
     clock,
     intervalMs: options.followerApplyIntervalMs,
-    isAwaited: () => core.role === 'leader' || proposals.pendingCount > 0 || reads.pendingCount > 0,
+    isAwaited: () =>
+      core.role === 'leader' ||
+      proposals.pendingCount > 0 ||
+      reads.pendingCount > 0 ||
+      membership.changes.pendingCount > 0,
   });
   const catalogReads = new CatalogReads(storage);
   const watches = new WatchHub({

@@ -64,6 +64,11 @@ export class MemberChanges {
     this.#deps = deps;
   }
 
+  /** Calls that wait for their entry to be applied. A leader that removes itself is a follower by then. */
+  get pendingCount(): number {
+    return this.#waiters.length;
+  }
+
   /** As a learner. MEMBER_EXISTS, MEMBERSHIP_CHANGE_PENDING, QUORUM_AT_RISK. */
   async add(input: NewMember, timeoutMs: number): Promise<MembershipAnswer> {
     const { changed, configuration } = await this.#carryOut((now) => planAdd(now, input), timeoutMs);

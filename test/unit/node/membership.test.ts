@@ -381,6 +381,12 @@ describe('a removed member', () => {
     expect(await cluster.failure()).toMatchObject({ kind: 'MEMBER_REMOVED' });
   });
 
+  it('that led applies its removal at once, although it is a follower by then', async () => {
+    cluster = await start({ followerApplyIntervalMs: 3_600_000 });
+    const leader = await cluster.leader();
+    expect(await leader.cluster.removeMember(leader.memberId, call())).toMatchObject({ changed: true });
+  });
+
   it('that led, and came later, hears that its removal is committed from members that no longer list it', async () => {
     cluster = await start();
     const node = await addMember(cluster, 4);
