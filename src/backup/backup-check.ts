@@ -14,6 +14,7 @@ import { BACKUP_FORMAT } from '../server/convert/backup.js';
 import { assertDefined } from '../shared/assert.js';
 import { checkVersion, DecodeError } from '../shared/binary.js';
 import type { LogIndex, Term } from '../shared/ids.js';
+import { isPageKey, PAGE_SLOTS } from '../storage/history/page.js';
 import { type CatalogRecord, decodeChunk } from '../storage/snapshot/chunk.js';
 
 export interface BackupSummary {
@@ -46,6 +47,8 @@ export class BackupCheck {
   #chunkCount = 0;
   #byteCount = 0;
   #recordCount = 0;
+  /** A page counts as full. */
+  #unpackedCount = 0;
   #lastKey: Uint8Array = new Uint8Array(0);
   #hasEnd = false;
 
@@ -74,7 +77,7 @@ export class BackupCheck {
     const queued = streams.DELETED + streams.PURGING + streams.PURGED;
     const ofStreams = RECORDS_PER_STREAM * (streams.ACTIVE + queued) + queued;
     const total = ofStreams + 2 * (requestsEnd - requestsFirst) + Math.max(0, revision - eventFloor);
-    return Math.max(0, total - this.#recordCount);
+    return Math.max(0, total - this.#unpackedCount);
   }
 
   /** Throws DecodeError if the trailer is missing. */
@@ -114,6 +117,7 @@ export class BackupCheck {
       if (Buffer.compare(this.#lastKey, key) >= 0)
         throw new DecodeError(`${place}: its records are not in order`);
       this.#lastKey = key;
+      this.#unpackedCount += isPageKey(key) ? PAGE_SLOTS : 1;
       const [first = 0] = key;
       if (key.length === 1 && SINGLE_KEYS.has(first)) this.#single.set(first, Uint8Array.from(value));
     }

@@ -12,6 +12,7 @@ import { invalidArgument } from '../shared/errors.js';
 import { FatalError } from '../shared/fatal.js';
 import type { Logger } from '../shared/logger.js';
 import { assertEmptyDirectory, restoreDirectory } from '../storage/directory/restore-directory.js';
+import { unpackRecord } from '../storage/history/unpack.js';
 import { CHAIN_ORIGIN } from '../storage/log/chain.js';
 import { type CatalogRecord, encodeChunk, type SnapshotChunk } from '../storage/snapshot/chunk.js';
 import { BackupCheck, type BackupSummary } from './backup-check.js';
@@ -92,7 +93,7 @@ async function checkFile(file: BackupFile, onProgress: OnProgress | undefined): 
   const check = new BackupCheck();
   // Decodes every record: a newer version may have written records that this program cannot read.
   for await (const records of decodeBackup(read(file, 'checking', onProgress), file.location, check)) {
-    const { featureLevel } = readImage(records);
+    const { featureLevel } = readImage(records.flatMap(unpackRecord));
     if (featureLevel !== undefined) assertKnownLevel(featureLevel);
   }
   return check;

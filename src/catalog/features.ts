@@ -33,18 +33,20 @@ export const COMMAND_TAGS: Readonly<Record<CommandKind, number>> = {
 
 /**
  * `by`: the principal in commands about streams. `sessionOwner`: the principal in commands about sessions, and the refusal to close
- * the session of another.
+ * the session of another. `historyPages`: events and requests in pages, on disk and in snapshots.
  */
-const OTHER_FEATURES = { by: 20, sessionOwner: 22 } as const;
+const OTHER_FEATURES = { by: 20, sessionOwner: 22, historyPages: 23 } as const;
 
 export type Feature = CommandKind | keyof typeof OTHER_FEATURES;
 
+const LEVELS: Readonly<Record<Feature, number>> = { ...COMMAND_TAGS, ...OTHER_FEATURES };
+
 /** The highest level that this program knows. */
-export const NEWEST_LEVEL = Math.max(...Object.values(COMMAND_TAGS), ...Object.values(OTHER_FEATURES));
+export const NEWEST_LEVEL = Math.max(...Object.values(LEVELS));
 
 /** The highest level of programs that cannot agree on one: they do not know the command for it. */
 export const LEVEL_BEFORE_AGREEMENT = COMMAND_TAGS.raiseFeatureLevel - 1;
 
 export function levelOf(feature: Feature): number {
-  return feature === 'by' || feature === 'sessionOwner' ? OTHER_FEATURES[feature] : COMMAND_TAGS[feature];
+  return LEVELS[feature];
 }

@@ -7,9 +7,15 @@
  *
  * C4: a batch of catalog writes carries the applied index of its generation, in the same atomic batch.
  */
+import { readFeatureLevel } from '../catalog/feature-level.js';
+import { levelOf } from '../catalog/features.js';
+import { compareBytes, KEY_SPACE } from '../catalog/keys.js';
 import type { CatalogReader, CatalogWrite } from '../catalog/types.js';
 import type { LogIndex } from '../raft/types.js';
 import { assert, assertDefined } from '../shared/assert.js';
+import { PackedHistory } from './history/packed-history.js';
+import { HISTORY, isHistoryKey, PAGE_SLOTS } from './history/page.js';
+import { unpackScan } from './history/unpack.js';
 import type {
   IterateOptions,
   KeyRange,
@@ -21,6 +27,7 @@ import { ACTIVE_GENERATION_KEY, appliedKey, catalogKey, withoutGeneration } from
 import type { Generation } from './keys.js';
 import { decodeApplied, decodeGeneration, encodeApplied } from './meta-codec.js';
 import type { CatalogView } from './node-storage.js';
+import type { CatalogRecord } from './snapshot/chunk.js';
 import { UnstoredCatalog } from './unstored-catalog.js';
 
 export interface CatalogPosition {
@@ -40,6 +47,24 @@ export function readCatalogPosition(
   return applied === undefined ? undefined : { generation, appliedIndex: decodeApplied(applied) };
 }
 
+/** Reads the ids of all remembered requests of a generation. Throws DecodeError. */
+export function openHistory(store: KeyValueStore, generation: Generation): Promise<PackedHistory> {
+  return PackedHistory.open({
+    get: (key) => store.getSync(catalogKey(generation, key)),
+    scan: (options) => storedRecords(store, generation, options),
+  });
+}
+
+async function* storedRecords(
+  store: KeyValueStore,
+  generation: Generation,
+  options: IterateOptions,
+): AsyncGenerator<CatalogRecord> {
+  const bounds = { gte: catalogKey(generation, options.gte), lt: catalogKey(generation, options.lt) };
+  for await (const [key, value] of store.iterate({ ...options, ...bounds }))
+    yield [withoutGeneration(key), value];
+}
+
 export class StoredCatalogView implements CatalogView {
   readonly #store: KeyValueStore;
   readonly appliedIndex: LogIndex;
@@ -54,23 +79,28 @@ export class StoredCatalogView implements CatalogView {
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    return this.#store.getSync(catalogKey(this.generation, key), this.snapshot);
+    return this.#store.getSync(this.#storedKey(key), this.snapshot);
   }
 
   getMany(keys: readonly Uint8Array[]): Promise<readonly (Uint8Array | undefined)[]> {
-    const stored = keys.map((key) => catalogKey(this.generation, key));
+    const stored = keys.map((key) => this.#storedKey(key));
     return this.#store.getMany(stored, this.snapshot);
   }
 
   async keys(range: KeyRange & { readonly limit: number }): Promise<readonly Uint8Array[]> {
     const { generation, snapshot } = this;
-    const bounds = { gte: catalogKey(generation, range.gte), lt: catalogKey(generation, range.lt) };
+    const bounds = { gte: this.#storedKey(range.gte), lt: catalogKey(generation, range.lt) };
     const keys = await this.#store.keys({ ...bounds, limit: range.limit, snapshot });
     return keys.map(withoutGeneration);
   }
 
   close(): Promise<void> {
     return this.snapshot.close();
+  }
+
+  #storedKey(key: Uint8Array): Uint8Array {
+    assert(!isHistoryKey(key), 'events and requests of a view are read with iterateCatalog');
+    return catalogKey(this.generation, key);
   }
 }
 
@@ -79,9 +109,13 @@ export class CatalogSpace implements CatalogReader {
   readonly #unstored = new UnstoredCatalog();
   #position: CatalogPosition;
   #storedIndex: LogIndex;
+  #history: PackedHistory;
+  #usesPages = false;
 
-  constructor(store: KeyValueStore, position: CatalogPosition) {
+  /** `history`: from {@link openHistory}, for the generation of `position`. */
+  constructor(store: KeyValueStore, position: CatalogPosition, history: PackedHistory) {
     this.#store = store;
+    this.#history = history;
     this.#position = position;
     this.#storedIndex = position.appliedIndex;
   }
@@ -97,9 +131,7 @@ export class CatalogSpace implements CatalogReader {
 
   get(key: Uint8Array): Uint8Array | undefined {
     const write = this.#unstored.find(key);
-    return write === undefined
-      ? this.#store.getSync(catalogKey(this.#position.generation, key))
-      : write.value;
+    return write === undefined ? this.#history.get(key) : write.value;
   }
 
   /** The writes can be read from now on, and belong to `appliedIndex`. */
@@ -119,17 +151,22 @@ export class CatalogSpace implements CatalogReader {
   async store(write: (operations: readonly Operation[]) => Promise<void>): Promise<void> {
     const { generation, appliedIndex } = this.#position;
     if (appliedIndex === this.#storedIndex) return;
-    const operations = catalogOperations(generation, this.#unstored.take());
+    // Until the level rises, the version before must be able to open this directory. The level never falls.
+    this.#usesPages ||= (readFeatureLevel(this)?.level ?? 0) >= levelOf('historyPages');
+    const writes = this.#unstored.take();
+    const operations = catalogOperations(generation, this.#usesPages ? this.#history.pack(writes) : writes);
     operations.push({ kind: 'put', key: appliedKey(generation), value: encodeApplied(appliedIndex) });
     await write(operations);
     this.#unstored.stored();
     this.#storedIndex = appliedIndex;
+    await this.#history.stored();
   }
 
   /** A snapshot took the place of the catalog. Everything that was applied before is in the store. */
-  replaced(position: CatalogPosition): void {
+  replaced(position: CatalogPosition, history: PackedHistory): void {
     const { appliedIndex } = this.#position;
     assert(appliedIndex === this.#storedIndex, () => `entry ${appliedIndex} was applied during an install`);
+    this.#history = history;
     this.#position = position;
     this.#storedIndex = position.appliedIndex;
   }
@@ -143,20 +180,25 @@ export class CatalogSpace implements CatalogReader {
 
   /** Of what is in the store. */
   async *iterate(
-    range: KeyRange & { readonly limit?: number; readonly reverse?: boolean },
+    range: KeyRange & { readonly limit?: number },
     view?: CatalogView,
-  ): AsyncGenerator<readonly [Uint8Array, Uint8Array]> {
-    let generation = this.#position.generation;
-    let options: IterateOptions = range;
-    if (view !== undefined) {
-      assert(view instanceof StoredCatalogView, 'a view of another storage');
-      generation = view.generation;
-      options = { ...range, snapshot: view.snapshot };
-    }
-    const { gte, lt } = range;
-    const bounds = { gte: catalogKey(generation, gte), lt: catalogKey(generation, lt) };
-    for await (const [key, value] of this.#store.iterate({ ...options, ...bounds })) {
-      yield [withoutGeneration(key), value];
+  ): AsyncGenerator<CatalogRecord> {
+    assert(view === undefined || view instanceof StoredCatalogView, 'a view of another storage');
+    const { generation } = view ?? this.#position;
+    const options: IterateOptions = view === undefined ? range : { ...range, snapshot: view.snapshot };
+    const { gte, lt, limit = Infinity } = range;
+    if (compareBytes(lt, HISTORY.gte) <= 0 || compareBytes(gte, HISTORY.lt) >= 0)
+      return yield* storedRecords(this.#store, generation, options);
+
+    assert(lt.length === 1 || !isHistoryKey(lt), 'a scan must not end within events or requests');
+    assert(gte.length === 1 || gte[0] !== KEY_SPACE.REQUEST, 'a scan must not begin within requests');
+    // One more than is read ahead: all records of the first page may lie before the range.
+    const stored = storedRecords(this.#store, generation, { ...options, limit: limit + PAGE_SLOTS + 1 });
+    let count = 0;
+    for await (const record of unpackScan(stored)) {
+      if (compareBytes(record[0], gte) < 0) continue;
+      if (count++ === limit) return;
+      yield record;
     }
   }
 }

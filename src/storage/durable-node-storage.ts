@@ -17,7 +17,7 @@ import { FEATURE_LEVEL_KEY, KEY_SPACE } from '../catalog/keys.js';
 import type { CatalogReader, CatalogWrite } from '../catalog/types.js';
 import type { Entry, HardState, LogIndex, LogReader, MemberId, SnapshotMeta } from '../raft/types.js';
 import { assert } from '../shared/assert.js';
-import { type CatalogSpace, catalogOperations } from './catalog-space.js';
+import { type CatalogSpace, catalogOperations, openHistory } from './catalog-space.js';
 import { CatalogWriter } from './catalog-writer.js';
 import type { DurableFiles } from './directory/durable-file.js';
 import { assertFollows, sameVote } from './log/hard-state-order.js';
@@ -296,7 +296,7 @@ export class DurableNodeStorage implements NodeStorage {
   }
 
   async *iterateCatalog(
-    range: KeyRange & { readonly limit?: number; readonly reverse?: boolean },
+    range: KeyRange & { readonly limit?: number },
     view?: CatalogView,
   ): AsyncGenerator<readonly [Uint8Array, Uint8Array]> {
     if (view === undefined) await this.#catalogWriter.written();
@@ -388,6 +388,7 @@ export class DurableNodeStorage implements NodeStorage {
     );
     await this.#writeBehind.written();
     await this.#recordFeatureLevel(this.#store.getSync(catalogKey(generation, FEATURE_LEVEL_KEY)));
+    const history = await openHistory(this.#store, generation);
 
     const start: LogStart = { index, term, chain: header.chain, configuration: header.meta.configuration };
     const operations: Operation[] = [
@@ -406,7 +407,7 @@ export class DurableNodeStorage implements NodeStorage {
     const sequence = await this.#promise({ kind: 'restart', hardState, start });
 
     this.#log.restart(start);
-    this.#catalog.replaced({ generation, appliedIndex: index });
+    this.#catalog.replaced({ generation, appliedIndex: index }, history);
     this.#hardState = hardState;
     this.#writeBehind.add(sequence, 0, hardState);
     this.#install = undefined;

@@ -19,7 +19,6 @@ import { KeyFilter } from './key-filter.js';
 import { catalogSpaceOf, catalogSpaceRanges } from './keys.js';
 import { WriteAheadLogGuard } from './leveldb/write-ahead-log-guard.js';
 import { NativeGarbage } from './native-garbage.js';
-import { RequestQueueCache } from './request-queue-cache.js';
 
 type Database = Level<Uint8Array, Uint8Array>;
 
@@ -131,7 +130,6 @@ export class LevelStore implements KeyValueStore {
   readonly #filters: ReadonlyMap<number | undefined, KeyFilter> = new Map(
     FILTERS.map(({ space, sizeBytes }) => [space, new KeyFilter(sizeBytes)]),
   );
-  readonly #requestQueue = new RequestQueueCache();
   readonly #garbage = new NativeGarbage();
   readonly #writing = new Set<Promise<void>>();
   #failure: Error | undefined;
@@ -153,7 +151,7 @@ export class LevelStore implements KeyValueStore {
     // Reads of a closed store must fail.
     if (space === undefined || this.#database.status !== 'open') return this.#database.getSync(key);
     const filter = this.#filters.get(space);
-    if (filter === undefined) return this.#requestQueue.get(key) ?? this.#database.getSync(key);
+    if (filter === undefined) return this.#database.getSync(key);
     if (!filter.mayHave(key)) return undefined;
     const value = this.#database.getSync(key);
     if (value === undefined) filter.missed();
@@ -219,7 +217,6 @@ export class LevelStore implements KeyValueStore {
       await written;
       this.#writing.delete(written);
       this.#garbage.add(sizeBytes);
-      for (const operation of operations) this.#requestQueue.stored(operation);
       if (options.sync) await this.#guard.syncOlderLogs();
     } catch (error) {
       this.#failure ??= error as Error;

@@ -151,9 +151,14 @@ export interface NodeStorage {
    */
   tick(): void;
 
-  /** Entries of the catalog's key space as of now (or of `view`), keys and values as apply wrote them. */
+  /**
+   * Entries of the catalog's key space as of now (or of `view`), keys and values as apply wrote them, in the order of the keys.
+   *
+   * Events and requests are stored in pages (`history/`). A range must not end within one of their key spaces. The outcomes of requests
+   * can only be read all together, and have no order.
+   */
   iterateCatalog(
-    range: KeyRange & { readonly limit?: number; readonly reverse?: boolean },
+    range: KeyRange & { readonly limit?: number },
     view?: CatalogView,
   ): AsyncIterable<readonly [Uint8Array, Uint8Array]>;
   /** A consistent view of the catalog with the applied index it stands at. */
@@ -176,7 +181,10 @@ export interface NodeStorage {
   close(): Promise<void>;
 }
 
-/** The catalog as it was when the view was opened: point reads and scans of it agree with one another. */
+/**
+ * The catalog as it was when the view was opened: point reads and scans of it agree with one another. Only `iterateCatalog` reads its
+ * events and requests.
+ */
 export interface CatalogView extends CatalogReader {
   readonly appliedIndex: LogIndex;
   /** Like `get`, for many keys at once: much cheaper, and the event loop does not wait. The results are in the order of the keys. */

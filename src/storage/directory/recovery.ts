@@ -8,7 +8,7 @@
 import type { HardState, LogIndex, Term } from '../../raft/types.js';
 import { DecodeError, NewerVersionError } from '../../shared/binary.js';
 import { programTooOld } from '../../shared/fatal.js';
-import { type CatalogPosition, CatalogSpace, readCatalogPosition } from '../catalog-space.js';
+import { type CatalogPosition, CatalogSpace, openHistory, readCatalogPosition } from '../catalog-space.js';
 import { decodeBlock, verifyEntries } from '../log/block-codec.js';
 import type { CachedEntry } from '../log/tail-cache.js';
 import { decodeInstallRecord, type InstallRecord } from '../snapshot/install-record.js';
@@ -110,7 +110,7 @@ export async function recover(input: RecoveryInput): Promise<RecoveredState> {
       );
     }
 
-    const catalog = new CatalogSpace(store, position);
+    const catalog = new CatalogSpace(store, position, await openHistory(store, position.generation));
     const install = readInstall(store, position, hardState.commitIndex);
     return { hardState, log, catalog, install, journalSequence };
   } catch (error) {

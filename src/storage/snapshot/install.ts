@@ -95,7 +95,13 @@ export class StoredSnapshotInstall implements SnapshotInstall {
     assert(!this.#ended, 'commit of a snapshot install that has ended');
     if (!this.#received.complete) throw new DecodeError('snapshot ends before its last chunk');
     this.#ended = true;
-    await this.#options.commit(this);
+    try {
+      await this.#options.commit(this);
+    } catch (error) {
+      // The records were refused before anything was swapped, so the caller can still abort.
+      if (error instanceof DecodeError) this.#ended = false;
+      throw error;
+    }
   }
 
   async abort(): Promise<void> {

@@ -110,6 +110,31 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     withinSeeds: 20,
   },
   {
+    name: 'request-index-not-rebuilt',
+    about:
+      'After a restart or a snapshot, a member does not find the requests in its pages, and executes one again.',
+    edits: [
+      {
+        file: 'src/storage/history/paged-requests.ts',
+        find: 'this.#index.add(hashRequestId(record, 0), number);',
+        replace: '',
+      },
+    ],
+    withinSeeds: 200,
+  },
+  {
+    name: 'newest-page-overwritten',
+    about: 'After a restart, a member takes its newest page of requests for empty, and overwrites it.',
+    edits: [
+      {
+        file: 'src/storage/history/paged-records.ts',
+        find: 'if (start > this.#newest) return undefined;',
+        replace: 'if (start >= this.#newest) return undefined;',
+      },
+    ],
+    withinSeeds: 200,
+  },
+  {
     name: 'log-cut-before-its-effects-are-stored',
     about: 'Entries leave the log while the database lacks their effects: a crash takes both.',
     edits: [

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { deferred, type Deferred } from '../../../src/shared/deferred.js';
-import { CatalogSpace } from '../../../src/storage/catalog-space.js';
+import { CatalogSpace, openHistory } from '../../../src/storage/catalog-space.js';
 import { CatalogWriter } from '../../../src/storage/catalog-writer.js';
 import type { Operation } from '../../../src/storage/key-value-store.js';
 import { appliedKey, catalogKey } from '../../../src/storage/keys.js';
@@ -24,9 +24,9 @@ class SlowStore extends OrderedStore {
 let store: SlowStore;
 let catalog: CatalogSpace;
 let writer: CatalogWriter;
-beforeEach(() => {
+beforeEach(async () => {
   store = new SlowStore();
-  catalog = new CatalogSpace(store, { generation: 0, appliedIndex: 0 });
+  catalog = new CatalogSpace(store, { generation: 0, appliedIndex: 0 }, await openHistory(store, 0));
   writer = new CatalogWriter({ store, gate: new WriteGate('test'), catalog, batchBytes: 1_000 });
 });
 

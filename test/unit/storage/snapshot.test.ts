@@ -1,7 +1,11 @@
 import { join } from 'node:path';
 import { Level } from 'level';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { featureLevelWrite } from '../../../src/catalog/feature-level.js';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { KEY_SPACE, requestKey } from '../../../src/catalog/keys.js';
 import { DecodeError } from '../../../src/shared/binary.js';
+import { pageKey } from '../../../src/storage/history/page.js';
 import type { NodeStorage, SnapshotSource } from '../../../src/storage/node-storage.js';
 import { CHUNK_LIMIT_BYTES, encodeChunk } from '../../../src/storage/snapshot/chunk.js';
 import {
@@ -63,6 +67,31 @@ describe('a snapshot', () => {
     // The chain continues from there: the same entries make the same chain on the other side.
     await receive(await follower.open(), source);
     await source.close();
+  });
+
+  test('brings the requests in pages, and the receiver finds them by their ids', async () => {
+    const storage = await filled(0);
+    const key = requestKey(bytes('0123456789abcdef'));
+    await storage.applyBatch(41, [
+      featureLevelWrite({ level: NEWEST_LEVEL, programVersion: '1.0.0' }),
+      { key, value: bytes('done') },
+    ]);
+    const source = await storage.openSnapshot();
+    const receiver = await follower.open();
+    await receive(receiver, source);
+    await source.close();
+    expect(text(receiver.catalog.get(key))).toBe('done');
+  });
+
+  test('with a damaged page of requests is refused, and can be aborted', async () => {
+    const storage = await filled(0);
+    await storage.applyBatch(41, [{ key: pageKey(KEY_SPACE.REQUEST, 0), value: Uint8Array.of(2, 9) }]);
+    const source = await storage.openSnapshot();
+    const receiver = await follower.open();
+    await expect(receive(receiver, source)).rejects.toThrow(DecodeError);
+    await source.close();
+    await receiver.unfinishedInstall?.abort();
+    expect([receiver.appliedIndex, receiver.unfinishedInstall]).toEqual([0, undefined]);
   });
 
   test('comes in bounded chunks and shows the catalog as of when it was opened', async () => {
