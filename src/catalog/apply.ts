@@ -67,9 +67,15 @@ import { asRevision, type LogIndex } from '../shared/ids.js';
 /**
  * Applies the entry at `index`, which must be beyond every index applied before. The writes become
  * visible to the reader before the next call: by a batch, or through an `Overlay`.
+ *
+ * `before`: the reader's meta record. A caller that applies many entries passes the `meta` of the one before, and saves decoding it.
  */
-export function applyEntry(reader: CatalogReader, envelope: CommandEnvelope, index: LogIndex): AppliedEntry {
-  const before = readMeta(reader);
+export function applyEntry(
+  reader: CatalogReader,
+  envelope: CommandEnvelope,
+  index: LogIndex,
+  before = readMeta(reader),
+): AppliedEntry & { readonly meta: CatalogMeta } {
   assert(index > before.lastIndex, () => `C4: entry ${index} after ${before.lastIndex} had been applied`);
   // A stamp beyond the calendar must not become an integer that no encoding accepts: every member would stop.
   const nowMs = Math.max(Math.min(envelope.stampMs, TIME_MS_MAX), before.committedTimeMs);
@@ -93,16 +99,18 @@ export function applyEntry(reader: CatalogReader, envelope: CommandEnvelope, ind
   const trimmed = trimEvents(before.eventFloor, index);
   writes.push(...trimmed.writes);
 
-  const body = encodeMetaBody({
-    ...effects.meta,
-    ...requests,
-    lastIndex: index,
-    committedTimeMs: nowMs,
-    eventFloor: trimmed.eventFloor,
-  });
-  const digest = rollDigest(before.digest, index, [...writes, { key: META_KEY, value: body }]);
-  writes.push({ key: META_KEY, value: encodeMeta(body, digest) });
-  return { result: effects.result, writes, event: effects.event };
+  // Assigned, because V8 copies only the first spread of a literal quickly.
+  const meta = { ...effects.meta };
+  meta.requestsFirst = requests.requestsFirst;
+  meta.requestsEnd = requests.requestsEnd;
+  meta.oldestRequestMs = requests.oldestRequestMs;
+  meta.lastIndex = index;
+  meta.committedTimeMs = nowMs;
+  meta.eventFloor = trimmed.eventFloor;
+  const body = encodeMetaBody(meta);
+  meta.digest = rollDigest(before.digest, index, [...writes, { key: META_KEY, value: body }]);
+  writes.push({ key: META_KEY, value: encodeMeta(body, meta.digest) });
+  return { result: effects.result, writes, event: effects.event, meta };
 }
 
 // ----------------------------------------------------------------------------------------- decision

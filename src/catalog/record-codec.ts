@@ -396,7 +396,7 @@ export function decodeMetaDigest(bytes: Uint8Array): CatalogDigest {
 export function decodeMeta(bytes: Uint8Array): CatalogMeta {
   const reader = new BinaryReader(bytes);
   const version = readVersion(reader, META_VERSION, 'catalog meta');
-  // Every field is named here, and those at the end of the record are set below. Apply decodes this record for each entry, and
+  // Every field is named here, and those at the end of the record are set below. Apply decodes this record for each batch, and
   // Node 20 needs a microsecond for each field that a literal adds to a spread object.
   const meta = {
     lastIndex: reader.varint(),

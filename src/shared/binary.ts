@@ -125,6 +125,13 @@ export class BinaryWriter {
 
   /** LEB128, at most eight bytes. */
   varint(value: number): this {
+    // Most numbers of a record are zero or small. This part is short enough to be inlined.
+    if ((value & 0x7f) !== value || this.#length === this.#bytes.length) return this.#longVarint(value);
+    this.#bytes[this.#length++] = value;
+    return this;
+  }
+
+  #longVarint(value: number): this {
     if (!Number.isSafeInteger(value) || value < 0) throw outOfRange('varint', value);
     if (this.#length + 8 > this.#bytes.length) this.#grow(this.#length + 8);
     const bytes = this.#bytes;
@@ -154,6 +161,7 @@ export class BinaryWriter {
 
   string(value: string): this {
     // Nearly all texts are short ASCII, and TextEncoder costs as much as the rest of a small record.
+    if (value === '') return this.u8(0);
     if (value.length > SHORT_WRITTEN_TEXT || !this.#tryAscii(value)) this.bytes(encoder.encode(value));
     return this;
   }

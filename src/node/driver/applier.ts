@@ -8,7 +8,7 @@
 import { applyEntry } from '../../catalog/apply.js';
 import { decodeEnvelope } from '../../catalog/codec.js';
 import { Overlay } from '../../catalog/overlay.js';
-import { readDigest } from '../../catalog/queries.js';
+import { readMeta } from '../../catalog/queries.js';
 import type {
   AppliedEntry,
   CommandEnvelope,
@@ -23,7 +23,7 @@ import { deferred, type Deferred } from '../../shared/deferred.js';
 import { asRevision } from '../../shared/ids.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { PurgeProgressed } from '../api/streams-api.js';
-import { DIGEST_CHECKPOINT_ENTRIES, type StateDigest } from '../../catalog/digest.js';
+import { DIGEST_CHECKPOINT_ENTRIES, formatDigest, type StateDigest } from '../../catalog/digest.js';
 
 /** Entries per batch: bounds the overlay's memory and how long other work of the loop waits. */
 const BATCH_ENTRIES = 128;
@@ -138,13 +138,15 @@ export class Applier {
     const changedSessions: SessionId[] = [];
     const digests: StateDigest[] = [];
     let last = this.#appliedIndex;
+    let meta = readMeta(overlay);
     for (const entry of entries) {
       assert(entry.index === last + 1, () => `apply of ${entry.index} after ${last}: the log has a gap`);
       last = entry.index;
       if (entry.payload.kind === 'command') {
         // The bytes were checked when they arrived (S1); a failure here is damage, and final.
         const envelope = decodeEnvelope(entry.payload.data);
-        const applied = applyEntry(overlay, envelope, entry.index);
+        const applied = applyEntry(overlay, envelope, entry.index, meta);
+        meta = applied.meta;
         overlay.add(applied.writes);
         commands.push({ index: entry.index, envelope, result: applied.result });
         const progress = progressOf(applied, entry.index);
@@ -156,7 +158,7 @@ export class Applier {
         }
       }
       if (last % DIGEST_CHECKPOINT_ENTRIES === 0 || entry === entries[entries.length - 1]) {
-        digests.push({ index: last, digest: readDigest(overlay) });
+        digests.push({ index: last, digest: formatDigest(meta.digest) });
       }
     }
     await this.#deps.storage.applyBatch(last, overlay.writes());

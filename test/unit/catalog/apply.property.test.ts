@@ -7,6 +7,7 @@ import { readImage } from '../../../src/catalog/image.js';
 import { checkImage, checkStep } from '../../../src/catalog/invariants.js';
 import { lifeStateOf } from '../../../src/catalog/lifecycle.js';
 import { Overlay } from '../../../src/catalog/overlay.js';
+import type { CatalogMeta } from '../../../src/catalog/record-codec.js';
 import { readDigest, readStreamByIncarnation, readSummary } from '../../../src/catalog/queries.js';
 import { validateAgainst } from '../../../src/catalog/validate-against.js';
 import type { CommandEnvelope, CommandResult } from '../../../src/catalog/types.js';
@@ -120,8 +121,10 @@ describe('any log', () => {
           store.write(overlay.writes());
           overlay.clear();
         };
+        let before: CatalogMeta | undefined;
         const results = log.map((entry, at) => {
-          const { result, writes } = applyEntry(overlay, entry, at + 1);
+          const { result, writes, meta } = applyEntry(overlay, entry, at + 1, before);
+          before = meta;
           overlay.add(writes);
           if ((at + 1) % batch === 0) flush();
           return result;
