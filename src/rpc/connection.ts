@@ -48,6 +48,7 @@ export function openConnection<Client>(
     ...options,
     ...(ip === undefined ? {} : { 'grpc.ssl_target_name_override': NAME_OF_ADDRESSES }),
     'grpc.enable_http_proxy': 0,
+    'grpc.enable_channelz': 0,
     interceptors: [...interceptors],
   });
 }

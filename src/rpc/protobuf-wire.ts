@@ -1,6 +1,6 @@
 /**
  * The protobuf wire format, written by hand for three places only: the frames between members (`raft-wire.ts`), the
- * messages that contain many calls (`multiplexed-calls.ts`), and pages of streams (`stream-pages.ts`). A reflection-based library creates an object per field and a
+ * messages that contain many calls (`multiplexed-calls.ts`), and streams (`stream-responses.ts`). A reflection-based library creates an object per field and a
  * Long per 64-bit number, and copies data. Here a number is a number, and `bytes` fields are views into the frame.
  *
  * In a frame of 256 entries, an entry costs 1.0 µs of CPU time to encode, decode and verify, and 2.5 µs with the library

@@ -6,23 +6,36 @@
 import { SextonError } from '../../shared/errors.js';
 import { onAbort } from '../../shared/abort.js';
 
-/** One operation in progress. */
-export interface Scope {
+const CLOSED = Symbol('the client was closed');
+
+/** One operation in progress. This is a class because V8 makes an object literal with a getter slowly, and outside of its nursery. */
+export class Scope {
+  readonly #controller: AbortController;
   readonly signal: AbortSignal;
-  /** True if the client was closed during the operation. */
-  readonly closed: boolean;
-  /** Aborts the signal, and with it everything that still waits for it. */
-  abort(reason: unknown): void;
   /** Must be called exactly once, in a `finally`. */
-  end(): void;
+  readonly end: () => void;
+
+  constructor(controller: AbortController, end: () => void) {
+    this.#controller = controller;
+    this.signal = controller.signal;
+    this.end = end;
+  }
+
+  /** True if the client was closed during the operation. */
+  get closed(): boolean {
+    return this.signal.reason === CLOSED;
+  }
+
+  /** Aborts the signal, and with it everything that still waits for it. */
+  abort(reason: unknown): void {
+    this.#controller.abort(reason);
+  }
 }
 
 interface Joined {
   readonly controllers: Set<AbortController>;
   readonly forget: () => void;
 }
-
-const CLOSED = Symbol('the client was closed');
 
 export class Lifetime {
   readonly #operations = new Set<AbortController>();
@@ -43,17 +56,10 @@ export class Lifetime {
     else if (parent?.aborted) controller.abort(parent.reason);
     this.#operations.add(controller);
     if (parent !== undefined) this.#join(parent, controller);
-    return {
-      signal: controller.signal,
-      get closed() {
-        return controller.signal.reason === CLOSED;
-      },
-      abort: (reason) => controller.abort(reason),
-      end: () => {
-        this.#operations.delete(controller);
-        if (parent !== undefined) this.#part(parent, controller);
-      },
-    };
+    return new Scope(controller, () => {
+      this.#operations.delete(controller);
+      if (parent !== undefined) this.#part(parent, controller);
+    });
   }
 
   /**

@@ -10,7 +10,7 @@
  */
 import type { MethodDefinition } from '@grpc/grpc-js';
 import { isMultiplexed } from '../../rpc/multiplexed-calls.js';
-import { streamServiceDefinition } from '../../rpc/proto.js';
+import { streamMethods } from '../../rpc/stream-responses.js';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { type Reason, SextonError } from '../../shared/errors.js';
@@ -63,7 +63,7 @@ export class CallStreams {
   ): Promise<UnaryCalls[Method]['response']> {
     const { clock, single } = this.#deps;
     if (!isMultiplexed(method)) return single(endpoint, method, request, settings);
-    const codec = streamServiceDefinition[method] as unknown as Codec<Method>;
+    const codec = streamMethods[method] as unknown as Codec<Method>;
     const startedMs = clock.monotonicMs();
     const multiplexer = this.#to(endpoint);
     const answer = multiplexer?.call(method, codec.requestSerialize(request), settings);

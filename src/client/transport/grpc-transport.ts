@@ -35,13 +35,12 @@ import {
   clusterServiceDefinition,
   ingestServiceDefinition,
   storageServiceDefinition,
-  streamServiceDefinition,
 } from '../../rpc/proto.js';
 import { callSpanOptions, endStreamSpan, serverAttributes, TRACEPARENT_HEADER } from '../../rpc/call-span.js';
 import { CLUSTER_UID_HEADER } from '../../rpc/cluster-uid.js';
 import { callErrorText, openConnection } from '../../rpc/connection.js';
 import { multiplexCallsDefinition, type AnswerItem, type CallItem } from '../../rpc/multiplexed-calls.js';
-import { listStreamsDefinition } from '../../rpc/stream-pages.js';
+import { streamMethods } from '../../rpc/stream-responses.js';
 import { decodeCallStatus, errorDetails, fromCallError, fromRpcStatus } from '../../rpc/status.js';
 import { systemClock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
@@ -97,11 +96,11 @@ type Definitions = {
 };
 
 const UNARY: Definitions = {
-  CreateStream: streamServiceDefinition.CreateStream,
-  GetStream: streamServiceDefinition.GetStream,
-  ListStreams: listStreamsDefinition,
-  DeleteStream: streamServiceDefinition.DeleteStream,
-  UndeleteStream: streamServiceDefinition.UndeleteStream,
+  CreateStream: streamMethods.CreateStream,
+  GetStream: streamMethods.GetStream,
+  ListStreams: streamMethods.ListStreams,
+  DeleteStream: streamMethods.DeleteStream,
+  UndeleteStream: streamMethods.UndeleteStream,
   GetLeaderStatus: clusterServiceDefinition.GetLeaderStatus,
   GetNodeStatus: clusterServiceDefinition.GetNodeStatus,
   TransferLeadership: clusterServiceDefinition.TransferLeadership,
@@ -196,7 +195,7 @@ export class GrpcTransport implements ClientTransport {
     request: WatchStreamsRequest,
     signal: AbortSignal,
   ): AsyncIterable<WatchStreamsResponse__Output> {
-    return this.#serverStream(endpoint, streamServiceDefinition.WatchStreams, request, signal);
+    return this.#serverStream(endpoint, streamMethods.WatchStreams, request, signal);
   }
 
   auditStorage(
@@ -217,7 +216,7 @@ export class GrpcTransport implements ClientTransport {
 
   mutateStreams(endpoint: string, signal: AbortSignal): MutationCall {
     const { channel, release } = this.#acquire(endpoint);
-    const { path, requestSerialize, responseDeserialize } = streamServiceDefinition.MutateStreams;
+    const { path, requestSerialize, responseDeserialize } = streamMethods.MutateStreams;
     const call = this.#openStream(endpoint, path, (metadata) =>
       channel.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata),
     );

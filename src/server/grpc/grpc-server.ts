@@ -15,12 +15,11 @@ import {
 } from '@grpc/grpc-js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import { multiplexCallsDefinition } from '../../rpc/multiplexed-calls.js';
-import { listStreamsDefinition } from '../../rpc/stream-pages.js';
+import { streamMethods } from '../../rpc/stream-responses.js';
 import {
   clusterServiceDefinition,
   ingestServiceDefinition,
   storageServiceDefinition,
-  streamServiceDefinition,
 } from '../../rpc/proto.js';
 import { type Clock, systemClock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
@@ -124,6 +123,8 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
     // it within 30 s.
     'grpc.keepalive_time_ms': 20_000,
     'grpc.keepalive_timeout_ms': 10_000,
+    // Nothing reads these statistics, and they read the clock for every message.
+    'grpc.enable_channelz': 0,
   });
   const messageBytesMax: Readonly<Record<string, number>> = {
     MutateStreams: limits.mutationFrameBytesMax,
@@ -138,8 +139,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   const prefixContents = store === undefined ? undefined : new PrefixContents(store, clock);
   add(
     {
-      ...streamServiceDefinition,
-      ListStreams: listStreamsDefinition,
+      ...streamMethods,
       MultiplexCalls: multiplexCallsDefinition,
     },
     streamService({

@@ -9,7 +9,7 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import type { AnswerItem, MultiplexedMethod } from '../../rpc/multiplexed-calls.js';
-import { streamServiceDefinition } from '../../rpc/proto.js';
+import { streamMethods } from '../../rpc/stream-responses.js';
 import { type CallStatus, encodeCallStatus } from '../../rpc/status.js';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
@@ -33,7 +33,7 @@ export function multiplexedHandlers(
 ): MultiplexedHandlers {
   const wrap = (method: MultiplexedMethod): MultiplexedHandlers[MultiplexedMethod] => {
     const handle = service[method] as Handler;
-    const definition = streamServiceDefinition[method] as MethodDefinition<unknown, unknown>;
+    const definition = streamMethods[method] as MethodDefinition<unknown, unknown>;
     const decode = guard(definition.requestDeserialize, requestBytesMax);
     return (call, request, answer) => {
       call.request = decode(request);

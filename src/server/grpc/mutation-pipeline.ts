@@ -14,7 +14,6 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { MutateStreamsRequest__Output } from '../../generated/sexton/v1/MutateStreamsRequest.js';
 import type { MutateStreamsResponse } from '../../generated/sexton/v1/MutateStreamsResponse.js';
 import type { StreamMutation__Output } from '../../generated/sexton/v1/StreamMutation.js';
-import type { StreamMutationResult } from '../../generated/sexton/v1/StreamMutationResult.js';
 import { requirePermission, requireStream } from '../../access/roles.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import type { CallContext } from '../../node/api/calls.js';
@@ -27,6 +26,7 @@ import {
   type WriteRequest,
 } from '../convert/stream-requests.js';
 import { toRpcStatus } from '../../rpc/status.js';
+import type { MutationAnswer } from '../../rpc/stream-responses.js';
 import { type Deferred, deferred } from '../../shared/deferred.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import type { StreamScope } from './calls.js';
@@ -63,7 +63,7 @@ export class MutationPipeline {
    * Why the call ends when nothing is in flight any more. `error` undefined: the sender half-closed the call.
    */
   #ending: { readonly error: Error | undefined } | undefined;
-  #answers: StreamMutationResult[] = [];
+  #answers: MutationAnswer[] = [];
   #answerBytes = 0;
   #sending = false;
 
@@ -191,7 +191,7 @@ export class MutationPipeline {
     throw invalidArgument('mutation', 'is required: create_stream or delete_stream');
   }
 
-  #answer(result: StreamMutationResult, bytes: number): void {
+  #answer(result: MutationAnswer, bytes: number): void {
     this.#answers.push(result);
     this.#answerBytes += bytes;
     if (this.#sending) return;
@@ -218,7 +218,7 @@ export class MutationPipeline {
     }
   }
 
-  #takeAnswers(): StreamMutationResult[] {
+  #takeAnswers(): MutationAnswer[] {
     const { responseBytesTarget } = this.#deps.limits;
     const all = this.#answers;
     if (this.#answerBytes <= responseBytesTarget) {

@@ -1,7 +1,7 @@
 /** StreamService: the lifecycle of streams, as defined and documented in its proto. */
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { CreateStreamRequest__Output } from '../../generated/sexton/v1/CreateStreamRequest.js';
-import type { CreateStreamResponse } from '../../generated/sexton/v1/CreateStreamResponse.js';
+import type { CreateStreamResponse__Output } from '../../generated/sexton/v1/CreateStreamResponse.js';
 import type { DeleteStreamRequest__Output } from '../../generated/sexton/v1/DeleteStreamRequest.js';
 import type { DeleteStreamResponse } from '../../generated/sexton/v1/DeleteStreamResponse.js';
 import type { GetStreamRequest__Output } from '../../generated/sexton/v1/GetStreamRequest.js';
@@ -16,10 +16,9 @@ import type { WatchStreamsRequest__Output } from '../../generated/sexton/v1/Watc
 import type { WatchStreamsResponse } from '../../generated/sexton/v1/WatchStreamsResponse.js';
 import { requireStream } from '../../access/roles.js';
 import type { StreamRecord } from '../../catalog/types.js';
-import type { ProposeOptions } from '../../node/api/calls.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { StreamsApi } from '../../node/api/streams-api.js';
-import type { CommandsApi } from '../../node/api/calls.js';
+import type { CommandsApi, ProposeOptions } from '../../node/api/calls.js';
 import { joinNotes } from '../../shared/join-notes.js';
 import { toStream } from '../convert/stream.js';
 import {
@@ -61,7 +60,7 @@ export interface StreamServiceDeps {
 export function streamService(deps: StreamServiceDeps): UntypedServiceImplementation {
   const { streams, cluster, calls, clock, limits } = deps;
   const service = {
-    CreateStream: calls.unary<CreateStreamRequest__Output, CreateStreamResponse>(
+    CreateStream: calls.unary<CreateStreamRequest__Output, CreateStreamResponse__Output>(
       'StreamService/CreateStream',
       (request, call) => createStream(deps, request, call),
     ),
@@ -128,7 +127,7 @@ async function createStream(
   { streams, defaultPrefixes, prefixContents }: StreamServiceDeps,
   request: CreateStreamRequest__Output,
   call: CallScope,
-): Promise<CreateStreamResponse> {
+): Promise<CreateStreamResponse__Output> {
   requireStream(call.principal, request.tenant, request.name);
   const isDefault = request.prefix === '' && !request.prefixPerLife;
   if (isDefault) await defaultPrefixes?.ready();
@@ -149,16 +148,26 @@ export async function write(
   const { requestId, validateOnly } = request;
   const command = withCaller(request.command, context.principal);
   if (validateOnly) return commands.validate(command, context);
-  const options: ProposeOptions = {
-    requestId,
-    deadlineMs: context.deadlineMs,
-    span: context.span,
-    // A getter, because creating a signal costs as much as the rest of the call.
-    get signal() {
-      return context.signal;
-    },
-  };
-  return (await commands.propose(command, options)).stream;
+  return (await commands.propose(command, new ProposalOfCall(context, requestId))).stream;
+}
+
+/** The signal is made only on demand: it costs as much as the rest of the call. An object literal with a getter would be slow too. */
+class ProposalOfCall implements ProposeOptions {
+  readonly #call: CallScope;
+  readonly requestId: string | undefined;
+  readonly deadlineMs: number;
+  readonly span: CallScope['span'];
+
+  constructor(call: CallScope, requestId: string | undefined) {
+    this.#call = call;
+    this.requestId = requestId;
+    this.deadlineMs = call.deadlineMs;
+    this.span = call.span;
+  }
+
+  get signal(): AbortSignal {
+    return this.#call.signal;
+  }
 }
 
 function streamOf(record: StreamRecord | undefined): ReturnType<typeof toStream> | null {

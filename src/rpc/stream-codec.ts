@@ -1,25 +1,11 @@
-/**
- * ListStreams with a codec written by hand. The protobuf library spent more time on a page than everything else together:
- * it makes three objects of each message, and a Long of each number. The bytes are those that `stream_service.proto` defines.
- * `test/unit/rpc/stream-pages.test.ts` compares both codecs field by field, so a new field cannot be forgotten here.
- */
-import type { MethodDefinition } from '@grpc/grpc-js';
+/** The message Stream of `stream.proto`, encoded and decoded by hand. `stream-responses.ts` says why. */
 import type { Timestamp__Output } from '../generated/google/protobuf/Timestamp.js';
-import type { ListStreamsRequest } from '../generated/sexton/v1/ListStreamsRequest.js';
-import type { ListStreamsResponse__Output } from '../generated/sexton/v1/ListStreamsResponse.js';
 import type { PurgeStatus__Output } from '../generated/sexton/v1/PurgeStatus.js';
 import type { Stream__Output } from '../generated/sexton/v1/Stream.js';
 import type { StreamState__Output } from '../generated/sexton/v1/StreamState.js';
 import { STREAM_STATES } from '../shared/enum-names.js';
-import { messageType, streamServiceDefinition } from './proto.js';
-import { ProtoReader, ReverseProtoWriter } from './protobuf-wire.js';
-
-/** ListStreams as grpc-js needs it. */
-export const listStreamsDefinition: MethodDefinition<ListStreamsRequest, ListStreamsResponse__Output> = {
-  ...streamServiceDefinition.ListStreams,
-  responseSerialize: encodePage,
-  responseDeserialize: decodePage,
-};
+import { messageType } from './proto.js';
+import type { ProtoReader, ReverseProtoWriter } from './protobuf-wire.js';
 
 /** Only streams that are not ACTIVE have this message, so that the library is fast enough for it. */
 const purgeStatus = messageType<PurgeStatus__Output, PurgeStatus__Output>('sexton.v1.PurgeStatus');
@@ -30,52 +16,13 @@ const STATES: readonly StreamState__Output[] = [
   ...STREAM_STATES.map((state) => `STREAM_STATE_${state}` as const),
 ];
 
-/** A stream without long labels. */
-const STREAM_BYTES = 256;
-
-function encodePage({ streams, nextPageToken, revision, clusterTime }: ListStreamsResponse__Output): Buffer {
-  const writer = new ReverseProtoWriter((streams.length + 1) * STREAM_BYTES);
-  writeTimestamp(writer, 4, clusterTime);
-  writer.uint(3, revision);
-  writer.string(2, nextPageToken);
-  for (let at = streams.length - 1; at >= 0; at--) {
-    const mark = writer.length;
-    writeStream(writer, streams[at] as Stream__Output);
-    writer.endMessage(1, mark);
-  }
-  return writer.finish();
-}
-
-function decodePage(bytes: Buffer): ListStreamsResponse__Output {
-  const page: ListStreamsResponse__Output = {
-    streams: [],
-    nextPageToken: '',
-    revision: 0,
-    clusterTime: null,
-  };
-  const reader = new ProtoReader(bytes);
-  while (reader.next()) {
-    switch (reader.field) {
-      case 1:
-        page.streams.push(reader.message(readStream));
-        break;
-      case 2:
-        page.nextPageToken = reader.string();
-        break;
-      case 3:
-        page.revision = reader.uint();
-        break;
-      case 4:
-        page.clusterTime = reader.message(readTimestamp);
-        break;
-      default:
-        reader.skip();
-    }
-  }
-  return page;
-}
-
-function writeStream(writer: ReverseProtoWriter, stream: Stream__Output): void {
+export function writeStream(
+  writer: ReverseProtoWriter,
+  field: number,
+  stream: Stream__Output | null | undefined,
+): void {
+  if (!stream) return;
+  const end = writer.length;
   const { labels, state } = stream;
   writer.string(18, stream.deletedBy);
   writer.string(17, stream.createdBy);
@@ -102,9 +49,10 @@ function writeStream(writer: ReverseProtoWriter, stream: Stream__Output): void {
   writer.uint(3, stream.incarnation);
   writer.string(2, stream.name);
   writer.string(1, stream.tenant);
+  writer.endMessage(field, end);
 }
 
-function readStream(reader: ProtoReader): Stream__Output {
+export function readStream(reader: ProtoReader): Stream__Output {
   const stream: Stream__Output = {
     tenant: '',
     name: '',
@@ -212,7 +160,11 @@ function readEntry(reader: ProtoReader): readonly [key: string, value: string] {
   return [key, value];
 }
 
-function writeTimestamp(writer: ReverseProtoWriter, field: number, time: Timestamp__Output | null): void {
+export function writeTimestamp(
+  writer: ReverseProtoWriter,
+  field: number,
+  time: Timestamp__Output | null,
+): void {
   if (time === null) return;
   const mark = writer.length;
   writer.uint(2, time.nanos);
@@ -220,7 +172,7 @@ function writeTimestamp(writer: ReverseProtoWriter, field: number, time: Timesta
   writer.endMessage(field, mark);
 }
 
-function readTimestamp(reader: ProtoReader): Timestamp__Output {
+export function readTimestamp(reader: ProtoReader): Timestamp__Output {
   let seconds = 0;
   let nanos = 0;
   while (reader.next()) {

@@ -1,12 +1,11 @@
-/** Pages of streams have the bytes that the proto file defines, whoever writes them. */
+/** Responses with streams have the bytes that the proto file defines, whoever writes them. */
+import type { MethodDefinition } from '@grpc/grpc-js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ListStreamsResponse__Output } from '../../../src/generated/sexton/v1/ListStreamsResponse.js';
 import type { Stream__Output } from '../../../src/generated/sexton/v1/Stream.js';
 import { streamServiceDefinition } from '../../../src/rpc/proto.js';
-import { listStreamsDefinition } from '../../../src/rpc/stream-pages.js';
-
-const library = streamServiceDefinition.ListStreams;
+import { type MutationAnswer, streamMethods } from '../../../src/rpc/stream-responses.js';
 
 const number = fc.oneof(fc.nat(300), fc.maxSafeNat());
 const text = fc.oneof(
@@ -76,30 +75,37 @@ const page: fc.Arbitrary<ListStreamsResponse__Output> = fc.record({
   clusterTime: time,
 });
 
-describe('a page of streams', () => {
-  // A field that is new in the proto file appears in the library's answer, and one of these tests fails.
-  it('is read by any other client', () => {
-    fc.assert(
-      fc.property(page, (sent) => {
-        const received = library.responseDeserialize(listStreamsDefinition.responseSerialize(sent));
-        expect(received).toEqual(sent);
-      }),
-    );
-  });
+const error = fc.record({ code: fc.nat(16), message: text });
+const answer: fc.Arbitrary<MutationAnswer> = fc.oneof(
+  fc.record({ sequence: number }),
+  fc.record({ sequence: number, stream }),
+  fc.record({ sequence: number, error }),
+);
 
-  it('is read from any other server', () => {
+describe.each([
+  ['ListStreams', page],
+  ['CreateStream', fc.record({ stream: fc.option(stream), note: text })],
+  ['MutateStreams', fc.record({ results: fc.array(answer, { maxLength: 3 }) })],
+] as const)('a response of %s', (method, response: fc.Arbitrary<unknown>) => {
+  const library = streamServiceDefinition[method] as MethodDefinition<unknown, unknown>;
+  const ours = streamMethods[method] as MethodDefinition<unknown, unknown>;
+
+  // A field that is new in the proto file appears in the library's answer, and this test fails.
+  it('is read by any other client, and from any other server', () => {
     fc.assert(
-      fc.property(page, (sent) => {
+      fc.property(response, (sent) => {
         const bytes = library.responseSerialize(sent);
-        expect(listStreamsDefinition.responseDeserialize(bytes)).toEqual(library.responseDeserialize(bytes));
+        const expected = library.responseDeserialize(bytes);
+        expect(library.responseDeserialize(ours.responseSerialize(sent))).toEqual(expected);
+        expect(ours.responseDeserialize(bytes)).toEqual(expected);
       }),
     );
   });
+});
 
-  it('keeps a state of a newer version as a number', () => {
-    // streams { state: 9 }, and a field 100 that this version does not know.
-    const bytes = Buffer.from([0x0a, 0x05, 0x20, 0x09, 0xa0, 0x06, 0x01]);
-    expect(listStreamsDefinition.responseDeserialize(bytes).streams[0]?.state).toBe(9);
-    expect(library.responseDeserialize(bytes).streams[0]?.state).toBe(9);
-  });
+it('a state of a newer version stays a number', () => {
+  // streams { state: 9 }, and a field 100 that this version does not know.
+  const bytes = Buffer.from([0x0a, 0x05, 0x20, 0x09, 0xa0, 0x06, 0x01]);
+  for (const { ListStreams } of [streamMethods, streamServiceDefinition])
+    expect(ListStreams.responseDeserialize(bytes).streams[0]?.state).toBe(9);
 });
