@@ -10,8 +10,11 @@
  * - K3 A session covers drains that began before it, because the node may hold such streams. A resumed session has
  *   already reported up to some revision, and a revision never goes back. Streams at or below it that are not drained
  *   are named in each report. Nothing is reported before the catalog has been listed.
- * - K4 After it has opened, expired sessions of the same node are closed as settled. The new session delays everything
- *   that they delayed, and it does so by the node's own answers.
+ * - K4 Older sessions of the same node are closed as settled if they have expired or nobody renews them. The held
+ *   session delays everything that they delayed, and it does so by the node's own answers. The check is repeated,
+ *   because an opening with an unknown outcome, also one of an earlier run, may commit at any later time.
+ * - K5 A newer session is never closed. If nobody renews it, the helper moves to it, and K4 closes the one that it has
+ *   left. Otherwise two helpers could close each other's sessions, and no purge would wait for the node.
  */
 import type { ConfirmedReport, SessionLease, SessionLeaseEnd } from '../client/index.js';
 import { backoffMs, type BackoffOptions } from '../shared/backoff.js';
@@ -26,6 +29,10 @@ import { onAbort } from '../shared/abort.js';
 
 /** A later try would fail in the same way. */
 const FATAL = new Set(['INVALID_ARGUMENT', 'CLUSTER_REPLACED']);
+/** Interval of K4. Duplicates are rare, and each check costs the leader a quorum round. */
+const CHECK_EVERY_MS = 300_000;
+/** The same while the node is known to have another open session. */
+const RECHECK_MS = 60_000;
 
 /** A session that renews its lease itself. */
 export type HeldSession = Pick<
@@ -44,12 +51,20 @@ export interface LeaseHolder {
   onConfirmed(confirmed: Omit<ConfirmedReport, 'leaseRemainingMs'>): void;
 }
 
+/** What became of the sessions that a node has beside the held one. */
+export interface OtherSessions {
+  readonly closed: number;
+  readonly stillOpen: number;
+  /** The newest open session is one of them, and nobody renews it (K5). */
+  readonly isNewestAbandoned: boolean;
+}
+
 /** Opens sessions: client-sessions.ts, or a test. */
 export interface SessionPort {
   /** Resumes the newest open session of the node, or opens one. Rejects with SextonError. */
   open(nodeId: string, holder: LeaseHolder, signal: AbortSignal): Promise<HeldSession>;
-  /** Closes the node's EXPIRED sessions as settled, and returns their number. Rejects with SextonError. */
-  settleExpired(nodeId: string, signal: AbortSignal): Promise<number>;
+  /** Closes the sessions that the held one replaces (K4). Rejects with SextonError. Absent: it replaces none. */
+  settleOlder?(nodeId: string, heldId: string, signal: AbortSignal): Promise<OtherSessions>;
 }
 
 export interface SessionKeeperDeps {
@@ -149,8 +164,7 @@ export class SessionKeeper {
         this.#held = session;
         this.#heldSinceMs = clock.monotonicMs();
         if (signal.aborted) session.leave();
-        // K4 runs in parallel with the reports, which must not be delayed.
-        const [end] = await Promise.all([session.ended, this.#settleExpired(signal)]);
+        const end = await this.#hold(session);
         this.#held = undefined;
         this.#sessionId = undefined;
         this.#confirmedRevision = 0;
@@ -207,19 +221,43 @@ export class SessionKeeper {
     return undefined;
   }
 
-  /** K4. After a failure here, purges wait until the older session settles on its own. */
-  async #settleExpired(signal: AbortSignal): Promise<void> {
-    const { nodeId, port, logger } = this.#deps;
-    try {
-      const closed = await port.settleExpired(nodeId, signal);
-      if (closed > 0)
-        logger.info(
-          { node: nodeId, closed },
-          'closed older sessions of the node: this session replaces them',
+  /** Resolves when the session has ended. K4 runs in parallel with the reports, which must not be delayed. */
+  async #hold(session: HeldSession): Promise<SessionLeaseEnd> {
+    const held = new AbortController();
+    const ended = session.ended.finally(() => held.abort());
+    const [end] = await Promise.all([ended, this.#checkOthers(session, held.signal)]);
+    return end;
+  }
+
+  /** K4, K5. Runs until `signal` aborts. */
+  async #checkOthers(session: HeldSession, signal: AbortSignal): Promise<void> {
+    const { nodeId, port, clock, logger } = this.#deps;
+    if (port.settleOlder === undefined) return;
+    let waitMs = CHECK_EVERY_MS;
+    while (!signal.aborted) {
+      try {
+        const { closed, stillOpen, isNewestAbandoned } = await port.settleOlder(
+          nodeId,
+          session.sessionId,
+          signal,
         );
-    } catch (error) {
-      if (signal.aborted || !(error instanceof SextonError)) throw error;
-      logger.warn({ node: nodeId, err: error.message }, 'cannot close older sessions of the node');
+        if (closed > 0)
+          logger.info(
+            { node: nodeId, closed },
+            'closed older sessions of the node: this session replaces them',
+          );
+        if (isNewestAbandoned) {
+          logger.info({ node: nodeId }, 'nobody renews the newest session of the node: resuming it');
+          session.leave();
+          return;
+        }
+        waitMs = stillOpen > 0 ? RECHECK_MS : CHECK_EVERY_MS;
+      } catch (error) {
+        if (signal.aborted) return;
+        if (!(error instanceof SextonError)) throw error;
+        logger.warn({ node: nodeId, err: error.message }, 'cannot close older sessions of the node');
+      }
+      await sleep(clock, waitMs, signal);
     }
   }
 

@@ -21,7 +21,7 @@ const UNSURE_LEASE_SEED = 344;
 export const KEPT_SEEDS: readonly number[] = [...BEFORE_EARLY_CAMPAIGNS.plain, ...BEFORE_RESTS];
 
 /** The same for worlds with a Parseable. */
-export const KEPT_PARSEABLE_SEEDS: readonly number[] = [...BEFORE_EARLY_CAMPAIGNS.parseable];
+export const KEPT_PARSEABLE_SEEDS: readonly number[] = [...BEFORE_EARLY_CAMPAIGNS.parseable, 9219613];
 
 export function predatesEarlyCampaigns(seed: number): boolean {
   return Object.values(BEFORE_EARLY_CAMPAIGNS).some((seeds) => seeds.includes(seed));

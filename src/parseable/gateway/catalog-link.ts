@@ -78,11 +78,8 @@ export class CatalogLink {
     const { clock, random, logger } = deps;
     this.#keeper = new SessionKeeper({
       nodeId,
-      port: {
-        open: (...args) => this.#open(...args),
-        // Only the session of an earlier run knows the writes of that run. It must expire on its own.
-        settleExpired: () => Promise.resolve(0),
-      },
+      // No `settleOlder`: only the session of an earlier run knows the writes of that run. It must expire on its own.
+      port: { open: (...args) => this.#open(...args) },
       clock,
       random,
       logger,

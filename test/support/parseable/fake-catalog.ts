@@ -17,7 +17,12 @@ import type {
 } from '../../../src/client/index.js';
 import { deferred, type Deferred } from '../../../src/shared/deferred.js';
 import { SextonError } from '../../../src/shared/errors.js';
-import type { HeldSession, LeaseHolder, SessionPort } from '../../../src/parseable/session-keeper.js';
+import type {
+  HeldSession,
+  LeaseHolder,
+  OtherSessions,
+  SessionPort,
+} from '../../../src/parseable/session-keeper.js';
 import type { ParseableSyncDeps } from '../../../src/parseable/parseable-sync.js';
 import { purgeOf, streamOf } from './fixtures.js';
 import { VIRTUAL_EPOCH_MS } from '../virtual-clock.js';
@@ -240,10 +245,10 @@ export class FakeSessions implements SessionPort {
     };
   }
 
-  async settleExpired(nodeId: string): Promise<number> {
+  async settleOlder(nodeId: string): Promise<OtherSessions> {
     if (this.settleProblem !== undefined) throw this.settleProblem;
     const closed = this.expired.get(nodeId) ?? 0;
     this.expired.delete(nodeId);
-    return closed;
+    return { closed, stillOpen: 0, isNewestAbandoned: false };
   }
 }
