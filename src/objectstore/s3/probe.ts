@@ -180,11 +180,20 @@ async function findDialect(options: ProbeOptions, key: string, call: CallOptions
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
       // An unknown kind of refusal. The other checksum may still work.
-      const guess = error.kind === 'INVALID' || error.kind === 'UNSUPPORTED';
+      const guess =
+        error.kind === 'INVALID' || error.kind === 'UNSUPPORTED' || mayMissignCrc32(error, options.dialect);
       const adapted = JSON.stringify(options.dialect) !== before || (guess && guessDialect(options.dialect));
       if (!adapted || attempt >= 3) throw error;
     }
   }
+}
+
+/**
+ * versitygw 1.0.14 moves a signed `x-amz-checksum-crc32` header into the query before it verifies a presigned request, and gets
+ * another signature. The secret key is not the cause: the probe has just written an object with it.
+ */
+function mayMissignCrc32({ code }: ObjectStoreError, { batches, checksum }: DeleteDialect): boolean {
+  return code === 'SignatureDoesNotMatch' && batches && checksum === 'crc32';
 }
 
 function guessDialect(dialect: DeleteDialect): boolean {

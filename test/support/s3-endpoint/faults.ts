@@ -18,6 +18,8 @@ export interface Quirks {
   hideUploadEncoding?: boolean;
   /** The server requires Content-MD5 and does not accept CRC32. */
   requireMd5?: boolean;
+  /** The server computes a wrong signature for a batch delete with a CRC32 header (versitygw 1.0.14). */
+  missignCrc32?: boolean;
   /** DeleteObjects is not implemented. */
   refuseBatches?: boolean;
   /** Keys in one DeleteObjects; default 1,000. */

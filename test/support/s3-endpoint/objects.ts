@@ -127,6 +127,8 @@ export function deleteObjects(context: Context): Answer {
   if (md5 === undefined && (crc === undefined || quirks.requireMd5 === true)) {
     throw new S3Error(400, 'MissingContentMD5', 'Missing required header for this request: Content-MD5.');
   }
+  if (crc !== undefined && quirks.missignCrc32 === true)
+    throw new S3Error(403, 'SignatureDoesNotMatch', 'The request signature we calculated does not match.');
   checkDigest(md5, request.body);
   if (typeof crc === 'string' && Buffer.from(crc, 'base64').readUInt32BE() !== crc32(request.body))
     throw badDigest();

@@ -70,6 +70,7 @@ describe('the S3 probe', () => {
     ['writes that ignore If-None-Match', { ignoreCreateOnly: true }, '', { conditionalCreate: false }],
     ['no expiry', { ignoreExpiry: true }, '', { requestExpiry: false }],
     ['Content-MD5 only', { requireMd5: true }, '', {}],
+    ['signatures that fail with a CRC32 header', { missignCrc32: true }, '', {}],
     ['no batches', { refuseBatches: true }, '', { deleteBatchMax: 1, conditionalBatches: false }],
     ['batches of at most 100', { batchMax: 100 }, '', { deleteBatchMax: 100 }],
     ['batches of at most 7', { batchMax: 7 }, 'Enabled', { deleteBatchMax: 2, versioning: 'enabled' }],
