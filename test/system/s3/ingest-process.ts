@@ -5,7 +5,7 @@ import { deferred, type Deferred } from '../../../src/shared/deferred.js';
 import type { IngestAnswer, IngestNodeSettings, IngestRequest } from './ingest-node/messages.js';
 import type { Stage, StageCluster } from './stage.js';
 
-const PROGRAM = join(import.meta.dirname, 'test/system/s3/ingest-node/main.ts');
+const PROGRAM = join(import.meta.dirname, 'ingest-node/main.ts');
 const ANSWER_TIMEOUT_MS = 60_000;
 
 interface Message {
