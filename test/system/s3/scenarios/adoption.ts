@@ -165,7 +165,7 @@ async function run(stage: Stage): Promise<void> {
   await sleep(Math.max(0, fencedUntilMs + 1_000 - Date.now()));
   const dry = await adopt();
   stage.must(
-    dry.code === EXIT_STATUS.OK && dry.stderr.includes(`adopts ${planted.residue.length} streams`),
+    dry.code === EXIT_STATUS.OK && dry.stderr.includes(`to adopt ${planted.residue.length} streams`),
     `a dry adoption would take the ${planted.residue.length} that are residue; it ended with ${dry.code}: ${dry.stderr}`,
   );
   await mustBeAsBefore(planted.residue, 'after a dry adoption');
