@@ -8,6 +8,7 @@
 import { Readable } from 'node:stream';
 import {
   AbortMultipartUploadCommand,
+  CreateMultipartUploadCommand,
   DeleteObjectCommand,
   GetBucketLifecycleConfigurationCommand,
   GetBucketVersioningCommand,
@@ -103,8 +104,20 @@ export class S3Calls {
     await unlessGone(this.#client.send(new DeleteObjectCommand(input), exchange));
   }
 
+  /** Returns the id of the upload. */
+  async beginUpload(key: string, exchange: Exchange): Promise<string> {
+    const command = new CreateMultipartUploadCommand({ Bucket: this.#bucket, Key: key });
+    const { UploadId } = await this.#client.send(command, exchange);
+    if (UploadId !== undefined) return UploadId;
+    const message = `${exchange.doing} at ${this.#transport.where}: the response has no upload id`;
+    throw new ObjectStoreError('INVALID', 'MalformedAnswer', message);
+  }
+
   /** Succeeds if the upload is already gone. */
-  async abortUpload({ key, uploadId }: UploadInfo, exchange: Exchange): Promise<void> {
+  async abortUpload(
+    { key, uploadId }: Pick<UploadInfo, 'key' | 'uploadId'>,
+    exchange: Exchange,
+  ): Promise<void> {
     const input = { Bucket: this.#bucket, Key: key, UploadId: uploadId };
     await unlessGone(this.#client.send(new AbortMultipartUploadCommand(input), exchange));
   }

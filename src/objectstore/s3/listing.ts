@@ -124,6 +124,24 @@ export async function listUploads(
   return { items, next: answer.next(options.page, answer.token('NextKeyMarker', 'NextUploadIdMarker')) };
 }
 
+/** How this server lists unfinished uploads. The probe determines it. */
+export interface UploadDialect {
+  /** False: only {@link listUploadsOfBucket} finds them (seen: MinIO). */
+  byPrefix: boolean;
+}
+
+/** Like {@link listUploads}, but asks for the uploads of the whole bucket and selects those below the prefix. */
+export async function listUploadsOfBucket(
+  transport: S3Transport,
+  options: PlainListOptions,
+  call: CallOptions,
+): Promise<Page<UploadInfo>> {
+  const { items, next } = await listUploads(transport, { ...options, prefix: '' }, call);
+  const below = items.filter(({ key }) => key.startsWith(options.prefix));
+  // MinIO lists them in the order in which they began.
+  return { items: sortByKey(below, ({ key }) => key), next };
+}
+
 /** A marker is a key and an id. The id has no line break; a key may have some. */
 function splitToken(page: string | undefined): { key: string; id: string } {
   const at = page?.indexOf('\n') ?? -1;

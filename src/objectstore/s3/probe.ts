@@ -21,7 +21,8 @@ import {
 import { SCRATCH_PREFIX } from '../reserved-keys.js';
 import type { S3Calls } from './client.js';
 import { adaptDialect, prepareDelete, type DeleteDialect, type PrepareOptions } from './delete.js';
-import { listObjects, listUploads, listVersions } from './listing.js';
+import { listObjects, listUploads, listVersions, type UploadDialect } from './listing.js';
+import { findUploadDialect } from './probe-uploads.js';
 import type { S3Transport } from './transport.js';
 
 /** Scratch older than this belongs to a probe that died. */
@@ -42,8 +43,9 @@ export interface ProbeOptions {
   readonly calls: S3Calls;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The probe updates it with its findings. */
+  /** The probe updates these two with its findings. */
   readonly dialect: DeleteDialect;
+  readonly uploads: UploadDialect;
   readonly deleteBatchMax: number;
 }
 
@@ -66,6 +68,7 @@ export async function probe(options: ProbeOptions, call: CallOptions): Promise<C
     const multipartUploads = await permitted('s3:ListBucketMultipartUploads', () =>
       listsUploads(options, call),
     );
+    if (multipartUploads) await tryUpload(options, `${scratch}upload`, call);
     return {
       versioning,
       conditionalDelete,
@@ -302,6 +305,20 @@ async function listsUploads(options: ProbeOptions, call: CallOptions): Promise<b
   } catch (error) {
     if (error instanceof ObjectStoreError && error.kind === 'UNSUPPORTED') return false;
     throw error;
+  }
+}
+
+/** A refusal does not stop the node: purges need no permission to abort as long as they find no upload. */
+async function tryUpload(options: ProbeOptions, key: string, call: CallOptions): Promise<void> {
+  try {
+    await findUploadDialect(options, key, options.transport.time.nowMs() - STALE_SCRATCH_MS, call);
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError) || error.kind === 'TRANSIENT' || error.kind === 'THROTTLED')
+      throw error;
+    options.logger.warn(
+      { err: error },
+      'could not check whether the store lists unfinished uploads by prefix',
+    );
   }
 }
 

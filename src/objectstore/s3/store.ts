@@ -24,7 +24,13 @@ import type {
 import { S3Calls } from './client.js';
 import type { S3Config } from './config.js';
 import { prepareDelete, type DeleteDialect } from './delete.js';
-import { listObjects, listUploads, listVersions } from './listing.js';
+import {
+  listObjects,
+  listUploads,
+  listUploadsOfBucket,
+  listVersions,
+  type UploadDialect,
+} from './listing.js';
 import { probe } from './probe.js';
 import { S3Transport } from './transport.js';
 
@@ -46,6 +52,7 @@ export class S3Store implements ObjectStore {
   readonly #transport: S3Transport;
   readonly #calls: S3Calls;
   readonly #dialect: DeleteDialect;
+  readonly #uploads: UploadDialect = { byPrefix: true };
 
   constructor(config: S3Config, deps: S3StoreDeps) {
     this.#config = config;
@@ -70,6 +77,7 @@ export class S3Store implements ObjectStore {
         clock,
         logger,
         dialect: this.#dialect,
+        uploads: this.#uploads,
         deleteBatchMax,
       },
       call,
@@ -88,7 +96,8 @@ export class S3Store implements ObjectStore {
     options: Omit<ListOptions, 'startAfter' | 'delimiter'>,
     call: CallOptions,
   ): Promise<Page<UploadInfo>> {
-    return listUploads(this.#transport, options, call);
+    const list = this.#uploads.byPrefix ? listUploads : listUploadsOfBucket;
+    return list(this.#transport, options, call);
   }
 
   async prepareDelete(targets: readonly DeleteTarget[], call: PrepareDeleteOptions): Promise<PreparedDelete> {

@@ -16,6 +16,8 @@ export interface Quirks {
   ignoreExpiry?: boolean;
   /** Keys of uploads are encoded when that is asked for, and the answer does not say so (radosgw 16). */
   hideUploadEncoding?: boolean;
+  /** In a listing of uploads, a prefix that is not empty must be the complete key (MinIO). */
+  uploadsByKeyOnly?: boolean;
   /** The server requires Content-MD5 and does not accept CRC32. */
   requireMd5?: boolean;
   /** The server computes a wrong signature for a batch delete with a CRC32 header (versitygw 1.0.14). */

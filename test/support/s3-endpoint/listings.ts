@@ -232,6 +232,7 @@ export function listMultipartUploads(context: Context): Answer {
   const idMarker = request.query.get('upload-id-marker') ?? '';
   const after = [...bucket.uploads.values()]
     .filter((upload) => upload.key.startsWith(parameters.prefix))
+    .filter(({ key }) => quirks.uploadsByKeyOnly !== true || ['', key].includes(parameters.prefix))
     .sort((a, b) => compareKeys(a.key, b.key) || (a.uploadId < b.uploadId ? -1 : 1))
     .filter((upload) => {
       if (keyMarker === undefined) return true;

@@ -100,10 +100,12 @@ export class ScratchBucket {
       const pages = paginateListObjectsV2({ client: this.#client }, { Bucket: this.name, Prefix: prefix });
       for await (const page of pages) versions += page.Contents?.length ?? 0;
     }
-    const listed = await this.#client.send(
-      new ListMultipartUploadsCommand({ Bucket: this.name, Prefix: prefix, MaxUploads: 1_000 }),
+    // Without the prefix, because MinIO finds no upload by it.
+    const { Uploads = [], IsTruncated } = await this.#client.send(
+      new ListMultipartUploadsCommand({ Bucket: this.name, MaxUploads: 1_000 }),
     );
-    return { versions, markers, uploads: listed.Uploads?.length ?? 0 };
+    if (IsTruncated === true) throw new Error(`${this.name} has too many unfinished uploads to count`);
+    return { versions, markers, uploads: Uploads.filter(({ Key = '' }) => Key.startsWith(prefix)).length };
   }
 
   /**

@@ -43,6 +43,7 @@ describe('the S3 probe', () => {
     });
     const capabilities = await store.probe(call);
     expect(bucket.objects.size).toBe(0);
+    expect(bucket.uploads.size).toBe(0);
     return capabilities;
   };
 
@@ -92,6 +93,34 @@ describe('the S3 probe', () => {
   it('tries no larger batches than configured', async () => {
     expect(await probe({}, '', '&delete-batch-max=30')).toMatchObject({ deleteBatchMax: 30 });
     for (const record of endpoint.deletes) expect(record.targets.length).toBeLessThanOrEqual(30);
+  });
+
+  it.each([false, true])(
+    'finds uploads, and aborts only old scratch ones (by key only: %s)',
+    async (uploadsByKeyOnly) => {
+      endpoint.quirks = { uploadsByKeyOnly };
+      const bucket = endpoint.createBucket('probe');
+      for (const key of ['.sexton/probe/killed/upload', 'web/a', 'web2/a'])
+        bucket.uploads.set(key, {
+          key,
+          uploadId: key,
+          initiatedMs: Date.now() - 3_600_000,
+          parts: new Map(),
+        });
+      store = new S3Store(s3Config(endpoint.storeUrl('probe'), endpoint.environment), {
+        clock: new SkewedClock(),
+        logger: silentLogger,
+      });
+      await store.probe(call);
+      expect((await store.listUploads({ prefix: 'web/' }, call)).items).toMatchObject([{ key: 'web/a' }]);
+      expect([...bucket.uploads.keys()]).toEqual(['web/a', 'web2/a']);
+    },
+  );
+
+  it('succeeds, and begins no upload, if it may not abort one', async () => {
+    endpoint.onRequest = ({ operation }) =>
+      operation === 'AbortMultipartUpload' ? { kind: 'error', status: 403, code: 'AccessDenied' } : undefined;
+    expect(await probe({})).toMatchObject(FULL);
   });
 
   it('removes what a killed probe left behind, and touches nothing else', async () => {
