@@ -7,6 +7,7 @@
  * (`encoding-type=url`), because XML cannot carry all of them. Keys of uploads are not.
  */
 import { unlessEmpty } from '../../shared/absent.js';
+import { mapParallel } from '../../shared/parallel.js';
 import { sortByKey } from '../key-order.js';
 import { pageKeys } from '../limits.js';
 import { ObjectStoreError } from '../object-store.js';
@@ -25,6 +26,8 @@ import { childText, parseXml, XmlError, type XmlElement } from './xml.js';
 
 /** About 200 keys. Such a page does not wait for a turn: the check for a new life (P12) should be fresh when its delete is sent. */
 const SHORT_PAGE_BYTES = 64 * 1024;
+/** Limit on parallel listings of the uploads of single keys. */
+const KEYS_AT_ONCE = 4;
 
 type PlainListOptions = Omit<ListOptions, 'startAfter' | 'delimiter'>;
 
@@ -130,16 +133,23 @@ export interface UploadDialect {
   byPrefix: boolean;
 }
 
-/** Like {@link listUploads}, but asks for the uploads of the whole bucket and selects those below the prefix. */
+/**
+ * Like {@link listUploads}, for a server that finds uploads only without a prefix or by their complete key. The first listing only
+ * yields the keys to ask for, because MinIO 2025-01-20 includes the uploads of all other buckets in it.
+ */
 export async function listUploadsOfBucket(
   transport: S3Transport,
   options: PlainListOptions,
   call: CallOptions,
 ): Promise<Page<UploadInfo>> {
   const { items, next } = await listUploads(transport, { ...options, prefix: '' }, call);
-  const below = items.filter(({ key }) => key.startsWith(options.prefix));
-  // MinIO lists them in the order in which they began.
-  return { items: sortByKey(below, ({ key }) => key), next };
+  const keys = new Set(items.map(({ key }) => key).filter((key) => key.startsWith(options.prefix)));
+  const found = await mapParallel([...keys], KEYS_AT_ONCE, async (key) => {
+    // One page is enough: a purge lists again until nothing is left.
+    const page = await listUploads(transport, { prefix: key }, call);
+    return page.items.filter((upload) => upload.key === key);
+  });
+  return { items: sortByKey(found.flat(), ({ key }) => key), next };
 }
 
 /** A marker is a key and an id. The id has no line break; a key may have some. */

@@ -18,6 +18,8 @@ export interface Quirks {
   hideUploadEncoding?: boolean;
   /** In a listing of uploads, a prefix that is not empty must be the complete key (MinIO). */
   uploadsByKeyOnly?: boolean;
+  /** Keys of uploads in other buckets, which a listing without a prefix includes (MinIO). */
+  foreignUploads?: readonly string[];
   /** The server requires Content-MD5 and does not accept CRC32. */
   requireMd5?: boolean;
   /** The server computes a wrong signature for a batch delete with a CRC32 header (versitygw 1.0.14). */

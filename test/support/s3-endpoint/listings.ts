@@ -230,7 +230,9 @@ export function listMultipartUploads(context: Context): Answer {
   const parameters = readParameters(context, 'max-uploads');
   const keyMarker = request.query.get('key-marker');
   const idMarker = request.query.get('upload-id-marker') ?? '';
-  const after = [...bucket.uploads.values()]
+  const foreignKeys = parameters.prefix === '' ? (quirks.foreignUploads ?? []) : [];
+  const foreign = foreignKeys.map((key) => ({ key, uploadId: 'foreign', initiatedMs: request.receivedMs }));
+  const after = [...bucket.uploads.values(), ...foreign]
     .filter((upload) => upload.key.startsWith(parameters.prefix))
     .filter(({ key }) => quirks.uploadsByKeyOnly !== true || ['', key].includes(parameters.prefix))
     .sort((a, b) => compareKeys(a.key, b.key) || (a.uploadId < b.uploadId ? -1 : 1))

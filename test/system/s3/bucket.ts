@@ -9,6 +9,7 @@ import {
   GetObjectCommand,
   ListMultipartUploadsCommand,
   ListObjectVersionsCommand,
+  type MultipartUpload,
   NoSuchKey,
   paginateListObjectsV2,
   PutBucketVersioningCommand,
@@ -100,12 +101,21 @@ export class ScratchBucket {
       const pages = paginateListObjectsV2({ client: this.#client }, { Bucket: this.name, Prefix: prefix });
       for await (const page of pages) versions += page.Contents?.length ?? 0;
     }
-    // Without the prefix, because MinIO finds no upload by it.
-    const { Uploads = [], IsTruncated } = await this.#client.send(
-      new ListMultipartUploadsCommand({ Bucket: this.name, MaxUploads: 1_000 }),
-    );
-    if (IsTruncated === true) throw new Error(`${this.name} has too many unfinished uploads to count`);
-    return { versions, markers, uploads: Uploads.filter(({ Key = '' }) => Key.startsWith(prefix)).length };
+    return { versions, markers, uploads: (await this.#uploads(prefix)).length };
+  }
+
+  /** Asks for each key: MinIO finds no upload by a prefix, and without one it also lists those of other buckets. */
+  async #uploads(prefix: string): Promise<MultipartUpload[]> {
+    const list = async (Prefix: string): Promise<MultipartUpload[]> => {
+      const listed = await this.#client.send(new ListMultipartUploadsCommand({ Bucket: this.name, Prefix }));
+      if (listed.IsTruncated === true) throw new Error(`${this.name} has more than a page of uploads`);
+      return listed.Uploads ?? [];
+    };
+    const uploads: MultipartUpload[] = [];
+    for (const key of new Set((await list('')).map(({ Key = '' }) => Key))) {
+      if (key.startsWith(prefix)) uploads.push(...(await list(key)).filter(({ Key }) => Key === key));
+    }
+    return uploads;
   }
 
   /**
@@ -126,8 +136,7 @@ export class ScratchBucket {
   /** Deletes everything; in rounds, since some servers page badly through what is being deleted. */
   async destroy(): Promise<void> {
     for (let round = 0; round < 10 && (await this.#empty()); round++);
-    const listed = await this.#client.send(new ListMultipartUploadsCommand({ Bucket: this.name }));
-    for (const { Key, UploadId } of listed.Uploads ?? []) {
+    for (const { Key, UploadId } of await this.#uploads('')) {
       await this.#client.send(new AbortMultipartUploadCommand({ Bucket: this.name, Key, UploadId }));
     }
     await this.#client.send(new DeleteBucketCommand({ Bucket: this.name }));

@@ -98,7 +98,7 @@ describe('the S3 probe', () => {
   it.each([false, true])(
     'finds uploads, and aborts only old scratch ones (by key only: %s)',
     async (uploadsByKeyOnly) => {
-      endpoint.quirks = { uploadsByKeyOnly };
+      endpoint.quirks = { uploadsByKeyOnly, foreignUploads: ['web/a', 'web/b'] };
       const bucket = endpoint.createBucket('probe');
       for (const key of ['.sexton/probe/killed/upload', 'web/a', 'web2/a'])
         bucket.uploads.set(key, {
