@@ -59,7 +59,7 @@ async function* storedRecords(
   store: KeyValueStore,
   generation: Generation,
   options: IterateOptions,
-): AsyncGenerator<CatalogRecord> {
+): AsyncGenerator<CatalogRecord, void> {
   const bounds = { gte: catalogKey(generation, options.gte), lt: catalogKey(generation, options.lt) };
   for await (const [key, value] of store.iterate({ ...options, ...bounds }))
     yield [withoutGeneration(key), value];
@@ -182,7 +182,7 @@ export class CatalogSpace implements CatalogReader {
   async *iterate(
     range: KeyRange & { readonly limit?: number },
     view?: CatalogView,
-  ): AsyncGenerator<CatalogRecord> {
+  ): AsyncGenerator<CatalogRecord, void> {
     assert(view === undefined || view instanceof StoredCatalogView, 'a view of another storage');
     const { generation } = view ?? this.#position;
     const options: IterateOptions = view === undefined ? range : { ...range, snapshot: view.snapshot };

@@ -10,6 +10,8 @@ import type {
   KeyValueStore,
   Operation,
 } from '../../src/storage/key-value-store.js';
+import { isPageKey } from '../../src/storage/history/page.js';
+import { withoutGeneration } from '../../src/storage/keys.js';
 import { lockedError } from '../../src/storage/level-store.js';
 import { unusable } from '../../src/storage/directory/local-environment.js';
 import { damageError } from '../../src/storage/directory/rejoin-advice.js';
@@ -266,21 +268,26 @@ class DiskStore implements KeyValueStore {
     const { gte, lt, limit = Infinity, reverse = false } = options;
     const scan = reverse ? records.scanBack(toKey(gte), toKey(lt)) : records.scan(toKey(gte), toKey(lt));
     let left = limit;
+    const perform = (): (readonly [Uint8Array, Uint8Array])[] => {
+      const found: (readonly [Uint8Array, Uint8Array])[] = [];
+      while (found.length < Math.min(CHUNK_ENTRIES, left)) {
+        const next = scan.next();
+        if (next.done === true) break;
+        const [key, value] = next.value;
+        found.push([fromKey(key), value.slice()]);
+      }
+      return found;
+    };
+    const disk = this.#disk;
+    const isAtOnce = disk.scansPagesAtOnce && isPageKey(withoutGeneration(lt));
     while (left > 0) {
-      const chunk = await this.#disk.queue.run(this.#scope, {
-        latencyMs: this.#disk.drawMs('read'),
-        unfinished: { kind: 'read' },
-        perform: () => {
-          const found: (readonly [Uint8Array, Uint8Array])[] = [];
-          while (found.length < Math.min(CHUNK_ENTRIES, left)) {
-            const next = scan.next();
-            if (next.done === true) break;
-            const [key, value] = next.value;
-            found.push([fromKey(key), value.slice()]);
-          }
-          return found;
-        },
-      });
+      const chunk = isAtOnce
+        ? perform()
+        : await disk.queue.run(this.#scope, {
+            latencyMs: disk.drawMs('read'),
+            unfinished: { kind: 'read' },
+            perform,
+          });
       yield* chunk;
       if (chunk.length < CHUNK_ENTRIES) return;
       left -= chunk.length;

@@ -16,12 +16,16 @@ const BEFORE_EARLY_CAMPAIGNS = {
 const BEFORE_RESTS = [9004386, 9008601, 9012234];
 /** Shows the mutant lease-that-is-not-sure under those conditions. Fewer than one world in 500 does. */
 const UNSURE_LEASE_SEED = 344;
+const DUPLICATE_SESSION_SEED = 9219613;
 
 /** Seeds without a Parseable that have found a bug in the product or the simulator. Every run includes them. README.md lists the bugs. */
 export const KEPT_SEEDS: readonly number[] = [...BEFORE_EARLY_CAMPAIGNS.plain, ...BEFORE_RESTS];
 
 /** The same for worlds with a Parseable. */
-export const KEPT_PARSEABLE_SEEDS: readonly number[] = [...BEFORE_EARLY_CAMPAIGNS.parseable, 9219613];
+export const KEPT_PARSEABLE_SEEDS: readonly number[] = [
+  ...BEFORE_EARLY_CAMPAIGNS.parseable,
+  DUPLICATE_SESSION_SEED,
+];
 
 export function predatesEarlyCampaigns(seed: number): boolean {
   return Object.values(BEFORE_EARLY_CAMPAIGNS).some((seeds) => seeds.includes(seed));
@@ -29,4 +33,12 @@ export function predatesEarlyCampaigns(seed: number): boolean {
 
 export function predatesRests(seed: number): boolean {
   return predatesEarlyCampaigns(seed) || BEFORE_RESTS.includes(seed) || seed === UNSURE_LEASE_SEED;
+}
+
+/**
+ * Kept seeds and the seeds of mutants were found before a node scanned pages at its start. In their worlds these scans take no time.
+ * That is so for all seeds up to 1,000, because the mutants have theirs there.
+ */
+export function predatesPages(seed: number): boolean {
+  return seed <= 1_000 || predatesRests(seed) || seed === DUPLICATE_SESSION_SEED;
 }

@@ -2,7 +2,7 @@
  * The properties of a run that the seed determines before it begins. Swarm testing (Groce et al. 2012): each run has only some
  * kinds of faults, but these occur often. Runs with all kinds of faults find fewer bugs.
  */
-import { predatesEarlyCampaigns, predatesRests } from './kept-seeds.js';
+import { predatesEarlyCampaigns, predatesPages, predatesRests } from './kept-seeds.js';
 import { parseablePlanOf, type ParseablePlan } from './parseable/plan.js';
 import { Prng } from './prng.js';
 
@@ -46,6 +46,7 @@ export interface Plan {
   readonly heartbeatTicks: number;
   readonly campaignsAtStart: boolean;
   readonly restsWhenIdle: boolean;
+  readonly scansPagesAtOnce: boolean;
   readonly followerApplyIntervalMs: number;
   readonly snapshotEntries: number;
   readonly keepEntries: number;
@@ -143,6 +144,7 @@ function planOfCluster(seed: number): Plan {
     heartbeatTicks: 2,
     campaignsAtStart: !predatesEarlyCampaigns(seed),
     restsWhenIdle: !predatesRests(seed),
+    scansPagesAtOnce: predatesPages(seed),
     // The long interval makes it likely that entries are held when something else happens.
     followerApplyIntervalMs: predatesRests(seed) ? 0 : new Prng(seed).fork('apply').pick([25, 25, 300]),
     snapshotEntries: random.pick([8, 30, 200]),

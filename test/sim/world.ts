@@ -421,6 +421,7 @@ export class World {
         hostOf,
       },
       disk: new SimulatedDisk({
+        scansPagesAtOnce: plan.scansPagesAtOnce,
         scheduler,
         random: random.fork('disk'),
         faults: { ...healthyDisk(), syncMs: plan.diskSyncMs },

@@ -27,6 +27,8 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'applied-index-apart-from-its-effects': 19,
   'applied-writes-not-read-on-their-way': 2,
   'applied-writes-missing-in-a-snapshot': 12,
+  'request-index-not-rebuilt': 12,
+  'newest-page-overwritten': 8,
   'log-cut-before-its-effects-are-stored': 34,
   'wiped-disk-votes-again': 91,
   'last-record-not-written-again': 7098,
