@@ -6,8 +6,9 @@
  */
 import type { DeleteTarget } from '../../src/objectstore/object-store.js';
 import type { StreamCall } from '../support/linearizability/index.js';
+import { Adoptions } from './adoptions.js';
 import { Cast, hostOf } from './cast.js';
-import { CommittedLog, type Committed } from './committed-log.js';
+import { CommittedLog } from './committed-log.js';
 import { CommitWatch } from './commit-watch.js';
 import { ANSWER_WITHIN_MS, Demands } from './demands.js';
 import { healthyDisk, SimulatedDisk } from './disk.js';
@@ -82,8 +83,7 @@ export class World {
   readonly #demands: Demands;
   readonly #cast: Cast;
   readonly #deployment: Deployment | undefined;
-  /** By stream name: the time of the earliest proposal that may still be committed. */
-  readonly #adoptingSinceMs = new Map<string, number>();
+  readonly #adoptions = new Adoptions(this.scheduler, this.history);
   /** The clients of the current act. */
   #clients: readonly WorkloadClient[] = [];
 
@@ -284,40 +284,17 @@ export class World {
     source: '',
     watch: () => ({
       committed: (_machine, made) => {
-        this.#recordAdoption(made);
+        this.#adoptions.committed(made);
         this.#deployment?.quietNodes.committed(made);
         if (made.after !== undefined) this.#deployment?.oracle.committed(made.after);
       },
       uploadApplied: (key) => this.#deployment?.oracle.uploadApplied(key),
       deleteSent: ({ targets, lookedMs }) => this.#deployment?.oracle.deleteSent(targets, lookedMs),
       proposedByPurger: ({ command }) => {
-        if (command.kind === 'adoptStream') this.#adopting(command.name);
+        if (command.kind === 'adoptStream') this.#adoptions.proposed(command.name);
       },
     }),
   };
-
-  #adopting(name: string): void {
-    if (!this.#adoptingSinceMs.has(name)) this.#adoptingSinceMs.set(name, this.scheduler.nowMs);
-  }
-
-  /** For clients an adoption looks like a create by another client. */
-  #recordAdoption({ command, after }: Committed): void {
-    if (command?.envelope.command.kind !== 'adoptStream') return;
-    const { name, prefix } = command.envelope.command;
-    const callAt = this.#adoptingSinceMs.get(name) ?? 0;
-    this.#adoptingSinceMs.delete(name);
-    if (after?.state !== 'ACTIVE') return;
-    const { incarnation, revision, state } = after;
-    this.history.push({
-      client: 'adoption',
-      tenant: '',
-      name,
-      input: { kind: 'create', prefix },
-      outcome: { kind: 'stream', incarnation, revision, state },
-      callAt,
-      returnAt: this.scheduler.nowMs,
-    });
-  }
 
   get #names(): readonly string[] {
     return Array.from({ length: this.plan.names }, (_, at) => `s${at + 1}`);
@@ -364,7 +341,7 @@ export class World {
       isConditional: plan.fence === 'condition',
       client: this.#cast.client('caretaker').client,
       streams: () => [...this.committed.streams.values()],
-      adopting: (name) => this.#adopting(name),
+      adopting: (name) => this.#adoptions.proposed(name),
       violated: (violation) => this.#loop.violated(violation),
       surprised: (error) => this.#loop.surprised(error),
     });
