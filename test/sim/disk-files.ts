@@ -15,6 +15,8 @@ export class DiskFiles {
   #durable = new Map<string, Uint8Array>();
   /** Names that were renamed or removed since the last sync of the directory. */
   #unsyncedNames = new Set<string>();
+  /** Files that may have bytes of an interrupted write in the page cache. Only their sync must copy the whole file. */
+  readonly #interrupted = new Set<string>();
 
   constructor(random: Prng, onTorn: () => void) {
     this.#random = random;
@@ -77,7 +79,8 @@ export class DiskFiles {
     this.syncNames();
     const visible = this.#opened(name);
     visible.set(bytes, offset);
-    this.#durable.get(name)?.set(visible);
+    if (this.#interrupted.delete(name)) this.#durable.get(name)?.set(visible);
+    else this.#durable.get(name)?.set(bytes, offset);
   }
 
   #opened(name: string): Uint8Array {
@@ -94,6 +97,7 @@ export class DiskFiles {
     const visible = this.#opened(name);
     const before = visible.subarray(offset, offset + bytes.length).slice();
     visible.set(this.#mixture(before, bytes), offset);
+    this.#interrupted.add(name);
   }
 
   crash(kind: CrashKind): void {
