@@ -1,12 +1,12 @@
 /**
- * Builds the project for the simulator, unchanged or with one mutant. It is compiled in advance for speed. Production code has
+ * Builds the project for the simulator, unchanged or with mutants. It is compiled in advance for speed. Production code has
  * no switches for mutants: a mutant is an edit that only this build applies.
  */
 import { build } from 'esbuild';
-import { cpSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Edit, Mutant } from './mutants/mutant.js';
+import type { Sources } from './mutants/mutant.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 /** Inside the project, so that packages are found. Only the simulator uses it. */
@@ -19,16 +19,16 @@ export interface SimulatorBuild {
 }
 
 /**
- * Builds a single file, because a thread would need half of its start time to find hundreds of files. Throws if the mutant does
- * not match the source any more.
+ * Builds a single file, because a thread would need half of its start time to find hundreds of files. Throws if the simulator
+ * does not load one of the `replaced` files.
  */
-export async function buildSimulator(mutant?: Mutant): Promise<SimulatorBuild> {
-  const output = join(OUTPUT, mutant?.name ?? 'production', String(process.pid));
-  rmSync(output, { recursive: true, force: true });
+export async function buildSimulator(replaced: Sources = new Map()): Promise<SimulatorBuild> {
+  mkdirSync(OUTPUT, { recursive: true });
+  const output = mkdtempSync(join(OUTPUT, 'build-'));
   // The path at which the code expects it, relative to the worker.
   cpSync(join(ROOT, 'proto'), join(output, 'proto'), { recursive: true });
   const program = join(output, 'test', 'sim', 'worker.js');
-  let applied = 0;
+  const unused = new Set(replaced.keys());
   await build({
     entryPoints: [join(ROOT, 'test', 'sim', 'worker.ts')],
     outfile: program,
@@ -38,44 +38,32 @@ export async function buildSimulator(mutant?: Mutant): Promise<SimulatorBuild> {
     platform: 'node',
     target: 'node20',
     // A mutant is built for one or two worlds, and the map slows its build.
-    sourcemap: mutant === undefined ? 'inline' : false,
+    sourcemap: replaced.size === 0 ? 'inline' : false,
     sourcesContent: false,
     logLevel: 'error',
     plugins: [
       {
         name: 'mutant',
         setup: ({ onLoad }) => {
-          if (mutant === undefined) return;
+          if (replaced.size === 0) return;
           // Each file that matches costs a call from the bundler's process into this one.
-          const filter = new RegExp(mutant.edits.map(({ file }) => basename(file)).join('|'));
+          const filter = new RegExp([...replaced.keys()].map((file) => basename(file)).join('|'));
           onLoad({ filter }, ({ path }) => {
             const name = relative(ROOT, path).split(sep).join('/');
-            const edits = mutant.edits.filter(({ file }) => file === name);
-            if (edits.length === 0) return undefined;
-            applied += edits.length;
-            return { contents: edits.reduce(mutate, readFileSync(path, 'utf8')), loader: 'ts' };
+            const contents = replaced.get(name);
+            unused.delete(name);
+            return contents === undefined ? undefined : { contents, loader: 'ts' };
           });
         },
       },
     ],
   });
-  if (mutant !== undefined && applied !== mutant.edits.length) {
-    throw new Error(`mutant ${mutant.name}: the simulator does not load a file that it edits`);
-  }
+  if (unused.size > 0)
+    throw new Error(`a mutant edits ${[...unused].join(', ')}, which the simulator does not load`);
   return {
     program,
     remove: () => {
       rmSync(output, { recursive: true, force: true });
     },
   };
-}
-
-/** Throws if the source has changed and the edit does not apply. */
-export function mutate(source: string, { file, find, replace }: Edit): string {
-  const parts = source.split(find);
-  if (parts.length !== 2)
-    throw new Error(
-      `${file} must contain this text exactly once, but contains it ${parts.length - 1} times:\n${find}`,
-    );
-  return parts.join(replace);
 }

@@ -4,12 +4,14 @@
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import '../support/suite/late-optimizer.js';
-import { mutate } from './build.js';
 import { FOUND_AT } from './mutants/found-at.js';
 import { hunt } from './mutants/hunt.js';
 import { MUTANTS } from './mutants/index.js';
+import { mutate } from './mutants/mutant.js';
+import { switchesFor, type Switches } from './mutants/switches.js';
+import { Simulator } from './runner.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -34,6 +36,18 @@ describe('mutants', () => {
       expect(mutate(source, edit)).not.toBe(source);
     }
   });
+});
+
+describe('the mutant', () => {
+  let switches: Switches;
+  let simulator: Simulator;
+
+  beforeAll(async () => {
+    switches = await switchesFor(MUTANTS);
+    simulator = await Simulator.open(switches.sources);
+  });
+
+  afterAll(() => simulator.close());
 
   // One thread for each mutant. Nearly all of them need only one world.
   it.concurrent.each(
@@ -42,6 +56,14 @@ describe('mutants', () => {
       return from === undefined ? [] : [{ name: mutant.name, mutant, from }];
     }),
   )('$name is found from seed $from on', async ({ mutant, from }) => {
-    expect(await hunt(mutant, { from, threads: 1 })).toBeDefined();
+    const shared = switches.mutants.has(mutant) ? simulator : undefined;
+    expect(await hunt(mutant, { from, threads: 1, shared })).toBeDefined();
+  });
+
+  // Otherwise a faulty switch, or what a failed world left in its thread, could pass for a mutant.
+  it('leaves nothing behind when it is switched off', async () => {
+    const violations: unknown[] = [];
+    await simulator.run([1], { ended: ({ violation }) => violations.push(violation) > 0 });
+    expect(violations).toEqual([undefined]);
   });
 });

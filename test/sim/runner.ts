@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { buildSimulator, type SimulatorBuild } from './build.js';
-import type { Mutant } from './mutants/mutant.js';
+import { mutatedSources, type Mutant, type Sources } from './mutants/mutant.js';
 import type { WorkerAnswer, WorkerRequest } from './worker.js';
 
 /** A run produces much short-lived garbage. With Node's default size it would be collected too often. */
@@ -18,6 +18,8 @@ export interface RunOptions {
   readonly trace?: boolean;
   /** Whether worlds contain a Parseable. Default: the seed decides. */
   readonly parseable?: boolean;
+  /** The name of the mutant to switch on, in a build with switches. */
+  readonly switchedOn?: string;
   /** Called when a seed has ended. If it returns false, no more seeds are started. Running ones are still reported. */
   readonly ended: (answer: WorkerAnswer) => boolean;
 }
@@ -35,21 +37,21 @@ export class Simulator {
     this.#build = build;
   }
 
-  static async open({ mutant }: SimulatorOptions = {}): Promise<Simulator> {
-    return new Simulator(await buildSimulator(mutant));
+  static async open(replaced?: Sources): Promise<Simulator> {
+    return new Simulator(await buildSimulator(replaced));
   }
 
-  /** Only one call at a time is allowed. */
+  /** Concurrent calls use different threads. */
   async run(
     seeds: Iterable<number>,
-    { threads = availableParallelism(), trace = false, parseable, ended }: RunOptions,
+    { threads = availableParallelism(), trace = false, parseable, switchedOn, ended }: RunOptions,
   ): Promise<void> {
     const left = seeds[Symbol.iterator]();
     let isOver = false;
     const next = (): WorkerRequest | undefined => {
       if (isOver) return undefined;
       const { done, value } = left.next();
-      return done === true ? undefined : { seed: value, trace, parseable };
+      return done === true ? undefined : { seed: value, trace, parseable, switchedOn };
     };
     const work = async (): Promise<void> => {
       for (let request = next(); request !== undefined; request = next()) {
@@ -57,8 +59,7 @@ export class Simulator {
         try {
           const answer = await ask(worker, request);
           if (!ended(answer)) isOver = true;
-          // A world that ended early may leave state behind in its thread.
-          if (answer.violation === undefined) this.#idle.push(worker);
+          if (answer.hasEnded) this.#idle.push(worker);
           else await worker.terminate();
         } catch (error) {
           isOver = true;
@@ -86,7 +87,7 @@ export async function runSeeds(
   seeds: Iterable<number>,
   options: SimulatorOptions & RunOptions,
 ): Promise<void> {
-  const simulator = await Simulator.open(options);
+  const simulator = await Simulator.open(options.mutant && mutatedSources(options.mutant));
   try {
     await simulator.run(seeds, options);
   } finally {

@@ -1,5 +1,7 @@
 /** A worker thread that runs one seed for each request. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { parentPort } from 'node:worker_threads';
+import { ACTIVE_MUTANT } from './mutants/mutant.js';
 import { planOf } from './plan.js';
 import { simulate, type RunResult } from './world.js';
 
@@ -7,6 +9,8 @@ export interface WorkerAnswer {
   readonly seed: number;
   readonly result: Omit<RunResult, 'violation'>;
   readonly violation: { readonly invariant: string; readonly facts: string } | undefined;
+  /** False: the world may still run after an unhandled rejection, and its thread must not run another one. */
+  readonly hasEnded: boolean;
 }
 
 export interface WorkerRequest {
@@ -14,6 +18,7 @@ export interface WorkerRequest {
   readonly trace: boolean;
   /** Whether the world contains a Parseable. Undefined: the seed decides. */
   readonly parseable: boolean | undefined;
+  readonly switchedOn: string | undefined;
 }
 
 /** The last unhandled rejection. Without a handler Node would end the thread, and the seed would be lost. */
@@ -40,8 +45,9 @@ const NO_RESULT: RunResult = {
   faults: {},
 };
 
-export async function runSeed({ seed, trace, parseable }: WorkerRequest): Promise<WorkerAnswer> {
+export async function runSeed({ seed, trace, parseable, switchedOn }: WorkerRequest): Promise<WorkerAnswer> {
   unhandled = undefined;
+  Object.assign(globalThis, { [ACTIVE_MUTANT]: switchedOn });
   // Clients get thousands of errors, and a stack is more expensive than an event. `--trace` shows the failure with its stack.
   Error.stackTraceLimit = trace ? STACK_FRAMES : 0;
   const isBroken = new Promise<RunResult>((resolve) => {
@@ -49,12 +55,15 @@ export async function runSeed({ seed, trace, parseable }: WorkerRequest): Promis
   });
   const run = simulate(planOf(seed, parseable), { trace });
   const { violation, ...result } = await Promise.race([run, isBroken]);
+  // Node reports rejections between turns. The next world must not be blamed for those of this one.
+  await nextTurn();
+  const hasEnded = unhandled === undefined;
   const reported =
     violation === undefined ? undefined : { invariant: violation.invariant, facts: violation.message };
-  if (reported !== undefined || unhandled === undefined) return { seed, result, violation: reported };
+  if (reported !== undefined || hasEnded) return { seed, result, hasEnded, violation: reported };
   const facts =
     unhandled instanceof Error ? (unhandled.stack ?? unhandled.message) : JSON.stringify(unhandled);
-  return { seed, result, violation: { invariant: 'no rejection goes unhandled', facts } };
+  return { seed, result, hasEnded, violation: { invariant: 'no rejection goes unhandled', facts } };
 }
 
 parentPort?.on('message', (request: WorkerRequest) => {

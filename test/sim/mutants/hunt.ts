@@ -1,7 +1,7 @@
 /** Applies known bugs, and runs worlds until one fails. */
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { runSeeds, seedsFrom, type RunOptions, type SimulatorOptions } from '../runner.js';
+import { runSeeds, seedsFrom, type RunOptions, type Simulator, type SimulatorOptions } from '../runner.js';
 import type { WorkerAnswer } from '../worker.js';
 import { FOUND_AT } from './found-at.js';
 import type { Mutant } from './mutant.js';
@@ -18,6 +18,8 @@ export interface HuntOptions {
   readonly from: number;
   /** Default: one for each core. */
   readonly threads?: number;
+  /** A simulator that has a switch for the mutant. Default: a build for this mutant alone. */
+  readonly shared?: Simulator | undefined;
 }
 
 /** A search for a better seed ends with one that needs no more events than this: starting a world then costs more than running it. */
@@ -28,9 +30,13 @@ const WORLDS_FOR_A_BETTER_SEED = 20;
 const RECORDS = fileURLToPath(new URL('found-at.ts', import.meta.url));
 
 /** Returns undefined if the bug was not found within the seeds that the mutant allows. */
-export async function hunt(mutant: Mutant, { from, threads }: HuntOptions): Promise<Catch | undefined> {
+export async function hunt(
+  mutant: Mutant,
+  { from, threads, shared }: HuntOptions,
+): Promise<Catch | undefined> {
   let found: Catch | undefined;
-  await runSeeds(seedsFrom(from, mutant.withinSeeds), {
+  const seeds = seedsFrom(from, mutant.withinSeeds);
+  const options: SimulatorOptions & RunOptions = {
     ...worldsOf(mutant),
     ...(threads === undefined ? {} : { threads }),
     ended: (answer) => {
@@ -39,7 +45,9 @@ export async function hunt(mutant: Mutant, { from, threads }: HuntOptions): Prom
       if (caught !== undefined && (found === undefined || caught.seed < found.seed)) found = caught;
       return caught === undefined;
     },
-  });
+  };
+  if (shared === undefined) await runSeeds(seeds, options);
+  else await shared.run(seeds, { ...options, switchedOn: mutant.name });
   return found;
 }
 
