@@ -1,5 +1,5 @@
 /** Server reflection, with which tools such as grpcurl find the services and their messages. */
-import type { Server } from '@grpc/grpc-js';
+import type { handleBidiStreamingCall, MethodDefinition, Server } from '@grpc/grpc-js';
 import { ReflectionService } from '@grpc/reflection';
 import {
   CLUSTER_SERVICE,
@@ -12,13 +12,35 @@ import {
 import { assertDefined } from '../../shared/assert.js';
 
 type Service = Parameters<Server['addService']>;
+type Handler = handleBidiStreamingCall<unknown, unknown>;
 
-/** They have no state, and building them is most of the cost of a server. All servers of a process therefore share them. */
+const METHOD = 'ServerReflectionInfo';
+const PATHS = ['v1', 'v1alpha'].map((version) => `/grpc.reflection.${version}.ServerReflection/${METHOD}`);
+
+/** Built at the first call, because that takes a tenth of a node's start. They have no state: all servers of a process share them. */
 let services: readonly Service[] | undefined;
 
 export function addReflection(server: Server): void {
+  for (const path of PATHS) {
+    const method: MethodDefinition<unknown, unknown> = {
+      path,
+      requestStream: true,
+      responseStream: true,
+      requestSerialize: (request) => methodAt(path).requestSerialize(request),
+      requestDeserialize: (bytes) => methodAt(path).requestDeserialize(bytes),
+      responseSerialize: (response) => methodAt(path).responseSerialize(response),
+      responseDeserialize: (bytes) => methodAt(path).responseDeserialize(bytes),
+    };
+    const handle: Handler = (call) => methodAt(path).handle(call);
+    server.addService({ [METHOD]: method }, { [METHOD]: handle });
+  }
+}
+
+function methodAt(path: string): MethodDefinition<unknown, unknown> & { readonly handle: Handler } {
   services ??= buildServices();
-  for (const service of services) server.addService(...service);
+  for (const [{ [METHOD]: method }, handlers] of services)
+    if (method?.path === path) return { ...method, handle: handlers[METHOD] as Handler };
+  throw new Error(`@grpc/reflection does not implement ${path}`);
 }
 
 function buildServices(): readonly Service[] {
@@ -31,7 +53,7 @@ function buildServices(): readonly Service[] {
 
 /**
  * Every type in a package definition contains the descriptors of all files, and reflection decodes them once
- * per type: the same work a hundred times, 100 ms at start. One type is enough.
+ * per type: the same work a hundred times, 100 ms. One type is enough.
  */
 function allFilesByOneType(): typeof packageDefinition {
   const type = 'sexton.v1.Stream';

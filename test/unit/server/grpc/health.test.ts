@@ -11,13 +11,12 @@ import {
 } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { protoPath, service as healthService } from 'grpc-health-check';
-import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
 import { ManualClock } from '../../../support/manual-clock.js';
+import { askReflection } from '../../../support/reflection.js';
 
 interface HealthResponse {
   readonly status: string;
@@ -133,53 +132,20 @@ describe('health', () => {
 });
 
 describe('reflection', () => {
-  it('lists the services and has their files', async () => {
-    const root = dirname(createRequire(import.meta.url).resolve('@grpc/reflection'));
-    const loaded = loadPackageDefinition(
-      loadSync(join(root, '../proto/grpc/reflection/v1/reflection.proto'), { enums: String, oneofs: true }),
-    ) as unknown as {
-      grpc: {
-        reflection: { v1: { ServerReflection: new (address: string, creds: unknown) => ReflectionClient } };
-      };
-    };
-    const reflection = new loaded.grpc.reflection.v1.ServerReflection(
-      grpc.address,
-      credentials.createInsecure(),
-    );
-    const call = reflection.ServerReflectionInfo();
-    call.on('error', () => undefined);
-    const ask = (request: object): Promise<ReflectionAnswer> =>
-      new Promise((resolve) => {
-        call.once('data', resolve);
-        call.write(request);
-      });
-    const { listServicesResponse } = await ask({ listServices: '*' });
-    expect(listServicesResponse?.service.map(({ name }) => name).sort()).toEqual([
+  it.each(['v1', 'v1alpha'])('%s lists the services and has their files', async (version) => {
+    const symbols = ['sexton.v1.StreamService', 'sexton.v1.Alarm', 'google.rpc.BadRequest'];
+    const [list, ...files] = await askReflection(grpc.address, version, [
+      { listServices: '*' },
+      ...symbols.map((symbol) => ({ fileContainingSymbol: symbol })),
+    ]);
+    expect(list?.listServicesResponse?.service.map(({ name }) => name).sort()).toEqual([
       'sexton.raft.v1.RaftService',
       'sexton.v1.ClusterService',
       'sexton.v1.IngestService',
       'sexton.v1.StorageService',
       'sexton.v1.StreamService',
     ]);
-    for (const symbol of ['sexton.v1.StreamService', 'sexton.v1.Alarm', 'google.rpc.BadRequest']) {
-      const { fileDescriptorResponse } = await ask({ fileContainingSymbol: symbol });
-      expect(fileDescriptorResponse?.fileDescriptorProto.length, symbol).toBeGreaterThan(0);
-    }
-    call.end();
-    reflection.close();
+    for (const [at, symbol] of symbols.entries())
+      expect(files[at]?.fileDescriptorResponse?.fileDescriptorProto.length, symbol).toBeGreaterThan(0);
   });
 });
-
-interface ReflectionAnswer {
-  readonly listServicesResponse?: { readonly service: readonly { readonly name: string }[] };
-  readonly fileDescriptorResponse?: { readonly fileDescriptorProto: readonly Buffer[] };
-}
-interface ReflectionClient {
-  ServerReflectionInfo(): {
-    on(event: 'error', listener: (error: Error) => void): void;
-    once(event: 'data', listener: (answer: ReflectionAnswer) => void): void;
-    write(request: object): void;
-    end(): void;
-  };
-  close(): void;
-}
