@@ -1,15 +1,52 @@
 /**
  * The second step of `npm run build`: joins the modules of the `sexton` program into a few files. Node needs longer to find and link
- * 400 modules than to run them. What a command imports on demand stays on demand, packages stay outside, and nothing is minified.
+ * 400 modules than to run them. What a command imports on demand stays on demand, and nothing is minified.
  *
  * The client library is not bundled: programs import the compiler's output.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { createRequire } from 'node:module';
+import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 
 const ROOT = join(import.meta.dirname, '..');
 const CHUNKS = join(ROOT, 'dist', 'program');
+
+const require = createRequire(import.meta.url);
+const { dependencies } = require('../package.json');
+
+/** These read .proto files from their own folders. */
+const WITH_FILES = ['@grpc/grpc-js', '@grpc/reflection', 'grpc-health-check'];
+/**
+ * The packages without native code that every node loads. An update of one takes effect with the next build. All other packages
+ * stay outside. The transports of pino, which Sexton does not use, would not find their files.
+ */
+const BUNDLED = [...WITH_FILES, '@grpc/proto-loader', 'commander', 'jose', 'pino', 'prom-client'];
+
+/** Lets `__dirname` name the folder in the installed package, wherever that is when the program runs. */
+const installedDirectories = {
+  name: 'installed-directories',
+  setup({ onLoad }) {
+    for (const name of WITH_FILES) {
+      const entry = require.resolve(name);
+      onLoad({ filter: new RegExp(`node_modules.${name.replace('/', '.')}.build.*js$`) }, ({ path }) => {
+        const fromEntry = JSON.stringify(relative(entry, dirname(path)));
+        const directory = `require('node:path').join(require.resolve('${name}'), ${fromEntry})`;
+        return { contents: readFileSync(path, 'utf8').replaceAll('__dirname', directory) };
+      });
+    }
+  },
+};
+
+/** prom-client always loads this package, and gets a bundled copy. Tracing shares the installed one with the exporters. */
+const metricsTelemetry = {
+  name: 'metrics-telemetry',
+  setup({ onResolve }) {
+    onResolve({ filter: /^@opentelemetry\/api$/ }, ({ path, kind }) =>
+      kind === 'require-call' ? { path: require.resolve(path) } : undefined,
+    );
+  },
+};
 
 const { outputFiles } = await build({
   absWorkingDir: ROOT,
@@ -18,7 +55,10 @@ const { outputFiles } = await build({
   chunkNames: 'program/[name]-[hash]',
   bundle: true,
   splitting: true,
-  packages: 'external',
+  external: Object.keys(dependencies).filter((name) => !BUNDLED.includes(name)),
+  plugins: [installedDirectories, metricsTelemetry],
+  // The bundled packages are CommonJS, and load Node's modules with `require`.
+  banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
   format: 'esm',
   platform: 'node',
   target: 'node20',
