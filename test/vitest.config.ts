@@ -3,27 +3,35 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { FileOrder } from './support/suite/file-order.js';
+import './support/suite/late-optimizer.js';
 
 /**
  * Four projects by what they need. `sim` runs whole clusters in simulated worlds. `integration` runs the built program as real
  * processes with real LevelDB directories, and needs `dist/`, which `npm test` builds first. `unit` is pure code and in-process
- * endpoints. `isolated` is the same for files that replace a module (`vi.mock`) or a global.
+ * endpoints. `isolated` is the same for files that replace a module (`vi.mock`).
  *
- * All projects share the workers, and start in the order below. The two files of `sim` keep two workers for most of the run. They
- * have a low priority, and use the processor while the other tests wait. On a small machine that leaves two workers for
- * `integration`: nodes that share two cores with much else measure the machine, not the code.
+ * All projects share the workers, and start in the order below. The two files of `sim` keep two workers busy. On a small
+ * machine that leaves two workers for `integration`: nodes that share two cores with much else measure the machine, not the code.
+ * Unit tests, which often wait for timers, get the other two when these become free.
  */
 
 const WORLDS = ['test/sim/mutants.test.ts', 'test/sim/simulator.test.ts'];
-const ISOLATED = ['test/unit/**/*.isolated.test.ts', 'test/sim/**/*.test.ts'];
+const ISOLATED = ['test/unit/**/*.isolated.test.ts'];
 const SUITE = join(import.meta.dirname, 'support', 'suite');
 const PROPERTY_SEED = join(SUITE, 'property-seed.ts');
 const LATE_OPTIMIZER = pathToFileURL(join(SUITE, 'late-optimizer.js')).href;
 
 const COMMON = {
   maxWorkers: Math.max(WORLDS.length + 2, availableParallelism()),
-  // Memory for processor time: fewer collections of garbage.
-  execArgv: ['--max-semi-space-size=64', '--initial-old-space-size=512'],
+  execArgv: [
+    // Memory for processor time: fewer collections of garbage, and no function is compiled twice.
+    '--max-semi-space-size=64',
+    '--initial-old-space-size=512',
+    '--no-flush-bytecode',
+    // Tests run much code for a short time. With V8's defaults, optimising it takes a fifth of the processor time.
+    '--max-inlined-bytecode-size-cumulative=150',
+    ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=400000'] : []),
+  ],
   // The slowest tests lint forged files with types, or storm the purger: seconds, and many times that on a busy machine.
   testTimeout: 90_000,
   // They start and stop nodes and servers.
@@ -39,11 +47,10 @@ export default defineConfig({
           ...COMMON,
           name: 'sim',
           include: WORLDS,
-          setupFiles: [join(SUITE, 'low-priority.ts')],
-          // A busy machine leaves them little time. A world that does not end fails by its count of events.
+          // They take minutes on a busy machine. A world that does not end fails by its count of events.
           testTimeout: 3_600_000,
           hookTimeout: 3_600_000,
-          // Mutants get half of the cores, and the other worlds the rest. Both files then end at about the same time.
+          // Mutants get half of the cores, and the other worlds the rest.
           maxConcurrency: Math.ceil(availableParallelism() / 2),
         },
       },
@@ -68,7 +75,7 @@ export default defineConfig({
           ...COMMON,
           name: 'unit',
           include: ['test/**/*.test.ts'],
-          exclude: ['test/system/**', ...ISOLATED, 'node_modules/**'],
+          exclude: ['test/system/**', ...WORLDS, ...ISOLATED, 'node_modules/**'],
           setupFiles: [PROPERTY_SEED],
           // The files of a worker share their modules: loading them anew for each file took half of the processor time.
           isolate: false,
@@ -79,7 +86,6 @@ export default defineConfig({
           ...COMMON,
           name: 'isolated',
           include: ISOLATED,
-          exclude: WORLDS,
           setupFiles: [PROPERTY_SEED],
           testTimeout: 120_000,
         },
