@@ -78,6 +78,7 @@ async function piecesOf(source: string): Promise<Pieces> {
   });
   const pieces: Pieces[number][] = [];
   let from = 0;
+  // oxlint-disable-next-line typescript/no-deprecated -- vitest does not export its successor.
   for (const { type, start, end } of outermostBodies(parseAst(code)).sort((a, b) => a.start - b.start)) {
     pieces.push(
       { kind: 'outside', text: code.slice(from, start) },
