@@ -9,7 +9,7 @@
  */
 import { readFeatureLevel } from '../catalog/feature-level.js';
 import { levelOf } from '../catalog/features.js';
-import { compareBytes, KEY_SPACE } from '../catalog/keys.js';
+import { compareBytes, FEATURE_LEVEL_KEY, KEY_SPACE } from '../catalog/keys.js';
 import type { CatalogReader, CatalogWrite } from '../catalog/types.js';
 import type { LogIndex } from '../raft/types.js';
 import { assert, assertDefined } from '../shared/assert.js';
@@ -110,7 +110,8 @@ export class CatalogSpace implements CatalogReader {
   #position: CatalogPosition;
   #storedIndex: LogIndex;
   #history: PackedHistory;
-  #usesPages = false;
+  /** Undefined: the feature level must be read first. */
+  #usesPages: boolean | undefined;
 
   /** `history`: from {@link openHistory}, for the generation of `position`. */
   constructor(store: KeyValueStore, position: CatalogPosition, history: PackedHistory) {
@@ -151,8 +152,9 @@ export class CatalogSpace implements CatalogReader {
   async store(write: (operations: readonly Operation[]) => Promise<void>): Promise<void> {
     const { generation, appliedIndex } = this.#position;
     if (appliedIndex === this.#storedIndex) return;
-    // Until the level rises, the version before must be able to open this directory. The level never falls.
-    this.#usesPages ||= (readFeatureLevel(this)?.level ?? 0) >= levelOf('historyPages');
+    if (this.#unstored.find(FEATURE_LEVEL_KEY) !== undefined) this.#usesPages = undefined;
+    // Until the level rises, the version before must be able to open this directory.
+    this.#usesPages ??= (readFeatureLevel(this)?.level ?? 0) >= levelOf('historyPages');
     const writes = this.#unstored.take();
     const operations = catalogOperations(generation, this.#usesPages ? this.#history.pack(writes) : writes);
     operations.push({ kind: 'put', key: appliedKey(generation), value: encodeApplied(appliedIndex) });
@@ -166,6 +168,7 @@ export class CatalogSpace implements CatalogReader {
   replaced(position: CatalogPosition, history: PackedHistory): void {
     const { appliedIndex } = this.#position;
     assert(appliedIndex === this.#storedIndex, () => `entry ${appliedIndex} was applied during an install`);
+    this.#usesPages = undefined;
     this.#history = history;
     this.#position = position;
     this.#storedIndex = position.appliedIndex;
