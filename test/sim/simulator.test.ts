@@ -7,6 +7,8 @@ import { seedsFrom, Simulator, type RunOptions } from './runner.js';
 
 /** Every night thousands more run (`.github/workflows/soak.yaml`). */
 const DEFAULT_SEEDS = 100;
+/** In lower seeds, scans of pages take no time (`kept-seeds.ts`). */
+const FIRST_SEED = 1_101;
 /** Each thread compiles the code anew, which costs as much as twenty worlds. The other cores hunt mutants meanwhile. */
 const THREADS = Math.ceil(availableParallelism() / 2);
 
@@ -54,7 +56,7 @@ describe('the simulator', () => {
   }
 
   it(`finds nothing in ${DEFAULT_SEEDS} worlds`, async () => {
-    expect(await failuresIn(seedsFrom(1, DEFAULT_SEEDS))).toBe('');
+    expect(await failuresIn(seedsFrom(FIRST_SEED, DEFAULT_SEEDS))).toBe('');
   });
 
   it('finds nothing in the worlds that once revealed a bug', async () => {
