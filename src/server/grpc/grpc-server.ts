@@ -123,8 +123,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
     // it within 30 s.
     'grpc.keepalive_time_ms': 20_000,
     'grpc.keepalive_timeout_ms': 10_000,
-    // Nothing reads these statistics, and they read the clock for every message.
-    'grpc.enable_channelz': 0,
+    // Channelz must stay on, although nothing reads it. Without it, a forced shutdown of grpc-js leaves the connections open.
   });
   const messageBytesMax: Readonly<Record<string, number>> = {
     MutateStreams: limits.mutationFrameBytesMax,

@@ -62,7 +62,8 @@ describe('stopping', () => {
     });
   });
 
-  it('takes no longer than the grace time, whatever a call does', async () => {
+  // The limit is below the server's keepalive time, which would end the call too.
+  it('takes no longer than the grace time, whatever a call does', { timeout: 15_000 }, async () => {
     node.hold();
     const underWay = failure(unary(grpc.streams, grpc.streams.CreateStream, { name: 'app' }));
     while (!node.seen.some((call) => call.method === 'propose')) await new Promise(setImmediate);
