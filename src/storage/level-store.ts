@@ -38,8 +38,6 @@ const ENCODINGS = { keyEncoding: BYTES, valueEncoding: BYTES } as const;
 const WRITE_BUFFER_MIB = [8, 11, 13, 15, 9] as const;
 /** Uncompressed blocks in memory: what keeps point reads of a large catalog at microseconds. */
 const CACHE_BYTES = 32 * 1024 * 1024;
-/** Four times the default. LevelDB then compacted a fifth fewer bytes during bulk writes. */
-const TABLE_BYTES = 8 * 1024 * 1024;
 /** What one step of an iterator brings over at most, in entries and (about) in bytes. */
 const CHUNK_ENTRIES = 2000;
 const CHUNK_BYTES = 256 * 1024;
@@ -72,7 +70,6 @@ export async function openLevelStore(options: LevelStoreOptions): Promise<LevelS
       1024 *
       1024,
     cacheSize: CACHE_BYTES,
-    maxFileSize: TABLE_BYTES,
   });
   try {
     await database.open();
