@@ -11,7 +11,7 @@ import './support/suite/late-optimizer.js';
  * endpoints. `isolated` is the same for files that replace a module (`vi.mock`).
  *
  * All projects share the workers, and start in the order below. The two files of `sim` keep two workers busy. On a small
- * machine that leaves two workers for `integration`: nodes that share two cores with much else measure the machine, not the code.
+ * machine that leaves three workers for `integration`: nodes that share two cores with much else measure the machine, not the code.
  * Unit tests, which often wait for timers, get the other two when these become free.
  */
 
@@ -22,7 +22,7 @@ const PROPERTY_SEED = join(SUITE, 'property-seed.ts');
 const LATE_OPTIMIZER = pathToFileURL(join(SUITE, 'late-optimizer.js')).href;
 
 const COMMON = {
-  maxWorkers: Math.max(WORLDS.length + 2, availableParallelism()),
+  maxWorkers: Math.max(WORLDS.length + 3, availableParallelism()),
   execArgv: [
     // Memory for processor time: fewer collections of garbage, and no function is compiled twice.
     '--max-semi-space-size=64',
