@@ -57,8 +57,9 @@ describe('SIGKILL', () => {
     await second?.kill();
     const left = new SextonClient({
       endpoints: [cluster.member(leader.memberId).endpoint],
-      requestTimeoutMs: 4_000,
-      maxTries: 200,
+      // Calls end by their tries. A deadline could cut the last try short, and its timeout would replace the refusal.
+      requestTimeoutMs: 60_000,
+      maxTries: 8,
     });
     const refusal = (call: Promise<unknown>): Promise<unknown> =>
       call.then(
