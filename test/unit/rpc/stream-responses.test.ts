@@ -75,11 +75,11 @@ const page: fc.Arbitrary<ListStreamsResponse__Output> = fc.record({
   clusterTime: time,
 });
 
-const error = fc.record({ code: fc.nat(16), message: text });
+const error = fc.record({ code: fc.nat(16), message: text, details: fc.constant<never[]>([]) });
 const answer: fc.Arbitrary<MutationAnswer> = fc.oneof(
   fc.record({ sequence: number }),
-  fc.record({ sequence: number, stream }),
-  fc.record({ sequence: number, error }),
+  fc.record({ sequence: number, stream, result: fc.constant('stream') }),
+  fc.record({ sequence: number, error, result: fc.constant('error') }),
 );
 
 describe.each([
@@ -96,7 +96,7 @@ describe.each([
       fc.property(response, (sent) => {
         const bytes = library.responseSerialize(sent);
         const expected = library.responseDeserialize(bytes);
-        expect(library.responseDeserialize(ours.responseSerialize(sent))).toEqual(expected);
+        expect(library.responseDeserialize(ours.responseSerialize(sent))).toEqual(sent);
         expect(ours.responseDeserialize(bytes)).toEqual(expected);
       }),
     );
