@@ -5,7 +5,7 @@ import { type Command, Option } from 'commander';
 import type { AdoptStreamInput, AuditFinding, AuditProgress, SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { AuditProgressLine } from '../audit-progress.js';
+import { AuditProgressLine } from '../progress/audit.js';
 import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-options.js';
 import { CHECK_BUCKET, seeHelp } from '../error-advice.js';
 import { tableColumns, type CliIo } from '../io.js';
@@ -15,7 +15,7 @@ import { RowBuffer } from '../render/row-buffer.js';
 import { paintFor } from '../render/style.js';
 import { printable, TableWriter } from '../render/table.js';
 import { parseStreamName } from './parse.js';
-import { waitOption, whenPrefixIsFree } from './wait-for-prefix.js';
+import { waitOption, whenPrefixIsFree } from '../progress/wait-for-prefix.js';
 import { gracePeriodOption, labelOption, minimumAgeOption } from './flags.js';
 
 interface AdoptFlags extends ClientFlags {

@@ -3,7 +3,7 @@ import { type Command } from 'commander';
 import type { AuditFinding, AuditItem, AuditProgress, SextonClient } from '../../client/index.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { AuditProgressLine } from '../audit-progress.js';
+import { AuditProgressLine } from '../progress/audit.js';
 import { AuditState } from '../audit-state.js';
 import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-options.js';
 import { CHECK_BUCKET } from '../error-advice.js';

@@ -6,7 +6,7 @@ import type { BackupSummary } from '../../backup/backup-check.js';
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { silentLogger } from '../../shared/logger.js';
-import { withByteProgress } from '../byte-progress.js';
+import { withByteProgress } from '../progress/bytes.js';
 import {
   addClientOptions,
   type ClientFlags,
@@ -19,7 +19,7 @@ import { exitStatusOf } from '../exit-status.js';
 import type { CliIo } from '../io.js';
 import { bytes, count, counted, time } from '../render/cluster.js';
 import { printable, renderFields } from '../render/table.js';
-import { withStepProgress } from '../step-progress.js';
+import { withStepProgress } from '../progress/steps.js';
 
 const STDOUT = '-';
 

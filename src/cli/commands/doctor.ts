@@ -10,7 +10,7 @@ import { type Finding, ok, type Severity, worstFirst } from '../doctor/finding.j
 import type { CliIo } from '../io.js';
 import { paintFor, type Paint } from '../render/style.js';
 import { printable } from '../render/table.js';
-import { type ReportStep, withStepProgress } from '../step-progress.js';
+import { type ReportStep, withStepProgress } from '../progress/steps.js';
 
 interface DoctorFlags extends ClientFlags {
   readonly objectStore?: string;

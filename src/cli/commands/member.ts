@@ -3,9 +3,9 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
 import { tableColumns, type CliIo } from '../io.js';
 import { addedText, memberTable, promotedText, removedText } from '../render/member.js';
-import { hostPort } from '../serve-flags.js';
+import { hostPort } from '../serve/flags.js';
 import { paintFor } from '../render/style.js';
-import { promoteWithProgress } from '../promotion-progress.js';
+import { promoteWithProgress } from '../progress/promotion.js';
 import { wholeNumberFlag } from './parse.js';
 
 const ID_MAX = 0xffff_ffff;

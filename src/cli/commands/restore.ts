@@ -4,15 +4,15 @@ import { unlessZero } from '../../shared/absent.js';
 import { assertDefined } from '../../shared/assert.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { silentLogger } from '../../shared/logger.js';
-import { type ReportBytes, withByteProgress } from '../byte-progress.js';
+import { type ReportBytes, withByteProgress } from '../progress/bytes.js';
 import { reportError } from '../client-options.js';
 import { nextForBackup, nextForNode } from '../error-advice.js';
 import { exitStatusOf } from '../exit-status.js';
 import type { CliIo } from '../io.js';
 import { time } from '../render/cluster.js';
 import { printable } from '../render/table.js';
-import { SERVE_FLAGS } from '../serve-flags.js';
-import { type MemberFlags, memberSettings } from '../serve-options.js';
+import { SERVE_FLAGS } from '../serve/flags.js';
+import { type MemberFlags, memberSettings } from '../serve/options.js';
 import { numberOption } from './flags.js';
 
 const HELP = `

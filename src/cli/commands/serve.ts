@@ -1,10 +1,10 @@
-/** `sexton serve`: runs one node of a cluster in this process. Its flags are in serve-flags.ts. */
+/** `sexton serve`: runs one node of a cluster in this process. Its flags are in cli/serve/flags.ts. */
 import type { Command } from 'commander';
 import type { ServeHooks } from '../../server/serve.js';
 import { reportError } from '../client-options.js';
 import { nextForNode } from '../error-advice.js';
 import type { CliIo } from '../io.js';
-import { addServeOptions, serveSettings, type ServeFlags } from '../serve-options.js';
+import { addServeOptions, serveSettings, type ServeFlags } from '../serve/options.js';
 
 const HELP = `
 Example:

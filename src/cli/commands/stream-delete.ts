@@ -9,7 +9,7 @@ import { parseDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
 import { qualifiedName, streamDetails, validatedLine } from '../render/cluster.js';
 import { printable } from '../render/table.js';
-import { waitForPurge } from '../wait-for-purge.js';
+import { waitForPurge } from '../progress/wait-for-purge.js';
 import {
   etagOption,
   gracePeriodOption,

@@ -22,7 +22,7 @@ import { paintFor } from '../render/style.js';
 import { printable } from '../render/table.js';
 import { addStreamDelete } from './stream-delete.js';
 import { listFlag, parseStreamName, watchStartFlag } from './parse.js';
-import { waitOption, waitProblem, whenPrefixIsFree } from './wait-for-prefix.js';
+import { waitOption, waitProblem, whenPrefixIsFree } from '../progress/wait-for-prefix.js';
 import {
   etagOption,
   incarnationOption,

@@ -4,7 +4,7 @@ import type { ClockMeasurement, SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { packageVersion } from '../../shared/package-version.js';
 import { type NextCommand, quoted } from '../error-advice.js';
-import type { ReportStep } from '../step-progress.js';
+import type { ReportStep } from '../progress/steps.js';
 import { CONNECT_MS_MAX, judgeCertificate, judgeExpiry, lookAtCertificate } from './certificates.js';
 import type { DeploymentLook, NodeLook } from './deployment.js';
 import type { Finding } from './finding.js';

@@ -1,5 +1,5 @@
 /**
- * All settings of a node. They are resolved once: complete, frozen and checked together. `cli/serve-flags.ts` defines the
+ * All settings of a node. They are resolved once: complete, frozen and checked together. `cli/serve/flags.ts` defines the
  * flags that set some of the fields. The others have the defaults below.
  */
 import { assert } from '../../shared/assert.js';

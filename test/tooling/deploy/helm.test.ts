@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
-import { SERVE_FLAGS } from '../../../src/cli/serve-flags.js';
+import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
 import { readText, readYaml, root } from './deploy-files.js';
 
 interface Manifest {

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { addParseable } from '../../../src/cli/commands/parseable.js';
 import { variableOf } from '../../../src/cli/environment.js';
 import type { CliIo } from '../../../src/cli/io.js';
-import { SERVE_FLAGS } from '../../../src/cli/serve-flags.js';
+import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
 import { run } from '../../unit/cli/run.js';
 import { readText, root } from './deploy-files.js';
 import { refusedCommands } from './documented-commands.js';

@@ -6,7 +6,7 @@ import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { addClientOptions } from '../../../src/cli/client-options.js';
 import { variableOf } from '../../../src/cli/environment.js';
-import { SERVE_FLAGS } from '../../../src/cli/serve-flags.js';
+import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from '../../../src/objectstore/object-store-url.js';
 import { readEnvFile, readText } from './deploy-files.js';
 

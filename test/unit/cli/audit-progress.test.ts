@@ -1,7 +1,7 @@
 /** The line of progress appears after a second, only on a terminal, and learns from the catalog how far the audit is. */
 import { expect, it } from 'vitest';
 import type { AuditProgress } from '../../../src/client/index.js';
-import { AuditProgressLine } from '../../../src/cli/audit-progress.js';
+import { AuditProgressLine } from '../../../src/cli/progress/audit.js';
 import { testIo } from './run.js';
 
 const CLEAR_LINE = '\r\u001b[K';

@@ -1,6 +1,6 @@
 /** The progress line of the commands for backups. */
 import { expect, it } from 'vitest';
-import { withByteProgress } from '../../../src/cli/byte-progress.js';
+import { withByteProgress } from '../../../src/cli/progress/bytes.js';
 import { testIo } from './run.js';
 
 it('appears after a second, estimates each step separately, and is cleared before an error', async () => {

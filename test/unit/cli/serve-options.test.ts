@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { addServeOptions, serveSettings, type ServeFlags } from '../../../src/cli/serve-options.js';
-import { serveFlagTable } from '../../../src/cli/serve-table.js';
+import { addServeOptions, serveSettings, type ServeFlags } from '../../../src/cli/serve/options.js';
+import { serveFlagTable } from '../../../src/cli/serve/table.js';
 import type { ServeSettings } from '../../../src/server/serve.js';
 import { run } from './run.js';
 

@@ -1,6 +1,6 @@
 /** The progress line of commands that wait for a node. */
 import { expect, it, onTestFinished } from 'vitest';
-import { withStepProgress } from '../../../src/cli/step-progress.js';
+import { withStepProgress } from '../../../src/cli/progress/steps.js';
 import { ScriptedNode } from '../../support/scripted-node.js';
 import { run, testIo } from './run.js';
 

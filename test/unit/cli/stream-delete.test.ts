@@ -1,7 +1,7 @@
 /** `sexton stream delete`: what it shows before it asks, and what it does with each answer. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { Purge, Stream } from '../../../src/client/index.js';
-import { waitForPurge } from '../../../src/cli/wait-for-purge.js';
+import { waitForPurge } from '../../../src/cli/progress/wait-for-purge.js';
 import { type GrpcFixture, startGrpc } from '../../support/grpc-fixture.js';
 import { systemRandom } from '../../../src/shared/random.js';
 import { clock, OLD_MS, World } from '../audit/world.js';

@@ -1,6 +1,6 @@
 /** `--wait` waits until a purge frees a prefix, or until its limit. The test controls the clock. */
 import { describe, expect, it } from 'vitest';
-import { whenPrefixIsFree } from '../../../src/cli/commands/wait-for-prefix.js';
+import { whenPrefixIsFree } from '../../../src/cli/progress/wait-for-prefix.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import { VIRTUAL_EPOCH_MS, VirtualClock } from '../../support/virtual-clock.js';
 

@@ -1,8 +1,8 @@
 /** The progress of a command that reads a backup, on one line of the terminal. */
-import { formatDuration } from './duration.js';
-import type { CliIo } from './io.js';
-import { bytes } from './render/cluster.js';
-import { ProgressLine } from './render/progress-line.js';
+import { formatDuration } from '../duration.js';
+import type { CliIo } from '../io.js';
+import { bytes } from '../render/cluster.js';
+import { ProgressLine } from '../render/progress-line.js';
 
 /** Each step has its own estimate, if its total is known. */
 export type ReportBytes = (step: string, doneBytes: number, totalBytes?: number) => void;

@@ -1,5 +1,5 @@
 /** Generates the README's table of settings from the definitions of the flags. A test checks that the README has it. */
-import { SERVE_FLAGS } from './serve-flags.js';
+import { SERVE_FLAGS } from './flags.js';
 
 export function serveFlagTable(): string {
   const lines = SERVE_FLAGS.map(

@@ -1,12 +1,12 @@
 /** `sexton stream delete --wait`: waits until the objects of a deleted stream are removed, and shows the progress of its purge. */
 import { setTimeout } from 'node:timers/promises';
-import type { Purge, SextonClient, Stream } from '../client/index.js';
-import { SextonError } from '../shared/errors.js';
-import { formatDuration } from './duration.js';
-import type { CliIo } from './io.js';
-import { count, qualifiedName, time } from './render/cluster.js';
-import { ProgressLine } from './render/progress-line.js';
-import { left, reason } from './render/purge.js';
+import type { Purge, SextonClient, Stream } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
+import { formatDuration } from '../duration.js';
+import type { CliIo } from '../io.js';
+import { count, qualifiedName, time } from '../render/cluster.js';
+import { ProgressLine } from '../render/progress-line.js';
+import { left, reason } from '../render/purge.js';
 
 type PurgeReader = Pick<SextonClient, 'getStream' | 'listPurgesPage'>;
 

@@ -1,12 +1,12 @@
 /**
- * The settings of `sexton serve`, from its flags (`serve-flags.ts`). {@link serveSettings} checks the settings that depend on each
+ * The settings of `sexton serve`, from its flags (`flags.ts`). {@link serveSettings} checks the settings that depend on each
  * other.
  */
 import { type Command, Option } from 'commander';
-import type { SecuritySettings } from '../server/security.js';
-import type { ServeSettings } from '../server/serve.js';
-import { SextonError } from '../shared/errors.js';
-import { type MemberAddress, SERVE_FLAGS } from './serve-flags.js';
+import type { SecuritySettings } from '../../server/security.js';
+import type { ServeSettings } from '../../server/serve.js';
+import { SextonError } from '../../shared/errors.js';
+import { type MemberAddress, SERVE_FLAGS } from './flags.js';
 
 export function addServeOptions(command: Command): Command {
   for (const { flags, description, parse, default: byDefault, defaultText } of SERVE_FLAGS) {

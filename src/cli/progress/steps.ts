@@ -1,7 +1,7 @@
 /** The progress of a command that waits for others: its current step, the elapsed time, and how long the step will still take. */
-import { formatDuration } from './duration.js';
-import type { CliIo } from './io.js';
-import { ProgressLine } from './render/progress-line.js';
+import { formatDuration } from '../duration.js';
+import type { CliIo } from '../io.js';
+import { ProgressLine } from '../render/progress-line.js';
 
 const REFRESH_MS = 250;
 

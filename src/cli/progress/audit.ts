@@ -2,12 +2,12 @@
  * The progress of an audit, on one line of the terminal, with an estimate of the time left. A bucket does not report how much it
  * contains. The audit proceeds in the order of the keys, so the streams of the catalog show how far it is.
  */
-import type { AuditProgress, SextonClient } from '../client/index.js';
-import { SextonError } from '../shared/errors.js';
-import { formatDuration } from './duration.js';
-import type { CliIo } from './io.js';
-import { progressText } from './render/audit.js';
-import { ProgressLine } from './render/progress-line.js';
+import type { AuditProgress, SextonClient } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
+import { formatDuration } from '../duration.js';
+import type { CliIo } from '../io.js';
+import { progressText } from '../render/audit.js';
+import { ProgressLine } from '../render/progress-line.js';
 
 /** With more streams there is no estimate: the whole catalog would have to be read for it. */
 const STREAMS_MAX = 10_000;

@@ -1,9 +1,9 @@
 /** Promotes a learner, and shows how long it still needs to catch up. */
-import type { MemberProgress, SextonClient } from '../client/index.js';
-import { delay, systemClock } from '../shared/clock.js';
-import { SextonError } from '../shared/errors.js';
-import type { CliIo } from './io.js';
-import { type Step, withStepProgress } from './step-progress.js';
+import type { MemberProgress, SextonClient } from '../../client/index.js';
+import { delay, systemClock } from '../../shared/clock.js';
+import { SextonError } from '../../shared/errors.js';
+import type { CliIo } from '../io.js';
+import { type Step, withStepProgress } from './steps.js';
 
 const ASK_EVERY_MS = 500;
 

@@ -1,7 +1,7 @@
 /** The flags of `sexton serve`, as one table. Each flag checks its own value. */
 import { InvalidArgumentError } from 'commander';
-import { isHostPort } from '../shared/host-port.js';
-import { parseDuration, type DurationBounds } from './duration.js';
+import { isHostPort } from '../../shared/host-port.js';
+import { parseDuration, type DurationBounds } from '../duration.js';
 
 const TEN_YEARS_MS = 10 * 365 * 86_400_000;
 
