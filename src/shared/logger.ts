@@ -1,4 +1,4 @@
-/** The log, as the code uses it. `server/process-logger.ts` writes it. */
+/** The log, as the code uses it. `server/process/process-logger.ts` writes it. */
 import type { LogEvent } from './log-events.js';
 
 /** What a line says besides its text. */

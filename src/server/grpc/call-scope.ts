@@ -6,7 +6,7 @@ import { SextonError } from '../../shared/errors.js';
 import type { MemberId } from '../../shared/ids.js';
 import type { Span } from '../../shared/tracing.js';
 import { TRACEPARENT_HEADER } from '../../rpc/call-span.js';
-import { type AccessedCall, FORWARDED_KEY, setForwarding } from '../call-access.js';
+import { type AccessedCall, FORWARDED_KEY, setForwarding } from '../admission/call-access.js';
 
 /**
  * Answers are due a little before the caller's deadline. At the deadline gRPC ends the call with

@@ -18,11 +18,11 @@ import type { Clock } from '../../shared/clock.js';
 import { requestFullCollection } from '../../shared/full-collection.js';
 import type { Logger } from '../../shared/logger.js';
 import type { ConnectedCall, MemberGate } from '../../transport/member-gate.js';
-import { FORWARDED_KEY } from '../call-access.js';
-import { CallAdmission } from '../call-admission.js';
-import { CallMemory } from '../call-memory.js';
-import { closedForOthers, ConnectionLimit } from '../connection-limit.js';
-import { TlsHandshakes } from '../tls-handshakes.js';
+import { FORWARDED_KEY } from '../admission/call-access.js';
+import { CallAdmission } from '../admission/call-admission.js';
+import { CallMemory } from '../admission/call-memory.js';
+import { closedForOthers, ConnectionLimit } from '../admission/connection-limit.js';
+import { TlsHandshakes } from '../admission/tls-handshakes.js';
 
 /** What a call counts at least, for the objects that represent it. */
 const CALL_BYTES_MIN = 2_048;

@@ -13,7 +13,7 @@ import { HealthImplementation } from 'grpc-health-check';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import { STREAM_SERVICE } from '../../rpc/proto.js';
 import type { Clock, Timer } from '../../shared/clock.js';
-import type { ReadProbe } from '../read-probe.js';
+import type { ReadProbe } from '../process/read-probe.js';
 
 const PROCESS = '';
 const READINESS = 'readiness';

@@ -13,7 +13,7 @@ import { streamMethods } from '../../rpc/stream-responses.js';
 import { type CallStatus, encodeCallStatus } from '../../rpc/status.js';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
-import type { AccessedCall } from '../call-access.js';
+import type { AccessedCall } from '../admission/call-access.js';
 import type { SurfaceCall } from './call-scope.js';
 import { type Guarded, guard } from './guarded-definition.js';
 

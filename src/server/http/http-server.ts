@@ -21,16 +21,16 @@ import { type Reason, SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import { FatalError } from '../../shared/fatal.js';
 import { MemberGate } from '../../transport/member-gate.js';
-import { type AccessLog, isRefusal } from '../access-log.js';
-import { bindError } from '../bind-error.js';
-import { CallAccess } from '../call-access.js';
-import { closedForOthers, ConnectionLimit } from '../connection-limit.js';
+import { type AccessLog, isRefusal } from '../admission/access-log.js';
+import { bindError } from '../process/bind-error.js';
+import { CallAccess } from '../admission/call-access.js';
+import { closedForOthers, ConnectionLimit } from '../admission/connection-limit.js';
 import { SERVER_LIMITS } from '../limits.js';
 import type { Metrics } from '../metrics/metrics.js';
 import { StatusPage } from '../page/status-page.js';
-import { ReadProbe } from '../read-probe.js';
-import type { Security } from '../security.js';
-import { TlsHandshakes } from '../tls-handshakes.js';
+import { ReadProbe } from '../process/read-probe.js';
+import type { Security } from '../admission/security.js';
+import { TlsHandshakes } from '../admission/tls-handshakes.js';
 
 export interface HttpServerOptions {
   readonly node: NodeApi;

@@ -19,7 +19,7 @@ import type { MultiplexedAnswer__Output } from '../../../src/generated/sexton/v1
 import { packageDefinition } from '../../../src/rpc/proto.js';
 import { CertificateFiles } from '../../../src/rpc/certificate-files.js';
 import { errorDetails, fromRpcStatus } from '../../../src/rpc/status.js';
-import { setForwarding } from '../../../src/server/call-access.js';
+import { setForwarding } from '../../../src/server/admission/call-access.js';
 import { createHttpServer, type HttpServer } from '../../../src/server/http/http-server.js';
 import { createMetrics } from '../../../src/server/metrics/metrics.js';
 import { systemClock } from '../../../src/shared/clock.js';

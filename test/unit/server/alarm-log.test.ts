@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { AlarmKind, AlarmView } from '../../../src/node/api/alarm.js';
-import { AlarmLog } from '../../../src/server/alarm-log.js';
+import { AlarmLog } from '../../../src/server/process/alarm-log.js';
 import { type Logger, silentLogger } from '../../../src/shared/logger.js';
 import { VirtualClock } from '../../support/virtual-clock.js';
 

@@ -4,7 +4,7 @@ import { connect } from 'node:http2';
 import { createConnection } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { CallAdmission } from '../../../src/server/call-admission.js';
+import { CallAdmission } from '../../../src/server/admission/call-admission.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { startGrpc, unary } from '../../support/grpc-fixture.js';
 import {

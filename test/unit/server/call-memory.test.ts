@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { expect, it, onTestFinished } from 'vitest';
-import { CallMemory } from '../../../src/server/call-memory.js';
+import { CallMemory } from '../../../src/server/admission/call-memory.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { startGrpc, unary } from '../../support/grpc-fixture.js';
 

@@ -3,7 +3,11 @@ import { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Server } from 'node:tls';
 import { expect, it } from 'vitest';
-import { BEGUN_PER_TURN, TlsHandshakes, UNFINISHED_MAX } from '../../../src/server/tls-handshakes.js';
+import {
+  BEGUN_PER_TURN,
+  TlsHandshakes,
+  UNFINISHED_MAX,
+} from '../../../src/server/admission/tls-handshakes.js';
 
 it('closes the oldest unfinished handshakes, and no finished one', () => {
   const server = new Server().removeAllListeners('connection');

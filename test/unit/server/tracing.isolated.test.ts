@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
 import '../../../src/server/serve.js';
-import { startTracing } from '../../../src/server/tracing.js';
+import { startTracing } from '../../../src/server/process/tracing.js';
 import { silentLogger, type Logger } from '../../../src/shared/logger.js';
 
 const OPTIONS = { clusterId: 'logs', memberId: 2, version: '1.2.3', logger: silentLogger };

@@ -1,5 +1,5 @@
 /** Streaming calls: how they end, and that they leave no listeners or signals behind. */
-import { CallAccess } from '../../../../src/server/call-access.js';
+import { CallAccess } from '../../../../src/server/admission/call-access.js';
 import { MemberGate } from '../../../../src/transport/member-gate.js';
 import { Metadata, type ServerDuplexStream } from '@grpc/grpc-js';
 import { EventEmitter } from 'node:events';

@@ -13,11 +13,11 @@
  * A wrong variable does not stop the node. Such variables are often set for a whole machine, and no purge or write depends on them.
  */
 import type { SpanExporter } from '@opentelemetry/sdk-trace-base';
-import { systemClock } from '../shared/clock.js';
-import { errorText } from '../shared/error-text.js';
-import type { Logger } from '../shared/logger.js';
-import { withTimeLimit } from '../shared/time-limit.js';
-import { Tracer } from '../shared/tracing.js';
+import { systemClock } from '../../shared/clock.js';
+import { errorText } from '../../shared/error-text.js';
+import type { Logger } from '../../shared/logger.js';
+import { withTimeLimit } from '../../shared/time-limit.js';
+import { Tracer } from '../../shared/tracing.js';
 
 export interface Tracing {
   readonly tracer: Tracer;

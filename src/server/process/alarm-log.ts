@@ -4,9 +4,9 @@
  * Alarms are conditions that a member finds whenever it is asked. The leader finds those of the whole cluster, any other member only its
  * own. When a member stops leading, the alarms of the cluster are therefore not over, and its successor reports them again.
  */
-import type { AlarmView } from '../node/api/alarm.js';
-import type { Clock, Timer } from '../shared/clock.js';
-import type { Logger } from '../shared/logger.js';
+import type { AlarmView } from '../../node/api/alarm.js';
+import type { Clock, Timer } from '../../shared/clock.js';
+import type { Logger } from '../../shared/logger.js';
 
 export interface AlarmLogOptions {
   readonly alarms: () => Promise<readonly AlarmView[]>;

@@ -5,8 +5,8 @@
  * a connection that is proved to be a member's.
  */
 import type { Metadata } from '@grpc/grpc-js';
-import type { Authenticator, Credentials } from '../access/authenticator.js';
-import { RateLimits } from '../access/rate-limits.js';
+import type { Authenticator, Credentials } from '../../access/authenticator.js';
+import { RateLimits } from '../../access/rate-limits.js';
 import {
   ANYONE,
   METHOD_PERMISSION,
@@ -15,11 +15,11 @@ import {
   requirePermission,
   type Role,
   ROLES,
-} from '../access/roles.js';
-import type { Clock, Timer } from '../shared/clock.js';
-import type { MemberId } from '../shared/ids.js';
-import { SextonError } from '../shared/errors.js';
-import type { ConnectedCall, MemberGate } from '../transport/member-gate.js';
+} from '../../access/roles.js';
+import type { Clock, Timer } from '../../shared/clock.js';
+import type { MemberId } from '../../shared/ids.js';
+import { SextonError } from '../../shared/errors.js';
+import type { ConnectedCall, MemberGate } from '../../transport/member-gate.js';
 
 /** Marks a call that another member has forwarded. Such a call is never forwarded again. */
 export const FORWARDED_KEY = 'sexton-forwarded-by';

@@ -6,7 +6,7 @@
  * Lines are written synchronously, because the last lines before an exit are the most important ones. A write
  * must therefore never wait for long: the same thread sends heartbeats.
  */
-import { writeFully, type WriteBytes } from '../shared/write-fully.js';
+import { writeFully, type WriteBytes } from '../../shared/write-fully.js';
 
 /** A reader that is busy for a moment causes no loss. Only the first line of a stall waits. */
 const PATIENCE_MS = 20;

@@ -3,11 +3,11 @@
  * itself healthy while every read hangs (etcd #22214: health was green). At most one probe runs at a time.
  * Callers that ask meanwhile get its result.
  */
-import type { ClusterApi } from '../node/api/cluster-api.js';
-import type { Clock } from '../shared/clock.js';
-import { errorText } from '../shared/error-text.js';
-import { SextonError } from '../shared/errors.js';
-import { withTimeLimit } from '../shared/time-limit.js';
+import type { ClusterApi } from '../../node/api/cluster-api.js';
+import type { Clock } from '../../shared/clock.js';
+import { errorText } from '../../shared/error-text.js';
+import { SextonError } from '../../shared/errors.js';
+import { withTimeLimit } from '../../shared/time-limit.js';
 
 export type Readiness = { readonly ready: true } | { readonly ready: false; readonly cause: string };
 

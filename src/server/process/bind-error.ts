@@ -1,7 +1,7 @@
 /** Turns the failure to open a listener into an error that an operator can act on. */
-import { errorText } from '../shared/error-text.js';
-import { FatalError } from '../shared/fatal.js';
-import { fileLimitAdvice } from '../shared/file-limit-error.js';
+import { errorText } from '../../shared/error-text.js';
+import { FatalError } from '../../shared/fatal.js';
+import { fileLimitAdvice } from '../../shared/file-limit-error.js';
 
 /** `what`: `gRPC` or `HTTP`. `flag`: the option that sets the address. */
 export function bindError(what: string, flag: string, address: string, cause: unknown): FatalError {

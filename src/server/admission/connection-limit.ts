@@ -9,7 +9,7 @@
  *   for a short time. It stays if it turns out to be a member's, or if a place becomes free.
  * - Connections of members are not counted. Only their calls identify them, so a new one is unknown at first.
  */
-import type { Clock, Timer } from '../shared/clock.js';
+import type { Clock, Timer } from '../../shared/clock.js';
 
 const IDLE_MAX_MS = 300_000;
 const LOOK_EVERY_MS = 30_000;
