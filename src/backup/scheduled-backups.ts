@@ -1,6 +1,6 @@
 /** Connects the schedule of backups with a running node. */
 import type { LeadingNode } from '../server/serve.js';
-import { onlineBackup } from '../server/online-backup.js';
+import { onlineBackup } from '../server/process/online-backup.js';
 import { systemRandom } from '../shared/random.js';
 import type { Environment } from '../objectstore/s3/config.js';
 import { encodeBackup } from './backup-file.js';

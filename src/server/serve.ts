@@ -24,17 +24,22 @@ import type { Logger } from '../shared/logger.js';
 import { systemRandom } from '../shared/random.js';
 import type { NodeStorage } from '../storage/node-storage.js';
 import { openNodeStorage } from '../storage/directory/open-node-storage.js';
-import { AccessLog } from './access-log.js';
-import { AlarmLog } from './alarm-log.js';
+import { AccessLog } from './admission/access-log.js';
+import { AlarmLog } from './process/alarm-log.js';
 import { createGrpcServer, type GrpcServer } from './grpc/grpc-server.js';
 import { createHttpServer, type HttpServer } from './http/http-server.js';
 import type { BackupMetrics } from './metrics/backup-counters.js';
 import { createMetrics } from './metrics/metrics.js';
-import { checkObjectStore } from './object-store-check.js';
-import { openSecurity, type Security, type SecuritySettings } from './security.js';
-import { connectionShares, lowLimitWarning, openFilesMax } from './open-files.js';
-import { startTracing, type Tracing } from './tracing.js';
-import { createProcessLogger, type LogFormat, type LogLevel, type ProcessLogger } from './process-logger.js';
+import { checkObjectStore } from './process/object-store-check.js';
+import { openSecurity, type Security, type SecuritySettings } from './admission/security.js';
+import { connectionShares, lowLimitWarning, openFilesMax } from './process/open-files.js';
+import { startTracing, type Tracing } from './process/tracing.js';
+import {
+  createProcessLogger,
+  type LogFormat,
+  type LogLevel,
+  type ProcessLogger,
+} from './process/process-logger.js';
 import type { ClusterApi, DiskSpace } from '../node/api/cluster-api.js';
 import { aborted } from '../shared/abort.js';
 import { packageVersion } from '../shared/package-version.js';

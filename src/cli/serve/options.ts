@@ -3,7 +3,7 @@
  * other.
  */
 import { type Command, Option } from 'commander';
-import type { SecuritySettings } from '../../server/security.js';
+import type { SecuritySettings } from '../../server/admission/security.js';
 import type { ServeSettings } from '../../server/serve.js';
 import { SextonError } from '../../shared/errors.js';
 import { type MemberAddress, SERVE_FLAGS } from './flags.js';

@@ -3,7 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { openSecurity, type Security, type SecuritySettings } from '../../../src/server/security.js';
+import {
+  openSecurity,
+  type Security,
+  type SecuritySettings,
+} from '../../../src/server/admission/security.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { ManualClock } from '../../support/manual-clock.js';
 import { clientTls } from '../../support/tls/files.js';
