@@ -33,7 +33,7 @@ export interface RaftConfig {
   /** Bytes of uncommitted proposals on a leader. It refuses more as `overloaded`. Default 64 MiB. */
   readonly maxUncommittedBytes: number;
   /** Bytes of committed entries that the driver has not reported `applied`; at least one entry. Default 4 MiB. */
-  readonly maxCommittedBytesPerDrain: number;
+  readonly maxApplyingBytes: number;
   /** Read requests that wait in the core at the same time. It refuses more. Default 65536. */
   readonly maxPendingReads: number;
   /** A learner that lags by more entries is not promoted, because commits would wait for it (R28). Default 1000. */
@@ -56,7 +56,7 @@ const BOUNDS: Readonly<Record<keyof RaftConfig, Bound>> = {
   maxInflightMessages: { min: 1, max: 65_536 },
   maxInflightBytes: { min: 1, max: 1024 * MIB },
   maxUncommittedBytes: { min: 1, max: 4096 * MIB },
-  maxCommittedBytesPerDrain: { min: 1, max: 1024 * MIB },
+  maxApplyingBytes: { min: 1, max: 1024 * MIB },
   maxPendingReads: { min: 1, max: 10_000_000 },
   promotionLagEntries: { min: 0, max: 100_000_000 },
 };
@@ -76,7 +76,7 @@ export function raftConfig(overrides: Partial<RaftConfig> = {}): RaftConfig {
     maxInflightMessages: 256,
     maxInflightBytes: 16 * MIB,
     maxUncommittedBytes: 64 * MIB,
-    maxCommittedBytesPerDrain: 4 * MIB,
+    maxApplyingBytes: 4 * MIB,
     maxPendingReads: 65_536,
     promotionLagEntries: 1_000,
     ...overrides,

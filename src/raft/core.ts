@@ -1,5 +1,5 @@
 /**
- * The consensus core: a function of the inputs that it was fed. `step` takes one input, `drain` returns everything
+ * The consensus core: a function of the inputs that it was fed. `step` takes one input, `takeEffects` returns everything
  * that the driver has to do. `types.ts` has the contract, README.md the duties of the driver and the invariants.
  *
  * This file only distributes inputs: messages to `receive.ts`, everything else to the current role. It has no clock,
@@ -26,7 +26,7 @@ import { Membership } from './membership.js';
 import { Outbox } from './outbox.js';
 import { receive } from './receive.js';
 import { flush, handleSnapshotSent, peerOf } from './replication.js';
-import { DrainState } from './drain-state.js';
+import { ReportedState } from './reported-state.js';
 import { RaftState } from './state.js';
 import { transferLeadership } from './transfer.js';
 import type {
@@ -64,7 +64,7 @@ export interface RaftCoreOptions {
 
 export class RaftCore {
   readonly #state: RaftState;
-  readonly #drainState: DrainState;
+  readonly #reported: ReportedState;
 
   constructor(options: RaftCoreOptions) {
     const { hardState, appliedIndex } = options;
@@ -100,7 +100,7 @@ export class RaftCore {
       // Applied entries were committed. The stored commit index is a hint and may be lower.
       commitIndex: Math.max(hardState.commitIndex, appliedIndex),
     });
-    this.#drainState = new DrainState(this.#state, hardState, appliedIndex);
+    this.#reported = new ReportedState(this.#state, hardState, appliedIndex);
   }
 
   get role(): Role {
@@ -167,7 +167,7 @@ export class RaftCore {
     return judgeSnapshot(this.#state, { from: undefined, ...offer });
   }
 
-  /** Takes one input. Sends and writes nothing: the results gather until the next drain. */
+  /** Takes one input. Sends and writes nothing: the results gather until the next batch of effects. */
   step(input: Input): StepOutcome {
     const state = this.#state;
     const { role } = state;
@@ -185,7 +185,7 @@ export class RaftCore {
         if (role.kind === 'leader') handlePersisted(state, role);
         return DONE;
       case 'applied':
-        this.#drainState.applied(input.index);
+        this.#reported.applied(input.index);
         return DONE;
       case 'readIndex':
         this.#readIndex(input.context);
@@ -202,16 +202,16 @@ export class RaftCore {
         return DONE;
       case 'snapshotInstalled':
         adoptSnapshot(state, input.from, input.term, input.meta);
-        this.#drainState.skipTo(input.meta.index);
+        this.#reported.skipTo(input.meta.index);
         return DONE;
       case 'snapshotSent':
         if (role.kind === 'leader') handleSnapshotSent(state, role, input);
         return DONE;
       case 'compacted':
         assert(
-          input.upTo <= this.#drainState.appliedIndex && input.upTo <= state.log.start.index,
+          input.upTo <= this.#reported.appliedIndex && input.upTo <= state.log.start.index,
           () =>
-            `compacted up to ${input.upTo}, log start ${state.log.start.index}, applied ${this.#drainState.appliedIndex}`,
+            `compacted up to ${input.upTo}, log start ${state.log.start.index}, applied ${this.#reported.appliedIndex}`,
         );
         state.membership.compact(input.upTo);
         return DONE;
@@ -266,33 +266,33 @@ export class RaftCore {
     }
   }
 
-  /** Whether a drain would return anything to do. */
+  /** Whether `takeEffects` would return anything to do. */
   hasEffects(): boolean {
     const { log, outbox, role, commitIndex } = this.#state;
     return (
       !outbox.isEmpty ||
-      log.hasUndrained ||
-      this.#drainState.isAnythingDue ||
+      log.hasNewEntries ||
+      this.#reported.isAnythingDue ||
       (role.kind === 'leader' &&
         (role.flushDue || (role.reads.canStart && commitIndex >= role.firstOwnIndex))) ||
       (role.kind === 'follower' && role.reads.canSend)
     );
   }
 
-  /** Returns everything to do since the last drain; {@link Effects} has the order. */
-  drain(): Effects {
+  /** Returns everything to do since the last call; {@link Effects} has the order. */
+  takeEffects(): Effects {
     const state = this.#state;
     const { role } = state;
     if (role.kind === 'leader') flush(state, role);
     else if (role.kind === 'follower') flushFollower(state, role);
 
-    const { entries, truncateFrom } = state.log.drain();
+    const { entries, truncateFrom } = state.log.takeNewEntries();
     return {
-      hardState: this.#drainState.takeHardState({ hasEntries: entries.length > 0 }),
+      hardState: this.#reported.takeHardState({ hasEntries: entries.length > 0 }),
       truncateFrom,
       entries,
-      committed: this.#drainState.takeCommitted(),
-      roleChange: this.#drainState.takeRoleChange(),
+      committed: this.#reported.takeCommitted(),
+      roleChange: this.#reported.takeRoleChange(),
       ...state.outbox.take(),
     };
   }
@@ -309,7 +309,7 @@ export class RaftCore {
       votedFor: state.votedFor,
       leader: state.leader,
       commitIndex: state.commitIndex,
-      appliedIndex: this.#drainState.appliedIndex,
+      appliedIndex: this.#reported.appliedIndex,
       persistedIndex: log.persistedIndex,
       lastIndex: log.lastIndex,
       configuration: state.membership.current,

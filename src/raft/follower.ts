@@ -161,7 +161,7 @@ export function handleTimeoutNow(state: RaftState, role: FollowerRole, message: 
   if (role.leader === undefined || role.leader === message.from) campaignForReal(state, true);
 }
 
-/** Queues a read. The next drain sends all queued reads to the leader in one request. */
+/** Queues a read. The next batch of effects sends all queued reads to the leader in one request. */
 export function askLeader(state: RaftState, role: FollowerRole, context: number): void {
   if (role.leader === undefined || !role.reads.add(context)) state.outbox.answerRead(context, undefined);
 }

@@ -1,9 +1,9 @@
 /**
  * The log as the core sees it: a durable part, read through {@link LogReader}, and a tail in memory. The driver is
- * writing the tail, or will write it after the next drain.
+ * writing the tail, or will write it after the next batch of effects.
  *
- *     start          persistedIndex      drainedIndex       lastIndex
- *       |  durable, in LogReader |  handed out, in flight |  not yet drained |
+ *     start          persistedIndex      takenIndex         lastIndex
+ *       |  durable, in LogReader |  handed out, in flight |  not yet taken   |
  *                                 `-------------- tail ---------------------'
  *
  * Kept here:
@@ -39,19 +39,19 @@ export function sizeBytesOf(entries: readonly Entry[]): number {
   return bytes;
 }
 
-/** The part of the log that one drain handed out and that the driver has not reported durable yet. */
+/** The part of the log that one batch handed out and that the driver has not reported durable yet. */
 interface Write {
   readonly entries: readonly Entry[];
   readonly truncateFrom: LogIndex | undefined;
 }
 
-export interface UndrainedEntries {
+export interface NewEntries {
   readonly entries: readonly Entry[];
   readonly truncateFrom: LogIndex | undefined;
 }
 
 const NO_ENTRIES: readonly Entry[] = Object.freeze([]);
-const NOTHING_UNDRAINED: UndrainedEntries = Object.freeze({ entries: NO_ENTRIES, truncateFrom: undefined });
+const NOTHING_NEW: NewEntries = Object.freeze({ entries: NO_ENTRIES, truncateFrom: undefined });
 
 export class RaftLog {
   readonly #stable: LogReader;
@@ -60,8 +60,8 @@ export class RaftLog {
   #persistedIndex: LogIndex;
   /** A copy, because nearly every append compares with it and the LogReader may need a lookup. */
   #persistedTerm: Term;
-  #drainedIndex: LogIndex;
-  /** The lowest index that a drain handed out and that has been cut off since the last drain. */
+  #takenIndex: LogIndex;
+  /** The lowest index that a batch handed out and that has been cut off since the last batch of effects. */
   #truncateFrom: LogIndex | undefined;
   #inFlight: Write[] = [];
 
@@ -73,7 +73,7 @@ export class RaftLog {
     this.#stable = stable;
     this.#persistedIndex = lastIndex;
     this.#persistedTerm = term;
-    this.#drainedIndex = lastIndex;
+    this.#takenIndex = lastIndex;
   }
 
   /** Index and term of the entry before the first one that can still be read. */
@@ -95,8 +95,8 @@ export class RaftLog {
     return this.#persistedIndex;
   }
 
-  get hasUndrained(): boolean {
-    return this.#drainedIndex < this.lastIndex || this.#truncateFrom !== undefined;
+  get hasNewEntries(): boolean {
+    return this.#takenIndex < this.lastIndex || this.#truncateFrom !== undefined;
   }
 
   /** The term of an entry; undefined before the start (compacted) and after the end. */
@@ -167,20 +167,20 @@ export class RaftLog {
       this.#persistedIndex = from - 1;
       this.#persistedTerm = term;
     }
-    if (from <= this.#drainedIndex) {
+    if (from <= this.#takenIndex) {
       this.#truncateFrom = Math.min(this.#truncateFrom ?? from, from);
-      this.#drainedIndex = from - 1;
+      this.#takenIndex = from - 1;
     }
   }
 
-  /** Returns what the driver has to write now, and remembers it as a write in flight. Called once in each drain. */
-  drain(): UndrainedEntries {
-    if (!this.hasUndrained) return NOTHING_UNDRAINED;
-    const entries = this.#tail.slice(this.#drainedIndex - this.#persistedIndex);
+  /** Returns what the driver has to write now, and remembers it as a write in flight. Called once in each batch of effects. */
+  takeNewEntries(): NewEntries {
+    if (!this.hasNewEntries) return NOTHING_NEW;
+    const entries = this.#tail.slice(this.#takenIndex - this.#persistedIndex);
     assert(entries.length > 0, () => `log truncated from ${this.#truncateFrom ?? 0} without new entries`);
     const write = { entries, truncateFrom: this.#truncateFrom };
     this.#inFlight.push(write);
-    this.#drainedIndex = this.lastIndex;
+    this.#takenIndex = this.lastIndex;
     this.#truncateFrom = undefined;
     return write;
   }
@@ -197,7 +197,7 @@ export class RaftLog {
    *    and a crash between W2 and W3 would lose an entry that this node had acknowledged.
    *
    * The report therefore belongs to the oldest write in flight that contains the pair. Entries that a later
-   * truncation will cut off do not count, whether that truncation is in flight or not yet drained.
+   * truncation will cut off do not count, whether that truncation is in flight or not yet taken.
    *
    * Writes complete in order, so a report also finishes all earlier writes. An unknown pair belongs to a write from
    * before an installed snapshot, and is ignored.
@@ -234,7 +234,7 @@ export class RaftLog {
     this.#tail = [];
     this.#persistedIndex = meta.index;
     this.#persistedTerm = meta.term;
-    this.#drainedIndex = meta.index;
+    this.#takenIndex = meta.index;
     this.#truncateFrom = undefined;
     this.#inFlight = [];
   }

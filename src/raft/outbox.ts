@@ -1,5 +1,5 @@
 /**
- * The messages and answers that gather until the next drain. There are two lists of messages, because there are two
+ * The messages and answers that gather until the next batch of effects. There are two lists of messages, because there are two
  * orders: a promise waits for the write, everything else leaves at once (`Effects` in types.ts has the contract).
  */
 import type { AppendAccepted, Contradiction, LogIndex, MemberId, Message, ReadState, Term } from './types.js';
@@ -34,13 +34,13 @@ export class Outbox {
     this.#sendNow.push(message);
   }
 
-  /** For vote requests, granted votes, and everything else that relies on this drain's write (R3, R8). */
+  /** For vote requests, granted votes, and everything else that relies on the write of this batch (R3, R8). */
   sendAfterPersist(message: Message): void {
     this.#sendAfterPersist.push(message);
   }
 
   /**
-   * R12: for accepted appends. All appends between two drains become durable at the same moment, so one answer, the
+   * R12: for accepted appends. All appends between two batches become durable at the same moment, so one answer, the
    * highest, is enough.
    */
   acceptAppend(response: AppendAccepted): void {
@@ -58,7 +58,7 @@ export class Outbox {
 
   /**
    * R13: removes the acceptances of entries from `from` on, which were cut off before they were written. A message
-   * must not promise more than this drain and the earlier ones make durable.
+   * must not promise more than this batch and the earlier ones make durable.
    */
   retractAcceptances(from: LogIndex): void {
     this.#sendAfterPersist = this.#sendAfterPersist.filter(

@@ -6,7 +6,7 @@
  * that was sent after that. Heartbeats carry the sequence number of the latest round and the answers return it. One
  * answer therefore confirms all rounds up to it, and the next heartbeat replaces a lost one.
  *
- * Requests gather until a round starts, at most one in each drain. {@link MAX_ROUNDS} rounds run at the same time.
+ * Requests gather until a round starts, at most one in each batch of effects. {@link MAX_ROUNDS} rounds run at the same time.
  * R23: identifiers are never reused, neither for a retry nor after a restart (etcd #20418: an old round answered a
  * reused identifier, and the read was stale).
  */

@@ -1,7 +1,7 @@
 /**
  * A leader towards its followers: what it sends to each, and what their answers mean.
  *
- * Inputs send nothing. `flush` visits every follower once, in the drain. However many proposals came before, a
+ * Inputs send nothing. `flush` visits every follower once, when the effects are taken. However many proposals came before, a
  * follower receives them in as few requests as possible, together with the commit index. That is the batching; the
  * window in `progress.ts` is the pipelining.
  *
@@ -26,7 +26,7 @@ function send(state: RaftState, role: LeaderRole, message: Message): void {
   else state.outbox.sendAfterPersist(message);
 }
 
-/** Sends each follower what it may receive now. Called once in each drain. */
+/** Sends each follower what it may receive now. Called once in each batch of effects. */
 export function flush(state: RaftState, role: LeaderRole): void {
   role.flushDue = false;
   // R21: before an entry of this term is committed, the commit index may be lower than what the last leader

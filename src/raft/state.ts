@@ -60,7 +60,7 @@ export interface LeaderRole {
   /** Proposals of this term that are not committed. */
   readonly uncommitted: ByteWindow;
   readonly reads: LeaderReads;
-  /** A follower may need a new request. The next drain checks all followers once. */
+  /** A follower may need a new request. The next batch of effects checks all followers once. */
   flushDue: boolean;
   /** Reused by quorum counts, so that the hot path allocates nothing. */
   readonly scratch: number[];

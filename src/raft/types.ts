@@ -5,7 +5,7 @@
  *   driver                      core
  *     | step(tick|message|...)   |
  *     | ------------------------>|   any number of inputs ...
- *     | drain()                  |
+ *     | takeEffects()            |
  *     | ------------------------>|
  *     |            Effects       |   ... one record of everything that the driver has to do
  *     | <------------------------|
@@ -394,12 +394,12 @@ export interface Contradiction {
 }
 
 /**
- * Everything that the driver has to do since the last drain. The core writes the record once and then forgets it:
+ * Everything that the driver has to do since the last batch of effects. The core writes the record once and then forgets it:
  * the driver owns it and must carry it out completely, or stop. The order is:
  *
  * 1. Send `sendNow` at once. It does not wait for the write: replication runs beside the leader's own disk write.
  * 2. Write `truncateFrom`, then `entries`, then `hardState`, as one synced batch. Batches become durable in the order
- *    of their drains.
+ *    of their batches.
  * 3. Send `sendAfterPersist` only when this batch and all earlier ones are durable. These messages are promises: a
  *    vote, or an acceptance of entries. If they left earlier, a crash could make this node forget a promise that
  *    others have already counted (R3, R12). An empty batch waits for the earlier ones too.
@@ -407,7 +407,7 @@ export interface Contradiction {
  * 5. Report `persisted` and `applied` as inputs.
  */
 export interface Effects {
-  /** Undefined: unchanged since the last drain. */
+  /** Undefined: unchanged since the last batch of effects. */
   readonly hardState: HardState | undefined;
   /** Drop all entries from this index on before appending `entries`. */
   readonly truncateFrom: LogIndex | undefined;
@@ -417,13 +417,13 @@ export interface Effects {
   readonly sendNow: readonly Message[];
   /** Messages that promise something that this batch, or an earlier one, makes durable. */
   readonly sendAfterPersist: readonly Message[];
-  /** Entries to apply. Each entry appears once. `maxCommittedBytesPerDrain` limits their size. */
+  /** Entries to apply. Each entry appears once. `maxApplyingBytes` limits their size. */
   readonly committed: readonly Entry[];
   /** Answers to `readIndex` inputs. */
   readonly readStates: readonly ReadState[];
   /** Members that need a snapshot. Start a stream to each of them and report its end with `snapshotSent`. */
   readonly snapshotsToSend: readonly { readonly to: MemberId; readonly term: Term }[];
-  /** Set when the role, the term or the known leader changed. Contains only the last change since the last drain. */
+  /** Set when the role, the term or the known leader changed. Contains only the last change since the last batch of effects. */
   readonly roleChange: RoleChange | undefined;
   /**
    * Set once. From then on the core takes part in nothing. The driver must stop serving and keep the data directory.

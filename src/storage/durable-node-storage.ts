@@ -19,10 +19,10 @@ import type { Entry, HardState, LogIndex, LogReader, MemberId, SnapshotMeta } fr
 import { assert } from '../shared/assert.js';
 import { type CatalogSpace, catalogOperations, openHistory } from './catalog-space.js';
 import { CatalogWriter } from './catalog-writer.js';
-import type { DurableFiles } from './directory/durable-file.js';
+import type { DurableFiles } from './files/durable-file.js';
 import { assertFollows, sameVote } from './log/hard-state-order.js';
-import { writeIdentity } from './directory/identity-file.js';
-import type { IdentityRecord } from './directory/identity-file.js';
+import { writeIdentity } from './files/identity-file.js';
+import type { IdentityRecord } from './files/identity-file.js';
 import type { InstallRecord } from './snapshot/install-record.js';
 import type { KeyRange, KeyValueStore, Operation } from './key-value-store.js';
 import {
@@ -36,7 +36,7 @@ import {
   otherGeneration,
 } from './keys.js';
 import { Journal, type ScannedJournal } from './journal/journal.js';
-import { encodePromise, type StoragePromise } from './journal/promise-codec.js';
+import { encodePayload, type JournalPayload } from './journal/payload-codec.js';
 import { WriteBehind } from './journal/write-behind.js';
 import type { DurableLog } from './log/log.js';
 import {
@@ -60,12 +60,22 @@ import type {
   SnapshotInstall,
 } from './node-storage.js';
 import { RangeSweeper } from './range-sweeper.js';
-import type { RecoveredState } from './directory/recovery.js';
 import { Serial } from './serial.js';
 import { RECORD_LIMIT_BYTES } from './snapshot/chunk.js';
 import { beforeFirstChunk, StoredSnapshotInstall } from './snapshot/install.js';
 import { StoredSnapshotSource } from './snapshot/source.js';
 import { WriteGate } from './write-gate.js';
+
+/** What a start found in the database and the journal. */
+export interface RecoveredState {
+  readonly hardState: HardState;
+  readonly log: DurableLog;
+  readonly catalog: CatalogSpace;
+  /** An incomplete snapshot that can be resumed. */
+  readonly install: InstallRecord | undefined;
+  /** The number of the last journal record that the log then contains. */
+  readonly journalSequence: number;
+}
 
 export interface DurableNodeStorageOptions {
   readonly directory: string;
@@ -263,7 +273,7 @@ export class DurableNodeStorage implements NodeStorage {
       await this.#writeBehind.room();
       const change = this.#log.prepare(cut, part);
       const { records } = change;
-      const sequence = await this.#promise({ kind: 'append', hardState, truncateFrom: cut, records });
+      const sequence = await this.#writeRecord({ kind: 'append', hardState, truncateFrom: cut, records });
       this.#hardState = hardState;
       this.#log.commit(change, sequence);
       this.#writeBehind.add(sequence, bytesOf(records), hardState);
@@ -272,8 +282,8 @@ export class DurableNodeStorage implements NodeStorage {
   }
 
   /** Resolves when it is durable, with its place in the journal. */
-  #promise(promise: StoragePromise): Promise<number> {
-    return this.#gate.run('writing the journal', () => this.#journal.append(encodePromise(promise)));
+  #writeRecord(payload: JournalPayload): Promise<number> {
+    return this.#gate.run('writing the journal', () => this.#journal.append(encodePayload(payload)));
   }
 
   /** Resolves when the effects can be read. Waits for the database only when too many are in memory alone. */
@@ -404,7 +414,7 @@ export class DurableNodeStorage implements NodeStorage {
     await this.#write('installing a snapshot', operations, true);
     const hardState = { ...this.#hardState, commitIndex: Math.max(this.#hardState.commitIndex, index) };
     // S2: from here on a database without the snapshot is damaged.
-    const sequence = await this.#promise({ kind: 'restart', hardState, start });
+    const sequence = await this.#writeRecord({ kind: 'restart', hardState, start });
 
     this.#log.restart(start);
     this.#catalog.replaced({ generation, appliedIndex: index }, history);

@@ -7,7 +7,7 @@
  *   journal   in one copy of a record: the other copy is used (S2)
  *   identity  in the identity file: its own checksum must find it
  */
-import { IDENTITY_FILE } from '../../src/storage/directory/identity-file.js';
+import { IDENTITY_FILE } from '../../src/storage/files/identity-file.js';
 import { logRange } from '../../src/storage/keys.js';
 import { SEGMENTS } from '../../src/storage/journal/journal.js';
 import type { DiskDatabase } from './disk-database.js';

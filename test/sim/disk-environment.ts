@@ -3,7 +3,7 @@
  * its calls are never answered.
  */
 import { assert } from '../../src/shared/assert.js';
-import type { DurableFiles, SlotFile } from '../../src/storage/directory/durable-file.js';
+import type { DurableFiles, SlotFile } from '../../src/storage/files/durable-file.js';
 import type {
   IterateOptions,
   KeyValueSnapshot,
@@ -14,8 +14,8 @@ import { isPageKey } from '../../src/storage/history/page.js';
 import { withoutGeneration } from '../../src/storage/keys.js';
 import { lockedError } from '../../src/storage/level-store.js';
 import { unusable } from '../../src/storage/directory/local-environment.js';
-import { damageError } from '../../src/storage/directory/rejoin-advice.js';
-import type { DirectoryOwner } from '../../src/storage/directory/rejoin-advice.js';
+import { damageError } from '../../src/storage/files/rejoin-advice.js';
+import type { DirectoryOwner } from '../../src/storage/files/rejoin-advice.js';
 import type { OpenedDatabase, StorageEnvironment } from '../../src/storage/directory/storage-environment.js';
 import type { SimulatedDisk } from './disk.js';
 import { changesOf } from './disk-database.js';

@@ -1,5 +1,5 @@
 /** One simulated disk and the process that uses it, for the tests of the disk. */
-import type { DurableFiles } from '../../src/storage/directory/durable-file.js';
+import type { DurableFiles } from '../../src/storage/files/durable-file.js';
 import { silentLogger } from '../../src/shared/logger.js';
 import type { KeyValueStore } from '../../src/storage/key-value-store.js';
 import type { NodeStorage } from '../../src/storage/node-storage.js';

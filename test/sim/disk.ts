@@ -10,7 +10,7 @@
  */
 import { assert, assertDefined } from '../../src/shared/assert.js';
 import type { KeyRange } from '../../src/storage/key-value-store.js';
-import type { DirectoryOwner } from '../../src/storage/directory/rejoin-advice.js';
+import type { DirectoryOwner } from '../../src/storage/files/rejoin-advice.js';
 import type { StorageEnvironment } from '../../src/storage/directory/storage-environment.js';
 import { FLIP_PLACES, flipBitOf } from './disk-damage.js';
 import type { BitFlip } from './disk-damage.js';

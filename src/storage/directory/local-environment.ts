@@ -18,10 +18,10 @@ import { checkLevelDb } from '../leveldb/leveldb-check.js';
 import type { LevelDbCheck } from '../leveldb/leveldb-check.js';
 import { cutAt, discardSetAside, earlierTear } from '../leveldb/set-aside.js';
 import { isCorrupt, isHeldByAnother, lockedError, openLevelStore } from '../level-store.js';
-import { LocalDurableFiles, makeDirectory, syncDirectory } from './local-durable-files.js';
+import { LocalDurableFiles, makeDirectory, syncDirectory } from '../files/local-durable-files.js';
 import { DATABASE } from './recovery.js';
-import { damageError } from './rejoin-advice.js';
-import type { Damage } from './rejoin-advice.js';
+import { damageError } from '../files/rejoin-advice.js';
+import type { Damage } from '../files/rejoin-advice.js';
 import type { NodeStorageOptions, OpenedDatabase, StorageEnvironment } from './storage-environment.js';
 
 /** Throws FatalError DATA_DIRECTORY_UNUSABLE. */

@@ -12,9 +12,9 @@ import { errorText } from '../../shared/error-text.js';
 import { FatalError } from '../../shared/fatal.js';
 import { asLogIndex, asTerm } from '../../shared/ids.js';
 import type { Chain } from '../log/chain.js';
-import type { DurableFiles } from './durable-file.js';
-import { damageError } from './rejoin-advice.js';
-import type { DirectoryOwner } from './rejoin-advice.js';
+import type { DurableFiles } from '../files/durable-file.js';
+import { damageError } from '../files/rejoin-advice.js';
+import type { DirectoryOwner } from '../files/rejoin-advice.js';
 
 export interface Mark {
   readonly term: Term;

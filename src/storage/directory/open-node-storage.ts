@@ -17,8 +17,8 @@ import {
   IDENTITY_FILE,
   readIdentity,
   writeIdentity,
-} from './identity-file.js';
-import type { IdentityRecord } from './identity-file.js';
+} from '../files/identity-file.js';
+import type { IdentityRecord } from '../files/identity-file.js';
 import { Journal } from '../journal/journal.js';
 import { ACTIVE_GENERATION_KEY, appliedKey, DIRECTORY_KEY, HARD_STATE_KEY, JOURNAL_KEY } from '../keys.js';
 import { localEnvironment, unusable } from './local-environment.js';
@@ -32,9 +32,9 @@ import {
   logStartOperation,
 } from '../meta-codec.js';
 import type { KeyValueStore, Operation } from '../key-value-store.js';
-import type { DurableFiles } from './durable-file.js';
+import type { DurableFiles } from '../files/durable-file.js';
 import { DATABASE, recover, type RecoveryInput } from './recovery.js';
-import { damageError } from './rejoin-advice.js';
+import { damageError } from '../files/rejoin-advice.js';
 import type { NodeStorageOptions, OpenedDatabase, StorageEnvironment } from './storage-environment.js';
 import { writeFailed } from '../write-gate.js';
 

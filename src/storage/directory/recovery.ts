@@ -9,6 +9,7 @@ import type { HardState, LogIndex, Term } from '../../raft/types.js';
 import { DecodeError, NewerVersionError } from '../../shared/binary.js';
 import { programTooOld } from '../../shared/fatal.js';
 import { type CatalogPosition, CatalogSpace, openHistory, readCatalogPosition } from '../catalog-space.js';
+import type { RecoveredState } from '../durable-node-storage.js';
 import { decodeBlock, verifyEntries } from '../log/block-codec.js';
 import type { CachedEntry } from '../log/tail-cache.js';
 import { decodeInstallRecord, type InstallRecord } from '../snapshot/install-record.js';
@@ -27,8 +28,8 @@ import type { JournalContents } from '../journal/journal.js';
 import { replay } from '../journal/replay.js';
 import type { Mark } from './mark-file.js';
 import { decodeDirectoryId, decodeHardState, decodeJournalPosition, decodeLogStart } from '../meta-codec.js';
-import { damageError } from './rejoin-advice.js';
-import type { Damage, DirectoryOwner } from './rejoin-advice.js';
+import { damageError } from '../files/rejoin-advice.js';
+import type { Damage, DirectoryOwner } from '../files/rejoin-advice.js';
 
 /** The name of the database in messages. */
 export const DATABASE = 'db';
@@ -46,16 +47,6 @@ export interface RecoveryInput {
   readonly initialized: boolean;
   readonly owner: DirectoryOwner;
   readonly tailCacheBytes: number;
-}
-
-export interface RecoveredState {
-  readonly hardState: HardState;
-  readonly log: DurableLog;
-  readonly catalog: CatalogSpace;
-  /** An incomplete snapshot that can be resumed. */
-  readonly install: InstallRecord | undefined;
-  /** The number of the last journal record that the log then contains. */
-  readonly journalSequence: number;
 }
 
 export async function recover(input: RecoveryInput): Promise<RecoveredState> {

@@ -2,9 +2,9 @@
  * The environment of a node's storage, as `openNodeStorageIn` needs it. In production it is a directory
  * (`local-environment.ts`). The simulator implements it with a simulated disk.
  */
-import type { DurableFiles } from './durable-file.js';
+import type { DurableFiles } from '../files/durable-file.js';
 import type { KeyValueStore } from '../key-value-store.js';
-import type { Damage } from './rejoin-advice.js';
+import type { Damage } from '../files/rejoin-advice.js';
 import type { MemberId } from '../../raft/types.js';
 import type { Logger } from '../../shared/logger.js';
 

@@ -17,8 +17,8 @@
  */
 import { assert } from '../../shared/assert.js';
 import { FatalError, programTooOld } from '../../shared/fatal.js';
-import type { DurableFiles, SlotFile } from '../directory/durable-file.js';
-import { damageError, type DirectoryOwner } from '../directory/rejoin-advice.js';
+import type { DurableFiles, SlotFile } from '../files/durable-file.js';
+import { damageError, type DirectoryOwner } from '../files/rejoin-advice.js';
 import {
   BLOCK_BYTES,
   decodeCopy,

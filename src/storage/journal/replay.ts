@@ -1,11 +1,11 @@
 /**
- * Brings the log up to the end of the journal: what was promised and did not reach the database before the process ended.
+ * Brings the log up to the end of the journal: what was acknowledged and did not reach the database before the process ended.
  * Each entry is checked like any other that is read back (S1).
  */
 import type { HardState, LogIndex } from '../../raft/types.js';
 import { decodeEntry } from '../log/entry-codec.js';
 import type { DurableLog } from '../log/log.js';
-import { decodePromise, type StoragePromise } from './promise-codec.js';
+import { decodePayload, type JournalPayload } from './payload-codec.js';
 import type { JournalRecord } from './record-copies.js';
 
 /**
@@ -19,19 +19,19 @@ export function replay(
   damaged: (what: string) => Error,
 ): HardState {
   let last = hardState;
-  for (const { sequence, payload } of records) {
+  for (const { sequence, payload: bytes } of records) {
     // A copy: entries are views into what they were decoded from, and must not keep whole segments in memory.
-    const promise = decodePromise(payload.slice());
-    if (promise.kind === 'restart') checkRestart(promise, log, damaged);
-    else append(promise, sequence, log, damaged);
-    last = promise.hardState;
+    const payload = decodePayload(bytes.slice());
+    if (payload.kind === 'restart') checkRestart(payload, log, damaged);
+    else append(payload, sequence, log, damaged);
+    last = payload.hardState;
   }
   return last;
 }
 
 /** The database was synced with the snapshot before this record was written: it must have it. */
 function checkRestart(
-  { start }: Extract<StoragePromise, { kind: 'restart' }>,
+  { start }: Extract<JournalPayload, { kind: 'restart' }>,
   log: DurableLog,
   damaged: (what: string) => Error,
 ): void {
@@ -41,7 +41,7 @@ function checkRestart(
 }
 
 function append(
-  { truncateFrom, records }: Extract<StoragePromise, { kind: 'append' }>,
+  { truncateFrom, records }: Extract<JournalPayload, { kind: 'append' }>,
   sequence: number,
   log: DurableLog,
   damaged: (what: string) => Error,

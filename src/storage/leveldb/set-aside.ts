@@ -7,7 +7,7 @@
  */
 import { mkdir, open, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { syncDirectory } from '../directory/local-durable-files.js';
+import { syncDirectory } from '../files/local-durable-files.js';
 import type { Tear } from './log-stream.js';
 
 export function setAsideDirectory(database: string): string {

@@ -17,7 +17,7 @@
 import { open, readdir } from 'node:fs/promises';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { syncDirectory } from '../directory/local-durable-files.js';
+import { syncDirectory } from '../files/local-durable-files.js';
 import { parseFileName } from './file-names.js';
 
 /** The clock of file time stamps advances in steps of 4 to 10 ms on Linux. */

@@ -73,7 +73,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
       'An entry is applied, and its caller answered, as soon as this node has it on disk (Raft paper, §5.3).',
     edits: [
       {
-        file: 'src/raft/drain-state.ts',
+        file: 'src/raft/reported-state.ts',
         find: 'return Math.min(this.#state.commitIndex, this.#state.log.persistedIndex);',
         replace: 'return this.#state.log.persistedIndex;',
       },

@@ -25,7 +25,7 @@ describe('raftConfig', () => {
     ['maxInflightMessages', { maxInflightMessages: 0 }],
     ['maxInflightBytes', { maxInflightBytes: 1024 }],
     ['maxUncommittedBytes', { maxUncommittedBytes: 0 }],
-    ['maxCommittedBytesPerDrain', { maxCommittedBytesPerDrain: 0 }],
+    ['maxApplyingBytes', { maxApplyingBytes: 0 }],
     ['maxPendingReads', { maxPendingReads: 0 }],
     ['promotionLagEntries', { promotionLagEntries: -1 }],
   ])('refuses a bad %s: %j', (field, overrides) => {

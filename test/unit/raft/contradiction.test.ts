@@ -4,7 +4,7 @@
  * from then on.
  */
 import { describe, expect, it } from 'vitest';
-import { describeEffects } from '../../../src/raft/describe.js';
+import { describeEffects } from './describe.js';
 import type { Message } from '../../../src/raft/types.js';
 import { configurationOf, entry, TestCluster, type TestNode } from './harness.js';
 import {
@@ -71,7 +71,7 @@ describe('R20: an append of a current leader that contradicts a committed entry'
     node.receive(appendRequest({ term: 3, prevLogIndex: 2, prevLogTerm: 2, entries: [entry(3, 3)] }));
     expect(lastRefusal(node)).toMatchObject({ rejected: false, matchIndex: 3 });
     node.receive(appendRequest({ term: 3, prevLogIndex: 3, prevLogTerm: 3, entries: [entry(4, 3)] }));
-    expect(node.core.hasEffects() && describeEffects(node.drain())).toContain(
+    expect(node.core.hasEffects() && describeEffects(node.takeEffects())).toContain(
       'stop taking part: leader 2 of term 3 has 4/3, but 4/2 is committed',
     );
   });

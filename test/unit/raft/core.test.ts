@@ -32,34 +32,36 @@ describe('batching', () => {
   it('sends 64 payloads of one input as one request to each follower and one write', () => {
     const node = settledLeader();
     node.propose(...Array.from({ length: 64 }, (_, at) => `c${at}`));
-    const { sendNow, entries } = node.drain();
+    const { sendNow, entries } = node.takeEffects();
     expect(sendNow.map(({ to }) => to)).toEqual([2, 3]);
     expect(entries).toHaveLength(64);
   });
 
-  it('does the same for 64 inputs before one drain', () => {
+  it('does the same for 64 inputs before one batch', () => {
     const node = settledLeader();
     for (let i = 0; i < 64; i++) node.propose(`c${i}`);
-    const { sendNow, entries } = node.drain();
+    const { sendNow, entries } = node.takeEffects();
     expect(sendNow.map(({ to }) => to)).toEqual([2, 3]);
     expect(entries).toHaveLength(64);
   });
 
-  it('R12: answers many requests before one drain once, for the last of them', () => {
+  it('R12: answers many requests before one batch once, for the last of them', () => {
     const node = nodeWith();
     for (let index = 1; index <= 5; index++) {
       const prevLogTerm = index === 1 ? 0 : 1;
       node.receive(appendRequest({ prevLogIndex: index - 1, prevLogTerm, entries: [entry(index, 1)] }));
     }
     node.receive(appendRequest({ entries: [entry(1, 1)] }));
-    expect(node.drain().sendAfterPersist).toMatchObject([{ kind: 'appendResponse', matchIndex: 5 }]);
+    expect(node.takeEffects().sendAfterPersist).toMatchObject([{ kind: 'appendResponse', matchIndex: 5 }]);
   });
 
-  it('R13: takes an acceptance back when its entries are cut off in the same drain', () => {
+  it('R13: takes an acceptance back when its entries are cut off in the same batch', () => {
     const node = nodeWith();
     node.receive(appendRequest({ entries: entriesOfTerms(1, 1, 1) }));
     node.receive(appendRequest({ from: 3, term: 2, entries: [entry(1, 2)] }));
-    expect(node.drain().sendAfterPersist).toMatchObject([{ kind: 'appendResponse', to: 3, matchIndex: 1 }]);
+    expect(node.takeEffects().sendAfterPersist).toMatchObject([
+      { kind: 'appendResponse', to: 3, matchIndex: 1 },
+    ]);
   });
 });
 
@@ -68,7 +70,7 @@ describe('limits', () => {
     const node = settledLeader({ config: { maxMessageBytes: 2 * SIZE } });
     node.propose('a', 'b', 'c', 'a very long command that is larger than the limit of a message', 'd');
     const lengths = node
-      .drain()
+      .takeEffects()
       .sendNow.flatMap((message) =>
         message.kind === 'appendRequest' && message.to === 2 ? [message.entries.length] : [],
       );
@@ -78,9 +80,9 @@ describe('limits', () => {
   it('a silent follower has a limited number of messages in flight', () => {
     const node = settledLeader({ config: { maxInflightMessages: 2, maxMessageBytes: SIZE } });
     node.propose('a', 'b', 'c', 'd');
-    expect(node.drain().sendNow.filter(({ to }) => to === 3)).toHaveLength(2);
+    expect(node.takeEffects().sendNow.filter(({ to }) => to === 3)).toHaveLength(2);
     node.receive(accepted(2, { from: 3 }));
-    expect(node.drain().sendNow.filter(({ to }) => to === 3)).toMatchObject([{ prevLogIndex: 3 }]);
+    expect(node.takeEffects().sendNow.filter(({ to }) => to === 3)).toMatchObject([{ prevLogIndex: 3 }]);
   });
 
   it('a leader holds a limited number of uncommitted bytes, and then accepts nothing', () => {
@@ -103,23 +105,23 @@ describe('limits', () => {
   });
 
   it('a limited number of bytes is handed out before it is applied', () => {
-    const node = nodeWith({ config: { maxCommittedBytesPerDrain: 2 * SIZE } });
+    const node = nodeWith({ config: { maxApplyingBytes: 2 * SIZE } });
     const entries = ['a', 'b', 'c', 'd', 'e'].map((text, at) => entry(at + 1, 1, text));
     node.receive(appendRequest({ entries, commitIndex: 5 }));
-    node.drain();
+    node.takeEffects();
     node.persist();
-    expect(node.drain().committed.map(({ index }) => index)).toEqual([1, 2]);
+    expect(node.takeEffects().committed.map(({ index }) => index)).toEqual([1, 2]);
     expect(node.core.hasEffects()).toBe(false);
     node.apply();
-    expect(node.drain().committed.map(({ index }) => index)).toEqual([3, 4]);
+    expect(node.takeEffects().committed.map(({ index }) => index)).toEqual([3, 4]);
     node.apply();
-    expect(node.drain().committed.map(({ index }) => index)).toEqual([5]);
+    expect(node.takeEffects().committed.map(({ index }) => index)).toEqual([5]);
   });
 
   it('a limited number of reads waits', () => {
     const node = settledLeader({ config: { maxPendingReads: 2 } });
     for (const context of [1, 2, 3]) node.step({ kind: 'readIndex', context });
-    expect(node.drain().readStates).toEqual([{ context: 3, index: undefined }]);
+    expect(node.takeEffects().readStates).toEqual([{ context: 3, index: undefined }]);
   });
 
   it('a snapshot replaces a lost window of entries that are compacted', () => {
@@ -246,7 +248,7 @@ describe('a membership change', () => {
     expect(node.core.leader).toBe(2);
     node.tick(2 * node.config.electionTicks);
     expect(node.core.status()).toMatchObject({ role: 'learner', term: 3, leader: undefined });
-    expect(node.drain().sendNow.filter(({ kind }) => kind === 'preVoteRequest')).toEqual([]);
+    expect(node.takeEffects().sendNow.filter(({ kind }) => kind === 'preVoteRequest')).toEqual([]);
   });
 
   it('R25: is cut off with its entry, wherever it was in force', () => {
@@ -284,7 +286,7 @@ describe('a leader that steps down', () => {
   it('on request lets a follower with the whole log take over at once', () => {
     const node = settledLeader();
     node.step({ kind: 'stepDown', cause: 'the disk has stalled' });
-    expect(node.drain()).toMatchObject({
+    expect(node.takeEffects()).toMatchObject({
       roleChange: { role: 'follower', term: 1, leader: undefined },
       sendNow: [{ kind: 'timeoutNow', to: 2 }],
     });
@@ -295,7 +297,7 @@ describe('a leader that steps down', () => {
     const node = settledLeader();
     node.propose('a');
     node.step({ kind: 'stepDown', cause: 'a late tick' });
-    expect(node.drain().sendNow).toEqual([]);
+    expect(node.takeEffects().sendNow).toEqual([]);
   });
 });
 
@@ -398,7 +400,7 @@ describe('the contract with the driver', () => {
   it('has no effects when nothing happened, and reports that', () => {
     const core = build({});
     expect(core.hasEffects()).toBe(false);
-    expect(core.drain()).toEqual({
+    expect(core.takeEffects()).toEqual({
       hardState: undefined,
       truncateFrom: undefined,
       entries: [],
@@ -413,13 +415,13 @@ describe('the contract with the driver', () => {
     });
   });
 
-  it('returns only the last role change since the last drain', () => {
+  it('returns only the last role change since the last batch of effects', () => {
     const node = nodeWith();
     node.receive(heartbeatRequest({ from: 2, term: 1 }));
     node.receive(heartbeatRequest({ from: 3, term: 2 }));
-    expect(node.drain().roleChange).toEqual({ role: 'follower', term: 2, leader: 3 });
+    expect(node.takeEffects().roleChange).toEqual({ role: 'follower', term: 2, leader: 3 });
     node.receive(heartbeatRequest({ from: 3, term: 2 }));
-    expect(node.drain().roleChange).toBeUndefined();
+    expect(node.takeEffects().roleChange).toBeUndefined();
   });
 
   it('is deterministic: the same inputs give the same effects', () => {

@@ -1,9 +1,9 @@
 /**
  * A cluster of cores without real disks and network: memory stands for disks, a list for the network. Each step
- * between "drained" and "durable", and between "sent" and "received", happens only when the test asks for it. A test
+ * between "taken" and "durable", and between "sent" and "received", happens only when the test asks for it. A test
  * can therefore stop the cluster at any point. There is no randomness unless the test passes it in.
  *
- * After each drain, each node checks what every driver relies on; see `checkEffects`.
+ * After each batch of effects, each node checks what every driver relies on; see `checkEffects`.
  */
 import { raftConfig, type RaftConfig } from '../../../src/raft/config.js';
 import { RaftCore } from '../../../src/raft/core.js';
@@ -128,7 +128,7 @@ export interface NodeOptions {
   readonly hardState?: Partial<HardState>;
 }
 
-/** One core, its disk, and everything that was drained but not carried out yet. */
+/** One core, its disk, and everything that was taken but not carried out yet. */
 export class TestNode {
   readonly id: MemberId;
   readonly config: RaftConfig;
@@ -195,9 +195,9 @@ export class TestNode {
     return this.#toApply > 0;
   }
 
-  /** Drains the core. Returns the effects; everything that must wait for the write is queued behind the disk. */
-  drain(): Effects {
-    const effects = this.core.drain();
+  /** Takes the effects of the core; everything that must wait for the write is queued behind the disk. */
+  takeEffects(): Effects {
+    const effects = this.core.takeEffects();
     this.#checkEffects(effects);
     const { hardState, truncateFrom, entries, sendAfterPersist } = effects;
     if (hardState !== undefined || entries.length > 0 || sendAfterPersist.length > 0) {
@@ -232,8 +232,8 @@ export class TestNode {
     this.core.step({ kind: 'applied', index });
   }
 
-  /** The log after all drained writes are durable. */
-  drainedLog(): { readonly start: LogIndex; readonly entries: readonly Entry[] } {
+  /** The log after all taken writes are durable. */
+  takenLog(): { readonly start: LogIndex; readonly entries: readonly Entry[] } {
     let entries = [...this.log.all()];
     const start = this.log.start.index;
     for (const write of this.#writes) {
@@ -243,12 +243,12 @@ export class TestNode {
     return { start, entries };
   }
 
-  /** Drains, persists and applies until nothing is left. Returns everything that was sent. */
+  /** Takes effects, persists and applies until nothing is left. Returns everything that was sent. */
   settle(): readonly Message[] {
     const sent: Message[] = [];
     for (let round = 0; this.core.hasEffects() || this.writesPending > 0 || this.isApplyPending; round++) {
       if (round > 10_000) throw new Error(`node ${this.id} does not settle`);
-      if (this.core.hasEffects()) sent.push(...this.drain().sendNow);
+      if (this.core.hasEffects()) sent.push(...this.takeEffects().sendNow);
       while (this.writesPending > 0) sent.push(...this.persist());
       this.apply();
     }
@@ -390,7 +390,7 @@ export class TestCluster {
     this.cuts.clear();
   }
 
-  /** Delivers, drains, persists and applies until the cluster is quiet. */
+  /** Delivers, takes effects, persists and applies until the cluster is quiet. */
   stabilize(): void {
     for (let round = 0; ; round++) {
       if (round > 10_000) throw new Error('the cluster does not become quiet');

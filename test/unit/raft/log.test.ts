@@ -54,23 +54,26 @@ describe('appending', () => {
     log.append([entry(2, 2)]);
     expect(view(log)).toEqual(['1/1', '2/2']);
     expect(log.persistedIndex).toBe(1);
-    expect(log.drain()).toMatchObject({ truncateFrom: 2, entries: [{ index: 2, term: 2 }] });
+    expect(log.takeNewEntries()).toMatchObject({ truncateFrom: 2, entries: [{ index: 2, term: 2 }] });
   });
 
   it('reports no truncation of entries that were never handed out', () => {
     const { log } = logOf(1);
     log.append([entry(2, 1), entry(3, 1)]);
     log.append([entry(3, 2)]);
-    expect(log.drain()).toMatchObject({ truncateFrom: undefined, entries: [{ term: 1 }, { term: 2 }] });
+    expect(log.takeNewEntries()).toMatchObject({
+      truncateFrom: undefined,
+      entries: [{ term: 1 }, { term: 2 }],
+    });
   });
 
-  it('remembers the lowest truncation between two drains', () => {
+  it('remembers the lowest truncation between two batches', () => {
     const { log } = logOf(1, 1, 1, 1);
     log.append([entry(4, 2)]);
     log.append([entry(2, 3)]);
     log.append([entry(3, 3)]);
-    expect(log.drain()).toMatchObject({ truncateFrom: 2, entries: [{ index: 2 }, { index: 3 }] });
-    expect(log.hasUndrained).toBe(false);
+    expect(log.takeNewEntries()).toMatchObject({ truncateFrom: 2, entries: [{ index: 2 }, { index: 3 }] });
+    expect(log.hasNewEntries).toBe(false);
   });
 
   it('refuses a gap and a truncation into the snapshot', () => {
@@ -85,7 +88,7 @@ describe('R14: persisted', () => {
   it('moves the durable part up, and reads everything else from memory', () => {
     const { log, disk } = logOf(1);
     log.append([entry(2, 1), entry(3, 1)]);
-    const write = log.drain();
+    const write = log.takeNewEntries();
     log.append([entry(4, 1)]);
     disk.write(write.truncateFrom, write.entries);
     log.persisted(3, 1);
@@ -97,7 +100,7 @@ describe('R14: persisted', () => {
     const { log, disk } = logOf();
     for (const index of [1, 3, 5]) {
       log.append([entry(index, 1), entry(index + 1, 1)]);
-      const { entries } = log.drain();
+      const { entries } = log.takeNewEntries();
       disk.write(undefined, entries);
     }
     log.persisted(1, 1);
@@ -111,9 +114,9 @@ describe('R14: persisted', () => {
   it('ignores a report of entries that have been cut off', () => {
     const { log } = logOf(1);
     log.append([entry(2, 1), entry(3, 1)]);
-    log.drain();
+    log.takeNewEntries();
     log.append([entry(2, 2)]);
-    log.drain();
+    log.takeNewEntries();
     log.persisted(3, 1);
     expect(log.persistedIndex).toBe(1);
     log.persisted(2, 2);
@@ -123,23 +126,23 @@ describe('R14: persisted', () => {
   it('counts what a truncation leaves of an earlier write', () => {
     const { log, disk } = logOf(1);
     log.append([entry(2, 1), entry(3, 1)]);
-    const write = log.drain();
+    const write = log.takeNewEntries();
     log.append([entry(3, 2)]);
     disk.write(write.truncateFrom, write.entries);
     log.persisted(3, 1);
     expect(log.persistedIndex).toBe(2);
   });
 
-  it.each(['drained', 'not drained'])(
+  it.each(['taken', 'not taken'])(
     'does not confuse A with A when B was written in between (ABA), the second A %s',
     (when) => {
       const { log, disk } = logOf(1);
       log.append([entry(2, 1, 'A')]);
-      const a1 = log.drain();
+      const a1 = log.takeNewEntries();
       log.append([entry(2, 2, 'B')]);
-      const b = log.drain();
+      const b = log.takeNewEntries();
       log.append([entry(2, 1, 'A')]);
-      const a2 = when === 'drained' ? log.drain() : undefined;
+      const a2 = when === 'taken' ? log.takeNewEntries() : undefined;
       disk.write(a1.truncateFrom, a1.entries);
       log.persisted(2, 1);
       // The log has 2/1 and the report names 2/1, but B will still pass over the disk.
@@ -147,7 +150,7 @@ describe('R14: persisted', () => {
       disk.write(b.truncateFrom, b.entries);
       log.persisted(2, 2);
       expect(log.persistedIndex).toBe(1);
-      const last = a2 ?? log.drain();
+      const last = a2 ?? log.takeNewEntries();
       disk.write(last.truncateFrom, last.entries);
       log.persisted(2, 1);
       expect(log.persistedIndex).toBe(2);
@@ -157,13 +160,13 @@ describe('R14: persisted', () => {
   it('starts over with a snapshot, and ignores earlier reports', () => {
     const { log, disk } = logOf(1);
     log.append([entry(2, 1)]);
-    log.drain();
+    log.takeNewEntries();
     const meta = { index: 7, term: 3, configuration: configurationOf([1]) };
     expect(() => log.reset(meta)).toThrow(/snapshot 7\/3 installed, but/);
     disk.replace(meta);
     log.reset(meta);
     log.persisted(2, 1);
-    expect([log.persistedIndex, log.lastIndex, log.lastTerm, log.hasUndrained]).toEqual([7, 7, 3, false]);
+    expect([log.persistedIndex, log.lastIndex, log.lastTerm, log.hasNewEntries]).toEqual([7, 7, 3, false]);
     log.append([entry(8, 3)]);
     expect(view(log)).toEqual(['8/3']);
   });

@@ -9,9 +9,9 @@
  *   the term never falls, and the vote of a term never changes                  §5.1, §5.2
  *   a vote that has left is the only one of its term, whatever crashes          §5.2, thesis §3.8
  *   the commit index never falls, and committed entries never change            §5.4.3
- *   its drains keep the order of writing, sending and applying                  Effects in types.ts
+ *   its batches keep the order of writing, sending and applying                  Effects in types.ts
  *   it sends in its own name only, with valid numbers
- *   after it has been drained completely, it has nothing more to do
+ *   after all its effects were taken, it has nothing more to do
  */
 import { ok, strictEqual } from 'node:assert';
 import fc from 'fast-check';
@@ -32,7 +32,7 @@ const config = {
   maxInflightMessages: 2,
   maxInflightBytes: 200,
   maxUncommittedBytes: 300,
-  maxCommittedBytesPerDrain: 80,
+  maxApplyingBytes: 80,
   maxPendingReads: 2,
   snapshotTimeoutTicks: 4,
 };
@@ -159,8 +159,8 @@ function play(node: TestNode, action: Action, witness: Witness): void {
     case 'local':
       node.step(action.input);
       return;
-    case 'drain':
-      checkSent(node, node.drain());
+    case 'take':
+      checkSent(node, node.takeEffects());
       return;
     case 'apply':
       node.apply();

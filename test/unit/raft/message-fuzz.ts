@@ -209,7 +209,7 @@ export type Action =
   | { readonly kind: 'message'; readonly message: MessageCase }
   | { readonly kind: 'local'; readonly input: Input }
   /** The driver does one of its duties, or all of them. */
-  | { readonly kind: 'drain' | 'persist' | 'apply' | 'settle' | 'compact' | 'restart' }
+  | { readonly kind: 'take' | 'persist' | 'apply' | 'settle' | 'compact' | 'restart' }
   /** A peer offers a snapshot. Its header is as arbitrary as any message. */
   | {
       readonly kind: 'snapshotOffer';
@@ -230,7 +230,7 @@ export const anAction: fc.Arbitrary<Action> = fc.oneof(
   {
     weight: 8,
     arbitrary: fc
-      .constantFrom('drain', 'persist', 'apply', 'settle', 'settle', 'compact', 'restart' as const)
+      .constantFrom('take', 'persist', 'apply', 'settle', 'settle', 'compact', 'restart' as const)
       .map((kind): Action => ({ kind })),
   },
   {

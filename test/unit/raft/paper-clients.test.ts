@@ -42,26 +42,26 @@ describe('thesis §6.4 linearizable reads', () => {
   it('R22: are served at the commit index after a majority answered a heartbeat that was sent after they came', () => {
     const node = settledLeader();
     node.step({ kind: 'readIndex', context: 7 });
-    const [heartbeat] = ofKind(node.drain().sendNow, 'heartbeatRequest');
+    const [heartbeat] = ofKind(node.takeEffects().sendNow, 'heartbeatRequest');
     node.receive(heartbeatResponse({ readSequence: 0 }));
-    expect(node.drain().readStates).toEqual([]);
+    expect(node.takeEffects().readStates).toEqual([]);
     node.receive(heartbeatResponse({ readSequence: heartbeat!.readSequence }));
-    expect(node.drain().readStates).toEqual([{ context: 7, index: 1 }]);
+    expect(node.takeEffects().readStates).toEqual([{ context: 7, index: 1 }]);
   });
 
   it('R22: share a round if they come together; later ones need the next round', () => {
     const node = settledLeader();
     node.step({ kind: 'readIndex', context: 1 });
     node.step({ kind: 'readIndex', context: 2 });
-    expect(ofKind(node.drain().sendNow, 'heartbeatRequest').map(({ readSequence }) => readSequence)).toEqual([
-      1, 1,
-    ]);
+    expect(
+      ofKind(node.takeEffects().sendNow, 'heartbeatRequest').map(({ readSequence }) => readSequence),
+    ).toEqual([1, 1]);
     node.step({ kind: 'readIndex', context: 3 });
-    node.drain();
+    node.takeEffects();
     node.receive(heartbeatResponse({ readSequence: 1 }));
-    expect(node.drain().readStates.map(({ context }) => context)).toEqual([1, 2]);
+    expect(node.takeEffects().readStates.map(({ context }) => context)).toEqual([1, 2]);
     node.receive(heartbeatResponse({ from: 3, readSequence: 2 }));
-    expect(node.drain().readStates.map(({ context }) => context)).toEqual([3]);
+    expect(node.takeEffects().readStates.map(({ context }) => context)).toEqual([3]);
   });
 
   it('R21: wait until the leader has committed an entry of its own term', () => {
@@ -76,9 +76,9 @@ describe('thesis §6.4 linearizable reads', () => {
     const node = settledLeader();
     node.step({ kind: 'readIndex', context: 7 });
     node.step({ kind: 'stepDown', cause: 'test' });
-    expect(node.drain().readStates).toEqual([{ context: 7, index: undefined }]);
+    expect(node.takeEffects().readStates).toEqual([{ context: 7, index: undefined }]);
     node.step({ kind: 'readIndex', context: 8 });
-    expect(node.drain().readStates).toEqual([{ context: 8, index: undefined }]);
+    expect(node.takeEffects().readStates).toEqual([{ context: 8, index: undefined }]);
   });
 
   it('on a follower go to its leader in one request, and are refused after an election timeout', () => {
@@ -91,16 +91,16 @@ describe('thesis §6.4 linearizable reads', () => {
     expect([request?.to, more]).toEqual([2, []]);
     const answer = { kind: 'readIndexResponse', from: 2, to: 1, term: 1, index: 5, refused: false } as const;
     node.receive({ ...answer, from: 3, context: request!.context });
-    expect(node.drain().readStates).toEqual([]);
+    expect(node.takeEffects().readStates).toEqual([]);
     node.receive({ ...answer, context: request!.context });
-    expect(node.drain().readStates).toEqual([
+    expect(node.takeEffects().readStates).toEqual([
       { context: 1, index: 5 },
       { context: 2, index: 5 },
     ]);
     node.step({ kind: 'readIndex', context: 3 });
     node.settle();
     node.tick(node.config.electionTicks);
-    expect(node.drain().readStates).toEqual([{ context: 3, index: undefined }]);
+    expect(node.takeEffects().readStates).toEqual([{ context: 3, index: undefined }]);
   });
 
   it('R23: never reuse an identifier after a restart (etcd #20418)', () => {
@@ -172,9 +172,9 @@ describe('R22: thesis §6.4 what does not confirm a read', () => {
     node.receive(heartbeatResponse({ from: 2, term: 1, readSequence: 1 }));
     node.receive(heartbeatResponse({ from: 2, term: 2, readSequence: 0 }));
     node.receive(heartbeatResponse({ from: 2, term: 2, readSequence: 99 }));
-    expect(node.drain().readStates).toEqual([]);
+    expect(node.takeEffects().readStates).toEqual([]);
     node.receive(heartbeatResponse({ from: 2, term: 2, readSequence: 1 }));
-    expect(node.drain().readStates).toEqual([{ context: 7, index: 2 }]);
+    expect(node.takeEffects().readStates).toEqual([{ context: 7, index: 2 }]);
   });
 
   it('a later commit: the read index is the commit index when the round began', () => {
@@ -200,6 +200,6 @@ describe('R22: thesis §6.4 what does not confirm a read', () => {
   it('a single voter needs no answers', () => {
     const node = leader({ configuration: configurationOf([1]) });
     node.step({ kind: 'readIndex', context: 7 });
-    expect(node.drain().readStates).toEqual([{ context: 7, index: 1 }]);
+    expect(node.takeEffects().readStates).toEqual([{ context: 7, index: 1 }]);
   });
 });

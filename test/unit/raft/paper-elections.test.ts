@@ -57,7 +57,7 @@ describe('§5.1 terms', () => {
   it('R12: a higher term is durable before any message that relies on it leaves', () => {
     const node = nodeWith();
     node.receive(appendRequest({ term: 3, entries: [entry(1, 3)] }));
-    const effects = node.drain();
+    const effects = node.takeEffects();
     expect(effects.hardState).toMatchObject({ term: 3, votedFor: undefined });
     expect(effects.sendNow).toEqual([]);
     expect(effects.sendAfterPersist).toMatchObject([{ kind: 'appendResponse', term: 3, matchIndex: 1 }]);

@@ -9,7 +9,7 @@ describe('thesis §10.2 performance without loss of safety', () => {
   it('R16: §10.2.1 the leader sends while it writes, and counts itself only after its write', () => {
     const node = settledLeader({ configuration: configurationOf([1, 2, 3, 4, 5]) });
     node.propose('a');
-    expect(ofKind(node.drain().sendNow, 'appendRequest')).toHaveLength(4);
+    expect(ofKind(node.takeEffects().sendNow, 'appendRequest')).toHaveLength(4);
     node.receive(accepted(2, { from: 2 }));
     node.receive(accepted(2, { from: 3 }));
     expect(node.core.commitIndex).toBe(1);
@@ -20,20 +20,20 @@ describe('thesis §10.2 performance without loss of safety', () => {
   it('R19: §10.2.1 an entry that others have committed is handed out only when it is durable here', () => {
     const node = settledLeader();
     node.propose('a');
-    node.drain();
+    node.takeEffects();
     node.receive(accepted(2, { from: 2 }));
     node.receive(accepted(2, { from: 3 }));
-    expect([node.core.commitIndex, node.drain().committed]).toEqual([2, []]);
+    expect([node.core.commitIndex, node.takeEffects().committed]).toEqual([2, []]);
     node.persist();
-    expect(node.drain().committed).toMatchObject([{ index: 2 }]);
+    expect(node.takeEffects().committed).toMatchObject([{ index: 2 }]);
   });
 
-  it('R14: §10.2.1 two drains in one write need one report, with the term of the last entry written', () => {
+  it('R14: §10.2.1 two batches in one write need one report, with the term of the last entry written', () => {
     const node = nodeWith();
     node.receive(appendRequest({ entries: entriesOfTerms(1, 1) }));
-    const first = node.core.drain();
+    const first = node.core.takeEffects();
     node.receive(appendRequest({ from: 3, term: 2, entries: [entry(1, 2)] }));
-    const second = node.core.drain();
+    const second = node.core.takeEffects();
     expect(second.truncateFrom).toBe(1);
     node.log.write(first.truncateFrom, first.entries);
     node.log.write(second.truncateFrom, second.entries);
@@ -44,9 +44,9 @@ describe('thesis §10.2 performance without loss of safety', () => {
   it('§10.2.2 requests are pipelined: the next one does not wait for an answer', () => {
     const node = settledLeader();
     for (const text of ['a', 'b', 'c']) node.propose(text);
-    const first = ofKind(node.drain().sendNow, 'appendRequest').filter(({ to }) => to === 2);
+    const first = ofKind(node.takeEffects().sendNow, 'appendRequest').filter(({ to }) => to === 2);
     node.propose('d');
-    const second = ofKind(node.drain().sendNow, 'appendRequest').filter(({ to }) => to === 2);
+    const second = ofKind(node.takeEffects().sendNow, 'appendRequest').filter(({ to }) => to === 2);
     expect(first.map(({ entries }) => entries.length)).toEqual([3]);
     expect(second).toMatchObject([{ prevLogIndex: 4, entries: [{ index: 5 }] }]);
   });

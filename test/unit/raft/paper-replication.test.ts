@@ -9,7 +9,7 @@ describe('§5.3 log replication', () => {
   it('a leader appends a proposal to its log and sends it to all followers', () => {
     const node = settledLeader();
     expect(node.propose('a')).toEqual({ kind: 'appended', firstIndex: 2, term: 1 });
-    const { entries, sendNow } = node.drain();
+    const { entries, sendNow } = node.takeEffects();
     expect(entries).toEqual([{ index: 2, term: 1, payload: command('a') }]);
     expect(sendNow).toMatchObject([
       { kind: 'appendRequest', to: 2, prevLogIndex: 1, prevLogTerm: 1, entries, commitIndex: 1 },
@@ -41,20 +41,20 @@ describe('§5.3 log replication', () => {
     node.propose('a', 'b');
     node.settle();
     node.receive(accepted(3));
-    const { committed, sendNow } = node.drain();
+    const { committed, sendNow } = node.takeEffects();
     expect(committed.map(({ index }) => index)).toEqual([2, 3]);
     expect(ofKind(sendNow, 'appendRequest').map(({ to, commitIndex }) => [to, commitIndex])).toEqual([
       [2, 3],
       [3, 3],
     ]);
     node.receive(accepted(3, { from: 3 }));
-    expect(node.drain().committed).toEqual([]);
+    expect(node.takeEffects().committed).toEqual([]);
   });
 
   it('R17: committing an entry commits everything before it, of any term', () => {
     const node = leader({ terms: [1, 2] });
     node.receive(accepted(3, { term: 3 }));
-    expect(node.drain().committed.map(({ index, term }) => [index, term])).toEqual([
+    expect(node.takeEffects().committed.map(({ index, term }) => [index, term])).toEqual([
       [1, 1],
       [2, 2],
       [3, 3],
@@ -98,7 +98,7 @@ describe('§5.3 log replication', () => {
   ] as const)('R10, R11: a follower %s', (_, prevLogIndex, prevLogTerm, entries, terms, written) => {
     const node = nodeWith({ terms: [1, 2] });
     node.receive(appendRequest({ term: 4, prevLogIndex, prevLogTerm, entries }));
-    expect(node.drain().entries.map(({ index }) => index)).toEqual(written);
+    expect(node.takeEffects().entries.map(({ index }) => index)).toEqual(written);
     node.persist();
     expect(node.log.all().map(({ term }) => term)).toEqual(terms);
   });

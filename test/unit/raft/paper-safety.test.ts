@@ -33,7 +33,7 @@ describe('§5.4 safety', () => {
   it('R11: §5.4.2 a leader never cuts its own log', () => {
     const node = leader({ terms: [1, 2] });
     node.receive(appendRequest({ term: 3, entries: [entry(1, 3)] }));
-    expect([node.core.role, node.core.lastIndex, node.drain().truncateFrom]).toEqual([
+    expect([node.core.role, node.core.lastIndex, node.takeEffects().truncateFrom]).toEqual([
       'leader',
       3,
       undefined,
@@ -67,13 +67,13 @@ describe('thesis §3.8 persisted state and server restarts', () => {
   it('R3: term and vote are durable before a vote request or a vote leaves', () => {
     const asking = preCandidate();
     asking.receive(preVoteResponse({ term: 1 }));
-    const campaign = asking.drain();
+    const campaign = asking.takeEffects();
     expect([campaign.hardState, campaign.sendNow]).toEqual([{ term: 1, votedFor: 1, commitIndex: 0 }, []]);
     expect(ofKind(campaign.sendAfterPersist, 'voteRequest')).toHaveLength(2);
 
     const asked = nodeWith();
     asked.receive(voteRequest({ term: 1 }));
-    const vote = asked.drain();
+    const vote = asked.takeEffects();
     expect([vote.hardState, vote.sendNow]).toEqual([{ term: 1, votedFor: 2, commitIndex: 0 }, []]);
     expect(ofKind(vote.sendAfterPersist, 'voteResponse')).toMatchObject([{ granted: true }]);
   });
@@ -83,13 +83,13 @@ describe('thesis §3.8 persisted state and server restarts', () => {
     node.receive(appendRequest({ entries: entriesOfTerms(1, 1) }));
     node.settle();
     node.receive(heartbeatRequest({ commitIndex: 2 }));
-    expect(node.drain()).toMatchObject({
+    expect(node.takeEffects()).toMatchObject({
       hardState: undefined,
       entries: [],
       committed: [{ index: 1 }, { index: 2 }],
     });
     node.receive(appendRequest({ prevLogIndex: 2, prevLogTerm: 1, entries: [entry(3, 1)] }));
-    expect(node.drain().hardState).toEqual({ term: 1, votedFor: undefined, commitIndex: 2 });
+    expect(node.takeEffects().hardState).toEqual({ term: 1, votedFor: undefined, commitIndex: 2 });
   });
 
   it('after a restart all entries known to be committed are handed out again from the applied index on', () => {

@@ -97,8 +97,8 @@ export class ClusterChecks {
     this.#checkReads(node);
   }
 
-  /** Call with the effects of each drain. */
-  drained(node: TestNode, { entries, contradiction, contradictedBy }: Effects): void {
+  /** Call with each batch of effects. */
+  tookEffects(node: TestNode, { entries, contradiction, contradictedBy }: Effects): void {
     if (contradiction !== undefined || contradictedBy.length > 0) {
       throw new Error(`node ${node.id}: no disk was set back, and yet something committed was contradicted`);
     }
@@ -172,7 +172,7 @@ export class ClusterChecks {
 
   #checkChanges(node: TestNode): void {
     const open = node
-      .drainedLog()
+      .takenLog()
       .entries.filter(({ index, payload }) => payload.kind === 'configuration' && index > this.#commitIndex);
     if (open.length > 1) {
       const where = open.map(({ index, term }) => `${index}/${term}`).join(' and ');

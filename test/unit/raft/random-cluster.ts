@@ -80,7 +80,7 @@ export class RandomCluster {
           maxInflightMessages: 2,
           maxInflightBytes: 200,
           maxUncommittedBytes: 800,
-          maxCommittedBytesPerDrain: 100,
+          maxApplyingBytes: 100,
           snapshotTimeoutTicks: 30,
           maxPendingReads: 4,
         }
@@ -181,7 +181,7 @@ export class RandomCluster {
       this.#settle(node);
       return;
     }
-    if (roll < 0.3) this.#drain(node);
+    if (roll < 0.3) this.#takeEffects(node);
     else if (roll < 0.5) {
       if (!isVictim || this.#weather !== 'slowDisk' || this.#chance(0.1)) this.#send(node.persist());
     } else if (roll < 0.58) node.apply();
@@ -222,17 +222,17 @@ export class RandomCluster {
     if (this.#network.length > 300) this.#network.splice(0, this.#network.length - 300);
   }
 
-  #drain(node: TestNode): void {
-    const effects = node.drain();
+  #takeEffects(node: TestNode): void {
+    const effects = node.takeEffects();
     this.#send(effects.sendNow);
-    this.checks.drained(node, effects);
+    this.checks.tookEffects(node, effects);
     this.checks.observe(node);
   }
 
   /** A node finishes all its open work. */
   #settle(node: TestNode): void {
     while (node.core.hasEffects() || node.writesPending > 0 || node.isApplyPending) {
-      if (node.core.hasEffects()) this.#drain(node);
+      if (node.core.hasEffects()) this.#takeEffects(node);
       while (node.writesPending > 0) this.#send(node.persist());
       node.apply();
     }

@@ -11,10 +11,10 @@
  *     tick N [times]             time passes at a node
  *     campaign N                 its election timeout passes
  *     propose N text ...         one proposal of several commands
- *     drain N                    take and print its effects; `sendNow` goes out, writes queue up
+ *     take N                     take and print its effects; `sendNow` goes out, writes queue up
  *     persist N                  its oldest write becomes durable, what waited for it goes out
  *     apply N                    report what was handed out as applied
- *     settle N ...               drain, persist and apply until nothing is left, quietly
+ *     settle N ...               take effects, persist and apply until nothing is left, quietly
  *     deliver [from->to] [kind]  hand over the messages on the way that match, print them
  *     hold [from->to] [kind]     put matching messages aside; `release` brings them back
  *     drop [from->to] [kind]     lose matching messages
@@ -32,7 +32,7 @@ import {
   describeMessage,
   describeOutcome,
   describeStatus,
-} from '../../../src/raft/describe.js';
+} from './describe.js';
 import type { RaftConfig } from '../../../src/raft/config.js';
 import type { MemberId, MembershipChange, Message, SnapshotMeta, Term } from '../../../src/raft/types.js';
 import { configurationOf, entriesOfTerms, member, TestCluster, TestNode } from './harness.js';
@@ -60,7 +60,7 @@ export class Scenario {
     tick: ([id, times]) => this.#quietly(() => this.#node(id).tick(Number(times ?? 1))),
     campaign: ([id]) => this.#quietly(() => this.#node(id).tick(this.#node(id).config.electionTicks)),
     propose: ([id, ...texts]) => [describeOutcome(this.#node(id).propose(...texts))],
-    drain: ([id]) => this.#drain(this.#node(id)),
+    take: ([id]) => this.#takeEffects(this.#node(id)),
     persist: ([id]) => this.#sent(this.#node(id).persist()),
     apply: ([id]) => this.#quietly(() => this.#node(id).apply()),
     settle: (ids) => this.#quietly(() => ids.forEach((id) => this.#cluster.send(this.#node(id).settle()))),
@@ -163,13 +163,13 @@ export class Scenario {
     return [];
   }
 
-  #drain(node: TestNode): readonly string[] {
+  #takeEffects(node: TestNode): readonly string[] {
     const lines = this.#effects(node);
     return lines.length > 0 ? lines : ['nothing to do'];
   }
 
   #effects(node: TestNode): readonly string[] {
-    const effects = node.drain();
+    const effects = node.takeEffects();
     this.#cluster.send(effects.sendNow);
     return describeEffects(effects);
   }

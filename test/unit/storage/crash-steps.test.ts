@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { localEnvironment } from '../../../src/storage/directory/local-environment.js';
 import { openNodeStorageIn } from '../../../src/storage/directory/open-node-storage.js';
 import type { StorageEnvironment } from '../../../src/storage/directory/storage-environment.js';
-import type { DurableFiles } from '../../../src/storage/directory/durable-file.js';
+import type { DurableFiles } from '../../../src/storage/files/durable-file.js';
 import type { KeyValueStore } from '../../../src/storage/key-value-store.js';
 import { copyDirectory } from './copy-directory.js';
 import { CrashModel } from './crash-model.js';

@@ -2,7 +2,7 @@
  * A storage environment in memory whose crash can be chosen: which unsynced batches survive, and what
  * a write in flight left. `steps` counts every durable step, so that a test can stop at each of them.
  */
-import type { DurableFiles, SlotFile } from '../../../src/storage/directory/durable-file.js';
+import type { DurableFiles, SlotFile } from '../../../src/storage/files/durable-file.js';
 import type { KeyValueStore } from '../../../src/storage/key-value-store.js';
 import type {
   OpenedDatabase,

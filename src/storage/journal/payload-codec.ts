@@ -1,5 +1,5 @@
 /**
- * What a record of the journal says: what this node has promised since the record before it.
+ * What a record of the journal says: the changes to the log, the term and the vote since the record before it.
  *
  *   payload  =  version u8 | kind u8 | term | vote | commit index
  *   append   ...  truncate from, 0 = nothing is cut | number of entries | each as the log stores it, with its length
@@ -16,7 +16,7 @@ import type { LogPosition } from '../log/log.js';
 const VERSION = 1;
 const KIND = { append: 0, restart: 1 } as const;
 
-export type StoragePromise =
+export type JournalPayload =
   | {
       readonly kind: 'append';
       readonly hardState: HardState;
@@ -26,9 +26,9 @@ export type StoragePromise =
     }
   | { readonly kind: 'restart'; readonly hardState: HardState; readonly start: LogPosition };
 
-export function encodePromise(promise: StoragePromise): Uint8Array {
-  const { kind, hardState } = promise;
-  const size = kind === 'append' ? promise.records.reduce((sum, { length }) => sum + length + 8, 0) : 0;
+export function encodePayload(payload: JournalPayload): Uint8Array {
+  const { kind, hardState } = payload;
+  const size = kind === 'append' ? payload.records.reduce((sum, { length }) => sum + length + 8, 0) : 0;
   const writer = new BinaryWriter(size + 64)
     .u8(VERSION)
     .u8(KIND[kind])
@@ -36,18 +36,18 @@ export function encodePromise(promise: StoragePromise): Uint8Array {
     .varint(hardState.votedFor ?? 0)
     .varint(hardState.commitIndex);
   if (kind === 'restart') {
-    const { index, term, chain } = promise.start;
+    const { index, term, chain } = payload.start;
     return writer.varint(index).varint(term).u32(chain).finish();
   }
-  writer.varint(promise.truncateFrom ?? 0).varint(promise.records.length);
-  for (const record of promise.records) writer.bytes(record);
+  writer.varint(payload.truncateFrom ?? 0).varint(payload.records.length);
+  for (const record of payload.records) writer.bytes(record);
   return writer.finish();
 }
 
-/** Throws DecodeError. Records are views into `payload`. */
-export function decodePromise(payload: Uint8Array): StoragePromise {
-  const reader = new BinaryReader(payload);
-  readVersion(reader, VERSION, 'a promise in the journal');
+/** Throws DecodeError. Records are views into `bytes`. */
+export function decodePayload(bytes: Uint8Array): JournalPayload {
+  const reader = new BinaryReader(bytes);
+  readVersion(reader, VERSION, 'a record of the journal');
   const kind = reader.u8();
   const hardState: HardState = {
     term: asTerm(reader.varint()),

@@ -1,6 +1,6 @@
 /**
- * What the driver knows already, and therefore what the next drain has to report: the hard state, the role, and the
- * committed entries. Separate from the state itself, which knows nothing of drains.
+ * What the driver knows already, and therefore what the next batch of effects has to report: the hard state, the role, and the
+ * committed entries. Separate from the state itself, which knows nothing of batches.
  */
 import { assert } from '../shared/assert.js';
 import { ByteWindow } from './byte-window.js';
@@ -10,13 +10,13 @@ import type { Entry, HardState, LogIndex, RoleChange } from './types.js';
 
 const NO_ENTRIES: readonly Entry[] = Object.freeze([]);
 
-export class DrainState {
+export class ReportedState {
   readonly #state: RaftState;
-  /** The hard state that the last drain returned, or the one found at the start. */
+  /** The hard state that the last batch of effects returned, or the one found at the start. */
   #hardState: HardState;
   #role: RoleChange;
   #appliedIndex: LogIndex;
-  /** The last entry that a drain returned in `committed`. */
+  /** The last entry that a batch returned in `committed`. */
   #handedOutIndex: LogIndex;
   readonly #beingApplied = new ByteWindow();
 
@@ -76,7 +76,7 @@ export class DrainState {
   get #canHandOut(): boolean {
     return (
       this.#handedOutIndex < this.#committedHere &&
-      this.#beingApplied.bytes < this.#state.config.maxCommittedBytesPerDrain
+      this.#beingApplied.bytes < this.#state.config.maxApplyingBytes
     );
   }
 
@@ -84,7 +84,7 @@ export class DrainState {
   takeCommitted(): readonly Entry[] {
     if (!this.#canHandOut) return NO_ENTRIES;
     const { log, config } = this.#state;
-    const budget = config.maxCommittedBytesPerDrain - this.#beingApplied.bytes;
+    const budget = config.maxApplyingBytes - this.#beingApplied.bytes;
     const entries = log.slice(this.#handedOutIndex + 1, this.#committedHere + 1, budget);
     this.#handedOutIndex += entries.length;
     this.#beingApplied.add(this.#handedOutIndex, sizeBytesOf(entries));

@@ -12,7 +12,7 @@ import type {
   EntryPayload,
   Message,
   StepOutcome,
-} from './types.js';
+} from '../../../src/raft/types.js';
 
 const MAX_TEXT = 24;
 
@@ -80,7 +80,7 @@ function describeBody(message: Message): string {
   }
 }
 
-/** One line for each thing to do, in the order of {@link Effects}. No lines for an empty drain. */
+/** One line for each thing to do, in the order of {@link Effects}. No lines for an empty batch. */
 export function describeEffects(effects: Effects): readonly string[] {
   const { hardState, truncateFrom, entries, committed, readStates, snapshotsToSend, roleChange } = effects;
   const lines: string[] = [];

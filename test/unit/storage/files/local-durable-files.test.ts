@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { makeDirectory } from '../../../../src/storage/directory/local-durable-files.js';
+import { makeDirectory } from '../../../../src/storage/files/local-durable-files.js';
 import { temporaryDirectory } from '../temporary-directory.js';
 
 it('syncs the parent of each directory that it creates, and no other', async () => {
