@@ -3,7 +3,7 @@
  */
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { syncDirectory } from '../storage/directory/local-durable-files.js';
+import { syncDirectory } from '../storage/files/local-durable-files.js';
 
 /** Replaces an existing file. If `source` throws, an existing file stays as it is. */
 export async function saveFile(path: string, source: AsyncIterable<Uint8Array>): Promise<void> {

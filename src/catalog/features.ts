@@ -33,9 +33,10 @@ export const COMMAND_TAGS: Readonly<Record<CommandKind, number>> = {
 
 /**
  * `by`: the principal in commands about streams. `sessionOwner`: the principal in commands about sessions, and the refusal to close
- * the session of another. `historyPages`: events and requests in pages, on disk and in snapshots.
+ * the session of another. `historyPages`: events and requests in pages, on disk and in snapshots. `mirroredJournal`: the journal's
+ * layout with one copy of each record in each file.
  */
-const OTHER_FEATURES = { by: 20, sessionOwner: 22, historyPages: 23 } as const;
+const OTHER_FEATURES = { by: 20, sessionOwner: 22, historyPages: 23, mirroredJournal: 24 } as const;
 
 export type Feature = CommandKind | keyof typeof OTHER_FEATURES;
 

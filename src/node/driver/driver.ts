@@ -1,6 +1,6 @@
 /**
  * The one caller of the consensus core. Inputs gather during a turn of the event loop; then the core is
- * drained once and its effects go to the parts that carry them out:
+ * asked once for its effects, which go to the parts that carry them out:
  *
  *     inputs --> core --> Effects --+--> transport      sendNow
  *                                   +--> LogWriter      truncate, append, hard state; then sendAfterPersist
@@ -143,7 +143,7 @@ export class Driver {
     const ports = this.#startedPorts();
     this.#suspended = true;
     try {
-      // Draining may commit more, and applying more may free the core to hand out more: until quiet.
+      // Taking effects may commit more, and applying more may free the core to hand out more: until quiet.
       do {
         this.#turn();
         await ports.writer.idle();
@@ -180,7 +180,7 @@ export class Driver {
     if (ports.reads.hasBatch && core.leader !== undefined) {
       core.step({ kind: 'readIndex', context: ports.reads.startRound() });
     }
-    while (core.hasEffects()) this.#carryOut(ports, core.drain());
+    while (core.hasEffects()) this.#carryOut(ports, core.takeEffects());
   }
 
   #carryOut(ports: EffectPorts, effects: Effects): void {

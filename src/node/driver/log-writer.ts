@@ -1,9 +1,9 @@
 /**
- * The durable half of the driver: takes what each drain wants written, in order, and writes as much of
+ * The durable half of the driver: takes what each batch of effects wants written, in order, and writes as much of
  * it as has gathered with one synced batch. While one batch is on its way to the disk the next one
  * fills: that is the group commit, and it needs no timer.
  *
- * Order kept (raft/types.ts, `Effects`): drains are written in the order drained, and a drain's
+ * Order kept (raft/types.ts, `Effects`): batches are written in the order taken, and a batch's
  * `sendAfterPersist` leaves only once its batch and all before it are durable (thesis §3.8, S2).
  * A failed write is final: the node stops (S5).
  */
@@ -34,7 +34,7 @@ export interface LogWriterDeps {
   readonly fatal: (error: unknown) => void;
 }
 
-/** Joins the writes of several drains into what the disk must end up with. */
+/** Joins the writes of several batches into what the disk must end up with. */
 export function mergeJobs(jobs: readonly WriteJob[]): LogBatch {
   let hardState: HardState | undefined;
   let truncateFrom: LogIndex | undefined;

@@ -4,7 +4,7 @@ import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
 import type { Tracer } from '../../shared/tracing.js';
-import type { DirectoryOwner } from '../../storage/directory/rejoin-advice.js';
+import type { DirectoryOwner } from '../../storage/files/rejoin-advice.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { Transport } from '../../transport/transport.js';
 import type { NodeMetrics } from '../api/node-metrics.js';

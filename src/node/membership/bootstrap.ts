@@ -18,7 +18,7 @@ import { delay, type Clock } from '../../shared/clock.js';
 import { FatalError } from '../../shared/fatal.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Identity, NodeStorage } from '../../storage/node-storage.js';
-import type { DirectoryOwner } from '../../storage/directory/rejoin-advice.js';
+import type { DirectoryOwner } from '../../storage/files/rejoin-advice.js';
 import { ANYBODY, judgePeer } from './identity.js';
 import { removedError, tooOldError, wipedError } from './refusals.js';
 import type { HandshakeInfo, HandshakeRefusal, Transport } from '../../transport/transport.js';

@@ -5,7 +5,7 @@
 import type { MemberId } from '../../raft/types.js';
 import { FatalError } from '../../shared/fatal.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
-import type { DirectoryOwner } from '../../storage/directory/rejoin-advice.js';
+import type { DirectoryOwner } from '../../storage/files/rejoin-advice.js';
 import { handshakeInfo } from './bootstrap.js';
 import { judgePeer, type MemberKnowledge } from './identity.js';
 import type { MemberServices } from './member-services.js';

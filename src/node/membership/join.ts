@@ -19,7 +19,7 @@ import { delay, type Clock } from '../../shared/clock.js';
 import { FatalError } from '../../shared/fatal.js';
 import type { Logger } from '../../shared/logger.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
-import type { DirectoryOwner } from '../../storage/directory/rejoin-advice.js';
+import type { DirectoryOwner } from '../../storage/files/rejoin-advice.js';
 import { handshakeInfo } from './bootstrap.js';
 import { ANYBODY } from './identity.js';
 import { removedError, tooOldError, wipedError } from './refusals.js';

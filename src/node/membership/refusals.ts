@@ -1,6 +1,6 @@
 /** The errors that end a node that its own cluster refuses. They explain how to rejoin (S6). */
 import { FatalError, programTooOld } from '../../shared/fatal.js';
-import { rejoinAdvice, type DirectoryOwner } from '../../storage/directory/rejoin-advice.js';
+import { rejoinAdvice, type DirectoryOwner } from '../../storage/files/rejoin-advice.js';
 
 /** The cluster knows this member with another disk. */
 export function wipedError(by: string, message: string, owner: DirectoryOwner): FatalError {

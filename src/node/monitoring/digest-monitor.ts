@@ -22,9 +22,9 @@
 import type { LogIndex, MemberId } from '../../raft/types.js';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
-import { condemnedError } from '../../storage/directory/identity-file.js';
+import { condemnedError } from '../../storage/files/identity-file.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
-import type { DirectoryOwner } from '../../storage/directory/rejoin-advice.js';
+import type { DirectoryOwner } from '../../storage/files/rejoin-advice.js';
 import type { AlarmView } from '../api/alarm.js';
 import { DigestComparison, type DigestDifference, type DigestMismatch } from './digest-comparison.js';
 import { DigestHistory } from './digest-history.js';

@@ -21,13 +21,13 @@ const job = (parts: Partial<WriteJob>): WriteJob => ({
 const answer = (to: number): Message => ({ kind: 'voteResponse', from: 1, to, term: 1, granted: true });
 
 describe('mergeJobs', () => {
-  it('keeps entries of several drains in order', () => {
+  it('keeps entries of several batches in order', () => {
     const merged = mergeJobs([job({ entries: [entry(1), entry(2)] }), job({ entries: [entry(3)] })]);
     expect(merged.entries.map(({ index }) => index)).toEqual([1, 2, 3]);
     expect(merged.truncateFrom).toBeUndefined();
   });
 
-  it('drops what a later drain truncates, and truncates the disk at the lowest point', () => {
+  it('drops what a later batch truncates, and truncates the disk at the lowest point', () => {
     const merged = mergeJobs([
       job({ truncateFrom: 4, entries: [entry(4), entry(5)] }),
       job({ truncateFrom: 5, entries: [entry(5, 2)] }),
@@ -90,7 +90,7 @@ describe('LogWriter', () => {
     expect(events).toEqual(['send to 2', 'persisted 1/1']);
   });
 
-  it('holds an empty drain back until earlier drains are durable', async () => {
+  it('holds an empty batch back until earlier batches are durable', async () => {
     const { writer, writes, events } = disk();
     writer.enqueue(job({ entries: [entry(1)] }));
     writer.enqueue(job({ sendAfterPersist: [answer(3)] }));

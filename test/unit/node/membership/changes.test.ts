@@ -35,7 +35,7 @@ describe('a change', () => {
     const node = settledLeader();
     const { changes } = changesOf(node);
     const call = changes.add(newcomer, 5_000);
-    node.drain();
+    node.takeEffects();
     node.persist();
     changes.settle();
     expect(await fate(call)).toBe('waits');
