@@ -1,0 +1,157 @@
+/**
+ * The gate (P13): the one decision that permits a program of Sexton to destroy data, or to start its destruction. Pure.
+ *
+ * A function that destroys something takes a {@link Clearance}, and only this file can make one. The lint rule
+ * `sexton/destruction-fence` refuses a destructive call in any other function. A clearance describes the moment of its facts:
+ * get it right before the request, and do not keep it.
+ *
+ *   act      what it permits                                                    who asks
+ *   order    a tombstone that a program orders by itself or for somebody else   the gateway, the Parseable helper
+ *   adopt    a tombstone for a prefix that no stream owns                       adoption as DELETED
+ *   forget   a request that makes a node drop a stream, and perhaps its data    the Parseable helper
+ *   purge    a delete or an abort below the prefix of a PURGING stream          the purger
+ *   sweep    the same below the prefix of a PURGED stream                       the purger
+ *   prune    the removal of an old backup                                       scheduled backups
+ *   tidy     the removal of a scratch object                                    the probe of the store, `doctor`
+ */
+export type StreamAct = 'order' | 'adopt' | 'forget' | 'purge' | 'sweep';
+export type Act = StreamAct | 'prune' | 'tidy';
+
+/** Why the gate refuses. If several apply, it names the first of this list. */
+export type Denial =
+  /** The catalog has not committed the step that this act needs, or the stream is already past it. */
+  | 'not-committed'
+  /** The data does not belong to this incarnation of this cluster. */
+  | 'not-owned'
+  | 'held'
+  | 'paused'
+  /** A later incarnation or another program's data is there, or may be. */
+  | 'occupied';
+
+/** What the caller found in the place besides the data that is to be destroyed. `unknown` counts as occupied. */
+export type Occupant = 'none' | 'other' | 'unknown';
+
+class Clearance<A extends Act = Act> {
+  /** A private field makes the type nominal: an object with the same properties is not a clearance. */
+  readonly #act: A;
+  /** The prefix of a stream, or the name of one backup or scratch object. */
+  readonly scope: string;
+
+  constructor(act: A, scope: string) {
+    this.#act = act;
+    this.scope = scope;
+  }
+
+  get act(): A {
+    return this.#act;
+  }
+}
+export type { Clearance };
+
+interface Conditions {
+  readonly isCommitted: boolean;
+  readonly isOwned: boolean;
+  readonly isHeld: boolean;
+  readonly isPaused: boolean;
+  readonly occupant: Occupant;
+}
+
+function decide<A extends Act>(act: A, scope: string, conditions: Conditions): Clearance<A> | Denial {
+  if (!conditions.isCommitted) return 'not-committed';
+  if (!conditions.isOwned) return 'not-owned';
+  if (conditions.isHeld) return 'held';
+  if (conditions.isPaused) return 'paused';
+  if (conditions.occupant !== 'none') return 'occupied';
+  return new Clearance(act, scope);
+}
+
+/** The fields that the catalog's record and the client's `Stream` have in common. */
+export interface GatedStream {
+  readonly incarnation: number;
+  readonly prefix: string;
+  readonly state: string;
+  /** Undefined: not held. */
+  readonly hold?: object | undefined;
+  readonly purge:
+    | {
+        readonly phase: string;
+        readonly beginTimeMs: number | undefined;
+        readonly pauseTimeMs: number | undefined;
+        readonly paused?: boolean;
+      }
+    | undefined;
+}
+
+export interface StreamFacts {
+  /** What the caller wants to destroy. For `adopt`: the prefix, and the incarnation of its last owner, if there is one. */
+  readonly target: { readonly prefix: string; readonly incarnation: number | undefined };
+  /** From the leader's applied state, or from a linearizable read. Undefined: the catalog has no such stream. */
+  readonly stream: GatedStream | undefined;
+  /** Purges of the whole cluster are paused, by an operator or since a restore. */
+  readonly isClusterPaused: boolean;
+  /** False: the prefix has been reassigned, or the bucket or the request belongs to another cluster or tenant. */
+  readonly ownsPrefix: boolean;
+  readonly occupant: Occupant;
+}
+
+const DELETING_PHASES: readonly string[] = ['RUNNING', 'RETRYING', 'BLOCKED'];
+
+const IS_COMMITTED: Readonly<Record<StreamAct, (stream: GatedStream | undefined) => boolean>> = {
+  order: (stream) => stream?.state === 'ACTIVE',
+  // The catalog refuses a prefix that is in use, and names its owner.
+  adopt: () => true,
+  // Between these two steps the purger deletes, and a node that holds the stream has begun a new incarnation.
+  forget: (stream) =>
+    stream?.state === 'PURGED' || (stream?.state === 'PURGING' && stream.purge?.beginTimeMs === undefined),
+  purge: (stream) => stream?.state === 'PURGING' && DELETING_PHASES.includes(stream.purge?.phase ?? ''),
+  sweep: (stream) => stream?.state === 'PURGED',
+};
+
+export function clearStream<A extends StreamAct>(act: A, facts: StreamFacts): Clearance<A> | Denial {
+  const { target, stream } = facts;
+  const isTarget =
+    stream?.incarnation === target.incarnation && (stream?.prefix ?? target.prefix) === target.prefix;
+  // A tombstone removes nothing and can be undone. The pause stops every act that follows it.
+  const isTombstone = act === 'order' || act === 'adopt';
+  const isStreamPaused = stream?.purge?.paused === true || stream?.purge?.pauseTimeMs !== undefined;
+  return decide(act, target.prefix, {
+    isCommitted: IS_COMMITTED[act](stream),
+    isOwned: isTarget && facts.ownsPrefix,
+    isHeld: stream?.hold !== undefined,
+    isPaused: !isTombstone && (facts.isClusterPaused || isStreamPaused),
+    occupant: facts.occupant,
+  });
+}
+
+export interface BackupFacts {
+  readonly name: string;
+  /** The uid of the cluster that the backup contains. Undefined: it has none, or cannot be read. */
+  readonly backupUid: string | undefined;
+  readonly clusterUid: string | undefined;
+  /** Complete backups of this cluster that are newer than this one. */
+  readonly newerCount: number;
+  readonly keepCount: number;
+  readonly isClusterPaused: boolean;
+}
+
+/** The name of a cluster is only a setting, and the next cluster on the same machines has it too. Only the uid shows the owner. */
+export function clearBackup(facts: BackupFacts): Clearance<'prune'> | Denial {
+  return decide('prune', facts.name, {
+    isCommitted: facts.newerCount >= facts.keepCount,
+    isOwned: facts.clusterUid !== undefined && facts.backupUid === facts.clusterUid,
+    isHeld: false,
+    isPaused: facts.isClusterPaused,
+    occupant: 'none',
+  });
+}
+
+/** Scratch objects contain no data and lie where no stream can own a prefix. The store is probed during a pause too. */
+export function clearScratch(key: string, scratchPrefix: string): Clearance<'tidy'> | Denial {
+  return decide('tidy', key, {
+    isCommitted: true,
+    isOwned: key.startsWith(scratchPrefix),
+    isHeld: false,
+    isPaused: false,
+    occupant: 'none',
+  });
+}
