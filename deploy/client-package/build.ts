@@ -45,7 +45,7 @@ export function buildClientPackage(directory = join(DIST, 'client-package')): re
   // `rpc/proto.ts` loads these at start, from the same relative place.
   for (const file of protoFiles()) copy(join(ROOT, 'proto', file), join('proto', file));
   copy(join(ROOT, 'proto/INGEST_CLIENT.md'), 'proto/INGEST_CLIENT.md');
-  const readme = readFileSync(join(ROOT, 'src/client/README.md'), 'utf8');
+  const readme = readFileSync(join(ROOT, 'docs/client.md'), 'utf8');
   writeFileSync(join(directory, 'README.md'), readme.replaceAll("from 'sexton'", `from '${NAME}'`));
   copy(join(ROOT, 'LICENSE'), 'LICENSE');
   const { version, license, engines, type } = root;

@@ -36,7 +36,10 @@ const topLevel = readdirSync(root, { withFileTypes: true })
   .filter((entry) => entry.isFile() && entry.name !== 'LICENSE' && entry.name !== '.git')
   .map((entry) => entry.name);
 
-const everything = [...topLevel, ...['src', 'test', 'proto', 'deploy', '.ci', '.github'].flatMap(filesIn)];
+const everything = [
+  ...topLevel,
+  ...['src', 'test', 'proto', 'deploy', 'docs', '.ci', '.github'].flatMap(filesIn),
+];
 const written = everything
   .filter(
     (name) => isText(name) && !isGenerated(name) && name !== 'package-lock.json' && !name.endsWith('.log'),
@@ -62,13 +65,13 @@ function matches(files: readonly SourceFile[], pattern: RegExp): string[] {
 }
 
 describe('the top level', () => {
-  it('has four folders of ours', () => {
+  it('has five folders of ours', () => {
     // Git ignores them. The commands of the README create the last two.
     const local = ['node_modules', 'dist', 'coverage', 'data', 'sexton-data', 'certificates'];
     const folders = readdirSync(root, { withFileTypes: true })
       .filter((entry) => entry.isDirectory() && !entry.name.startsWith('.') && !local.includes(entry.name))
       .map((entry) => entry.name);
-    expect(folders.sort()).toEqual(['deploy', 'proto', 'src', 'test']);
+    expect(folders.sort()).toEqual(['deploy', 'docs', 'proto', 'src', 'test']);
   });
 });
 
@@ -212,7 +215,7 @@ describe('invariants', () => {
     );
 
   it('every one that the code cites has a row in the map', () => {
-    const listed = rowsOf('src/ARCHITECTURE.md');
+    const listed = rowsOf('docs/internals/invariants.md');
     const unknown = [
       ...sources,
       ...code.filter(({ name }) => /^test\/(unit\/raft|sim\/mutants)\//.test(name)),
@@ -227,8 +230,8 @@ describe('invariants', () => {
   });
 
   it('each one of Raft is cited by the files that keep it and by the tests that prove it', () => {
-    const rows = rowsOf('src/raft/README.md');
-    const inMap = [...rowsOf('src/ARCHITECTURE.md').keys()].filter((id) => id.startsWith('R'));
+    const rows = rowsOf('docs/internals/raft.md');
+    const inMap = [...rowsOf('docs/internals/invariants.md').keys()].filter((id) => id.startsWith('R'));
     expect([...rows.keys()]).toEqual(inMap);
 
     const namesIn = (cell = '') => [...cell.matchAll(/`([^`]+)`/g)].map(([, name = '']) => name);

@@ -94,7 +94,7 @@ async function runExamples(): Promise<readonly string[]> {
   const server = await startGrpc(new FakeNode({ memberId: 1 }));
   onTestFinished(() => server.close());
   // A watch runs beside the other examples until the client is closed.
-  const steps = examplesIn('src/client/README.md').map(({ name, text }) =>
+  const steps = examplesIn('docs/client.md').map(({ name, text }) =>
     text.includes('watchStreams(')
       ? `import('./${name}.js').catch(unlessCancelled).then(() => console.log('watched'));`
       : `await import('./${name}.js');`,
@@ -122,7 +122,7 @@ async function runIngestExample(): Promise<readonly string[]> {
   const s3 = await S3Endpoint.start();
   onTestFinished(() => s3.stop());
   const bucket = s3.createBucket('logs');
-  const example = examplesIn('src/client/README.md').find(({ text }) => text.includes('function ingest('));
+  const example = examplesIn('docs/client.md').find(({ text }) => text.includes('function ingest('));
   const compiled = readFileSync(join(project, `${example?.name}.js`), 'utf8');
   writeFileSync(
     join(project, 'ingest.js'),
@@ -138,7 +138,7 @@ await ingest(['web', 'unknown'].map((stream) => ({ stream, name: 'a.parquet', bo
 
 it('compiles in a strict project, together with all examples, and runs those of its README', async () => {
   writeFileSync(join(project, 'context.d.ts'), CONTEXT);
-  const examples = ['README.md', 'src/client/README.md', 'proto/INGEST_CLIENT.md'].flatMap(examplesIn);
+  const examples = ['docs/client.md', 'proto/INGEST_CLIENT.md'].flatMap(examplesIn);
   expect(examples.length).toBeGreaterThan(6);
   const files = examples.map(({ name, text }) => {
     const file = `${name}.ts`;

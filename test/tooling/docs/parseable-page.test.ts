@@ -1,4 +1,4 @@
-/** deploy/PARSEABLE.md: its commands, settings, alerts and files exist. */
+/** docs/parseable-setup.md: its commands, settings, alerts and files exist. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
@@ -8,10 +8,10 @@ import { variableOf } from '../../../src/cli/environment.js';
 import type { CliIo } from '../../../src/cli/io.js';
 import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
 import { run } from '../../unit/cli/run.js';
-import { readText, root } from './deploy-files.js';
-import { refusedCommands } from './documented-commands.js';
+import { readText, root } from '../deploy/deploy-files.js';
+import { refusedCommands } from '../deploy/documented-commands.js';
 
-const text = readText('deploy/PARSEABLE.md');
+const text = readText('docs/parseable-setup.md');
 
 function variablesOf(name: string): readonly (string | undefined)[] {
   const program = new Command();
@@ -50,5 +50,5 @@ it('names alerts and files that exist', () => {
   expect(named.length).toBeGreaterThan(3);
   for (const name of named) expect(alerts).toContain(`alert: ${name}\n`);
   const files = [...text.matchAll(/\]\(([^)#:]+)[^)]*\)/g)].map(([, file = '']) => file);
-  for (const file of files) expect(existsSync(path.join(root, 'deploy', file)), file).toBe(true);
+  for (const file of files) expect(existsSync(path.join(root, 'docs', file)), file).toBe(true);
 });

@@ -9,9 +9,9 @@ import { silentLogger } from '../../../src/shared/logger.js';
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 
 describe('the events of the log', () => {
-  it('are those of the table in deploy/README.md, with the same meaning', () => {
-    const readme = readFileSync(join(ROOT, 'deploy/README.md'), 'utf8');
-    const [, section = ''] = /^### Events in the log\n([^]*?)^#/m.exec(readme) ?? [];
+  it('are those of the table in docs/monitoring.md, with the same meaning', () => {
+    const readme = readFileSync(join(ROOT, 'docs/monitoring.md'), 'utf8');
+    const [, section = ''] = /^## Events in the log\n([^]*?)^#/m.exec(readme) ?? [];
     const rows = [...section.matchAll(/^\| `([a-z_]+\.[a-z_]+)` *\| (.*?) *\|$/gm)];
     expect(rows.map(([, event, meaning]) => [event, meaning])).toEqual(Object.entries(LOG_EVENTS));
   });

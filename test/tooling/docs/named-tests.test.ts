@@ -18,8 +18,8 @@ function claims(line: string): { readonly file: string; readonly titles: readonl
   });
 }
 
-describe('src/purge/README.md', () => {
-  const lines = readFileSync(`${ROOT}src/purge/README.md`, 'utf8').split('\n');
+describe('docs/internals/purge.md', () => {
+  const lines = readFileSync(`${ROOT}docs/internals/purge.md`, 'utf8').split('\n');
   const all = lines.filter((line) => line.startsWith('|')).flatMap(claims);
 
   it('names tests for every window and every incident', () => {
