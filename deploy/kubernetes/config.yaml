@@ -10,7 +10,7 @@ data:
   SEXTON_OBJECT_STORE: s3://parseable-logs?endpoint=https://s3.example.internal&region=eu-central-1&path-style=true
   SEXTON_DEFAULT_GRACE_PERIOD: 24h
   # Plain text: network-policy.yaml decides who reaches the port. To remove this, mount certificates and set the
-  # SEXTON_TLS_* settings (README.md, chapter "Access control").
+  # SEXTON_TLS_* settings (docs/security.md).
   SEXTON_INSECURE: 'true'
   SEXTON_LOG_LEVEL: info
 ---

@@ -1,6 +1,6 @@
 /**
  * The public API of the package: everything that a program needs to use a Sexton cluster. Nothing else is public.
- * README.md in this folder explains how to use it.
+ * docs/client.md explains how to use it.
  *
  * @module
  */

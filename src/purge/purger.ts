@@ -1,7 +1,6 @@
 /**
  * The purger. It runs only on the leader, for one term. The node's leadership starts it with a signal that fires as soon as
- * leadership ends; nothing of the purger survives that signal. README.md describes the protocol on one page, and where each
- * invariant is kept and tested.
+ * leadership ends; nothing of the purger survives that signal. docs/internals/purge.md describes the protocol.
  *
  * The purger does not decide who leads and keeps no state between terms: everything that must survive is in the log.
  */

@@ -1,6 +1,6 @@
 /**
  * The consensus core: a function of the inputs that it was fed. `step` takes one input, `takeEffects` returns everything
- * that the driver has to do. `types.ts` has the contract, README.md the duties of the driver and the invariants.
+ * that the driver has to do. `types.ts` has the contract, docs/internals/raft.md the duties of the driver.
  *
  * This file only distributes inputs: messages to `receive.ts`, everything else to the current role. It has no clock,
  * no randomness of its own and no I/O.

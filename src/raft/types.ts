@@ -14,7 +14,7 @@
  *
  * The vocabulary is that of Ongaro's thesis. Indexes and terms are safe integers; 0 means "before the first".
  * `upTo` and `from` are inclusive, `after` and `end` are exclusive. The ids R1, R2, ... name the invariants
- * in README.md.
+ * in docs/internals/invariants.md.
  */
 
 import type { LogIndex, MemberId, Term } from '../shared/ids.js';

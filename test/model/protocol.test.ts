@@ -1,7 +1,7 @@
 /**
  * The protocol holds with all its rules, in both layouts, and breaks without each of them. What breaks is in
  * `counterexamples/`, compared line by line: when a file changes, the protocol has. `npx vitest run -u test/model` (with
- * the options of test/README.md) rewrites the files; commit that only if you can say why.
+ * the options of docs/internals/model.md) rewrites the files; commit that only if you can say why.
  */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';

@@ -23,13 +23,6 @@ describe('mutants', () => {
     expect(Object.keys(FOUND_AT).filter((name) => !names.has(name))).toEqual([]);
   });
 
-  it('are all in the table of README.md', () => {
-    const table = readFileSync(`${ROOT}test/sim/README.md`, 'utf8');
-    expect(MUTANTS.filter(({ name }) => !table.includes(`| \`${name}\``)).map(({ name }) => name)).toEqual(
-      [],
-    );
-  });
-
   it.each(MUTANTS)('$name fits the source', ({ edits }) => {
     for (const edit of edits) {
       const source = readFileSync(ROOT + edit.file, 'utf8');

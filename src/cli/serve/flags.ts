@@ -87,7 +87,7 @@ const peerName = text(
 );
 const sweepDuration = duration({ minMs: 1_000, maxMs: 365 * 86_400_000 });
 
-/** The order is that of --help and of the table in the README. */
+/** The order is that of --help and of the table in docs/configuration.md. */
 export const SERVE_FLAGS: readonly FlagRow[] = [
   row(
     '--cluster-id <name>',

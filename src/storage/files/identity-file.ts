@@ -130,7 +130,7 @@ export function condemnedError(what: string, owner: DirectoryOwner): FatalError 
   return new FatalError(
     'CATALOG_DIVERGED',
     `${owner.directory}: ${what}\nFirst make a copy of ${owner.directory} and keep it: if disks of other members were set back to ` +
-      `an earlier state, it has the data that they lost (README.md, "A disk that was set back").\n${rejoinAdvice(owner)}`,
+      `an earlier state, it has the data that they lost (docs/troubleshooting.md, "A restored disk").\n${rejoinAdvice(owner)}`,
   );
 }
 
@@ -142,7 +142,7 @@ export function lostEntriesError(what: string, owner: DirectoryOwner): FatalErro
       `${owner.directory}: ${what}.`,
       'The disk of at least one other member was set back to an earlier state. Keep this directory: it has acknowledged',
       'entries that the others have lost. Make a copy of it now, delete nothing, and start no node on it.',
-      'For the next steps see README.md, "A disk that was set back".',
+      'For the next steps see docs/troubleshooting.md, "A restored disk".',
     ].join('\n'),
   );
 }

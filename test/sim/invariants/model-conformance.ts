@@ -1,6 +1,6 @@
 /**
  * The protocol model allows every step of the real catalog, purger and client. The model replays the run while it happens. See
- * ../../model/README.md.
+ * docs/internals/model.md.
  */
 import { lifeStateOf, type LifeState } from '../../../src/catalog/lifecycle.js';
 import type { Incarnation } from '../../../src/catalog/types.js';

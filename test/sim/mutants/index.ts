@@ -1,4 +1,4 @@
-/** All known bugs that the simulator must find. README.md lists the invariant that caught each of them. */
+/** All known bugs that the simulator must find. */
 import { CATALOG_MUTANTS } from './catalog-mutants.js';
 import { CLIENT_MUTANTS } from './client-mutants.js';
 import type { Mutant } from './mutant.js';

@@ -1,6 +1,6 @@
 /**
  * Determines to which life of a name an event belongs, and whether that life was deleted. The oracle uses this as the truth. It
- * is derived from the actions of the nodes and the log of the catalog. See "Parseable" in the simulator's README.md.
+ * is derived from the actions of the nodes and the log of the catalog. See "Parseable" in docs/internals/simulator.md.
  *
  * A life begins when a node finds no metadata of the name and writes new metadata. All copies of this metadata belong to the
  * same life, and have the same created-at. When a purge passes the point of no return, it ends all lives that began before its

@@ -1,6 +1,6 @@
 /**
  * Checks what Sexton guarantees to a Parseable that knows nothing about it. A query finds every acknowledged event, unless a
- * purge of its stream has passed the point of no return. Nothing is left of a deleted life. The simulator's README lists the
+ * purge of its stream has passed the point of no return. Nothing is left of a deleted life. docs/internals/simulator.md lists the
  * events that Parseable loses by itself.
  */
 import type { StreamRecord } from '../../../src/catalog/types.js';

@@ -1,5 +1,5 @@
 /**
- * Real processes under real faults: `npm run test:chaos`. See README.md beside this file.
+ * Real processes under real faults: `npm run test:chaos`. See docs/internals/testing.md.
  *
  * A cluster of built nodes with real directories, clients that record their answers, nemeses that kill,
  * stop, cut, fill and damage; then everything is mended and checked.

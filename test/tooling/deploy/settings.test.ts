@@ -16,7 +16,7 @@ const value = (name: string) => example.find((setting) => setting.name === name)
 const elsewhere = [
   'deploy/Dockerfile',
   'deploy/compose.yaml',
-  'deploy/README.md',
+  'docs/deploy.md',
   'deploy/kubernetes/config.yaml',
   'deploy/kubernetes/statefulset.yaml',
 ];

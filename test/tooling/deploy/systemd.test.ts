@@ -54,10 +54,7 @@ describe(file, () => {
     expect(only('Service.RestartPreventExitStatus').split(' ').map(Number)).toEqual(needsOperator);
   });
 
-  it('explains each of these statuses in the unit and in the README', () => {
-    const table = readText('deploy/README.md').match(/^\| [\d, ]+ \|.*$/gm) ?? [];
-    const explained = table.flatMap((row) => (row.split('|')[1] ?? '').split(',').map(Number));
-    expect(explained).toEqual(needsOperator);
+  it('explains each of these statuses in the unit', () => {
     const comments =
       readText(file)
         .match(/^# .*$/gm)

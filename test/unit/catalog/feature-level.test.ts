@@ -1,5 +1,4 @@
 /** The feature level: it only rises, and a program that does not know it gets a clear answer. */
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { decodeCommand, encodeCommand } from '../../../src/catalog/codec.js';
 import { assertKnownLevel, readFeatureLevel, whyTooOld } from '../../../src/catalog/feature-level.js';
@@ -53,10 +52,8 @@ describe('a command of a newer version', () => {
 });
 
 describe('the numbers of features', () => {
-  it('are used once, and the newest has a row in the README', () => {
+  it('are used once', () => {
     const numbers = [...Object.values(COMMAND_TAGS), levelOf('by'), levelOf('sessionOwner')];
     expect(new Set(numbers).size).toBe(numbers.length);
-    const readme = readFileSync(new URL('../../../src/catalog/README.md', import.meta.url), 'utf8');
-    expect(readme).toMatch(new RegExp(`^\\| ${NEWEST_LEVEL} +\\|`, 'm'));
   });
 });

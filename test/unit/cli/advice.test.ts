@@ -11,10 +11,12 @@ import { run } from './run.js';
 /** These commands run until they are stopped, or read or write a file. Only their names are checked. */
 const NOT_RUN = /^(serve|dev|demo|restore|backup verify|token create|parseable (sync|gateway))\b/;
 
-const FILES = ['README.md', 'deploy/README.md', 'test/README.md'].concat(
-  readdirSync('src', { recursive: true, encoding: 'utf8' })
-    .filter((path) => /\.(ts|md)$/.test(path) && !path.startsWith('generated'))
-    .map((path) => join('src', path)),
+const FILES = ['README.md', 'CHANGELOG.md'].concat(
+  ['src', 'docs'].flatMap((folder) =>
+    readdirSync(folder, { recursive: true, encoding: 'utf8' })
+      .filter((path) => /\.(ts|md)$/.test(path) && !path.startsWith('generated'))
+      .map((path) => join(folder, path)),
+  ),
 );
 
 /**

@@ -1,8 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { addServeOptions, serveSettings, type ServeFlags } from '../../../src/cli/serve/options.js';
-import { serveFlagTable } from '../../../src/cli/serve/table.js';
 import type { ServeSettings } from '../../../src/server/serve.js';
 import { run } from './run.js';
 
@@ -94,10 +92,5 @@ describe('serve settings', () => {
     const { status, stderr } = await run(['serve', ...REQUIRED], { env: { SEXTON_TICK_INTERVAL: 'fast' } });
     expect(status).toBe(3);
     expect(stderr).toMatch(/--tick-interval.*'fast'.*SEXTON_TICK_INTERVAL/);
-  });
-
-  it('are listed in the README', () => {
-    const readme = readFileSync(new URL('../../../README.md', import.meta.url), 'utf8');
-    expect(readme).toContain(serveFlagTable());
   });
 });

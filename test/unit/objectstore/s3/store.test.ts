@@ -1,6 +1,6 @@
 /**
  * The contract on S3: the in-process endpoint in its variants, and every real server that
- * SEXTON_TEST_S3_URL names (see test/unit/objectstore/README.md in this folder).
+ * SEXTON_TEST_S3_URL names (see docs/internals/testing.md).
  */
 import { randomUUID } from 'node:crypto';
 import { describe, it } from 'vitest';
@@ -76,7 +76,7 @@ const realName = process.env['SEXTON_TEST_S3_NAME'] ?? 'real';
 
 if (realUrl === undefined || realUrl === '') {
   describe('object store contract: a real S3 server', () => {
-    it.skip('SKIPPED: set SEXTON_TEST_S3_URL and credentials to run it, see test/unit/objectstore/README.md', () =>
+    it.skip('SKIPPED: set SEXTON_TEST_S3_URL and credentials to run it, see docs/internals/testing.md', () =>
       undefined);
   });
 } else {
