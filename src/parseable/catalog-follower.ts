@@ -1,7 +1,7 @@
 /**
- * The helper's view of the catalog: first everything that exists, then every change. The client's watch continues
- * through broken connections and failovers. The follower lists everything again when the changes in between are no
- * longer kept (REVISION_COMPACTED), when the watch itself fails, or when a node needs a complete listing.
+ * Follows the catalog for the helper and for the gateway: first everything that exists, then every change. The client's
+ * watch continues through broken connections and failovers. The follower lists everything again when the changes in
+ * between are no longer kept (REVISION_COMPACTED), when the watch itself fails, or when the handler requests it.
  */
 import type { SextonClient, WatchItem, Timed } from '../client/index.js';
 import { backoffMs, type BackoffOptions } from '../shared/backoff.js';
@@ -9,16 +9,10 @@ import { type Clock, sleep } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
-import { stepOf, type CatalogStep } from './tombstone.js';
 
 export interface CatalogHandler {
-  beginListing(): void;
-  /** `clusterTimeMs`: as the cluster reported it with this step; undefined: unknown. */
-  onStep(step: CatalogStep, clusterTimeMs: number | undefined): void;
-  endListing(): void;
-  /** The handler has received everything up to this revision. */
-  onRevision(revision: number): void;
-  /** Some node needs a complete listing. */
+  onItem(item: Timed<WatchItem>): void;
+  /** The handler needs a complete listing. Called after each item that is not part of a listing. */
   wantsListing(): boolean;
 }
 
@@ -28,13 +22,18 @@ export interface CatalogFollowerDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly backoff: BackoffOptions;
+  /** Default: that of a watch. */
+  readonly progressIntervalMs?: number;
 }
 
 /**
- * Errors that end the helper. Any other one may pass, for example while the cluster is starting. After CLUSTER_REPLACED
- * all state here belongs to another cluster, and the supervisor must restart the program.
+ * Errors that end the program. Any other one may pass, for example while the cluster is starting. After
+ * CLUSTER_REPLACED all state here belongs to another cluster, and the supervisor must restart the program.
  */
 const FATAL = new Set(['INVALID_ARGUMENT', 'UNIMPLEMENTED', 'CLUSTER_REPLACED']);
+
+/** Retries of nodes, of streams, of sessions and of the watch. */
+export const BACKOFF: BackoffOptions = { initialMs: 1_000, maxMs: 60_000 };
 
 export class CatalogFollower {
   readonly #deps: CatalogFollowerDeps;
@@ -46,7 +45,7 @@ export class CatalogFollower {
     this.#handler = handler;
   }
 
-  /** Why the catalog is not followed at the moment; undefined: it is. */
+  /** Why the catalog is not followed at the moment; undefined: it is. The text contains addresses. */
   get error(): string | undefined {
     return this.#error;
   }
@@ -69,10 +68,11 @@ export class CatalogFollower {
   }
 
   async #follow(signal: AbortSignal, onItem: () => void): Promise<void> {
-    const { client, logger } = this.#deps;
+    const { client, logger, progressIntervalMs } = this.#deps;
     const watch = client.watchStreams({
       from: 'list',
       onCompacted: 'relist',
+      ...(progressIntervalMs === undefined ? {} : { progressIntervalMs }),
       signal,
       onDisconnect: (error) => {
         this.#error = error.message;
@@ -82,30 +82,8 @@ export class CatalogFollower {
     for await (const item of watch) {
       this.#error = undefined;
       onItem();
-      this.#accept(item);
+      this.#handler.onItem(item);
       if (item.kind !== 'snapshot' && this.#handler.wantsListing()) return;
     }
-  }
-
-  #accept(item: Timed<WatchItem>): void {
-    const handler = this.#handler;
-    switch (item.kind) {
-      case 'progress':
-        handler.onRevision(item.revision);
-        return;
-      case 'event':
-        this.#step(stepOf(item.stream, item), item);
-        return;
-      case 'snapshot':
-        if (item.first) handler.beginListing();
-        for (const stream of item.streams) this.#step(stepOf(stream), item);
-        if (!item.last) return;
-        handler.endListing();
-        handler.onRevision(item.revision);
-    }
-  }
-
-  #step(step: CatalogStep | undefined, { clusterTimeMs }: Timed<WatchItem>): void {
-    if (step !== undefined) this.#handler.onStep(step, clusterTimeMs);
   }
 }

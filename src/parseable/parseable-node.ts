@@ -11,10 +11,10 @@
  *   GET    /api/v1/logstream/NAME/info        200: the node holds the stream, or has loaded it from the bucket
  *   GET    /api/v1/cluster/info               a query node lists all nodes
  *
- * - N1 404 counts as an acknowledgement: the node does not hold the stream. Every web server answers 404 to an unknown
+ * - 404 counts as an acknowledgement: the node does not hold the stream. Every web server answers 404 to an unknown
  *   path. An answer therefore counts only from a node that has just identified itself, with these credentials, as a
  *   Parseable node of the right kind.
- * - N2 Credentials are sent only to the configured node. No text made here contains them.
+ * - Credentials are sent only to the configured node. No text made here contains them.
  */
 import { HttpFailure, type HttpAnswer, type HttpPort } from './http-call.js';
 
@@ -22,6 +22,12 @@ import { HttpFailure, type HttpAnswer, type HttpPort } from './http-call.js';
  * Decides how a node forgets a stream: ingest nodes by `/sync`, the others by the delete that also empties the prefix.
  */
 export type NodeKind = 'ingest' | 'query' | 'standalone';
+
+/**
+ * UP: the node answers. DOWN: it does not answer, refuses the credentials, or is of another kind. UNKNOWN: not asked
+ * yet.
+ */
+export type NodeState = 'UP' | 'DOWN' | 'UNKNOWN';
 
 /** Read for each call, because they may change. */
 export interface Credentials {
@@ -100,7 +106,7 @@ export class ParseableNode {
     return `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`;
   }
 
-  /** N1. Throws {@link NodeProblem} unless the node has this kind and belongs to the deployment. */
+  /** Throws {@link NodeProblem} unless the node has this kind and belongs to the deployment. */
   async identify(signal: AbortSignal): Promise<NodeIdentity> {
     const answer = await this.#call('GET', '/api/v1/about', '', ANSWER_BYTES_MAX, signal);
     if (answer.status !== 200) throw new NodeProblem(`answered ${this.#said(answer)} to GET /api/v1/about`);
@@ -137,7 +143,7 @@ export class ParseableNode {
     const path = `/api/v1/logstream/${encodeURIComponent(stream.name)}${suffix}`;
     const answer = await this.#call('DELETE', path, stream.tenant, ANSWER_BYTES_MAX, signal);
     if (answer.status >= 200 && answer.status < 300) return true;
-    if (answer.status === 404) return false; // N1
+    if (answer.status === 404) return false;
     throw new StreamProblem(`answered ${this.#said(answer)}`);
   }
 
@@ -148,7 +154,7 @@ export class ParseableNode {
     const path = `/api/v1/logstream/${encodeURIComponent(stream.name)}/info`;
     const answer = await this.#call('GET', path, stream.tenant, ANSWER_BYTES_MAX, signal);
     if (answer.status === 200) return true;
-    if (answer.status === 404) return false; // N1
+    if (answer.status === 404) return false;
     throw new StreamProblem(`answered ${this.#said(answer)} when asked for its info`);
   }
 
@@ -206,7 +212,7 @@ export class ParseableNode {
     }
     const { status, location } = answer;
     if (status >= 300 && status < 400) {
-      throw new NodeProblem(`redirects to ${excerpt(location ?? '')}: configure the final address instead`); // N2
+      throw new NodeProblem(`redirects to ${excerpt(location ?? '')}: configure the final address instead`);
     }
     if (status === 401 || status === 403) throw new NodeProblem(`refuses the credentials (${status})`);
     if (status === 429 || status === 503)
@@ -214,7 +220,7 @@ export class ParseableNode {
     return answer;
   }
 
-  /** A proxy may echo the request. The credentials in it must not reach a screen or a log (N2). */
+  /** A proxy may echo the request. The credentials in it must not reach a screen or a log. */
   #said({ status, body }: HttpAnswer): string {
     const { password } = this.#settings.credentials;
     const harmless = body.replaceAll(this.#authorization.slice('Basic '.length), '***');

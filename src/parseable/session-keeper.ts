@@ -2,18 +2,18 @@
  * The session of one ingest node. It opens when the helper starts, and is kept alive as long as the helper runs,
  * whether the node is up or down. Purges therefore wait for the node's acknowledgement (P3).
  *
- * - K1 A helper that starts again resumes the session that it left behind, as long as the lease lasts. Purges have
+ * - A helper that starts again resumes the session that it left behind, as long as the lease lasts. Purges have
  *   waited meanwhile, and no orphaned session has to expire.
- * - K2 If a session ends while its lease was certainly valid, an operator has ended it. The node is released, and gets
+ * - If a session ends while its lease was certainly valid, an operator has ended it. The node is released, and gets
  *   a new session only when it answers again. If the lease had expired, because the helper or the cluster was away too
  *   long, a new session is opened at once. Purges in between did not wait for the node.
- * - K3 A session covers drains that began before it, because the node may hold such streams. A resumed session has
+ * - A session covers drains that began before it, because the node may hold such streams. A resumed session has
  *   already reported up to some revision, and a revision never goes back. Streams at or below it that are not drained
  *   are named in each report. Nothing is reported before the catalog has been listed.
- * - K4 Older sessions of the same node are closed as settled if they have expired or nobody renews them. The held
+ * - Older sessions of the same node are closed as settled if they have expired or nobody renews them. The held
  *   session delays everything that they delayed, and it does so by the node's own answers. The check is repeated,
  *   because an opening with an unknown outcome, also one of an earlier run, may commit at any later time.
- * - K5 A newer session is never closed. If nobody renews it, the helper moves to it, and K4 closes the one that it has
+ * - A newer session is never closed. If nobody renews it, the helper moves to it, and then closes the one that it has
  *   left. Otherwise two helpers could close each other's sessions, and no purge would wait for the node.
  */
 import type { ConfirmedReport, SessionLease, SessionLeaseEnd } from '../client/index.js';
@@ -22,17 +22,36 @@ import { type Clock, sleep } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
-import type { NamedStream, Report } from './drain-report.js';
-import type { SessionState } from './status.js';
 import { WakeUp } from '../shared/wake-up.js';
 import { onAbort } from '../shared/abort.js';
 
 /** A later try would fail in the same way. */
 const FATAL = new Set(['INVALID_ARGUMENT', 'CLUSTER_REPLACED']);
-/** Interval of K4. Duplicates are rare, and each check costs the leader a quorum round. */
+/** How often the other sessions of the node are checked. Duplicates are rare, and each check costs the leader a quorum round. */
 const CHECK_EVERY_MS = 300_000;
 /** The same while the node is known to have another open session. */
 const RECHECK_MS = 60_000;
+
+/**
+ * NONE: a query node, which no purge waits for. OPENING: no purge waits for the node yet. OPEN: purges wait.
+ * RELEASED: an operator has released the node; purges wait again when it answers.
+ */
+export type SessionState = 'NONE' | 'OPENING' | 'OPEN' | 'RELEASED';
+
+/** A stream that the node has taken up again, or may have taken up again. The time is wall-clock time. */
+export interface NamedStream {
+  readonly incarnation: number;
+  /** Undefined: this run has not seen it. */
+  readonly lastSeenTimeMs: number | undefined;
+}
+
+/** What the session may report now. */
+export interface Report {
+  /** All streams that began to drain at or before this revision have drained, except {@link takenUp}. */
+  readonly drainedRevision: number;
+  /** In the order of their drains. */
+  readonly takenUp: readonly NamedStream[];
+}
 
 /** A session that renews its lease itself. */
 export type HeldSession = Pick<
@@ -42,7 +61,7 @@ export type HeldSession = Pick<
 
 export interface LeaseHolder {
   /**
-   * The revision to report. It is called for each report, with the revision that was reported last (K3). Undefined:
+   * The revision to report. It is called for each report, with the revision that was reported last. Undefined:
    * there is nothing to report now, and only the lease is renewed.
    */
   drainedRevision(reportedRevision: number): number | undefined;
@@ -55,7 +74,7 @@ export interface LeaseHolder {
 export interface OtherSessions {
   readonly closed: number;
   readonly stillOpen: number;
-  /** The newest open session is one of them, and nobody renews it (K5). */
+  /** The newest open session is one of them, and nobody renews it. */
   readonly isNewestAbandoned: boolean;
 }
 
@@ -63,7 +82,7 @@ export interface OtherSessions {
 export interface SessionPort {
   /** Resumes the newest open session of the node, or opens one. Rejects with SextonError. */
   open(nodeId: string, holder: LeaseHolder, signal: AbortSignal): Promise<HeldSession>;
-  /** Closes the sessions that the held one replaces (K4). Rejects with SextonError. Absent: it replaces none. */
+  /** Closes the sessions that the held one replaces. Rejects with SextonError. Absent: it replaces none. */
   settleOlder?(nodeId: string, heldId: string, signal: AbortSignal): Promise<OtherSessions>;
 }
 
@@ -88,7 +107,7 @@ export interface SessionStatus {
 export class SessionKeeper {
   readonly #deps: SessionKeeperDeps;
   readonly #holder: LeaseHolder;
-  readonly #news: WakeUp;
+  readonly #wakeUp: WakeUp;
   #state: SessionState = 'OPENING';
   #sessionId: string | undefined;
   /** The next report cannot go below this revision. */
@@ -101,7 +120,7 @@ export class SessionKeeper {
 
   constructor(deps: SessionKeeperDeps) {
     this.#deps = deps;
-    this.#news = new WakeUp(deps.clock);
+    this.#wakeUp = new WakeUp(deps.clock);
     this.#holder = {
       drainedRevision: (reportedRevision) => {
         this.#report = deps.report(reportedRevision);
@@ -139,7 +158,7 @@ export class SessionKeeper {
 
   /** Call this when the node has answered or a stream may have drained. */
   notify(): void {
-    this.#news.notify();
+    this.#wakeUp.notify();
     this.#nudgeIfWorthIt();
   }
 
@@ -153,7 +172,7 @@ export class SessionKeeper {
     if (hasDrained || !isSame(report.takenUp, this.#report?.takenUp ?? [])) this.#held.nudge();
   }
 
-  /** Runs until `signal` aborts. The session then stays open for the next run (K1). */
+  /** Runs until `signal` aborts. The session then stays open for the next run. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, random, backoff } = this.#deps;
     const forget = onAbort(signal, () => this.#held?.leave());
@@ -188,7 +207,7 @@ export class SessionKeeper {
       logger.warn({ node: nodeId, problem }, 'report refused: resuming the session');
     } else if (wasSure) {
       logger.warn({ node: nodeId, problem }, 'session was closed: the node is released until it answers');
-      this.#state = 'RELEASED'; // K2
+      this.#state = 'RELEASED';
       await this.#untilAnswered(clock.monotonicMs(), signal);
     } else {
       logger.warn(
@@ -221,7 +240,7 @@ export class SessionKeeper {
     return undefined;
   }
 
-  /** Resolves when the session has ended. K4 runs in parallel with the reports, which must not be delayed. */
+  /** Resolves when the session has ended. Other sessions are checked in parallel: reports must not be delayed. */
   async #hold(session: HeldSession): Promise<SessionLeaseEnd> {
     const held = new AbortController();
     const ended = session.ended.finally(() => held.abort());
@@ -229,7 +248,7 @@ export class SessionKeeper {
     return end;
   }
 
-  /** K4, K5. Runs until `signal` aborts. */
+  /** Runs until `signal` aborts. */
   async #checkOthers(session: HeldSession, signal: AbortSignal): Promise<void> {
     const { nodeId, port, clock, logger } = this.#deps;
     if (port.settleOlder === undefined) return;
@@ -263,7 +282,7 @@ export class SessionKeeper {
 
   async #untilAnswered(sinceMs: number, signal: AbortSignal): Promise<void> {
     const { hasAnsweredSince } = this.#deps;
-    while (!signal.aborted && !hasAnsweredSince(sinceMs)) await this.#news.wait(60_000, signal);
+    while (!signal.aborted && !hasAnsweredSince(sinceMs)) await this.#wakeUp.wait(60_000, signal);
   }
 }
 

@@ -170,7 +170,7 @@ async function sync(io: CliIo, flags: SyncFlags): Promise<number> {
   // Loaded here, so that help and other commands load neither the client nor the helper.
   const [{ SextonClient }, { createParseableSync }, { loggerOf }] = await Promise.all([
     import('../../client/index.js'),
-    import('../../parseable/create.js'),
+    import('../../parseable/sync/create.js'),
     import('../../parseable/log.js'),
   ]);
   const log = logger(io, flags);

@@ -2,22 +2,21 @@
  * The gateway's connection to the catalog: the states of names, which a watch keeps current, and a session that makes
  * purges wait for forwarded writes.
  *
- * - K1 A write begins only while the state of names is certain and the lease is valid: the watch has reported within
+ * - A write begins only while the state of names is certain and the lease is valid: the watch has reported within
  *   `staleAfterMs`, and it has reached the revision at which the session opened. Purges wait for the write from its
  *   beginning to its end.
- * - K2 A change of the catalog is applied to the writes in flight in the same turn of the event loop. No write can
+ * - A change of the catalog is applied to the writes in flight in the same turn of the event loop. No write can
  *   therefore begin between the arrival of a tombstone and the report that it has drained.
- * - K3 The session ends with the gateway, as settled if no write is in flight. After a crash the cluster waits for one
+ * - The session ends with the gateway, as settled if no write is in flight. After a crash the cluster waits for one
  *   lease and one upload deadline. By then every write has ended or timed out.
  */
-import { setImmediate as turn } from 'node:timers/promises';
 import type { SextonClient, WatchItem, Timed } from '../../client/index.js';
-import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
-import { type Clock, sleep, type Timer } from '../../shared/clock.js';
+import type { BackoffOptions } from '../../shared/backoff.js';
+import type { Clock, Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
-import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
+import { CatalogFollower } from '../catalog-follower.js';
 import { SessionKeeper, type HeldSession, type LeaseHolder, type SessionPort } from '../session-keeper.js';
 import { keyOf, type StreamKey } from './route.js';
 import { StreamStates } from './stream-states.js';
@@ -44,14 +43,9 @@ export interface CatalogLinkDeps {
   readonly logger: Logger;
 }
 
-/**
- * Errors that end the gateway. Any other one may pass, for example while the cluster is starting. After
- * CLUSTER_REPLACED all state here belongs to another cluster, and the supervisor must restart the program.
- */
-const FATAL = new Set(['INVALID_ARGUMENT', 'UNIMPLEMENTED', 'CLUSTER_REPLACED']);
 const PRUNE_EVERY_MS = 30_000;
 /**
- * How long the first listing waits for the session. A listing from before the session would not suffice for K1, and on an idle cluster
+ * How long the first listing waits for the session. A listing from before the session would not permit writes, and on an idle cluster
  * the watch reports a later revision only after its progress interval: writes would be refused for some seconds after each start.
  */
 const FIRST_SESSION_MS = 2_000;
@@ -62,10 +56,10 @@ export class CatalogLink {
   readonly #deps: CatalogLinkDeps;
   readonly #options: CatalogLinkOptions;
   readonly #keeper: SessionKeeper;
+  readonly #follower: CatalogFollower;
   readonly #advanced = new Condition();
   #held: HeldSession | undefined;
   #heardMs = -Infinity;
-  #error: string | undefined = 'the first listing is not complete';
   #prunedMs = -Infinity;
   #settling: Timer | undefined;
 
@@ -75,7 +69,16 @@ export class CatalogLink {
     const { entriesMax, keepsActive, brokenWriteMs, namesMax, nodeId, backoff } = options;
     this.states = new StreamStates({ entriesMax, keepsActive });
     this.#writes = new WritesInFlight({ brokenWriteMs, namesMax });
-    const { clock, random, logger } = deps;
+    const { client, clock, random, logger } = deps;
+    const progressIntervalMs = Math.max(100, Math.min(5_000, Math.floor(options.staleAfterMs / 4)));
+    this.#follower = new CatalogFollower(
+      { client, clock, random, logger, backoff, progressIntervalMs },
+      {
+        onItem: (item) => this.#take(item),
+        // There is room again. A new listing finds the names that did not fit.
+        wantsListing: () => this.states.isOverflowed && this.states.size < entriesMax * 0.9,
+      },
+    );
     this.#keeper = new SessionKeeper({
       nodeId,
       // No `settleOlder`: only the session of an earlier run knows the writes of that run. It must expire on its own.
@@ -112,10 +115,10 @@ export class CatalogLink {
 
   /** Why the catalog cannot be followed; undefined: it can. For operators only, because it contains addresses. */
   get error(): string | undefined {
-    return this.#error;
+    return this.#follower.error ?? (this.states.isListed ? undefined : 'the first listing is not complete');
   }
 
-  /** K1. Why the state of names is unknown; undefined = it is known. Clients see it, and it contains no addresses. */
+  /** Why the state of names is unknown; undefined = it is known. Clients see it, and it contains no addresses. */
   unknownBecause(): string | undefined {
     const { staleAfterMs, entriesMax } = this.#options;
     const { states } = this;
@@ -159,7 +162,7 @@ export class CatalogLink {
     await Promise.all([this.#follow(signal), this.#keeper.run(signal)]);
   }
 
-  /** K3. Call it after {@link run}. */
+  /** Call it after {@link run}. */
   async close(): Promise<void> {
     this.#settling?.cancel();
     const held = this.#held;
@@ -190,50 +193,16 @@ export class CatalogLink {
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
-    const { clock, random, logger } = this.#deps;
+    const { clock } = this.#deps;
     await this.#advanced.until(() => this.#held !== undefined, { clock, maxMs: FIRST_SESSION_MS, signal });
-    for (let failures = 0; !signal.aborted;) {
-      try {
-        await this.#watch(signal, () => (failures = 0));
-        await turn();
-      } catch (error) {
-        if (signal.aborted) return;
-        if (!(error instanceof SextonError) || FATAL.has(error.reason)) throw error;
-        failures += 1;
-        this.#error = error.message;
-        logger.warn({ event: 'parseable.catalog_lost', err: error.message }, 'cannot follow the catalog');
-        await sleep(clock, backoffMs(this.#options.backoff, failures, random), signal);
-      }
-    }
+    await this.#follower.run(signal);
   }
 
-  async #watch(signal: AbortSignal, onItem: () => void): Promise<void> {
-    const { client } = this.#deps;
-    const { staleAfterMs, entriesMax } = this.#options;
-    const watch = client.watchStreams({
-      from: 'list',
-      onCompacted: 'relist',
-      progressIntervalMs: Math.max(100, Math.min(5_000, Math.floor(staleAfterMs / 4))),
-      signal,
-      onDisconnect: (error) => (this.#error = error.message),
-    });
-    for await (const item of watch) {
-      onItem();
-      this.#take(item);
-      // There is room again. A new listing finds the names that did not fit.
-      if (item.kind === 'progress' && this.states.isOverflowed && this.states.size < entriesMax * 0.9) return;
-    }
-  }
-
-  /** K2. */
   #take(item: Timed<WatchItem>): void {
     const { clock } = this.#deps;
     const nowMs = clock.monotonicMs();
     for (const { key, revision } of this.states.apply(item)) this.#writes.tombstoned(key, revision);
-    if (item.kind !== 'snapshot' || item.last) {
-      this.#error = undefined;
-      this.#heardMs = nowMs;
-    }
+    if (item.kind !== 'snapshot' || item.last) this.#heardMs = nowMs;
     if (nowMs - this.#prunedMs >= PRUNE_EVERY_MS) {
       this.#prunedMs = nowMs;
       this.states.prune();

@@ -3,10 +3,10 @@
  * Parseable. In the other order, a stream could exist in Parseable and not in the catalog, and a delete would leave its
  * objects behind.
  *
- * - N1 Nothing is created for a caller that Parseable does not permit to create streams.
- * - N2 Objects that already lie below the prefix are adopted. A new life begins only over an empty prefix. Taking it
+ * - Nothing is created for a caller that Parseable does not permit to create streams.
+ * - Objects that already lie below the prefix are adopted. A new life begins only over an empty prefix. Taking it
  *   back can therefore remove nothing that was there before.
- * - N3 If Parseable answers with an error and has no such stream, the life that this request created is deleted again
+ * - If Parseable answers with an error and has no such stream, the life that this request created is deleted again
  *   at once. In any other case it stays, and a repetition of the request finds it and continues.
  */
 import type { IncomingHttpHeaders } from 'node:http';
@@ -60,7 +60,7 @@ export async function createStream(
 }
 
 /**
- * N3. Returns the state of the stream in the catalog afterwards. Errors of the cluster and the nodes never reject it.
+ * Returns the state of the stream in the catalog afterwards. Errors of the cluster and the nodes never reject it.
  */
 export async function takeBack(
   { client, caller, logger }: CreateStreamDeps,

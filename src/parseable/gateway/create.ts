@@ -4,7 +4,7 @@ import { systemClock } from '../../shared/clock.js';
 import { systemRandom } from '../../shared/random.js';
 import { HttpCaller } from '../http-call.js';
 import { loggerOf, type Log } from '../log.js';
-import { BACKOFF } from '../options.js';
+import { BACKOFF } from '../catalog-follower.js';
 import { Caller } from './caller.js';
 import { CatalogLink } from './catalog-link.js';
 import { GatewayMetrics } from './gateway-metrics.js';

@@ -1,11 +1,11 @@
 /**
  * Decides how to handle a request, from its route and the known state of its streams. Pure.
  *
- * - G1 A name that is DELETED or PURGING accepts no events and no changes (410), and its details are not found (404).
- * - G2 While the state of names is unknown, no write passes, whatever the name (503). Reads pass.
- * - G3 A delete is never forwarded, in any state: it becomes a delete in the catalog. Calls between nodes are refused
+ * - A name that is DELETED or PURGING accepts no events and no changes (410), and its details are not found (404).
+ * - While the state of names is unknown, no write passes, whatever the name (503). Reads pass.
+ * - A delete is never forwarded, in any state: it becomes a delete in the catalog. Calls between nodes are refused
  *   (403).
- * - G4 A purged name accepts events again when its prefix is free again. Until then the helper may still ask query
+ * - A purged name accepts events again when its prefix is free again. Until then the helper may still ask query
  *   nodes to forget the name, by the delete that also empties the prefix (503).
  */
 import type { NameState } from './stream-states.js';
@@ -92,7 +92,6 @@ function detail(stream: StreamKey, knowledge: Knowledge): Decision {
   return dead === undefined ? { kind: 'forward', to: 'query', counts: [] } : refuse(dead);
 }
 
-/** G2. */
 function unknown(stream: StreamKey, { unknownBecause }: Knowledge): Decision | undefined {
   if (unknownBecause === undefined) return undefined;
   return refuse({
@@ -104,7 +103,6 @@ function unknown(stream: StreamKey, { unknownBecause }: Knowledge): Decision | u
   });
 }
 
-/** G1, G4. */
 function unwritable(stream: StreamKey, knowledge: Knowledge): Decision | undefined {
   const known = knowledge.stateOf(stream);
   if (known === undefined) return undefined;

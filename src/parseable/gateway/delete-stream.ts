@@ -2,10 +2,10 @@
  * `DELETE /api/v1/logstream/NAME`: executed by the catalog instead of Parseable. The stream is marked deleted and can
  * be undeleted during the grace period. Its objects are removed after every node has forgotten it.
  *
- * - D1 Nothing happens for a caller that Parseable does not permit to delete streams.
- * - D2 A stream that only Parseable knows is adopted first, and then deleted like any other. If Parseable does not know
+ * - Nothing happens for a caller that Parseable does not permit to delete streams.
+ * - A stream that only Parseable knows is adopted first, and then deleted like any other. If Parseable does not know
  *   the stream, it is not touched, whatever lies below the prefix.
- * - D3 A repetition changes nothing: for a stream that is DELETED or PURGING the request succeeds.
+ * - A repetition changes nothing: for a stream that is DELETED or PURGING the request succeeds.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Stream } from '../../client/index.js';
@@ -70,7 +70,7 @@ async function lifeToDelete(
   }
   const isKnown = await caller.hasStream(stream, headers, signal);
   if (typeof isKnown !== 'boolean') return isKnown;
-  // D2. A stream that is not in the bucket is a stale entry in a node's memory. It disappears at the next restart of
+  // A stream that is not in the bucket is a stale entry in a node's memory. It disappears at the next restart of
   // the node.
   const adopted = isKnown ? await adopt(client, stream, signal, adoptTimeoutMs) : undefined;
   return (

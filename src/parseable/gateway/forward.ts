@@ -3,9 +3,9 @@
  * adds time limits, another node when one cannot be reached, and notifications about when a node may have received
  * something and when it has answered.
  *
- * - H1 The body is not read before a connection is established. Until then the request can go to another node.
+ * - The body is not read before a connection is established. Until then the request can go to another node.
  *   Afterwards it cannot, because the first node may have acted on it.
- * - H2 Each request is settled once, as early as possible. ANSWERED: the head of the answer has arrived, or nothing was
+ * - Each request is settled once, as early as possible. ANSWERED: the head of the answer has arrived, or nothing was
  *   sent. BROKEN: a node may have received a part of the request and has not answered.
  */
 import type { ClientRequest, IncomingMessage, ServerResponse } from 'node:http';
@@ -37,7 +37,7 @@ export interface ForwardOptions {
   readonly answerBytesMax?: number;
   /** The client sends its body only after `100 Continue`. */
   readonly expectsContinue: boolean;
-  /** H2. Called once. */
+  /** Called once. */
   readonly onSettled?: (outcome: 'answered' | 'broken') => void;
 }
 
@@ -220,7 +220,6 @@ export class Forwarder {
     }
   }
 
-  /** H1. */
   #onConnected(attempt: Attempt): void {
     if (attempt.connected || attempt.res.destroyed) return;
     attempt.connected = true;
@@ -301,7 +300,7 @@ function takeWhole(attempt: Attempt, answer: IncomingMessage, status: number, by
   answer.on('close', () => fail('is incomplete'));
 }
 
-/** H1. The request body in the form that the library accepts. It flows only after `begin`. */
+/** The request body in the form that the library accepts. It flows only after `begin`. */
 class DeferredBody extends Stream {
   readonly #req: IncomingMessage;
   #to: Writable | undefined;

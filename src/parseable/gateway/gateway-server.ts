@@ -163,7 +163,7 @@ export class GatewayServer {
       metrics.answered(route.kind, res.writableFinished ? res.statusCode : 0, clock.monotonicMs() - startMs);
     });
     const exchange = { req, res, route, expectsContinue };
-    this.#carryOut(exchange).catch((error: unknown) => {
+    this.#execute(exchange).catch((error: unknown) => {
       if (res.destroyed) return;
       logger.error({ err: error, method, target }, 'unexpected error in a request');
       this.#refuse(exchange, {
@@ -174,7 +174,7 @@ export class GatewayServer {
     });
   }
 
-  async #carryOut(exchange: Exchange): Promise<void> {
+  async #execute(exchange: Exchange): Promise<void> {
     const { route } = exchange;
     const decision = this.#decide(route);
     // The gateway must report its own state under overload, too.

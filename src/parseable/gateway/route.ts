@@ -1,13 +1,13 @@
 /**
  * Determines what a request asks of Parseable, from its method, target and headers. Pure.
  *
- * - Q1 The target is forwarded byte for byte, and the gateway must read it exactly as the node will. A path is
+ * - The target is forwarded byte for byte, and the gateway must read it exactly as the node will. A path is
  *   therefore read as Parseable's router (actix-web) reads it: split at literal slashes, each segment percent-decoded
  *   once, compared case-sensitively.
- * - Q2 Some paths look guarded only to a more lenient reader: decoded twice, with dot segments, double or trailing
+ * - Some paths look guarded only to a more lenient reader: decoded twice, with dot segments, double or trailing
  *   slashes, backslashes, other case, or matrix parameters. Such a path is AMBIGUOUS and is not forwarded, because a
  *   proxy or a later router between the gateway and the node may be such a reader.
- * - Q3 The stream of an event is the one that Parseable will use: the stream in the path, otherwise the header
+ * - The stream of an event is the one that Parseable will use: the stream in the path, otherwise the header
  *   `X-P-Stream`. Amazon Firehose names it inside another header, which replaces the first one. Such an event counts
  *   for both names.
  */
@@ -185,7 +185,7 @@ function isPlain(segment: string): boolean {
 }
 
 /**
- * Q2. Readers resolve unusual paths, such as `a/;x/..`, in different ways. An unusual path therefore counts as guarded
+ * Readers resolve unusual paths, such as `a/;x/..`, in different ways. An unusual path therefore counts as guarded
  * if it contains a guarded word anywhere. Any other path counts as guarded if it leads to a guarded path.
  */
 function looksGuarded(path: string): boolean {

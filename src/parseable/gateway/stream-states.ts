@@ -1,15 +1,15 @@
 /**
  * The names that accept no writes, as the catalog has reported them. Pure.
  *
- * - V1 If a name has several lives, the ACTIVE one counts, otherwise the latest one. Changes of the others have no
+ * - If a name has several lives, the ACTIVE one counts, otherwise the latest one. Changes of the others have no
  *   effect.
- * - V2 A listing replaces everything. Before the first one is complete, no state is known.
- * - V3 A name without an entry is ACTIVE with no other life, was purged long ago, or is unknown to the catalog. All
+ * - A listing replaces everything. Before the first one is complete, no state is known.
+ * - A name without an entry is ACTIVE with no other life, was purged long ago, or is unknown to the catalog. All
  *   three accept writes. Memory therefore grows with the number of streams that are being deleted, not with the number
  *   of living ones.
- * - V4 There are at most `entriesMax` entries. Beyond that the view is incomplete and reports this, until a listing
+ * - There are at most `entriesMax` entries. Beyond that the view is incomplete and reports this, until a listing
  *   fits again.
- * - V5 A purged name is fenced until the cluster's time has passed `reusableAfterMs`. The clock of this machine does
+ * - A purged name is fenced until the cluster's time has passed `reusableAfterMs`. The clock of this machine does
  *   not count: one that is ahead would let events in while query nodes are still asked to forget the name.
  *
  * With `keepsActive` each ACTIVE stream has an entry too, because unknown names can be refused only if all others are
@@ -88,7 +88,7 @@ export class StreamStates {
     return this.#entries.size;
   }
 
-  /** Undefined: see V3. */
+  /** Undefined: the name accepts writes. */
   get(stream: StreamKey): NameState | undefined {
     return this.#entries.get(keyOf(stream));
   }
@@ -124,9 +124,9 @@ export class StreamStates {
     const tombstoned: Tombstoned[] = [];
     for (const [key, entry] of listing) {
       const before = this.#entries.get(key);
-      const isNews = before?.tombstoneRevision !== entry.tombstoneRevision;
+      const isNew = before?.tombstoneRevision !== entry.tombstoneRevision;
       // An older server does not send the revision of the tombstone. This is the earliest possible one.
-      if (isDead(entry) && isNews)
+      if (isDead(entry) && isNew)
         tombstoned.push({ key, revision: entry.tombstoneRevision || this.#revision + 1 });
     }
     this.#entries = listing;
@@ -142,7 +142,7 @@ export class StreamStates {
     const key = keyOf(stream);
     const known = this.#entries.get(key);
     if (known === undefined) {
-      // V1. The event concerns a life that had already ended.
+      // The event concerns a life that had already ended.
       if (type === 'FORGOTTEN' || (stream.state === 'PURGED' && type !== 'PURGED')) return [];
     } else if (type === 'FORGOTTEN' && known.incarnation === stream.incarnation) {
       this.#entries.delete(key);
@@ -155,7 +155,7 @@ export class StreamStates {
     const key = keyOf(stream);
     const known = entries.get(key);
     const { incarnation } = stream;
-    // V5: if a node does not report the time, the time of the latest purge is a lower bound.
+    // If a node does not report the time, the time of the latest purge is a lower bound.
     this.#clusterTimeMs = Math.max(this.#clusterTimeMs, stream.purgeTimeMs ?? 0);
     if (known !== undefined && !supersedes(stream, known)) {
       known.older = without(known.older, incarnation);
@@ -205,7 +205,7 @@ export class StreamStates {
   #isIdle(entry: Entry): boolean {
     if (entry.state === 'ACTIVE') return !this.#options.keepsActive && entry.older.length === 0;
     if (entry.state !== 'PURGED' || entry.older.length > 0) return false;
-    return (entry.reusableAfterMs ?? 0) <= this.#clusterTimeMs; // V5
+    return (entry.reusableAfterMs ?? 0) <= this.#clusterTimeMs;
   }
 }
 

@@ -2,11 +2,11 @@
  * The forwarded writes that are not answered yet, and the purges that wait for them: the gateway's part of the barrier
  * between writes and purges (P3). Pure; time is an argument, from one monotonic clock.
  *
- * - I1 A write counts from the moment at which the state of its stream was read until the node's answer. A write that
+ * - A write counts from the moment at which the state of its stream was read until the node's answer. A write that
  *   broke without an answer counts for `brokenWriteMs` longer, because the node may still be processing it.
- * - I2 The drained revision lies below the tombstone of every name with such a write, and never above what the catalog
+ * - The drained revision lies below the tombstone of every name with such a write, and never above what the catalog
  *   has shown. No purge therefore begins before these writes have ended, on any node.
- * - I3 A write counts for the period in which it began. If a name is undeleted and written to without a pause, it does
+ * - A write counts for the period in which it began. If a name is undeleted and written to without a pause, it does
  *   not delay the purges of streams that were deleted in between.
  *
  * Writes are counted by name and not by incarnation, unlike in the ledger of an ingest session. Streams that the
@@ -85,7 +85,6 @@ export class WritesInFlight {
     this.#ended.add(spell);
   }
 
-  /** I2. */
   drainedRevision(seenRevision: number, nowMs: number): number {
     let drained = seenRevision;
     for (const spell of this.#ended) {

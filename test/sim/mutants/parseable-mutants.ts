@@ -8,12 +8,12 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
       'The helper makes nodes forget a stream that can still be undeleted. Staged and listed data is lost.',
     edits: [
       {
-        file: 'src/parseable/tombstone.ts',
+        file: 'src/parseable/catalog-step.ts',
         find: "    case 'ACTIVE':\n    case 'DELETED':\n",
         replace: "    case 'DELETED':\n      return { kind: 'draining', tombstone };\n    case 'ACTIVE':\n",
       },
       {
-        file: 'src/parseable/ask-permission.ts',
+        file: 'src/parseable/sync/request-check.ts',
         find: "        latest.stream.state === 'PURGING' &&\n",
         replace: '',
       },
@@ -53,7 +53,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
       'The helper reports a node as drained when it has forgotten the stream, although uploads and new events may be on the way (P3).',
     edits: [
       {
-        file: 'src/parseable/forget-plan.ts',
+        file: 'src/parseable/sync/forget-plan.ts',
         find: 'askedMs >= task.quietSinceMs + uploadDeadlineMs',
         replace: 'askedMs >= task.quietSinceMs',
       },

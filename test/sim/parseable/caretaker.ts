@@ -67,7 +67,7 @@ export class Caretaker {
       await delay(this.#clock, this.#everyMs);
       for (const stream of this.#deps.streams()) {
         try {
-          await this.#look(stream);
+          await this.#compare(stream);
         } catch (error) {
           // The stream is checked again later.
           if (!(error instanceof SextonError || error instanceof ObjectStoreError)) throw error;
@@ -76,7 +76,7 @@ export class Caretaker {
     }
   }
 
-  async #look(stream: StreamRecord): Promise<void> {
+  async #compare(stream: StreamRecord): Promise<void> {
     const { client, trace } = this.#deps;
     const { name, incarnation, state, purge } = stream;
     if (state === 'PURGING' && FOR_OPERATORS.has(purge.blockedReason) && !purge.discardNewWrites) {

@@ -20,13 +20,13 @@ import { SextonError } from '../../../src/shared/errors.js';
 import type {
   HeldSession,
   LeaseHolder,
+  NamedStream,
   OtherSessions,
   SessionPort,
 } from '../../../src/parseable/session-keeper.js';
-import type { ParseableSyncDeps } from '../../../src/parseable/parseable-sync.js';
+import type { ParseableSyncDeps } from '../../../src/parseable/sync/parseable-sync.js';
 import { purgeOf, streamOf } from './fixtures.js';
 import { VIRTUAL_EPOCH_MS } from '../virtual-clock.js';
-import type { NamedStream } from '../../../src/parseable/drain-report.js';
 
 export class FakeCatalog {
   readonly streams = new Map<string, Stream>();
@@ -42,7 +42,7 @@ export class FakeCatalog {
   readGate: Promise<void> | undefined;
   /** What a read fails with. */
   readProblem: SextonError | undefined;
-  #news: Deferred<void> = deferred();
+  #wakeUp: Deferred<void> = deferred();
   #events: Timed<WatchItem>[] = [];
   #broken: SextonError | undefined;
 
@@ -143,12 +143,12 @@ export class FakeCatalog {
   /** Ends the watch that runs, and every change since the last bookmark is lost with it. */
   breakWatch(error: SextonError): void {
     this.#broken = error;
-    this.#news.resolve();
+    this.#wakeUp.resolve();
   }
 
   #emit(item: Timed<WatchItem>): void {
     this.#events.push({ ...item, clusterTimeMs: this.timeMs() });
-    this.#news.resolve();
+    this.#wakeUp.resolve();
   }
 
   async *#watch(signal: AbortSignal | undefined): AsyncGenerator<Timed<WatchItem>, void, undefined> {
@@ -159,7 +159,7 @@ export class FakeCatalog {
     const page = { kind: 'snapshot', revision: this.revision, clusterTimeMs: this.timeMs() } as const;
     yield { ...page, streams: streams.slice(0, 1), first: true, last: false };
     yield { ...page, streams: streams.slice(1), first: false, last: true };
-    const onAbort = (): void => this.#news.resolve();
+    const onAbort = (): void => this.#wakeUp.resolve();
     signal?.addEventListener('abort', onAbort, { once: true });
     while (true) {
       signal?.throwIfAborted();
@@ -169,8 +169,8 @@ export class FakeCatalog {
       const item = this.#events.shift();
       if (item !== undefined) yield item;
       else {
-        this.#news = deferred();
-        await this.#news.promise;
+        this.#wakeUp = deferred();
+        await this.#wakeUp.promise;
       }
     }
   }

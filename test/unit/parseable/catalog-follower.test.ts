@@ -22,10 +22,7 @@ describe('the follower of the catalog', () => {
         backoff: { initialMs: 1, maxMs: 1 },
       },
       {
-        beginListing: () => undefined,
-        onStep: () => undefined,
-        endListing: () => undefined,
-        onRevision: () => undefined,
+        onItem: () => undefined,
         wantsListing: () => false,
       },
     );

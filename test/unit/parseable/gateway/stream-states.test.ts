@@ -80,7 +80,7 @@ describe('StreamStates', () => {
     expect(view.size).toBe(0);
   });
 
-  it('uses the time of the latest purge when the cluster does not report its time (V5)', () => {
+  it('uses the time of the latest purge when the cluster does not report its time', () => {
     const view = states();
     const purged = { kind: 'event', type: 'PURGED', revision: 60 } as const;
     const at = (purgeTimeMs: number) => ({ purgeTimeMs, reusableAfterMs: purgeTimeMs + 60_000 });
@@ -105,7 +105,7 @@ describe('StreamStates', () => {
     expect(view.apply(listing([at(70)], 71))).toEqual([{ key: '/web', revision: 70 }]);
   });
 
-  it('ignores changes of an earlier life while the name lives again (V1)', () => {
+  it('ignores changes of an earlier life while the name lives again', () => {
     const view = states();
     view.apply(listing([life(1, 'DELETED'), life(2, 'ACTIVE')]));
     expect(view.get(WEB)?.state).toBe('ACTIVE');
@@ -117,7 +117,7 @@ describe('StreamStates', () => {
     expect(view.get(WEB)).toBeUndefined();
   });
 
-  it('uses an earlier life that was undeleted (V1)', () => {
+  it('uses an earlier life that was undeleted', () => {
     const view = states();
     const later = life(2, 'DELETED');
     view.apply(listing([life(1, 'DELETED'), later]));
@@ -129,7 +129,7 @@ describe('StreamStates', () => {
     expect(view.get(WEB)?.state).toBe('DELETED');
   });
 
-  it('is incomplete beyond its limit, until a listing fits again (V4)', () => {
+  it('is incomplete beyond its limit, until a listing fits again', () => {
     const view = states({ entriesMax: 2 });
     const dead = (name: string): Stream => streamOf({ name, state: 'DELETED' });
     view.apply(listing([dead('a'), dead('b')]));

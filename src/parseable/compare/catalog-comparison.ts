@@ -1,0 +1,236 @@
+/**
+ * Regularly compares the streams that Parseable's nodes list with the catalog, and acts on the result of
+ * catalog-diff.ts. It adopts streams that Parseable has created itself. If an operator enables it, it also deletes in
+ * the catalog the streams that Parseable's own API has deleted, so that late uploads are found and purged.
+ *
+ * - Nothing is concluded while the catalog is not followed.
+ * - stream-actions.ts has the checks before an adoption and before a delete.
+ *
+ * There is one call at a time. A comparison costs a query node one listing of the bucket for each tenant, and another
+ * one for each stream that it is asked about and does not have.
+ */
+import { type Clock, sleep } from '../../shared/clock.js';
+import type { Logger } from '../../shared/logger.js';
+import type { Random } from '../../shared/random.js';
+import {
+  adopt,
+  ClusterProblem,
+  deleteMissing,
+  obstacleOf,
+  type ComparedNode,
+  type ComparisonClient,
+} from './stream-actions.js';
+import { CatalogDiff, type CatalogDiffView } from './catalog-diff.js';
+import { NodeProblem, type ParseableNode } from '../parseable-node.js';
+
+/** How to handle streams that Parseable creates or deletes without the catalog. */
+export interface ComparisonSettings {
+  /** 10 s to 1 h. Each comparison costs a query node a listing of the bucket for each tenant. */
+  readonly compareEveryMs: number;
+  /** Adopt streams that Parseable has created itself, as ACTIVE. */
+  readonly adoptNew: boolean;
+  /** How long no node may list or hold a stream of the catalog before it counts as missing. 1 minute to 24 h. */
+  readonly missingAfterMs: number;
+  /** Delete missing streams in the catalog, with the server's grace period. */
+  readonly followDeletes: boolean;
+}
+
+/** Streams that Parseable has created or deleted without the catalog. */
+export interface ComparisonStatus extends CatalogDiffView {
+  /** When the last comparison ended, successful or not. Undefined: there was none yet. */
+  readonly lastLookTimeMs: number | undefined;
+  readonly adoptNew: boolean;
+  readonly followDeletes: boolean;
+  /** New streams that this run has adopted. */
+  readonly adoptedTotal: number;
+  /** Missing streams that this run has deleted in the catalog. */
+  readonly followedTotal: number;
+}
+
+export interface CatalogComparisonDeps {
+  readonly client: ComparisonClient;
+  /** The workers of all known nodes. */
+  readonly workers: () => readonly ComparedNode[];
+  /** Why the catalog is not followed; undefined: it is. */
+  readonly catalogError: () => string | undefined;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** Limits of one comparison. The rest is left to the next ones. */
+const ADOPTIONS_MAX = 100;
+const ASKS_MAX = 10;
+const FOLLOWS_MAX = 10;
+
+export class CatalogComparison {
+  readonly #settings: ComparisonSettings;
+  readonly #deps: CatalogComparisonDeps;
+  readonly #diff: CatalogDiff;
+  #lastLookTimeMs: number | undefined;
+  #adopted = 0;
+  #followed = 0;
+  #clusterProblem: string | undefined;
+  #saidProblem: string | undefined;
+
+  constructor(settings: ComparisonSettings, deps: CatalogComparisonDeps) {
+    this.#settings = settings;
+    this.#deps = deps;
+    this.#diff = new CatalogDiff(settings, deps.random);
+  }
+
+  /** Receives the changes of the catalog. Callers use it for nothing else. */
+  get diff(): CatalogDiff {
+    return this.#diff;
+  }
+
+  status(): ComparisonStatus {
+    const { problem, ...view } = this.#diff.view();
+    const { adoptNew, followDeletes } = this.#settings;
+    return {
+      lastLookTimeMs: this.#lastLookTimeMs,
+      adoptNew,
+      followDeletes,
+      problem: problem === '' ? (this.#clusterProblem ?? '') : problem,
+      ...view,
+      adoptedTotal: this.#adopted,
+      followedTotal: this.#followed,
+    };
+  }
+
+  /** Runs until `signal` aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#deps;
+    try {
+      while (!signal.aborted) {
+        // The first comparison comes after the catalog has been listed and the nodes have answered.
+        await sleep(clock, this.#settings.compareEveryMs, signal);
+        if (!signal.aborted) await this.#compare(signal);
+      }
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+  }
+
+  async #compare(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#deps;
+    this.#clusterProblem = undefined;
+    await this.#list(signal);
+    try {
+      await this.#ask(signal);
+      await this.#adopt(signal);
+      await this.#follow(signal);
+    } catch (error) {
+      if (!(error instanceof ClusterProblem)) throw error;
+      this.#clusterProblem = error.message;
+    }
+    this.#lastLookTimeMs = clock.wallMs();
+    this.#logProblem();
+  }
+
+  async #list(signal: AbortSignal): Promise<void> {
+    const diff = this.#diff;
+    const tenants = diff.beginComparison();
+    const problem = this.#cannotCompare();
+    const lister = this.#lister();
+    if (problem !== undefined || lister === undefined) {
+      diff.failed(problem);
+      return;
+    }
+    try {
+      await lister.identify(signal);
+    } catch (error) {
+      if (!(error instanceof NodeProblem)) throw error;
+      diff.failed(`the streams cannot be listed: ${lister.url} ${error.message}`);
+      return;
+    }
+    for (const tenant of tenants) {
+      try {
+        diff.listed(tenant, await lister.listStreams(tenant, signal), this.#now());
+      } catch (error) {
+        if (!(error instanceof NodeProblem)) throw error;
+        const whose = tenant === '' ? '' : ` of the tenant ${tenant}`;
+        diff.notListed(tenant, `the streams${whose} cannot be listed: ${lister.url} ${error.message}`);
+      }
+    }
+    diff.endComparison();
+  }
+
+  #cannotCompare(): string | undefined {
+    const { catalogError, workers } = this.#deps;
+    const error = catalogError();
+    if (error !== undefined) return `the catalog is not followed: ${error}`;
+    if (this.#lister() !== undefined) return undefined;
+    return workers().some(({ node }) => node.kind !== 'ingest')
+      ? 'none of the nodes that can list streams answers'
+      : 'only query nodes and standalone nodes can list streams, and none is configured';
+  }
+
+  #lister(): ParseableNode | undefined {
+    const isAble = ({ node, state }: ComparedNode): boolean => node.kind !== 'ingest' && state === 'UP';
+    return this.#deps.workers().find(isAble)?.node;
+  }
+
+  async #adopt(signal: AbortSignal): Promise<void> {
+    const { client, clock, logger } = this.#deps;
+    const { added } = this.#diff;
+    if (!this.#settings.adoptNew) return;
+    for (const stream of added.due(clock.monotonicMs()).slice(0, ADOPTIONS_MAX)) {
+      if (this.#diff.isOwned(stream.prefix)) continue; // The watch has shown an owner since.
+      const { tenant, name, prefix } = stream;
+      const facts = { tenant, stream: name, prefix };
+      const outcome = await adopt(client, stream, signal);
+      if (typeof outcome === 'object') {
+        const { refusal: problem } = outcome;
+        if (added.refused(stream, problem, clock.monotonicMs()))
+          logger.warn({ ...facts, problem }, 'new stream not adopted');
+        continue;
+      }
+      added.adopted(stream);
+      if (outcome === 'known') continue;
+      this.#adopted += 1;
+      logger.info(facts, 'adopted a stream that Parseable had created itself');
+    }
+  }
+
+  async #ask(signal: AbortSignal): Promise<void> {
+    const { clock, logger, workers } = this.#deps;
+    const { missing } = this.#diff;
+    for (const stream of missing.toAsk(clock.monotonicMs()).slice(0, ASKS_MAX)) {
+      const obstacle = await obstacleOf(workers(), stream, signal);
+      if (!missing.answered(stream, obstacle, clock.monotonicMs())) continue;
+      const { tenant, name, incarnation } = stream;
+      logger.warn({ tenant, stream: name, incarnation }, 'stream of the catalog is missing in Parseable');
+    }
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    const { client, clock, logger, workers } = this.#deps;
+    const { missing, heldBack } = this.#diff;
+    if (!this.#settings.followDeletes || heldBack !== undefined) return;
+    for (const stream of missing.toFollow(clock.monotonicMs()).slice(0, FOLLOWS_MAX)) {
+      const { tenant, name, incarnation } = stream;
+      const facts = { tenant, stream: name, incarnation };
+      const obstacle = await obstacleOf(workers(), stream, signal);
+      const problem = obstacle ?? (await deleteMissing(client, stream, signal));
+      if (problem === undefined) {
+        this.#followed += 1;
+        missing.followed(stream);
+        logger.warn(facts, 'deleted a stream in the catalog that Parseable had deleted itself');
+      } else if (missing.notFollowed(stream, problem, clock.monotonicMs()))
+        logger.warn({ ...facts, problem }, 'missing stream not deleted in the catalog');
+    }
+  }
+
+  #now(): { readonly nowMs: number; readonly wallMs: number } {
+    const { clock } = this.#deps;
+    return { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
+  }
+
+  #logProblem(): void {
+    const { problem } = this.status();
+    if (problem !== undefined && problem !== this.#saidProblem)
+      this.#deps.logger.warn({ problem }, 'cannot compare the catalog with Parseable');
+    this.#saidProblem = problem;
+  }
+}

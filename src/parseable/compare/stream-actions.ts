@@ -1,0 +1,182 @@
+/**
+ * Actions on one stream that Parseable has created or deleted without the catalog, and the checks that each action
+ * needs first. Nothing here repeats or waits: catalog-comparison.ts does.
+ *
+ * - A stream whose latest life is PURGED is adopted only if the audit reports a stream of its own. Metadata that a
+ *   slow node left of the purged life also makes Parseable list the name; the sweeps remove it.
+ * - Before a stream is deleted, all nodes are asked once more, the audit must find no metadata of it in the bucket,
+ *   and the catalog must still have the same life, unchanged (etag). The server's grace period applies: until it ends,
+ *   an undelete reverses the deletion.
+ */
+import type { AuditFinding, SextonClient, Stream } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
+import type { MissingStream } from './missing-streams.js';
+import type { NewStream } from './new-streams.js';
+import type { StreamId } from './owned-streams.js';
+import { NodeProblem, StreamProblem, type NodeState, type ParseableNode } from '../parseable-node.js';
+
+export type ComparisonClient = Pick<
+  SextonClient,
+  'getStream' | 'adoptStream' | 'auditStorage' | 'deleteStream'
+>;
+
+/** A node and its last known state. */
+export interface ComparedNode {
+  readonly node: ParseableNode;
+  readonly state: NodeState;
+}
+
+/** The cluster cannot be reached at the moment. This is no statement about a stream. */
+export class ClusterProblem extends Error {
+  override readonly name = 'ClusterProblem';
+}
+
+/** `known`: the catalog already has this life. */
+export type Adoption = 'adopted' | 'known' | { readonly refusal: string };
+
+/**
+ * The minimum age in the catalog before a stream is deleted because it has no metadata. Also the audit's minimum.
+ */
+const AGE_MIN_MS = 3_600_000;
+/** A stream that was never listed may not have been created in Parseable yet. */
+const NEVER_LISTED_AGE_MIN_MS = 24 * 3_600_000;
+
+/** Throws {@link ClusterProblem}. */
+export async function adopt(
+  client: ComparisonClient,
+  { tenant, name, prefix }: NewStream,
+  signal: AbortSignal,
+): Promise<Adoption> {
+  return ofOneStream<Adoption>(
+    signal,
+    (refusal) => ({ refusal }),
+    async () => {
+      const latest = await latestLife(client, { tenant, name }, signal);
+      if (isOwner(latest, prefix)) return 'known';
+      if (latest?.state === 'PURGED') {
+        const findings = await audited(client, prefix, AGE_MIN_MS, signal);
+        const living = findings.find(({ finding }) => finding === 'UNKNOWN_STREAM');
+        if (living === undefined)
+          return {
+            refusal: `the stream was purged, and the objects below its prefix are not a later life of it${notesOf(findings)}`,
+          };
+        if (!living.adoptable) return { refusal: living.note };
+      }
+      try {
+        await client.adoptStream({ tenant, name, prefix, as: 'ACTIVE', execute: true }, { signal });
+      } catch (error) {
+        const isTaken = error instanceof SextonError && error.reason === 'STREAM_EXISTS';
+        if (isTaken && isOwner(await latestLife(client, { tenant, name }, signal), prefix)) return 'known';
+        throw error;
+      }
+      return 'adopted';
+    },
+  );
+}
+
+/**
+ * The caller has just asked the nodes. Undefined: deleted; otherwise the reason why not. Throws {@link ClusterProblem}.
+ */
+export async function deleteMissing(
+  client: ComparisonClient,
+  { tenant, name, prefix, incarnation, wasListed }: MissingStream,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  return ofOneStream(
+    signal,
+    (refusal) => refusal,
+    async () => {
+      const latest = await latestLife(client, { tenant, name }, signal);
+      if (latest?.incarnation !== incarnation || latest.state !== 'ACTIVE')
+        return 'the catalog has no such life any more';
+      const ageMs = wasListed ? AGE_MIN_MS : NEVER_LISTED_AGE_MIN_MS;
+      const findings = await audited(client, prefix, ageMs, signal);
+      const isMissed = findings.some(
+        ({ finding, stream }) => finding === 'MISSING_METADATA' && stream?.incarnation === incarnation,
+      );
+      if (!isMissed) {
+        const hours = ageMs / 3_600_000;
+        return `an audit does not confirm it: the stream has metadata in the bucket, or is younger than ${hours} h${notesOf(findings)}`;
+      }
+      await client.deleteStream({ tenant, name, incarnation, etag: latest.etag }, { signal });
+      return undefined;
+    },
+  );
+}
+
+/** Undefined: every known node has just identified itself and does not hold the stream. Otherwise the first obstacle. */
+export async function obstacleOf(
+  workers: readonly ComparedNode[],
+  stream: StreamId,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const away = workers.find(({ state }) => state !== 'UP');
+  if (away !== undefined) return `${away.node.url} is ${away.state}, and may hold it`;
+  const nodes = workers.map(({ node }) => node);
+  // Query nodes come last: an ingest node answers from memory, a query node lists the bucket before it answers 404.
+  for (const node of nodes.toSorted((a, b) => Number(a.kind === 'query') - Number(b.kind === 'query'))) {
+    try {
+      await node.identify(signal);
+      if (await node.holds(stream, signal)) return `${node.url} holds it`;
+    } catch (error) {
+      if (!(error instanceof NodeProblem || error instanceof StreamProblem)) throw error;
+      return `${node.url} ${error.message}`;
+    }
+  }
+  return undefined;
+}
+
+/** An operator, a sweep of the leader or another helper was faster: before the first read, or after it. */
+function isOwner(latest: Stream | undefined, prefix: string): boolean {
+  return latest?.prefix === prefix && latest.state !== 'PURGED';
+}
+
+/** Undefined: the catalog has no stream of this name. */
+async function latestLife(
+  client: ComparisonClient,
+  stream: StreamId,
+  signal: AbortSignal,
+): Promise<Stream | undefined> {
+  try {
+    return (await client.getStream(stream, { signal })).stream;
+  } catch (error) {
+    if (error instanceof SextonError && error.reason === 'STREAM_NOT_FOUND') return undefined;
+    throw error;
+  }
+}
+
+/** The findings of an audit about exactly this prefix. Rejects unless the audit is complete. */
+async function audited(
+  client: ComparisonClient,
+  prefix: string,
+  minimumAgeMs: number,
+  signal: AbortSignal,
+): Promise<readonly AuditFinding[]> {
+  const findings: AuditFinding[] = [];
+  for await (const item of client.auditStorage({ prefix, minimumAgeMs }, { signal })) {
+    if (item.kind === 'finding' && item.prefix === prefix) findings.push(item);
+    if (item.kind === 'summary' && !item.complete)
+      throw new SextonError('STORAGE_NOT_READY', `the audit is not complete: ${item.incompleteReason}`);
+  }
+  return findings;
+}
+
+/** A refusal of this stream becomes a result. A failure that affects every stream throws {@link ClusterProblem}. */
+async function ofOneStream<T>(
+  signal: AbortSignal,
+  refused: (refusal: string) => T,
+  act: () => Promise<T>,
+): Promise<T> {
+  try {
+    return await act();
+  } catch (error) {
+    if (signal.aborted || !(error instanceof SextonError)) throw error;
+    if (error.advice === 'never' || error.reason === 'STORAGE_NOT_READY') return refused(error.message);
+    throw new ClusterProblem(`the cluster cannot be reached: ${error.message}`, { cause: error });
+  }
+}
+
+function notesOf(findings: readonly AuditFinding[]): string {
+  const notes = findings.map(({ note }) => note).filter((note) => note !== '');
+  return notes.length === 0 ? '' : ` (${notes.join('; ')})`;
+}

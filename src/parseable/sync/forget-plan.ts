@@ -1,0 +1,376 @@
+/**
+ * What one node still has to forget, when to ask it next, and what its session may report. Pure: time and randomness
+ * are arguments. node-worker.ts waits and sends the requests.
+ *
+ * - A stream is drained when the node has acknowledged it *and* has not held it for one upload deadline since. An
+ *   upload that was in flight when the node forgot the stream may still arrive. The node is asked repeatedly during
+ *   that time, because it takes a stream up again for any event that names it. Each such event restarts the deadline. A
+ *   request with a lost answer may have hidden such an event: the deadline then restarts with the next answer.
+ * - The reported revision lies below the drain of every stream that is not drained, and never above what the catalog
+ *   has shown. Streams that the node has taken up again are named separately instead. Their clients may never stop, and
+ *   must not delay the purges of other streams (P5).
+ * - An answer counts only for the tombstone that it was requested for, not for a later one of the same stream.
+ * - A stream that failed waits for its own next try. The others continue.
+ * - At most `tombstonesMax` streams wait at once. A stream that does not fit holds the reported revision down until
+ *   the next listing: a full plan is late but forgets nothing. The same holds for streams that do not fit into the
+ *   names of one report. Stale entries give way to all others.
+ * - A session that was resumed has already reported up to some revision. Streams at or below it that are not drained
+ *   are named, because only an earlier run of the helper knew whether the node had taken them up again.
+ *
+ * States of a stream that a purge waits for: ASK -> QUIET (asked repeatedly) -> removed. Others: ASK -> removed.
+ */
+import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
+import type { Random } from '../../shared/random.js';
+import { RequestSchedule } from './request-schedule.js';
+import type { Report } from '../session-keeper.js';
+import { DrainReport } from './drain-report.js';
+import type { Tombstone } from '../catalog-step.js';
+
+export interface ForgetPlanOptions {
+  readonly uploadDeadlineMs: number;
+  readonly backoff: BackoffOptions;
+  readonly tombstonesMax: number;
+}
+
+/** The interval of repeated requests while a stream must stay quiet. For a short deadline, a quarter of it. */
+const ASK_AGAIN_MS = 30_000;
+const FAILING_MAX = 5;
+/**
+ * Streams remembered as drained while they wait for other nodes. Beyond this limit, a listing leads to another request.
+ */
+const DRAINED_MAX = 100_000;
+
+/**
+ * Why a node is asked. `drain`: a purge waits for it. `window`: a query node may be asked until `expiresMs`;
+ * afterwards the stream counts as missed and is handled as `stale`. `stale`: the node is asked only if the bucket has
+ * no metadata of the stream.
+ */
+export type Requirement =
+  | { readonly kind: 'drain' }
+  | { readonly kind: 'stale' }
+  | { readonly kind: 'window'; readonly expiresMs: number };
+
+/** {@link ForgetPlan.due} returns it. The caller passes it back with the result. */
+export interface ForgetRequest {
+  readonly tombstone: Tombstone;
+  readonly kind: Requirement['kind'];
+  /** Tries before this one. */
+  readonly attempts: number;
+}
+
+/** On the monotonic clock, except `wallMs`. */
+export interface AnswerTimes {
+  readonly askedMs: number;
+  readonly answeredMs: number;
+  readonly wallMs: number;
+}
+
+interface Task {
+  readonly tombstone: Tombstone;
+  kind: Requirement['kind'];
+  expiresMs: number;
+  hasAcknowledged: boolean;
+  /** Since when the node has not been seen to hold the stream. Undefined: it must acknowledge first. */
+  quietSinceMs: number | undefined;
+  /** When the node was last seen to hold the stream after it had acknowledged; undefined: never. Wall clock. */
+  takenUpTimeMs: number | undefined;
+  attempts: number;
+  /** The one request in flight. An answer to another one changes nothing. */
+  request: ForgetRequest | undefined;
+  /** The node may have received that request. */
+  isSent: boolean;
+  /** Its window is over. */
+  isMissed: boolean;
+}
+
+export interface PlanCounts {
+  /** Not acknowledged yet, or to be acknowledged again after a lost answer. */
+  readonly pending: number;
+  /** Acknowledged, but not quiet for long enough. */
+  readonly settling: number;
+  /** The part of both that the node has taken up again. */
+  readonly takenUp: number;
+  /**
+   * Streams that a query node could not be asked about in their window, and those that did not fit into a full plan.
+   */
+  readonly missed: number;
+  /** How often the node held a stream again after it had forgotten it. */
+  readonly heldAgain: number;
+  /** Prefixes of the first streams that have failed since their last answer. */
+  readonly failing: readonly string[];
+}
+
+export class ForgetPlan {
+  readonly #options: ForgetPlanOptions;
+  readonly #random: Random;
+  /** By prefix, which has one owner at a time (C1). */
+  readonly #tasks = new Map<string, Task>();
+  readonly #schedule = new RequestSchedule<Task>();
+  readonly #draining = new DrainReport();
+  readonly #failing = new Set<Task>();
+  /**
+   * Incarnations by prefix. Listings contain them until their purge begins, and they must not occupy space in the plan.
+   */
+  readonly #drained = new Map<string, number>();
+  /** The lowest drain of the streams that did not fit. */
+  #overflowFloor = Infinity;
+  #overflowWhileListing = Infinity;
+  #listed: Set<string> | undefined;
+  #missed = 0;
+  #heldAgain = 0;
+
+  constructor(options: ForgetPlanOptions, random: Random) {
+    this.#options = options;
+    this.#random = random;
+  }
+
+  /** The node must forget this stream. The same tombstone again, for the same reason, changes nothing. */
+  require(tombstone: Tombstone, requirement: Requirement, nowMs: number): void {
+    const { prefix } = tombstone;
+    const { kind } = requirement;
+    this.#listed?.add(prefix);
+    const known = this.#tasks.get(prefix);
+    // A listing repeats earlier events.
+    const isKnown = known?.tombstone.incarnation === tombstone.incarnation;
+    if (isKnown && (known.kind === 'drain') === (kind === 'drain')) return; // A window turns into `stale` when it expires.
+    if (kind === 'drain' && this.#drained.get(prefix) === tombstone.incarnation) return;
+    if (known !== undefined) this.#remove(known);
+    if (!this.#makeRoom(kind)) {
+      if (kind === 'drain') this.#overflow(tombstone.drainRevision);
+      else this.#missed += 1;
+      return;
+    }
+    const task: Task = {
+      tombstone,
+      kind,
+      expiresMs: requirement.kind === 'window' ? requirement.expiresMs : Infinity,
+      hasAcknowledged: false,
+      quietSinceMs: undefined,
+      takenUpTimeMs: undefined,
+      attempts: 0,
+      request: undefined,
+      isSent: false,
+      isMissed: false,
+    };
+    this.#tasks.set(prefix, task);
+    if (kind === 'drain') this.#draining.add(task);
+    this.#putAt(task, nowMs);
+  }
+
+  /**
+   * The node need not forget the prefix any more: it has a living owner. With `incarnation`: only that life is
+   * released. With `kind`: only a request for that reason is released.
+   */
+  release(prefix: string, incarnation?: number, kind?: Requirement['kind']): void {
+    const isMeant = (each: number): boolean => incarnation === undefined || each === incarnation;
+    const drained = this.#drained.get(prefix);
+    if (drained !== undefined && isMeant(drained)) this.#drained.delete(prefix);
+    const task = this.#tasks.get(prefix);
+    if (task === undefined || !isMeant(task.tombstone.incarnation)) return;
+    if (kind === undefined || task.kind === kind) this.#remove(task);
+  }
+
+  /** A complete listing begins. Streams that it does not contain are removed when it ends. */
+  beginListing(): void {
+    this.#listed = new Set();
+    this.#overflowWhileListing = Infinity;
+  }
+
+  endListing(): void {
+    const listed = this.#listed;
+    if (listed === undefined) return;
+    for (const [prefix, task] of this.#tasks) {
+      // Only events report stale entries. Listings do not.
+      if (task.kind !== 'stale' && !listed.has(prefix)) this.#remove(task);
+    }
+    for (const prefix of this.#drained.keys()) if (!listed.has(prefix)) this.#drained.delete(prefix);
+    this.#listed = undefined;
+    this.#overflowFloor = this.#overflowWhileListing;
+    this.#overflowWhileListing = Infinity;
+  }
+
+  /** Some streams did not fit, and there is room again. */
+  get wantsListing(): boolean {
+    return this.#overflowFloor < Infinity && this.#tasks.size < this.#options.tombstonesMax / 2;
+  }
+
+  /**
+   * The next request to send. Pass it back by {@link acknowledged}, {@link failed}, {@link withdrawn} or {@link
+   * missed}.
+   */
+  due(nowMs: number): ForgetRequest | undefined {
+    for (let task = this.#schedule.take(nowMs); task !== undefined; task = this.#schedule.take(nowMs)) {
+      if (task.expiresMs <= nowMs) {
+        this.#miss(task, nowMs);
+        continue;
+      }
+      task.request = { tombstone: task.tombstone, kind: task.kind, attempts: task.attempts };
+      return task.request;
+    }
+    return undefined;
+  }
+
+  /** When {@link due} may return another request; Infinity = only after a change. */
+  nextTimeMs(): number {
+    return this.#schedule.nextTimeMs();
+  }
+
+  /** Whether the request is still needed: since {@link due}, time has passed and the catalog may have changed. */
+  isWanted(request: ForgetRequest, nowMs: number): boolean {
+    const task = this.#taskOf(request);
+    return task !== undefined && nowMs < task.expiresMs;
+  }
+
+  /** The request is sent now. From here on the node may execute it, whether or not an answer arrives. */
+  sent(request: ForgetRequest): void {
+    const task = this.#taskOf(request);
+    if (task !== undefined) task.isSent = true;
+  }
+
+  /** It is too late for a request that does not check for a stale entry first. */
+  missed(request: ForgetRequest, nowMs: number): void {
+    const task = this.#taskOf(request);
+    if (task === undefined) return;
+    if (task.kind === 'window') this.#miss(task, nowMs);
+    else this.withdrawn(request, nowMs);
+  }
+
+  /** The node has answered. `held`: it held the stream until then. */
+  acknowledged(request: ForgetRequest, held: boolean, { askedMs, answeredMs, wallMs }: AnswerTimes): void {
+    const task = this.#taskOf(request);
+    if (task === undefined) return;
+    task.request = undefined;
+    task.isSent = false;
+    task.attempts = 0;
+    this.#failing.delete(task);
+    if (task.kind !== 'drain') {
+      this.#remove(task);
+      return;
+    }
+    const { uploadDeadlineMs } = this.#options;
+    if (held && task.hasAcknowledged) {
+      task.quietSinceMs = answeredMs;
+      task.takenUpTimeMs = wallMs;
+      this.#heldAgain += 1;
+      this.#draining.changed();
+    } else if (task.quietSinceMs === undefined) {
+      // The node forgot the stream when it answered, at the latest. Until then it may have had uploads in flight.
+      task.quietSinceMs = answeredMs;
+      task.hasAcknowledged = true;
+    } else if (askedMs >= task.quietSinceMs + uploadDeadlineMs) {
+      this.#remove(task);
+      if (this.#drained.size < DRAINED_MAX)
+        this.#drained.set(request.tombstone.prefix, request.tombstone.incarnation);
+      return;
+    }
+    const againMs = Math.min(ASK_AGAIN_MS, uploadDeadlineMs / 4);
+    const lastMs = Math.max(answeredMs, task.quietSinceMs + uploadDeadlineMs);
+    this.#putAt(task, Math.min(answeredMs + againMs, lastMs));
+  }
+
+  /** The node could not forget this stream. Other streams are not affected. */
+  failed(request: ForgetRequest, nowMs: number): void {
+    const task = this.#taskOf(request);
+    if (task === undefined) return;
+    this.#unanswered(task);
+    task.attempts += 1;
+    this.#failing.add(task);
+    this.#putAt(task, nowMs + backoffMs(this.#options.backoff, task.attempts, this.#random));
+  }
+
+  /** The request failed for a reason that concerns the whole node. It is repeated when the node is back. */
+  withdrawn(request: ForgetRequest, nowMs: number): void {
+    const task = this.#taskOf(request);
+    if (task === undefined) return;
+    this.#unanswered(task);
+    this.#putAt(task, nowMs);
+  }
+
+  /**
+   * See {@link DrainReport.at}. Also undefined while a stream that did not fit lies at or below the reported revision
+   *.
+   */
+  report(viewRevision: number, reportedRevision: number): Report | undefined {
+    const overflowFloor = Math.min(this.#overflowFloor, this.#overflowWhileListing);
+    if (overflowFloor <= reportedRevision) return undefined;
+    return this.#draining.at(Math.min(viewRevision, overflowFloor - 1), reportedRevision);
+  }
+
+  counts(): PlanCounts {
+    let pending = 0;
+    let takenUp = 0;
+    let settling = 0;
+    for (const { isMissed, quietSinceMs, takenUpTimeMs } of this.#tasks.values()) {
+      if (isMissed) continue; // Counted in `missed`.
+      if (quietSinceMs === undefined) pending += 1;
+      else settling += 1;
+      if (takenUpTimeMs !== undefined) takenUp += 1;
+    }
+    const failing = Array.from(this.#failing, ({ tombstone }) => tombstone.prefix).slice(0, FAILING_MAX);
+    return { pending, settling, takenUp, missed: this.#missed, heldAgain: this.#heldAgain, failing };
+  }
+
+  /** At least one stream has failed since its last answer. */
+  get hasFailing(): boolean {
+    return this.#failing.size > 0;
+  }
+
+  #taskOf(request: ForgetRequest): Task | undefined {
+    const task = this.#tasks.get(request.tombstone.prefix);
+    return task?.request === request ? task : undefined;
+  }
+
+  #putAt(task: Task, atMs: number): void {
+    const isFirst = task.quietSinceMs === undefined && task.kind !== 'stale';
+    this.#schedule.put(task, isFirst ? 'first' : 'again', Math.min(atMs, task.expiresMs));
+  }
+
+  #remove(task: Task): void {
+    this.#tasks.delete(task.tombstone.prefix);
+    this.#schedule.remove(task);
+    this.#failing.delete(task);
+    if (task.kind === 'drain') this.#draining.remove(task);
+  }
+
+  /** The node may have taken the stream up again and forgotten it with this request, unseen. */
+  #unanswered(task: Task): void {
+    task.request = undefined;
+    if (task.isSent) task.quietSinceMs = undefined;
+    task.isSent = false;
+  }
+
+  /** The window is over. The node is still checked for a stale entry. */
+  #miss(task: Task, atMs: number): void {
+    this.#missed += 1;
+    task.isMissed = true;
+    task.kind = 'stale';
+    task.expiresMs = Infinity;
+    task.request = undefined;
+    this.#putAt(task, atMs);
+  }
+
+  #makeRoom(kind: Requirement['kind']): boolean {
+    if (this.#tasks.size < this.#options.tombstonesMax) return true;
+    if (kind === 'stale') return false;
+    for (const task of this.#tasks.values()) {
+      if (task.kind !== 'stale') continue;
+      this.#remove(task);
+      this.#missed += 1;
+      return true;
+    }
+    return false;
+  }
+
+  #overflow(drainRevision: number): void {
+    if (this.#listed === undefined) this.#overflowFloor = Math.min(this.#overflowFloor, drainRevision);
+    else this.#overflowWhileListing = Math.min(this.#overflowWhileListing, drainRevision);
+  }
+
+  /**
+   * Applies expired windows. {@link counts} needs this for a node that is down, because {@link due} is not called for
+   * it.
+   */
+  advance(nowMs: number): void {
+    for (const task of this.#tasks.values()) if (task.expiresMs <= nowMs) this.#miss(task, nowMs);
+  }
+}

@@ -1,0 +1,253 @@
+/**
+ * The worker for one Parseable node. It asks the node to forget the streams of its plan, one after another, and pauses
+ * when the node cannot be reached. The workers share nothing, and a dead node therefore delays no other.
+ *
+ * - A failure of the node pauses everything, for a time that doubles with jitter. A failure of one stream pauses only
+ *   that stream. Both are retried until they succeed or the tombstone is released.
+ * - An acknowledgement counts only from a node that has identified itself within the last half minute and has not
+ *   failed since. An idle node is asked to identify itself at the same interval, and its state is therefore
+ *   current.
+ */
+import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
+import type { Clock } from '../../shared/clock.js';
+import type { Logger } from '../../shared/logger.js';
+import type { Random } from '../../shared/random.js';
+import type { Report } from '../session-keeper.js';
+import { ForgetPlan, type ForgetRequest, type Requirement } from './forget-plan.js';
+import {
+  NodeProblem,
+  StreamProblem,
+  type NodeIdentity,
+  type NodeState,
+  type ParseableNode,
+} from '../parseable-node.js';
+import type { NodeStatus } from './status.js';
+import type { Tombstone } from '../catalog-step.js';
+import { WakeUp } from '../../shared/wake-up.js';
+
+/** How long an identification is valid. */
+const IDENTITY_MS = 30_000;
+
+export interface NodeWorkerOptions {
+  readonly uploadDeadlineMs: number;
+  readonly backoff: BackoffOptions;
+  readonly tombstonesMax: number;
+}
+
+/** `over`: the node need not forget the stream any more. `late`: it should, but it is no longer safe to ask. */
+export type Permission = 'yes' | 'over' | 'late';
+
+export interface NodeWorkerDeps {
+  readonly node: ParseableNode;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** Called right before each request. Throws {@link StreamProblem} when the answer is unknown. */
+  readonly mayAsk: (request: ForgetRequest, node: ParseableNode, signal: AbortSignal) => Promise<Permission>;
+  /** Called when the node has answered or a stream may have drained. */
+  readonly onChange: () => void;
+}
+
+export type WorkerStatus = Omit<NodeStatus, 'session' | 'sessionId' | 'drainedRevision'>;
+
+export class NodeWorker {
+  readonly #deps: NodeWorkerDeps;
+  readonly #options: NodeWorkerOptions;
+  readonly #plan: ForgetPlan;
+  readonly #wake: WakeUp;
+  #state: NodeState = 'UNKNOWN';
+  #identity: NodeIdentity | undefined;
+  #identifiedMs = -Infinity;
+  #failures = 0;
+  #restUntilMs = -Infinity;
+  #acknowledged = 0;
+  #lastAcknowledgedTimeMs: number | undefined;
+  #lastError: string | undefined;
+
+  constructor(deps: NodeWorkerDeps, options: NodeWorkerOptions) {
+    this.#deps = deps;
+    this.#wake = new WakeUp(deps.clock);
+    this.#options = options;
+    this.#plan = new ForgetPlan(options, deps.random);
+  }
+
+  require(tombstone: Tombstone, requirement: Requirement): void {
+    this.#plan.require(tombstone, requirement, this.#deps.clock.monotonicMs());
+    this.#wake.notify();
+  }
+
+  /** See {@link ForgetPlan.release}. */
+  release(prefix: string, incarnation?: number, kind?: Requirement['kind']): void {
+    this.#plan.release(prefix, incarnation, kind);
+    this.#wake.notify();
+  }
+
+  beginListing(): void {
+    this.#plan.beginListing();
+  }
+
+  endListing(): void {
+    this.#plan.endListing();
+    this.#wake.notify();
+  }
+
+  get wantsListing(): boolean {
+    return this.#plan.wantsListing;
+  }
+
+  /** See {@link ForgetPlan.report}. */
+  report(viewRevision: number, reportedRevision: number): Report | undefined {
+    return this.#plan.report(viewRevision, reportedRevision);
+  }
+
+  /** The node's last identification. Undefined while it does not answer. */
+  get identity(): NodeIdentity | undefined {
+    return this.#state === 'UP' ? this.#identity : undefined;
+  }
+
+  /** The node, for requests that do not belong to the plan. */
+  get node(): ParseableNode {
+    return this.#deps.node;
+  }
+
+  get state(): NodeState {
+    return this.#state;
+  }
+
+  /** Whether the node has answered since `sinceMs` (monotonic). */
+  hasAnsweredSince(sinceMs: number): boolean {
+    return this.#state === 'UP' && this.#identifiedMs > sinceMs;
+  }
+
+  status(): WorkerStatus {
+    const { node, clock } = this.#deps;
+    this.#plan.advance(clock.monotonicMs());
+    const { pending, settling, takenUp, missed, heldAgain, failing } = this.#plan.counts();
+    const restMs = this.#restUntilMs - clock.monotonicMs();
+    const stuck = failing.length === 0 || this.#state !== 'UP' ? '' : ` (${failing.join(', ')})`;
+    return {
+      node: node.url,
+      kind: node.kind,
+      state: this.#state,
+      pending,
+      settling,
+      takenUp,
+      acknowledgedTotal: this.#acknowledged,
+      heldAgainTotal: heldAgain,
+      missedTotal: missed,
+      lastAcknowledgedTimeMs: this.#lastAcknowledgedTimeMs,
+      lastError: this.#lastError === undefined ? '' : `${this.#lastError}${stuck}`,
+      nextTryTimeMs: restMs > 0 ? Math.round(clock.wallMs() + restMs) : undefined,
+      version: this.#identity?.version ?? '',
+      deploymentId: this.#identity?.deploymentId ?? '',
+    };
+  }
+
+  /** Runs until `signal` aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { node } = this.#deps;
+    try {
+      while (!signal.aborted) {
+        const waitMs = await this.#turn(signal);
+        this.#deps.onChange();
+        if (waitMs > 0) await this.#wake.wait(waitMs, signal);
+      }
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    } finally {
+      node.close();
+    }
+  }
+
+  /** Does one step. Returns how long to wait before the next one. */
+  async #turn(signal: AbortSignal): Promise<number> {
+    const { clock, node } = this.#deps;
+    const nowMs = clock.monotonicMs();
+    if (nowMs < this.#restUntilMs) return this.#restUntilMs - nowMs;
+    let request: ForgetRequest | undefined;
+    try {
+      if (nowMs - this.#identifiedMs >= IDENTITY_MS) {
+        this.#succeeded(await node.identify(signal));
+        return 0;
+      }
+      request = this.#plan.due(nowMs);
+      if (request === undefined) {
+        const nextMs = Math.min(this.#plan.nextTimeMs(), this.#identifiedMs + IDENTITY_MS);
+        return Math.max(1, nextMs - nowMs);
+      }
+      await this.#send(request, signal);
+    } catch (error) {
+      if (error instanceof StreamProblem && request !== undefined) this.#streamFailed(request, error);
+      else if (error instanceof NodeProblem) this.#nodeFailed(request, error);
+      else throw error;
+    }
+    return 0;
+  }
+
+  async #send(request: ForgetRequest, signal: AbortSignal): Promise<void> {
+    const { clock, node, logger, mayAsk } = this.#deps;
+    const { tombstone } = request;
+    const { prefix, incarnation } = tombstone;
+    const permission = await mayAsk(request, node, signal);
+    if (permission === 'over') this.#plan.release(prefix, incarnation);
+    // The answer may have taken long, and the watch may have shown another life meanwhile.
+    if (permission === 'late' || !this.#plan.isWanted(request, clock.monotonicMs())) {
+      this.#plan.missed(request, clock.monotonicMs());
+      return;
+    }
+    const askedMs = clock.monotonicMs();
+    this.#plan.sent(request);
+    const held = await node.forget(tombstone, signal);
+    this.#plan.acknowledged(request, held, {
+      askedMs,
+      answeredMs: clock.monotonicMs(),
+      wallMs: clock.wallMs(),
+    });
+    this.#acknowledged += 1;
+    this.#lastAcknowledgedTimeMs = clock.wallMs();
+    if (!this.#plan.hasFailing) this.#lastError = undefined;
+    logger.debug({ node: node.url, prefix, incarnation, held }, 'stream forgotten');
+  }
+
+  #succeeded(identity: NodeIdentity): void {
+    const { clock, node, logger } = this.#deps;
+    if (this.#state !== 'UP') {
+      const { mode, version, deploymentId } = identity;
+      logger.info(
+        { event: 'parseable.node_up', node: node.url, mode, version, deploymentId },
+        'node answers',
+      );
+      this.#lastError = undefined;
+    }
+    this.#state = 'UP';
+    this.#identity = identity;
+    this.#identifiedMs = clock.monotonicMs();
+    this.#failures = 0;
+  }
+
+  #streamFailed(request: ForgetRequest, error: StreamProblem): void {
+    const { clock, node, logger } = this.#deps;
+    const { prefix, incarnation } = request.tombstone;
+    this.#plan.failed(request, clock.monotonicMs());
+    this.#lastError = error.message;
+    if (request.attempts === 0) {
+      logger.warn({ node: node.url, prefix, incarnation, problem: error.message }, 'stream not forgotten');
+    }
+  }
+
+  #nodeFailed(request: ForgetRequest | undefined, error: NodeProblem): void {
+    const { clock, node, logger, random } = this.#deps;
+    if (request !== undefined) this.#plan.withdrawn(request, clock.monotonicMs());
+    this.#failures += 1;
+    this.#identifiedMs = -Infinity; // The next process that answers must identify itself first.
+    this.#restUntilMs = clock.monotonicMs() + backoffMs(this.#options.backoff, this.#failures, random);
+    if (this.#state !== 'DOWN' || this.#lastError !== error.message) {
+      logger.warn(
+        { event: 'parseable.node_down', node: node.url, problem: error.message },
+        'cannot reach the node',
+      );
+    }
+    this.#state = 'DOWN';
+    this.#lastError = error.message;
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * The complete helper between a catalog that the test controls and Parseable nodes that produce faults, all in memory
+ * and in virtual time. Backoffs, deadlines and windows therefore cost nothing. parseable-node.test.ts tests the faults
+ * of real connections.
+ */
+import { afterEach, beforeEach, expect } from 'vitest';
+import type { ParseableSyncSettings } from '../../../../src/parseable/sync/options.js';
+import { ParseableSync } from '../../../../src/parseable/sync/parseable-sync.js';
+import type { NodeStatus } from '../../../../src/parseable/sync/status.js';
+import { silentLogger } from '../../../../src/shared/logger.js';
+import { seededRandom, VIRTUAL_EPOCH_MS, VirtualClock } from '../../../support/virtual-clock.js';
+import { FakeCatalog, FakeSessions } from '../../../support/parseable/fake-catalog.js';
+import { FakeParseable, memoryHttp, USER, type Mode } from '../../../support/parseable/fake-parseable.js';
+
+export const MINUTE_MS = 60_000;
+export const DEADLINE_MS = 5 * MINUTE_MS;
+export const DAY_MS = 24 * 60 * MINUTE_MS;
+
+export let clock: VirtualClock;
+export let catalog: FakeCatalog;
+export let sessions: FakeSessions;
+/** All nodes of the world share it. Objects by key. */
+export let bucket: Map<string, string>;
+const ends: (() => unknown)[] = [];
+const nodes: FakeParseable[] = [];
+
+/** Once a file: everything anew before each of its tests, and stopped after it. */
+export function useSyncWorld(): void {
+  beforeEach(() => {
+    clock = new VirtualClock();
+    catalog = new FakeCatalog();
+    catalog.timeMs = () => VIRTUAL_EPOCH_MS + clock.monotonicMs();
+    sessions = new FakeSessions();
+    bucket = new Map();
+    nodes.length = 0;
+  });
+
+  afterEach(async () => {
+    for (const end of ends.splice(0).reverse()) await end();
+  });
+}
+
+export async function node(mode: Mode = 'Distributed (Ingest)'): Promise<FakeParseable> {
+  const fake = await FakeParseable.start(mode);
+  fake.bucket = bucket;
+  nodes.push(fake);
+  ends.push(() => fake.stop());
+  return fake;
+}
+
+export function deps() {
+  const openHttp = () => memoryHttp(nodes, clock);
+  return { client: catalog.client, sessions, openHttp, clock, random: seededRandom(1), logger: silentLogger };
+}
+
+export function run(settings: Partial<ParseableSyncSettings>): ParseableSync {
+  const sync = new ParseableSync(
+    {
+      ingestNodes: [],
+      queryNodes: [],
+      standaloneNodes: [],
+      discover: undefined,
+      credentials: USER,
+      deploymentId: undefined,
+      sessionTtlMs: 3_600_000,
+      uploadDeadlineMs: DEADLINE_MS,
+      callTimeoutMs: 10_000,
+      ...settings,
+    },
+    deps(),
+  );
+  const stop = new AbortController();
+  const done = sync.run(stop.signal);
+  ends.push(async () => {
+    stop.abort(new Error('the test is over'));
+    await clock.run(done);
+  });
+  return sync;
+}
+
+export function statusOf(sync: ParseableSync, fake: FakeParseable): NodeStatus {
+  const found = sync.status().nodes.find(({ node: url }) => url === fake.url);
+  expect(found).toBeDefined();
+  return found!;
+}
+
+export const DELETED = { state: 'DELETED', purgeAfterMs: VIRTUAL_EPOCH_MS + DAY_MS } as const;
