@@ -3,13 +3,14 @@
  * interval, because a notification of the file system does not see the replaced links of a Kubernetes secret.
  *
  * New contents that are not valid, and files that cannot be read, are logged once. The last valid contents stay in use: a half-written
- * file must not close a port.
+ * file must not close a port. Refused contents are offered again at each interval, because they may become valid: a certificate's
+ * time comes, or a file that they name appears.
  */
-import { readFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import type { Clock, Timer } from './clock.js';
 import { errorText } from './error-text.js';
+import { SextonError } from './errors.js';
 import type { Logger } from './logger.js';
+import { aboutFile, readUserFile, readUserFileAsync, type UserFile } from './user-file.js';
 
 const READ_EVERY_MS = 10_000;
 
@@ -18,10 +19,14 @@ export interface WatchedFilesOptions {
   readonly name: string;
   /** The first part of the events in the log. */
   readonly subject: 'certificate' | 'access' | 'secret';
-  readonly paths: readonly string[];
+  /** A bare path has the default size limit, and {@link name} stands for its flag. */
+  readonly paths: readonly (UserFile | string)[];
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Gets the contents in the order of `paths`, at first within the constructor. Throws if they are not valid. */
+  /**
+   * Gets the contents in the order of `paths`, at first within the constructor. Throws if they are not valid. A `FileProblem` is
+   * about the first file.
+   */
   readonly accept: (contents: readonly Buffer[]) => void;
   /** Default 10 s. */
   readonly readEveryMs?: number;
@@ -29,17 +34,26 @@ export interface WatchedFilesOptions {
 
 export class WatchedFiles {
   readonly #options: WatchedFilesOptions;
-  #latest: readonly Buffer[];
-  #loggedFailure: string | undefined;
+  readonly #files: readonly UserFile[];
+  #inUse: readonly Buffer[] = [];
+  #refusal: string | undefined;
   #timer: Timer | undefined;
   #closed = false;
 
-  /** Throws what reading or `accept` throws. */
+  /** Throws INVALID_ARGUMENT for a file that cannot be read, and what `accept` throws. */
   constructor(options: WatchedFilesOptions) {
     this.#options = options;
-    this.#latest = options.paths.map((path) => readFileSync(path));
-    options.accept(this.#latest);
+    this.#files = options.paths.map((path) =>
+      typeof path === 'string' ? { field: options.name, path } : path,
+    );
+    this.#accept(this.#files.map((file) => readUserFile(file, (bytes) => bytes)));
     this.#schedule();
+  }
+
+  /** Why the files on disk are not the ones in use, as a sentence. Undefined: they are in use. */
+  get refusal(): string | undefined {
+    if (this.#refusal === undefined) return undefined;
+    return `${this.#options.name} cannot be used, and the last valid one stays in use: ${this.#refusal}`;
   }
 
   close(): void {
@@ -49,23 +63,36 @@ export class WatchedFiles {
 
   /** Reads the files now. Resolves when new contents are in use or refused. Never rejects. */
   async refresh(): Promise<void> {
-    const { name, subject, paths, logger, accept } = this.#options;
+    const { name, subject, logger } = this.#options;
+    const paths = this.#files.map(({ path }) => path);
     try {
-      const contents = await Promise.all(paths.map((path) => readFile(path)));
-      this.#loggedFailure = undefined;
-      if (this.#closed || contents.every((content, at) => content.equals(this.#latest[at] ?? EMPTY))) return;
-      this.#latest = contents;
-      accept(contents);
-      logger.info({ event: `${subject}.reloaded`, paths }, `${name} was replaced, and the new one is in use`);
+      const contents: Buffer[] = [];
+      // One after the other, so that two missing files always give the same cause.
+      for (const file of this.#files) contents.push(await readUserFileAsync(file));
+      if (this.#closed) return;
+      if (!contents.every((content, at) => content.equals(this.#inUse[at] ?? EMPTY))) {
+        this.#accept(contents);
+        logger.info(
+          { event: `${subject}.reloaded`, paths },
+          `${name} was replaced, and the new one is in use`,
+        );
+      }
+      this.#refusal = undefined;
     } catch (error) {
-      const cause = errorText(error);
-      if (cause === this.#loggedFailure) return;
-      this.#loggedFailure = cause;
+      const cause = error instanceof SextonError ? error.rawMessage : errorText(error);
+      if (cause === this.#refusal) return;
+      this.#refusal = cause;
       logger.error(
         { event: `${subject}.refused`, paths, cause },
         `${name} cannot be used; the last valid one stays in use`,
       );
     }
+  }
+
+  #accept(contents: readonly Buffer[]): void {
+    const [first = { field: this.#options.name, path: '' }] = this.#files;
+    aboutFile(first, () => this.#options.accept(contents));
+    this.#inUse = contents;
   }
 
   #schedule(): void {

@@ -1,0 +1,175 @@
+/**
+ * Reads the small files that users write: access rules, tokens, secrets, passwords, certificates and keys. The size is checked before
+ * the file is read, and text is accepted as editors and shells save it. No message quotes a file, because it may hold a secret.
+ *
+ * The formats are in `json-file.ts` and `pem-file.ts`. `watched-files.ts` reads a file again while the process runs.
+ */
+import { closeSync, fstatSync, openSync, readSync, type Stats } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { errorText } from './error-text.js';
+import { invalidArgument } from './errors.js';
+
+const MIB = 1024 * 1024;
+/** The largest ordinary file is a system's bundle of certificate authorities, with less than 1 MiB. */
+export const FILE_BYTES_MAX = 4 * MIB;
+const CHUNK_BYTES = 64 * 1024;
+
+/** What is wrong with a file. The message continues a sentence that begins with the path: "is empty". */
+export class FileProblem extends Error {
+  override readonly name = 'FileProblem';
+}
+
+export interface UserFile {
+  /** The flag or option that names the file, for messages. */
+  readonly field: string;
+  readonly path: string;
+  /** Default {@link FILE_BYTES_MAX}. */
+  readonly bytesMax?: number;
+}
+
+/** Reads and parses a file. `parse` throws {@link FileProblem}. Throws INVALID_ARGUMENT, which names the field, the path and the cause. */
+export function readUserFile<T>(file: UserFile, parse: (bytes: Buffer) => T): T {
+  return aboutFile(file, () => parse(readBytes(file)));
+}
+
+/** Turns a {@link FileProblem} that `work` throws into INVALID_ARGUMENT, which names the field and the path. */
+export function aboutFile<T>(file: UserFile, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    throw named(file, error);
+  }
+}
+
+/** The bytes of the file, without blocking the event loop. Rejects as {@link readUserFile} throws. */
+export async function readUserFileAsync(file: UserFile): Promise<Buffer> {
+  try {
+    const handle = await open(file.path, 'r');
+    try {
+      const contents = new Contents(file, await handle.stat());
+      for (;;) {
+        const { buffer, bytesRead } = await handle.read(
+          Buffer.allocUnsafe(CHUNK_BYTES),
+          0,
+          CHUNK_BYTES,
+          null,
+        );
+        if (bytesRead === 0) return contents.all();
+        contents.add(buffer.subarray(0, bytesRead));
+      }
+    } finally {
+      await handle.close();
+    }
+  } catch (error) {
+    throw named(file, unreadable(error));
+  }
+}
+
+function readBytes(file: UserFile): Buffer {
+  let fd: number | undefined;
+  try {
+    fd = openSync(file.path, 'r');
+    const contents = new Contents(file, fstatSync(fd));
+    for (;;) {
+      const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+      const bytesRead = readSync(fd, buffer, 0, CHUNK_BYTES, null);
+      if (bytesRead === 0) return contents.all();
+      contents.add(buffer.subarray(0, bytesRead));
+    }
+  } catch (error) {
+    throw unreadable(error);
+  } finally {
+    if (fd !== undefined) closeSync(fd);
+  }
+}
+
+/** Counts while it collects, because a pipe or a device reports no size. */
+class Contents {
+  readonly #bytesMax: number;
+  readonly #chunks: Buffer[] = [];
+  #bytes = 0;
+
+  constructor({ bytesMax = FILE_BYTES_MAX }: UserFile, stats: Stats) {
+    this.#bytesMax = bytesMax;
+    if (stats.isDirectory()) throw new FileProblem('is a directory; name a file in it');
+    if (stats.size > bytesMax) throw this.#tooLarge(String(stats.size));
+  }
+
+  add(chunk: Buffer): void {
+    this.#bytes += chunk.length;
+    if (this.#bytes > this.#bytesMax) throw this.#tooLarge(`more than ${this.#bytesMax}`);
+    this.#chunks.push(chunk);
+  }
+
+  all(): Buffer {
+    return Buffer.concat(this.#chunks);
+  }
+
+  #tooLarge(bytes: string): FileProblem {
+    const limit = this.#bytesMax % MIB === 0 ? `${this.#bytesMax / MIB} MiB` : `${this.#bytesMax} bytes`;
+    return new FileProblem(`is too large: it has ${bytes} bytes, and the limit is ${limit}`);
+  }
+}
+
+function unreadable(error: unknown): FileProblem {
+  if (error instanceof FileProblem) return error;
+  return new FileProblem(`cannot be read: ${errorText(error)}; correct the path or its permissions`);
+}
+
+function named({ field, path }: UserFile, error: unknown): unknown {
+  return error instanceof FileProblem ? invalidArgument(field, `${path} ${error.message}`) : error;
+}
+
+/**
+ * The text of a file in UTF-8 or UTF-16, without a byte order mark and with `\n` for every line end. Bytes that are not valid
+ * become U+FFFD, because they do no harm in a comment. Use {@link requireUnicode} where they matter.
+ */
+export function decodeText(bytes: Buffer): string {
+  const head = bytes.toString('latin1', 0, 4);
+  if (head === '\xff\xfe\0\0' || head === '\0\0\xfe\xff')
+    throw new FileProblem('is encoded as UTF-32; save it as UTF-8');
+  const units = bytes.subarray(0, bytes.length - (bytes.length % 2));
+  let text: string;
+  // Without a mark, UTF-16 shows by the zero bytes of its first two characters.
+  if (/^(?:\xff\xfe|[^\0]\0[^\0]\0)/.test(head)) text = units.toString('utf16le');
+  else if (/^(?:\xfe\xff|\0[^\0]\0[^\0])/.test(head)) text = Buffer.from(units).swap16().toString('utf16le');
+  else text = bytes.toString('utf8');
+  // A lone CR ends a line only in a file without LF. Elsewhere it may be a part of a secret.
+  return text.replace(/^\ufeff+/, '').replace(text.includes('\n') ? /\r\n/g : /\r/g, '\n');
+}
+
+/** Throws {@link FileProblem} if {@link decodeText} could not decode a part of `text`, which begins at `firstLine`. */
+export function requireUnicode(text: string, firstLine = 1): void {
+  const at = text.indexOf('\ufffd');
+  if (at < 0) return;
+  const line = firstLine - 1 + text.slice(0, at).split('\n').length;
+  throw new FileProblem(`has a character in line ${line} that is not valid UTF-8; save the file as UTF-8`);
+}
+
+export interface Line {
+  /** The first line is 1. */
+  readonly number: number;
+  /** Without the white space around it. */
+  readonly text: string;
+}
+
+/** The lines that are not blank. */
+export function linesOf(bytes: Buffer): readonly Line[] {
+  return decodeText(bytes)
+    .split('\n')
+    .map((text, at) => ({ number: at + 1, text: text.trim() }))
+    .filter(({ text }) => text !== '');
+}
+
+/** The one bearer token in a file. It may stand in quotes, as `echo` on Windows and `jq` without `-r` write it. */
+export function parseTokenFile(bytes: Buffer): string {
+  const [first, second] = linesOf(bytes);
+  const advice = 'it must have one token and nothing else';
+  if (first === undefined) throw new FileProblem(`is empty; ${advice}`);
+  if (second !== undefined) throw new FileProblem(`has more text in line ${second.number}; ${advice}`);
+  const token = first.text.replace(/^(["'])(.+)\1$/, '$2').replace(/^Bearer +/i, '');
+  const at = token.search(/[^!-~]/);
+  if (at < 0) return token;
+  const found = /\s/.test(token.charAt(at)) ? 'a space' : 'a character that no token has';
+  throw new FileProblem(`has ${found} in line ${first.number}; ${advice}`);
+}

@@ -1,0 +1,240 @@
+/** The files that users write: their size, their encodings, and what the messages say. */
+import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, describe, expect, it } from 'vitest';
+import { lineOf, parseJson } from '../../../src/shared/json-file.js';
+import { parseCertificates, parsePrivateKey } from '../../../src/shared/pem-file.js';
+import { printable, printableJson } from '../../../src/shared/printable.js';
+import {
+  decodeText,
+  FileProblem,
+  parseTokenFile,
+  readUserFile,
+  readUserFileAsync,
+} from '../../../src/shared/user-file.js';
+import { pemPath } from '../../support/tls/files.js';
+
+const directory = mkdtempSync(join(tmpdir(), 'sexton-user-file-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const crlf = (text: string) => text.replaceAll('\n', '\r\n');
+const SAVED: Record<string, (text: string) => Buffer> = {
+  'UTF-8': (text) => Buffer.from(text),
+  'UTF-8 with a mark and CRLF': (text) => Buffer.from(`\ufeff${crlf(text)}`),
+  CR: (text) => Buffer.from(text.replaceAll('\n', '\r')),
+  'UTF-16LE': (text) => Buffer.from(`\ufeff${crlf(text)}`, 'utf16le'),
+  'UTF-16BE': (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
+  'UTF-16LE without a mark': (text) => Buffer.from(text, 'utf16le'),
+  'UTF-16BE without a mark': (text) => Buffer.from(text, 'utf16le').swap16(),
+};
+
+describe.each([
+  ['at once', async (file: any) => readUserFile(file, (bytes) => bytes)],
+  ['in the background', readUserFileAsync],
+])('a file that is read %s', (_how, read) => {
+  const path = join(directory, 'file');
+
+  it('may have exactly as many bytes as the limit', async () => {
+    const bytes = Buffer.alloc(200_000, 'abc');
+    writeFileSync(path, bytes);
+    expect((await read({ field: '--f', path, bytesMax: 200_000 })).equals(bytes)).toBe(true);
+  });
+
+  it('is refused by its size', async () => {
+    truncateSync(path, 5_000_000);
+    await expect(read({ field: '--f', path })).rejects.toThrow(
+      `--f: ${path} is too large: it has 5000000 bytes, and the limit is 4 MiB`,
+    );
+  });
+
+  it('is refused if it has no end', async () => {
+    await expect(read({ field: '--f', path: '/dev/zero' })).rejects.toThrow('more than 4194304 bytes');
+  });
+
+  it('is named with its flag if it is missing or a directory', async () => {
+    await expect(read({ field: '--f', path: `${path}x` })).rejects.toThrow(
+      /--f: .*filex cannot be read: ENOENT/,
+    );
+    await expect(read({ field: '--f', path: directory })).rejects.toThrow(/is a directory/);
+  });
+});
+
+describe('text', () => {
+  it.each(Object.entries(SAVED))('is the same in %s', (_name, save) => {
+    expect(decodeText(save('one\ngrüße 😀\n'))).toBe('one\ngrüße 😀\n');
+  });
+
+  it('in UTF-32 is refused by name', () => {
+    expect(() => decodeText(Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]))).toThrow('UTF-32');
+  });
+});
+
+describe('a token file', () => {
+  it.each(['a.b', '\n a.b \n\n', '"a.b" \n', 'Bearer a.b'])('may be %j', (text) => {
+    expect(parseTokenFile(Buffer.from(text))).toBe('a.b');
+  });
+
+  it.each([
+    [' \n', 'is empty'],
+    ['secret\n\nsecret\n', 'has more text in line 3'],
+    ['\nsecret secret', 'has a space in line 2'],
+    ['secret\u200b', 'has a character that no token has in line 1'],
+  ])('must not be %j', (text, cause) => {
+    expect(() => parseTokenFile(Buffer.from(text))).toThrow(
+      new FileProblem(`${cause}; it must have one token and nothing else`),
+    );
+  });
+});
+
+describe('JSON', () => {
+  it('gives the value that JSON.parse gives, and accepts nothing that it refuses', () => {
+    const damage = fc.tuple(fc.nat(), fc.constantFrom('', ...'",:[]{}\\0-e. \n'));
+    const outcome = (parse: () => unknown) => {
+      try {
+        return JSON.stringify(parse());
+      } catch (error) {
+        return error instanceof FileProblem || error instanceof SyntaxError ? 'refused' : error;
+      }
+    };
+    fc.assert(
+      fc.property(fc.jsonValue({ maxDepth: 3 }), damage, (value, [place, char]) => {
+        const text = JSON.stringify(value, undefined, 1);
+        expect(JSON.stringify(parseJson(text))).toBe(JSON.stringify(value));
+        const at = place % text.length;
+        const damaged = text.slice(0, at) + char + text.slice(at + 1);
+        expect(['refused', outcome(() => JSON.parse(damaged))]).toContain(outcome(() => parseJson(damaged)));
+      }),
+      { seed: 1, numRuns: 500 },
+    );
+  });
+
+  it.each([
+    ['{\n "a": 1,\n}', 'there is a comma before } (line 3, column 1)'],
+    ['{\n "a": 1\n "b": 2}', 'expected a comma or } (line 3, column 2)'],
+    ['{\n // why\n}', 'JSON has no comments (line 2, column 2)'],
+    ['{“a”: 1}', 'quotes must be straight double quotes (line 1, column 2)'],
+    ['{"a":\u00a01}', 'there is an invisible character, U+00A0 (line 1, column 6)'],
+    [
+      '{"a": "C:\\keys"}',
+      'a text has a control character, or a backslash that must be doubled (line 1, column 7)',
+    ],
+    ['{"a": 1,\n"a": 2}', 'the field of line 1 is there again (line 2, column 4)'],
+    ['{"a": [', 'the file ends before a value (line 1, column 8)'],
+    ['sexton_secret', 'expected a value (line 1, column 1)'],
+    ['['.repeat(100), 'it is nested more than 64 levels deep (line 1, column 66)'],
+  ])('%j is refused with cause and place', (text, cause) => {
+    expect(() => parseJson(text)).toThrow(new FileProblem(`is not JSON: ${cause}`));
+  });
+
+  it('in Latin-1 is refused with the line', () => {
+    expect(() => parseJson(decodeText(Buffer.from('[\n"ü"]', 'latin1')))).toThrow(
+      /line 2 .* not valid UTF-8/,
+    );
+  });
+
+  it('remembers the lines of fields', () => {
+    const [object] = parseJson('[\n{\n"a": 1}]') as [object];
+    expect([lineOf(object, 'a'), lineOf(object, 'missing')]).toEqual([3, 2]);
+  });
+});
+
+describe('certificates and keys', () => {
+  const [cert, key, authority] = (['member', 'member-key', 'authority'] as const).map((name) =>
+    readFileSync(pemPath(name), 'utf8'),
+  ) as [string, string, string];
+  const der = (pem: string) => Buffer.from(pem.replace(/-----.*-----/g, ''), 'base64');
+  const FORMS: Record<string, (pem: string) => Buffer> = {
+    ...SAVED,
+    DER: der,
+    'DER in base64': (pem) => Buffer.from(der(pem).toString('base64')),
+    'PEM in base64': (pem) => Buffer.from(Buffer.from(pem).toString('base64')),
+    indented: (pem) => Buffer.from(pem.replace(/^/gm, '    ')),
+    'one line': (pem) => Buffer.from(pem.replaceAll('\n', ' ')),
+    'a JSON string': (pem) => Buffer.from(JSON.stringify(pem)),
+    'among text in Latin-1': (pem) => Buffer.from(`Bag Attributes: Müller\n${pem}end\n`, 'latin1'),
+    'after one that is commented out': (pem) => Buffer.from(authority.replace(/^(?=.)/gm, '# ') + pem),
+  };
+
+  it.each(Object.entries(FORMS))('are read as %s', (_name, save) => {
+    expect(parseCertificates(save(cert)).pem).toBe(cert);
+    expect(parsePrivateKey(save(key)).equals(createPrivateKey(key))).toBe(true);
+  });
+
+  it('may share a file, and follow each other in DER', () => {
+    expect(parseCertificates(Buffer.from(key + cert + authority)).pem).toBe(cert + authority);
+    expect(parsePrivateKey(Buffer.from(cert + key)).equals(createPrivateKey(key))).toBe(true);
+    expect(parseCertificates(Buffer.concat([der(cert), der(authority)])).pem).toBe(cert + authority);
+  });
+
+  it('are read in the older formats of keys', () => {
+    const rsa = generateKeyPairSync('rsa', { modulusLength: 512 }).privateKey;
+    for (const [each, type] of [
+      [rsa, 'pkcs1'],
+      [createPrivateKey(key), 'sec1'],
+    ] as const) {
+      expect(parsePrivateKey(each.export({ type, format: 'der' })).equals(each)).toBe(true);
+      expect(parsePrivateKey(Buffer.from(each.export({ type, format: 'pem' }))).equals(each)).toBe(true);
+    }
+  });
+
+  const locked = (type: string, format: string) =>
+    createPrivateKey(key).export({ type, format, cipher: 'aes-256-cbc', passphrase: 'p' } as any);
+  const second = cert.split('\n').length;
+  it.each([
+    [
+      'a key for a certificate',
+      parseCertificates,
+      key,
+      /no usable certificate: in line 1 it has a private key/,
+    ],
+    [
+      'a certificate for a key',
+      parsePrivateKey,
+      cert,
+      /no usable private key: in line 1 it has a certificate/,
+    ],
+    ['a request', parseCertificates, cert.replaceAll('CATE', 'CATE REQUEST'), /must sign first/],
+    [
+      'a cut file',
+      parseCertificates,
+      cert + authority.slice(0, 200),
+      `BEGIN in line ${second} without its END`,
+    ],
+    [
+      'a lost line',
+      parseCertificates,
+      cert + authority.split('\n').toSpliced(2, 1).join('\n'),
+      `damaged certificate in line ${second}`,
+    ],
+    ['a passphrase', parsePrivateKey, locked('pkcs8', 'pem'), /passphrase/],
+    ['a passphrase in the older format', parsePrivateKey, locked('sec1', 'pem'), /passphrase/],
+    ['a passphrase in DER', parsePrivateKey, locked('pkcs8', 'der'), /passphrase/],
+    ['a certificate in DER for a key', parsePrivateKey, new X509Certificate(cert).raw, /has no private key/],
+    [
+      'PKCS #12',
+      parseCertificates,
+      Buffer.from('308203020201033082020006092a864886f70d010701', 'hex'),
+      /pkcs12/,
+    ],
+    ['nothing', parseCertificates, '\n', /is empty/],
+  ])('name the cause for %s', (_name, parse, contents, message) => {
+    expect(() => parse(Buffer.from(contents))).toThrow(message);
+  });
+});
+
+describe('printable text', () => {
+  const text = 'a\u009b\u202e\n\u2028\u{e0041}ü👩\u200d💻';
+
+  it('has escapes for what moves, reverses or hides', () => {
+    expect(printable(text)).toBe('a\\x9b\\u202e\\x0a\\u2028\\udb40\\udc41ü👩\u200d💻');
+  });
+
+  it('keeps the value and the layout of JSON', () => {
+    const json = printableJson(JSON.stringify([text], undefined, 1));
+    expect(json).toBe('[\n "a\\u009b\\u202e\\n\\u2028\\udb40\\udc41ü👩\u200d💻"\n]');
+    expect(JSON.parse(json)).toEqual([text]);
+  });
+});
