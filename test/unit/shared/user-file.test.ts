@@ -1,5 +1,5 @@
 /** The files that users write: their size, their encodings, and what the messages say. */
-import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { createPrivateKey, generateKeyPairSync, type KeyExportOptions, X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,6 +14,7 @@ import {
   parseTokenFile,
   readUserFile,
   readUserFileAsync,
+  type UserFile,
 } from '../../../src/shared/user-file.js';
 import { pemPath } from '../../support/tls/files.js';
 
@@ -32,7 +33,7 @@ const SAVED: Record<string, (text: string) => Buffer> = {
 };
 
 describe.each([
-  ['at once', async (file: any) => readUserFile(file, (bytes) => bytes)],
+  ['at once', async (file: UserFile) => readUserFile(file, (bytes) => bytes)],
   ['in the background', readUserFileAsync],
 ])('a file that is read %s', (_how, read) => {
   const path = join(directory, 'file');
@@ -91,7 +92,7 @@ describe('a token file', () => {
 
 describe('JSON', () => {
   it('gives the value that JSON.parse gives, and accepts nothing that it refuses', () => {
-    const damage = fc.tuple(fc.nat(), fc.constantFrom('', ...'",:[]{}\\0-e. \n'));
+    const damage = fc.tuple(fc.nat(), fc.constantFrom('', ...'",:[]{}\\0-e. \n'.split('')));
     const outcome = (parse: () => unknown) => {
       try {
         return JSON.stringify(parse());
@@ -181,7 +182,12 @@ describe('certificates and keys', () => {
   });
 
   const locked = (type: string, format: string) =>
-    createPrivateKey(key).export({ type, format, cipher: 'aes-256-cbc', passphrase: 'p' } as any);
+    createPrivateKey(key).export({
+      type,
+      format,
+      cipher: 'aes-256-cbc',
+      passphrase: 'p',
+    } as KeyExportOptions<'pem'>);
   const second = cert.split('\n').length;
   it.each([
     [
