@@ -6,7 +6,7 @@ import { Proposals } from '../driver/proposals.js';
 import { Reads } from '../driver/reads.js';
 import { MemberServices } from '../membership/member-services.js';
 import { StaleAddresses } from '../membership/stale-addresses.js';
-import { CatalogReads } from '../queries/catalog-reads.js';
+import { CatalogReads } from '../calls/catalog-reads.js';
 import { WatchHub } from '../queries/watch-hub.js';
 import type { ClusterClock } from '../time/cluster-clock.js';
 import type { Consensus } from './consensus.js';

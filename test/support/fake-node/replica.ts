@@ -2,7 +2,7 @@
 import { applyEntry } from '../../../src/catalog/apply.js';
 import type { CatalogReader, Command } from '../../../src/catalog/types.js';
 import type { ProposeResult } from '../../../src/node/api/calls.js';
-import { CatalogReads } from '../../../src/node/queries/catalog-reads.js';
+import { CatalogReads } from '../../../src/node/calls/catalog-reads.js';
 import { WatchHub } from '../../../src/node/queries/watch-hub.js';
 import type { MemberId } from '../../../src/raft/types.js';
 import { type Clock, systemClock } from '../../../src/shared/clock.js';

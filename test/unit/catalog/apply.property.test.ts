@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { applyEntry } from '../../../src/catalog/apply.js';
 import { decodeEnvelope, encodeEnvelope } from '../../../src/catalog/codec.js';
 import { readImage } from '../../../src/catalog/image.js';
-import { checkImage, checkStep } from '../../../src/catalog/invariants.js';
+import { checkImage, checkStep } from '../../support/catalog/invariants.js';
 import { lifeStateOf } from '../../../src/catalog/lifecycle.js';
 import { Overlay } from '../../../src/catalog/overlay.js';
 import type { CatalogMeta } from '../../../src/catalog/record-codec.js';

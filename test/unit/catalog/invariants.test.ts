@@ -1,7 +1,7 @@
 /** The checker must detect broken states. Each broken state here is made by hand. */
 import { describe, expect, it } from 'vitest';
 import { readImage } from '../../../src/catalog/image.js';
-import { checkInvariants, checkStep } from '../../../src/catalog/invariants.js';
+import { checkInvariants, checkStep } from '../../support/catalog/invariants.js';
 import {
   currentKey,
   listingKey,

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { applyEntry } from '../../../src/catalog/apply.js';
 import { decodeEnvelope, encodeEnvelope } from '../../../src/catalog/codec.js';
 import { readImage } from '../../../src/catalog/image.js';
-import { checkImage } from '../../../src/catalog/invariants.js';
+import { checkImage } from '../../support/catalog/invariants.js';
 import { META_KEY } from '../../../src/catalog/keys.js';
 import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
 import { readMeta } from '../../../src/catalog/queries.js';

@@ -3,7 +3,7 @@
  */
 import { applyEntry } from '../../../../src/catalog/apply.js';
 import { readImage } from '../../../../src/catalog/image.js';
-import { checkImage, checkStep } from '../../../../src/catalog/invariants.js';
+import { checkImage, checkStep } from '../../../support/catalog/invariants.js';
 import type { LifeState } from '../../../../src/catalog/lifecycle.js';
 
 import type {

@@ -16,7 +16,7 @@ import { refusalError } from '../driver/refusals.js';
 import type { Feature } from '../../catalog/features.js';
 import type { FeatureLevels } from '../monitoring/feature-levels.js';
 import type { CatalogReads } from './catalog-reads.js';
-import type { WatchHub } from './watch-hub.js';
+import type { WatchHub } from '../queries/watch-hub.js';
 
 /** The parts of a running member that calls use. */
 export interface RunningCatalog {
