@@ -13,10 +13,11 @@
 import { assert, assertDefined } from '../shared/assert.js';
 import { rollDigest } from './digest.js';
 import { execute } from './execute.js';
+import { guardWrites } from './guard-state.js';
 import {
   digestCommand,
   evictRequests,
-  readRequest,
+  findRequest,
   rememberRequest,
   type RequestOutcome,
 } from './idempotency.js';
@@ -81,17 +82,22 @@ export function applyEntry(
   const nowMs = Math.max(Math.min(envelope.stampMs, TIME_MS_MAX), before.committedTimeMs);
   const context: ExecutionContext = { reader, index: asRevision(index), nowMs };
 
-  const decision = decide(context, envelope);
+  const by = before.hasGuards && 'by' in envelope.command ? envelope.command.by : undefined;
+  const decision = decide(context, envelope, by);
   const effects = effectsOf(context, before, decision.outcome);
   const writes = [...effects.writes];
 
-  const { requestId } = envelope;
-  const evicted = evictRequests(reader, before, nowMs, decision.remember);
+  const { rememberAs } = decision;
+  const evicted = evictRequests(reader, before, nowMs, rememberAs !== undefined);
   writes.push(...evicted.writes);
   let requests = evicted.queue;
-  if (decision.remember && requestId !== undefined) {
-    const request = { command: digestCommand(envelope.command), outcome: rememberedOutcome(effects.result) };
-    const remembered = rememberRequest(requests, requestId, request, nowMs);
+  if (rememberAs !== undefined) {
+    const request = {
+      command: digestCommand(envelope.command),
+      outcome: rememberedOutcome(effects.result),
+      by,
+    };
+    const remembered = rememberRequest(requests, rememberAs, request, nowMs);
     requests = remembered.queue;
     writes.push(...remembered.writes);
   }
@@ -117,12 +123,17 @@ export function applyEntry(
 
 interface Decision {
   readonly outcome: Outcome;
-  /** The command was executed under a new request id. */
-  readonly remember: boolean;
+  /** The id to store, if the command was executed as a new request. */
+  readonly rememberAs: string | undefined;
 }
 
-function decide(context: ExecutionContext, { requestId, command }: CommandEnvelope): Decision {
-  const forgettable = (outcome: Outcome): Decision => ({ outcome, remember: false });
+/** `by`: the principal that the request id belongs to. */
+function decide(
+  context: ExecutionContext,
+  { requestId, command }: CommandEnvelope,
+  by: string | undefined,
+): Decision {
+  const forgettable = (outcome: Outcome): Decision => ({ outcome, rememberAs: undefined });
 
   // Only the part of the rules that never changes: see the header of names.ts (C3).
   const violations = [...requestIdViolations(requestId), ...validateCommand(command, 'anyNonAscii')];
@@ -130,11 +141,12 @@ function decide(context: ExecutionContext, { requestId, command }: CommandEnvelo
     return forgettable({ kind: 'refused', refusal: invalidArgumentRefusal(violations) });
   if (requestId === undefined) return forgettable(execute(context, command));
 
-  const known = readRequest(context.reader, requestId);
-  if (known === undefined) return { outcome: execute(context, command), remember: true };
+  const { id, known } = findRequest(context.reader, requestId, by);
+  if (known === undefined) return { outcome: execute(context, command), rememberAs: id };
 
   const digest = digestCommand(command);
-  if (known.command.high !== digest.high || known.command.low !== digest.low) {
+  const isForeign = by !== undefined && known.by !== undefined && known.by !== by;
+  if (isForeign || known.command.high !== digest.high || known.command.low !== digest.low) {
     const description = 'was used before, with another request; use a new UUID for each request';
     const refusal = invalidArgumentRefusal([{ field: 'request_id', description }]);
     return forgettable({ kind: 'refused', refusal });
@@ -176,7 +188,8 @@ interface Effects {
   readonly writes: readonly CatalogWrite[];
 }
 
-function effectsOf({ index, nowMs }: ExecutionContext, meta: CatalogMeta, outcome: Outcome): Effects {
+function effectsOf(context: ExecutionContext, meta: CatalogMeta, outcome: Outcome): Effects {
+  const { index } = context;
   const result = resultOf(outcome);
   switch (outcome.kind) {
     case 'refused':
@@ -201,7 +214,7 @@ function effectsOf({ index, nowMs }: ExecutionContext, meta: CatalogMeta, outcom
     case 'clusterRecordChanged':
       return {
         result,
-        meta: { ...meta, revision: index },
+        meta: { ...meta, revision: index, hasGuards: meta.hasGuards || outcome.enablesGuards === true },
         event: undefined,
         writes: [outcome.write],
       };
@@ -216,19 +229,22 @@ function effectsOf({ index, nowMs }: ExecutionContext, meta: CatalogMeta, outcom
       return {
         result,
         meta: count({ ...meta, revision: index }, outcome.change),
-        ...write(outcome.change, index, nowMs),
+        ...write(context, outcome.change),
       };
   }
 }
 
 /** The record, every index that mentions it, and its event. */
-function write(change: StreamChange, index: Revision, nowMs: number): Pick<Effects, 'event' | 'writes'> {
+function write(
+  { reader, index, nowMs }: ExecutionContext,
+  change: StreamChange,
+): Pick<Effects, 'event' | 'writes'> {
   const { before, after, event: kind, current } = change;
   const stream = after ?? before;
   assert(stream !== undefined, 'a change is about a stream');
   const { tenant, name, incarnation } = stream;
   const streamBytes = encodeStream(stream);
-  const writes = [...change.writes];
+  const writes = [...change.writes, ...guardWrites(reader, before, after, nowMs)];
 
   writes.push({ key: streamKey(incarnation), value: after === undefined ? undefined : streamBytes });
   if (before === undefined) writes.push({ key: listingKey(tenant, name, incarnation), value: NO_VALUE });
@@ -240,22 +256,12 @@ function write(change: StreamChange, index: Revision, nowMs: number): Pick<Effec
     });
   }
 
-  const wasQueued = isQueued(before);
-  const isNowQueued = isQueued(after);
-  if (wasQueued && !isNowQueued) {
-    writes.push({ key: purgeQueueKey(tombstoneOf(before).purgeAfterMs, incarnation), value: undefined });
-  }
-  if (!wasQueued && isNowQueued) {
-    writes.push({ key: purgeQueueKey(tombstoneOf(after).purgeAfterMs, incarnation), value: NO_VALUE });
-  }
-
-  const oldSweepMs = before === undefined ? undefined : sweepTimeOf(before);
-  const newSweepMs = after === undefined ? undefined : sweepTimeOf(after);
-  if (oldSweepMs !== newSweepMs) {
-    if (oldSweepMs !== undefined)
-      writes.push({ key: sweepQueueKey(oldSweepMs, incarnation), value: undefined });
-    if (newSweepMs !== undefined)
-      writes.push({ key: sweepQueueKey(newSweepMs, incarnation), value: NO_VALUE });
+  for (const { keyOf, timeOf } of QUEUES) {
+    const oldMs = before && timeOf(before);
+    const newMs = after && timeOf(after);
+    if (oldMs === newMs) continue;
+    if (oldMs !== undefined) writes.push({ key: keyOf(oldMs, incarnation), value: undefined });
+    if (newMs !== undefined) writes.push({ key: keyOf(newMs, incarnation), value: NO_VALUE });
   }
 
   if (kind === undefined) return { event: undefined, writes };
@@ -270,9 +276,16 @@ function writeSession(before: SessionRecord | undefined, after: SessionRecord | 
   return { key: sessionKey(session.id), value: after === undefined ? undefined : encodeSession(after) };
 }
 
-/** While a stream is queued, purgeAfterMs does not change: DELETED leads only to PURGING or back to ACTIVE (C5). */
-function isQueued(stream: StreamRecord | undefined): stream is StreamRecord {
-  return stream?.state === 'DELETED' || stream?.state === 'PURGING';
+/** The indexes that order streams by time. `timeOf` returns undefined for a stream that is not in the queue. */
+const QUEUES = [
+  { keyOf: purgeQueueKey, timeOf: purgeTimeOf },
+  { keyOf: sweepQueueKey, timeOf: sweepTimeOf },
+] as const;
+
+function purgeTimeOf(stream: StreamRecord): number | undefined {
+  return stream.state === 'DELETED' || stream.state === 'PURGING'
+    ? tombstoneOf(stream).purgeAfterMs
+    : undefined;
 }
 
 function count(meta: CatalogMeta, { before, after }: StreamChange): CatalogMeta {

@@ -2,7 +2,7 @@
  * The encoding of commands: the bytes of a Raft entry of kind `command`.
  *
  *   envelope = version:u8  member processEpoch sequence  requestId:string  stampMs  command
- *   command  = version:u8  tag:u8  fields
+ *   command  = version:u8  tag:u8  fields  [principal]  [extension]
  *
  * The command is the last field and needs no length. Therefore a leader can stamp a command that a follower encoded, without
  * decoding it ({@link stampCommand}). Versions are single bytes and come first; a newer version is a NewerVersionError. The tags
@@ -19,7 +19,17 @@ import {
   NewerVersionError,
   readVersion,
 } from '../shared/binary.js';
+import { hasExtension, isExtensible, readExtension, writeExtension } from './command-extension.js';
 import { COMMAND_TAGS, NEWEST_LEVEL } from './features.js';
+import {
+  readChoice,
+  readLabels,
+  readOptional,
+  readPolicy,
+  writeLabels,
+  writeOptional,
+  writePolicy,
+} from './field-codec.js';
 import { normalizeLabels } from './names.js';
 import {
   BLOCKED_REASONS,
@@ -32,12 +42,15 @@ import {
 
 const ENVELOPE_VERSION = 1;
 
-/** The versions that are written. Older versions stay readable forever: log entries and request digests use them. */
+/**
+ * The versions that are written; one more for a command with an extension (`command-extension.ts`). Older versions stay readable
+ * forever: log entries and request digests use them.
+ */
 const COMMAND_VERSIONS: Readonly<Record<CommandKind, number>> = {
   /** 2: by. */
   createStream: 2,
   markDeleted: 2,
-  undelete: 1,
+  undelete: 2,
   /** 2: tombstoneRevision. */
   beginPurgeUndrained: 2,
   beginDrain: 1,
@@ -47,9 +60,9 @@ const COMMAND_VERSIONS: Readonly<Record<CommandKind, number>> = {
   /** 2: nextSweepTimeMs. 3: uploadsAborted. */
   markPurged: 3,
   forgetStream: 1,
-  /** 2: discardNewWrites. */
-  retryPurge: 2,
-  setPurgePaused: 1,
+  /** 2: discardNewWrites. 3: by. */
+  retryPurge: 3,
+  setPurgePaused: 2,
   /** 2: coversEarlier. 3: by. */
   openSession: 3,
   /** 2: by. */
@@ -62,6 +75,10 @@ const COMMAND_VERSIONS: Readonly<Record<CommandKind, number>> = {
   bindBucket: 1,
   assignClusterUid: 1,
   raiseFeatureLevel: 1,
+  holdStream: 2,
+  releaseHold: 2,
+  approvePurge: 2,
+  setPolicy: 2,
 };
 
 /**
@@ -74,9 +91,16 @@ const VERSIONS_WITHOUT_PRINCIPAL: Readonly<Partial<Record<CommandKind, number>>>
   adoptStream: 1,
   openSession: 2,
   closeSession: 1,
+  undelete: 1,
+  retryPurge: 2,
+  setPurgePaused: 1,
+  holdStream: 1,
+  releaseHold: 1,
+  approvePurge: 1,
+  setPolicy: 1,
 };
 
-const COMMAND_VERSION_MAX = Math.max(...Object.values(COMMAND_VERSIONS));
+const COMMAND_VERSION_MAX = Math.max(...Object.values(COMMAND_VERSIONS)) + 1;
 
 const KINDS_BY_TAG: ReadonlyMap<number, CommandKind> = new Map(
   (Object.keys(COMMAND_TAGS) as CommandKind[]).map((kind) => [COMMAND_TAGS[kind], kind]),
@@ -130,7 +154,8 @@ export function encodeCommand(command: Command): Uint8Array {
   const by = 'by' in command ? command.by : undefined;
   const newest = COMMAND_VERSIONS[command.kind];
   const version = by === undefined ? (VERSIONS_WITHOUT_PRINCIPAL[command.kind] ?? newest) : newest;
-  const writer = new BinaryWriter(96).u8(version).u8(COMMAND_TAGS[command.kind]);
+  const isExtended = hasExtension(command);
+  const writer = new BinaryWriter(96).u8(isExtended ? newest + 1 : version).u8(COMMAND_TAGS[command.kind]);
   switch (command.kind) {
     case 'createStream':
       writer
@@ -147,6 +172,7 @@ export function encodeCommand(command: Command): Uint8Array {
         .bool(command.allowMissing);
       break;
     case 'undelete':
+    case 'approvePurge':
       writeTarget(writer, command);
       writer.varint(command.ifRevision ?? 0);
       break;
@@ -213,10 +239,24 @@ export function encodeCommand(command: Command): Uint8Array {
       writeLabels(writer, normalizeLabels(command.labels));
       writer.u8(ADOPTED_STATES.indexOf(command.state)).varint(command.gracePeriodMs);
       break;
+    case 'holdStream':
+      writeTarget(writer, command);
+      writer.string(command.reason);
+      break;
+    case 'releaseHold':
+      writeTarget(writer, command);
+      break;
+    case 'setPolicy':
+      writeOptional(writer, command.policy, (policy) => {
+        writePolicy(writer, policy);
+      });
+      writer.varint(command.ifRevision ?? 0);
+      break;
     default:
       assertNever(command);
   }
-  if (by !== undefined) writer.string(by);
+  if (isExtended) writeExtension(writer.string(by ?? ''), command);
+  else if (by !== undefined) writer.string(by);
   return writer.finish();
 }
 
@@ -232,11 +272,14 @@ export function decodeCommand(bytes: Uint8Array): Command {
     );
   }
   if (kind === undefined) throw new DecodeError(`unknown command tag ${tag}`);
-  checkVersion(version, COMMAND_VERSIONS[kind], kind);
+  checkVersion(version, COMMAND_VERSIONS[kind] + (isExtensible(kind) ? 1 : 0), kind);
+  const isExtended = version > COMMAND_VERSIONS[kind];
   const command = readFields(reader, kind, version);
-  const by = version > (VERSIONS_WITHOUT_PRINCIPAL[kind] ?? version) ? { by: reader.string() } : {};
+  const hasPrincipal = isExtended || version > (VERSIONS_WITHOUT_PRINCIPAL[kind] ?? version);
+  const by = hasPrincipal ? unlessEmpty(reader.string()) : undefined;
+  const extension = isExtended ? readExtension(reader, kind) : {};
   reader.end();
-  return { ...command, ...by };
+  return { ...command, ...(by === undefined ? {} : { by }), ...extension };
 }
 
 // Object literals evaluate their properties in order, so the fields are read in the order in which they were written.
@@ -259,6 +302,7 @@ function readFields(reader: BinaryReader, kind: CommandKind, version: number): C
         allowMissing: reader.bool(),
       };
     case 'undelete':
+    case 'approvePurge':
       return { kind, ...readTarget(reader), ifRevision: unlessZero(reader.varint()) };
     case 'beginPurge':
       return { kind, incarnation: reader.varint(), drainRevision: reader.varint() };
@@ -340,6 +384,16 @@ function readFields(reader: BinaryReader, kind: CommandKind, version: number): C
         state: readChoice(reader, ADOPTED_STATES, 'adopted state'),
         gracePeriodMs: reader.varint(),
       };
+    case 'holdStream':
+      return { kind, ...readTarget(reader), reason: reader.string() };
+    case 'releaseHold':
+      return { kind, ...readTarget(reader) };
+    case 'setPolicy':
+      return {
+        kind,
+        policy: readOptional(reader, () => readPolicy(reader)),
+        ifRevision: unlessZero(reader.varint()),
+      };
     default:
       return assertNever(kind);
   }
@@ -362,26 +416,4 @@ function writeTarget(writer: BinaryWriter, target: Target): void {
 
 function readTarget(reader: BinaryReader): Target {
   return { tenant: reader.string(), name: reader.string(), incarnation: unlessZero(reader.varint()) };
-}
-
-export function writeLabels(writer: BinaryWriter, labels: readonly (readonly [string, string])[]): void {
-  writer.varint(labels.length);
-  for (const [key, value] of labels) writer.string(key).string(value);
-}
-
-export function readLabels(reader: BinaryReader): readonly (readonly [string, string])[] {
-  const count = reader.varint();
-  // Each label needs at least two bytes: a damaged count is rejected before anything is allocated for it.
-  if (count * 2 > reader.remaining) throw new DecodeError(`${count} labels in ${reader.remaining} bytes`);
-  const labels: (readonly [string, string])[] = [];
-  for (let at = 0; at < count; at++) labels.push([reader.string(), reader.string()]);
-  return labels;
-}
-
-/** One element of a closed list, encoded as its position. New elements are only appended to such lists. */
-export function readChoice<T extends string>(reader: BinaryReader, choices: readonly T[], what: string): T {
-  const at = reader.u8();
-  const choice = choices[at];
-  if (choice === undefined) throw new DecodeError(`unknown ${what} ${at}`);
-  return choice;
 }

@@ -6,6 +6,7 @@ import { assertNever } from '../shared/assert.js';
 import { bindBucket } from './bucket-commands.js';
 import { assignClusterUid } from './cluster-uid.js';
 import { raiseFeatureLevel } from './feature-level.js';
+import { executeGuardCommand } from './guard-commands.js';
 import type { ExecutionContext, Outcome } from './outcome.js';
 import {
   beginDrain,
@@ -67,6 +68,11 @@ export function execute(context: ExecutionContext, command: Command): Outcome {
       return assignClusterUid(context, command);
     case 'raiseFeatureLevel':
       return raiseFeatureLevel(context, command);
+    case 'holdStream':
+    case 'releaseHold':
+    case 'approvePurge':
+    case 'setPolicy':
+      return executeGuardCommand(context, command);
     default:
       return assertNever(command);
   }

@@ -3,7 +3,7 @@
  * must write the same bytes until it is raised for the first time (S7).
  */
 import { BinaryReader, BinaryWriter, NewerVersionError, readVersion } from '../shared/binary.js';
-import { LEVEL_BEFORE_AGREEMENT, NEWEST_LEVEL } from './features.js';
+import { LEVEL_BEFORE_AGREEMENT, levelOf, NEWEST_LEVEL } from './features.js';
 import { FEATURE_LEVEL_KEY } from './keys.js';
 import { unchanged, type ExecutionContext, type Outcome } from './outcome.js';
 import type { CatalogReader, CatalogWrite, RaiseFeatureLevel } from './types.js';
@@ -65,5 +65,6 @@ export function raiseFeatureLevel(
   { level, programVersion }: RaiseFeatureLevel,
 ): Outcome {
   if (level <= (readFeatureLevel(reader)?.level ?? 0)) return unchanged(undefined);
-  return { kind: 'clusterRecordChanged', write: featureLevelWrite({ level, programVersion }) };
+  const write = featureLevelWrite({ level, programVersion });
+  return { kind: 'clusterRecordChanged', write, enablesGuards: level >= levelOf('guards') };
 }

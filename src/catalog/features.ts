@@ -29,14 +29,25 @@ export const COMMAND_TAGS: Readonly<Record<CommandKind, number>> = {
   bindBucket: 18,
   assignClusterUid: 19,
   raiseFeatureLevel: 21,
+  holdStream: 25,
+  releaseHold: 26,
+  approvePurge: 27,
+  setPolicy: 28,
 };
 
 /**
  * `by`: the principal in commands about streams. `sessionOwner`: the principal in commands about sessions, and the refusal to close
  * the session of another. `historyPages`: events and requests in pages, on disk and in snapshots. `mirroredJournal`: the journal's
- * layout with one copy of each record in each file.
+ * layout with one copy of each record in each file. `guards`: the four commands before it, receipts, the scope of a session, and the
+ * principal that a request id belongs to.
  */
-const OTHER_FEATURES = { by: 20, sessionOwner: 22, historyPages: 23, mirroredJournal: 24 } as const;
+const OTHER_FEATURES = {
+  by: 20,
+  sessionOwner: 22,
+  historyPages: 23,
+  mirroredJournal: 24,
+  guards: 29,
+} as const;
 
 export type Feature = CommandKind | keyof typeof OTHER_FEATURES;
 

@@ -6,6 +6,10 @@
  * A repetition is recognised by the id *and* by a digest of the command. The same id with another command is a caller's error and
  * is refused. Only executed commands are remembered: a malformed one gets the same answer anyway.
  *
+ * A request id belongs to its principal. The first principal to use an id is stored under it; any other one is stored under an id
+ * that is derived from both. A record or a command without a principal matches everybody: access control is off, or a member has
+ * not reached the feature level that stores the name.
+ *
  * The message of a refusal is stored with the outcome. Members with different texts would write different bytes (S7), so the texts
  * of refusals are part of the replicated format.
  */
@@ -13,14 +17,17 @@ import { unlessZero } from '../shared/absent.js';
 import { assertDefined } from '../shared/assert.js';
 import { BinaryReader, BinaryWriter, DecodeError, readVersion } from '../shared/binary.js';
 import { REASONS, type Reason } from '../shared/errors.js';
+import { withoutPrincipal } from './agreed-command.js';
 import { encodeCommand } from './codec.js';
+import { withoutExtension } from './command-extension.js';
 import { digestBytes, type CatalogDigest } from './digest.js';
 import { requestKey, requestQueueKey } from './keys.js';
 import { REQUEST_RETENTION_MS, REQUESTS_EVICTED_PER_ENTRY_MAX, REQUESTS_MAX } from './limits.js';
 import type { CatalogMeta } from './record-codec.js';
 import type { CatalogReader, CatalogWrite, Command, Refusal } from './types.js';
 
-const REQUEST_VERSION = 1;
+/** 2: by. A request without it is written as version 1. */
+const REQUEST_VERSION = 2;
 const QUEUE_VERSION = 1;
 const ID_BYTES = 16;
 const HYPHEN = 0x2d;
@@ -33,6 +40,8 @@ export type RequestOutcome =
 export interface RememberedRequest {
   readonly command: CatalogDigest;
   readonly outcome: RequestOutcome;
+  /** The principal that the id belongs to. */
+  readonly by?: string | undefined;
 }
 
 /** The part of the meta record that this file changes. */
@@ -50,17 +59,40 @@ export const REQUEST_LIMITS: RequestLimits = {
   evictedPerEntryMax: REQUESTS_EVICTED_PER_ENTRY_MAX,
 };
 
-/** Without the principal: during an upgrade, the same request can be proposed with it and without it. */
+/** Without the principal and the extension: during an upgrade, the same request can be proposed with them and without them. */
 export function digestCommand(command: Command): CatalogDigest {
-  if (!('by' in command)) return digestBytes(encodeCommand(command));
-  const { by: _by, ...anonymous } = command;
-  return digestBytes(encodeCommand(anonymous));
+  return digestBytes(encodeCommand(withoutExtension(withoutPrincipal(command))));
 }
 
 /** `requestId`: a UUID with 36 characters. Upper and lower case are the same id. */
 export function readRequest(reader: CatalogReader, requestId: string): RememberedRequest | undefined {
   const bytes = reader.get(requestKey(idBytes(requestId)));
   return bytes === undefined ? undefined : decodeRequest(bytes);
+}
+
+/**
+ * The id under which a principal's request is remembered, or is to be remembered, and what is stored there. `known` belongs to
+ * another principal only if that one chose the derived id on purpose.
+ */
+export function findRequest(
+  reader: CatalogReader,
+  requestId: string,
+  by: string | undefined,
+): { readonly id: string; readonly known: RememberedRequest | undefined } {
+  const plain = { id: requestId, known: readRequest(reader, requestId) };
+  if (by === undefined || plain.known?.by === by) return plain;
+  // The request of the first principal may have been forgotten since, so the derived id is read even if the plain one is free.
+  const id = derivedId(requestId, by);
+  const derived = { id, known: readRequest(reader, id) };
+  return derived.known?.by === by || plain.known?.by !== undefined ? derived : plain;
+}
+
+/** Changes the first 32 and the last 32 bits of the UUID. */
+function derivedId(requestId: string, by: string): string {
+  const { high, low } = digestBytes(new BinaryWriter(32).string(by).finish());
+  const mixed = (digits: string, word: number): string =>
+    ((Number.parseInt(digits, 16) ^ word) >>> 0).toString(16).padStart(8, '0');
+  return mixed(requestId.slice(0, 8), high) + requestId.slice(8, -8) + mixed(requestId.slice(-8), low);
 }
 
 /** Remembers an executed request as the newest. Call it after {@link evictRequests}, with the queue that it returned. */
@@ -126,8 +158,10 @@ function idBytes(requestId: string): Uint8Array {
 
 // ------------------------------------------------------------------------------------------ encoding
 
-export function encodeRequest({ command, outcome }: RememberedRequest): Uint8Array {
-  const writer = new BinaryWriter(24).u8(REQUEST_VERSION).u32(command.high).u32(command.low).bool(outcome.ok);
+export function encodeRequest({ command, outcome, by }: RememberedRequest): Uint8Array {
+  const writer = new BinaryWriter(24).u8(by === undefined ? 1 : REQUEST_VERSION);
+  if (by !== undefined) writer.string(by);
+  writer.u32(command.high).u32(command.low).bool(outcome.ok);
   if (outcome.ok) return writer.varint(outcome.subject ?? 0).finish();
   const { reason, message, metadata } = outcome.refusal;
   const keys = Object.keys(metadata).sort();
@@ -140,12 +174,12 @@ export function encodeRequest({ command, outcome }: RememberedRequest): Uint8Arr
 /** Throws DecodeError. */
 export function decodeRequest(bytes: Uint8Array): RememberedRequest {
   const reader = new BinaryReader(bytes);
-  readVersion(reader, REQUEST_VERSION, 'request outcome');
+  const owner = readVersion(reader, REQUEST_VERSION, 'request outcome') >= 2 ? { by: reader.string() } : {};
   const command = { high: reader.u32(), low: reader.u32() };
   if (reader.bool()) {
     const subject = unlessZero(reader.varint());
     reader.end();
-    return { command, outcome: { ok: true, subject } };
+    return { command, outcome: { ok: true, subject }, ...owner };
   }
   const reason = reader.string();
   if (!isReason(reason)) throw new DecodeError(`unknown reason '${reason}'`);
@@ -158,6 +192,7 @@ export function decodeRequest(bytes: Uint8Array): RememberedRequest {
   return {
     command,
     outcome: { ok: false, refusal: { reason, message, metadata: Object.fromEntries(facts) } },
+    ...owner,
   };
 }
 

@@ -6,6 +6,8 @@ import { DecodeError } from '../shared/binary.js';
 import { decodeLostRevisions, type LostRevisions } from './after-restore.js';
 import { decodeClusterUid } from './cluster-uid.js';
 import { decodeFeatureLevel, type FeatureLevel } from './feature-level.js';
+import { decodeGuards, type Guards, NO_GUARDS } from './guard-state.js';
+import type { PurgeReceipt } from './guard-types.js';
 import { decodeQueued, decodeRequest, type QueuedRequest } from './idempotency.js';
 import {
   decodeCurrentKey,
@@ -15,6 +17,7 @@ import {
   decodeSweepQueueKey,
   KEY_SPACE,
 } from './keys.js';
+import { decodeReceipt, decodeReceiptNumbers, NO_RECEIPTS, type ReceiptNumbers } from './receipts.js';
 import {
   decodeEvent,
   decodeIncarnation,
@@ -49,6 +52,9 @@ export interface CatalogImage {
   clusterUid: string;
   lostRevisions: readonly LostRevisions[];
   featureLevel: FeatureLevel | undefined;
+  guards: Guards;
+  receiptNumbers: ReceiptNumbers;
+  readonly receipts: Map<number, PurgeReceipt>;
 }
 
 export type Entries = Iterable<readonly [key: Uint8Array, value: Uint8Array]>;
@@ -70,6 +76,9 @@ export function readImage(entries: Entries): CatalogImage {
     clusterUid: '',
     lostRevisions: [],
     featureLevel: undefined,
+    guards: NO_GUARDS,
+    receiptNumbers: NO_RECEIPTS,
+    receipts: new Map(),
   };
   for (const [key, value] of entries) readEntry(image, key, value);
   return image;
@@ -125,6 +134,15 @@ function readEntry(image: CatalogImage, key: Uint8Array, value: Uint8Array): voi
       return;
     case KEY_SPACE.FEATURE_LEVEL:
       image.featureLevel = decodeFeatureLevel(value);
+      return;
+    case KEY_SPACE.GUARDS:
+      image.guards = decodeGuards(value);
+      return;
+    case KEY_SPACE.RECEIPT_NUMBERS:
+      image.receiptNumbers = decodeReceiptNumbers(value);
+      return;
+    case KEY_SPACE.RECEIPT:
+      image.receipts.set(numberIn(key), decodeReceipt(value));
       return;
     default:
       throw new DecodeError(`no key space ${key[0] ?? 'at all'}`);

@@ -15,7 +15,10 @@
  *   0c                                     the cluster's uid
  *   0d                                     revisions that were lost by restores from a backup
  *   0e                                     the feature level that the members have agreed on
- *   0f                                     free
+ *   0f                                     the policy, and the counters of the guards
+ *   10                                     the numbers of the first and the next receipt
+ *   11 number:u64                          receipt of a purge
+ *   12 to 1f                               free
  *
  * Texts are UTF-8 and contain no 00 (C6), so that no key is accidentally a prefix of another.
  * Decoders throw DecodeError on any key that this file did not create. They also decode page tokens, which are such keys.
@@ -39,6 +42,9 @@ export const KEY_SPACE = {
   CLUSTER_UID: 0x0c,
   LOST_REVISIONS: 0x0d,
   FEATURE_LEVEL: 0x0e,
+  GUARDS: 0x0f,
+  RECEIPT_NUMBERS: 0x10,
+  RECEIPT: 0x11,
 } as const;
 
 /** Keys in unsigned byte order; gte inclusive, lt exclusive. Never gte > lt. */
@@ -56,9 +62,11 @@ export const META_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.META);
 export const CLUSTER_UID_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.CLUSTER_UID);
 export const LOST_REVISIONS_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.LOST_REVISIONS);
 export const FEATURE_LEVEL_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.FEATURE_LEVEL);
+export const GUARDS_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.GUARDS);
+export const RECEIPT_NUMBERS_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.RECEIPT_NUMBERS);
 
 /** All keys of the catalog, present and future. */
-export const CATALOG_RANGE: CatalogRange = { gte: Uint8Array.of(0x01), lt: Uint8Array.of(0x10) };
+export const CATALOG_RANGE: CatalogRange = { gte: Uint8Array.of(0x01), lt: Uint8Array.of(0x20) };
 
 // --------------------------------------------------------------------------------------------- keys
 
@@ -115,6 +123,10 @@ export function eventKey(revision: Revision): Uint8Array {
 
 export function sessionKey(id: SessionId): Uint8Array {
   return numberKey(KEY_SPACE.SESSION, id);
+}
+
+export function receiptKey(number: number): Uint8Array {
+  return numberKey(KEY_SPACE.RECEIPT, number);
 }
 
 // Keys are built by hand, and ASCII texts without TextEncoder, because apply builds a dozen keys for each entry.

@@ -2,8 +2,8 @@
  * The transition table: the effect of each command on a life in each state.
  *
  * The table is total by type: a new state or command does not compile until every cell is filled. It defines what is allowed in
- * principle. Conditions on time, prefixes, revisions and pauses are guards in the command files, and can only turn a change into
- * a refusal.
+ * principle. Conditions on time, prefixes, revisions, pauses, holds and the budget are in the command files, and can only
+ * prevent a change.
  *
  * C2: an incarnation only moves forward. The one exception is DELETED x undelete. Once a drain has begun, nodes outside the
  * cluster are asked to forget the stream, which cannot be undone.
@@ -30,7 +30,7 @@ export type Transition =
   /** A new life begins beside this one if its prefix is free. */
   | { readonly kind: 'create' }
   | { readonly kind: 'move'; readonly to: StreamState; readonly event: EventKind }
-  /** The state does not change, only fields of the purge. */
+  /** The state does not change, only fields of the purge or the guards. */
   | { readonly kind: 'update' }
   | { readonly kind: 'forget' }
   | { readonly kind: 'unchanged' }
@@ -84,6 +84,9 @@ export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommand
     beginSweep: NOT_FOUND,
     recordSweep: NOT_FOUND,
     adoptStream: CREATE,
+    holdStream: NOT_FOUND,
+    releaseHold: NOT_FOUND,
+    approvePurge: NOT_FOUND,
   },
   ACTIVE: {
     createStream: EXISTS,
@@ -101,6 +104,9 @@ export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommand
     beginSweep: NOT_DELETED,
     recordSweep: NOT_DELETED,
     adoptStream: EXISTS,
+    holdStream: UPDATE,
+    releaseHold: UPDATE,
+    approvePurge: NOT_DELETED,
   },
   DELETED: {
     createStream: CREATE,
@@ -117,6 +123,9 @@ export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommand
     beginSweep: NOT_PURGED,
     recordSweep: NOT_PURGED,
     adoptStream: CREATE,
+    holdStream: UPDATE,
+    releaseHold: UPDATE,
+    approvePurge: UPDATE,
   },
   DRAINING: {
     createStream: CREATE,
@@ -134,6 +143,9 @@ export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommand
     beginSweep: NOT_PURGED,
     recordSweep: NOT_PURGED,
     adoptStream: CREATE,
+    holdStream: UPDATE,
+    releaseHold: UPDATE,
+    approvePurge: UNCHANGED,
   },
   PURGING: {
     createStream: CREATE,
@@ -150,6 +162,9 @@ export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommand
     beginSweep: NOT_PURGED,
     recordSweep: NOT_PURGED,
     adoptStream: CREATE,
+    holdStream: UPDATE,
+    releaseHold: UPDATE,
+    approvePurge: UNCHANGED,
   },
   PURGED: {
     createStream: CREATE,
@@ -168,6 +183,9 @@ export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommand
     beginSweep: UPDATE,
     recordSweep: UPDATE,
     adoptStream: CREATE,
+    holdStream: refuse('PURGE_STARTED', 'is PURGED; its objects are gone, and a pause stops its sweeps'),
+    releaseHold: UNCHANGED,
+    approvePurge: UNCHANGED,
   },
 };
 

@@ -21,8 +21,10 @@ export const LABEL_VALUE_BYTES_MAX = 255;
 /** All keys and values together. */
 export const LABELS_BYTES_MAX = 8 * 1024;
 
+const DAY_MS = 24 * 3600 * 1000;
+
 /** Ten years of 365 days. */
-export const GRACE_PERIOD_MS_MAX = 10 * 365 * 24 * 3600 * 1000;
+export const GRACE_PERIOD_MS_MAX = 10 * 365 * DAY_MS;
 /** 9999-12-31T23:59:59.999Z: the last time that google.protobuf.Timestamp can represent. */
 export const TIME_MS_MAX = 253_402_300_799_999;
 
@@ -34,6 +36,8 @@ export const SESSIONS_MAX = 10_000;
 export const TAKEN_UP_MAX = 1_000;
 /** Bytes of UTF-8. */
 export const NODE_ID_BYTES_MAX = 255;
+/** Tenants, and name prefixes, in the scope of a session. */
+export const SCOPE_ENTRIES_MAX = 1_000;
 export const SESSION_TTL_MS_MIN = 5_000;
 export const SESSION_TTL_MS_MAX = 3_600_000;
 export const UPLOAD_DEADLINE_MS_MIN = 1_000;
@@ -50,3 +54,16 @@ export const REQUESTS_EVICTED_PER_ENTRY_MAX = 2;
 export const EVENT_HISTORY_ENTRIES = 100_000;
 /** Each entry advances one index, and sometimes one more for an entry of the Raft core. Two therefore always catch up. */
 export const EVENTS_TRIMMED_PER_ENTRY_MAX = 2;
+
+/** Bytes of UTF-8. */
+export const HOLD_REASON_BYTES_MAX = 1024;
+/** Principals that are counted by name for each alarm of the guards. */
+export const COUNTED_PRINCIPALS_MAX = 32;
+
+export const RECEIPT_RETENTION_MS_DEFAULT = 400 * DAY_MS;
+export const RECEIPT_RETENTION_MS_MIN = DAY_MS;
+export const RECEIPT_RETENTION_MS_MAX = 10 * 365 * DAY_MS;
+/** Beyond it the oldest receipt is removed, whatever its age. It has room for 100 purges an hour over 400 days. */
+export const RECEIPTS_MAX = 1_000_000;
+/** More than the one receipt that a purge adds, so that removal catches up. */
+export const RECEIPTS_EVICTED_PER_PURGE_MAX = 4;

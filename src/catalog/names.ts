@@ -16,6 +16,7 @@
 import type { FieldViolation } from '../shared/errors.js';
 import {
   GRACE_PERIOD_MS_MAX,
+  HOLD_REASON_BYTES_MAX,
   LABEL_KEY_BYTES_MAX,
   LABEL_VALUE_BYTES_MAX,
   LABELS_BYTES_MAX,
@@ -103,6 +104,13 @@ export function prefixViolations(prefix: string, field = 'prefix'): FieldViolati
   return [];
 }
 
+/** Writers and Sexton keep their metadata in folders that begin with a dot. No stream may own one. */
+export function dotSegmentViolations(prefix: string, field = 'prefix'): FieldViolation[] {
+  return prefix.includes('/.')
+    ? [{ field, description: `must not contain a segment that starts with '.'` }]
+    : [];
+}
+
 /** Duplicate keys are refused: a map on the wire has none, so a duplicate is a caller's error. */
 export function labelsViolations(labels: Labels): FieldViolation[] {
   if (labels.length > LABELS_MAX) {
@@ -150,6 +158,15 @@ export function nodeIdViolations(nodeId: string, field = 'node_id'): FieldViolat
   if (nodeId === '') return says(`is required: 1 to ${NODE_ID_BYTES_MAX} bytes, like a host or pod name`);
   if (isLonger(nodeId, NODE_ID_BYTES_MAX)) return says(`is longer than ${NODE_ID_BYTES_MAX} bytes of UTF-8`);
   if (UNPRINTABLE.test(nodeId)) return says('must not contain control characters or broken Unicode');
+  return [];
+}
+
+export function holdReasonViolations(reason: string): FieldViolation[] {
+  const says = (description: string): FieldViolation[] => [{ field: 'reason', description }];
+  if (/^ *$/.test(reason)) return says('is required: say why the stream is held');
+  if (isLonger(reason, HOLD_REASON_BYTES_MAX))
+    return says(`is longer than ${HOLD_REASON_BYTES_MAX} bytes of UTF-8`);
+  if (UNPRINTABLE.test(reason)) return says('must not contain control characters or broken Unicode');
   return [];
 }
 

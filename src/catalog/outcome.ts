@@ -3,6 +3,7 @@
  * a cell that changes nothing gives `settled`, a change of state `moved`, and a change of purge fields only `updated`.
  */
 import { assert } from '../shared/assert.js';
+import type { GuardFields } from './guard-types.js';
 import { LIFECYCLE, lifeStateOf, type Transition } from './lifecycle.js';
 import { incarnationNotFound, refuseStream } from './refusals.js';
 import type {
@@ -35,7 +36,7 @@ export interface StreamChange {
   readonly event: EventKind | undefined;
   /** The new value of the name's `current` key. Undefined: unchanged. */
   readonly current: Incarnation | 'deleted' | undefined;
-  /** C1: prefix nodes. */
+  /** Prefix nodes (C1) and receipts. */
   readonly writes: readonly CatalogWrite[];
 }
 
@@ -46,7 +47,7 @@ export type Outcome =
   | { readonly kind: 'clusterPauseChanged'; readonly paused: boolean }
   | { readonly kind: 'bucketBound'; readonly bucketId: string }
   /** A record that exists once in the cluster. */
-  | { readonly kind: 'clusterRecordChanged'; readonly write: CatalogWrite }
+  | { readonly kind: 'clusterRecordChanged'; readonly write: CatalogWrite; readonly enablesGuards?: boolean }
   | { readonly kind: 'sessionUnchanged'; readonly session: SessionRecord | undefined }
   /** `before` undefined: opened. `after` undefined: gone. */
   | {
@@ -118,15 +119,10 @@ export function moved(
   transition: Extract<Transition, { readonly kind: 'move' }>,
   fields: Partial<Omit<StreamRecord, 'state' | 'revision'>>,
   indexes: { readonly current?: Incarnation; readonly writes?: readonly CatalogWrite[] } = {},
-): Outcome {
+): { readonly kind: 'changed'; readonly change: StreamChange & { readonly after: StreamRecord } } {
   const after: StreamRecord = { ...before, ...fields, state: transition.to, revision: index };
-  return changed({
-    before,
-    after,
-    event: transition.event,
-    current: indexes.current,
-    writes: indexes.writes ?? [],
-  });
+  const { current, writes = [] } = indexes;
+  return { kind: 'changed', change: { before, after, event: transition.event, current, writes } };
 }
 
 /** Changes only purge fields. Neither the etag nor a watch shows such a change. */
@@ -135,12 +131,27 @@ export function updated(before: StreamRecord, purge: PurgeProgress): Outcome {
   return changed({ before, after: { ...before, purge }, event: undefined, current: undefined, writes: [] });
 }
 
+/** Changes only what the guards keep in a record. As with {@link updated}, the etag stays and there is no event. */
+export function annotated(
+  before: StreamRecord,
+  fields: GuardFields & Partial<Pick<StreamRecord, 'purgeAfterMs'>>,
+): Outcome {
+  return changed({
+    before,
+    after: { ...before, ...fields },
+    event: undefined,
+    current: undefined,
+    writes: [],
+  });
+}
+
 /** Ignores the times since when the fields have their values, because a repetition does not change those. */
 function isSameProgress(a: PurgeProgress, b: PurgeProgress): boolean {
   return (
     a.phase === b.phase &&
     a.blockedReason === b.blockedReason &&
     a.objectsDeleted === b.objectsDeleted &&
+    a.versionsDeleted === b.versionsDeleted &&
     a.bytesDeleted === b.bytesDeleted &&
     a.uploadsAborted === b.uploadsAborted &&
     a.attempts === b.attempts &&

@@ -2,8 +2,10 @@
  * Commands of the purger about streams, and commands of operators about purges. The purger names an incarnation. Operators name a
  * stream, and address an older life of it by its incarnation.
  */
+import { refusedWhileHeld, stoppedByBudget } from './guards.js';
 import { tombstoneOf } from './milestones.js';
 import {
+  changed,
   moved,
   refused,
   settled,
@@ -15,6 +17,7 @@ import {
 } from './outcome.js';
 import { releasePrefix } from './ownership.js';
 import { readMeta, readStream, readStreamByIncarnation } from './queries.js';
+import { addReceipt } from './receipts.js';
 import { NO_SWEEP } from './record-codec.js';
 import { refuseStream } from './refusals.js';
 import type {
@@ -39,7 +42,9 @@ export function beginDrain(context: ExecutionContext, command: BeginDrain): Outc
     return settled(transition, before, command.incarnation);
   return (
     refusedInGrace(context, before) ??
+    refusedWhileHeld(before) ??
     refusedWhilePaused(context, before) ??
+    stoppedByBudget(context, before) ??
     moved(context, before, transition, {
       drainRevision: context.index,
       purge: { ...before.purge, phase: 'DRAINING', drainTimeMs: context.nowMs },
@@ -59,6 +64,7 @@ export function beginPurge(context: ExecutionContext, command: BeginPurge): Outc
     return refused({ ...refusal, metadata });
   }
   return (
+    refusedWhileHeld(before) ??
     refusedWhilePaused(context, before) ??
     moved(context, before, transition, {
       purge: { ...before.purge, phase: 'RUNNING', beginTimeMs: context.nowMs },
@@ -80,7 +86,9 @@ export function beginPurgeUndrained(context: ExecutionContext, command: BeginPur
     return refused({ ...refusal, metadata });
   }
   return (
+    refusedWhileHeld(before) ??
     refusedWhilePaused(context, before) ??
+    stoppedByBudget(context, before) ??
     moved(context, before, transition, {
       purge: { ...before.purge, phase: 'RUNNING', beginTimeMs: context.nowMs },
     })
@@ -127,7 +135,10 @@ export function markPurged(context: ExecutionContext, command: MarkPurged): Outc
   const transition = transitionOf(before, 'markPurged');
   if (before === undefined || transition.kind !== 'move')
     return settled(transition, before, command.incarnation);
-  // Allowed while paused too: the listing is empty, and recording that deletes nothing.
+  // A held stream keeps its prefix. Otherwise another stream could adopt what arrives there, and have it purged.
+  const held = refusedWhileHeld(before);
+  if (held !== undefined) return held;
+  // Allowed while paused: the listing is empty, and recording that deletes nothing.
   const purge: PurgeProgress = {
     ...before.purge,
     phase: 'DONE',
@@ -137,7 +148,7 @@ export function markPurged(context: ExecutionContext, command: MarkPurged): Outc
     lastErrorTimeMs: undefined,
     nextAttemptTimeMs: undefined,
   };
-  return moved(
+  const outcome = moved(
     context,
     before,
     transition,
@@ -149,6 +160,14 @@ export function markPurged(context: ExecutionContext, command: MarkPurged): Outc
     },
     { writes: releasePrefix(reader, before, command.reusableAfterMs, nowMs) },
   );
+  if (!readMeta(reader).hasGuards) return outcome;
+  const { change } = outcome;
+  const { receiptNumber, writes } = addReceipt(reader, change.after, command);
+  return changed({
+    ...change,
+    after: { ...change.after, receiptNumber },
+    writes: [...change.writes, ...writes],
+  });
 }
 
 // ---------------------------------------------------------------------------------------- operators
@@ -165,6 +184,8 @@ export function retryPurge(context: ExecutionContext, command: RetryPurge): Outc
       refuseStream('PURGE_PENDING', before, 'is not being purged; there are no new writes to discard'),
     );
   }
+  const held = command.discardNewWrites ? refusedWhileHeld(before) : undefined;
+  if (held !== undefined) return held;
   const discardNewWrites = before.purge.discardNewWrites || command.discardNewWrites;
   // P3: a retry does not skip the drain.
   if (before.purge.phase === 'DRAINING') return updated(before, { ...before.purge, discardNewWrites });
@@ -196,12 +217,13 @@ export function pauseCluster({ reader }: ExecutionContext, paused: boolean): Out
     : { kind: 'clusterPauseChanged', paused };
 }
 
+type Totals = Pick<PurgeProgress, 'objectsDeleted' | 'versionsDeleted' | 'bytesDeleted' | 'uploadsAborted'>;
+
 /** Totals never shrink: a new leader that has not read the latest totals cannot reduce them. */
-function totalsAfter(
-  { purge }: StreamRecord,
-  said: Pick<PurgeProgress, 'objectsDeleted' | 'bytesDeleted' | 'uploadsAborted'>,
-): Pick<PurgeProgress, 'objectsDeleted' | 'bytesDeleted' | 'uploadsAborted'> {
+function totalsAfter({ purge }: StreamRecord, said: Totals): Totals {
+  const versionsDeleted = Math.max(purge.versionsDeleted ?? 0, said.versionsDeleted ?? 0);
   return {
+    ...(versionsDeleted === 0 ? {} : { versionsDeleted }),
     objectsDeleted: Math.max(purge.objectsDeleted, said.objectsDeleted),
     bytesDeleted: Math.max(purge.bytesDeleted, said.bytesDeleted),
     uploadsAborted: Math.max(purge.uploadsAborted, said.uploadsAborted),

@@ -5,8 +5,17 @@
  */
 import { unlessEmpty, unlessZero } from '../shared/absent.js';
 import { BinaryReader, BinaryWriter, readVersion } from '../shared/binary.js';
-import { readChoice, readLabels, writeLabels } from './codec.js';
 import type { CatalogDigest } from './digest.js';
+import {
+  readChoice,
+  readLabels,
+  readScope,
+  readSweep,
+  writeLabels,
+  writeScope,
+  writeSweep,
+} from './field-codec.js';
+import { hasGuardFields, readGuardFields, writeGuardFields } from './guard-field-codec.js';
 import {
   BLOCKED_REASONS,
   EVENT_KINDS,
@@ -27,15 +36,15 @@ import {
 import { asIncarnation, asRevision, type LogIndex } from '../shared/ids.js';
 
 /**
- * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. A record
- * without names is written as version 4: members of both versions must write the same bytes (S7).
+ * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. 6: guards.
+ * A record gets the lowest version from 4 on that holds its fields: members of all versions must write the same bytes (S7).
  */
-const RECORD_VERSION = 5;
+const RECORD_VERSION = 6;
 const EVENT_VERSION = 1;
-/** 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. */
-const META_VERSION = 6;
-/** 2: by. A session without it is written as version 1: members that do not know the field must write the same bytes (S7). */
-const SESSION_VERSION = 2;
+/** 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`. */
+const META_VERSION = 7;
+/** 2: by. 3: scope. A session gets the lowest version that holds its fields, like a stream. */
+const SESSION_VERSION = 3;
 const NODE_VERSION = 1;
 const POINTER_VERSION = 1;
 
@@ -46,9 +55,10 @@ export const NO_VALUE: Uint8Array = new Uint8Array(0);
 
 export function encodeStream(stream: StreamRecord): Uint8Array {
   const { createdBy, deletedBy } = stream;
-  const hasNames = createdBy !== undefined || deletedBy !== undefined;
+  const isGuarded = hasGuardFields(stream);
+  const hasNames = isGuarded || createdBy !== undefined || deletedBy !== undefined;
   const writer = new BinaryWriter(160)
-    .u8(hasNames ? RECORD_VERSION : RECORD_VERSION - 1)
+    .u8(isGuarded ? RECORD_VERSION : hasNames ? 5 : 4)
     .string(stream.tenant)
     .string(stream.name)
     .varint(stream.incarnation)
@@ -75,16 +85,14 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
     .varint(stream.purge.uploadsAborted)
     .varint(stream.purge.lastErrorTimeMs ?? 0)
     .varint(stream.purge.beginTimeMs ?? 0)
-    .varint(stream.purge.pauseTimeMs ?? 0)
-    .varint(stream.sweep.done)
-    .varint(stream.sweep.nextTimeMs ?? 0)
-    .varint(stream.sweep.objectsFound)
-    .varint(stream.sweep.bytesFound)
-    .varint(stream.sweep.newestWriteMs ?? 0)
+    .varint(stream.purge.pauseTimeMs ?? 0);
+  writeSweep(writer, stream.sweep);
+  writer
     .varint(stream.drainRevision ?? 0)
     .varint(stream.purge.drainTimeMs ?? 0)
     .bool(stream.purge.discardNewWrites);
   if (hasNames) writer.string(createdBy ?? '').string(deletedBy ?? '');
+  if (isGuarded) writeGuardFields(writer, stream);
   return writer.finish();
 }
 
@@ -138,10 +146,11 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
   }
   const createdBy = version >= 5 ? reader.string() : '';
   const deletedBy = version >= 5 ? reader.string() : '';
+  const record = version >= 6 ? readGuardFields(reader, stream) : stream;
   reader.end();
-  if (createdBy === '' && deletedBy === '') return stream;
+  if (createdBy === '' && deletedBy === '') return record;
   return {
-    ...stream,
+    ...record,
     ...(createdBy === '' ? {} : { createdBy }),
     ...(deletedBy === '' ? {} : { deletedBy }),
   };
@@ -162,16 +171,6 @@ export const NO_SWEEP: StreamSweep = {
   newestWriteMs: undefined,
 };
 
-function readSweep(reader: BinaryReader): StreamSweep {
-  return {
-    done: reader.varint(),
-    nextTimeMs: unlessZero(reader.varint()),
-    objectsFound: reader.varint(),
-    bytesFound: reader.varint(),
-    newestWriteMs: unlessZero(reader.varint()),
-  };
-}
-
 /** Value of the `current` key. */
 export function encodeIncarnation(incarnation: Incarnation): Uint8Array {
   return new BinaryWriter(9).u8(POINTER_VERSION).varint(incarnation).finish();
@@ -189,8 +188,9 @@ export function decodeIncarnation(bytes: Uint8Array): Incarnation {
 // ----------------------------------------------------------------------------------------- sessions
 
 export function encodeSession(session: SessionRecord): Uint8Array {
+  const version = session.scope === undefined ? (session.by === undefined ? 1 : 2) : SESSION_VERSION;
   const writer = new BinaryWriter(96)
-    .u8(session.by === undefined ? 1 : SESSION_VERSION)
+    .u8(version)
     .varint(session.id)
     .string(session.nodeId)
     .u8(SESSION_STATES.indexOf(session.state))
@@ -199,7 +199,8 @@ export function encodeSession(session: SessionRecord): Uint8Array {
     .varint(session.openedRevision)
     .varint(session.openTimeMs)
     .varint(session.settledAfterMs ?? 0);
-  if (session.by !== undefined) writer.string(session.by);
+  if (version >= 2) writer.string(session.by ?? '');
+  if (session.scope !== undefined) writeScope(writer, session.scope);
   return writer.finish();
 }
 
@@ -216,10 +217,11 @@ export function decodeSession(bytes: Uint8Array): SessionRecord {
     openedRevision: reader.varint(),
     openTimeMs: reader.varint(),
     settledAfterMs: unlessZero(reader.varint()),
-    ...(version >= 2 ? { by: reader.string() } : {}),
   };
+  const by = version >= 2 ? unlessEmpty(reader.string()) : undefined;
+  const scope = version >= 3 ? { scope: readScope(reader) } : {};
   reader.end();
-  return session;
+  return { ...session, ...(by === undefined ? {} : { by }), ...scope };
 }
 
 // ------------------------------------------------------------------------------------------- events
@@ -325,6 +327,8 @@ export interface CatalogMeta {
   readonly requestsEnd: number;
   /** When the oldest remembered request was applied. Undefined: no request is remembered. */
   readonly oldestRequestMs: number | undefined;
+  /** The agreed feature level includes `guards`. It is repeated here to save apply a read for each entry. */
+  readonly hasGuards: boolean;
   readonly digest: CatalogDigest;
 }
 
@@ -347,13 +351,14 @@ export const EMPTY_META: CatalogMeta = {
   requestsFirst: 0,
   requestsEnd: 0,
   oldestRequestMs: undefined,
+  hasGuards: false,
   digest: { high: 0, low: 0 },
 };
 
 /** All fields except the digest, which is computed over these bytes (S7) and comes last. */
 export function encodeMetaBody(meta: Omit<CatalogMeta, 'digest'>): Uint8Array {
   return new BinaryWriter(96)
-    .u8(META_VERSION)
+    .u8(meta.hasGuards ? META_VERSION : 6)
     .varint(meta.lastIndex)
     .varint(meta.committedTimeMs)
     .varint(meta.revision)
@@ -427,6 +432,7 @@ export function decodeMeta(bytes: Uint8Array): CatalogMeta {
     pausedStreams: version >= 3 ? reader.varint() : 0,
     pausedByRestore: version >= 4 && reader.bool(),
     bucketId: EMPTY_META.bucketId,
+    hasGuards: version >= 7,
     digest: EMPTY_META.digest,
   };
   // If a request is remembered, 0 is its real time.

@@ -5,7 +5,10 @@
  * state before it. Times are RFC 3339 in messages, and milliseconds since the epoch in metadata.
  */
 import type { FieldViolation } from '../shared/errors.js';
-import type { Incarnation, Refusal, SessionRecord, StreamRecord } from './types.js';
+import { levelOf } from './features.js';
+import type { Hold } from './guard-types.js';
+import { timeText } from './time-text.js';
+import type { Incarnation, Refusal, Revision, SessionRecord, StreamRecord } from './types.js';
 
 interface Named {
   readonly tenant: string;
@@ -86,6 +89,48 @@ export function sessionOfAnother({ id, nodeId, by = '' }: SessionRecord, princip
     reason: 'PERMISSION_DENIED',
     message: `${principal} may only use its own sessions, and session ${id} of node '${nodeId}' was opened by ${by}`,
     metadata: { principal, session_id: String(id) },
+  };
+}
+
+export function streamHeld(stream: StreamRecord, { reason, by, timeMs }: Hold): Refusal {
+  const since = `since ${timeText(timeMs)}${by === undefined ? '' : ` by ${by}`}`;
+  return {
+    reason: 'STREAM_HELD',
+    message: `stream ${describeName(stream)} is held ${since}, until an admin releases it: ${reason}`,
+    metadata: {
+      ...streamMetadata(stream),
+      hold_time_ms: String(timeMs),
+      ...(by === undefined ? {} : { held_by: by }),
+    },
+  };
+}
+
+export function approvalOfOwnDelete(stream: StreamRecord, principal: string): Refusal {
+  return {
+    reason: 'PERMISSION_DENIED',
+    message: `${principal} deleted stream ${describeName(stream)}, so another admin must approve its purge`,
+    metadata: { ...streamMetadata(stream), principal },
+  };
+}
+
+/** `revision` undefined: there is no policy. */
+export function policyChanged(revision: Revision | undefined): Refusal {
+  const now = revision === undefined ? 'there is no policy now' : `it is at revision ${revision}`;
+  return {
+    reason: 'ETAG_MISMATCH',
+    message: `the policy has changed since it was read; ${now}`,
+    metadata: { revision: String(revision ?? 0) },
+  };
+}
+
+export function guardsNotEnabled(): Refusal {
+  const level = levelOf('guards');
+  return {
+    reason: 'FEATURE_NOT_ENABLED',
+    message:
+      `holds, approvals and the policy need feature level ${level}: the cluster reaches it when every member is up ` +
+      'and has run this version for its rollback window',
+    metadata: { feature_level: String(level) },
   };
 }
 

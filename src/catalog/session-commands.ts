@@ -5,8 +5,8 @@
  *                      |                                              |
  *                      +------------------ closed settled ------------+-----------------------------------> gone
  *
- * A purge waits for every existing session that was opened before the drain began, or that covers earlier drains. Therefore a
- * session may be deleted only when nothing of it can reach the store any more. Either its holder reports this, or its lease is over
+ * A purge waits for every existing session that was opened before the drain began, or that covers earlier drains, unless the
+ * stream is outside the session's scope. Therefore a session may be deleted only when nothing of it can reach the store any more. Either its holder reports this, or its lease is over
  * and the deadline of every upload that it may have started has passed too. The leader decides by its monotonic clock when a lease
  * is over. The deadline is in committed time (C3, C5), so that a failover does not shorten it.
  */
@@ -33,6 +33,7 @@ export function openSession({ reader, index, nowMs }: ExecutionContext, command:
     openTimeMs: nowMs,
     settledAfterMs: undefined,
     ...(command.by === undefined ? {} : { by: command.by }),
+    ...(command.scope === undefined ? {} : { scope: command.scope }),
   };
   return { kind: 'sessionChanged', before: undefined, after };
 }

@@ -5,7 +5,8 @@
  * then other lives and prefixes.
  */
 import { asIncarnation } from '../shared/ids.js';
-import { defaultPrefix, normalizeLabels } from './names.js';
+import { newTombstone, refusedWhileHeld } from './guards.js';
+import { defaultPrefix, dotSegmentViolations, normalizeLabels } from './names.js';
 import {
   changed,
   moved,
@@ -18,9 +19,9 @@ import {
   type Outcome,
 } from './outcome.js';
 import { acquirePrefix } from './ownership.js';
-import { readCurrent, readStream } from './queries.js';
+import { readCurrent, readMeta, readStream } from './queries.js';
 import { NO_SWEEP } from './record-codec.js';
-import { etagMismatch, incarnationMismatch, streamExists } from './refusals.js';
+import { etagMismatch, incarnationMismatch, invalidArgumentRefusal, streamExists } from './refusals.js';
 import type { AdoptStream, CreateStream, MarkDeleted, Revision, StreamRecord, Undelete } from './types.js';
 
 export function createStream(context: ExecutionContext, command: CreateStream): Outcome {
@@ -33,14 +34,7 @@ export function createStream(context: ExecutionContext, command: CreateStream): 
  */
 export function adoptStream(context: ExecutionContext, command: AdoptStream): Outcome {
   if (command.state === 'ACTIVE') return beginLife(context, command, {});
-  return beginLife(context, command, {
-    state: 'DELETED',
-    deleteTimeMs: context.nowMs,
-    purgeAfterMs: context.nowMs + command.gracePeriodMs,
-    tombstoneRevision: context.index,
-    purge: { ...NO_PROGRESS, phase: 'WAITING' },
-    ...(command.by === undefined ? {} : { deletedBy: command.by }),
-  });
+  return beginLife(context, command, { state: 'DELETED', ...newTombstone(context, command) });
 }
 
 function beginLife(
@@ -56,6 +50,9 @@ function beginLife(
 
   const incarnation = asIncarnation(index);
   const prefix = command.prefix === undefined ? defaultPrefix(tenant, name, incarnation) : command.prefix;
+  // Members without the feature `guards` accept such a prefix.
+  const hidden = dotSegmentViolations(prefix);
+  if (hidden.length > 0 && readMeta(reader).hasGuards) return refused(invalidArgumentRefusal(hidden));
   const claim = acquirePrefix(reader, { tenant, name, incarnation, prefix }, nowMs);
   if (!claim.ok) return refused(claim.refusal);
 
@@ -85,7 +82,6 @@ function beginLife(
 }
 
 export function markDeleted(context: ExecutionContext, command: MarkDeleted): Outcome {
-  const { index, nowMs } = context;
   const found = readStream(context.reader, command);
   if (!found.ok) {
     const isMissing = found.refusal.reason === 'STREAM_NOT_FOUND';
@@ -102,14 +98,7 @@ export function markDeleted(context: ExecutionContext, command: MarkDeleted): Ou
   if (isStale(before, command)) return refused(etagMismatch(before));
   const transition = transitionOf(before, 'markDeleted');
   if (transition.kind !== 'move') return settled(transition, before);
-  return moved(context, before, transition, {
-    deleteTimeMs: nowMs,
-    // C5: the deadline itself is committed, so no failover restarts or shortens it.
-    purgeAfterMs: nowMs + command.gracePeriodMs,
-    tombstoneRevision: index,
-    purge: { ...NO_PROGRESS, phase: 'WAITING' },
-    ...(command.by === undefined ? {} : { deletedBy: command.by }),
-  });
+  return refusedWhileHeld(before) ?? moved(context, before, transition, newTombstone(context, command));
 }
 
 export function undelete(context: ExecutionContext, command: Undelete): Outcome {
@@ -133,6 +122,9 @@ export function undelete(context: ExecutionContext, command: Undelete): Outcome 
       tombstoneRevision: undefined,
       purge: NO_PROGRESS,
       deletedBy: undefined,
+      awaitsApproval: undefined,
+      approval: undefined,
+      gracePeriodRaised: undefined,
     },
     { current: before.incarnation },
   );

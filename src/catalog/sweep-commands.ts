@@ -19,6 +19,7 @@ import {
 } from './outcome.js';
 import { fencePrefix, forgetPrefix, maySweepPrefix } from './ownership.js';
 import { readCurrent, readMeta, readStreamByIncarnation } from './queries.js';
+import { updateReceipt } from './receipts.js';
 import { refuseStream } from './refusals.js';
 import { timeText } from './time-text.js';
 import type { BeginSweep, ForgetStream, RecordSweep, StreamRecord, StreamSweep } from './types.js';
@@ -75,12 +76,13 @@ export function recordSweep(context: ExecutionContext, command: RecordSweep): Ou
     bytesFound: add(old.bytesFound, command.bytesFound),
     newestWriteMs: laterOf(old.newestWriteMs, command.newestWriteMs),
   };
+  const after = { ...before, sweep };
   return changed({
     before,
-    after: { ...before, sweep },
+    after,
     event: command.foundDataOnly ? 'RESIDUE_SWEPT' : undefined,
     current: undefined,
-    writes: [],
+    writes: updateReceipt(context.reader, after, command.countsExact ?? command.objectsFound === 0),
   });
 }
 

@@ -11,8 +11,10 @@
 import * as api from '../shared/enum-names.js';
 import type { FieldViolation, Reason } from '../shared/errors.js';
 import type { Incarnation, MemberId, Revision, SessionId } from '../shared/ids.js';
+import type { GuardCommand, GuardFields, PurgeFindings, SetPolicy, StreamSweep } from './guard-types.js';
+import type { StreamScope } from './scope.js';
 
-export type { Incarnation, Revision, SessionId };
+export type { Incarnation, Revision, SessionId, StreamSweep };
 
 /** The catalog stores only some values of these enums of the API, each as its position in the list here. */
 type PartOf<Names extends readonly string[]> = readonly Names[number][];
@@ -66,6 +68,8 @@ export interface PurgeProgress {
   readonly blockedReason: BlockedReason;
   /** Objects, versions and delete markers removed so far. Survives a failover, and may lag slightly. */
   readonly objectsDeleted: number;
+  /** The part of `objectsDeleted` that was versions and delete markers. Absent: none. */
+  readonly versionsDeleted?: number | undefined;
   readonly bytesDeleted: number;
   /** Unfinished multipart uploads. */
   readonly uploadsAborted: number;
@@ -91,20 +95,7 @@ export interface PurgeProgress {
   readonly pauseTimeMs: number | undefined;
 }
 
-/** P8: the sweeps after PURGED. They find what nodes wrote that no barrier covered. */
-export interface StreamSweep {
-  /** Number of sweeps that have ended. */
-  readonly done: number;
-  /** The earliest time of the next sweep. Undefined: none will follow, or the stream is not PURGED. */
-  readonly nextTimeMs: number | undefined;
-  /** The total that all sweeps found and deleted. */
-  readonly objectsFound: number;
-  readonly bytesFound: number;
-  /** The time of the most recent write among them, by the store's clock. Undefined: nothing was found. */
-  readonly newestWriteMs: number | undefined;
-}
-
-export interface StreamRecord {
+export interface StreamRecord extends GuardFields {
   /** '' = no tenant. */
   readonly tenant: string;
   readonly name: string;
@@ -121,7 +112,7 @@ export interface StreamRecord {
   readonly createTimeMs: number;
   /** Undefined until deleted. Undelete clears it. */
   readonly deleteTimeMs: number | undefined;
-  /** C5: committed, so that a failover neither restarts nor shortens the grace period. */
+  /** C5: committed, so that a failover neither restarts nor shortens the grace period. Only a hold moves it, and only later. */
   readonly purgeAfterMs: number | undefined;
   /** Index of the mark-deleted entry. Undefined while ACTIVE. */
   readonly tombstoneRevision: Revision | undefined;
@@ -153,6 +144,8 @@ export interface SessionRecord {
   readonly settledAfterMs: number | undefined;
   /** The principal that opened it. Absent: everybody may use it. */
   readonly by?: string;
+  /** It delays only the purges of these streams. Absent: all. */
+  readonly scope?: StreamScope | undefined;
 }
 
 // ---------------------------------------------------------------------------------------- commands
@@ -174,6 +167,8 @@ export interface MarkDeleted {
   /** Undefined: the current one. */
   readonly incarnation: Incarnation | undefined;
   readonly gracePeriodMs: number;
+  /** The caller named no grace period. `gracePeriodMs` is the node's default, and the policy's default replaces it. */
+  readonly usesDefaultGrace?: true | undefined;
   /** The revision that the caller saw. Undefined: do not check. */
   readonly ifRevision: Revision | undefined;
   /** If the stream does not exist, the command succeeds and changes nothing. */
@@ -186,6 +181,7 @@ export interface Undelete {
   readonly name: string;
   readonly incarnation: Incarnation | undefined;
   readonly ifRevision: Revision | undefined;
+  readonly by?: string;
 }
 /** The point of no return: the grace period is over, undelete is refused from now on, and nodes may be asked to forget the stream. */
 export interface BeginDrain {
@@ -215,6 +211,7 @@ export interface RecordPurgeProgress {
   readonly blockedReason: BlockedReason;
   /** Totals, not increments: proposing the same values twice changes nothing. Never smaller than recorded. */
   readonly objectsDeleted: number;
+  readonly versionsDeleted?: number | undefined;
   readonly bytesDeleted: number;
   readonly uploadsAborted: number;
   readonly attempts: number;
@@ -222,7 +219,7 @@ export interface RecordPurgeProgress {
   readonly nextAttemptTimeMs: number | undefined;
 }
 /** P4: only after a complete listing was empty after the last delete. */
-export interface MarkPurged {
+export interface MarkPurged extends PurgeFindings {
   readonly kind: 'markPurged';
   readonly incarnation: Incarnation;
   readonly objectsDeleted: number;
@@ -258,6 +255,8 @@ export interface RecordSweep {
   readonly nextSweepTimeMs: number | undefined;
   /** The objects had no metadata beside them: a node that still holds the stream wrote them, and must be notified again. */
   readonly foundDataOnly: boolean;
+  /** False: the counts are a lower bound. Absent: exact only if nothing was found. */
+  readonly countsExact?: boolean | undefined;
 }
 export interface ForgetStream {
   readonly kind: 'forgetStream';
@@ -271,6 +270,7 @@ export interface RetryPurge {
   readonly incarnation: Incarnation | undefined;
   /** Sets {@link PurgeProgress.discardNewWrites} permanently. */
   readonly discardNewWrites: boolean;
+  readonly by?: string;
 }
 /** By an operator: pause or resume purges. Without a name: for the whole cluster. */
 export interface SetPurgePaused {
@@ -279,6 +279,7 @@ export interface SetPurgePaused {
   readonly name: string | undefined;
   readonly incarnation: Incarnation | undefined;
   readonly paused: boolean;
+  readonly by?: string;
 }
 
 /**
@@ -319,6 +320,8 @@ export interface AdoptStream {
   readonly state: 'ACTIVE' | 'DELETED';
   /** 0 with ACTIVE. */
   readonly gracePeriodMs: number;
+  /** As in {@link MarkDeleted}. */
+  readonly usesDefaultGrace?: true | undefined;
   readonly by?: string;
 }
 export interface OpenSession {
@@ -331,6 +334,8 @@ export interface OpenSession {
    * the drain began. False: only drains that begin after the session.
    */
   readonly coversEarlier: boolean;
+  /** The limits of the principal. */
+  readonly scope?: StreamScope | undefined;
   readonly by?: string;
 }
 /** The holder reports that it has finished. */
@@ -363,11 +368,12 @@ export type Command =
   | BeginSweep
   | RecordSweep
   | AdoptStream
+  | GuardCommand
   | SessionCommand
   | ClusterCommand;
 
 /** Commands about the whole cluster, not about a stream or session. */
-export type ClusterCommand = BindBucket | AssignClusterUid | RaiseFeatureLevel;
+export type ClusterCommand = BindBucket | AssignClusterUid | RaiseFeatureLevel | SetPolicy;
 
 export type SessionCommand = OpenSession | CloseSession | ExpireSession;
 

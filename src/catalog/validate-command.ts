@@ -7,8 +7,12 @@
 import { assertNever } from '../shared/assert.js';
 import type { FieldViolation } from '../shared/errors.js';
 import { LEVEL_BEFORE_AGREEMENT } from './features.js';
+import { type Policy, REMAINDERS } from './guard-types.js';
 import {
   LAST_ERROR_BYTES_MAX,
+  RECEIPT_RETENTION_MS_MAX,
+  RECEIPT_RETENTION_MS_MIN,
+  SCOPE_ENTRIES_MAX,
   SESSION_TTL_MS_MAX,
   SESSION_TTL_MS_MIN,
   TIME_MS_MAX,
@@ -18,6 +22,7 @@ import {
 import {
   bucketIdViolations,
   gracePeriodViolations,
+  holdReasonViolations,
   labelsViolations,
   nameViolations,
   nodeIdViolations,
@@ -26,6 +31,7 @@ import {
   utf8Bytes,
   type Alphabet,
 } from './names.js';
+import type { StreamScope } from './scope.js';
 import type { Command, Incarnation, SessionId } from './types.js';
 
 /** The names of principals, as in the access file. */
@@ -33,6 +39,11 @@ const PRINCIPAL = /^[!-~]{1,128}$/;
 
 /** Returns every violation, not only the first. Empty: well-formed. `alphabet`: see `names.ts`. */
 export function validateCommand(command: Command, alphabet: Alphabet = 'unicode'): readonly FieldViolation[] {
+  const violations = fieldViolations(command, alphabet);
+  return 'by' in command ? [...violations, ...principalViolations(command.by)] : violations;
+}
+
+function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldViolation[] {
   switch (command.kind) {
     case 'createStream':
       return [
@@ -40,17 +51,24 @@ export function validateCommand(command: Command, alphabet: Alphabet = 'unicode'
         ...nameViolations(command.name, alphabet),
         ...(command.prefix === undefined ? [] : prefixViolations(command.prefix)),
         ...labelsViolations(command.labels),
-        ...principalViolations(command.by),
       ];
     case 'markDeleted':
       return [
         ...targetViolations(command, alphabet),
         ...gracePeriodViolations(command.gracePeriodMs),
         ...count('etag', command.ifRevision),
-        ...principalViolations(command.by),
       ];
     case 'undelete':
+    case 'approvePurge':
       return [...targetViolations(command, alphabet), ...count('etag', command.ifRevision)];
+    case 'holdStream':
+      return [...targetViolations(command, alphabet), ...holdReasonViolations(command.reason)];
+    case 'setPolicy':
+      return [
+        ...(command.policy === undefined ? [] : policyViolations(command.policy)),
+        ...count('etag', command.ifRevision),
+      ];
+    case 'releaseHold':
     case 'retryPurge':
       return targetViolations(command, alphabet);
     case 'setPurgePaused':
@@ -88,6 +106,11 @@ export function validateCommand(command: Command, alphabet: Alphabet = 'unicode'
       return [
         ...incarnationViolations(command.incarnation),
         ...totalsViolations(command),
+        ...(command.mayRemain?.every(
+          (one, at, all) => REMAINDERS.includes(one) && all.indexOf(one) === at,
+        ) === false
+          ? [{ field: 'may_remain', description: 'must name known kinds, each once' }]
+          : []),
         ...time('reusable_after', command.reusableAfterMs),
         ...time('next_sweep_time', command.nextSweepTimeMs),
       ];
@@ -115,7 +138,6 @@ export function validateCommand(command: Command, alphabet: Alphabet = 'unicode'
         ...(command.state === 'DELETED' || command.gracePeriodMs === 0
           ? []
           : [{ field: 'grace_period', description: 'is for streams that are adopted as DELETED only' }]),
-        ...principalViolations(command.by),
       ];
     case 'openSession':
       return [
@@ -127,10 +149,9 @@ export function validateCommand(command: Command, alphabet: Alphabet = 'unicode'
           UPLOAD_DEADLINE_MS_MIN,
           UPLOAD_DEADLINE_MS_MAX,
         ),
-        ...principalViolations(command.by),
+        ...scopeViolations(command.scope ?? {}),
       ];
     case 'closeSession':
-      return [...sessionIdViolations(command.sessionId), ...principalViolations(command.by)];
     case 'expireSession':
       return sessionIdViolations(command.sessionId);
     case 'assignClusterUid':
@@ -179,14 +200,40 @@ function incarnationViolations(incarnation: Incarnation): FieldViolation[] {
 
 function totalsViolations(command: {
   readonly objectsDeleted: number;
+  readonly versionsDeleted?: number | undefined;
   readonly bytesDeleted: number;
   readonly uploadsAborted: number;
 }): FieldViolation[] {
   return [
     ...count('objects_deleted', command.objectsDeleted),
+    ...count('versions_deleted', command.versionsDeleted),
     ...count('bytes_deleted', command.bytesDeleted),
     ...count('uploads_aborted', command.uploadsAborted),
   ];
+}
+
+function policyViolations(policy: Policy): FieldViolation[] {
+  const { minGracePeriodMs, defaultGracePeriodMs, receiptRetentionMs: retentionMs } = policy;
+  const isRetention =
+    Number.isSafeInteger(retentionMs) &&
+    retentionMs >= RECEIPT_RETENTION_MS_MIN &&
+    retentionMs <= RECEIPT_RETENTION_MS_MAX;
+  return [
+    ...gracePeriodViolations(defaultGracePeriodMs ?? 0, 'default_grace_period'),
+    ...gracePeriodViolations(minGracePeriodMs, 'min_grace_period'),
+    ...((defaultGracePeriodMs ?? Infinity) < minGracePeriodMs
+      ? [{ field: 'default_grace_period', description: 'must not be shorter than the minimum grace period' }]
+      : []),
+    ...count('purges_per_hour_max', policy.purgesPerHourMax),
+    ...(isRetention
+      ? []
+      : [{ field: 'receipt_retention', description: 'must be from 1 day to 10 years (3,650 days)' }]),
+  ];
+}
+
+function scopeViolations({ tenants = [], namePrefixes = [] }: StreamScope): FieldViolation[] {
+  if (Math.max(tenants.length, namePrefixes.length) <= SCOPE_ENTRIES_MAX) return [];
+  return [{ field: 'scope', description: `has more than ${SCOPE_ENTRIES_MAX} tenants or name prefixes` }];
 }
 
 function sessionIdViolations(sessionId: SessionId): FieldViolation[] {

@@ -1,4 +1,6 @@
 /** Purges as the catalog records them. How far a purge is now, only the leader knows (`LeaderView`). */
+import type { Guards } from '../../catalog/guard-state.js';
+import type { PurgeReceipt } from '../../catalog/guard-types.js';
 import type { CatalogSummary, Revision, StreamRecord } from '../../catalog/types.js';
 import type { CallContext, CommandsApi, Consistency } from './calls.js';
 
@@ -28,6 +30,28 @@ export interface PurgeListPage {
   readonly revision: Revision;
 }
 
+export interface ReceiptQuery {
+  readonly pageSize: number;
+  /** `next` of the previous page. Undefined: begin with the newest receipt. */
+  readonly before: number | undefined;
+  /** Bounds of `purgeTimeMs`: the first inclusive, the second exclusive. */
+  readonly sinceMs?: number | undefined;
+  readonly untilMs?: number | undefined;
+  /** A further filter. Default: none. */
+  readonly select?: ((receipt: PurgeReceipt) => boolean) | undefined;
+}
+
+export interface ReceiptPage {
+  /** Newest first. A page may be short or empty although more follow. */
+  readonly receipts: readonly PurgeReceipt[];
+  /** Undefined: this is the last page. */
+  readonly next: number | undefined;
+  /** As in {@link StreamPage}. */
+  readonly revision: Revision;
+}
+
 export interface PurgesApi extends CommandsApi {
+  getGuards(consistency: Consistency, context: CallContext): Promise<Guards>;
+  listReceipts(query: ReceiptQuery, consistency: Consistency, context: CallContext): Promise<ReceiptPage>;
   listPurges(query: PurgeListQuery, consistency: Consistency, context: CallContext): Promise<PurgeListPage>;
 }

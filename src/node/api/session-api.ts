@@ -1,6 +1,7 @@
 /**
  * Sessions of ingest nodes. Their leases and drained revisions exist only on the leader (`node/leader/session-service.ts`).
  */
+import type { StreamScope } from '../../catalog/scope.js';
 import type {
   Command,
   Incarnation,
@@ -28,6 +29,8 @@ export interface SessionReport {
   readonly renewOnly: boolean;
   /** The principal may report only for sessions that it opened itself. Undefined: for all. */
   readonly by?: string | undefined;
+  /** The caller's present limits. SESSION_EXPIRED if they are wider than the session's scope. Undefined: no limits. */
+  readonly scope?: StreamScope | undefined;
 }
 
 export interface SessionLease {

@@ -16,6 +16,8 @@ export interface ListStreamsQuery {
   readonly namePrefix: string;
   /** Empty = no filter. */
   readonly states: readonly StreamState[];
+  /** A further filter. Default: none. */
+  readonly select?: ((record: StreamRecord) => boolean) | undefined;
   readonly pageSize: number;
   /** The page ends with the stream that reaches this size, about as its messages are encoded. Default: no limit. */
   readonly bytesMax?: number | undefined;

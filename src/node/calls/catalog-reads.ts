@@ -1,5 +1,5 @@
 /**
- * Reads of applied state, for callers: one stream, pages of streams, pages of the purge queue.
+ * Reads of applied state, for callers: one stream, pages of streams, pages of the purge queue and of receipts.
  *
  * Each answer belongs to one revision. Point reads in one turn of the event loop agree with one another. Entries are applied
  * between two turns, so that a scan needs a view of the catalog.
@@ -21,7 +21,13 @@ import { SextonError } from '../../shared/errors.js';
 import { asRevision } from '../../shared/ids.js';
 import { Semaphore } from '../../shared/semaphore.js';
 import type { CatalogView, NodeStorage } from '../../storage/node-storage.js';
-import type { PurgeListPage, PurgeListPosition, PurgeListQuery } from '../api/purges-api.js';
+import type {
+  PurgeListPage,
+  PurgeListPosition,
+  PurgeListQuery,
+  ReceiptPage,
+  ReceiptQuery,
+} from '../api/purges-api.js';
 import type {
   ListStreamsQuery,
   PrefixLookup,
@@ -29,6 +35,7 @@ import type {
   StreamRead,
   StreamSelector,
 } from '../api/streams-api.js';
+import { readReceiptPage } from './receipt-page.js';
 
 /** Limit of keys read for one page. A filter that matches nothing must not scan a million streams in one call. */
 const SCAN_LIMIT = 20_000;
@@ -107,7 +114,14 @@ export class CatalogReads {
         const scan =
           list === 'queue'
             ? { range: purgeQueueRange(after), pageSize: rest, incarnationOf: queuedIncarnation, matches }
-            : streamScan({ tenant, namePrefix: '', states: ['PURGED'], pageSize: rest, after }, matches);
+            : streamScan({
+                tenant,
+                namePrefix: '',
+                states: ['PURGED'],
+                pageSize: rest,
+                after,
+                select: matches,
+              });
         const found: Scanned = await this.#scan(view, scan);
         streams.push(...found.streams);
         if (found.next !== undefined) {
@@ -118,6 +132,11 @@ export class CatalogReads {
       }
       return { streams, next: position, summary, revision: asRevision(view.appliedIndex) };
     });
+  }
+
+  /** `nowMs` decides which receipts have expired. */
+  receipts(query: ReceiptQuery, nowMs: number): Promise<ReceiptPage> {
+    return this.#listed((view) => readReceiptPage(view, query, nowMs));
   }
 
   prefix(prefix: string): Promise<PrefixLookup> {
@@ -194,10 +213,15 @@ function queuedIncarnation(key: Uint8Array): Incarnation {
   return decodePurgeQueueKey(key).incarnation;
 }
 
-function streamScan(
-  { tenant, namePrefix, states, after, pageSize, bytesMax }: ListStreamsQuery,
-  isSelected: (record: StreamRecord) => boolean = () => true,
-): Scan {
+function streamScan({
+  tenant,
+  namePrefix,
+  states,
+  after,
+  pageSize,
+  bytesMax,
+  select,
+}: ListStreamsQuery): Scan {
   return {
     range: streamListRange({ tenant, namePrefix, after }),
     pageSize,
@@ -207,6 +231,6 @@ function streamScan(
       tenant === undefined && namePrefix !== '' && !decodeStreamListKey(key).name.startsWith(namePrefix)
         ? undefined
         : incarnationOfListKey(key),
-    matches: (record) => (states.length === 0 || states.includes(record.state)) && isSelected(record),
+    matches: (record) => (states.length === 0 || states.includes(record.state)) && (select?.(record) ?? true),
   };
 }

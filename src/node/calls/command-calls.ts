@@ -1,9 +1,13 @@
 /** Changes of the catalog, as calls: checked before they are proposed, answered once they are applied here. */
+import { forAgreedLevel, isGuardCommand, withoutPrincipal } from '../../catalog/agreed-command.js';
 import { encodeCommand } from '../../catalog/codec.js';
+import { type Feature, levelOf } from '../../catalog/features.js';
+import { readMeta } from '../../catalog/queries.js';
+import { guardsNotEnabled } from '../../catalog/refusals.js';
 import type { Command, StreamRecord } from '../../catalog/types.js';
 import { validateAgainst } from '../../catalog/validate-against.js';
 import { validateCommand } from '../../catalog/validate-command.js';
-import type { Clock } from '../../shared/clock.js';
+import { type Clock, delay } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { CallContext, CommandsApi, Consistency, ProposeOptions, ProposeResult } from '../api/calls.js';
 import type { NodeMetrics } from '../api/node-metrics.js';
@@ -13,10 +17,13 @@ import { proposalSpan } from '../driver/proposal-span.js';
 import type { Proposals } from '../driver/proposals.js';
 import type { Reads } from '../driver/reads.js';
 import { refusalError } from '../driver/refusals.js';
-import type { Feature } from '../../catalog/features.js';
 import type { FeatureLevels } from '../monitoring/feature-levels.js';
 import type { CatalogReads } from './catalog-reads.js';
 import type { WatchHub } from '../queries/watch-hub.js';
+
+/** How long a command waits for a feature level that this member has accepted. A new cluster agrees on it within about a second. */
+const LEVEL_WAIT_MS = 3_000;
+const LEVEL_POLL_MS = 25;
 
 /** The parts of a running member that calls use. */
 export interface RunningCatalog {
@@ -26,7 +33,7 @@ export interface RunningCatalog {
   readonly catalogReads: CatalogReads;
   readonly watches: WatchHub;
   readonly clusterClock: Clock;
-  readonly featureLevels: Pick<FeatureLevels, 'mayUse'>;
+  readonly featureLevels: Pick<FeatureLevels, 'mayUse' | 'acceptedLevel'>;
 }
 
 export interface CommandCallsDeps {
@@ -44,11 +51,12 @@ export class CommandCalls implements CommandsApi {
   }
 
   async propose(command: Command, options: ProposeOptions): Promise<ProposeResult> {
-    const { proposals, driver, featureLevels } = this.running();
+    const needsGuards =
+      isGuardCommand(command) || (command.kind === 'openSession' && command.scope !== undefined);
+    if (needsGuards && !this.#hasGuards()) await this.#awaitGuards(command, options);
+    const { proposals, driver } = this.running();
     const { metrics } = this.#deps;
-    const commandBytes = this.#checked(
-      featureLevels.mayUse(principalFeature(command)) ? command : anonymous(command),
-    );
+    const commandBytes = this.#checked(this.#forAgreedLevel(command));
     try {
       const { result, index } = await proposals.submit(
         { requestId: options.requestId, commandBytes },
@@ -87,6 +95,34 @@ export class CommandCalls implements CommandsApi {
     return catalogReads;
   }
 
+  /** The catalog shows a new level up to a tick before `featureLevels` does. */
+  #hasGuards(): boolean {
+    const { featureLevels, catalogReads } = this.running();
+    return featureLevels.mayUse('guards') || readMeta(catalogReads.current).hasGuards;
+  }
+
+  /** Throws FEATURE_NOT_ENABLED for a guard command if the level does not come. A session opens without its scope then. */
+  async #awaitGuards(command: Command, context: CallContext): Promise<void> {
+    const { featureLevels, clusterClock } = this.running();
+    const waitMs = Math.min(LEVEL_WAIT_MS, callTimeoutMs(this.#deps.options, context) / 2);
+    const untilMs =
+      clusterClock.monotonicMs() + (featureLevels.acceptedLevel < levelOf('guards') ? 0 : waitMs);
+    while (!this.#hasGuards() && !context.signal.aborted && clusterClock.monotonicMs() < untilMs)
+      await delay(clusterClock, LEVEL_POLL_MS);
+    if (this.#hasGuards() || !isGuardCommand(command)) return;
+    // This node may be behind.
+    await this.readable('linearizable', context);
+    if (!this.#hasGuards()) throw refusalError(guardsNotEnabled());
+  }
+
+  /** Leaves out the fields that some member cannot read yet. */
+  #forAgreedLevel(command: Command): Command {
+    if (this.#hasGuards()) return command;
+    const { featureLevels, catalogReads } = this.running();
+    const named = featureLevels.mayUse(principalFeature(command)) ? command : withoutPrincipal(command);
+    return forAgreedLevel(named, catalogReads.current);
+  }
+
   /** Reports bad input before anything is proposed. The catalog checks again when it applies the entry. */
   #checked(command: Command): Uint8Array {
     const violations = validateCommand(command);
@@ -108,11 +144,4 @@ export class CommandCalls implements CommandsApi {
 
 function principalFeature({ kind }: Command): Feature {
   return kind === 'openSession' || kind === 'closeSession' ? 'sessionOwner' : 'by';
-}
-
-/** For members that cannot read the name of the principal yet. */
-function anonymous(command: Command): Command {
-  if (!('by' in command)) return command;
-  const { by: _by, ...rest } = command;
-  return rest;
 }

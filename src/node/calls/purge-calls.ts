@@ -1,6 +1,13 @@
-/** Purges as calls, from the applied catalog. */
+/** Purges, their guards and their receipts as calls, from the applied catalog. */
+import { type Guards, readGuards } from '../../catalog/guard-state.js';
 import type { CallContext, Consistency } from '../api/calls.js';
-import type { PurgeListPage, PurgeListQuery, PurgesApi } from '../api/purges-api.js';
+import type {
+  PurgeListPage,
+  PurgeListQuery,
+  PurgesApi,
+  ReceiptPage,
+  ReceiptQuery,
+} from '../api/purges-api.js';
 import { CommandCalls } from './command-calls.js';
 
 export class PurgeCalls extends CommandCalls implements PurgesApi {
@@ -11,5 +18,19 @@ export class PurgeCalls extends CommandCalls implements PurgesApi {
   ): Promise<PurgeListPage> {
     const reads = await this.readable(consistency, context);
     return reads.purges(query);
+  }
+
+  async getGuards(consistency: Consistency, context: CallContext): Promise<Guards> {
+    const reads = await this.readable(consistency, context);
+    return readGuards(reads.current);
+  }
+
+  async listReceipts(
+    query: ReceiptQuery,
+    consistency: Consistency,
+    context: CallContext,
+  ): Promise<ReceiptPage> {
+    const reads = await this.readable(consistency, context);
+    return reads.receipts(query, this.running().clusterClock.wallMs());
   }
 }

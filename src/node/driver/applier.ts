@@ -178,5 +178,7 @@ export class Applier {
 
 function progressOf({ result, event }: AppliedEntry, index: LogIndex): PurgeProgressed | undefined {
   if (!result.ok || !result.changed || result.stream === undefined || event !== undefined) return undefined;
+  // A hold on an ACTIVE stream belongs to no purge.
+  if (result.stream.state === 'ACTIVE') return undefined;
   return { revision: asRevision(index), stream: result.stream };
 }

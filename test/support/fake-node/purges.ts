@@ -1,5 +1,12 @@
+import { type Guards, readGuards } from '../../../src/catalog/guard-state.js';
 import type { CallContext, Consistency } from '../../../src/node/api/calls.js';
-import type { PurgeListPage, PurgeListQuery, PurgesApi } from '../../../src/node/api/purges-api.js';
+import type {
+  PurgeListPage,
+  PurgeListQuery,
+  PurgesApi,
+  ReceiptPage,
+  ReceiptQuery,
+} from '../../../src/node/api/purges-api.js';
 import { FakeCommands } from './commands.js';
 import { contextOf } from './state.js';
 
@@ -12,5 +19,21 @@ export class FakePurges extends FakeCommands implements PurgesApi {
     this.node.note('listPurges', { consistency, ...contextOf(context) });
     await this.node.read(consistency, context);
     return this.node.reads.purges(query);
+  }
+
+  async getGuards(consistency: Consistency, context: CallContext): Promise<Guards> {
+    this.node.note('getGuards', { consistency, ...contextOf(context) });
+    await this.node.read(consistency, context);
+    return readGuards(this.node.catalog);
+  }
+
+  async listReceipts(
+    query: ReceiptQuery,
+    consistency: Consistency,
+    context: CallContext,
+  ): Promise<ReceiptPage> {
+    this.node.note('listReceipts', { consistency, ...contextOf(context) });
+    await this.node.read(consistency, context);
+    return this.node.reads.receipts(query, this.node.clock.wallMs());
   }
 }

@@ -1,5 +1,6 @@
 /** The real catalog, reads and watches of a node, in memory. Only consensus is missing: a command is applied at once. */
 import { applyEntry } from '../../../src/catalog/apply.js';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import type { CatalogReader, Command } from '../../../src/catalog/types.js';
 import type { ProposeResult } from '../../../src/node/api/calls.js';
 import { CatalogReads } from '../../../src/node/calls/catalog-reads.js';
@@ -70,6 +71,11 @@ export class FakeReplica {
     this.watches.reset();
   }
 
+  /** Enables holds, the policy and receipts, with one entry. */
+  raiseFeatureLevel(): void {
+    this.apply({ kind: 'raiseFeatureLevel', level: NEWEST_LEVEL, programVersion: '0.0.0' });
+  }
+
   /** Applies a command as its own entry, as the log would. */
   apply(command: Command, requestId?: string): ProposeResult {
     const index = ++this.#index;
@@ -92,7 +98,7 @@ export class FakeReplica {
     }
     const { event, result } = applied;
     if (event !== undefined) this.watches.publish([event]);
-    else if (result.ok && result.changed && result.stream !== undefined)
+    else if (result.ok && result.changed && result.stream !== undefined && result.stream.state !== 'ACTIVE')
       this.watches.publish([], [{ revision: this.#index, stream: result.stream }]);
     this.watches.applied();
     if (!applied.result.ok) {

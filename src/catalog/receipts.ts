@@ -1,0 +1,187 @@
+/**
+ * Receipts: one record for each purge, written with PURGED and updated by its sweeps. They are numbered in the order of their
+ * purges, which is also the order of their times. Each new receipt removes a bounded number of the oldest ones that are past the
+ * retention or beyond the count. Readers skip expired receipts that are still stored.
+ */
+import { unlessEmpty } from '../shared/absent.js';
+import { assertDefined } from '../shared/assert.js';
+import { BinaryReader, BinaryWriter, readVersion } from '../shared/binary.js';
+import {
+  readOptional,
+  readRemainders,
+  readSignature,
+  readSweep,
+  writeOptional,
+  writeRemainders,
+  writeSignature,
+  writeSweep,
+} from './field-codec.js';
+import { readGuards } from './guard-state.js';
+import type { PurgeFindings, PurgeReceipt } from './guard-types.js';
+import { RECEIPT_NUMBERS_KEY, receiptKey } from './keys.js';
+import { RECEIPT_RETENTION_MS_DEFAULT, RECEIPTS_EVICTED_PER_PURGE_MAX, RECEIPTS_MAX } from './limits.js';
+import { purgeEndOf, tombstoneOf } from './milestones.js';
+import type { CatalogReader, CatalogWrite, StreamRecord } from './types.js';
+
+const RECEIPT_VERSION = 1;
+const NUMBERS_VERSION = 1;
+
+/** The stored receipts: `first` inclusive, `end` exclusive. */
+export interface ReceiptNumbers {
+  readonly first: number;
+  readonly end: number;
+}
+
+export const NO_RECEIPTS: ReceiptNumbers = { first: 1, end: 1 };
+
+export function readReceiptNumbers(reader: CatalogReader): ReceiptNumbers {
+  const bytes = reader.get(RECEIPT_NUMBERS_KEY);
+  return bytes === undefined ? NO_RECEIPTS : decodeReceiptNumbers(bytes);
+}
+
+/** `number` is one of {@link readReceiptNumbers}. */
+export function readReceipt(reader: CatalogReader, number: number): PurgeReceipt {
+  return decodeReceipt(assertDefined(reader.get(receiptKey(number)), `receipt ${number} is missing`));
+}
+
+/** Receipts of purges before this time have expired. */
+export function oldestReceiptTimeMs(reader: CatalogReader, nowMs: number): number {
+  return nowMs - (readGuards(reader).policy?.receiptRetentionMs ?? RECEIPT_RETENTION_MS_DEFAULT);
+}
+
+/** `purged`: the record of a stream that this entry makes PURGED. */
+export function addReceipt(
+  reader: CatalogReader,
+  purged: StreamRecord,
+  findings: PurgeFindings,
+  countMax = RECEIPTS_MAX,
+): { readonly receiptNumber: number; readonly writes: readonly CatalogWrite[] } {
+  const receipt = receiptOf(purged, findings);
+  const oldestMs = oldestReceiptTimeMs(reader, receipt.purgeTimeMs);
+  const { first, end } = readReceiptNumbers(reader);
+  const writes: CatalogWrite[] = [];
+  let oldest = first;
+  for (; oldest < Math.min(end, first + RECEIPTS_EVICTED_PER_PURGE_MAX); oldest++) {
+    if (end - oldest < countMax && readReceipt(reader, oldest).purgeTimeMs >= oldestMs) break;
+    writes.push({ key: receiptKey(oldest), value: undefined });
+  }
+  const numbers = new BinaryWriter(16)
+    .u8(NUMBERS_VERSION)
+    .varint(oldest)
+    .varint(end + 1);
+  writes.push({ key: receiptKey(end), value: encodeReceipt(receipt) });
+  writes.push({ key: RECEIPT_NUMBERS_KEY, value: numbers.finish() });
+  return { receiptNumber: end, writes };
+}
+
+/** Copies the sweeps of a stream to its receipt, if that is still stored. `isExact`: the counts of the latest sweep are. */
+export function updateReceipt(
+  reader: CatalogReader,
+  { receiptNumber, sweep }: StreamRecord,
+  isExact: boolean,
+): readonly CatalogWrite[] {
+  if (receiptNumber === undefined || receiptNumber < readReceiptNumbers(reader).first) return [];
+  const receipt = readReceipt(reader, receiptNumber);
+  const value = encodeReceipt({ ...receipt, sweep, countsExact: receipt.countsExact && isExact });
+  return [{ key: receiptKey(receiptNumber), value }];
+}
+
+function receiptOf(
+  stream: StreamRecord,
+  { countsExact = false, mayRemain = [] }: PurgeFindings,
+): PurgeReceipt {
+  const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
+  const { purge } = stream;
+  return {
+    tenant: stream.tenant,
+    name: stream.name,
+    incarnation: stream.incarnation,
+    prefix: stream.prefix,
+    createdBy: stream.createdBy,
+    createTimeMs: stream.createTimeMs,
+    deletedBy: stream.deletedBy,
+    deleteTimeMs,
+    gracePeriodMs: purgeAfterMs - deleteTimeMs,
+    approval: stream.approval,
+    drainTimeMs: purge.drainTimeMs,
+    purgeTimeMs: purgeEndOf(stream).purgeTimeMs,
+    objectsDeleted: purge.objectsDeleted,
+    versionsDeleted: purge.versionsDeleted ?? 0,
+    bytesDeleted: purge.bytesDeleted,
+    uploadsAborted: purge.uploadsAborted,
+    countsExact,
+    discardedNewWrites: purge.discardNewWrites,
+    mayRemain,
+    sweep: stream.sweep,
+  };
+}
+
+// ----------------------------------------------------------------------------------------- encoding
+
+function encodeReceipt(receipt: PurgeReceipt): Uint8Array {
+  const writer = new BinaryWriter(160)
+    .u8(RECEIPT_VERSION)
+    .string(receipt.tenant)
+    .string(receipt.name)
+    .varint(receipt.incarnation)
+    .string(receipt.prefix)
+    .string(receipt.createdBy ?? '')
+    .varint(receipt.createTimeMs)
+    .string(receipt.deletedBy ?? '')
+    .varint(receipt.deleteTimeMs)
+    .varint(receipt.gracePeriodMs);
+  writeOptional(writer, receipt.approval, (approval) => {
+    writeSignature(writer, approval);
+  });
+  writeOptional(writer, receipt.drainTimeMs, (timeMs) => writer.varint(timeMs));
+  writer
+    .varint(receipt.purgeTimeMs)
+    .varint(receipt.objectsDeleted)
+    .varint(receipt.versionsDeleted)
+    .varint(receipt.bytesDeleted)
+    .varint(receipt.uploadsAborted)
+    .bool(receipt.countsExact)
+    .bool(receipt.discardedNewWrites);
+  writeRemainders(writer, receipt.mayRemain);
+  writeSweep(writer, receipt.sweep);
+  return writer.finish();
+}
+
+/** Throws DecodeError. */
+export function decodeReceipt(bytes: Uint8Array): PurgeReceipt {
+  const reader = new BinaryReader(bytes);
+  readVersion(reader, RECEIPT_VERSION, 'receipt');
+  const receipt: PurgeReceipt = {
+    tenant: reader.string(),
+    name: reader.string(),
+    incarnation: reader.varint(),
+    prefix: reader.string(),
+    createdBy: unlessEmpty(reader.string()),
+    createTimeMs: reader.varint(),
+    deletedBy: unlessEmpty(reader.string()),
+    deleteTimeMs: reader.varint(),
+    gracePeriodMs: reader.varint(),
+    approval: readOptional(reader, () => readSignature(reader)),
+    drainTimeMs: readOptional(reader, () => reader.varint()),
+    purgeTimeMs: reader.varint(),
+    objectsDeleted: reader.varint(),
+    versionsDeleted: reader.varint(),
+    bytesDeleted: reader.varint(),
+    uploadsAborted: reader.varint(),
+    countsExact: reader.bool(),
+    discardedNewWrites: reader.bool(),
+    mayRemain: readRemainders(reader),
+    sweep: readSweep(reader),
+  };
+  reader.end();
+  return receipt;
+}
+
+/** Throws DecodeError. */
+export function decodeReceiptNumbers(bytes: Uint8Array): ReceiptNumbers {
+  const reader = new BinaryReader(bytes);
+  readVersion(reader, NUMBERS_VERSION, 'receipt numbers');
+  const numbers = { first: reader.varint(), end: reader.varint() };
+  reader.end();
+  return numbers;
+}
