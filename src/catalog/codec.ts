@@ -275,8 +275,8 @@ export function decodeCommand(bytes: Uint8Array): Command {
   checkVersion(version, COMMAND_VERSIONS[kind] + (isExtensible(kind) ? 1 : 0), kind);
   const isExtended = version > COMMAND_VERSIONS[kind];
   const command = readFields(reader, kind, version);
-  const hasPrincipal = isExtended || version > (VERSIONS_WITHOUT_PRINCIPAL[kind] ?? version);
-  const by = hasPrincipal ? unlessEmpty(reader.string()) : undefined;
+  const hasPrincipal = version > (VERSIONS_WITHOUT_PRINCIPAL[kind] ?? version);
+  const by = isExtended ? unlessEmpty(reader.string()) : hasPrincipal ? reader.string() : undefined;
   const extension = isExtended ? readExtension(reader, kind) : {};
   reader.end();
   return { ...command, ...(by === undefined ? {} : { by }), ...extension };

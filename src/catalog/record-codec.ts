@@ -218,7 +218,7 @@ export function decodeSession(bytes: Uint8Array): SessionRecord {
     openTimeMs: reader.varint(),
     settledAfterMs: unlessZero(reader.varint()),
   };
-  const by = version >= 2 ? unlessEmpty(reader.string()) : undefined;
+  const by = version >= 3 ? unlessEmpty(reader.string()) : version === 2 ? reader.string() : undefined;
   const scope = version >= 3 ? { scope: readScope(reader) } : {};
   reader.end();
   return { ...session, ...(by === undefined ? {} : { by }), ...scope };

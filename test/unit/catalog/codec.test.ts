@@ -135,6 +135,7 @@ const metas: fc.Arbitrary<CatalogMeta> = fc
     requestsFirst: count,
     requestsEnd: count,
     oldestRequestMs: count,
+    hasGuards: fc.boolean(),
     digest: fc.record({ high: u32, low: u32 }),
   })
   .map((meta) =>
@@ -418,7 +419,7 @@ describe('records of older versions', () => {
       [5, 1],
     ] as const) {
       const old = encodeMeta(Uint8Array.of(version, ...body.subarray(1, body.length - added)), meta.digest);
-      expect(decodeMeta(old)).toEqual({ ...meta, ...none });
+      expect(decodeMeta(old)).toEqual({ ...meta, ...none, hasGuards: false });
     }
   });
 });

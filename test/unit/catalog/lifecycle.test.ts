@@ -7,17 +7,20 @@ import { LIFE_STATES, lifeStateOf, type LifeState } from '../../../src/catalog/l
 import type { Command, StreamCommandKind, StreamRecord } from '../../../src/catalog/types.js';
 import {
   adopt,
+  approve,
   beginDrain,
   beginPurge,
   beginPurgeUndrained,
   beginSweep,
   create,
   forget,
+  hold,
   markDeleted,
   markPurged,
   pause,
   progress,
   recordSweep,
+  release,
   retryPurge,
   TestCatalog,
   undelete,
@@ -43,6 +46,9 @@ const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
     beginSweep: '! STREAM_NOT_FOUND',
     recordSweep: '! STREAM_NOT_FOUND',
     adoptStream: 'new life',
+    holdStream: '! STREAM_NOT_FOUND',
+    releaseHold: '! STREAM_NOT_FOUND',
+    approvePurge: '! STREAM_NOT_FOUND',
   },
   ACTIVE: {
     createStream: '! STREAM_EXISTS',
@@ -59,6 +65,9 @@ const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
     beginSweep: '! STREAM_NOT_DELETED',
     recordSweep: '! STREAM_NOT_DELETED',
     adoptStream: '! STREAM_EXISTS',
+    holdStream: 'ACTIVE (no event)',
+    releaseHold: '=',
+    approvePurge: '! STREAM_NOT_DELETED',
   },
   DELETED: {
     createStream: 'new life',
@@ -75,6 +84,9 @@ const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
     beginSweep: '! PURGE_PENDING',
     recordSweep: '! PURGE_PENDING',
     adoptStream: 'new life',
+    holdStream: 'DELETED (no event)',
+    releaseHold: '=',
+    approvePurge: 'DELETED (no event)',
   },
   DRAINING: {
     createStream: 'new life',
@@ -92,6 +104,9 @@ const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
     beginSweep: '! PURGE_PENDING',
     recordSweep: '! PURGE_PENDING',
     adoptStream: 'new life',
+    holdStream: 'DRAINING (no event)',
+    releaseHold: '=',
+    approvePurge: '=',
   },
   PURGING: {
     createStream: 'new life',
@@ -109,6 +124,9 @@ const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
     beginSweep: '! PURGE_PENDING',
     recordSweep: '! PURGE_PENDING',
     adoptStream: 'new life',
+    holdStream: 'PURGING (no event)',
+    releaseHold: '=',
+    approvePurge: '=',
   },
   PURGED: {
     createStream: 'new life',
@@ -126,6 +144,9 @@ const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
     beginSweep: '=',
     recordSweep: '=',
     adoptStream: 'new life',
+    holdStream: '! PURGE_STARTED',
+    releaseHold: '=',
+    approvePurge: '=',
   },
 };
 
@@ -147,6 +168,9 @@ const COMMANDS: Record<
   beginSweep: (incarnation) => beginSweep(incarnation),
   recordSweep: (incarnation) => recordSweep(incarnation),
   adoptStream: () => adopt('app', { prefix: 'old/' }),
+  holdStream: () => hold('app'),
+  releaseHold: () => release('app'),
+  approvePurge: () => approve('app'),
 };
 
 const NOTHING: Pick<StreamRecord, 'incarnation' | 'drainRevision'> = {
@@ -155,7 +179,7 @@ const NOTHING: Pick<StreamRecord, 'incarnation' | 'drainRevision'> = {
 };
 
 function observe(state: LifeState, kind: StreamCommandKind): Expected {
-  const catalog = new TestCatalog();
+  const catalog = TestCatalog.guarded();
   const { incarnation, drainRevision } = state === 'ABSENT' ? NOTHING : catalog.streamIn(state);
   const result = catalog.apply(COMMANDS[kind](incarnation, drainRevision));
   const event = catalog.last?.event;
@@ -182,7 +206,7 @@ describe('the transition table', () => {
       for (const kind of Object.keys(TABLE[state]) as StreamCommandKind[]) {
         const expected = TABLE[state][kind];
         if (state === 'ABSENT' || (expected !== '=' && !expected.startsWith('!'))) continue;
-        const catalog = new TestCatalog();
+        const catalog = TestCatalog.guarded();
         const stream = catalog.streamIn(state);
         catalog.apply(COMMANDS[kind](stream.incarnation, stream.drainRevision));
         // One write: committed time has advanced.

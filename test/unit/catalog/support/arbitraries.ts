@@ -257,7 +257,8 @@ function aim(command: Command, model: ModelCatalog, pick: number): Command {
   if (
     command.kind === 'bindBucket' ||
     command.kind === 'assignClusterUid' ||
-    command.kind === 'raiseFeatureLevel'
+    command.kind === 'raiseFeatureLevel' ||
+    command.kind === 'setPolicy'
   )
     return command;
   if (command.kind === 'setPurgePaused' && command.name === undefined) return command;

@@ -2,10 +2,12 @@
  * A catalog in a map, and a log in an array, to which tests apply commands. It contains no copy of the rules.
  */
 import { applyEntry } from '../../../../src/catalog/apply.js';
+import { NEWEST_LEVEL } from '../../../../src/catalog/features.js';
+import type { Policy } from '../../../../src/catalog/guard-types.js';
 import { readImage } from '../../../../src/catalog/image.js';
 import { checkImage, checkStep } from '../../../support/catalog/invariants.js';
 import type { LifeState } from '../../../../src/catalog/lifecycle.js';
-
+import { RECEIPT_RETENTION_MS_DEFAULT } from '../../../../src/catalog/limits.js';
 import type {
   AppliedEntry,
   CatalogReader,
@@ -80,6 +82,15 @@ export class TestCatalog {
   nowMs = START_MS;
   last: AppliedEntry | undefined;
   #image = readImage([]);
+
+  /** A catalog at the newest feature level, with this policy if one is given. */
+  static guarded(policy?: Partial<Policy>): TestCatalog {
+    const catalog = new TestCatalog();
+    catalog.apply(RAISE_LEVEL);
+    if (policy !== undefined && !catalog.apply(setPolicy(policy)).ok)
+      throw new Error('the policy was refused');
+    return catalog;
+  }
 
   apply(command: Command, requestId?: string): CommandResult {
     return this.applyEnvelope(envelope(command, { requestId, stampMs: this.nowMs }));
@@ -253,6 +264,39 @@ export function retryPurge(name: string, fields: Fields<'retryPurge'> = {}): Com
 /** name '' = the whole cluster. */
 export function pause(name: string | undefined, paused: boolean, incarnation?: number): Command {
   return { kind: 'setPurgePaused', tenant: '', name, incarnation, paused };
+}
+
+export const RAISE_LEVEL: Command = {
+  kind: 'raiseFeatureLevel',
+  level: NEWEST_LEVEL,
+  programVersion: '1.2.3',
+};
+
+export function hold(name: string, fields: Fields<'holdStream'> = {}): Command {
+  return { kind: 'holdStream', tenant: '', name, incarnation: undefined, reason: 'case 17', ...fields };
+}
+
+export function release(name: string, fields: Fields<'releaseHold'> = {}): Command {
+  return { kind: 'releaseHold', tenant: '', name, incarnation: undefined, ...fields };
+}
+
+export function approve(name: string, fields: Fields<'approvePurge'> = {}): Command {
+  return { kind: 'approvePurge', tenant: '', name, incarnation: undefined, ifRevision: undefined, ...fields };
+}
+
+export function setPolicy(policy: Partial<Policy> | undefined, fields: Fields<'setPolicy'> = {}): Command {
+  const defaults = {
+    defaultGracePeriodMs: undefined,
+    minGracePeriodMs: 0,
+    purgesPerHourMax: undefined,
+    receiptRetentionMs: RECEIPT_RETENTION_MS_DEFAULT,
+  };
+  return {
+    kind: 'setPolicy',
+    policy: policy && { ...defaults, ...policy },
+    ifRevision: undefined,
+    ...fields,
+  };
 }
 
 export function uuid(number: number): string {

@@ -94,6 +94,7 @@ export class ModelCatalog {
       this.#featureLevel = Math.max(command.level, this.#featureLevel);
       return { changed, life: undefined };
     }
+    if (command.kind === 'setPolicy') throw new Error('the model has no policy');
     if (command.kind === 'bindBucket') {
       const changed = command.replaces === this.#bucket && command.bucketId !== this.#bucket;
       if (changed) this.#bucket = command.bucketId;
