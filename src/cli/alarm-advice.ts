@@ -26,6 +26,8 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
     `compare the streams with what you expect, then run 'sexton purge resume --all'`,
     'sexton stream list --all',
   ],
+  PURGES_AWAIT_APPROVAL: () => ['undelete the streams, or have an admin approve their purges', PURGES],
+  GRACE_PERIOD_RAISED: () => ['check that the deletes were meant, and undelete the others', PURGES],
   PURGE_BLOCKED: () => [
     `remove the cause, then run 'sexton purge retry NAME'`,
     'sexton purge list --phase BLOCKED',

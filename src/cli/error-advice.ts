@@ -43,6 +43,8 @@ export const NEXT_COMMAND: Readonly<Record<Reason, string | undefined>> = {
   PREFIX_EMPTY: 'sexton audit',
   PURGE_PENDING: PURGES,
   PURGE_STARTED: PURGES,
+  STREAM_HELD: STREAMS,
+  FEATURE_NOT_ENABLED: 'sexton status',
   INCARNATION_MISMATCH: STREAMS,
   ETAG_MISMATCH: STREAMS,
   INVALID_ARGUMENT: undefined,

@@ -17,6 +17,10 @@ export const REASONS = [
   'STREAM_EXISTS',
   'STREAM_NOT_FOUND',
   'STREAM_NOT_DELETED',
+  /** The stream has a hold, which only an admin releases. */
+  'STREAM_HELD',
+  /** The members have not agreed on the feature level that the call needs. */
+  'FEATURE_NOT_ENABLED',
   'PREFIX_OVERLAP',
   'PREFIX_TOO_YOUNG',
   'PREFIX_NOT_RESIDUE',
@@ -75,6 +79,8 @@ export const RETRY_ADVICE: Readonly<Record<Reason, RetryAdvice>> = {
   STREAM_EXISTS: 'never',
   STREAM_NOT_FOUND: 'never',
   STREAM_NOT_DELETED: 'never',
+  STREAM_HELD: 'never',
+  FEATURE_NOT_ENABLED: 'never',
   PREFIX_OVERLAP: 'never',
   PREFIX_TOO_YOUNG: 'never',
   PREFIX_NOT_RESIDUE: 'never',

@@ -10,6 +10,7 @@ import {
   sweepQueueRange,
   type CatalogRange,
 } from '../../catalog/keys.js';
+import { forAgreedLevel } from '../../catalog/agreed-command.js';
 import { encodeCommand } from '../../catalog/codec.js';
 import { maySweepPrefix } from '../../catalog/ownership.js';
 import { readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
@@ -240,8 +241,9 @@ export class LeadershipServices {
 
   async #propose(tenure: LeaderTenure, command: Command, parent?: Span): Promise<CommandResult> {
     tenure.abort.signal.throwIfAborted();
+    const commandBytes = encodeCommand(forAgreedLevel(command, this.#deps.storage.catalog));
     const outcome = await this.#deps.proposals.submit(
-      { requestId: undefined, commandBytes: encodeCommand(command) },
+      { requestId: undefined, commandBytes },
       this.#deps.driver.leadership,
       {
         timeoutMs: this.#deps.proposalTimeoutMs,

@@ -1,6 +1,8 @@
 /** The status of the cluster and of this node, from the core, the storage and the purger. */
 import { NEWEST_LEVEL } from '../../catalog/features.js';
+import { readGuards } from '../../catalog/guard-state.js';
 import { readSummary } from '../../catalog/queries.js';
+import { guardAlarms } from './guard-alarms.js';
 import {
   clockAlarms,
   diskAlarms,
@@ -113,6 +115,7 @@ export function leaderView(sources: ViewSources): LeaderView {
       ...engine.lostEntries.alarms,
       ...engine.digests.alarms,
       ...timeAlarms(time, options.clockOffsetAlarmMs),
+      ...guardAlarms(readGuards(storage.catalog)),
       ...alarms(facts),
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
       ...clockAlarms(peers, purge.store?.capabilities, options.clockOffsetAlarmMs, time),

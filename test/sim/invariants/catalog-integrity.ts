@@ -2,7 +2,7 @@
  * C1, C6, and all derived data in the catalog. They are recomputed from the stream records, regularly and at the end of the
  * run.
  */
-import { checkInvariants } from '../../../src/catalog/invariants.js';
+import { checkInvariants } from '../../support/catalog/invariants.js';
 import type { Invariant } from '../observer.js';
 
 /** The whole state is checked after this many changes. */

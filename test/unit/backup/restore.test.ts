@@ -6,7 +6,7 @@ import { restoreBackup, type RestoreSettings, verifyBackup } from '../../../src/
 import { openStoppedMember } from '../../../src/backup/stopped-member.js';
 import { readLostRevisions } from '../../../src/catalog/after-restore.js';
 import { readImage } from '../../../src/catalog/image.js';
-import { checkImage } from '../../../src/catalog/invariants.js';
+import { checkImage } from '../../support/catalog/invariants.js';
 import { CATALOG_RANGE } from '../../../src/catalog/keys.js';
 import { readSummary } from '../../../src/catalog/queries.js';
 import { silentLogger } from '../../../src/shared/logger.js';

@@ -75,6 +75,16 @@ export const AlarmKind = {
    * anybody, or take part as a member.
    */
   ALARM_KIND_INSECURE: 'ALARM_KIND_INSECURE',
+  /**
+   * Deleted streams are over the policy's budget. They are not purged until an admin approves, and
+   * they can be undeleted. The message names who deleted them.
+   */
+  ALARM_KIND_PURGES_AWAIT_APPROVAL: 'ALARM_KIND_PURGES_AWAIT_APPROVAL',
+  /**
+   * Streams were deleted with a grace period below the policy's minimum, and got the minimum. The
+   * message names who deleted them. It ends when they are undeleted, approved or being purged.
+   */
+  ALARM_KIND_GRACE_PERIOD_RAISED: 'ALARM_KIND_GRACE_PERIOD_RAISED',
 } as const;
 
 /**
@@ -171,6 +181,18 @@ export type AlarmKind =
    */
   | 'ALARM_KIND_INSECURE'
   | 18
+  /**
+   * Deleted streams are over the policy's budget. They are not purged until an admin approves, and
+   * they can be undeleted. The message names who deleted them.
+   */
+  | 'ALARM_KIND_PURGES_AWAIT_APPROVAL'
+  | 19
+  /**
+   * Streams were deleted with a grace period below the policy's minimum, and got the minimum. The
+   * message names who deleted them. It ends when they are undeleted, approved or being purged.
+   */
+  | 'ALARM_KIND_GRACE_PERIOD_RAISED'
+  | 20
 
 /**
  * New kinds may be added. For an unknown kind, show the message.
