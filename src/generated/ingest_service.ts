@@ -34,7 +34,7 @@ export interface ProtoGrpcType {
        * The barrier between uploads and purges. It delays the purge of a deleted stream until no ingest
        * node can still write to it.
        * 
-       * An ingest node opens a session. While the session exists, no stream whose drain began after the
+       * An ingest node opens a session. While the session exists, no stream that was deleted after the
        * session opened is purged until one of these is true:
        * - the node has reported that its uploads for the stream are settled, or
        * - the session has ended in a way that guarantees this.
@@ -44,6 +44,9 @@ export interface ProtoGrpcType {
        * then.
        * 
        * `proto/INGEST_CLIENT.md` has the rules that an ingest node must keep.
+       * 
+       * The session of a principal with limits delays only the streams within those limits. If the limits
+       * change, KeepAlive answers SESSION_EXPIRED, and the node opens a new session.
        * 
        * A session does not cover nodes that upload without one. Only grace periods and the sweeps after
        * PURGED protect against those.

@@ -5,12 +5,16 @@ import type { Any as _google_protobuf_Any, Any__Output as _google_protobuf_Any__
 import type { Duration as _google_protobuf_Duration, Duration__Output as _google_protobuf_Duration__Output } from './google/protobuf/Duration.js';
 import type { Timestamp as _google_protobuf_Timestamp, Timestamp__Output as _google_protobuf_Timestamp__Output } from './google/protobuf/Timestamp.js';
 import type { Status as _google_rpc_Status, Status__Output as _google_rpc_Status__Output } from './google/rpc/Status.js';
+import type { Approval as _sexton_v1_Approval, Approval__Output as _sexton_v1_Approval__Output } from './sexton/v1/Approval.js';
 import type { CreateStreamRequest as _sexton_v1_CreateStreamRequest, CreateStreamRequest__Output as _sexton_v1_CreateStreamRequest__Output } from './sexton/v1/CreateStreamRequest.js';
 import type { CreateStreamResponse as _sexton_v1_CreateStreamResponse, CreateStreamResponse__Output as _sexton_v1_CreateStreamResponse__Output } from './sexton/v1/CreateStreamResponse.js';
 import type { DeleteStreamRequest as _sexton_v1_DeleteStreamRequest, DeleteStreamRequest__Output as _sexton_v1_DeleteStreamRequest__Output } from './sexton/v1/DeleteStreamRequest.js';
 import type { DeleteStreamResponse as _sexton_v1_DeleteStreamResponse, DeleteStreamResponse__Output as _sexton_v1_DeleteStreamResponse__Output } from './sexton/v1/DeleteStreamResponse.js';
 import type { GetStreamRequest as _sexton_v1_GetStreamRequest, GetStreamRequest__Output as _sexton_v1_GetStreamRequest__Output } from './sexton/v1/GetStreamRequest.js';
 import type { GetStreamResponse as _sexton_v1_GetStreamResponse, GetStreamResponse__Output as _sexton_v1_GetStreamResponse__Output } from './sexton/v1/GetStreamResponse.js';
+import type { Hold as _sexton_v1_Hold, Hold__Output as _sexton_v1_Hold__Output } from './sexton/v1/Hold.js';
+import type { HoldStreamRequest as _sexton_v1_HoldStreamRequest, HoldStreamRequest__Output as _sexton_v1_HoldStreamRequest__Output } from './sexton/v1/HoldStreamRequest.js';
+import type { HoldStreamResponse as _sexton_v1_HoldStreamResponse, HoldStreamResponse__Output as _sexton_v1_HoldStreamResponse__Output } from './sexton/v1/HoldStreamResponse.js';
 import type { ListStreamsRequest as _sexton_v1_ListStreamsRequest, ListStreamsRequest__Output as _sexton_v1_ListStreamsRequest__Output } from './sexton/v1/ListStreamsRequest.js';
 import type { ListStreamsResponse as _sexton_v1_ListStreamsResponse, ListStreamsResponse__Output as _sexton_v1_ListStreamsResponse__Output } from './sexton/v1/ListStreamsResponse.js';
 import type { MultiplexCallsRequest as _sexton_v1_MultiplexCallsRequest, MultiplexCallsRequest__Output as _sexton_v1_MultiplexCallsRequest__Output } from './sexton/v1/MultiplexCallsRequest.js';
@@ -19,8 +23,12 @@ import type { MultiplexedAnswer as _sexton_v1_MultiplexedAnswer, MultiplexedAnsw
 import type { MultiplexedCall as _sexton_v1_MultiplexedCall, MultiplexedCall__Output as _sexton_v1_MultiplexedCall__Output } from './sexton/v1/MultiplexedCall.js';
 import type { MutateStreamsRequest as _sexton_v1_MutateStreamsRequest, MutateStreamsRequest__Output as _sexton_v1_MutateStreamsRequest__Output } from './sexton/v1/MutateStreamsRequest.js';
 import type { MutateStreamsResponse as _sexton_v1_MutateStreamsResponse, MutateStreamsResponse__Output as _sexton_v1_MutateStreamsResponse__Output } from './sexton/v1/MutateStreamsResponse.js';
+import type { Policy as _sexton_v1_Policy, Policy__Output as _sexton_v1_Policy__Output } from './sexton/v1/Policy.js';
+import type { PurgeReceipt as _sexton_v1_PurgeReceipt, PurgeReceipt__Output as _sexton_v1_PurgeReceipt__Output } from './sexton/v1/PurgeReceipt.js';
 import type { PurgeStatus as _sexton_v1_PurgeStatus, PurgeStatus__Output as _sexton_v1_PurgeStatus__Output } from './sexton/v1/PurgeStatus.js';
 import type { PurgeSummary as _sexton_v1_PurgeSummary, PurgeSummary__Output as _sexton_v1_PurgeSummary__Output } from './sexton/v1/PurgeSummary.js';
+import type { ReleaseHoldRequest as _sexton_v1_ReleaseHoldRequest, ReleaseHoldRequest__Output as _sexton_v1_ReleaseHoldRequest__Output } from './sexton/v1/ReleaseHoldRequest.js';
+import type { ReleaseHoldResponse as _sexton_v1_ReleaseHoldResponse, ReleaseHoldResponse__Output as _sexton_v1_ReleaseHoldResponse__Output } from './sexton/v1/ReleaseHoldResponse.js';
 import type { StoreLoad as _sexton_v1_StoreLoad, StoreLoad__Output as _sexton_v1_StoreLoad__Output } from './sexton/v1/StoreLoad.js';
 import type { Stream as _sexton_v1_Stream, Stream__Output as _sexton_v1_Stream__Output } from './sexton/v1/Stream.js';
 import type { StreamEvent as _sexton_v1_StreamEvent, StreamEvent__Output as _sexton_v1_StreamEvent__Output } from './sexton/v1/StreamEvent.js';
@@ -52,6 +60,7 @@ export interface ProtoGrpcType {
   }
   sexton: {
     v1: {
+      Approval: MessageTypeDefinition<_sexton_v1_Approval, _sexton_v1_Approval__Output>
       BlockedReason: EnumTypeDefinition
       Consistency: EnumTypeDefinition
       CreateStreamRequest: MessageTypeDefinition<_sexton_v1_CreateStreamRequest, _sexton_v1_CreateStreamRequest__Output>
@@ -61,6 +70,9 @@ export interface ProtoGrpcType {
       DrainWait: EnumTypeDefinition
       GetStreamRequest: MessageTypeDefinition<_sexton_v1_GetStreamRequest, _sexton_v1_GetStreamRequest__Output>
       GetStreamResponse: MessageTypeDefinition<_sexton_v1_GetStreamResponse, _sexton_v1_GetStreamResponse__Output>
+      Hold: MessageTypeDefinition<_sexton_v1_Hold, _sexton_v1_Hold__Output>
+      HoldStreamRequest: MessageTypeDefinition<_sexton_v1_HoldStreamRequest, _sexton_v1_HoldStreamRequest__Output>
+      HoldStreamResponse: MessageTypeDefinition<_sexton_v1_HoldStreamResponse, _sexton_v1_HoldStreamResponse__Output>
       ListStreamsRequest: MessageTypeDefinition<_sexton_v1_ListStreamsRequest, _sexton_v1_ListStreamsRequest__Output>
       ListStreamsResponse: MessageTypeDefinition<_sexton_v1_ListStreamsResponse, _sexton_v1_ListStreamsResponse__Output>
       MultiplexCallsRequest: MessageTypeDefinition<_sexton_v1_MultiplexCallsRequest, _sexton_v1_MultiplexCallsRequest__Output>
@@ -70,9 +82,14 @@ export interface ProtoGrpcType {
       MutateStreamsRequest: MessageTypeDefinition<_sexton_v1_MutateStreamsRequest, _sexton_v1_MutateStreamsRequest__Output>
       MutateStreamsResponse: MessageTypeDefinition<_sexton_v1_MutateStreamsResponse, _sexton_v1_MutateStreamsResponse__Output>
       PauseReason: EnumTypeDefinition
+      Policy: MessageTypeDefinition<_sexton_v1_Policy, _sexton_v1_Policy__Output>
       PurgePhase: EnumTypeDefinition
+      PurgeReceipt: MessageTypeDefinition<_sexton_v1_PurgeReceipt, _sexton_v1_PurgeReceipt__Output>
       PurgeStatus: MessageTypeDefinition<_sexton_v1_PurgeStatus, _sexton_v1_PurgeStatus__Output>
       PurgeSummary: MessageTypeDefinition<_sexton_v1_PurgeSummary, _sexton_v1_PurgeSummary__Output>
+      ReleaseHoldRequest: MessageTypeDefinition<_sexton_v1_ReleaseHoldRequest, _sexton_v1_ReleaseHoldRequest__Output>
+      ReleaseHoldResponse: MessageTypeDefinition<_sexton_v1_ReleaseHoldResponse, _sexton_v1_ReleaseHoldResponse__Output>
+      Remainder: EnumTypeDefinition
       StopReason: EnumTypeDefinition
       StoreLoad: MessageTypeDefinition<_sexton_v1_StoreLoad, _sexton_v1_StoreLoad__Output>
       Stream: MessageTypeDefinition<_sexton_v1_Stream, _sexton_v1_Stream__Output>
@@ -97,11 +114,17 @@ export interface ProtoGrpcType {
        * INVALID_ARGUMENT    INVALID_ARGUMENT       with google.rpc.BadRequest, which names each wrong field
        * INTERNAL            INTERNAL               an unexpected error on the node: a write may have been
        * made
+       * UNAUTHENTICATED     UNAUTHENTICATED        access control is on, and the caller is not known
+       * PERMISSION_DENIED   PERMISSION_DENIED      the caller's role or limits do not allow the call
        * Each method lists the errors that it can return in addition.
        * 
+       * Limits. The access file can limit a principal to tenants and to name prefixes. Such a principal
+       * reads and changes only those streams, and gives them only prefixes in their own folders. Lists and
+       * watches leave out all other streams. Calls that affect the whole cluster are refused.
+       * 
        * `request_id` (AIP-155), in requests that have it, is empty or a UUID in its 36-character form.
-       * Requests with the same id and the same content are executed once. A repetition may go to any
-       * node, also after a failover. It changes nothing and ends like the first request:
+       * Requests of one principal with the same id and the same content are executed once. A repetition
+       * may go to any node, also after a failover. It changes nothing and ends like the first request:
        * - If the rules refused the first request, the repetition gets the same error, even if the
        * request would succeed now. To try again, use a new id. A request that was not proposed was
        * not refused by the rules and keeps its id.
@@ -110,9 +133,10 @@ export interface ProtoGrpcType {
        * now, and one that was deleted may be ACTIVE again. If that life is forgotten, a repeated
        * delete succeeds without a stream. All other methods then fail with NOT_FOUND,
        * STREAM_NOT_FOUND and metadata `request_executed`.
-       * The cluster remembers ids for one hour, and at most the latest 200,000. A repetition after that
-       * counts as a new request. The same id with different content is INVALID_ARGUMENT. Without a
-       * `request_id`, a call that ended with OUTCOME_UNKNOWN cannot be repeated safely.
+       * The cluster forgets an id after one hour or after 200,000 later requests with an id, whichever
+       * comes first. In a busy cluster that can be less than a minute. A repetition after that counts as a
+       * new request. The same id with different content is INVALID_ARGUMENT. Without a `request_id`, a
+       * call that ended with OUTCOME_UNKNOWN cannot be repeated safely.
        * 
        * The *current* life of a name is the one that a request without `incarnation` refers to. It is the
        * ACTIVE life, or if there is none, the life that was created, adopted or undeleted last. It does

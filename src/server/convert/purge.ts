@@ -153,6 +153,10 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
     drainTime: toTimestamp(purge.drainTimeMs),
     drainWait: drainWait(waiting),
     discardNewWrites: purge.discardNewWrites,
+    awaitsApproval: false,
+    approval: null,
+    gracePeriodRaised: false,
+    versionsDeleted: 0,
   };
 }
 

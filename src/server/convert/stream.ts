@@ -45,6 +45,7 @@ export function toStream(record: StreamRecord, live?: LivePurgeView): Stream__Ou
     drainRevision: record.drainRevision ?? 0,
     createdBy: record.createdBy ?? '',
     deletedBy: record.deletedBy ?? '',
+    hold: null,
   };
 }
 

@@ -7,7 +7,8 @@ import type { Duration as _google_protobuf_Duration, Duration__Output as _google
  */
 export interface AuditStorageRequest {
   /**
-   * Only keys that start with this prefix. Empty: the whole bucket.
+   * Only keys that start with this prefix. Empty: the whole bucket. A principal with limits must name
+   * a prefix within them, such as `tenant/`.
    */
   'prefix'?: (string);
   /**
@@ -33,7 +34,8 @@ export interface AuditStorageRequest {
  */
 export interface AuditStorageRequest__Output {
   /**
-   * Only keys that start with this prefix. Empty: the whole bucket.
+   * Only keys that start with this prefix. Empty: the whole bucket. A principal with limits must name
+   * a prefix within them, such as `tenant/`.
    */
   'prefix': (string);
   /**

@@ -21,6 +21,9 @@ import type { TransferLeadershipResponse as _sexton_v1_TransferLeadershipRespons
  * Status and membership of the cluster: who leads, how far each member has replicated, and
  * membership changes. Any node accepts any call. StreamService describes the errors common to all
  * calls, and `request_id`.
+ * 
+ * A principal with limits may only read the status. It sees the totals of the whole cluster, but not
+ * the text of alarms that can name streams or principals.
  */
 export interface ClusterServiceClient extends grpc.Client {
   /**
@@ -198,6 +201,9 @@ export interface ClusterServiceClient extends grpc.Client {
  * Status and membership of the cluster: who leads, how far each member has replicated, and
  * membership changes. Any node accepts any call. StreamService describes the errors common to all
  * calls, and `request_id`.
+ * 
+ * A principal with limits may only read the status. It sees the totals of the whole cluster, but not
+ * the text of alarms that can name streams or principals.
  */
 export interface ClusterServiceHandlers extends grpc.UntypedServiceImplementation {
   /**

@@ -18,8 +18,9 @@ export interface DeleteStreamRequest {
    */
   'incarnation'?: (number | string | Long);
   /**
-   * How long the stream can be undeleted. Absent: the server's default (24 h unless configured).
-   * Allowed: 0 to 10 years. With 0 the drain begins immediately.
+   * How long the stream can be undeleted. Absent: the policy's default, or else the node's (24 h
+   * unless configured). Allowed: 0 to 10 years. With 0 the drain begins immediately. A period below
+   * the policy's minimum is raised to the minimum.
    */
   'gracePeriod'?: (_google_protobuf_Duration | null);
   /**
@@ -50,8 +51,9 @@ export interface DeleteStreamRequest__Output {
    */
   'incarnation': (number);
   /**
-   * How long the stream can be undeleted. Absent: the server's default (24 h unless configured).
-   * Allowed: 0 to 10 years. With 0 the drain begins immediately.
+   * How long the stream can be undeleted. Absent: the policy's default, or else the node's (24 h
+   * unless configured). Allowed: 0 to 10 years. With 0 the drain begins immediately. A period below
+   * the policy's minimum is raised to the minimum.
    */
   'gracePeriod': (_google_protobuf_Duration__Output | null);
   /**

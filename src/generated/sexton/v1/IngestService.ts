@@ -15,7 +15,7 @@ import type { OpenSessionResponse as _sexton_v1_OpenSessionResponse, OpenSession
  * The barrier between uploads and purges. It delays the purge of a deleted stream until no ingest
  * node can still write to it.
  * 
- * An ingest node opens a session. While the session exists, no stream whose drain began after the
+ * An ingest node opens a session. While the session exists, no stream that was deleted after the
  * session opened is purged until one of these is true:
  * - the node has reported that its uploads for the stream are settled, or
  * - the session has ended in a way that guarantees this.
@@ -25,6 +25,9 @@ import type { OpenSessionResponse as _sexton_v1_OpenSessionResponse, OpenSession
  * then.
  * 
  * `proto/INGEST_CLIENT.md` has the rules that an ingest node must keep.
+ * 
+ * The session of a principal with limits delays only the streams within those limits. If the limits
+ * change, KeepAlive answers SESSION_EXPIRED, and the node opens a new session.
  * 
  * A session does not cover nodes that upload without one. Only grace periods and the sweeps after
  * PURGED protect against those.
@@ -60,8 +63,8 @@ export interface IngestServiceClient extends grpc.Client {
    * INVALID_ARGUMENT     INVALID_ARGUMENT  the session id differs from the first frame's, `sequence`
    * does not grow, or `drained_revision` goes back or exceeds
    * what is committed
-   * PERMISSION_DENIED    PERMISSION_DENIED  another principal opened the session, and the caller's role
-   * is `ingest`
+   * PERMISSION_DENIED    PERMISSION_DENIED  another principal opened the session, and the caller has the
+   * role `ingest` or has limits
    * The leader renews a lease or refuses a session only after a majority has confirmed its leadership
    * again.
    */
@@ -76,8 +79,8 @@ export interface IngestServiceClient extends grpc.Client {
    * INVALID_ARGUMENT     INVALID_ARGUMENT  the session id differs from the first frame's, `sequence`
    * does not grow, or `drained_revision` goes back or exceeds
    * what is committed
-   * PERMISSION_DENIED    PERMISSION_DENIED  another principal opened the session, and the caller's role
-   * is `ingest`
+   * PERMISSION_DENIED    PERMISSION_DENIED  another principal opened the session, and the caller has the
+   * role `ingest` or has limits
    * The leader renews a lease or refuses a session only after a majority has confirmed its leadership
    * again.
    */
@@ -87,6 +90,7 @@ export interface IngestServiceClient extends grpc.Client {
   /**
    * Lists the connected nodes and shows which of them delay purges. Always returns the leader's
    * view, because only the leader knows the drained revisions. Ordered by node id, then session id.
+   * A principal with limits sees only the sessions that it opened.
    */
   ListSessions(argument: _sexton_v1_ListSessionsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ListSessionsResponse__Output>): grpc.ClientUnaryCall;
   ListSessions(argument: _sexton_v1_ListSessionsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_ListSessionsResponse__Output>): grpc.ClientUnaryCall;
@@ -95,6 +99,7 @@ export interface IngestServiceClient extends grpc.Client {
   /**
    * Lists the connected nodes and shows which of them delay purges. Always returns the leader's
    * view, because only the leader knows the drained revisions. Ordered by node id, then session id.
+   * A principal with limits sees only the sessions that it opened.
    */
   listSessions(argument: _sexton_v1_ListSessionsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ListSessionsResponse__Output>): grpc.ClientUnaryCall;
   listSessions(argument: _sexton_v1_ListSessionsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_ListSessionsResponse__Output>): grpc.ClientUnaryCall;
@@ -130,7 +135,7 @@ export interface IngestServiceClient extends grpc.Client {
  * The barrier between uploads and purges. It delays the purge of a deleted stream until no ingest
  * node can still write to it.
  * 
- * An ingest node opens a session. While the session exists, no stream whose drain began after the
+ * An ingest node opens a session. While the session exists, no stream that was deleted after the
  * session opened is purged until one of these is true:
  * - the node has reported that its uploads for the stream are settled, or
  * - the session has ended in a way that guarantees this.
@@ -140,6 +145,9 @@ export interface IngestServiceClient extends grpc.Client {
  * then.
  * 
  * `proto/INGEST_CLIENT.md` has the rules that an ingest node must keep.
+ * 
+ * The session of a principal with limits delays only the streams within those limits. If the limits
+ * change, KeepAlive answers SESSION_EXPIRED, and the node opens a new session.
  * 
  * A session does not cover nodes that upload without one. Only grace periods and the sweeps after
  * PURGED protect against those.
@@ -163,8 +171,8 @@ export interface IngestServiceHandlers extends grpc.UntypedServiceImplementation
    * INVALID_ARGUMENT     INVALID_ARGUMENT  the session id differs from the first frame's, `sequence`
    * does not grow, or `drained_revision` goes back or exceeds
    * what is committed
-   * PERMISSION_DENIED    PERMISSION_DENIED  another principal opened the session, and the caller's role
-   * is `ingest`
+   * PERMISSION_DENIED    PERMISSION_DENIED  another principal opened the session, and the caller has the
+   * role `ingest` or has limits
    * The leader renews a lease or refuses a session only after a majority has confirmed its leadership
    * again.
    */
@@ -173,6 +181,7 @@ export interface IngestServiceHandlers extends grpc.UntypedServiceImplementation
   /**
    * Lists the connected nodes and shows which of them delay purges. Always returns the leader's
    * view, because only the leader knows the drained revisions. Ordered by node id, then session id.
+   * A principal with limits sees only the sessions that it opened.
    */
   ListSessions: grpc.handleUnaryCall<_sexton_v1_ListSessionsRequest__Output, _sexton_v1_ListSessionsResponse>;
   

@@ -19,6 +19,10 @@ export interface KeepAliveRequest {
    * The node has seen every change up to this revision, and its uploads are settled for every
    * stream that was deleted by then. Never less than reported before, and at least
    * `opened_revision`.
+   * 
+   * A purge waits until the session has reported the stream's `tombstone_revision`, which is that of
+   * its latest delete. A session opened with `covers_earlier` must report the stream's
+   * `drain_revision` instead, because its node keeps a stream until the drain begins.
    */
   'drainedRevision'?: (number | string | Long);
   /**
@@ -51,6 +55,10 @@ export interface KeepAliveRequest__Output {
    * The node has seen every change up to this revision, and its uploads are settled for every
    * stream that was deleted by then. Never less than reported before, and at least
    * `opened_revision`.
+   * 
+   * A purge waits until the session has reported the stream's `tombstone_revision`, which is that of
+   * its latest delete. A session opened with `covers_earlier` must report the stream's
+   * `drain_revision` instead, because its node keeps a stream until the drain begins.
    */
   'drainedRevision': (number);
   /**

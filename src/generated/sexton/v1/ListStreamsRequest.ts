@@ -2,6 +2,7 @@
 
 import type { StreamState as _sexton_v1_StreamState, StreamState__Output as _sexton_v1_StreamState__Output } from '../../sexton/v1/StreamState.js';
 import type { Consistency as _sexton_v1_Consistency, Consistency__Output as _sexton_v1_Consistency__Output } from '../../sexton/v1/Consistency.js';
+import type { Timestamp as _google_protobuf_Timestamp, Timestamp__Output as _google_protobuf_Timestamp__Output } from '../../google/protobuf/Timestamp.js';
 
 /**
  * See ListStreams.
@@ -37,6 +38,23 @@ export interface ListStreamsRequest {
    */
   'namePrefix'?: (string);
   'consistency'?: (_sexton_v1_Consistency);
+  /**
+   * Only streams that this principal deleted. Implies `show_deleted`. A node of an older version
+   * ignores this filter and the following ones: check the streams before you act on them.
+   */
+  'deletedBy'?: (string);
+  /**
+   * Only streams that were deleted at or after this time. Implies `show_deleted`.
+   */
+  'deletedSince'?: (_google_protobuf_Timestamp | null);
+  /**
+   * Only streams with a hold. Implies `show_deleted`.
+   */
+  'held'?: (boolean);
+  /**
+   * Only streams whose purge waits for approval. Implies `show_deleted`.
+   */
+  'awaitsApproval'?: (boolean);
 }
 
 /**
@@ -73,4 +91,21 @@ export interface ListStreamsRequest__Output {
    */
   'namePrefix': (string);
   'consistency': (_sexton_v1_Consistency__Output);
+  /**
+   * Only streams that this principal deleted. Implies `show_deleted`. A node of an older version
+   * ignores this filter and the following ones: check the streams before you act on them.
+   */
+  'deletedBy': (string);
+  /**
+   * Only streams that were deleted at or after this time. Implies `show_deleted`.
+   */
+  'deletedSince': (_google_protobuf_Timestamp__Output | null);
+  /**
+   * Only streams with a hold. Implies `show_deleted`.
+   */
+  'held': (boolean);
+  /**
+   * Only streams whose purge waits for approval. Implies `show_deleted`.
+   */
+  'awaitsApproval': (boolean);
 }

@@ -58,8 +58,8 @@ export interface MemberProgress {
    */
   'promotionObstacle'?: (string);
   /**
-   * The member's clock minus the leader's clock. Sexton orders nothing by clocks. Absent for the
-   * leader, and until it is measured.
+   * The member's clock minus the leader's clock. The cluster's time, which ends grace periods, is
+   * derived from these offsets. Absent for the leader, and until it is measured.
    */
   'clockOffset'?: (_google_protobuf_Duration | null);
   /**
@@ -121,8 +121,8 @@ export interface MemberProgress__Output {
    */
   'promotionObstacle': (string);
   /**
-   * The member's clock minus the leader's clock. Sexton orders nothing by clocks. Absent for the
-   * leader, and until it is measured.
+   * The member's clock minus the leader's clock. The cluster's time, which ends grace periods, is
+   * derived from these offsets. Absent for the leader, and until it is measured.
    */
   'clockOffset': (_google_protobuf_Duration__Output | null);
   /**

@@ -6,7 +6,7 @@
 export const PurgePhase = {
   PURGE_PHASE_UNSPECIFIED: 'PURGE_PHASE_UNSPECIFIED',
   /**
-   * The grace period runs until `purge_after`.
+   * The grace period runs until `purge_after`, or the purge waits for approval.
    */
   PURGE_PHASE_WAITING: 'PURGE_PHASE_WAITING',
   /**
@@ -37,7 +37,8 @@ export const PurgePhase = {
    */
   PURGE_PHASE_BLOCKED: 'PURGE_PHASE_BLOCKED',
   /**
-   * An operator, or a restore from backup, paused this purge or all purges.
+   * An operator, or a restore from backup, paused this purge or all purges. Or the stream has a
+   * hold: see `Stream.hold`.
    */
   PURGE_PHASE_PAUSED: 'PURGE_PHASE_PAUSED',
   /**
@@ -46,7 +47,7 @@ export const PurgePhase = {
   PURGE_PHASE_DONE: 'PURGE_PHASE_DONE',
   /**
    * Ready to run, but nothing is purged at the moment. The reason is neither this stream nor a
-   * pause: see `PurgeSummary.stop_reason`.
+   * pause: see `PurgeSummary.stop_reason`. This phase has nothing to do with `Stream.hold`.
    */
   PURGE_PHASE_HELD: 'PURGE_PHASE_HELD',
 } as const;
@@ -58,7 +59,7 @@ export type PurgePhase =
   | 'PURGE_PHASE_UNSPECIFIED'
   | 0
   /**
-   * The grace period runs until `purge_after`.
+   * The grace period runs until `purge_after`, or the purge waits for approval.
    */
   | 'PURGE_PHASE_WAITING'
   | 1
@@ -96,7 +97,8 @@ export type PurgePhase =
   | 'PURGE_PHASE_BLOCKED'
   | 7
   /**
-   * An operator, or a restore from backup, paused this purge or all purges.
+   * An operator, or a restore from backup, paused this purge or all purges. Or the stream has a
+   * hold: see `Stream.hold`.
    */
   | 'PURGE_PHASE_PAUSED'
   | 8
@@ -107,7 +109,7 @@ export type PurgePhase =
   | 9
   /**
    * Ready to run, but nothing is purged at the moment. The reason is neither this stream nor a
-   * pause: see `PurgeSummary.stop_reason`.
+   * pause: see `PurgeSummary.stop_reason`. This phase has nothing to do with `Stream.hold`.
    */
   | 'PURGE_PHASE_HELD'
   | 10

@@ -4,6 +4,7 @@ import type { PurgePhase as _sexton_v1_PurgePhase, PurgePhase__Output as _sexton
 import type { Timestamp as _google_protobuf_Timestamp, Timestamp__Output as _google_protobuf_Timestamp__Output } from '../../google/protobuf/Timestamp.js';
 import type { BlockedReason as _sexton_v1_BlockedReason, BlockedReason__Output as _sexton_v1_BlockedReason__Output } from '../../sexton/v1/BlockedReason.js';
 import type { DrainWait as _sexton_v1_DrainWait, DrainWait__Output as _sexton_v1_DrainWait__Output } from '../../sexton/v1/DrainWait.js';
+import type { Approval as _sexton_v1_Approval, Approval__Output as _sexton_v1_Approval__Output } from '../../sexton/v1/Approval.js';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -78,6 +79,23 @@ export interface PurgeStatus {
    * RetryPurgeRequest.
    */
   'discardNewWrites'?: (boolean);
+  /**
+   * The purge is beyond the policy's budget. The stream stays DELETED, in phase WAITING, until an
+   * admin approves the purge or the stream is undeleted.
+   */
+  'awaitsApproval'?: (boolean);
+  /**
+   * Absent: nobody has approved the purge.
+   */
+  'approval'?: (_sexton_v1_Approval | null);
+  /**
+   * The delete asked for less than the policy's minimum grace period, and got the minimum.
+   */
+  'gracePeriodRaised'?: (boolean);
+  /**
+   * The part of `objects_deleted` that was old versions and delete markers, as last committed.
+   */
+  'versionsDeleted'?: (number | string | Long);
 }
 
 /**
@@ -152,4 +170,21 @@ export interface PurgeStatus__Output {
    * RetryPurgeRequest.
    */
   'discardNewWrites': (boolean);
+  /**
+   * The purge is beyond the policy's budget. The stream stays DELETED, in phase WAITING, until an
+   * admin approves the purge or the stream is undeleted.
+   */
+  'awaitsApproval': (boolean);
+  /**
+   * Absent: nobody has approved the purge.
+   */
+  'approval': (_sexton_v1_Approval__Output | null);
+  /**
+   * The delete asked for less than the policy's minimum grace period, and got the minimum.
+   */
+  'gracePeriodRaised': (boolean);
+  /**
+   * The part of `objects_deleted` that was old versions and delete markers, as last committed.
+   */
+  'versionsDeleted': (number);
 }

@@ -16,7 +16,8 @@ export interface RetryPurgeRequest {
   /**
    * Continue a purge that waits because clients still send, or that found a new life below its
    * prefix. Data written after the deletion is then removed too. This applies to the purge until
-   * the stream is PURGED, and cannot be undone. Only for a stream that is PURGING.
+   * the stream is PURGED, and cannot be undone. Only for a stream that is PURGING. While a policy is
+   * set, only for admins.
    */
   'discardNewWrites'?: (boolean);
 }
@@ -35,7 +36,8 @@ export interface RetryPurgeRequest__Output {
   /**
    * Continue a purge that waits because clients still send, or that found a new life below its
    * prefix. Data written after the deletion is then removed too. This applies to the purge until
-   * the stream is PURGED, and cannot be undone. Only for a stream that is PURGING.
+   * the stream is PURGED, and cannot be undone. Only for a stream that is PURGING. While a policy is
+   * set, only for admins.
    */
   'discardNewWrites': (boolean);
 }

@@ -4,16 +4,24 @@ import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 import type { AdoptStreamRequest as _sexton_v1_AdoptStreamRequest, AdoptStreamRequest__Output as _sexton_v1_AdoptStreamRequest__Output } from '../../sexton/v1/AdoptStreamRequest.js';
 import type { AdoptStreamResponse as _sexton_v1_AdoptStreamResponse, AdoptStreamResponse__Output as _sexton_v1_AdoptStreamResponse__Output } from '../../sexton/v1/AdoptStreamResponse.js';
+import type { ApprovePurgeRequest as _sexton_v1_ApprovePurgeRequest, ApprovePurgeRequest__Output as _sexton_v1_ApprovePurgeRequest__Output } from '../../sexton/v1/ApprovePurgeRequest.js';
+import type { ApprovePurgeResponse as _sexton_v1_ApprovePurgeResponse, ApprovePurgeResponse__Output as _sexton_v1_ApprovePurgeResponse__Output } from '../../sexton/v1/ApprovePurgeResponse.js';
 import type { AuditStorageRequest as _sexton_v1_AuditStorageRequest, AuditStorageRequest__Output as _sexton_v1_AuditStorageRequest__Output } from '../../sexton/v1/AuditStorageRequest.js';
 import type { AuditStorageResponse as _sexton_v1_AuditStorageResponse, AuditStorageResponse__Output as _sexton_v1_AuditStorageResponse__Output } from '../../sexton/v1/AuditStorageResponse.js';
+import type { GetPolicyRequest as _sexton_v1_GetPolicyRequest, GetPolicyRequest__Output as _sexton_v1_GetPolicyRequest__Output } from '../../sexton/v1/GetPolicyRequest.js';
+import type { GetPolicyResponse as _sexton_v1_GetPolicyResponse, GetPolicyResponse__Output as _sexton_v1_GetPolicyResponse__Output } from '../../sexton/v1/GetPolicyResponse.js';
 import type { ListPurgesRequest as _sexton_v1_ListPurgesRequest, ListPurgesRequest__Output as _sexton_v1_ListPurgesRequest__Output } from '../../sexton/v1/ListPurgesRequest.js';
 import type { ListPurgesResponse as _sexton_v1_ListPurgesResponse, ListPurgesResponse__Output as _sexton_v1_ListPurgesResponse__Output } from '../../sexton/v1/ListPurgesResponse.js';
+import type { ListReceiptsRequest as _sexton_v1_ListReceiptsRequest, ListReceiptsRequest__Output as _sexton_v1_ListReceiptsRequest__Output } from '../../sexton/v1/ListReceiptsRequest.js';
+import type { ListReceiptsResponse as _sexton_v1_ListReceiptsResponse, ListReceiptsResponse__Output as _sexton_v1_ListReceiptsResponse__Output } from '../../sexton/v1/ListReceiptsResponse.js';
 import type { PausePurgesRequest as _sexton_v1_PausePurgesRequest, PausePurgesRequest__Output as _sexton_v1_PausePurgesRequest__Output } from '../../sexton/v1/PausePurgesRequest.js';
 import type { PausePurgesResponse as _sexton_v1_PausePurgesResponse, PausePurgesResponse__Output as _sexton_v1_PausePurgesResponse__Output } from '../../sexton/v1/PausePurgesResponse.js';
 import type { ResumePurgesRequest as _sexton_v1_ResumePurgesRequest, ResumePurgesRequest__Output as _sexton_v1_ResumePurgesRequest__Output } from '../../sexton/v1/ResumePurgesRequest.js';
 import type { ResumePurgesResponse as _sexton_v1_ResumePurgesResponse, ResumePurgesResponse__Output as _sexton_v1_ResumePurgesResponse__Output } from '../../sexton/v1/ResumePurgesResponse.js';
 import type { RetryPurgeRequest as _sexton_v1_RetryPurgeRequest, RetryPurgeRequest__Output as _sexton_v1_RetryPurgeRequest__Output } from '../../sexton/v1/RetryPurgeRequest.js';
 import type { RetryPurgeResponse as _sexton_v1_RetryPurgeResponse, RetryPurgeResponse__Output as _sexton_v1_RetryPurgeResponse__Output } from '../../sexton/v1/RetryPurgeResponse.js';
+import type { SetPolicyRequest as _sexton_v1_SetPolicyRequest, SetPolicyRequest__Output as _sexton_v1_SetPolicyRequest__Output } from '../../sexton/v1/SetPolicyRequest.js';
+import type { SetPolicyResponse as _sexton_v1_SetPolicyResponse, SetPolicyResponse__Output as _sexton_v1_SetPolicyResponse__Output } from '../../sexton/v1/SetPolicyResponse.js';
 
 /**
  * The object store: purges in progress, and data in the bucket that the catalog does not account
@@ -69,6 +77,33 @@ export interface StorageServiceClient extends grpc.Client {
   adoptStream(argument: _sexton_v1_AdoptStreamRequest, callback: grpc.requestCallback<_sexton_v1_AdoptStreamResponse__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Exempts the purge of one DELETED stream from the policy's budget. Only for admins. The approval
+   * applies to the current deletion only, and does not shorten its grace period. For a stream past
+   * the point of no return, the call succeeds and changes nothing.
+   * PERMISSION_DENIED    PERMISSION_DENIED    the caller itself deleted the stream
+   * FAILED_PRECONDITION  STREAM_NOT_DELETED
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   * ABORTED              ETAG_MISMATCH
+   */
+  ApprovePurge(argument: _sexton_v1_ApprovePurgeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ApprovePurgeResponse__Output>): grpc.ClientUnaryCall;
+  ApprovePurge(argument: _sexton_v1_ApprovePurgeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_ApprovePurgeResponse__Output>): grpc.ClientUnaryCall;
+  ApprovePurge(argument: _sexton_v1_ApprovePurgeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ApprovePurgeResponse__Output>): grpc.ClientUnaryCall;
+  ApprovePurge(argument: _sexton_v1_ApprovePurgeRequest, callback: grpc.requestCallback<_sexton_v1_ApprovePurgeResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * Exempts the purge of one DELETED stream from the policy's budget. Only for admins. The approval
+   * applies to the current deletion only, and does not shorten its grace period. For a stream past
+   * the point of no return, the call succeeds and changes nothing.
+   * PERMISSION_DENIED    PERMISSION_DENIED    the caller itself deleted the stream
+   * FAILED_PRECONDITION  STREAM_NOT_DELETED
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   * ABORTED              ETAG_MISMATCH
+   */
+  approvePurge(argument: _sexton_v1_ApprovePurgeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ApprovePurgeResponse__Output>): grpc.ClientUnaryCall;
+  approvePurge(argument: _sexton_v1_ApprovePurgeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_ApprovePurgeResponse__Output>): grpc.ClientUnaryCall;
+  approvePurge(argument: _sexton_v1_ApprovePurgeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ApprovePurgeResponse__Output>): grpc.ClientUnaryCall;
+  approvePurge(argument: _sexton_v1_ApprovePurgeRequest, callback: grpc.requestCallback<_sexton_v1_ApprovePurgeResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Compares the bucket with the catalog and reports objects that belong to no stream. Changes
    * nothing. The response has one header, then findings and progress, then one summary. If the
    * summary is missing or has `complete` false, the absence of a finding proves nothing. The node
@@ -94,6 +129,23 @@ export interface StorageServiceClient extends grpc.Client {
   auditStorage(argument: _sexton_v1_AuditStorageRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_sexton_v1_AuditStorageResponse__Output>;
   
   /**
+   * Returns the cluster's policy, and what the guards hold back at the moment. The node that receives
+   * the call answers.
+   */
+  GetPolicy(argument: _sexton_v1_GetPolicyRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_GetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  GetPolicy(argument: _sexton_v1_GetPolicyRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_GetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  GetPolicy(argument: _sexton_v1_GetPolicyRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_GetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  GetPolicy(argument: _sexton_v1_GetPolicyRequest, callback: grpc.requestCallback<_sexton_v1_GetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * Returns the cluster's policy, and what the guards hold back at the moment. The node that receives
+   * the call answers.
+   */
+  getPolicy(argument: _sexton_v1_GetPolicyRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_GetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  getPolicy(argument: _sexton_v1_GetPolicyRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_GetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  getPolicy(argument: _sexton_v1_GetPolicyRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_GetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  getPolicy(argument: _sexton_v1_GetPolicyRequest, callback: grpc.requestCallback<_sexton_v1_GetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Lists streams that are DELETED or PURGING, in pages. The purge that has been due the longest
    * comes first.
    */
@@ -109,6 +161,25 @@ export interface StorageServiceClient extends grpc.Client {
   listPurges(argument: _sexton_v1_ListPurgesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_ListPurgesResponse__Output>): grpc.ClientUnaryCall;
   listPurges(argument: _sexton_v1_ListPurgesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ListPurgesResponse__Output>): grpc.ClientUnaryCall;
   listPurges(argument: _sexton_v1_ListPurgesRequest, callback: grpc.requestCallback<_sexton_v1_ListPurgesResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Lists the receipts of finished purges in pages, newest first. The cluster keeps them for
+   * `Policy.receipt_retention`, and at most the latest 1,000,000. The node that receives the call
+   * answers.
+   */
+  ListReceipts(argument: _sexton_v1_ListReceiptsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ListReceiptsResponse__Output>): grpc.ClientUnaryCall;
+  ListReceipts(argument: _sexton_v1_ListReceiptsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_ListReceiptsResponse__Output>): grpc.ClientUnaryCall;
+  ListReceipts(argument: _sexton_v1_ListReceiptsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ListReceiptsResponse__Output>): grpc.ClientUnaryCall;
+  ListReceipts(argument: _sexton_v1_ListReceiptsRequest, callback: grpc.requestCallback<_sexton_v1_ListReceiptsResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * Lists the receipts of finished purges in pages, newest first. The cluster keeps them for
+   * `Policy.receipt_retention`, and at most the latest 1,000,000. The node that receives the call
+   * answers.
+   */
+  listReceipts(argument: _sexton_v1_ListReceiptsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ListReceiptsResponse__Output>): grpc.ClientUnaryCall;
+  listReceipts(argument: _sexton_v1_ListReceiptsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_ListReceiptsResponse__Output>): grpc.ClientUnaryCall;
+  listReceipts(argument: _sexton_v1_ListReceiptsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ListReceiptsResponse__Output>): grpc.ClientUnaryCall;
+  listReceipts(argument: _sexton_v1_ListReceiptsRequest, callback: grpc.requestCallback<_sexton_v1_ListReceiptsResponse__Output>): grpc.ClientUnaryCall;
   
   /**
    * Pauses purging until it is resumed, for one stream or for the whole cluster. A pause survives
@@ -133,7 +204,7 @@ export interface StorageServiceClient extends grpc.Client {
   
   /**
    * Ends a pause. Resuming the cluster does not resume streams that were paused individually. After
-   * a restore from backup, purges wait for this call.
+   * a restore from backup, purges wait for this call; while a policy is set, it then needs an admin.
    */
   ResumePurges(argument: _sexton_v1_ResumePurgesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ResumePurgesResponse__Output>): grpc.ClientUnaryCall;
   ResumePurges(argument: _sexton_v1_ResumePurgesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_ResumePurgesResponse__Output>): grpc.ClientUnaryCall;
@@ -141,7 +212,7 @@ export interface StorageServiceClient extends grpc.Client {
   ResumePurges(argument: _sexton_v1_ResumePurgesRequest, callback: grpc.requestCallback<_sexton_v1_ResumePurgesResponse__Output>): grpc.ClientUnaryCall;
   /**
    * Ends a pause. Resuming the cluster does not resume streams that were paused individually. After
-   * a restore from backup, purges wait for this call.
+   * a restore from backup, purges wait for this call; while a policy is set, it then needs an admin.
    */
   resumePurges(argument: _sexton_v1_ResumePurgesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ResumePurgesResponse__Output>): grpc.ClientUnaryCall;
   resumePurges(argument: _sexton_v1_ResumePurgesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_ResumePurgesResponse__Output>): grpc.ClientUnaryCall;
@@ -155,6 +226,7 @@ export interface StorageServiceClient extends grpc.Client {
    * FAILED_PRECONDITION  STREAM_NOT_DELETED  there is nothing to purge
    * FAILED_PRECONDITION  PURGE_PENDING       with `discard_new_writes`: the purge has not begun, or has
    * ended
+   * FAILED_PRECONDITION  STREAM_HELD         with `discard_new_writes`
    */
   RetryPurge(argument: _sexton_v1_RetryPurgeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_RetryPurgeResponse__Output>): grpc.ClientUnaryCall;
   RetryPurge(argument: _sexton_v1_RetryPurgeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_RetryPurgeResponse__Output>): grpc.ClientUnaryCall;
@@ -167,11 +239,35 @@ export interface StorageServiceClient extends grpc.Client {
    * FAILED_PRECONDITION  STREAM_NOT_DELETED  there is nothing to purge
    * FAILED_PRECONDITION  PURGE_PENDING       with `discard_new_writes`: the purge has not begun, or has
    * ended
+   * FAILED_PRECONDITION  STREAM_HELD         with `discard_new_writes`
    */
   retryPurge(argument: _sexton_v1_RetryPurgeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_RetryPurgeResponse__Output>): grpc.ClientUnaryCall;
   retryPurge(argument: _sexton_v1_RetryPurgeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_RetryPurgeResponse__Output>): grpc.ClientUnaryCall;
   retryPurge(argument: _sexton_v1_RetryPurgeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_RetryPurgeResponse__Output>): grpc.ClientUnaryCall;
   retryPurge(argument: _sexton_v1_RetryPurgeRequest, callback: grpc.requestCallback<_sexton_v1_RetryPurgeResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Replaces or removes the whole policy. Only for admins without limits. It applies to later
+   * deletes: grace periods that already run do not change, and purges that wait for approval
+   * continue to wait.
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   * ABORTED              ETAG_MISMATCH
+   */
+  SetPolicy(argument: _sexton_v1_SetPolicyRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_SetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  SetPolicy(argument: _sexton_v1_SetPolicyRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_SetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  SetPolicy(argument: _sexton_v1_SetPolicyRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_SetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  SetPolicy(argument: _sexton_v1_SetPolicyRequest, callback: grpc.requestCallback<_sexton_v1_SetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * Replaces or removes the whole policy. Only for admins without limits. It applies to later
+   * deletes: grace periods that already run do not change, and purges that wait for approval
+   * continue to wait.
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   * ABORTED              ETAG_MISMATCH
+   */
+  setPolicy(argument: _sexton_v1_SetPolicyRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_SetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  setPolicy(argument: _sexton_v1_SetPolicyRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_SetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  setPolicy(argument: _sexton_v1_SetPolicyRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_SetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  setPolicy(argument: _sexton_v1_SetPolicyRequest, callback: grpc.requestCallback<_sexton_v1_SetPolicyResponse__Output>): grpc.ClientUnaryCall;
   
 }
 
@@ -205,6 +301,17 @@ export interface StorageServiceHandlers extends grpc.UntypedServiceImplementatio
   AdoptStream: grpc.handleUnaryCall<_sexton_v1_AdoptStreamRequest__Output, _sexton_v1_AdoptStreamResponse>;
   
   /**
+   * Exempts the purge of one DELETED stream from the policy's budget. Only for admins. The approval
+   * applies to the current deletion only, and does not shorten its grace period. For a stream past
+   * the point of no return, the call succeeds and changes nothing.
+   * PERMISSION_DENIED    PERMISSION_DENIED    the caller itself deleted the stream
+   * FAILED_PRECONDITION  STREAM_NOT_DELETED
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   * ABORTED              ETAG_MISMATCH
+   */
+  ApprovePurge: grpc.handleUnaryCall<_sexton_v1_ApprovePurgeRequest__Output, _sexton_v1_ApprovePurgeResponse>;
+  
+  /**
    * Compares the bucket with the catalog and reports objects that belong to no stream. Changes
    * nothing. The response has one header, then findings and progress, then one summary. If the
    * summary is missing or has `complete` false, the absence of a finding proves nothing. The node
@@ -217,10 +324,23 @@ export interface StorageServiceHandlers extends grpc.UntypedServiceImplementatio
   AuditStorage: grpc.handleServerStreamingCall<_sexton_v1_AuditStorageRequest__Output, _sexton_v1_AuditStorageResponse>;
   
   /**
+   * Returns the cluster's policy, and what the guards hold back at the moment. The node that receives
+   * the call answers.
+   */
+  GetPolicy: grpc.handleUnaryCall<_sexton_v1_GetPolicyRequest__Output, _sexton_v1_GetPolicyResponse>;
+  
+  /**
    * Lists streams that are DELETED or PURGING, in pages. The purge that has been due the longest
    * comes first.
    */
   ListPurges: grpc.handleUnaryCall<_sexton_v1_ListPurgesRequest__Output, _sexton_v1_ListPurgesResponse>;
+  
+  /**
+   * Lists the receipts of finished purges in pages, newest first. The cluster keeps them for
+   * `Policy.receipt_retention`, and at most the latest 1,000,000. The node that receives the call
+   * answers.
+   */
+  ListReceipts: grpc.handleUnaryCall<_sexton_v1_ListReceiptsRequest__Output, _sexton_v1_ListReceiptsResponse>;
   
   /**
    * Pauses purging until it is resumed, for one stream or for the whole cluster. A pause survives
@@ -232,7 +352,7 @@ export interface StorageServiceHandlers extends grpc.UntypedServiceImplementatio
   
   /**
    * Ends a pause. Resuming the cluster does not resume streams that were paused individually. After
-   * a restore from backup, purges wait for this call.
+   * a restore from backup, purges wait for this call; while a policy is set, it then needs an admin.
    */
   ResumePurges: grpc.handleUnaryCall<_sexton_v1_ResumePurgesRequest__Output, _sexton_v1_ResumePurgesResponse>;
   
@@ -243,16 +363,30 @@ export interface StorageServiceHandlers extends grpc.UntypedServiceImplementatio
    * FAILED_PRECONDITION  STREAM_NOT_DELETED  there is nothing to purge
    * FAILED_PRECONDITION  PURGE_PENDING       with `discard_new_writes`: the purge has not begun, or has
    * ended
+   * FAILED_PRECONDITION  STREAM_HELD         with `discard_new_writes`
    */
   RetryPurge: grpc.handleUnaryCall<_sexton_v1_RetryPurgeRequest__Output, _sexton_v1_RetryPurgeResponse>;
+  
+  /**
+   * Replaces or removes the whole policy. Only for admins without limits. It applies to later
+   * deletes: grace periods that already run do not change, and purges that wait for approval
+   * continue to wait.
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   * ABORTED              ETAG_MISMATCH
+   */
+  SetPolicy: grpc.handleUnaryCall<_sexton_v1_SetPolicyRequest__Output, _sexton_v1_SetPolicyResponse>;
   
 }
 
 export interface StorageServiceDefinition extends grpc.ServiceDefinition {
   AdoptStream: MethodDefinition<_sexton_v1_AdoptStreamRequest, _sexton_v1_AdoptStreamResponse, _sexton_v1_AdoptStreamRequest__Output, _sexton_v1_AdoptStreamResponse__Output>
+  ApprovePurge: MethodDefinition<_sexton_v1_ApprovePurgeRequest, _sexton_v1_ApprovePurgeResponse, _sexton_v1_ApprovePurgeRequest__Output, _sexton_v1_ApprovePurgeResponse__Output>
   AuditStorage: MethodDefinition<_sexton_v1_AuditStorageRequest, _sexton_v1_AuditStorageResponse, _sexton_v1_AuditStorageRequest__Output, _sexton_v1_AuditStorageResponse__Output>
+  GetPolicy: MethodDefinition<_sexton_v1_GetPolicyRequest, _sexton_v1_GetPolicyResponse, _sexton_v1_GetPolicyRequest__Output, _sexton_v1_GetPolicyResponse__Output>
   ListPurges: MethodDefinition<_sexton_v1_ListPurgesRequest, _sexton_v1_ListPurgesResponse, _sexton_v1_ListPurgesRequest__Output, _sexton_v1_ListPurgesResponse__Output>
+  ListReceipts: MethodDefinition<_sexton_v1_ListReceiptsRequest, _sexton_v1_ListReceiptsResponse, _sexton_v1_ListReceiptsRequest__Output, _sexton_v1_ListReceiptsResponse__Output>
   PausePurges: MethodDefinition<_sexton_v1_PausePurgesRequest, _sexton_v1_PausePurgesResponse, _sexton_v1_PausePurgesRequest__Output, _sexton_v1_PausePurgesResponse__Output>
   ResumePurges: MethodDefinition<_sexton_v1_ResumePurgesRequest, _sexton_v1_ResumePurgesResponse, _sexton_v1_ResumePurgesRequest__Output, _sexton_v1_ResumePurgesResponse__Output>
   RetryPurge: MethodDefinition<_sexton_v1_RetryPurgeRequest, _sexton_v1_RetryPurgeResponse, _sexton_v1_RetryPurgeRequest__Output, _sexton_v1_RetryPurgeResponse__Output>
+  SetPolicy: MethodDefinition<_sexton_v1_SetPolicyRequest, _sexton_v1_SetPolicyResponse, _sexton_v1_SetPolicyRequest__Output, _sexton_v1_SetPolicyResponse__Output>
 }

@@ -3,6 +3,7 @@
 import type { StreamState as _sexton_v1_StreamState, StreamState__Output as _sexton_v1_StreamState__Output } from '../../sexton/v1/StreamState.js';
 import type { Timestamp as _google_protobuf_Timestamp, Timestamp__Output as _google_protobuf_Timestamp__Output } from '../../google/protobuf/Timestamp.js';
 import type { PurgeStatus as _sexton_v1_PurgeStatus, PurgeStatus__Output as _sexton_v1_PurgeStatus__Output } from '../../sexton/v1/PurgeStatus.js';
+import type { Hold as _sexton_v1_Hold, Hold__Output as _sexton_v1_Hold__Output } from '../../sexton/v1/Hold.js';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -51,8 +52,9 @@ export interface Stream {
    */
   'deleteTime'?: (_google_protobuf_Timestamp | null);
   /**
-   * The end of the grace period. The drain does not begin earlier, whichever node leads then. The
-   * stream can be undeleted until the drain begins. Absent while ACTIVE.
+   * The end of the grace period. The drain does not begin earlier, whichever node leads then. An
+   * undelete is possible until this time, and afterwards only while the drain has not begun. Absent
+   * while ACTIVE.
    */
   'purgeAfter'?: (_google_protobuf_Timestamp | null);
   /**
@@ -72,7 +74,7 @@ export interface Stream {
   'purge'?: (_sexton_v1_PurgeStatus | null);
   /**
    * Opaque. It changes whenever a committed part of the stream that callers see changes, but not
-   * with purge progress. Send it back to make a change conditional (AIP-154).
+   * with purge progress, a hold or an approval. Send it back to make a change conditional (AIP-154).
    */
   'etag'?: (string);
   /**
@@ -92,6 +94,10 @@ export interface Stream {
    */
   'createdBy'?: (string);
   'deletedBy'?: (string);
+  /**
+   * Absent: the stream is not held. A hold makes no event: read it with a linearizable GetStream.
+   */
+  'hold'?: (_sexton_v1_Hold | null);
 }
 
 /**
@@ -140,8 +146,9 @@ export interface Stream__Output {
    */
   'deleteTime': (_google_protobuf_Timestamp__Output | null);
   /**
-   * The end of the grace period. The drain does not begin earlier, whichever node leads then. The
-   * stream can be undeleted until the drain begins. Absent while ACTIVE.
+   * The end of the grace period. The drain does not begin earlier, whichever node leads then. An
+   * undelete is possible until this time, and afterwards only while the drain has not begun. Absent
+   * while ACTIVE.
    */
   'purgeAfter': (_google_protobuf_Timestamp__Output | null);
   /**
@@ -161,7 +168,7 @@ export interface Stream__Output {
   'purge': (_sexton_v1_PurgeStatus__Output | null);
   /**
    * Opaque. It changes whenever a committed part of the stream that callers see changes, but not
-   * with purge progress. Send it back to make a change conditional (AIP-154).
+   * with purge progress, a hold or an approval. Send it back to make a change conditional (AIP-154).
    */
   'etag': (string);
   /**
@@ -181,4 +188,8 @@ export interface Stream__Output {
    */
   'createdBy': (string);
   'deletedBy': (string);
+  /**
+   * Absent: the stream is not held. A hold makes no event: read it with a linearizable GetStream.
+   */
+  'hold': (_sexton_v1_Hold__Output | null);
 }

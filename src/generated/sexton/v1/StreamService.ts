@@ -8,12 +8,16 @@ import type { DeleteStreamRequest as _sexton_v1_DeleteStreamRequest, DeleteStrea
 import type { DeleteStreamResponse as _sexton_v1_DeleteStreamResponse, DeleteStreamResponse__Output as _sexton_v1_DeleteStreamResponse__Output } from '../../sexton/v1/DeleteStreamResponse.js';
 import type { GetStreamRequest as _sexton_v1_GetStreamRequest, GetStreamRequest__Output as _sexton_v1_GetStreamRequest__Output } from '../../sexton/v1/GetStreamRequest.js';
 import type { GetStreamResponse as _sexton_v1_GetStreamResponse, GetStreamResponse__Output as _sexton_v1_GetStreamResponse__Output } from '../../sexton/v1/GetStreamResponse.js';
+import type { HoldStreamRequest as _sexton_v1_HoldStreamRequest, HoldStreamRequest__Output as _sexton_v1_HoldStreamRequest__Output } from '../../sexton/v1/HoldStreamRequest.js';
+import type { HoldStreamResponse as _sexton_v1_HoldStreamResponse, HoldStreamResponse__Output as _sexton_v1_HoldStreamResponse__Output } from '../../sexton/v1/HoldStreamResponse.js';
 import type { ListStreamsRequest as _sexton_v1_ListStreamsRequest, ListStreamsRequest__Output as _sexton_v1_ListStreamsRequest__Output } from '../../sexton/v1/ListStreamsRequest.js';
 import type { ListStreamsResponse as _sexton_v1_ListStreamsResponse, ListStreamsResponse__Output as _sexton_v1_ListStreamsResponse__Output } from '../../sexton/v1/ListStreamsResponse.js';
 import type { MultiplexCallsRequest as _sexton_v1_MultiplexCallsRequest, MultiplexCallsRequest__Output as _sexton_v1_MultiplexCallsRequest__Output } from '../../sexton/v1/MultiplexCallsRequest.js';
 import type { MultiplexCallsResponse as _sexton_v1_MultiplexCallsResponse, MultiplexCallsResponse__Output as _sexton_v1_MultiplexCallsResponse__Output } from '../../sexton/v1/MultiplexCallsResponse.js';
 import type { MutateStreamsRequest as _sexton_v1_MutateStreamsRequest, MutateStreamsRequest__Output as _sexton_v1_MutateStreamsRequest__Output } from '../../sexton/v1/MutateStreamsRequest.js';
 import type { MutateStreamsResponse as _sexton_v1_MutateStreamsResponse, MutateStreamsResponse__Output as _sexton_v1_MutateStreamsResponse__Output } from '../../sexton/v1/MutateStreamsResponse.js';
+import type { ReleaseHoldRequest as _sexton_v1_ReleaseHoldRequest, ReleaseHoldRequest__Output as _sexton_v1_ReleaseHoldRequest__Output } from '../../sexton/v1/ReleaseHoldRequest.js';
+import type { ReleaseHoldResponse as _sexton_v1_ReleaseHoldResponse, ReleaseHoldResponse__Output as _sexton_v1_ReleaseHoldResponse__Output } from '../../sexton/v1/ReleaseHoldResponse.js';
 import type { UndeleteStreamRequest as _sexton_v1_UndeleteStreamRequest, UndeleteStreamRequest__Output as _sexton_v1_UndeleteStreamRequest__Output } from '../../sexton/v1/UndeleteStreamRequest.js';
 import type { UndeleteStreamResponse as _sexton_v1_UndeleteStreamResponse, UndeleteStreamResponse__Output as _sexton_v1_UndeleteStreamResponse__Output } from '../../sexton/v1/UndeleteStreamResponse.js';
 import type { WatchStreamsRequest as _sexton_v1_WatchStreamsRequest, WatchStreamsRequest__Output as _sexton_v1_WatchStreamsRequest__Output } from '../../sexton/v1/WatchStreamsRequest.js';
@@ -36,11 +40,17 @@ import type { WatchStreamsResponse as _sexton_v1_WatchStreamsResponse, WatchStre
  * INVALID_ARGUMENT    INVALID_ARGUMENT       with google.rpc.BadRequest, which names each wrong field
  * INTERNAL            INTERNAL               an unexpected error on the node: a write may have been
  * made
+ * UNAUTHENTICATED     UNAUTHENTICATED        access control is on, and the caller is not known
+ * PERMISSION_DENIED   PERMISSION_DENIED      the caller's role or limits do not allow the call
  * Each method lists the errors that it can return in addition.
  * 
+ * Limits. The access file can limit a principal to tenants and to name prefixes. Such a principal
+ * reads and changes only those streams, and gives them only prefixes in their own folders. Lists and
+ * watches leave out all other streams. Calls that affect the whole cluster are refused.
+ * 
  * `request_id` (AIP-155), in requests that have it, is empty or a UUID in its 36-character form.
- * Requests with the same id and the same content are executed once. A repetition may go to any
- * node, also after a failover. It changes nothing and ends like the first request:
+ * Requests of one principal with the same id and the same content are executed once. A repetition
+ * may go to any node, also after a failover. It changes nothing and ends like the first request:
  * - If the rules refused the first request, the repetition gets the same error, even if the
  * request would succeed now. To try again, use a new id. A request that was not proposed was
  * not refused by the rules and keeps its id.
@@ -49,9 +59,10 @@ import type { WatchStreamsResponse as _sexton_v1_WatchStreamsResponse, WatchStre
  * now, and one that was deleted may be ACTIVE again. If that life is forgotten, a repeated
  * delete succeeds without a stream. All other methods then fail with NOT_FOUND,
  * STREAM_NOT_FOUND and metadata `request_executed`.
- * The cluster remembers ids for one hour, and at most the latest 200,000. A repetition after that
- * counts as a new request. The same id with different content is INVALID_ARGUMENT. Without a
- * `request_id`, a call that ended with OUTCOME_UNKNOWN cannot be repeated safely.
+ * The cluster forgets an id after one hour or after 200,000 later requests with an id, whichever
+ * comes first. In a busy cluster that can be less than a minute. A repetition after that counts as a
+ * new request. The same id with different content is INVALID_ARGUMENT. Without a `request_id`, a
+ * call that ended with OUTCOME_UNKNOWN cannot be repeated safely.
  * 
  * The *current* life of a name is the one that a request without `incarnation` refers to. It is the
  * ACTIVE life, or if there is none, the life that was created, adopted or undeleted last. It does
@@ -106,6 +117,7 @@ export interface StreamServiceClient extends grpc.Client {
    * NOT_FOUND            STREAM_NOT_FOUND      without `allow_missing`: the stream never existed or is
    * forgotten
    * FAILED_PRECONDITION  INCARNATION_MISMATCH  `incarnation` is not the current life
+   * FAILED_PRECONDITION  STREAM_HELD           see HoldStream
    * ABORTED              ETAG_MISMATCH         the stream has changed since the caller read it
    */
   DeleteStream(argument: _sexton_v1_DeleteStreamRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_DeleteStreamResponse__Output>): grpc.ClientUnaryCall;
@@ -119,6 +131,7 @@ export interface StreamServiceClient extends grpc.Client {
    * NOT_FOUND            STREAM_NOT_FOUND      without `allow_missing`: the stream never existed or is
    * forgotten
    * FAILED_PRECONDITION  INCARNATION_MISMATCH  `incarnation` is not the current life
+   * FAILED_PRECONDITION  STREAM_HELD           see HoldStream
    * ABORTED              ETAG_MISMATCH         the stream has changed since the caller read it
    */
   deleteStream(argument: _sexton_v1_DeleteStreamRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_DeleteStreamResponse__Output>): grpc.ClientUnaryCall;
@@ -148,6 +161,35 @@ export interface StreamServiceClient extends grpc.Client {
   getStream(argument: _sexton_v1_GetStreamRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_GetStreamResponse__Output>): grpc.ClientUnaryCall;
   getStream(argument: _sexton_v1_GetStreamRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_GetStreamResponse__Output>): grpc.ClientUnaryCall;
   getStream(argument: _sexton_v1_GetStreamRequest, callback: grpc.requestCallback<_sexton_v1_GetStreamResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Keeps a stream and its data until an admin releases the hold. A held ACTIVE stream cannot be
+   * deleted. On a DELETED stream the grace period stops running. On a PURGING stream the deletes
+   * stop, and `purge.objects_deleted` says how much is gone; requests in flight may add to it. A
+   * second hold succeeds and changes nothing.
+   * NOT_FOUND            STREAM_NOT_FOUND
+   * FAILED_PRECONDITION  INCARNATION_MISMATCH
+   * FAILED_PRECONDITION  PURGE_STARTED         the stream is PURGED
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   */
+  HoldStream(argument: _sexton_v1_HoldStreamRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_HoldStreamResponse__Output>): grpc.ClientUnaryCall;
+  HoldStream(argument: _sexton_v1_HoldStreamRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_HoldStreamResponse__Output>): grpc.ClientUnaryCall;
+  HoldStream(argument: _sexton_v1_HoldStreamRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_HoldStreamResponse__Output>): grpc.ClientUnaryCall;
+  HoldStream(argument: _sexton_v1_HoldStreamRequest, callback: grpc.requestCallback<_sexton_v1_HoldStreamResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * Keeps a stream and its data until an admin releases the hold. A held ACTIVE stream cannot be
+   * deleted. On a DELETED stream the grace period stops running. On a PURGING stream the deletes
+   * stop, and `purge.objects_deleted` says how much is gone; requests in flight may add to it. A
+   * second hold succeeds and changes nothing.
+   * NOT_FOUND            STREAM_NOT_FOUND
+   * FAILED_PRECONDITION  INCARNATION_MISMATCH
+   * FAILED_PRECONDITION  PURGE_STARTED         the stream is PURGED
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   */
+  holdStream(argument: _sexton_v1_HoldStreamRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_HoldStreamResponse__Output>): grpc.ClientUnaryCall;
+  holdStream(argument: _sexton_v1_HoldStreamRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_HoldStreamResponse__Output>): grpc.ClientUnaryCall;
+  holdStream(argument: _sexton_v1_HoldStreamRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_HoldStreamResponse__Output>): grpc.ClientUnaryCall;
+  holdStream(argument: _sexton_v1_HoldStreamRequest, callback: grpc.requestCallback<_sexton_v1_HoldStreamResponse__Output>): grpc.ClientUnaryCall;
   
   /**
    * Lists streams in pages, ordered by tenant, name, incarnation. No stream is on two pages, and one
@@ -231,7 +273,32 @@ export interface StreamServiceClient extends grpc.Client {
   mutateStreams(options?: grpc.CallOptions): grpc.ClientDuplexStream<_sexton_v1_MutateStreamsRequest, _sexton_v1_MutateStreamsResponse__Output>;
   
   /**
-   * Undoes the deletion of a stream whose drain has not begun. This life becomes the current one.
+   * Ends a hold. Only for admins. On a DELETED stream, `purge_after` moves by the time that the
+   * stream was held. Releasing a stream without a hold succeeds and changes nothing.
+   * NOT_FOUND            STREAM_NOT_FOUND
+   * FAILED_PRECONDITION  INCARNATION_MISMATCH
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   */
+  ReleaseHold(argument: _sexton_v1_ReleaseHoldRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ReleaseHoldResponse__Output>): grpc.ClientUnaryCall;
+  ReleaseHold(argument: _sexton_v1_ReleaseHoldRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_ReleaseHoldResponse__Output>): grpc.ClientUnaryCall;
+  ReleaseHold(argument: _sexton_v1_ReleaseHoldRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ReleaseHoldResponse__Output>): grpc.ClientUnaryCall;
+  ReleaseHold(argument: _sexton_v1_ReleaseHoldRequest, callback: grpc.requestCallback<_sexton_v1_ReleaseHoldResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * Ends a hold. Only for admins. On a DELETED stream, `purge_after` moves by the time that the
+   * stream was held. Releasing a stream without a hold succeeds and changes nothing.
+   * NOT_FOUND            STREAM_NOT_FOUND
+   * FAILED_PRECONDITION  INCARNATION_MISMATCH
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   */
+  releaseHold(argument: _sexton_v1_ReleaseHoldRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ReleaseHoldResponse__Output>): grpc.ClientUnaryCall;
+  releaseHold(argument: _sexton_v1_ReleaseHoldRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_ReleaseHoldResponse__Output>): grpc.ClientUnaryCall;
+  releaseHold(argument: _sexton_v1_ReleaseHoldRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_ReleaseHoldResponse__Output>): grpc.ClientUnaryCall;
+  releaseHold(argument: _sexton_v1_ReleaseHoldRequest, callback: grpc.requestCallback<_sexton_v1_ReleaseHoldResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Undoes the deletion of a stream during its grace period. This life becomes the current one. After
+   * the grace period the call succeeds only while a pause, a hold or a missing approval keeps the
+   * stream DELETED.
    * NOT_FOUND            STREAM_NOT_FOUND
    * ALREADY_EXISTS       STREAM_EXISTS         another life of the name is ACTIVE: delete that one
    * first
@@ -246,7 +313,9 @@ export interface StreamServiceClient extends grpc.Client {
   UndeleteStream(argument: _sexton_v1_UndeleteStreamRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_UndeleteStreamResponse__Output>): grpc.ClientUnaryCall;
   UndeleteStream(argument: _sexton_v1_UndeleteStreamRequest, callback: grpc.requestCallback<_sexton_v1_UndeleteStreamResponse__Output>): grpc.ClientUnaryCall;
   /**
-   * Undoes the deletion of a stream whose drain has not begun. This life becomes the current one.
+   * Undoes the deletion of a stream during its grace period. This life becomes the current one. After
+   * the grace period the call succeeds only while a pause, a hold or a missing approval keeps the
+   * stream DELETED.
    * NOT_FOUND            STREAM_NOT_FOUND
    * ALREADY_EXISTS       STREAM_EXISTS         another life of the name is ACTIVE: delete that one
    * first
@@ -266,7 +335,8 @@ export interface StreamServiceClient extends grpc.Client {
    * it. The first message is a header. To follow all streams, call ListStreams, then watch from the
    * revision that it returned. To resume, watch from the last `revision` received. If
    * `start_revision` is committed but not yet applied on this node, the watch waits for it.
-   * OUT_OF_RANGE        REVISION_COMPACTED  see metadata `oldest_revision`: list again, then watch
+   * OUT_OF_RANGE        REVISION_COMPACTED  see metadata `oldest_revision`: list again, then watch.
+   * Also ends a watch when the caller's limits change
    * RESOURCE_EXHAUSTED  TOO_MANY_REQUESTS   the caller reads too slowly, or there are too many watches:
    * resume
    * INVALID_ARGUMENT    INVALID_ARGUMENT    `start_revision` is above metadata `confirmed_revision`,
@@ -280,7 +350,8 @@ export interface StreamServiceClient extends grpc.Client {
    * it. The first message is a header. To follow all streams, call ListStreams, then watch from the
    * revision that it returned. To resume, watch from the last `revision` received. If
    * `start_revision` is committed but not yet applied on this node, the watch waits for it.
-   * OUT_OF_RANGE        REVISION_COMPACTED  see metadata `oldest_revision`: list again, then watch
+   * OUT_OF_RANGE        REVISION_COMPACTED  see metadata `oldest_revision`: list again, then watch.
+   * Also ends a watch when the caller's limits change
    * RESOURCE_EXHAUSTED  TOO_MANY_REQUESTS   the caller reads too slowly, or there are too many watches:
    * resume
    * INVALID_ARGUMENT    INVALID_ARGUMENT    `start_revision` is above metadata `confirmed_revision`,
@@ -309,11 +380,17 @@ export interface StreamServiceClient extends grpc.Client {
  * INVALID_ARGUMENT    INVALID_ARGUMENT       with google.rpc.BadRequest, which names each wrong field
  * INTERNAL            INTERNAL               an unexpected error on the node: a write may have been
  * made
+ * UNAUTHENTICATED     UNAUTHENTICATED        access control is on, and the caller is not known
+ * PERMISSION_DENIED   PERMISSION_DENIED      the caller's role or limits do not allow the call
  * Each method lists the errors that it can return in addition.
  * 
+ * Limits. The access file can limit a principal to tenants and to name prefixes. Such a principal
+ * reads and changes only those streams, and gives them only prefixes in their own folders. Lists and
+ * watches leave out all other streams. Calls that affect the whole cluster are refused.
+ * 
  * `request_id` (AIP-155), in requests that have it, is empty or a UUID in its 36-character form.
- * Requests with the same id and the same content are executed once. A repetition may go to any
- * node, also after a failover. It changes nothing and ends like the first request:
+ * Requests of one principal with the same id and the same content are executed once. A repetition
+ * may go to any node, also after a failover. It changes nothing and ends like the first request:
  * - If the rules refused the first request, the repetition gets the same error, even if the
  * request would succeed now. To try again, use a new id. A request that was not proposed was
  * not refused by the rules and keeps its id.
@@ -322,9 +399,10 @@ export interface StreamServiceClient extends grpc.Client {
  * now, and one that was deleted may be ACTIVE again. If that life is forgotten, a repeated
  * delete succeeds without a stream. All other methods then fail with NOT_FOUND,
  * STREAM_NOT_FOUND and metadata `request_executed`.
- * The cluster remembers ids for one hour, and at most the latest 200,000. A repetition after that
- * counts as a new request. The same id with different content is INVALID_ARGUMENT. Without a
- * `request_id`, a call that ended with OUTCOME_UNKNOWN cannot be repeated safely.
+ * The cluster forgets an id after one hour or after 200,000 later requests with an id, whichever
+ * comes first. In a busy cluster that can be less than a minute. A repetition after that counts as a
+ * new request. The same id with different content is INVALID_ARGUMENT. Without a `request_id`, a
+ * call that ended with OUTCOME_UNKNOWN cannot be repeated safely.
  * 
  * The *current* life of a name is the one that a request without `incarnation` refers to. It is the
  * ACTIVE life, or if there is none, the life that was created, adopted or undeleted last. It does
@@ -364,6 +442,7 @@ export interface StreamServiceHandlers extends grpc.UntypedServiceImplementation
    * NOT_FOUND            STREAM_NOT_FOUND      without `allow_missing`: the stream never existed or is
    * forgotten
    * FAILED_PRECONDITION  INCARNATION_MISMATCH  `incarnation` is not the current life
+   * FAILED_PRECONDITION  STREAM_HELD           see HoldStream
    * ABORTED              ETAG_MISMATCH         the stream has changed since the caller read it
    */
   DeleteStream: grpc.handleUnaryCall<_sexton_v1_DeleteStreamRequest__Output, _sexton_v1_DeleteStreamResponse>;
@@ -376,6 +455,18 @@ export interface StreamServiceHandlers extends grpc.UntypedServiceImplementation
    * `incarnation`
    */
   GetStream: grpc.handleUnaryCall<_sexton_v1_GetStreamRequest__Output, _sexton_v1_GetStreamResponse>;
+  
+  /**
+   * Keeps a stream and its data until an admin releases the hold. A held ACTIVE stream cannot be
+   * deleted. On a DELETED stream the grace period stops running. On a PURGING stream the deletes
+   * stop, and `purge.objects_deleted` says how much is gone; requests in flight may add to it. A
+   * second hold succeeds and changes nothing.
+   * NOT_FOUND            STREAM_NOT_FOUND
+   * FAILED_PRECONDITION  INCARNATION_MISMATCH
+   * FAILED_PRECONDITION  PURGE_STARTED         the stream is PURGED
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   */
+  HoldStream: grpc.handleUnaryCall<_sexton_v1_HoldStreamRequest__Output, _sexton_v1_HoldStreamResponse>;
   
   /**
    * Lists streams in pages, ordered by tenant, name, incarnation. No stream is on two pages, and one
@@ -415,7 +506,18 @@ export interface StreamServiceHandlers extends grpc.UntypedServiceImplementation
   MutateStreams: grpc.handleBidiStreamingCall<_sexton_v1_MutateStreamsRequest__Output, _sexton_v1_MutateStreamsResponse>;
   
   /**
-   * Undoes the deletion of a stream whose drain has not begun. This life becomes the current one.
+   * Ends a hold. Only for admins. On a DELETED stream, `purge_after` moves by the time that the
+   * stream was held. Releasing a stream without a hold succeeds and changes nothing.
+   * NOT_FOUND            STREAM_NOT_FOUND
+   * FAILED_PRECONDITION  INCARNATION_MISMATCH
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   */
+  ReleaseHold: grpc.handleUnaryCall<_sexton_v1_ReleaseHoldRequest__Output, _sexton_v1_ReleaseHoldResponse>;
+  
+  /**
+   * Undoes the deletion of a stream during its grace period. This life becomes the current one. After
+   * the grace period the call succeeds only while a pause, a hold or a missing approval keeps the
+   * stream DELETED.
    * NOT_FOUND            STREAM_NOT_FOUND
    * ALREADY_EXISTS       STREAM_EXISTS         another life of the name is ACTIVE: delete that one
    * first
@@ -432,7 +534,8 @@ export interface StreamServiceHandlers extends grpc.UntypedServiceImplementation
    * it. The first message is a header. To follow all streams, call ListStreams, then watch from the
    * revision that it returned. To resume, watch from the last `revision` received. If
    * `start_revision` is committed but not yet applied on this node, the watch waits for it.
-   * OUT_OF_RANGE        REVISION_COMPACTED  see metadata `oldest_revision`: list again, then watch
+   * OUT_OF_RANGE        REVISION_COMPACTED  see metadata `oldest_revision`: list again, then watch.
+   * Also ends a watch when the caller's limits change
    * RESOURCE_EXHAUSTED  TOO_MANY_REQUESTS   the caller reads too slowly, or there are too many watches:
    * resume
    * INVALID_ARGUMENT    INVALID_ARGUMENT    `start_revision` is above metadata `confirmed_revision`,
@@ -447,9 +550,11 @@ export interface StreamServiceDefinition extends grpc.ServiceDefinition {
   CreateStream: MethodDefinition<_sexton_v1_CreateStreamRequest, _sexton_v1_CreateStreamResponse, _sexton_v1_CreateStreamRequest__Output, _sexton_v1_CreateStreamResponse__Output>
   DeleteStream: MethodDefinition<_sexton_v1_DeleteStreamRequest, _sexton_v1_DeleteStreamResponse, _sexton_v1_DeleteStreamRequest__Output, _sexton_v1_DeleteStreamResponse__Output>
   GetStream: MethodDefinition<_sexton_v1_GetStreamRequest, _sexton_v1_GetStreamResponse, _sexton_v1_GetStreamRequest__Output, _sexton_v1_GetStreamResponse__Output>
+  HoldStream: MethodDefinition<_sexton_v1_HoldStreamRequest, _sexton_v1_HoldStreamResponse, _sexton_v1_HoldStreamRequest__Output, _sexton_v1_HoldStreamResponse__Output>
   ListStreams: MethodDefinition<_sexton_v1_ListStreamsRequest, _sexton_v1_ListStreamsResponse, _sexton_v1_ListStreamsRequest__Output, _sexton_v1_ListStreamsResponse__Output>
   MultiplexCalls: MethodDefinition<_sexton_v1_MultiplexCallsRequest, _sexton_v1_MultiplexCallsResponse, _sexton_v1_MultiplexCallsRequest__Output, _sexton_v1_MultiplexCallsResponse__Output>
   MutateStreams: MethodDefinition<_sexton_v1_MutateStreamsRequest, _sexton_v1_MutateStreamsResponse, _sexton_v1_MutateStreamsRequest__Output, _sexton_v1_MutateStreamsResponse__Output>
+  ReleaseHold: MethodDefinition<_sexton_v1_ReleaseHoldRequest, _sexton_v1_ReleaseHoldResponse, _sexton_v1_ReleaseHoldRequest__Output, _sexton_v1_ReleaseHoldResponse__Output>
   UndeleteStream: MethodDefinition<_sexton_v1_UndeleteStreamRequest, _sexton_v1_UndeleteStreamResponse, _sexton_v1_UndeleteStreamRequest__Output, _sexton_v1_UndeleteStreamResponse__Output>
   WatchStreams: MethodDefinition<_sexton_v1_WatchStreamsRequest, _sexton_v1_WatchStreamsResponse, _sexton_v1_WatchStreamsRequest__Output, _sexton_v1_WatchStreamsResponse__Output>
 }

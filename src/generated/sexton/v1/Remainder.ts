@@ -1,0 +1,65 @@
+// Original file: proto/sexton/v1/guards.proto
+
+/**
+ * Data that a purge cannot remove, or cannot see. New kinds may be added.
+ */
+export const Remainder = {
+  REMAINDER_UNSPECIFIED: 'REMAINDER_UNSPECIFIED',
+  /**
+   * The bucket replicates its objects to another bucket.
+   */
+  REMAINDER_REPLICAS: 'REMAINDER_REPLICAS',
+  /**
+   * The store keeps deleted objects for a time.
+   */
+  REMAINDER_SOFT_DELETED_COPIES: 'REMAINDER_SOFT_DELETED_COPIES',
+  /**
+   * The store does not list all unfinished multipart uploads.
+   */
+  REMAINDER_UNLISTED_UPLOADS: 'REMAINDER_UNLISTED_UPLOADS',
+  /**
+   * Parseable keeps values of the stream's fields in its own stream `pstats`.
+   */
+  REMAINDER_PARSEABLE_FIELD_STATS: 'REMAINDER_PARSEABLE_FIELD_STATS',
+  /**
+   * A later incarnation uses the prefix, and its objects were left alone.
+   */
+  REMAINDER_NEW_INCARNATION: 'REMAINDER_NEW_INCARNATION',
+} as const;
+
+/**
+ * Data that a purge cannot remove, or cannot see. New kinds may be added.
+ */
+export type Remainder =
+  | 'REMAINDER_UNSPECIFIED'
+  | 0
+  /**
+   * The bucket replicates its objects to another bucket.
+   */
+  | 'REMAINDER_REPLICAS'
+  | 1
+  /**
+   * The store keeps deleted objects for a time.
+   */
+  | 'REMAINDER_SOFT_DELETED_COPIES'
+  | 2
+  /**
+   * The store does not list all unfinished multipart uploads.
+   */
+  | 'REMAINDER_UNLISTED_UPLOADS'
+  | 3
+  /**
+   * Parseable keeps values of the stream's fields in its own stream `pstats`.
+   */
+  | 'REMAINDER_PARSEABLE_FIELD_STATS'
+  | 4
+  /**
+   * A later incarnation uses the prefix, and its objects were left alone.
+   */
+  | 'REMAINDER_NEW_INCARNATION'
+  | 5
+
+/**
+ * Data that a purge cannot remove, or cannot see. New kinds may be added.
+ */
+export type Remainder__Output = typeof Remainder[keyof typeof Remainder]
