@@ -1,5 +1,6 @@
 /** The message Stream of `stream.proto`, encoded and decoded by hand. `stream-responses.ts` says why. */
 import type { Timestamp__Output } from '../generated/google/protobuf/Timestamp.js';
+import type { Hold__Output } from '../generated/sexton/v1/Hold.js';
 import type { PurgeStatus__Output } from '../generated/sexton/v1/PurgeStatus.js';
 import type { Stream__Output } from '../generated/sexton/v1/Stream.js';
 import type { StreamState__Output } from '../generated/sexton/v1/StreamState.js';
@@ -7,8 +8,9 @@ import { STREAM_STATES } from '../shared/enum-names.js';
 import { messageType } from './proto.js';
 import type { ProtoReader, ReverseProtoWriter } from './protobuf-wire.js';
 
-/** Only streams that are not ACTIVE have this message, so that the library is fast enough for it. */
+/** Few streams have these messages, so that the library is fast enough for them. */
 const purgeStatus = messageType<PurgeStatus__Output, PurgeStatus__Output>('sexton.v1.PurgeStatus');
+const hold = messageType<Hold__Output, Hold__Output>('sexton.v1.Hold');
 
 /** By number, as in `stream.proto`. */
 const STATES: readonly StreamState__Output[] = [
@@ -24,6 +26,7 @@ export function writeStream(
   if (!stream) return;
   const end = writer.length;
   const { labels, state } = stream;
+  if (stream.hold) writer.message(19, hold.serialize(stream.hold));
   writer.string(18, stream.deletedBy);
   writer.string(17, stream.createdBy);
   writer.uint(16, stream.drainRevision);
@@ -72,6 +75,7 @@ export function readStream(reader: ProtoReader): Stream__Output {
     drainRevision: 0,
     createdBy: '',
     deletedBy: '',
+    hold: null,
   };
   while (reader.next()) {
     switch (reader.field) {
@@ -128,6 +132,9 @@ export function readStream(reader: ProtoReader): Stream__Output {
         break;
       case 18:
         stream.deletedBy = reader.string();
+        break;
+      case 19:
+        stream.hold = hold.deserialize(reader.bytes());
         break;
       default:
         reader.skip();

@@ -36,6 +36,10 @@ const purge = fc.option(
     drainTime: time,
     drainWait: fc.constant('DRAIN_WAIT_SESSIONS' as const),
     discardNewWrites: fc.boolean(),
+    awaitsApproval: fc.boolean(),
+    approval: fc.option(fc.record({ approvedBy: text, approveTime: time })),
+    gracePeriodRaised: fc.boolean(),
+    versionsDeleted: number,
   }),
 );
 
@@ -66,6 +70,7 @@ const stream: fc.Arbitrary<Stream__Output> = fc.record({
   drainRevision: number,
   createdBy: text,
   deletedBy: text,
+  hold: fc.option(fc.record({ reason: text, heldBy: text, holdTime: time })),
 });
 
 const page: fc.Arbitrary<ListStreamsResponse__Output> = fc.record({
