@@ -229,7 +229,9 @@ class RunningNode {
       },
     });
     const node: SextonNode = new SextonNode({
-      options: resolveNodeOptions({ ...settings.node, insecurity: security.insecurity }),
+      options: resolveNodeOptions(settings.node),
+      processAlarms: () =>
+        security.insecurity === undefined ? [] : [{ kind: 'INSECURE', message: security.insecurity }],
       storage,
       transport,
       clock: systemClock,

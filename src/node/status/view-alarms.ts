@@ -119,18 +119,6 @@ export function diskAlarms(memberId: MemberId, space: DiskSpace | undefined): Al
   return [{ kind: 'DISK_NEARLY_FULL', memberId, message, raisedMs: undefined }];
 }
 
-export function insecurityAlarms({
-  memberId,
-  insecurity,
-}: {
-  readonly memberId: MemberId;
-  readonly insecurity: string | undefined;
-}): AlarmView[] {
-  if (insecurity === undefined) return [];
-  const message = `member ${memberId} was started with --insecure: ${insecurity}`;
-  return [{ kind: 'INSECURE', memberId, message, raisedMs: undefined }];
-}
-
 function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(ms < 10_000 ? 3 : 0)} s`;
 }

@@ -3,20 +3,13 @@ import { NEWEST_LEVEL } from '../../catalog/features.js';
 import { readGuards } from '../../catalog/guard-state.js';
 import { readSummary } from '../../catalog/queries.js';
 import { guardAlarms } from './guard-alarms.js';
-import {
-  clockAlarms,
-  diskAlarms,
-  insecurityAlarms,
-  linkAlarms,
-  timeAlarms,
-  type TimeView,
-} from './view-alarms.js';
+import { clockAlarms, diskAlarms, linkAlarms, timeAlarms, type TimeView } from './view-alarms.js';
 import type { PurgeStatus, PurgeStopKind, RebornStream } from '../../purge/purge-status.js';
 import type { CoreStatus, LogIndex, Member, MemberId } from '../../raft/types.js';
 import type { Clock } from '../../shared/clock.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { Engine } from '../engine/engine.js';
-import type { AlarmView } from '../api/alarm.js';
+import type { AlarmView, ProcessAlarm } from '../api/alarm.js';
 import type { DiskSpace, LeaderView, NodeView, PeerView } from '../api/cluster-api.js';
 import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
 
@@ -31,6 +24,7 @@ export interface ViewSources {
   readonly version: string;
   readonly purgeStatus: () => PurgeStatus;
   readonly objectStoreDescription: string;
+  readonly processAlarms?: () => readonly ProcessAlarm[];
 }
 
 /** What this node can report without asking another. */
@@ -119,7 +113,7 @@ export function leaderView(sources: ViewSources): LeaderView {
       ...alarms(facts),
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
       ...clockAlarms(peers, purge.store?.capabilities, options.clockOffsetAlarmMs, time),
-      ...insecurityAlarms(options),
+      ...alarmsOfProcess(sources),
     ],
   };
 }
@@ -131,13 +125,24 @@ export function knownAlarms(sources: OwnAlarmSources, space: DiskSpace | undefin
   return [...leaderView({ ...sources, engine }).alarms, ...diskAlarms(options.memberId, space)];
 }
 
-function ownAlarms({ engine, options }: OwnAlarmSources, space: DiskSpace | undefined): readonly AlarmView[] {
+function ownAlarms(sources: OwnAlarmSources, space: DiskSpace | undefined): readonly AlarmView[] {
+  const { engine, options } = sources;
   return [
     ...(engine?.lostEntries.alarms ?? []),
     ...(engine?.digests.alarms ?? []),
     ...diskAlarms(options.memberId, space),
-    ...insecurityAlarms(options),
+    ...alarmsOfProcess(sources),
   ];
+}
+
+function alarmsOfProcess({ options, processAlarms }: OwnAlarmSources): readonly AlarmView[] {
+  const { memberId } = options;
+  return (processAlarms?.() ?? []).map(({ kind, message }) => ({
+    kind,
+    memberId,
+    message: `member ${memberId}: ${message}`,
+    raisedMs: undefined,
+  }));
 }
 
 function ownView(
