@@ -16,8 +16,9 @@
  *
  * Unknown fields are refused, because a misspelt limit would otherwise limit nothing.
  */
-import { errorText } from '../shared/error-text.js';
 import { invalidArgument } from '../shared/errors.js';
+import { lineOf, parseJson } from '../shared/json-file.js';
+import { FileProblem } from '../shared/user-file.js';
 import { type NamedPrincipal, type Role, ROLES } from './roles.js';
 import { parseTokenHash, type TokenHash } from './tokens.js';
 
@@ -52,11 +53,9 @@ export function subjectKey(issuer: string, subject: string): string {
 export function parseAccessRules(text: string): AccessRules {
   let json: unknown;
   try {
-    json = JSON.parse(text);
+    json = parseJson(text);
   } catch (error) {
-    // The message of JSON.parse quotes the text, which may be a secret in the wrong file.
-    const at = /position (\d+)/.exec(errorText(error))?.[1];
-    throw invalidArgument('access file', `is not JSON${at === undefined ? '' : ` (at character ${at})`}`);
+    throw error instanceof FileProblem ? invalidArgument('access file', error.message) : error;
   }
   const file = new Fields(json, 'access file');
   const issuers = file.list('issuers', ISSUERS_MAX).map(readIssuer);
@@ -139,17 +138,22 @@ function addOnce<Value>(
 /** An object of the file, whose errors name the place of a field, and never a value that could be a secret. */
 class Fields {
   readonly #fields: Map<string, unknown>;
+  readonly #object: object;
   readonly #place: string;
 
   constructor(value: unknown, place: string) {
     if (typeof value !== 'object' || value === null || Array.isArray(value))
       throw invalidArgument(place, 'must be a JSON object');
     this.#fields = new Map(Object.entries(value));
+    this.#object = value;
     this.#place = place;
   }
 
   wrong(field: string, description: string): Error {
-    return invalidArgument(`${this.#place}: ${field}`, description);
+    return invalidArgument(
+      `${this.#place}: ${field}`,
+      `${description} (line ${lineOf(this.#object, field)})`,
+    );
   }
 
   text(field: string): string {

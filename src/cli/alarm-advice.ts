@@ -20,6 +20,9 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   MEMBER_UNREACHABLE: (member) => [`start the node of ${member}, or repair its network`, MEMBERS],
   MEMBERS_DISCONNECTED: () => ['check the network between the two members', MEMBERS],
   DISK_NEARLY_FULL: (member) => [`free space on the disk of ${member}, or it will stop`, 'df -h DATA_DIR'],
+  CERTIFICATE_INVALID: (member) => [`replace the certificate files of ${member}`, 'sexton doctor'],
+  FILE_REFUSED: (member) => [`correct the file that ${member} has refused`, 'sexton doctor'],
+  ACCESS_LOG_FAILED: (member) => [`let ${member} write the file in its --access-log`, 'sexton doctor'],
   STORAGE_NOT_READY: () => ['check the object store and its credentials', CHECK_BUCKET],
   FOREIGN_MARKER: () => ['check that --object-store names the right bucket', CHECK_BUCKET],
   PURGES_PAUSED_AFTER_RESTORE: () => [
@@ -38,6 +41,14 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   ],
   COMMITTED_TIME_AHEAD: () => ['check time synchronisation on all members', CHECK_CLOCK],
   CLOCK_OFFSET: (member) => [`check time synchronisation on ${member}`, CHECK_CLOCK],
+  CERTIFICATE_EXPIRING: (member) => [
+    `renew the certificate that the alarm of ${member} names`,
+    'sexton doctor',
+  ],
+  ISSUER_UNREACHABLE: (member) => [
+    `check the issuer of JWTs, and the network from ${member} to it`,
+    'sexton doctor',
+  ],
   CLIENTS_STILL_SENDING: () => ['stop the clients of deleted streams', 'sexton purge list --phase DRAINING'],
   STREAM_REBORN: () => ['stop the clients of streams that were deleted', 'sexton stream list'],
   INSECURE: (member) => [

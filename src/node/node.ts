@@ -12,7 +12,7 @@ import type { Random } from '../shared/random.js';
 import type { Tracer } from '../shared/tracing.js';
 import type { NodeStorage } from '../storage/node-storage.js';
 import type { HandshakeInfo, PeerItem, Transport } from '../transport/transport.js';
-import type { AlarmView } from './api/alarm.js';
+import type { AlarmView, ProcessAlarm } from './api/alarm.js';
 import type { ClusterApi, DiskSpace } from './api/cluster-api.js';
 import type { NodeApi } from './api/node-api.js';
 import { noMetrics, type NodeGauges, type NodeMetrics } from './api/node-metrics.js';
@@ -55,6 +55,8 @@ export interface NodeDeps {
   readonly objectStoreDescription: string;
   /** For status; absent where there is no file system. */
   readonly diskSpace?: () => Promise<DiskSpace>;
+  /** For status; absent where there is no process of its own. */
+  readonly processAlarms?: () => readonly ProcessAlarm[];
   /** Path of the data directory, for messages. */
   readonly directory: string;
   /** The node has failed and does nothing more: the process should exit with the error's status. */

@@ -45,6 +45,8 @@ const WARNINGS: ReadonlySet<string> = new Set<AlarmKind>([
   'CLIENTS_STILL_SENDING',
   'STREAM_REBORN',
   'INSECURE',
+  'CERTIFICATE_EXPIRING',
+  'ISSUER_UNREACHABLE',
 ]);
 
 const STATUS = 'sexton status';

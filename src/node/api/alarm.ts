@@ -21,9 +21,17 @@ export const ALARM_KINDS = [
   'CLIENTS_STILL_SENDING',
   'STREAM_REBORN',
   'INSECURE',
+  'CERTIFICATE_INVALID',
+  'CERTIFICATE_EXPIRING',
+  'FILE_REFUSED',
+  'ISSUER_UNREACHABLE',
+  'ACCESS_LOG_FAILED',
 ] as const;
 
 export type AlarmKind = (typeof ALARM_KINDS)[number];
+
+/** An alarm that the process around a node has found: about its certificate, its files or its listeners. */
+export type ProcessAlarm = Pick<AlarmView, 'kind' | 'message'>;
 
 export interface AlarmView {
   readonly kind: AlarmKind;

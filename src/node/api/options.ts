@@ -44,9 +44,6 @@ export interface NodeOptions {
   /** Limit of one encoded command. Default 1 MiB. */
   readonly maxCommandBytes: number;
 
-  /** What anybody on the network can do to this node, for the alarm INSECURE. Undefined: nothing. */
-  readonly insecurity: string | undefined;
-
   /** A clock that is certainly wrong by more than this raises an alarm. Default 500 ms. */
   readonly clockOffsetAlarmMs: number;
 
@@ -77,7 +74,6 @@ export const NODE_DEFAULTS = {
   maxPendingReads: 50_000,
   maxWatches: 1_000,
   maxCommandBytes: 1024 * 1024,
-  insecurity: undefined,
   clockOffsetAlarmMs: 500,
   rollbackWindowMs: 3_600_000,
   snapshotEntries: 50_000,

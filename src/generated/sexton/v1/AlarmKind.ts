@@ -71,8 +71,8 @@ export const AlarmKind = {
    */
   ALARM_KIND_TIME_UNKNOWN: 'ALARM_KIND_TIME_UNKNOWN',
   /**
-   * The node was started with --insecure: whoever reaches its ports can read what is sent, act as
-   * anybody, or take part as a member.
+   * The node lacks TLS, an access file or a proof of members: whoever reaches its ports can read
+   * what is sent, act as anybody, or take part as a member.
    */
   ALARM_KIND_INSECURE: 'ALARM_KIND_INSECURE',
   /**
@@ -85,6 +85,28 @@ export const AlarmKind = {
    * message names who deleted them. It ends when they are undeleted, approved or being purged.
    */
   ALARM_KIND_GRACE_PERIOD_RAISED: 'ALARM_KIND_GRACE_PERIOD_RAISED',
+  /**
+   * The TLS certificate that the node uses cannot do a member's job: its dates, usages, names or
+   * chain are wrong. Open connections stay, but new ones fail.
+   */
+  ALARM_KIND_CERTIFICATE_INVALID: 'ALARM_KIND_CERTIFICATE_INVALID',
+  /**
+   * The node's TLS certificate, or a certificate authority in its chain, expires soon.
+   */
+  ALARM_KIND_CERTIFICATE_EXPIRING: 'ALARM_KIND_CERTIFICATE_EXPIRING',
+  /**
+   * A replaced access file, key set, certificate or cluster secret is not valid. The node still
+   * uses the last valid one, so a withdrawn token may still work.
+   */
+  ALARM_KIND_FILE_REFUSED: 'ALARM_KIND_FILE_REFUSED',
+  /**
+   * The node cannot fetch the keys of an issuer of JWTs. It uses the last ones for a limited time.
+   */
+  ALARM_KIND_ISSUER_UNREACHABLE: 'ALARM_KIND_ISSUER_UNREACHABLE',
+  /**
+   * The node cannot write its access log.
+   */
+  ALARM_KIND_ACCESS_LOG_FAILED: 'ALARM_KIND_ACCESS_LOG_FAILED',
 } as const;
 
 /**
@@ -176,8 +198,8 @@ export type AlarmKind =
   | 'ALARM_KIND_TIME_UNKNOWN'
   | 17
   /**
-   * The node was started with --insecure: whoever reaches its ports can read what is sent, act as
-   * anybody, or take part as a member.
+   * The node lacks TLS, an access file or a proof of members: whoever reaches its ports can read
+   * what is sent, act as anybody, or take part as a member.
    */
   | 'ALARM_KIND_INSECURE'
   | 18
@@ -193,6 +215,33 @@ export type AlarmKind =
    */
   | 'ALARM_KIND_GRACE_PERIOD_RAISED'
   | 20
+  /**
+   * The TLS certificate that the node uses cannot do a member's job: its dates, usages, names or
+   * chain are wrong. Open connections stay, but new ones fail.
+   */
+  | 'ALARM_KIND_CERTIFICATE_INVALID'
+  | 21
+  /**
+   * The node's TLS certificate, or a certificate authority in its chain, expires soon.
+   */
+  | 'ALARM_KIND_CERTIFICATE_EXPIRING'
+  | 22
+  /**
+   * A replaced access file, key set, certificate or cluster secret is not valid. The node still
+   * uses the last valid one, so a withdrawn token may still work.
+   */
+  | 'ALARM_KIND_FILE_REFUSED'
+  | 23
+  /**
+   * The node cannot fetch the keys of an issuer of JWTs. It uses the last ones for a limited time.
+   */
+  | 'ALARM_KIND_ISSUER_UNREACHABLE'
+  | 24
+  /**
+   * The node cannot write its access log.
+   */
+  | 'ALARM_KIND_ACCESS_LOG_FAILED'
+  | 25
 
 /**
  * New kinds may be added. For an unknown kind, show the message.
