@@ -72,7 +72,7 @@ export const NODE_DEFAULTS = {
   maxUncommittedBytes: 64 * 1024 * 1024,
   maxMessageBytes: 1024 * 1024,
   maxPendingReads: 50_000,
-  maxWatches: 1_000,
+  maxWatches: 40_000,
   maxCommandBytes: 1024 * 1024,
   clockOffsetAlarmMs: 500,
   rollbackWindowMs: 3_600_000,

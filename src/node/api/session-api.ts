@@ -23,6 +23,11 @@ export interface SessionReport {
   readonly sessionId: SessionId;
   /** Everything that began to drain up to this revision has drained on the node, except {@link takenUp}. */
   readonly drainedRevision: Revision;
+  /**
+   * {@link drainedRevision} also covers the streams that were deleted by then and had not begun to drain. A purge then needs only
+   * its tombstone's revision. Ignored for a session that covers earlier drains.
+   */
+  readonly countsDeletes?: boolean | undefined;
   /** All such streams at the moment, at most `TAKEN_UP_MAX` (`catalog/limits.ts`). */
   readonly takenUp: readonly TakenUpStream[];
   /** The holder does not know yet what has drained: only the lease is renewed. */

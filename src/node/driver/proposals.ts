@@ -295,7 +295,7 @@ export class Proposals {
   applied(commands: readonly AppliedCommand[]): void {
     for (const { envelope, result, index } of commands) {
       const { member, processEpoch, sequence } = envelope.proposal;
-      for (const joined of this.#inLog.applied(envelope.requestId)) {
+      for (const joined of this.#inLog.applied(envelope)) {
         this.#settle(joined, (pending) => {
           pending.resolve({ result, index });
         });

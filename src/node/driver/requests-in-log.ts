@@ -5,6 +5,9 @@
  * This applies only to callers on this node. If another member forwards a repeated request, it is appended as before, because
  * that member waits for its own entry. The catalog then recognises the request (AIP-155).
  */
+import { encodeCommand } from '../../catalog/codec.js';
+import type { CommandEnvelope } from '../../catalog/types.js';
+
 interface RequestInLog {
   readonly commandBytes: Uint8Array;
   /** Proposals of this process that wait for the same entry. */
@@ -17,7 +20,7 @@ export class RequestsInLog {
   /** Returns true if the same request is in the log. Its result then answers this proposal too. */
   join(requestId: string | undefined, commandBytes: Uint8Array, sequence: number): boolean {
     const request = requestId === undefined ? undefined : this.#requests.get(requestId);
-    // Another command has the same id. The catalog reports the error.
+    // Another command or another principal has the same id. The catalog decides what that means.
     if (request === undefined || Buffer.compare(request.commandBytes, commandBytes) !== 0) return false;
     request.joined.push(sequence);
     return true;
@@ -30,11 +33,14 @@ export class RequestsInLog {
   }
 
   /** Returns the proposals that joined this one. */
-  applied(requestId: string | undefined): readonly number[] {
+  applied({ requestId, command }: Pick<CommandEnvelope, 'requestId' | 'command'>): readonly number[] {
     if (requestId === undefined) return [];
-    const request = this.#requests.get(requestId);
+    const { joined = [], commandBytes } = this.#requests.get(requestId) ?? {};
+    // An earlier entry of another principal may have the same id. Its result must not answer these callers.
+    if (commandBytes && joined.length > 0 && Buffer.compare(commandBytes, encodeCommand(command)) !== 0)
+      return [];
     this.#requests.delete(requestId);
-    return request?.joined ?? [];
+    return joined;
   }
 
   /** Called after a change of leader or term, because appended entries may be cut off the log. */

@@ -1,14 +1,13 @@
 /**
- * P3: decides which purges have to wait for which sessions. A purge whose drain began at revision r waits for every session
- * that was opened before r, or that covers earlier sessions, until that session reports that everything up to r has drained
- * on its node.
+ * P3: decides which purges have to wait for which sessions. Each session has one number, its *drain watermark*: the revision at
+ * which it was opened, 0 if it covers earlier drains, or the highest revision that it has reported as drained. A purge waits for
+ * every session that has the stream in its scope and whose watermark is below the revision that the purge needs:
  *
- * One number for each session is enough, its *drain watermark*: the revision at which the session was opened, or the highest
- * revision that it has reported as drained. A session does not delay a purge whose drain began at or below this watermark.
- * Therefore a purge may begin exactly when its drain began at or below the lowest watermark of all sessions. The check has
- * the same cost for any number of streams and sessions.
+ * - the stream's tombstone, if the session's reports cover every deleted stream. A draining stream cannot be undeleted, so this is
+ *   its last tombstone, and a report from before an undelete is below it.
+ * - otherwise the beginning of the stream's drain. The session's node may keep a deleted stream until then.
  *
- * A session also names the streams that its node has taken up again after it had released them. Only the purges of these
+ * A session also names the streams that its node has loaded again after it had released them. Only the purges of these
  * streams wait. One stream whose clients never stop must not delay the purges of all later ones (P5). An operator can decide
  * to discard what such clients write. That removes this second condition, but never the first.
  *
@@ -17,45 +16,28 @@
  */
 import { drainRevisionOf } from '../../catalog/milestones.js';
 import type { Incarnation, Revision, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
-import type { TakenUpStream, WaitingSessions } from '../api/session-api.js';
 import type { LogIndex } from '../../shared/ids.js';
+import type { TakenUpStream, WaitingSessions } from '../api/session-api.js';
+import { countUpTo, type DrainingPurge, type SessionDrain, SessionGroup } from './session-group.js';
 
 /** Limit of waiting purges that are remembered. Further ones wait too; the purger's regular poll checks them again. */
 const WAITING_PURGES_MAX = 100_000;
 const NODE_IDS_MAX = 20;
 
-interface SessionDrain {
-  readonly nodeId: string;
-  /** The lease has ended. The session is kept until the deadline of its last upload. */
-  readonly isExpired: boolean;
-  readonly drainWatermark: Revision;
-  readonly takenUp: readonly TakenUpStream[];
-}
-
-interface Waiting {
-  readonly drainRevision: Revision;
-  readonly discardNewWrites: boolean;
-}
-
-/** Both in ascending order. */
-interface Sorted {
-  readonly sessions: readonly SessionDrain[];
-  readonly drains: readonly Revision[];
-}
-
 export class SessionBarrier {
-  readonly #sessions = new Map<SessionId, SessionDrain>();
-  readonly #waiting = new Map<Incarnation, Waiting>();
-  /** The sessions that name a stream as taken up again. */
+  /** By the scope and the meaning of reports. No group is empty. */
+  readonly #groups = new Map<string, SessionGroup>();
+  readonly #members = new Map<SessionId, { readonly key: string; readonly group: SessionGroup }>();
+  readonly #waiting = new Map<Incarnation, DrainingPurge>();
+  /** The sessions that name a stream as loaded again. */
   readonly #takenUp = new Map<Incarnation, Set<SessionId>>();
+  /** What the waiting purges need from a group, ascending. Computed when it is asked for. */
+  readonly #needed = new Map<SessionGroup, readonly Revision[]>();
   #coveredIndex: LogIndex = 0;
-  /** The lowest watermark. Infinity without sessions. Undefined: must be computed again. */
-  #lowest: number | undefined = Infinity;
-  #sorted: Sorted | undefined;
-  /** The revision up to which {@link takeFreed} has already returned the purges that no longer wait. */
-  #freedUpTo = 0;
-  /** A session has stopped naming a stream since the last {@link takeFreed}. */
-  #letGo = false;
+  /** The highest drain of a purge that had to wait. */
+  #latestDrain: Revision = 0;
+  /** A waiting purge may have become ready since the last {@link takeFreed}. */
+  #mayHaveFreed = false;
 
   /** All sessions opened at or before this index are known here. 0: the sessions are not loaded yet. */
   get coveredIndex(): LogIndex {
@@ -63,53 +45,63 @@ export class SessionBarrier {
   }
 
   cover(index: LogIndex): void {
+    this.#mayHaveFreed ||= this.#coveredIndex < this.#latestDrain;
     this.#coveredIndex = Math.max(this.#coveredIndex, index);
   }
 
-  /** Adds or updates a session. `takenUp`: the streams that it names although their drains are below the watermark. */
+  /**
+   * Adds or updates a session. `takenUp`: the streams that it names although the watermark covers them. `countsDeletes`: the
+   * watermark covers every stream that was deleted by then, not only those that were draining.
+   */
   set(
-    { id, nodeId, state }: Pick<SessionRecord, 'id' | 'nodeId' | 'state'>,
+    { id, nodeId, state, scope }: Pick<SessionRecord, 'id' | 'nodeId' | 'state' | 'scope'>,
     drainWatermark: Revision,
     takenUp: readonly TakenUpStream[] = [],
+    countsDeletes = false,
   ): void {
-    const before = this.#sessions.get(id);
+    const key = JSON.stringify([countsDeletes, scope?.tenants, scope?.namePrefixes]);
+    if (this.#members.get(id)?.key !== key) this.delete(id);
+    const group = this.#groups.get(key) ?? new SessionGroup(scope, countsDeletes);
+    const before = group.get(id);
     const isExpired = state === 'EXPIRED';
     const isSame = before?.drainWatermark === drainWatermark && before.isExpired === isExpired;
     if (isSame && before.takenUp.length === 0 && takenUp.length === 0) return;
+    // The lowest watermark may cost a pass over the group, so it is not read while no purge waits.
+    const lowest = this.#waiting.size > 0 ? group.lowestWatermark : Infinity;
     this.#name(id, before?.takenUp ?? [], takenUp);
-    this.#sessions.set(id, { nodeId, isExpired, drainWatermark, takenUp });
-    this.#sorted = undefined;
-    if (before !== undefined && before.drainWatermark === this.#lowest) this.#lowest = undefined;
-    else if (this.#lowest !== undefined) this.#lowest = Math.min(this.#lowest, drainWatermark);
+    this.#groups.set(key, group);
+    this.#members.set(id, { key, group });
+    group.set(id, { nodeId, isExpired, drainWatermark, takenUp });
+    this.#mayHaveFreed ||= lowest < this.#latestDrain && group.lowestWatermark > lowest;
   }
 
   delete(id: SessionId): void {
-    const before = this.#sessions.get(id);
-    if (before === undefined) return;
-    this.#name(id, before.takenUp, []);
-    this.#sessions.delete(id);
-    this.#sorted = undefined;
-    if (before.drainWatermark === this.#lowest) this.#lowest = undefined;
+    const member = this.#members.get(id);
+    if (member === undefined) return;
+    const { key, group } = member;
+    this.#name(id, group.get(id)?.takenUp ?? [], []);
+    this.#members.delete(id);
+    group.delete(id);
+    this.#mayHaveFreed = true;
+    if (group.size > 0) return;
+    this.#groups.delete(key);
+    this.#needed.delete(group);
   }
 
   /** True if the purge of a DRAINING stream may begin. If not, {@link takeFreed} returns the stream later. */
   readyToBegin(stream: StreamRecord): boolean {
     const { incarnation } = stream;
-    const drainRevision = drainRevisionOf(stream);
-    const { discardNewWrites } = stream.purge;
-    const wanted: Waiting = { drainRevision, discardNewWrites };
+    const wanted = drainingPurge(stream);
     if (this.#isFree(incarnation, wanted)) {
       this.#forget(incarnation);
       return true;
     }
     const known = this.#waiting.get(incarnation);
-    if (known?.drainRevision === drainRevision && known.discardNewWrites === discardNewWrites) return false;
+    if (known?.discardNewWrites === wanted.discardNewWrites) return false;
     if (this.#waiting.size < WAITING_PURGES_MAX || known !== undefined) {
       this.#waiting.set(incarnation, wanted);
-      this.#sorted = undefined;
-      // A new session that covers earlier ones may have lowered the lowest watermark since the last `takeFreed`. This purge
-      // must be returned when the watermark is back at its old value.
-      this.#freedUpTo = Math.min(this.#freedUpTo, this.#freeUpTo());
+      this.#needed.clear();
+      this.#latestDrain = Math.max(this.#latestDrain, wanted.drainRevision);
     }
     return false;
   }
@@ -121,11 +113,8 @@ export class SessionBarrier {
 
   /** Returns the purges that no longer have to wait. Each is returned once. */
   takeFreed(): readonly Incarnation[] {
-    const freeUpTo = this.#freeUpTo();
-    const isSame = freeUpTo === this.#freedUpTo && !this.#letGo;
-    this.#freedUpTo = freeUpTo;
-    this.#letGo = false;
-    if (isSame) return [];
+    if (!this.#mayHaveFreed) return [];
+    this.#mayHaveFreed = false;
     const freed: Incarnation[] = [];
     for (const [incarnation, waiting] of this.#waiting) {
       if (this.#isFree(incarnation, waiting)) freed.push(incarnation);
@@ -138,86 +127,92 @@ export class SessionBarrier {
     return this.#waiting.size;
   }
 
-  /** The number of {@link waitingPurges} that wait only because nodes have taken the stream up again. */
+  /** The number of {@link waitingPurges} that wait only because nodes have loaded the stream again. */
   get stillSentTo(): number {
     let count = 0;
-    for (const [incarnation, { drainRevision, discardNewWrites }] of this.#waiting) {
-      const isNamed = !discardNewWrites && this.#takenUp.has(incarnation);
-      if (isNamed && this.#isDrained(drainRevision)) count += 1;
+    for (const [incarnation, waiting] of this.#waiting) {
+      if (this.#naming(incarnation, waiting).length > 0 && this.#isDrained(waiting)) count += 1;
     }
     return count;
   }
 
   /** The number of purges that wait for a session: it has not drained them, or it names their streams. */
   waitingOn(id: SessionId): number {
-    const session = this.#sessions.get(id);
-    if (session === undefined) return 0;
+    const group = this.#members.get(id)?.group;
+    const session = group?.get(id);
+    if (group === undefined || session === undefined) return 0;
     const { drainWatermark } = session;
-    const { drains } = this.#sort();
     const named = session.takenUp.filter(({ incarnation }) => {
       const waiting = this.#waiting.get(incarnation);
-      return waiting !== undefined && !waiting.discardNewWrites && waiting.drainRevision <= drainWatermark;
+      if (waiting === undefined || waiting.discardNewWrites) return false;
+      return group.isAbout(waiting) && group.needs(waiting) <= drainWatermark;
     });
-    return drains.length - countUpTo(drains, (drain) => drain <= drainWatermark) + named.length;
+    const needed = this.#neededFrom(group);
+    return needed.length - countUpTo(needed, (revision) => revision <= drainWatermark) + named.length;
   }
 
-  /** The highest drain revision of all waiting purges. Undefined: no purge waits. */
-  get highestAwaited(): Revision | undefined {
-    return this.#sort().drains.at(-1);
+  /** The highest revision that a waiting purge needs from this session. Undefined: the session has reached them all. */
+  awaitedRevision(id: SessionId): Revision | undefined {
+    const group = this.#members.get(id)?.group;
+    const highest = group && this.#neededFrom(group).at(-1);
+    return highest !== undefined && highest > (group?.get(id)?.drainWatermark ?? 0) ? highest : undefined;
   }
 
   /** The number of sessions that at least one purge waits for. */
   get awaitedSessions(): number {
-    const { sessions } = this.#sort();
-    const highest = this.highestAwaited;
-    return highest === undefined ? 0 : countUpTo(sessions, (session) => session.drainWatermark < highest);
+    let count = 0;
+    for (const group of this.#groups.values()) count += group.countBelow(this.#neededFrom(group).at(-1) ?? 0);
+    return count;
   }
 
   /** The sessions that a purge waits for: they have not drained the stream, or they name it. */
-  waitingFor({ incarnation, drainRevision, purge }: StreamRecord): WaitingSessions {
-    const { sessions } = this.#sort();
-    const count =
-      drainRevision === undefined
-        ? 0
-        : countUpTo(sessions, (session) => session.drainWatermark < drainRevision);
-    const nodeIds = new Set<string>();
-    const heardNodeIds = new Set<string>();
-    for (let at = 0; at < count && nodeIds.size < NODE_IDS_MAX; at++) {
-      const { nodeId = '', isExpired = false } = sessions[at] ?? {};
-      nodeIds.add(nodeId);
-      if (!isExpired) heardNodeIds.add(nodeId);
+  waitingFor(stream: StreamRecord): WaitingSessions {
+    const purge = drainingPurge({ ...stream, drainRevision: stream.drainRevision ?? 0 });
+    let count = 0;
+    const behind: SessionDrain[] = [];
+    for (const group of this.#groups.values()) {
+      const below = group.countBelow(Math.min(group.needs(purge), purge.drainRevision));
+      count += below;
+      behind.push(...ofFirstNodes(group.sorted, below));
     }
-    const silentNodeIds = [...nodeIds].filter((nodeId) => !heardNodeIds.has(nodeId));
-    const naming = purge.discardNewWrites ? [] : [...(this.#takenUp.get(incarnation) ?? [])];
-    const takenUp = naming
-      .flatMap((id) => {
-        const session = this.#sessions.get(id);
-        const named = session?.takenUp.find((one) => one.incarnation === incarnation);
-        return session === undefined || named === undefined
-          ? []
-          : [{ nodeId: session.nodeId, lastSeenTimeMs: named.lastSeenTimeMs }];
-      })
+    behind.sort((a, b) => a.drainWatermark - b.drainWatermark);
+    const shown = ofFirstNodes(behind, behind.length);
+    const nodeIds = [...new Set(shown.map(({ nodeId }) => nodeId))];
+    const silentNodeIds = nodeIds.filter((id) => shown.every((one) => one.nodeId !== id || one.isExpired));
+    const takenUp = this.#naming(stream.incarnation, purge)
+      .flatMap(({ nodeId, takenUp: named }) =>
+        named
+          .filter(({ incarnation }) => incarnation === stream.incarnation)
+          .slice(0, 1)
+          .map(({ lastSeenTimeMs }) => ({ nodeId, lastSeenTimeMs })),
+      )
       .sort((a, b) => b.lastSeenTimeMs - a.lastSeenTimeMs)
       .slice(0, NODE_IDS_MAX);
-    return { count, nodeIds: [...nodeIds], silentNodeIds, takenUp };
+    return { count, nodeIds, silentNodeIds, takenUp };
   }
 
   /** The number of streams that a session names. */
   takenUpBy(id: SessionId): number {
-    return this.#sessions.get(id)?.takenUp.length ?? 0;
+    return this.#members.get(id)?.group.get(id)?.takenUp.length ?? 0;
   }
 
-  #isFree(incarnation: Incarnation, { drainRevision, discardNewWrites }: Waiting): boolean {
-    return this.#isDrained(drainRevision) && (discardNewWrites || !this.#takenUp.has(incarnation));
+  #isFree(incarnation: Incarnation, purge: DrainingPurge): boolean {
+    return this.#isDrained(purge) && this.#naming(incarnation, purge).length === 0;
   }
 
-  #isDrained(drainRevision: Revision): boolean {
-    return drainRevision <= this.#freeUpTo();
+  #isDrained(purge: DrainingPurge): boolean {
+    if (purge.drainRevision > this.#coveredIndex) return false;
+    for (const group of this.#groups.values()) if (group.lowestWatermark < group.needs(purge)) return false;
+    return true;
   }
 
-  /** Purges whose drain began at or below this revision wait for no watermark. */
-  #freeUpTo(): number {
-    return Math.min(this.#coveredIndex, this.#lowestWatermark());
+  /** The sessions that delay the purge by naming its stream. A session cannot name a stream outside its scope. */
+  #naming(incarnation: Incarnation, purge: DrainingPurge): readonly SessionDrain[] {
+    if (purge.discardNewWrites) return [];
+    return [...(this.#takenUp.get(incarnation) ?? [])].flatMap((id) => {
+      const group = this.#members.get(id)?.group;
+      return (group?.isAbout(purge) === true ? group.get(id) : undefined) ?? [];
+    });
   }
 
   #name(id: SessionId, before: readonly TakenUpStream[], after: readonly TakenUpStream[]): void {
@@ -233,40 +228,36 @@ export class SessionBarrier {
       const naming = this.#takenUp.get(incarnation);
       naming?.delete(id);
       if (naming?.size === 0) this.#takenUp.delete(incarnation);
-      this.#letGo = true;
+      this.#mayHaveFreed = true;
     }
   }
 
   #forget(incarnation: Incarnation): void {
-    if (this.#waiting.delete(incarnation)) this.#sorted = undefined;
+    if (this.#waiting.delete(incarnation)) this.#needed.clear();
   }
 
-  #lowestWatermark(): number {
-    if (this.#lowest === undefined) {
-      this.#lowest = Infinity;
-      for (const { drainWatermark } of this.#sessions.values())
-        this.#lowest = Math.min(this.#lowest, drainWatermark);
+  #neededFrom(group: SessionGroup): readonly Revision[] {
+    let needed = this.#needed.get(group);
+    if (needed === undefined) {
+      needed = Array.from(this.#waiting.values(), (purge) => group.needs(purge))
+        .filter((revision) => revision > 0)
+        .sort((a, b) => a - b);
+      this.#needed.set(group, needed);
     }
-    return this.#lowest;
-  }
-
-  #sort(): Sorted {
-    this.#sorted ??= {
-      sessions: [...this.#sessions.values()].sort((a, b) => a.drainWatermark - b.drainWatermark),
-      drains: Array.from(this.#waiting.values(), ({ drainRevision }) => drainRevision).sort((a, b) => a - b),
-    };
-    return this.#sorted;
+    return needed;
   }
 }
 
-/** The number of items at the start of a sorted list for which `isWithin` is true. Binary search. */
-function countUpTo<T>(sorted: readonly T[], isWithin: (item: T) => boolean): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (isWithin(sorted[middle] as T)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+function drainingPurge(stream: StreamRecord): DrainingPurge {
+  const drainRevision = drainRevisionOf(stream);
+  const { tenant, name, tombstoneRevision = drainRevision, purge } = stream;
+  return { tenant, name, tombstoneRevision, drainRevision, discardNewWrites: purge.discardNewWrites };
+}
+
+/** The first of `count` sessions, up to the one that completes the limit of nodes. */
+function ofFirstNodes(sessions: readonly SessionDrain[], count: number): readonly SessionDrain[] {
+  const nodeIds = new Set<string>();
+  let end = 0;
+  while (end < count && nodeIds.size < NODE_IDS_MAX) nodeIds.add(sessions[end++]?.nodeId ?? '');
+  return sessions.slice(0, end);
 }

@@ -12,6 +12,7 @@
  */
 import { sessionRange } from '../../catalog/keys.js';
 import { decodeSession, readSession, readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
+import { isWithinScope } from '../../catalog/scope.js';
 import { refuseForeign } from '../../catalog/session-commands.js';
 import type {
   Command,
@@ -33,7 +34,6 @@ import {
   type SessionReport,
   type SessionTotals,
   type SessionView,
-  type TakenUpStream,
   type WaitingSessions,
 } from '../api/session-api.js';
 import { refusalError } from '../driver/refusals.js';
@@ -42,7 +42,7 @@ import { SessionLeases } from './session-leases.js';
 import type { LogIndex } from '../../shared/ids.js';
 
 /** Interval between checks of the leases. A purge waits up to this much longer for a node that has died. */
-const LOOK_MS = 250;
+const LEASE_CHECK_MS = 250;
 /**
  * How long keep-alives are collected for one quorum round. No purge waits for it, because a report takes effect at once. A thousand
  * sessions that report every ten seconds therefore cost at most twenty small rounds a second, and no log entry.
@@ -69,8 +69,8 @@ export class SessionService implements LeaderSessions {
   readonly #deps: SessionServiceDeps;
   readonly #barrier = new SessionBarrier();
   readonly #leases = new SessionLeases();
-  readonly #drained = new Map<SessionId, Revision>();
-  readonly #takenUp = new Map<SessionId, readonly TakenUpStream[]>();
+  /** The last report of each session to this leader. */
+  readonly #reports = new Map<SessionId, SessionReport>();
   /**
    * Quorum round trips that many keep-alives share. A lease may be granted only by a node that leads *after* the request arrived: a
    * deposed leader that does not know it yet would promise time beyond what its successor waits. The same holds for a refusal, which
@@ -106,7 +106,7 @@ export class SessionService implements LeaderSessions {
     try {
       while (!signal.aborted) {
         await this.#endDue();
-        await delay(clock, LOOK_MS, signal);
+        await delay(clock, LEASE_CHECK_MS, signal);
       }
     } catch (error) {
       if (!signal.aborted) throw error;
@@ -141,24 +141,24 @@ export class SessionService implements LeaderSessions {
       const held = this.#held(sessionId);
       const refusal = refuseForeign(held, report.by);
       if (refusal !== undefined) throw refusalError(refusal);
+      // The holder now sees streams whose purges do not wait for this session.
+      if (!isWithinScope(report.scope, held.scope)) throw scopeWidened(sessionId);
       if (!report.renewOnly) this.#take(held, report);
       return held;
     });
     await this.renew(sessionId);
-    const { highestAwaited } = this.#barrier;
-    const drainedNow = this.#drained.get(sessionId) ?? record.openedRevision;
     return {
       leaseMs: record.ttlMs,
-      drainedRevision: drainedNow,
-      awaitedRevision:
-        highestAwaited !== undefined && highestAwaited > drainedNow ? highestAwaited : undefined,
+      drainedRevision: this.#watermarkOf(record),
+      awaitedRevision: this.#barrier.awaitedRevision(sessionId),
       revision: readSummary(this.#deps.storage.catalog).revision,
     };
   }
 
   /** Throws INVALID_ARGUMENT for a revision that is lower than before or not committed. */
-  #take(record: SessionRecord, { sessionId, drainedRevision, takenUp }: SessionReport): void {
-    const known = this.#drained.get(sessionId) ?? record.openedRevision;
+  #take(record: SessionRecord, report: SessionReport): void {
+    const { drainedRevision } = report;
+    const known = this.#watermarkOf(record);
     if (drainedRevision < known) {
       throw invalidArgument(
         'drained_revision',
@@ -170,13 +170,20 @@ export class SessionService implements LeaderSessions {
       const description = `is ${drainedRevision}, but the last committed revision is ${committed}`;
       throw invalidArgument('drained_revision', description);
     }
-    // In one step. Otherwise a stream that the session reports as taken up could count as free between the two changes.
-    const named = this.#takenUp.get(sessionId)?.length ?? 0;
-    this.#drained.set(sessionId, drainedRevision);
-    this.#takenUp.set(sessionId, takenUp);
-    this.#barrier.set(record, drainedRevision, takenUp);
-    const mayFree = drainedRevision > known || named > 0;
-    if (mayFree && this.#barrier.waitingPurges > 0) this.#freeSoon();
+    this.#reports.set(record.id, report);
+    this.#updateBarrier(record);
+    if (this.#barrier.waitingPurges > 0) this.#freeSoon();
+  }
+
+  #watermarkOf({ id, openedRevision }: SessionRecord): Revision {
+    return this.#reports.get(id)?.drainedRevision ?? openedRevision;
+  }
+
+  #updateBarrier(record: SessionRecord): void {
+    const report = this.#reports.get(record.id);
+    // The node of a session that covers earlier drains keeps a deleted stream until its drain begins.
+    const countsDeletes = report?.countsDeletes === true && record.openedRevision > 0;
+    this.#barrier.set(record, this.#watermarkOf(record), report?.takenUp, countsDeletes);
   }
 
   async renew(sessionId: SessionId): Promise<SessionRecord> {
@@ -191,10 +198,9 @@ export class SessionService implements LeaderSessions {
     const nowMs = this.#deps.clock.monotonicMs();
     const views: SessionView[] = [];
     for (const record of this.#leases.all) {
-      const drainedRevision = this.#drained.get(record.id);
       views.push({
         record,
-        drainedRevision,
+        drainedRevision: this.#reports.get(record.id)?.drainedRevision,
         leaseRemainingMs: this.#leases.remainingMs(record.id, nowMs),
         waitingPurges: this.#barrier.waitingOn(record.id),
         takenUpStreams: this.#barrier.takenUpBy(record.id),
@@ -206,9 +212,8 @@ export class SessionService implements LeaderSessions {
   totals(): SessionTotals {
     const { revision } = readSummary(this.#deps.storage.catalog);
     let lagMax = 0;
-    for (const { id, state, openedRevision } of this.#leases.all) {
-      if (state !== 'OPEN') continue;
-      lagMax = Math.max(lagMax, revision - (this.#drained.get(id) ?? openedRevision));
+    for (const record of this.#leases.all) {
+      if (record.state === 'OPEN') lagMax = Math.max(lagMax, revision - this.#watermarkOf(record));
     }
     const { awaitedSessions: awaited, waitingPurges, stillSentTo } = this.#barrier;
     return { lagMax, awaited, waitingPurges, stillSentTo };
@@ -256,13 +261,11 @@ export class SessionService implements LeaderSessions {
     if (record === undefined) {
       this.#leases.forget(id);
       this.#barrier.delete(id);
-      this.#drained.delete(id);
-      this.#takenUp.delete(id);
+      this.#reports.delete(id);
       return;
     }
     this.#leases.learn(record, this.#deps.clock.monotonicMs());
-    const drained = this.#drained.get(id) ?? record.openedRevision;
-    this.#barrier.set(record, drained, this.#takenUp.get(id));
+    this.#updateBarrier(record);
   }
 
   /** Runs once for all changes of one turn. */
@@ -311,4 +314,12 @@ export class SessionService implements LeaderSessions {
         );
     }
   }
+}
+
+function scopeWidened(sessionId: SessionId): SextonError {
+  return new SextonError(
+    'SESSION_EXPIRED',
+    `session ${sessionId} was opened with narrower limits than its caller has now; stop uploading and open a new one`,
+    { metadata: { session_id: String(sessionId) } },
+  );
 }

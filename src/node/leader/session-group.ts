@@ -1,0 +1,101 @@
+/**
+ * Sessions that a purge waits for in the same way: they have the same scope, and their reports have the same meaning. One number,
+ * the lowest watermark, therefore decides for the whole group. A cluster has about one group for each limited principal.
+ */
+import { isInScope, type StreamScope } from '../../catalog/scope.js';
+import type { Revision, SessionId } from '../../catalog/types.js';
+import type { TakenUpStream } from '../api/session-api.js';
+
+export interface SessionDrain {
+  readonly nodeId: string;
+  /** The lease has ended. The session is kept until the deadline of its last upload. */
+  readonly isExpired: boolean;
+  readonly drainWatermark: Revision;
+  readonly takenUp: readonly TakenUpStream[];
+}
+
+/** A stream that is DRAINING. */
+export interface DrainingPurge {
+  readonly tenant: string;
+  readonly name: string;
+  readonly tombstoneRevision: Revision;
+  readonly drainRevision: Revision;
+  readonly discardNewWrites: boolean;
+}
+
+export class SessionGroup {
+  readonly #scope: StreamScope | undefined;
+  readonly #countsDeletes: boolean;
+  readonly #sessions = new Map<SessionId, SessionDrain>();
+  /** Undefined: must be computed again. */
+  #lowest: number | undefined = Infinity;
+  #sorted: readonly SessionDrain[] | undefined;
+
+  constructor(scope: StreamScope | undefined, countsDeletes: boolean) {
+    this.#scope = scope;
+    this.#countsDeletes = countsDeletes;
+  }
+
+  get size(): number {
+    return this.#sessions.size;
+  }
+
+  get(id: SessionId): SessionDrain | undefined {
+    return this.#sessions.get(id);
+  }
+
+  set(id: SessionId, session: SessionDrain): void {
+    this.delete(id);
+    this.#sessions.set(id, session);
+    if (this.#lowest !== undefined) this.#lowest = Math.min(this.#lowest, session.drainWatermark);
+  }
+
+  delete(id: SessionId): void {
+    if (this.#sessions.get(id)?.drainWatermark === this.#lowest) this.#lowest = undefined;
+    this.#sessions.delete(id);
+    this.#sorted = undefined;
+  }
+
+  isAbout(purge: DrainingPurge): boolean {
+    return isInScope(this.#scope, purge);
+  }
+
+  /** The watermark that the purge needs from each of these sessions. 0: the stream is outside their scope. */
+  needs(purge: DrainingPurge): Revision {
+    if (!this.isAbout(purge)) return 0;
+    return this.#countsDeletes ? purge.tombstoneRevision : purge.drainRevision;
+  }
+
+  /** Infinity without sessions. */
+  get lowestWatermark(): number {
+    if (this.#lowest === undefined) {
+      this.#lowest = Infinity;
+      for (const { drainWatermark } of this.#sessions.values())
+        this.#lowest = Math.min(this.#lowest, drainWatermark);
+    }
+    return this.#lowest;
+  }
+
+  /** Furthest behind first. */
+  get sorted(): readonly SessionDrain[] {
+    this.#sorted ??= [...this.#sessions.values()].sort((a, b) => a.drainWatermark - b.drainWatermark);
+    return this.#sorted;
+  }
+
+  /** The number of sessions whose watermark is below `revision`. They are the first ones of {@link sorted}. */
+  countBelow(revision: Revision): number {
+    return countUpTo(this.sorted, ({ drainWatermark }) => drainWatermark < revision);
+  }
+}
+
+/** The number of items at the start of a sorted list for which `isWithin` is true. Binary search. */
+export function countUpTo<T>(sorted: readonly T[], isWithin: (item: T) => boolean): number {
+  let low = 0;
+  let high = sorted.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (isWithin(sorted[middle] as T)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
