@@ -5,6 +5,7 @@
  * Parseable's deployment file can contain password hashes, and only one field of it is kept. The entries of the node
  * registry contain a login each, and only the names of these objects are read.
  */
+import { parseOwnerMarker } from '../objectstore/owner-marker.js';
 import { OWNERSHIP_MARKER_KEY } from '../objectstore/reserved-keys.js';
 import { SextonError } from '../shared/errors.js';
 import { registeredNode } from './layout.js';
@@ -52,13 +53,10 @@ export function notReady(description: string, why: string, cause?: unknown): Sex
 async function checkOwner(lister: Lister, clusterId: string, description: string): Promise<void> {
   const bytes = await lister.get(OWNERSHIP_MARKER_KEY);
   if (bytes === undefined) return;
-  const marker = parseObject(bytes);
-  const owner = marker?.['cluster_id'] ?? marker?.['clusterId'];
+  const owner = parseOwnerMarker(bytes)?.clusterId;
   if (owner === clusterId) return;
   const whose =
-    typeof owner === 'string'
-      ? `belongs to the Sexton cluster '${owner}'`
-      : 'has an owner that cannot be read';
+    owner !== undefined ? `belongs to the Sexton cluster '${owner}'` : 'has an owner that cannot be read';
   throw notReady(
     description,
     `the bucket ${whose} (${OWNERSHIP_MARKER_KEY}), but this is cluster '${clusterId}', and its catalog knows nothing about these objects`,

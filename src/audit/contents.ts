@@ -2,7 +2,8 @@
  * The objects below one prefix, classified by the rules of the layout and added up. The folders are listed in parallel.
  * Only totals are kept, no keys.
  */
-import { madeMs, METADATA_FOLDER, OLD_STREAM_JSON, partOf } from './layout.js';
+import { METADATA_FOLDER, OLD_STREAM_JSON } from '../bucket-layout/stream-metadata.js';
+import { madeMs, partOf } from './layout.js';
 import type { Child, Listed, Lister } from './lister.js';
 import { Tally } from './tally.js';
 import { forEachParallel } from '../shared/parallel.js';

@@ -30,17 +30,9 @@ import {
   waitsForPurge,
   type Ages,
 } from './judgement.js';
-import {
-  incarnationOf,
-  isDateFolder,
-  isHidden,
-  lastSegment,
-  METADATA_FOLDER,
-  nameOfPrefix,
-  streamNameOf,
-  TENANT_MARKER,
-} from './layout.js';
+import { incarnationOf, isDateFolder, isHidden, lastSegment, nameOfPrefix, streamNameOf } from './layout.js';
 import type { Life } from '../bucket-layout/life-of-metadata.js';
+import { METADATA_FOLDER, TENANT_MARKER } from '../bucket-layout/stream-metadata.js';
 import { goneNodes } from './gone-nodes.js';
 import { lifeBelow } from './life-below.js';
 import { ListingFailed, type Child, type Lister } from './lister.js';

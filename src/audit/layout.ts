@@ -14,14 +14,9 @@
  * To Parseable, a stream exists exactly if an object in `.stream/` ends in `stream.json`. Older versions had no such
  * folder: `.stream.json` and `.schema` lay beside the data.
  */
+import { METADATA_FOLDER, OLD_STREAM_JSON } from '../bucket-layout/stream-metadata.js';
 import { nameViolations, tenantViolations } from '../catalog/names.js';
 import { decodeParseableSegment } from '../shared/parseable-prefix.js';
-
-export const METADATA_FOLDER = '.stream/';
-/** The metadata of versions without that folder. */
-export const OLD_STREAM_JSON = '.stream.json';
-/** Directly below a tenant's prefix. */
-export const TENANT_MARKER = '.parseable.json';
 
 export type KeyPart =
   /** Makes a complete stream. */

@@ -1,7 +1,8 @@
 /**
  * Determines whether a folder below the root belongs to a tenant: by Parseable's marker, or by the form of its folders.
  */
-import { isTenantName, lastSegment, ownerByLooks, TENANT_MARKER } from './layout.js';
+import { TENANT_MARKER } from '../bucket-layout/stream-metadata.js';
+import { isTenantName, lastSegment, ownerByLooks } from './layout.js';
 import type { Lister } from './lister.js';
 
 /** Only one page of a folder is read. */

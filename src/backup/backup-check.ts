@@ -10,7 +10,7 @@ import type { BackupChunk__Output } from '../generated/sexton/v1/BackupChunk.js'
 import type { BackupHeader__Output } from '../generated/sexton/v1/BackupHeader.js';
 import type { BackupResponse__Output } from '../generated/sexton/v1/BackupResponse.js';
 import type { BackupTrailer__Output } from '../generated/sexton/v1/BackupTrailer.js';
-import { BACKUP_FORMAT } from '../server/convert/backup.js';
+import { BACKUP_FORMAT } from './backup-frames.js';
 import { assertDefined } from '../shared/assert.js';
 import { checkVersion, DecodeError } from '../shared/binary.js';
 import type { LogIndex, Term } from '../shared/ids.js';

@@ -8,7 +8,6 @@ import { errorText } from '../shared/error-text.js';
 import { isUnrecoverable } from '../shared/fatal.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
-import type { BackupMetrics } from '../server/metrics/backup-counters.js';
 import type { BackupPlace } from './backup-place.js';
 
 const RETRY = { initialMs: 60_000, maxMs: 3_600_000 };
@@ -17,6 +16,12 @@ const CLOCK_ERROR_MS = 60_000;
 /** `20261221T041500Z` */
 const TIME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
 const SUFFIX = '.backup';
+
+export interface BackupMetrics {
+  /** A backup that began at `atMs` (wall clock) is complete. */
+  saved(atMs: number, sizeBytes: number): void;
+  failed(): void;
+}
 
 export interface BackupScheduleDeps {
   readonly clusterId: string;

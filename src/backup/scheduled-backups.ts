@@ -1,11 +1,21 @@
 /** Connects the schedule of backups with a running node. */
-import type { LeadingNode } from '../server/serve.js';
-import { onlineBackup } from '../server/process/online-backup.js';
+import type { ClusterApi } from '../node/api/cluster-api.js';
+import type { Clock } from '../shared/clock.js';
+import type { Logger } from '../shared/logger.js';
 import { systemRandom } from '../shared/random.js';
 import type { Environment } from '../objectstore/s3/config.js';
 import { encodeBackup } from './backup-file.js';
 import { openBackupPlace } from './backup-place.js';
-import { runBackupSchedule } from './schedule.js';
+import { onlineBackup } from './online-backup.js';
+import { runBackupSchedule, type BackupMetrics } from './schedule.js';
+
+/** What {@link ServeHooks.whileLeading} may use. */
+export interface LeadingNode {
+  readonly cluster: ClusterApi;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly backupMetrics: BackupMetrics;
+}
 
 export interface ScheduledBackupSettings {
   /** A directory or `s3://BUCKET/PREFIX`. */

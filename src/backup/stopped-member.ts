@@ -11,7 +11,7 @@ import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BackupResponse } from '../generated/sexton/v1/BackupResponse.js';
 import { Applier } from '../node/driver/applier.js';
-import { backupFrames } from '../server/convert/backup.js';
+import { backupFrames } from './backup-frames.js';
 import { FatalError } from '../shared/fatal.js';
 import type { Logger } from '../shared/logger.js';
 import type { CondemnedAs, NodeStorage } from '../storage/node-storage.js';

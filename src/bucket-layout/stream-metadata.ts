@@ -15,7 +15,9 @@
 export const METADATA_FOLDER = '.stream/';
 /** The metadata key in versions without that folder. */
 export const OLD_STREAM_JSON = '.stream.json';
-/** The common beginning of all these keys, below the prefix of the stream. */
+/** Directly below a tenant's prefix. */
+export const TENANT_MARKER = '.parseable.json';
+/** The common beginning of a stream's metadata keys, below the prefix of the stream. */
 export const METADATA_KEYS_PREFIX = '.stream';
 
 /** Whether the key, `relative` to the prefix, makes a stream exist. */

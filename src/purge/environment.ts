@@ -19,7 +19,7 @@ import type { BucketOwnership } from './store/ownership-marker.js';
 import type { ResolvedPurgeOptions } from './options.js';
 import type { PurgeCluster } from './purge-cluster.js';
 import type { RebornPolicy, RebornStreams } from './sweep/reborn-streams.js';
-import type { StoreGate } from './store/store-gate.js';
+import type { StoreRequests } from './store/store-requests.js';
 import { isUnrecoverable } from '../shared/fatal.js';
 import type { SharedRound } from '../shared/shared-round.js';
 import { abortable } from '../shared/abort.js';
@@ -37,7 +37,7 @@ export interface PurgeEnvironment {
   readonly options: ResolvedPurgeOptions;
   /** Fires when leadership ends, or when a bug was found: everything stops. */
   readonly leading: AbortSignal;
-  readonly gate: StoreGate;
+  readonly requests: StoreRequests;
   /** Undefined: tracing is off. */
   readonly tracer?: Tracer | undefined;
   /** The purge or sweep that this environment is for, if it is traced. */

@@ -21,7 +21,7 @@ import type { PurgeCluster } from './purge-cluster.js';
 import type { PurgeStatus, PurgeStopKind } from './purge-status.js';
 import { RebornStreams, type RebornPolicy } from './sweep/reborn-streams.js';
 import { PurgeScheduler } from './streams/scheduler.js';
-import { StoreGate } from './store/store-gate.js';
+import { StoreRequests } from './store/store-requests.js';
 import { StoreReadiness } from './store/store-readiness.js';
 import { SweepLane } from './sweep/lane.js';
 import { resolveSweepAfter } from './sweep/schedule.js';
@@ -127,7 +127,7 @@ export function startPurger(deps: PurgerDeps): Purger {
     metrics,
     options,
     leading: leading.signal,
-    gate: new StoreGate(throttle, clock, metrics, leading.signal),
+    requests: new StoreRequests(throttle, clock, metrics, leading.signal),
     tracer: deps.tracer,
     batchSize,
     ownership,
@@ -197,7 +197,7 @@ function describe(
   sweeps: SweepLane,
   readiness: StoreReadiness,
 ): PurgeStatus {
-  const { throttle } = env.gate;
+  const { throttle } = env.requests;
   const { oldestPendingMs } = scheduler;
   const stop = stopOf(env, readiness);
   return {

@@ -62,10 +62,10 @@ async function abortOne(deletion: PrefixDeletion, upload: UploadInfo): Promise<O
   const retry = new RequestRetry(deletion, 'abortUpload');
   for (;;) {
     try {
-      await env.gate.run('abort', deletion.stopSignal, async () => {
-        await deletion.life.mustBeDead(); // P12: an upload of a new life must not be aborted.
+      await env.requests.run('abort', deletion.stopSignal, async () => {
+        await deletion.life.assertNoNewIncarnation(); // P12: an upload of a new life must not be aborted.
         await confirmLeadership(env); // P2
-        await deletion.life.mustBeDead(); // P12
+        await deletion.life.assertNoNewIncarnation(); // P12
         deletion.assertMayProceed(); // P1
         await env.store.abortUpload(upload, { signal: env.leading });
       });

@@ -5,7 +5,7 @@
  */
 import type { Incarnation } from '../../catalog/types.js';
 import { KeySample } from './key-sample.js';
-import type { Part } from './doomed.js';
+import type { Part } from './listed-key.js';
 
 const STREAMS_MAX = 1_024;
 /** A working store leaves few confirmed keys in place. */

@@ -7,7 +7,7 @@
  */
 import { ObjectStoreError } from '../../objectstore/object-store.js';
 import { abortUploads } from './abort-uploads.js';
-import { drain } from './drain.js';
+import { deletePart } from './delete-part.js';
 import { PurgeFailure } from '../failure.js';
 import { firstObjectLeft, firstVersionLeft } from './listing.js';
 import type { ListingPlan } from './pass-listing.js';
@@ -24,14 +24,14 @@ export async function deleteAll(deletion: PrefixDeletion): Promise<void> {
     deletion.step = 'data';
     const isFirst = round === 1;
     const data: ListingPlan = { part: 'data', versions, inRanges: isFirst };
-    const drained = await drain(deletion, data, { trustAnswers: false });
-    let { kept } = drained;
+    const ofData = await deletePart(deletion, data, { trustAnswers: false });
+    let { kept } = ofData;
     if (kept === undefined) {
       deletion.step = 'metadata'; // P7: a listing has just shown no data.
       const metadata: ListingPlan = { part: 'metadata', versions, inRanges: false };
       // After a proof has found something, responses are not trusted any more: the listing may have been cut short.
-      const options = isFirst ? { trustAnswers: true, listed: drained.others } : { trustAnswers: false };
-      ({ kept } = await drain(deletion, metadata, options));
+      const options = isFirst ? { trustAnswers: true, listed: ofData.others } : { trustAnswers: false };
+      ({ kept } = await deletePart(deletion, metadata, options));
     }
     await abortBeside(kept, deletion);
     deletion.step = 'verifying';

@@ -12,7 +12,7 @@ import { assert } from '../../shared/assert.js';
 import { confirmLeadership } from '../environment.js';
 import { EXPOSED_EXPIRY_MS } from './life-check.js';
 import { totalBytes, type PassTally } from './pass-tally.js';
-import type { Doomed } from './doomed.js';
+import type { ListedKey } from './listed-key.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
 import { RequestRetry } from './request-retry.js';
 import type { Permit } from '../../objectstore/pacing/throttle.js';
@@ -23,12 +23,12 @@ const INVALID_KEYS_MAX = 16;
 /** Deletes as much of `batch` as possible and adds the outcomes to `tally`. Throws PurgeFailure, PurgeStopped. */
 export async function deleteBatch(
   deletion: PrefixDeletion,
-  batch: readonly Doomed[],
+  batch: readonly ListedKey[],
   tally: PassTally,
 ): Promise<void> {
   const { env } = deletion;
   const retry = new RequestRetry(deletion, 'deleteObjects');
-  const rest: (readonly Doomed[])[] = [batch];
+  const rest: (readonly ListedKey[])[] = [batch];
   let expired = 0;
   for (let part = rest.pop(); part !== undefined; part = rest.pop()) {
     if (part.length > env.batchSize.current) {
@@ -52,13 +52,13 @@ export async function deleteBatch(
 
 async function sendOnce(
   deletion: PrefixDeletion,
-  batch: readonly Doomed[],
+  batch: readonly ListedKey[],
   expired: number,
 ): Promise<readonly DeleteOutcome[]> {
   const { env } = deletion;
   const call = { signal: env.leading };
-  return env.gate.run('delete', deletion.stopSignal, async (permit) => {
-    await deletion.life.mustBeDead(); // P12: after the keys were listed.
+  return env.requests.run('delete', deletion.stopSignal, async (permit) => {
+    await deletion.life.assertNoNewIncarnation(); // P12: after the keys were listed.
     await deletion.coverRequests(); // P11
     const prepared = await env.store.prepareDelete(
       batch.map(({ target }) => target),
@@ -66,7 +66,7 @@ async function sendOnce(
     );
     deletion.fence.prepared(prepared.expiresAtMs, env.clock.wallMs());
     await confirmLeadership(env); // P2: after the prepare.
-    await deletion.life.mustBeDead(); // P12: again, after the round trip.
+    await deletion.life.assertNoNewIncarnation(); // P12: again, after the round trip.
     deletion.assertMayProceed(prepared.expiresAtMs); // P1, and the pause switch.
     if (env.clock.wallMs() >= prepared.expiresAtMs) {
       // P11: a process that slept here must not rely on the store's clock alone.
@@ -88,9 +88,9 @@ async function sendOnce(
  * soon. Recurring keys are metadata and manifests, and also a data file that a node kept and uploads again under its old
  * name. If the store is too slow for the short expiry, each retry (`expired`) gets more time, and the exposure grows.
  */
-function expiryFor({ stream }: PrefixDeletion, batch: readonly Doomed[], expired: number): number {
+function expiryFor({ stream }: PrefixDeletion, batch: readonly ListedKey[], expired: number): number {
   // While versioning is suspended, an object of every life has the version 'null'.
-  const isExposed = ({ target: { ifMatch, versionId = 'null' } }: Doomed): boolean =>
+  const isExposed = ({ target: { ifMatch, versionId = 'null' } }: ListedKey): boolean =>
     ifMatch === undefined && versionId === 'null';
   if (!stream.prefixReusable || !batch.some(isExposed)) return DELETE_EXPIRY_MS;
   return Math.min(DELETE_EXPIRY_MS, EXPOSED_EXPIRY_MS * 2 ** expired);
@@ -104,20 +104,20 @@ function noteThrottledKeys(outcomes: readonly DeleteOutcome[], permit: Permit): 
 
 function account(
   deletion: PrefixDeletion,
-  batch: readonly Doomed[],
+  batch: readonly ListedKey[],
   outcomes: readonly DeleteOutcome[],
   tally: PassTally,
 ): void {
-  const gone: Doomed[] = [];
-  const counts = new Map<string, Doomed[]>();
-  batch.forEach((doomed, index) => {
+  const gone: ListedKey[] = [];
+  const counts = new Map<string, ListedKey[]>();
+  batch.forEach((listed, index) => {
     const outcome = outcomes[index];
     assert(outcome !== undefined, 'a delete outcome is missing');
-    if (tally.answered(doomed, outcome)) gone.push(doomed);
+    if (tally.answered(listed, outcome)) gone.push(listed);
     const label = outcome.kind === 'failed' ? outcome.error.kind : outcome.kind;
     const sameLabel = counts.get(label);
-    if (sameLabel === undefined) counts.set(label, [doomed]);
-    else sameLabel.push(doomed);
+    if (sameLabel === undefined) counts.set(label, [listed]);
+    else sameLabel.push(listed);
   });
   for (const [label, keys] of counts) {
     deletion.env.metrics.keysAnswered(
@@ -134,10 +134,10 @@ function account(
  * The batch is halved until that key stands alone, so that it delays no other key. False: too many such keys, give up.
  */
 function isolateInvalid(
-  batch: readonly Doomed[],
+  batch: readonly ListedKey[],
   error: ObjectStoreError,
   tally: PassTally,
-  rest: (readonly Doomed[])[],
+  rest: (readonly ListedKey[])[],
 ): boolean {
   const [only, second] = batch;
   if (only !== undefined && second === undefined) {

@@ -69,7 +69,7 @@ export class LifeCheck {
    * PurgeFailure (for example METADATA_UNCLEAR). A default prefix is never reused, so no new life can begin there. When an
    * operator has chosen to discard new writes, a purge that has begun makes no more looks.
    */
-  async mustBeDead(): Promise<void> {
+  async assertNoNewIncarnation(): Promise<void> {
     const { cluster, leading, store } = this.#env;
     if (!this.#stream.prefixReusable) return;
     const record = cluster.stream(this.#stream.incarnation);

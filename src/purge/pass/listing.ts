@@ -13,7 +13,7 @@ import {
 } from '../../objectstore/object-store.js';
 import { PurgeFailure, type StoreAction } from '../failure.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
-import type { Doomed } from './doomed.js';
+import type { ListedKey } from './listed-key.js';
 import { withCheckedNumbers } from '../../objectstore/store-numbers.js';
 import { isRecurringKey } from '../../bucket-layout/stream-metadata.js';
 import { RequestRetry } from './request-retry.js';
@@ -21,32 +21,32 @@ import { hashOf } from './key-sample.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 
 /** One page of what a pass can delete: current objects, or versions and delete markers. */
-export async function listDoomed(
+export async function listKeys(
   deletion: PrefixDeletion,
   versions: boolean,
   options: ListOptions,
-): Promise<Page<Doomed>> {
+): Promise<Page<ListedKey>> {
   const { prefix } = options;
   const { store } = deletion.env;
   if (versions) {
     const { items, next } = await fetchPage(deletion, 'listVersions', prefix, (signal) =>
       store.listVersions(options, { signal }),
     );
-    return { items: items.map(doomedVersion), next: advanced(options.page, next, prefix) };
+    return { items: items.map(listedVersion), next: advanced(options.page, next, prefix) };
   }
   const { items, next } = await fetchPage(deletion, 'listObjects', prefix, (signal) =>
     store.listObjects(options, { signal }),
   );
   return {
-    items: items.map((item) => doomedObject(deletion, item)),
+    items: items.map((item) => listedObject(deletion, item)),
     next: advanced(options.page, next, prefix),
   };
 }
 
-function doomedObject(
+function listedObject(
   { conditional, recurringConditional, stream }: PrefixDeletion,
   { key, sizeBytes, etag, lastModifiedMs: writtenMs }: ObjectInfo,
-): Doomed {
+): ListedKey {
   const sendsCondition =
     conditional || (recurringConditional && isRecurringKey(key.slice(stream.prefix.length)));
   // P11, P12: deletes the object that was listed, not one that was written under its key since.
@@ -54,7 +54,7 @@ function doomedObject(
   return { target, sizeBytes, writtenMs, identity: hashOf(`${key}\n${writtenMs}`) };
 }
 
-function doomedVersion(version: VersionInfo): Doomed {
+function listedVersion(version: VersionInfo): ListedKey {
   const { key, versionId, isDeleteMarker, sizeBytes, lastModifiedMs: writtenMs } = version;
   const identity = hashOf(`${key}\n${writtenMs}\n${versionId}`);
   return { target: { key, versionId }, sizeBytes: isDeleteMarker ? 0 : sizeBytes, writtenMs, identity };
@@ -74,7 +74,7 @@ export async function listFolders(
   const options = { prefix: folder, startAfter, delimiter: '/' } as const;
   const call = { signal: env.leading };
   try {
-    const { commonPrefixes = [] } = await env.gate.run(
+    const { commonPrefixes = [] } = await env.requests.run(
       'list',
       stopSignal,
       (): Promise<Pick<VersionPage, 'commonPrefixes'>> =>
@@ -82,7 +82,7 @@ export async function listFolders(
     );
     return commonPrefixes;
   } catch (error) {
-    // The gate has counted the failure, and other requests notice a stop.
+    // `StoreRequests` has counted the failure, and other requests notice a stop.
     if (isUnrecoverable(error)) throw error;
     return [];
   }
@@ -183,7 +183,7 @@ async function fetchPage<T extends { readonly key: string }, P extends Page<T>>(
   for (;;) {
     deletion.stopSignal.throwIfAborted();
     try {
-      const page = await env.gate.run('list', deletion.stopSignal, () => fetch(env.leading));
+      const page = await env.requests.run('list', deletion.stopSignal, () => fetch(env.leading));
       const stray = page.items.find(({ key }) => !key.startsWith(prefix));
       if (stray === undefined) return { ...page, items: page.items.map(withCheckedNumbers) };
       throw new PurgeFailure(

@@ -15,9 +15,9 @@ import { PAGE_KEYS_MAX } from '../../objectstore/limits.js';
 import type { ListOptions } from '../../objectstore/object-store.js';
 import { Condition } from '../../shared/condition.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
-import type { Doomed, Part } from './doomed.js';
+import type { ListedKey, Part } from './listed-key.js';
 import { KeyRange } from './key-range.js';
-import { listDoomed, listFolders } from './listing.js';
+import { listKeys, listFolders } from './listing.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
 
 export interface ListingPlan {
@@ -49,7 +49,7 @@ export class PassListing {
   readonly #walks = new Set<Walk>();
   /** Those without a request in flight. */
   readonly #waiting: Walk[] = [];
-  readonly #ready: (readonly Doomed[])[] = [];
+  readonly #ready: (readonly ListedKey[])[] = [];
   readonly #settled = new Condition();
   #requests = 0;
   #isDividing = false;
@@ -58,7 +58,7 @@ export class PassListing {
   #failure: { readonly error: unknown } | undefined;
   #isWhole = true;
   #isSorted = true;
-  readonly #others: Doomed[] = [];
+  readonly #others: ListedKey[] = [];
 
   constructor(deletion: PrefixDeletion, plan: ListingPlan) {
     this.#deletion = deletion;
@@ -74,7 +74,7 @@ export class PassListing {
   }
 
   /** The keys of the other part of the stream. Undefined: they are not all known, or they do not fit on one page. */
-  get others(): readonly Doomed[] | undefined {
+  get others(): readonly ListedKey[] | undefined {
     return this.#isWhole && this.#others.length <= PAGE_KEYS_MAX ? this.#others : undefined;
   }
 
@@ -82,7 +82,7 @@ export class PassListing {
    * The keys of the planned part, at most 1,000 at a time. The next pages are requested meanwhile: at most half as many as the
    * stream may have requests. Deletes and listings therefore share the throttle, and memory is bounded.
    */
-  async *pages(): AsyncGenerator<readonly Doomed[]> {
+  async *pages(): AsyncGenerator<readonly ListedKey[]> {
     try {
       for (;;) {
         this.#request();
@@ -131,7 +131,7 @@ export class PassListing {
   async #next(walk: Walk): Promise<void> {
     const { prefix } = this.#deletion.stream;
     const { versions } = this.#plan;
-    const { items, next } = await listDoomed(this.#deletion, versions, { prefix, ...walk.position });
+    const { items, next } = await listKeys(this.#deletion, versions, { prefix, ...walk.position });
     const found = this.#plan.inRanges ? this.#within(walk.range, items) : items;
     walk.pages++;
     walk.listed += found.length;
@@ -147,7 +147,7 @@ export class PassListing {
   }
 
   /** The items that lie in the range. Fewer than all: the range has ended. */
-  #within(range: KeyRange, items: readonly Doomed[]): readonly Doomed[] {
+  #within(range: KeyRange, items: readonly ListedKey[]): readonly ListedKey[] {
     const count = this.#isSorted ? range.take(items.map(({ target }) => target.key)) : undefined;
     if (count !== undefined) return count === items.length ? items : items.slice(0, count);
     this.#isSorted = false;
@@ -157,19 +157,19 @@ export class PassListing {
     return [];
   }
 
-  #keep(found: readonly Doomed[]): void {
+  #keep(found: readonly ListedKey[]): void {
     const { part } = this.#plan;
-    const wanted = found.filter((doomed) => this.#partOf(doomed) === part);
+    const wanted = found.filter((listed) => this.#partOf(listed) === part);
     if (wanted.length > 0) this.#ready.push(wanted);
     if (wanted.length === found.length || this.#others.length > PAGE_KEYS_MAX) return;
-    this.#others.push(...found.filter((doomed) => this.#partOf(doomed) !== part));
+    this.#others.push(...found.filter((listed) => this.#partOf(listed) !== part));
   }
 
   /**
    * A folder marker may be the stream's own prefix, or a folder above `.stream/`. Some stores cannot delete it while something lies
    * below it, and `.stream/` is deleted after all data (P7).
    */
-  #partOf({ target: { key } }: Doomed): Part {
+  #partOf({ target: { key } }: ListedKey): Part {
     return key.startsWith(this.#metadataPrefix) || this.#metadataPrefix.startsWith(key) ? 'metadata' : 'data';
   }
 

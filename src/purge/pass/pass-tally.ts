@@ -1,11 +1,11 @@
 /**
- * Counts what one pass over a listing found and did, key by key (P6). The decisions are in `drain.ts`.
+ * Counts what one pass over a listing found and did, key by key (P6). The decisions are in `pass-verdict.ts`.
  */
 import type { DeleteOutcome, ObjectStoreError } from '../../objectstore/object-store.js';
 import { addCounts } from '../../objectstore/store-numbers.js';
 import { isBlocking } from '../failure.js';
 import { KeySample } from './key-sample.js';
-import type { Doomed } from './doomed.js';
+import type { ListedKey } from './listed-key.js';
 
 export interface KeyFailure {
   readonly key: string;
@@ -43,36 +43,40 @@ export class PassTally {
     this.#confirmedBefore = confirmedBefore;
   }
 
-  saw(batch: readonly Doomed[]): void {
-    for (const doomed of batch) {
-      if (this.#purgeBeganMs !== undefined && doomed.writtenMs < this.#purgeBeganMs)
-        this.olderKeys.add(doomed.identity);
-      if (this.examples.length < EXAMPLES_MAX) this.examples.push(doomed.target.key);
+  saw(batch: readonly ListedKey[]): void {
+    for (const listed of batch) {
+      if (this.#purgeBeganMs !== undefined && listed.writtenMs < this.#purgeBeganMs)
+        this.olderKeys.add(listed.identity);
+      if (this.examples.length < EXAMPLES_MAX) this.examples.push(listed.target.key);
     }
     this.found += batch.length;
     this.foundBytes = addCounts(this.foundBytes, totalBytes(batch));
   }
 
-  /** Every key found was confirmed: there is nothing to retry. */
-  get allDeleted(): boolean {
-    return this.deleted === this.found;
+  /**
+   * A pass that finds other keys than the one before has made progress, even if it finds as many: some stores end a listing
+   * after a few keys and report it as complete. Only keys from before the purge count. Their number is finite; the number of
+   * keys that an active writer adds is not.
+   */
+  isProgressOver(previous: PassTally): boolean {
+    return this.found < previous.found || this.olderKeys.hasMoreThan(previous.olderKeys);
   }
 
   /** True: the store reports the key as deleted, and did not report it in the pass before. */
-  answered(doomed: Doomed, outcome: DeleteOutcome): boolean {
+  answered(listed: ListedKey, outcome: DeleteOutcome): boolean {
     switch (outcome.kind) {
       case 'deleted': {
-        const { identity } = doomed;
+        const { identity } = listed;
         this.confirmed.add(identity);
         this.deleted++;
-        this.deletedBytes = addCounts(this.deletedBytes, doomed.sizeBytes);
+        this.deletedBytes = addCounts(this.deletedBytes, listed.sizeBytes);
         return this.#confirmedBefore?.has(identity) !== true;
       }
       case 'unaccounted':
         this.unaccounted++;
         return false;
       case 'failed': {
-        const failure = { key: doomed.target.key, error: outcome.error };
+        const failure = { key: listed.target.key, error: outcome.error };
         if (isBlocking(outcome.error)) {
           this.blocked++;
           this.firstBlocked ??= failure;
@@ -96,6 +100,6 @@ export class PassTally {
   }
 }
 
-export function totalBytes(batch: readonly Doomed[]): number {
+export function totalBytes(batch: readonly ListedKey[]): number {
   return batch.reduce((sum, { sizeBytes }) => addCounts(sum, sizeBytes), 0);
 }

@@ -10,7 +10,7 @@ import type { PurgeEnvironment } from '../environment.js';
 import { PurgeFailure, PurgeStopped, type StopReason } from '../failure.js';
 import type { ActivePurge } from '../purge-status.js';
 import { DeletionSpan } from './deletion-span.js';
-import type { Part } from './doomed.js';
+import type { Part } from './listed-key.js';
 import { RemainderEstimate } from './estimate.js';
 import type { KeySample } from './key-sample.js';
 import { LifeCheck } from './life-check.js';

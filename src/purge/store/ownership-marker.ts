@@ -26,6 +26,7 @@
  */
 import { bucketIdViolations } from '../../catalog/names.js';
 import { ObjectStoreError, type Capabilities, type ObjectStore } from '../../objectstore/object-store.js';
+import { parseOwnerMarker } from '../../objectstore/owner-marker.js';
 import { OWNERSHIP_MARKER_KEY } from '../../objectstore/reserved-keys.js';
 import { delay, type Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
@@ -119,7 +120,7 @@ export class BucketOwnership {
 
   async #read(signal: AbortSignal): Promise<Marker> {
     const bytes = await abortable(this.#deps.store.getObject(OWNERSHIP_MARKER_KEY, { signal }), signal);
-    return bytes === undefined ? { kind: 'absent' } : parse(bytes);
+    return bytes === undefined ? { kind: 'absent' } : markerOf(bytes);
   }
 
   async #create(capabilities: Capabilities, signal: AbortSignal): Promise<void> {
@@ -212,26 +213,14 @@ export class BucketOwnership {
   }
 }
 
-function parse(bytes: Uint8Array): Marker {
-  let json: unknown;
-  try {
-    json = JSON.parse(Buffer.from(bytes).toString('utf8'));
-  } catch {
-    return { kind: 'unreadable' };
-  }
-  if (typeof json !== 'object' || json === null) return { kind: 'unreadable' };
-  const { cluster_id: clusterId, bucket_id: id, claimed_time: claimed } = json as Record<string, unknown>;
-  if (typeof clusterId !== 'string' || clusterId === '') return { kind: 'unreadable' };
-  const isTime = typeof claimed === 'string' && /^\d{4}-[\d:.TZ-]{6,24}$/.test(claimed);
+function markerOf(bytes: Uint8Array): Marker {
+  const marker = parseOwnerMarker(bytes);
+  if (marker === undefined) return { kind: 'unreadable' };
+  const { clusterId, claimedTime = '' } = marker;
   // Older versions set no id. The time identifies the marker: no other marker was set at that time.
-  const bucketId = [id, claimed].find(
-    (text) => typeof text === 'string' && bucketIdViolations('', text).length === 0,
+  const bucketId = [marker.bucketId ?? '', claimedTime].find(
+    (text) => bucketIdViolations('', text).length === 0,
   );
-  const sinceText = isTime ? ` since ${claimed}` : '';
-  return {
-    kind: 'owned',
-    clusterId,
-    bucketId: typeof bucketId === 'string' && bucketId !== '' ? bucketId : undefined,
-    sinceText,
-  };
+  const sinceText = /^\d{4}-[\d:.TZ-]{6,24}$/.test(claimedTime) ? ` since ${claimedTime}` : '';
+  return { kind: 'owned', clusterId, bucketId, sinceText };
 }

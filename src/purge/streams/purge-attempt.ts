@@ -45,7 +45,7 @@ export class PurgeAttempt implements DeletionPolicy {
 
   /** One more than may be in flight, so that the next request is ready when a slot frees. */
   maxParallelRequests(): number {
-    return this.deletion.env.gate.throttle.limit + 1;
+    return this.deletion.env.requests.throttle.limit + 1;
   }
 
   /** Commits the totals when a commit is due. Never waits for the commit. */

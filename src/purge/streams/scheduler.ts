@@ -11,7 +11,7 @@ import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import { AssertionError } from '../../shared/assert.js';
 import { errorText } from '../../shared/error-text.js';
 import { DueWindow } from './due-window.js';
-import { dueness, type Dueness, type Lane } from './dueness.js';
+import { dueTimeOf, type DueTime, type Lane } from './due-time.js';
 import type { PurgeEnvironment } from '../environment.js';
 import { PurgeStopped } from '../failure.js';
 import { PurgeAttempt } from './purge-attempt.js';
@@ -150,7 +150,7 @@ export class PurgeScheduler {
     return this.#readiness.notReadyReason === undefined && !this.#env.cluster.summary().purgesPaused;
   }
 
-  #dueness(stream: StreamRecord): Dueness {
+  #dueTimeOf(stream: StreamRecord): DueTime {
     const nowMs = this.#env.clock.wallMs();
     const { options, readyToBegin } = this.#env;
     const deferredUntilMs = this.#deferred.get(stream.incarnation);
@@ -159,7 +159,7 @@ export class PurgeScheduler {
       this.#deferred.delete(stream.incarnation);
     }
     const aheadMs = this.#aheadOfTombstoneMs(stream, nowMs);
-    const due = dueness(stream, {
+    const due = dueTimeOf(stream, {
       nowMs: nowMs - aheadMs,
       readyToBegin,
       barrierPollMs: BARRIER_POLL_MS,
@@ -178,8 +178,8 @@ export class PurgeScheduler {
   }
 
   /** Adds a due stream to its window, or takes its due time into account for the next timer. */
-  #consider(stream: StreamRecord): Dueness {
-    const due = this.#dueness(stream);
+  #consider(stream: StreamRecord): DueTime {
+    const due = this.#dueTimeOf(stream);
     if (due.kind === 'at') this.#nextDueMs = Math.min(this.#nextDueMs, due.timeMs);
     if (due.kind === 'now' && !this.#slots.has(stream.incarnation)) this.#windows[due.lane].offer(stream);
     return due;
@@ -194,7 +194,7 @@ export class PurgeScheduler {
       const stream = this.#env.cluster.stream(next.incarnation);
       if (stream === undefined || this.#slots.has(next.incarnation)) continue;
       // The record may have changed while the stream waited: undeleted, paused or deferred.
-      if (this.#dueness(stream).kind !== 'now') {
+      if (this.#dueTimeOf(stream).kind !== 'now') {
         this.#consider(stream);
         continue;
       }

@@ -119,7 +119,7 @@ async function sweep(deletion: PrefixDeletion): Promise<boolean> {
   if (!isOwn(deletion)) return false;
   try {
     if (await isEmpty(deletion)) return true;
-    await deletion.life.mustBeDead(); // P12: before a fence is raised unnecessarily.
+    await deletion.life.assertNoNewIncarnation(); // P12: before a fence is raised unnecessarily.
     await deleteAll(deletion);
     return true;
   } catch (error) {

@@ -38,7 +38,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/purge/pass/delete-batch.ts',
-        find: 'await deletion.life.mustBeDead(); // P12: again, after the round trip.',
+        find: 'await deletion.life.assertNoNewIncarnation(); // P12: again, after the round trip.',
         replace: '',
       },
     ],
@@ -75,8 +75,8 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/purge/pass/delete-batch.ts',
-        find: 'if (tally.answered(doomed, outcome)) gone.push(doomed);',
-        replace: "if (tally.answered(doomed, outcome) || outcome.kind !== 'failed') gone.push(doomed);",
+        find: 'if (tally.answered(listed, outcome)) gone.push(listed);',
+        replace: "if (tally.answered(listed, outcome) || outcome.kind !== 'failed') gone.push(listed);",
       },
     ],
     withinSeeds: 500,
@@ -99,8 +99,8 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/purge/pass/delete-all.ts',
-        find: 'const drained = await drain(deletion, data, { trustAnswers: false });',
-        replace: 'const drained = { kept: undefined as PurgeFailure | undefined, others: undefined };',
+        find: 'const ofData = await deletePart(deletion, data, { trustAnswers: false });',
+        replace: 'const ofData = { kept: undefined as PurgeFailure | undefined, others: undefined };',
       },
     ],
     withinSeeds: 20,
@@ -159,7 +159,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     about: 'A drain begins without waiting for the end of the grace period (C5).',
     edits: [
       {
-        file: 'src/purge/streams/dueness.ts',
+        file: 'src/purge/streams/due-time.ts',
         find: "if (stream.purgeAfterMs !== undefined && stream.purgeAfterMs > nowMs)\n        return { kind: 'at', timeMs: stream.purgeAfterMs };",
         replace: '',
       },

@@ -1,11 +1,11 @@
-/** Unit tests of the small parts: options, messages, dueness, the window, counts, the fence. */
+/** Unit tests of the small parts: options, messages, dueTimeOf, the window, counts, the fence. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
 import type { PurgeProgress, StreamRecord } from '../../../src/catalog/types.js';
 import type { Capabilities } from '../../../src/objectstore/object-store.js';
 import { DueWindow } from '../../../src/purge/streams/due-window.js';
-import { dueness, type DuenessContext } from '../../../src/purge/streams/dueness.js';
+import { dueTimeOf, type DueTimeContext } from '../../../src/purge/streams/due-time.js';
 import { cutText, failureOf } from '../../../src/purge/failure.js';
 import { resolvePurgeOptions } from '../../../src/purge/options.js';
 import { ProgressCount } from '../../../src/purge/pass/progress.js';
@@ -124,8 +124,8 @@ describe('messages', () => {
   });
 });
 
-describe('dueness', () => {
-  const context: DuenessContext = {
+describe('dueTimeOf', () => {
+  const context: DueTimeContext = {
     nowMs: 5_000,
     readyToBegin: () => true,
     barrierPollMs: 10,
@@ -148,12 +148,12 @@ describe('dueness', () => {
       // Further away than any backoff: stamped by a clock that ran ahead.
       [record({}, { phase: 'BLOCKED', nextAttemptTimeMs: 500_000 }), { kind: 'now', lane: 'retry' }],
     ];
-    for (const [stream, expected] of cases) expect(dueness(stream, context)).toEqual(expected);
+    for (const [stream, expected] of cases) expect(dueTimeOf(stream, context)).toEqual(expected);
     const barred = { ...context, readyToBegin: () => false };
-    expect(dueness(record({}, { phase: 'DRAINING' }), barred)).toEqual({ kind: 'at', timeMs: 5_010 });
+    expect(dueTimeOf(record({}, { phase: 'DRAINING' }), barred)).toEqual({ kind: 'at', timeMs: 5_010 });
     // The barrier applies only between the drain and the purge. If the drain itself waited, it could never end.
-    expect(dueness(record({ state: 'DELETED' }), barred)).toEqual({ kind: 'now', lane: 'fresh' });
-    expect(dueness(record(), barred)).toEqual({ kind: 'now', lane: 'fresh' });
+    expect(dueTimeOf(record({ state: 'DELETED' }), barred)).toEqual({ kind: 'now', lane: 'fresh' });
+    expect(dueTimeOf(record(), barred)).toEqual({ kind: 'now', lane: 'fresh' });
   });
 });
 

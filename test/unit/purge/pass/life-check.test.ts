@@ -59,7 +59,7 @@ class Scene {
   /** The result of the look. */
   async look(check = this.check): Promise<unknown> {
     return this.clock.run(
-      check.mustBeDead().then(
+      check.assertNoNewIncarnation().then(
         () => 'dead',
         (error: unknown) => error,
       ),
@@ -209,7 +209,7 @@ describe('a look at the metadata', () => {
   it('ends with leadership, however long the store takes', async () => {
     const scene = new Scene();
     scene.bucket.hangsOn = PREFIX;
-    const looked = scene.check.mustBeDead();
+    const looked = scene.check.assertNoNewIncarnation();
     const refused = expect(looked).rejects.toThrow('over');
     await scene.clock.advance(1_000);
     scene.leading.abort(new Error('over'));
@@ -220,7 +220,7 @@ describe('a look at the metadata', () => {
 describe('looks', () => {
   it('are shared when four are in flight, and a caller never joins one that has begun', async () => {
     const scene = new Scene();
-    const many = Promise.all(Array.from({ length: 50 }, () => scene.check.mustBeDead()));
+    const many = Promise.all(Array.from({ length: 50 }, () => scene.check.assertNoNewIncarnation()));
     await scene.clock.run(many);
     expect(scene.requests).toEqual(Array.from({ length: 5 }, () => 'listObjects'));
   });

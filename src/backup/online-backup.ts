@@ -1,9 +1,9 @@
 /** The frames of a backup of this running node. */
-import type { BackupResponse } from '../../generated/sexton/v1/BackupResponse.js';
-import type { CallContext } from '../../node/api/calls.js';
-import type { ClusterApi } from '../../node/api/cluster-api.js';
-import type { Clock } from '../../shared/clock.js';
-import { backupFrames } from '../convert/backup.js';
+import type { BackupResponse } from '../generated/sexton/v1/BackupResponse.js';
+import type { CallContext } from '../node/api/calls.js';
+import type { ClusterApi } from '../node/api/cluster-api.js';
+import type { Clock } from '../shared/clock.js';
+import { backupFrames } from './backup-frames.js';
 
 /**
  * LevelDB cannot compact old records while the backup is read. Therefore read it quickly, or stop early. Without `call`, the backup has

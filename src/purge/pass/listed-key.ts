@@ -2,7 +2,7 @@
 import type { DeleteTarget } from '../../objectstore/object-store.js';
 
 /** One object, version or marker to delete. */
-export interface Doomed {
+export interface ListedKey {
   readonly target: DeleteTarget;
   /** 0 for a delete marker. */
   readonly sizeBytes: number;

@@ -5,47 +5,42 @@
 import { assertDefined } from '../../shared/assert.js';
 import { deleteBatch } from './delete-batch.js';
 import { cutText, failureOf, PurgeFailure } from '../failure.js';
-import type { Doomed } from './doomed.js';
+import type { ListedKey } from './listed-key.js';
 import { PassListing, type ListingPlan } from './pass-listing.js';
 import { PassTally } from './pass-tally.js';
+import { verdictOf } from './pass-verdict.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
 import { forEachParallel } from '../../shared/parallel.js';
 
-/** Passes in one attempt. Each must find fewer keys than the one before, or other keys. */
-const PASSES_MAX = 20;
 /** Limit for one key in a message. */
 const EXAMPLE_BYTES_MAX = 200;
 
-export interface DrainOptions {
+export interface DeletePartOptions {
   /** Skips the last, empty pass if the store confirmed every key. That is correct only where a proof by listing follows (P4). */
   readonly trustAnswers: boolean;
   /** What a complete listing has just shown of this part. The first pass then needs no listing. */
-  readonly listed?: readonly Doomed[] | undefined;
+  readonly listed?: readonly ListedKey[] | undefined;
 }
 
-export interface Drained {
+export interface PartResult {
   /**
    * Undefined: everything is deleted. Otherwise the reason why keys remain, after everything else is deleted: blocked, or retrying
    * when passes no longer help.
    */
   readonly kept: PurgeFailure | undefined;
   /** What the last listing showed of the other part. Undefined: not known, or more than one page. */
-  readonly others: readonly Doomed[] | undefined;
+  readonly others: readonly ListedKey[] | undefined;
 }
 
 /**
  * P7 relies on the last pass of the data part: metadata is deleted only after a listing without data keys. Throws PurgeStopped, and
  * PurgeFailure when the store fails.
- *
- * A pass that finds other keys than the one before has made progress, even if it finds as many: some stores end a listing
- * after a few keys and report it as complete. Only keys from before the purge count as progress. Their number is finite;
- * the number of keys that an active writer adds is not.
  */
-export async function drain(
+export async function deletePart(
   deletion: PrefixDeletion,
   plan: ListingPlan,
-  { trustAnswers, listed }: DrainOptions,
-): Promise<Drained> {
+  { trustAnswers, listed }: DeletePartOptions,
+): Promise<PartResult> {
   let previous: PassTally | undefined;
   let previousWasWhole = true;
   for (let pass = 1; ; pass++) {
@@ -59,21 +54,20 @@ export async function drain(
       const settled = previous.settledBy(tally);
       deletion.removed(settled.objects, settled.bytes);
     }
-    if (tally.found === 0 && listing.isWhole) return { kept: undefined, others: listing.others };
-    if (trustAnswers && tally.allDeleted) return { kept: undefined, others: undefined };
-    const helps =
-      previous === undefined ||
-      !previousWasWhole ||
-      tally.found < previous.found ||
-      tally.olderKeys.hasMoreThan(previous.olderKeys);
-    const retriable = tally.found - tally.blocked > 0;
-    const kept =
-      tally.blocked > 0 && (!retriable || !helps)
-        ? blockedFailure(deletion, tally)
-        : !helps || pass === PASSES_MAX
-          ? retryingFailure(deletion, tally, { pass, helps })
-          : undefined;
-    if (kept !== undefined) return { kept, others: undefined };
+    const madeProgress = previous === undefined || !previousWasWhole || tally.isProgressOver(previous);
+    const { found, deleted, blocked } = tally;
+    const { isWhole } = listing;
+    switch (verdictOf({ number: pass, found, deleted, blocked, isWhole, madeProgress }, trustAnswers)) {
+      case 'empty':
+        return { kept: undefined, others: listing.others };
+      case 'confirmed':
+        return { kept: undefined, others: undefined };
+      case 'blocked':
+        return { kept: blockedFailure(deletion, tally), others: undefined };
+      case 'retry-later':
+        return { kept: retryingFailure(deletion, tally, { pass, madeProgress }), others: undefined };
+      case 'again':
+    }
     previous = tally;
     previousWasWhole = listing.isWhole;
   }
@@ -82,7 +76,7 @@ export async function drain(
 async function onePass(
   deletion: PrefixDeletion,
   { part }: ListingPlan,
-  pages: AsyncIterable<readonly Doomed[]> | Iterable<readonly Doomed[]>,
+  pages: AsyncIterable<readonly ListedKey[]> | Iterable<readonly ListedKey[]>,
 ): Promise<PassTally> {
   const tally = new PassTally(deletion.beganMs, deletion.confirmed.get(part));
   const { estimate } = deletion;
@@ -101,8 +95,8 @@ async function onePass(
 /** Cuts pages into requests and yields them one at a time. */
 async function* batches(
   deletion: PrefixDeletion,
-  pages: AsyncIterable<readonly Doomed[]> | Iterable<readonly Doomed[]>,
-): AsyncGenerator<[readonly Doomed[]]> {
+  pages: AsyncIterable<readonly ListedKey[]> | Iterable<readonly ListedKey[]>,
+): AsyncGenerator<[readonly ListedKey[]]> {
   const { batchSize } = deletion.env;
   for await (const page of pages) {
     for (let start = 0; start < page.length;) {
@@ -126,7 +120,7 @@ function blockedFailure(deletion: PrefixDeletion, { blocked, firstBlocked }: Pas
 function retryingFailure(
   deletion: PrefixDeletion,
   tally: PassTally,
-  { pass, helps }: { readonly pass: number; readonly helps: boolean },
+  { pass, madeProgress }: { readonly pass: number; readonly madeProgress: boolean },
 ): PurgeFailure {
   const { firstFailure, unaccounted, found, failed, deleted } = tally;
   const store = deletion.env.store.description;
@@ -137,14 +131,14 @@ function retryingFailure(
       'retrying',
       `${failed} of ${found} keys could not be deleted in ${store} (pass ${pass}), ` +
         `the first ${JSON.stringify(key)}: ${code}: ${error.message}`,
-      { cause: error, noProgress: deleted > 0 && !helps },
+      { cause: error, noProgress: deleted > 0 && !madeProgress },
     );
   }
   return new PurgeFailure(
     'retrying',
     `${found === 1 ? '1 key is' : `${found} keys are`} still listed in ${store} after ${pass} passes; ` +
       `the store reported ${deleted} of them as deleted and did not mention ${unaccounted}: ${someKeys(tally)}`,
-    { noProgress: !helps },
+    { noProgress: !madeProgress },
   );
 }
 

@@ -9,14 +9,14 @@ import type { StreamRecord } from '../../catalog/types.js';
  */
 export type Lane = 'fresh' | 'retry';
 
-export type Dueness =
+export type DueTime =
   | { readonly kind: 'now'; readonly lane: Lane }
   /** Not before this wall-clock time. */
   | { readonly kind: 'at'; readonly timeMs: number }
   /** Another event must change the record first. */
   | { readonly kind: 'never' };
 
-export interface DuenessContext {
+export interface DueTimeContext {
   /** The leader's wall clock. The catalog checks `purge_after` again by the time of the log entry. */
   readonly nowMs: number;
   /** P3: whether all sessions have drained a stream that is DRAINING. */
@@ -30,9 +30,9 @@ export interface DuenessContext {
   readonly longestBackoffMs: number;
 }
 
-const NEVER: Dueness = { kind: 'never' };
+const NEVER: DueTime = { kind: 'never' };
 
-export function dueness(stream: StreamRecord, context: DuenessContext): Dueness {
+export function dueTimeOf(stream: StreamRecord, context: DueTimeContext): DueTime {
   const { nowMs } = context;
   if (stream.purge.paused) return NEVER;
   switch (stream.state) {

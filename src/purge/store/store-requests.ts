@@ -8,7 +8,7 @@ import type { PurgeMetrics, StoreRequestKind } from '../metrics.js';
 import type { Permit, Throttle } from '../../objectstore/pacing/throttle.js';
 import { abortable } from '../../shared/abort.js';
 
-export class StoreGate {
+export class StoreRequests {
   readonly throttle: Throttle;
   readonly #clock: Clock;
   readonly #metrics: PurgeMetrics;
