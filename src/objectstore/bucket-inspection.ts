@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { errorText } from '../shared/error-text.js';
 import type { CallOptions, ExpiryRule, ObjectStore } from './object-store.js';
+import { parseOwnerMarker } from './owner-marker.js';
 import { OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX } from './reserved-keys.js';
 
 export interface PermissionCheck {
@@ -72,9 +73,7 @@ export async function inspectBucket(
 async function ownerOf(store: ObjectStore, call: CallOptions): Promise<string | undefined> {
   try {
     const bytes = await store.getObject(OWNERSHIP_MARKER_KEY, call);
-    if (bytes === undefined) return undefined;
-    const marker = JSON.parse(Buffer.from(bytes).toString()) as { readonly cluster_id?: unknown } | null;
-    return typeof marker?.cluster_id === 'string' ? marker.cluster_id : undefined;
+    return bytes === undefined ? undefined : parseOwnerMarker(bytes)?.clusterId;
   } catch {
     // A refusal is already in `permissions`. The purger reports a marker that it cannot read.
     return undefined;

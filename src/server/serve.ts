@@ -17,7 +17,7 @@ import type { RebornPolicy } from '../purge/sweep/reborn-streams.js';
 import { resolveSweepAfter } from '../purge/sweep/schedule.js';
 import { IDLE_PURGES, type PurgeStatus } from '../purge/purge-status.js';
 import { raftServiceDefinition } from '../transport/wire/raft-service.js';
-import { systemClock, type Clock } from '../shared/clock.js';
+import { systemClock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import { EXIT_STATUS, FatalError, asFatal } from '../shared/fatal.js';
 import type { Logger } from '../shared/logger.js';
@@ -28,7 +28,7 @@ import { AccessLog } from './admission/access-log.js';
 import { AlarmLog } from './process/alarm-log.js';
 import { createGrpcServer, type GrpcServer } from './grpc/grpc-server.js';
 import { createHttpServer, type HttpServer } from './http/http-server.js';
-import type { BackupMetrics } from './metrics/backup-counters.js';
+import type { LeadingNode } from '../backup/scheduled-backups.js';
 import { createMetrics } from './metrics/metrics.js';
 import { checkObjectStore } from './process/object-store-check.js';
 import { openSecurity, type Security, type SecuritySettings } from './admission/security.js';
@@ -40,7 +40,6 @@ import {
   type LogLevel,
   type ProcessLogger,
 } from './process/process-logger.js';
-import type { ClusterApi, DiskSpace } from '../node/api/cluster-api.js';
 import { aborted } from '../shared/abort.js';
 import { packageVersion } from '../shared/package-version.js';
 
@@ -78,14 +77,6 @@ export interface ServeHooks {
   readonly env: NodeJS.ProcessEnv;
   /** Runs beside the purger while this node leads. It must end soon after the signal fires. Its rejection ends the process. */
   readonly whileLeading?: ((node: LeadingNode, signal: AbortSignal) => Promise<void>) | undefined;
-}
-
-/** What {@link ServeHooks.whileLeading} may use. */
-export interface LeadingNode {
-  readonly cluster: ClusterApi;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly backupMetrics: BackupMetrics;
 }
 
 /** After a stop was requested, calls in flight may take this long to finish. */

@@ -2,9 +2,9 @@
  * Who may import whom, as one table. `layer-fence.js` turns it into lint errors; `fences.test.ts`
  * forges a violation of every row and expects the error.
  *
- *   cli  demo  parseable  backup  conformance  server    API surfaces: nothing below imports them
+ *   cli  demo  parseable  conformance  server    API surfaces: nothing below imports them
  *      \   |   /                 /  |   \
- *       client  ~~ gRPC ~~>  audit  node  \
+ *       client  ~~ gRPC ~~>  audit  node  backup
  *          \                  |   /   \    \
  *           \                purge   transport
  *            \                 |      /    |
@@ -94,6 +94,7 @@ export const LAYERS = {
       'transport',
       'node',
       'audit',
+      'backup',
       'access',
     ],
     types: [],
@@ -109,9 +110,9 @@ export const LAYERS = {
     ],
     builtins: true,
   },
-  // Backup files, and data directories that no node runs on. Only the command line uses it.
+  // Backup files, and data directories that no node runs on.
   backup: {
-    values: ['shared', 'catalog', 'storage', 'objectstore', 'rpc', 'generated', 'node', 'server'],
+    values: ['shared', 'catalog', 'storage', 'objectstore', 'rpc', 'generated', 'node'],
     types: ['raft/types'],
     packages: ['@node-rs/crc32'],
     builtins: true,

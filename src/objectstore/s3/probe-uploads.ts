@@ -2,6 +2,7 @@
  * Finds out whether the server lists unfinished uploads by prefix. MinIO takes the prefix for a complete key, and answers with an
  * empty list. A purge would take that as proof that no upload is left (P4).
  */
+import { clearScratch } from '../../shared/destruction-gate.js';
 import { ObjectStoreError, type CallOptions } from '../object-store.js';
 import { SCRATCH_PREFIX } from '../reserved-keys.js';
 import type { S3Calls } from './client.js';
@@ -32,7 +33,10 @@ export async function findUploadDialect(
       const { items } = await list(transport, { prefix: SCRATCH_PREFIX }, call);
       if (items.length === 0) continue;
       uploads.byPrefix = list === listUploads;
-      for (const upload of items) if (upload.initiatedMs < staleMs) await calls.abortUpload(upload, aborting);
+      for (const upload of items) {
+        const isScratch = typeof clearScratch(upload.key, SCRATCH_PREFIX) !== 'string'; // P13
+        if (isScratch && upload.initiatedMs < staleMs) await calls.abortUpload(upload, aborting);
+      }
       return;
     }
   } finally {

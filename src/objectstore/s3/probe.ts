@@ -7,6 +7,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../shared/clock.js';
+import { clearScratch } from '../../shared/destruction-gate.js';
 import type { Logger } from '../../shared/logger.js';
 import {
   ObjectStoreError,
@@ -355,8 +356,10 @@ async function removeListed(
   let position: { readonly page?: string } = {};
   for (let pages = 0; pages < CLEANED_PAGES_MAX; pages++) {
     const { items, next } = await list(transport, { prefix: SCRATCH_PREFIX, ...position }, call);
-    for (const { key, versionId } of items.filter(isOurs))
-      await calls.delete(key, versionId, { doing, call });
+    for (const { key, versionId } of items.filter(isOurs)) {
+      const clearance = clearScratch(key, SCRATCH_PREFIX); // P13
+      if (typeof clearance !== 'string') await calls.delete(clearance.scope, versionId, { doing, call });
+    }
     if (next === undefined) return;
     position = { page: next };
   }

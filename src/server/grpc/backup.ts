@@ -8,7 +8,7 @@ import type { BackupResponse } from '../../generated/sexton/v1/BackupResponse.js
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
-import { onlineBackup } from '../process/online-backup.js';
+import { onlineBackup } from '../../backup/online-backup.js';
 import type { StreamScope } from './calls.js';
 
 /** Per node. */

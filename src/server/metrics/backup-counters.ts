@@ -1,11 +1,6 @@
 /** Metrics of the scheduled backups, on the node that makes them. */
 import { Counter, Gauge, type Registry } from 'prom-client';
-
-export interface BackupMetrics {
-  /** A backup that began at `atMs` (wall clock) is complete. */
-  saved(atMs: number, sizeBytes: number): void;
-  failed(): void;
-}
+import type { BackupMetrics } from '../../backup/schedule.js';
 
 export function backupCounters(registry: Registry): BackupMetrics {
   const registers = [registry];

@@ -10,7 +10,8 @@ import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom
 import type { NodeMetrics } from '../../node/api/node-metrics.js';
 import type { PurgeMetrics } from '../../purge/metrics.js';
 import { auditCounters } from './audit-counters.js';
-import { backupCounters, type BackupMetrics } from './backup-counters.js';
+import type { BackupMetrics } from '../../backup/schedule.js';
+import { backupCounters } from './backup-counters.js';
 import { nodeCounters } from './node-counters.js';
 import { purgeCounters } from './purge-counters.js';
 import { ScrapeGauges, type ScrapeSources } from './scrape-gauges.js';
