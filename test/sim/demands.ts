@@ -1,7 +1,7 @@
 /**
  * The demands on a cluster after all faults have ended, except for a minority of machines. The cluster answers. Every deleted
  * stream becomes PURGED, and nothing of it is left. No object of a living stream is missing. The members agree. All answers to
- * clients are linearizable.
+ * clients are linearizable. Watches leave a member that is cut off.
  */
 import { TIME_MS_MAX } from '../../src/catalog/limits.js';
 import { readSummary } from '../../src/catalog/queries.js';
@@ -11,16 +11,15 @@ import { SextonError } from '../../src/shared/errors.js';
 import { checkStreamHistory, type StreamCall } from '../support/linearizability/index.js';
 import type { CommittedLog } from './committed-log.js';
 import type { CommitWatch } from './commit-watch.js';
+import { demandWatchesMove, type CutOffMemberDeps } from './cut-off-member.js';
 import type { Machine } from './machine.js';
 import { CLOCK_ERROR_MAX_MS } from './nemesis.js';
 import type { SimulatedBucket } from './object-store.js';
 import type { Operator } from './operator.js';
-import type { RunLoop } from './run-loop.js';
 import { Violation } from './violation.js';
 import type { WorkloadClient } from './workload.js';
 
-export interface DemandsDeps {
-  readonly loop: RunLoop;
+export interface DemandsDeps extends CutOffMemberDeps {
   readonly committed: CommittedLog;
   readonly watch: CommitWatch;
   readonly bucket: SimulatedBucket;
@@ -98,6 +97,9 @@ export class Demands {
     await loop.until(() => this.#areEqual(), EQUAL_WITHIN_MS, 'every member that is well to agree');
     if (loop.violation === undefined) (this.#deps.checkBucket ?? (() => this.#checkBucket()))();
     if (loop.violation === undefined) this.#checkHistory();
+    const well = this.#wellVoters;
+    const bearsAnotherLoss = 2 * (well.length - 1) > this.#deps.operator.voters.length;
+    if (loop.violation === undefined && bearsAnotherLoss) await demandWatchesMove(this.#deps, well);
   }
 
   async #read(name: string): Promise<void> {
@@ -156,11 +158,14 @@ export class Demands {
     );
   }
 
+  get #wellVoters(): readonly Machine[] {
+    const { operator, isLeftDown } = this.#deps;
+    return operator.voters.filter((machine) => !operator.isLost(machine) && !isLeftDown(machine));
+  }
+
   #areEqual(): boolean {
-    const { operator, committed, isLeftDown } = this.#deps;
-    return operator.voters
-      .filter((machine) => !operator.isLost(machine) && !isLeftDown(machine))
-      .every((machine) => machine.status?.appliedIndex === committed.lastIndex);
+    const { lastIndex } = this.#deps.committed;
+    return this.#wellVoters.every((machine) => machine.status?.appliedIndex === lastIndex);
   }
 
   #checkBucket(): void {

@@ -2,12 +2,14 @@
  * Watches pull: each watch keeps a cursor and reads the events after it, from memory while it keeps up and from the
  * catalog's history when it does not. A slow watch therefore costs no queue, and no watch loses an event or sees one
  * twice (etcd #17529, #15220: events lost on starvation, progress reported too early).
+ *
+ * A node that no longer keeps up with the cluster ends its watches, and their clients continue on another node.
  */
 import type { Revision, StreamEvent, StreamRecord } from '../../catalog/types.js';
-import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { PurgeProgressed, WatchItem, WatchOptions } from '../api/streams-api.js';
 import { Condition } from '../../shared/condition.js';
+import { Freshness, type FreshnessDeps } from './freshness.js';
 
 /** Latest events kept decoded in memory for watches that keep up. */
 const RECENT_EVENTS = 4_096;
@@ -19,12 +21,9 @@ const RECENT_PROGRESS = 1_024;
 const HISTORY_PAGE = 500;
 const DEFAULT_PROGRESS_INTERVAL_MS = 10_000;
 
-export interface WatchHubDeps {
-  readonly clock: Clock;
+export interface WatchHubDeps extends FreshnessDeps {
   readonly maxWatches: number;
   readonly appliedIndex: () => number;
-  /** Resolves with the last index that a majority has committed, once it is applied here. */
-  readonly confirmedIndex: () => Promise<number>;
   /** Oldest revision that a watch may start after. */
   readonly eventFloor: () => number;
   readonly readHistory: (afterRevision: Revision, limit: number) => Promise<readonly StreamEvent[]>;
@@ -38,6 +37,8 @@ export class WatchHub {
   #recentFloor: number;
   readonly #applied = new Condition();
   #open = 0;
+  /** Exists while a watch is open. */
+  #freshness: Freshness | undefined;
   #stopped = false;
 
   constructor(deps: WatchHubDeps) {
@@ -76,6 +77,7 @@ export class WatchHub {
 
   stop(): void {
     this.#stopped = true;
+    this.#freshness?.stop();
     this.applied();
   }
 
@@ -86,14 +88,19 @@ export class WatchHub {
       });
     }
     this.#open++;
+    const freshness = (this.#freshness ??= new Freshness(this.#deps, () => this.#applied.notify()));
     try {
-      yield* this.#follow(options);
+      yield* this.#follow(options, freshness);
     } finally {
-      this.#open--;
+      if (--this.#open === 0) {
+        freshness.stop();
+        this.#freshness = undefined;
+      }
     }
   }
 
-  async *#follow(options: WatchOptions): AsyncGenerator<WatchItem, void, undefined> {
+  async *#follow(options: WatchOptions, freshness: Freshness): AsyncGenerator<WatchItem, void, undefined> {
+    const firstCheck = freshness.check;
     const progressMs = options.progressIntervalMs ?? DEFAULT_PROGRESS_INTERVAL_MS;
     let cursor = options.startRevision ?? this.#deps.appliedIndex();
     if (cursor > this.#deps.appliedIndex()) {
@@ -105,6 +112,7 @@ export class WatchHub {
     let lastSentMs = this.#deps.clock.monotonicMs();
     while (!options.signal.aborted) {
       if (this.#stopped) throw new SextonError('NODE_STOPPING', 'this node is stopping; resume on another');
+      if (freshness.isStaleSince(firstCheck)) throw freshness.refusal();
       // Read before the events: what is applied afterwards belongs to the next round.
       const upTo = this.#deps.appliedIndex();
       const news = upTo > cursor ? await this.#newsAfter(cursor, options) : [];
@@ -116,13 +124,20 @@ export class WatchHub {
       }
       if (news.length > 0) continue;
       cursor = Math.max(cursor, upTo);
-      if (this.#deps.clock.monotonicMs() - lastSentMs >= progressMs) {
+      // Progress makes a client forget which nodes have failed. It could then alternate between two stale nodes for ever.
+      const { isFresh } = freshness;
+      if (isFresh && this.#deps.clock.monotonicMs() - lastSentMs >= progressMs) {
         yield { kind: 'progress', revision: cursor };
         lastSentMs = this.#deps.clock.monotonicMs();
       }
-      await this.#applied.until(() => this.#stopped || this.#deps.appliedIndex() > cursor, {
+      const hasWork = (): boolean =>
+        this.#stopped ||
+        this.#deps.appliedIndex() > cursor ||
+        freshness.isFresh !== isFresh ||
+        freshness.isStaleSince(firstCheck);
+      await this.#applied.until(hasWork, {
         clock: this.#deps.clock,
-        maxMs: Math.max(1, lastSentMs + progressMs - this.#deps.clock.monotonicMs()),
+        maxMs: isFresh ? Math.max(1, lastSentMs + progressMs - this.#deps.clock.monotonicMs()) : Infinity,
         signal: options.signal,
       });
     }
@@ -135,16 +150,15 @@ export class WatchHub {
       return { revision: event.revision, stream: event.stream, item: { kind: 'event', event } };
     });
     if (!keepsUp || options.includePurgeProgress !== true) return news;
-    for (const progress of this.#progressed) {
-      if (progress.revision > revision) news.push({ ...progress, item: { kind: 'purgeProgress', progress } });
-    }
+    for (const progress of after(this.#progressed, revision))
+      news.push({ ...progress, item: { kind: 'purgeProgress', progress } });
     // One entry makes an event or progress, never both.
     return news.sort((a, b) => a.revision - b.revision);
   }
 
   async #eventsAfter(revision: Revision): Promise<readonly StreamEvent[]> {
     if (revision >= this.#recentFloor) {
-      return this.#recent.filter((event) => event.revision > revision);
+      return after(this.#recent, revision);
     }
     const events = await this.#deps.readHistory(revision, HISTORY_PAGE);
     // After the read: trimming never removes what was read, but may have removed what was before it.
@@ -160,6 +174,14 @@ export class WatchHub {
     }
     return events;
   }
+}
+
+/** Searches from the end, because most watches lack only the last few items. */
+function after<Item extends { readonly revision: Revision }>(
+  items: readonly Item[],
+  revision: Revision,
+): Item[] {
+  return items.slice(items.findLastIndex((item) => item.revision <= revision) + 1);
 }
 
 function neverReached(startRevision: Revision, confirmed: number): SextonError {
@@ -181,6 +203,7 @@ interface News {
 function matches(stream: StreamRecord, options: WatchOptions): boolean {
   return (
     (options.tenant === undefined || stream.tenant === options.tenant) &&
-    stream.name.startsWith(options.namePrefix)
+    stream.name.startsWith(options.namePrefix) &&
+    (options.isVisible?.(stream) ?? true)
   );
 }

@@ -1,10 +1,10 @@
 import type { Mutant } from './mutant.js';
 
-/** They need worlds in which calls share streams. */
+/** The first two need worlds in which calls share streams. */
 export const CLIENT_MUTANTS: readonly Mutant[] = [
   {
     name: 'shared-call-without-its-request-id',
-    about: 'A call in a shared stream has no request id. A repetition is executed again (T1).',
+    about: 'A call in a shared stream has no request id. A repetition is executed again.',
     edits: [
       {
         file: 'src/client/transport/call-streams.ts',
@@ -16,7 +16,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'sent-call-taken-as-unsent',
-    about: 'After its stream broke, a call that was sent counts as never sent (X2).',
+    about: 'After its stream broke, a call that was sent counts as never sent.',
     edits: [
       {
         file: 'src/client/transport/call-multiplexer.ts',
@@ -25,5 +25,18 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
       },
     ],
     withinSeeds: 1_000,
+  },
+  {
+    name: 'watch-stays-on-a-cut-off-node',
+    about:
+      'A node that is cut off keeps its watches. Their sessions never see a tombstone, and hold up every purge.',
+    edits: [
+      {
+        file: 'src/node/queries/freshness.ts',
+        find: 'return this.#checks - this.#confirmedCheck <= MISSED_CHECKS_MAX;',
+        replace: 'return true;',
+      },
+    ],
+    withinSeeds: 100,
   },
 ];

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { StreamEvent } from '../../../../src/catalog/types.js';
 import type { WatchItem, WatchOptions } from '../../../../src/node/api/streams-api.js';
 import { WatchHub } from '../../../../src/node/queries/watch-hub.js';
+import { SextonError } from '../../../../src/shared/errors.js';
 import { ManualClock } from '../../../support/manual-clock.js';
 
 function eventAt(revision: number, name = 'web'): StreamEvent {
@@ -22,6 +23,7 @@ function setUp(history: StreamEvent[] = [], floor = 0) {
   };
   const hub = new WatchHub({
     clock,
+    electionTimeoutMs: 1_000,
     maxWatches: 2,
     appliedIndex: () => node.applied,
     confirmedIndex: () => node.confirmed(),
@@ -121,6 +123,12 @@ describe('WatchHub', () => {
     await following.return();
   });
 
+  it('skips the events of streams that the caller may not see', async () => {
+    const { watch } = setUp([eventAt(1, 'secret'), eventAt(2)]);
+    const visible = watch({ startRevision: 0, isVisible: ({ name }) => name !== 'secret' });
+    expect(await take(visible, 2)).toEqual(['header 0', 'event 2']);
+  });
+
   it('bounds how many watches are open', async () => {
     const { watch } = setUp();
     const open = [watch(), watch()];
@@ -142,5 +150,55 @@ describe('WatchHub', () => {
     abort.abort();
     expect(await rest).toEqual([]);
     expect(clock.timerCount).toBe(0);
+  });
+});
+
+describe('WatchHub on a node that does not keep up', () => {
+  const noLeader = () => Promise.reject(new SextonError('NO_LEADER', 'no leader is known'));
+  const hangs = () => new Promise<number>(() => undefined);
+
+  /** Reads a watch in the background. `after` advances by election timeouts, and returns what has been seen. */
+  function follow({ watch, clock }: ReturnType<typeof setUp>) {
+    const seen: string[] = [];
+    void (async () => {
+      for await (const { kind } of watch({ progressIntervalMs: 1_000 })) seen.push(kind);
+    })().catch((error: unknown) => seen.push((error as SextonError).reason));
+    return async function after(timeouts: number) {
+      await new Promise(setImmediate);
+      for (let passed = 0; passed < timeouts; passed++) {
+        clock.advance(1_000);
+        await new Promise(setImmediate);
+      }
+      return seen;
+    };
+  }
+
+  it.each([
+    ['has no leader', noLeader],
+    ['has a leader, but applies nothing', hangs],
+  ])('ends its watches if it %s', async (_, confirmed) => {
+    const made = setUp();
+    const after = follow(made);
+    await after(5);
+    made.node.confirmed = confirmed;
+    expect(await after(3)).not.toContain('NO_LEADER');
+    expect((await after(1)).at(-1)).toBe('NO_LEADER');
+    expect(made.clock.timerCount).toBe(0);
+  });
+
+  it('keeps its watches during an election', async () => {
+    const made = setUp();
+    const after = follow(made);
+    await after(1);
+    made.node.confirmed = noLeader;
+    await after(2);
+    made.node.confirmed = () => Promise.resolve(0);
+    expect(await after(10)).not.toContain('NO_LEADER');
+  });
+
+  it('sends no progress to a watch that arrives later', async () => {
+    const made = setUp();
+    made.node.confirmed = noLeader;
+    expect(await follow(made)(4)).toEqual(['header', 'NO_LEADER']);
   });
 });
