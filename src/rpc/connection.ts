@@ -10,12 +10,14 @@ import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import {
   type ChannelOptions,
+  type Client,
   credentials,
   type Interceptor,
   status,
   type VerifyOptions,
 } from '@grpc/grpc-js';
 import type { CertificateFiles } from './certificate-files.js';
+import { CONNECT_TIMEOUT_MS, ConnectAttempts } from './connect-timeout.js';
 import type { ClientConstructor } from './proto.js';
 
 /** How both sides of a connection know each other. */
@@ -33,24 +35,34 @@ export interface ConnectionSecurity {
 const NAME_OF_ADDRESSES = 'ip-address.invalid';
 
 /** `address`: `host:port`. Connects at the first call. */
-export function openConnection<Client>(
-  constructor: ClientConstructor<Client>,
+export function openConnection<ClientType extends Client>(
+  constructor: ClientConstructor<ClientType>,
   address: string,
   options: ChannelOptions,
   { certificates, interceptors = [] }: ConnectionSecurity = {},
-): Client {
+  connectTimeoutMs = CONNECT_TIMEOUT_MS,
+): ClientType {
   const ip = ipOf(address);
   const verify: VerifyOptions =
     ip === undefined
       ? {}
       : { checkServerIdentity: (_name, certificate) => checkServerIdentity(ip, certificate) };
-  return new constructor(address, certificates?.channelCredentials(verify) ?? credentials.createInsecure(), {
-    ...options,
-    ...(ip === undefined ? {} : { 'grpc.ssl_target_name_override': NAME_OF_ADDRESSES }),
-    'grpc.enable_http_proxy': 0,
-    'grpc.enable_channelz': 0,
-    interceptors: [...interceptors],
-  });
+  const attempts = new ConnectAttempts(connectTimeoutMs);
+  const { target, options: limits } = attempts.settings(address);
+  const client = new constructor(
+    target,
+    certificates?.channelCredentials(verify) ?? credentials.createInsecure(),
+    {
+      ...options,
+      ...limits,
+      ...(ip === undefined ? {} : { 'grpc.ssl_target_name_override': NAME_OF_ADDRESSES }),
+      'grpc.enable_http_proxy': 0,
+      'grpc.enable_channelz': 0,
+      interceptors: [...interceptors],
+    },
+  );
+  attempts.bind(client.getChannel());
+  return client;
 }
 
 /** Undefined: the host is a name. */
@@ -66,8 +78,9 @@ function ipOf(address: string): string | undefined {
  */
 export function callErrorText(error: { readonly code: number; readonly details: string }): string {
   const { code, details } = error;
-  const wrapped = /Last error: (?:Error: )?(.*?)\.? Resolution note:/.exec(details)?.[1];
+  const wrapped = /Last error: (?:Error: )?(.*?)\.? Resolution note:/s.exec(details)?.[1];
   const text = (wrapped ?? details).trim();
+  if (wrapped?.includes('The operation was aborted')) return 'the connection was not established in time';
   if (!['', 'undefined', 'null', 'AggregateError'].includes(text)) return text;
   return wrapped === undefined
     ? `the call ended with ${status[code] ?? `status ${code}`}`

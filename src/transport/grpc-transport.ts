@@ -48,12 +48,7 @@ export interface GrpcTransportDeps {
   readonly refused: (peer: MemberId | undefined, cause: PeerRefusalCause) => void;
 }
 
-/**
- * Each link has its own connection, so that a link that is opened again does not inherit the old channel's
- * back-off.
- */
 const CHANNEL_OPTIONS = {
-  'grpc.use_local_subchannel_pool': 1,
   'grpc.initial_reconnect_backoff_ms': 100,
   'grpc.max_reconnect_backoff_ms': 1_000,
   'grpc.keepalive_time_ms': 10_000,
@@ -85,7 +80,7 @@ export class GrpcTransport implements Transport {
       info: deps.info,
       refusals: this.#refusals,
       processEpoch: deps.processEpoch,
-      connected: (from) => this.#links.get(from)?.peerIsUp(),
+      connected: (from, bootId) => this.#links.get(from)?.peerIsUp(bootId),
       proposed: (from) => this.#links.get(from)?.peerAwaitsCommit(),
     });
   }

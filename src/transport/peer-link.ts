@@ -28,6 +28,12 @@ const QUEUE_BYTES = 32 * 1024 * 1024;
 const LINGER_MS = 5;
 /** After the peer has forwarded a proposal, announcements do not wait for this long. */
 const AWAITED_MS = 1_000;
+/** A backstop for a peer or proxy that accepts the connection and never answers Hello. Connecting has a shorter limit. */
+const HELLO_TIMEOUT_MS = 15_000;
+/** An attempt of this age probably goes to an old address of a peer that has just connected to this node. */
+const SLOW_ATTEMPT_MS = 1_000;
+/** Distinct causes that are logged during one outage. */
+const LOGGED_CAUSES_MAX = 16;
 const RECONNECT = { initialMs: 20, maxMs: 1_000 } as const;
 
 export interface PeerLinkDeps {
@@ -50,10 +56,15 @@ export interface PeerLinkDeps {
 
 type Call = ClientDuplexStream<PeerFrame, ConnectResponse__Output>;
 
+interface Connection {
+  readonly call: Call;
+  readonly client: RaftClient;
+}
+
 type LinkState =
   | { readonly kind: 'waiting'; readonly timer: Timer }
-  | { readonly kind: 'connecting'; readonly call: Call; readonly client: RaftClient }
-  | { readonly kind: 'connected'; readonly call: Call; readonly client: RaftClient }
+  | (Connection & { readonly kind: 'connecting'; readonly sinceMs: number; readonly timer: Timer })
+  | (Connection & { readonly kind: 'connected'; readonly bootId: number | undefined })
   | { readonly kind: 'closed' };
 
 export class PeerLink {
@@ -68,7 +79,7 @@ export class PeerLink {
   #failures = 0;
   /** There was a connection, and `unreachable` has not been called since. */
   #wasConnected = false;
-  #lastCause: string | undefined;
+  readonly #loggedCauses = new Set<string>();
 
   constructor(deps: PeerLinkDeps) {
     this.#deps = deps;
@@ -113,11 +124,17 @@ export class PeerLink {
    * The peer has just connected to this node, so it runs: connect now instead of waiting for the back-off to
    * end. Until then this node would hear the peer but could not answer. If a leader died in that time, its
    * replacement would take an election timeout longer.
+   *
+   * A peer that has restarted at another address never closes its old connection. Its new `bootId` shows that this one is dead.
    */
-  peerIsUp(): void {
+  peerIsUp(bootId: number): void {
     const state = this.#state;
-    if (state.kind !== 'waiting') return;
-    state.timer.cancel();
+    const isWorthKeeping =
+      state.kind === 'closed' ||
+      (state.kind === 'connected' && state.bootId === bootId) ||
+      (state.kind === 'connecting' && this.#deps.clock.monotonicMs() - state.sinceMs < SLOW_ATTEMPT_MS);
+    if (isWorthKeeping) return;
+    this.close();
     this.#open();
   }
 
@@ -125,8 +142,8 @@ export class PeerLink {
     const state = this.#state;
     this.#state = { kind: 'closed' };
     this.#forgetQueue();
-    if (state.kind === 'waiting') state.timer.cancel();
-    if (state.kind === 'connecting' || state.kind === 'connected') {
+    if ('timer' in state) state.timer.cancel();
+    if ('call' in state) {
       state.call.cancel();
       state.client.close();
     }
@@ -169,7 +186,12 @@ export class PeerLink {
   #open(): void {
     const client = this.#deps.connect();
     const call = client.Connect(new Metadata());
-    this.#state = { kind: 'connecting', call, client };
+    const { clock } = this.#deps;
+    const timer = clock.setTimer(HELLO_TIMEOUT_MS, () => {
+      this.close();
+      this.#retry(`no answer to Hello within ${HELLO_TIMEOUT_MS} ms`, grpcStatus.DEADLINE_EXCEEDED);
+    });
+    this.#state = { kind: 'connecting', call, client, sinceMs: clock.monotonicMs(), timer };
     call.on('data', (response: ConnectResponse__Output) => {
       this.#onHelloAck(call, response);
     });
@@ -200,21 +222,22 @@ export class PeerLink {
     if (state.kind !== 'connecting' || state.call !== call) return;
     const wrong = this.#deps.checkAck(response);
     if (wrong !== undefined) {
-      call.cancel();
-      state.client.close();
+      this.close();
       this.#retry(wrong, grpcStatus.FAILED_PRECONDITION);
       return;
     }
-    this.#state = { kind: 'connected', call, client: state.client };
+    state.timer.cancel();
+    this.#state = { kind: 'connected', call, client: state.client, bootId: response.helloAck?.bootId };
     this.#failures = 0;
     this.#wasConnected = true;
-    this.#lastCause = undefined;
+    this.#loggedCauses.clear();
     this.#deps.logger.info({ event: 'peer.connected', peer: this.#deps.member.id }, 'connected to peer');
   }
 
   #onEnd(call: Call, error: ServiceError | undefined): void {
     const state = this.#state;
     if ((state.kind !== 'connecting' && state.kind !== 'connected') || state.call !== call) return;
+    if (state.kind === 'connecting') state.timer.cancel();
     state.client.close();
     this.#forgetQueue();
     const { member, logger } = this.#deps;
@@ -244,14 +267,19 @@ export class PeerLink {
     };
   }
 
-  /** Logs a repeated refusal only once, not at each attempt. */
-  #logOnce(cause: string, code: number | undefined): void {
-    if (cause === this.#lastCause) return;
-    this.#lastCause = cause;
+  /** Logs each cause once in an outage. A peer that is down is normal; every other cause needs an operator. */
+  #logOnce(text: string, code: number | undefined): void {
+    // The library appends the time to some of its texts.
+    const cause = text.replace(/\s*\(\d{4}-[\d-]+T[\d:.]+Z\)/, '');
+    if (this.#loggedCauses.has(cause) || this.#loggedCauses.size >= LOGGED_CAUSES_MAX) return;
+    this.#loggedCauses.add(cause);
     const { logger, member } = this.#deps;
-    if (code === grpcStatus.FAILED_PRECONDITION)
-      logger.error({ event: 'peer.refused', peer: member.id, cause }, 'a peer refuses this node');
-    else logger.debug({ peer: member.id, cause }, 'a peer does not answer');
+    const fields = { peer: member.id, address: member.address, cause };
+    if (code === grpcStatus.FAILED_PRECONDITION || code === grpcStatus.UNAUTHENTICATED)
+      logger.error({ event: 'peer.refused', ...fields }, 'a peer refuses this node');
+    else if (isSecurityFailure(cause))
+      logger.error({ event: 'peer.refused', ...fields }, 'cannot establish a secure connection to a peer');
+    else logger.debug(fields, 'a peer does not answer');
   }
 
   #stopLingering(): void {
@@ -270,5 +298,13 @@ export class PeerLink {
 function announcesCommit(item: PeerItem): boolean {
   return (
     item.kind === 'message' && item.message.kind === 'appendRequest' && item.message.entries.length === 0
+  );
+}
+
+/** The library reports TLS and the proof of the cluster secret as UNAVAILABLE, like a port that is closed. */
+function isSecurityFailure(cause: string): boolean {
+  return (
+    !cause.startsWith('Name resolution failed') &&
+    /certificate|altnames|SSL routines|cluster-secret-file/i.test(cause)
   );
 }

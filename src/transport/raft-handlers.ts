@@ -35,7 +35,7 @@ export interface RaftHandlersDeps {
   readonly refusals: PeerRefusals;
   readonly processEpoch: number;
   /** A peer has connected and proved its identity. */
-  readonly connected: (from: MemberId) => void;
+  readonly connected: (from: MemberId, bootId: number) => void;
   /** A peer has forwarded proposals. */
   readonly proposed: (from: MemberId) => void;
 }
@@ -143,7 +143,7 @@ export class RaftHandlers {
               },
             });
             call.resume();
-            this.#deps.connected(hello.from);
+            this.#deps.connected(hello.from, hello.bootId);
           },
           (error: unknown) => {
             reject(hello.from, peerErrorOf(error));

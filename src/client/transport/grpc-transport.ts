@@ -74,9 +74,6 @@ const CHANNEL_OPTIONS: ChannelOptions = {
   'grpc.keepalive_time_ms': 10_000,
   'grpc.keepalive_timeout_ms': 3_000,
   'grpc.enable_retries': 0,
-  'grpc.service_config_disable_resolution': 1,
-  // Two clients in one process must share neither connections nor the backoff of failed connections.
-  'grpc.use_local_subchannel_pool': 1,
   // Large enough for a page of 1,000 streams with the maximum size of all labels.
   'grpc.max_receive_message_length': 32 * 1024 * 1024,
 };

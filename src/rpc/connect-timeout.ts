@@ -1,0 +1,110 @@
+/**
+ * Limits the time in which a connection must be established: TCP, TLS and the settings of HTTP/2 together.
+ *
+ * grpc-js has no such limit, and resolves a name again only after an attempt has failed. An address that drops packets would
+ * occupy a channel for two minutes, and one that accepts and stays silent for ever. The old address of a moved pod does either.
+ *
+ * The library passes each resolved address to `net.connect` as its options. This resolver therefore adds a `signal` to the
+ * addresses that the library's own DNS resolver finds. `test/unit/rpc/connect-timeout.test.ts` fails if that stops working.
+ */
+import { type ChannelInterface, type ChannelOptions, connectivityState, experimental } from '@grpc/grpc-js';
+
+/** Linux repeats a lost SYN after 1 s and after 3 s. */
+export const CONNECT_TIMEOUT_MS = 4_000;
+
+const SCHEME = 'sexton-dns';
+const OPTION = 'sexton.connect_attempts';
+
+/** The attempts of one channel to connect. */
+export class ConnectAttempts {
+  readonly #timeoutMs: number;
+  readonly #pending = new Map<AbortController, NodeJS.Timeout>();
+  #channel: ChannelInterface | undefined;
+  #isWatching = false;
+
+  constructor(timeoutMs: number) {
+    this.#timeoutMs = timeoutMs;
+  }
+
+  /** The target and the options with which the channel must be created. */
+  settings(address: string): { readonly target: string; readonly options: ChannelOptions } {
+    const options = {
+      [OPTION]: this,
+      // A shared connection would belong to the attempts of another channel, and inherit its backoff.
+      'grpc.use_local_subchannel_pool': 1,
+      // The library's default is 30 s.
+      'grpc.dns_min_time_between_resolutions_ms': 1_000,
+      'grpc.service_config_disable_resolution': 1,
+    };
+    return { target: `${SCHEME}:${address}`, options };
+  }
+
+  /** Call this before the channel's first call. */
+  bind(channel: ChannelInterface): void {
+    this.#channel = channel;
+  }
+
+  /** Returns a signal that aborts unless the channel connects in time. */
+  begin(): AbortSignal {
+    const attempt = new AbortController();
+    const timer = setTimeout(() => {
+      this.#pending.delete(attempt);
+      attempt.abort();
+    }, this.#timeoutMs);
+    this.#pending.set(attempt, timer.unref());
+    if (!this.#isWatching) this.#watch();
+    return attempt.signal;
+  }
+
+  #watch(): void {
+    const state = this.#channel?.getConnectivityState(false) ?? connectivityState.SHUTDOWN;
+    this.#isWatching = state !== connectivityState.READY && state !== connectivityState.SHUTDOWN;
+    if (this.#isWatching) {
+      this.#channel?.watchConnectivityState(state, Infinity, () => this.#watch());
+      return;
+    }
+    // A socket that is still connecting would keep the process alive after its channel was closed.
+    if (state === connectivityState.SHUTDOWN) for (const attempt of this.#pending.keys()) attempt.abort();
+    for (const timer of this.#pending.values()) clearTimeout(timer);
+    this.#pending.clear();
+  }
+}
+
+class TimeLimitedResolver implements experimental.Resolver {
+  readonly #dns: experimental.Resolver;
+
+  constructor(
+    target: experimental.GrpcUri,
+    listener: experimental.ResolverListener,
+    options: ChannelOptions,
+  ) {
+    const attempts = options[OPTION] as ConnectAttempts;
+    // A getter, because the library uses the same address for many attempts.
+    const limited = (address: experimental.SubchannelAddress) => ({
+      ...address,
+      get signal(): AbortSignal {
+        return attempts.begin();
+      },
+    });
+    const onResolved: experimental.ResolverListener = (found, ...rest) => {
+      if (!found.ok) return listener(found, ...rest);
+      const value = found.value.map(({ addresses }) => ({ addresses: addresses.map(limited) }));
+      return listener({ ok: true, value }, ...rest);
+    };
+    this.#dns = experimental.createResolver({ scheme: 'dns', path: target.path }, onResolved, options);
+  }
+
+  updateResolution(): void {
+    this.#dns.updateResolution();
+  }
+
+  destroy(): void {
+    this.#dns.destroy();
+  }
+
+  static getDefaultAuthority(target: experimental.GrpcUri): string {
+    return target.path;
+  }
+}
+
+experimental.registerResolver(SCHEME, TimeLimitedResolver);

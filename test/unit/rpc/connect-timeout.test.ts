@@ -1,0 +1,83 @@
+/** Tests connections to an address that accepts them and stays silent, as the old address of a moved pod may. */
+import { promises as dns } from 'node:dns';
+import { once } from 'node:events';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { Client, connectivityState, type ServiceError } from '@grpc/grpc-js';
+import { afterEach, expect, it, vi } from 'vitest';
+import { openCredentials } from '../../../src/client/transport/credentials.js';
+import { openConnection } from '../../../src/rpc/connection.js';
+import { fromCallError } from '../../../src/rpc/status.js';
+import { silentLogger } from '../../../src/shared/logger.js';
+import { startNodes } from '../../support/scripted-node.js';
+import { clientTls } from '../../support/tls/files.js';
+
+const cleanUp: (() => unknown)[] = [];
+afterEach(() => {
+  for (const each of cleanUp.splice(0)) each();
+  vi.restoreAllMocks();
+  vi.useRealTimers();
+});
+
+async function silentServer() {
+  const server = createServer((socket) => socket.on('error', () => undefined).resume());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  cleanUp.push(() => server.close());
+  const accepted = once(server, 'connection') as Promise<[Socket]>;
+  return { port: (server.address() as AddressInfo).port, accepted };
+}
+
+function connect(address: string, timeoutMs: number, security = {}): Client {
+  const client = openConnection(Client, address, {}, security, timeoutMs);
+  cleanUp.push(() => client.close());
+  return client;
+}
+
+/** Resolves with the error of a call without a deadline. */
+function call(client: Client): Promise<ServiceError | null> {
+  const same = (bytes: Buffer): Buffer => bytes;
+  return new Promise((resolve) =>
+    client.makeUnaryRequest('/none.None/None', same, same, Buffer.alloc(0), resolve),
+  );
+}
+
+it.each([
+  ['plain text', {}],
+  ['TLS', { tls: clientTls() }],
+])('a call fails as never sent: %s', async (_, options) => {
+  const { port } = await silentServer();
+  const security = openCredentials(options, silentLogger);
+  cleanUp.push(() => security.close());
+  const error = await call(connect(`127.0.0.1:${port}`, 200, security));
+  expect(fromCallError(error, { readOnly: false })).toMatchObject({
+    reason: 'UNREACHABLE',
+    rawMessage: 'the connection was not established in time',
+  });
+});
+
+it('the name is resolved again after the timeout', async () => {
+  const { port } = await silentServer();
+  const lookup = vi.spyOn(dns, 'lookup').mockResolvedValue([{ address: '127.0.0.1', family: 4 }] as never);
+  await call(connect(`moved.invalid:${port}`, 100));
+  await expect.poll(() => lookup.mock.calls.length, { timeout: 10_000 }).toBeGreaterThan(1);
+});
+
+it('closing the channel closes a socket that is still connecting', async () => {
+  const { port, accepted } = await silentServer();
+  const client = connect(`127.0.0.1:${port}`, 3_600_000);
+  client.getChannel().getConnectivityState(true);
+  const [socket] = await accepted;
+  client.close();
+  await once(socket, 'close');
+  expect(socket.destroyed).toBe(true);
+});
+
+it('an established connection outlives the timeout', async () => {
+  const [node] = await startNodes(1);
+  cleanUp.push(() => node!.stop());
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  const client = connect(node!.address, 1_000);
+  await call(client);
+  await vi.advanceTimersByTimeAsync(2_000);
+  await new Promise(setImmediate);
+  expect(client.getChannel().getConnectivityState(false)).toBe(connectivityState.READY);
+});
