@@ -208,7 +208,7 @@ export class SextonClient {
   }
 
   /**
-   * Restores a deleted stream. Possible until its purge begins.
+   * Restores a deleted stream. Possible until its grace period ends.
    * STREAM_NOT_FOUND, STREAM_EXISTS, PURGE_STARTED, INCARNATION_MISMATCH, ETAG_MISMATCH.
    */
   async undeleteStream(

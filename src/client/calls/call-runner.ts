@@ -85,7 +85,7 @@ export class CallRunner {
         learnFrom(failure, endpoint, routing, clock.monotonicMs());
         const nowMs = clock.monotonicMs();
         const roundIsOver = routing.pick(call.route, tried, nowMs) === undefined;
-        const decision = plan.decide(failure, roundIsOver, deadlineMs - nowMs);
+        const decision = plan.decide(failure, roundIsOver, deadlineMs - nowMs, remainingMs < perTryTimeoutMs);
         if (decision.kind === 'give-up') throw decision.error;
         if (decision.kind === 'wait') {
           await delay(clock, decision.waitMs, signal);
@@ -112,7 +112,7 @@ export function learnFrom(
   else if (reason === 'NOT_LEADER' || reason === 'NO_LEADER') routing.onDenied(endpoint);
   else routing.onAnswered(endpoint);
   const hint = metadata['leader_address'] ?? '';
-  if (hint !== endpoint) routing.onHint(hint, nowMs);
+  if (hint !== endpoint) routing.onRedirect(hint, nowMs);
 }
 
 /** Classifies an error of a transport. Any other error is a bug, and is thrown unchanged. */

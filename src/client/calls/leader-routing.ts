@@ -6,6 +6,8 @@
  *   saves one hop.
  * - The client learns the leader from hints in refusals (`leader_address`) and from status answers. It forgets a leader
  *   that fails a try or reports that it does not lead.
+ * - An address that is not configured may be unreachable from here, for example behind a load balancer. It is used only
+ *   after it has answered a request in the background, or if a refusal names it and it has never failed.
  * - An endpoint that failed cools down for a while. It is used only if all other endpoints cool down too. A hint does
  *   not end the cooldown; otherwise two nodes with old information could send a call back and forth.
  * - Within one round of a call, no endpoint is tried twice (`tried`).
@@ -13,8 +15,7 @@
  *   position in the list. The load is therefore spread over the nodes, and the local reads of one client do not
  *   alternate between an up-to-date node and one that lags.
  *
- * In addition to the configured endpoints, only the leader's address is kept, and hinted addresses that failed, while
- * they cool down.
+ * In addition to the configured endpoints, only the latest few hinted addresses are kept.
  */
 import { assert, assertDefined } from '../../shared/assert.js';
 
@@ -34,6 +35,9 @@ export interface RoutingOptions {
   readonly cooldownMaxMs: number;
 }
 
+/** More than the members of a cluster. */
+const HINTED_ADDRESSES_MAX = 16;
+
 interface Cooldown {
   readonly failures: number;
   readonly untilMs: number;
@@ -44,6 +48,8 @@ export class LeaderRouting {
   /** The configured endpoints, starting at this client's first one. */
   readonly #order: readonly string[];
   readonly #cooldowns = new Map<string, Cooldown>();
+  /** Whether calls may use an address that is not configured. Absent: it was never tried. */
+  readonly #hinted = new Map<string, boolean>();
   #leader: string | undefined;
   #leaderLearnedMs = -Infinity;
 
@@ -64,11 +70,16 @@ export class LeaderRouting {
     return this.#leader === undefined ? Infinity : nowMs - this.#leaderLearnedMs;
   }
 
+  /** False: the address must answer a request in the background before calls go to it. */
+  mayUse(address: string): boolean {
+    return this.#order.includes(address) || this.#hinted.get(address) === true;
+  }
+
   /** Returns the next endpoint, or undefined if all endpoints were tried in this round. */
   pick(route: Route, tried: ReadonlySet<string>, nowMs: number): string | undefined {
     const leader = this.#leader;
-    if (route === 'leader' && leader !== undefined && !tried.has(leader) && !this.#coolsDown(leader, nowMs)) {
-      return leader;
+    if (route === 'leader' && leader !== undefined && this.mayUse(leader)) {
+      if (!tried.has(leader) && !this.#coolsDown(leader, nowMs)) return leader;
     }
     const untried = this.#order.filter((endpoint) => !tried.has(endpoint));
     if (untried.length === 0) return undefined;
@@ -94,9 +105,16 @@ export class LeaderRouting {
     this.#leaderLearnedMs = nowMs;
   }
 
+  /** A server refused a call and named the leader. The call may have no other way to it. */
+  onRedirect(leaderAddress: string, nowMs: number): void {
+    this.onHint(leaderAddress, nowMs);
+    if (leaderAddress !== '' && !this.#hinted.has(leaderAddress)) this.#remember(leaderAddress, true);
+  }
+
   /** The endpoint answered a call, with success or with an error. */
   onAnswered(endpoint: string): void {
     this.#cooldowns.delete(endpoint);
+    this.#remember(endpoint, true);
   }
 
   /** The endpoint answered that it does not lead, or that there is no leader. */
@@ -111,11 +129,16 @@ export class LeaderRouting {
     const { cooldownInitialMs, cooldownMaxMs } = this.#options;
     const cooldownMs = Math.min(cooldownMaxMs, cooldownInitialMs * 2 ** Math.min(failures - 1, 30));
     if (this.#leader === endpoint) this.#leader = undefined;
-    for (const [address, cooldown] of this.#cooldowns) {
-      // Hinted addresses that are not configured are kept only while they cool down.
-      if (cooldown.untilMs <= nowMs && !this.#order.includes(address)) this.#cooldowns.delete(address);
-    }
-    this.#cooldowns.set(endpoint, { failures, untilMs: nowMs + cooldownMs });
+    if (this.#order.includes(endpoint))
+      this.#cooldowns.set(endpoint, { failures, untilMs: nowMs + cooldownMs });
+    this.#remember(endpoint, false);
+  }
+
+  #remember(address: string, mayUse: boolean): void {
+    if (this.#order.includes(address)) return;
+    this.#hinted.set(address, mayUse);
+    const [oldest] = this.#hinted.keys();
+    if (this.#hinted.size > HINTED_ADDRESSES_MAX && oldest !== undefined) this.#hinted.delete(oldest);
   }
 
   #coolsDown(endpoint: string, nowMs: number): boolean {

@@ -5,8 +5,9 @@ import type { Consistency } from '../types.js';
 /** The options of a call that changes something. */
 export interface WriteOptions extends CallOptions {
   /**
-   * A UUID that makes it safe to repeat the call. Within an hour, the cluster executes the same id with the same
-   * content only once, on whichever node. Default: a new id for each call, used for all its tries. Set your own to be
+   * A UUID that makes it safe to repeat the call. The cluster executes the same id with the same content only once, on
+   * whichever node. It remembers an id for an hour or for 200,000 requests, whichever ends first.
+   * Default: a new id for each call, used for all its tries. Set your own to be
    * able to repeat the call after OUTCOME_UNKNOWN or after a crash.
    */
   readonly requestId?: string;

@@ -2,16 +2,17 @@
  * Decides what to do after a failed try. Each call has its own {@link RetryPlan}. The plan only decides;
  * `call-runner.ts` waits and sends.
  *
- * - T1 All tries of a write carry the same request id (AIP-155). A write without a request id is never sent again after
+ * - All tries of a write carry the same request id (AIP-155). A write without a request id is never sent again after
  *   it may have been proposed.
- * - T2 After one try may have been proposed, a later refusal to propose does not make the call a failure, because the
- *   first try may still commit. Unless a definite answer arrives in time, the call ends with OUTCOME_UNKNOWN.
- * - T3 The caller receives OUTCOME_UNKNOWN only when the time or the tries are used up. It is the least useful answer,
- *   and a repetition with the same id nearly always turns it into a definite one.
- * - T4 Another endpoint is tried at once. A wait follows only after every endpoint has failed; it has jitter and grows
+ * - After one try may have been proposed, a later refusal to propose does not make the call a failure, because the
+ *   first try may still commit. Unless the catalog answers in time, the call ends with OUTCOME_UNKNOWN.
+ * - The caller receives OUTCOME_UNKNOWN only when another try cannot help. It is the least useful answer, and a
+ *   repetition with the same id nearly always turns it into a definite one.
+ * - Another endpoint is tried at once. A wait follows only after every endpoint has failed; it has jitter and grows
  *   from round to round. A leader change therefore costs one hop, and a cluster without a leader is not flooded with
  *   requests.
- * - T5 If a wait would exceed the deadline, the call ends immediately.
+ * - If a wait would exceed the deadline, the call ends immediately.
+ * - A try that the deadline of the call cuts short says nothing about its node, and does not replace a refusal.
  */
 import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
 import { SextonError } from '../../shared/errors.js';
@@ -47,8 +48,28 @@ export type RetryDecision =
   | { readonly kind: 'wait'; readonly waitMs: number }
   | { readonly kind: 'give-up'; readonly error: SextonError };
 
-/** Refusals that do not show whether an earlier try of the same write took effect. */
-const INCONCLUSIVE_REASONS = new Set(['INTERNAL', 'UNIMPLEMENTED']);
+/** Final refusals that a node makes before the catalog has looked up the request id. */
+const INCONCLUSIVE_REASONS = new Set([
+  'INTERNAL',
+  'UNIMPLEMENTED',
+  'UNAUTHENTICATED',
+  'PERMISSION_DENIED',
+  'FEATURE_NOT_ENABLED',
+  'PREFIX_EMPTY',
+  'PREFIX_NOT_RESIDUE',
+  'PREFIX_TOO_YOUNG',
+]);
+
+/**
+ * After a whole round of refusals, no try begins with less time than this. It could hardly succeed, and its timeout would
+ * make the outcome of a write unknown.
+ */
+const LAST_TRY_MIN_MS = 50;
+
+/** Whether a refusal shows that no earlier try of the same write has taken effect. */
+export function isConclusive(refusal: SextonError): boolean {
+  return refusal.advice === 'never' && !INCONCLUSIVE_REASONS.has(refusal.reason);
+}
 
 export class RetryPlan {
   readonly #call: CallKind;
@@ -56,7 +77,7 @@ export class RetryPlan {
   readonly #random: Random;
   #tries = 0;
   #rounds = 0;
-  /** T2: a try may have been proposed. */
+  /** A try may have been proposed. */
   #uncertain = false;
   /** A try was sent, so the error UNREACHABLE would be wrong. */
   #wasSent = false;
@@ -75,25 +96,35 @@ export class RetryPlan {
     return this.#tries;
   }
 
-  /** Decides after a failed try. `roundIsOver`: every endpoint was tried in this round. */
-  decide(failure: TryFailure, roundIsOver: boolean, remainingMs: number): RetryDecision {
+  /**
+   * Decides after a failed try. `roundIsOver`: every endpoint was tried in this round. `wasCutShort`: the try had less time
+   * than usual, because the deadline of the call was near.
+   */
+  decide(failure: TryFailure, roundIsOver: boolean, remainingMs: number, wasCutShort = false): RetryDecision {
     this.#tries += 1;
     this.#last = failure.error;
     this.#wasSent ||= failure.kind === 'refused' || failure.error.kind !== 'unreachable';
     if (failure.kind === 'refused') this.#refusal = failure.error;
-    else if (this.#roundBegins) this.#refusal = undefined;
+    else if (this.#roundBegins && !(wasCutShort && failure.error.kind === 'timeout'))
+      this.#refusal = undefined;
     this.#roundBegins = false;
     const waitMs = this.#waitAfter(failure);
     if (waitMs === 'give-up') return { kind: 'give-up', error: this.#definite(failure) };
     if (this.#tries >= this.#limits.maxTries) {
       return { kind: 'give-up', error: this.outOfTime(`after ${this.#tries} tries`) };
     }
-    if (waitMs === undefined && !roundIsOver) return { kind: 'next-endpoint' };
+    if (waitMs === undefined && !roundIsOver)
+      return this.#ifTimeAllows({ kind: 'next-endpoint' }, remainingMs);
     this.#rounds += 1;
     this.#roundBegins = true;
     const paused = waitMs ?? backoffMs(this.#limits.backoff, this.#rounds, this.#random);
-    if (paused >= remainingMs) return { kind: 'give-up', error: this.outOfTime('within its deadline') }; // T5
-    return { kind: 'wait', waitMs: paused };
+    return this.#ifTimeAllows({ kind: 'wait', waitMs: paused }, remainingMs - paused);
+  }
+
+  #ifTimeAllows(decision: RetryDecision, leftMs: number): RetryDecision {
+    const isRefused = this.#rounds > 0 && this.#refusal !== undefined && !this.#uncertain;
+    if (leftMs > (isRefused ? LAST_TRY_MIN_MS : 0)) return decision;
+    return { kind: 'give-up', error: this.outOfTime('within its deadline') };
   }
 
   /** Returns the error of a call that ends because its time or its tries are used up. */
@@ -104,7 +135,7 @@ export class RetryPlan {
       const { requestId } = this.#call;
       const message = `no definite answer ${limit}; the write may have taken effect, or may still do so${last}`;
       const named = requestId === undefined ? metadata : { ...metadata, request_id: requestId };
-      return new SextonError('OUTCOME_UNKNOWN', message, { metadata: named, cause: this.#last }); // T2
+      return new SextonError('OUTCOME_UNKNOWN', message, { metadata: named, cause: this.#last });
     }
     // The refusal of a server is more useful than the fact that other nodes could not be reached.
     if (this.#refusal !== undefined) return this.#refusal;
@@ -144,15 +175,14 @@ export class RetryPlan {
 
   #afterPossibleProposal(): undefined | 'give-up' {
     this.#uncertain ||= this.#call.write;
-    return this.#call.repeatable ? undefined : 'give-up'; // T1
+    return this.#call.repeatable ? undefined : 'give-up';
   }
 
   #definite(failure: TryFailure): SextonError {
     if (failure.kind === 'unanswered')
       return this.outOfTime('and it cannot be sent again without a request id');
     const { error } = failure;
-    const vague = error.advice !== 'never' || INCONCLUSIVE_REASONS.has(error.reason);
-    return this.#uncertain && vague && error.reason !== 'OUTCOME_UNKNOWN'
+    return this.#uncertain && !isConclusive(error) && error.reason !== 'OUTCOME_UNKNOWN'
       ? this.outOfTime('from any endpoint')
       : error;
   }

@@ -25,7 +25,14 @@ import {
   type ResolvedIngestOptions,
   type UploadTarget,
 } from './options.js';
-import { notReadyError, overError, refusalError, tombstoneError, type RefusingSession } from './refusals.js';
+import {
+  notReadyError,
+  noWatchError,
+  overError,
+  refusalError,
+  tombstoneError,
+  type RefusingSession,
+} from './refusals.js';
 import { RunningUpload, type Upload } from './upload.js';
 import type { LeaderRouting } from '../calls/leader-routing.js';
 import type { Lifetime, Scope } from '../calls/lifetime.js';
@@ -34,6 +41,7 @@ import type { StreamName } from '../convert/requests.js';
 import type { RetryLimits } from '../calls/retry.js';
 import type { ClientTransport } from '../transport/transport.js';
 import type { Stream, WatchItem } from '../types.js';
+import { FirstWatch } from '../streams/first-watch.js';
 import { followStreams } from '../streams/follow.js';
 import type { WatchOptions } from '../streams/watch.js';
 import { Condition } from '../../shared/condition.js';
@@ -72,6 +80,7 @@ export class IngestSession {
   readonly #scope: Scope;
   readonly #running = new Map<LedgerUpload, RunningUpload>();
   readonly #changed = new Condition();
+  readonly #firstWatch = new FirstWatch(() => this.#changed.notify());
   readonly #end: Deferred<IngestSessionEnd> = deferred();
   #endedWith: IngestSessionEnd | undefined;
   #closing: Promise<{ readonly settled: boolean }> | undefined;
@@ -109,7 +118,9 @@ export class IngestSession {
     this.#watchLease();
     this.#keeper.start();
     onAbort(this.#scope.signal, () => this.#over({ reason: 'CLOSED' }));
-    void followStreams({ ...deps, ...options.filter, signal: this.#scope.signal }, (item) =>
+    const watch = (given: WatchOptions) => deps.watch(this.#firstWatch.observing(given));
+    const { backoff } = deps.limits;
+    void followStreams({ ...deps, ...options.filter, backoff, watch, signal: this.#scope.signal }, (item) =>
       this.#onItem(item),
     ).then((error) => {
       if (error !== undefined) this.#over({ reason: 'FAILED', error });
@@ -202,7 +213,10 @@ export class IngestSession {
   async ready(byMs: number, signal: AbortSignal | undefined): Promise<void> {
     const { clock, lifetime } = this.#deps;
     const scope = lifetime.begin(signal);
-    const isReady = (): boolean => this.#ledger.viewIsReady && this.#ledger.leaseIsSure(clock.monotonicMs());
+    const isReady = (): boolean =>
+      this.#firstWatch.isAccepted &&
+      this.#ledger.viewIsReady &&
+      this.#ledger.leaseIsSure(clock.monotonicMs());
     const maxMs = Math.max(0, byMs - clock.monotonicMs());
     await this.#changed.until(() => isReady() || this.#endedWith !== undefined, {
       clock,
@@ -213,7 +227,10 @@ export class IngestSession {
     if (isReady()) return;
     signal?.throwIfAborted();
     if (this.#endedWith !== undefined) throw overError(this.#facts);
-    const cause = notReadyError(this.#facts);
+    const cause =
+      this.#ledger.viewIsReady && !this.#firstWatch.isAccepted
+        ? noWatchError(this.#firstWatch.failure)
+        : notReadyError(this.#facts);
     const text = `opening a session took longer than ${this.#options.openTimeoutMs} ms`;
     throw new SextonError('DEADLINE_EXCEEDED', `${text}: ${cause.rawMessage}`, { cause });
   }

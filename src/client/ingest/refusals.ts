@@ -51,6 +51,13 @@ export function notReadyError({ ledger, openedRevision }: RefusingSession): Sext
   return new SextonError('SESSION_NOT_READY', text);
 }
 
+export function noWatchError(cause: Error | undefined): SextonError {
+  const why = cause === undefined ? '' : `: ${cause.message}`;
+  return new SextonError('SESSION_NOT_READY', `no node has accepted the watch of the session${why}`, {
+    cause,
+  });
+}
+
 export function tombstoneError(target: UploadTarget, tombstoneRevision: number): SextonError {
   return new SextonError(
     'STREAM_NOT_FOUND',

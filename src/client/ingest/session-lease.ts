@@ -169,6 +169,11 @@ export class SessionLease {
     onAbort(this.#scope.signal, () => this.leave());
   }
 
+  /** @deprecated Use `initialDrainWatermark`, which has the same value. */
+  get floorRevision(): number {
+    return this.initialDrainWatermark;
+  }
+
   /** Returns how long the lease is certainly valid; 0: it may have run out. */
   leaseRemainingMs(): number {
     return Math.max(0, this.#leaseUntilMs - this.#deps.clock.monotonicMs());

@@ -1,15 +1,15 @@
 /**
- * The watch of a session or of a `StreamView`. It begins with a linearizable list. If the cluster no longer keeps the events after the last
+ * The watch of a program that keeps a copy of the streams: a session, a `StreamView`, the helper or the gateway. It begins with a linearizable list. If the cluster no longer keeps the events after the last
  * known revision, the watch begins again with a new list. `known-streams.ts` can process a list after a gap without losing
  * a change.
  */
-import { backoffMs } from '../../shared/backoff.js';
+import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
 import { delay, type Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
-import type { RetryLimits } from '../calls/retry.js';
+import type { Timed } from '../timed.js';
 import type { WatchItem } from '../types.js';
 import type { WatchOptions } from './watch.js';
 
@@ -17,8 +17,12 @@ export interface FollowDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  readonly limits: RetryLimits;
-  readonly watch: (options: WatchOptions) => AsyncIterable<WatchItem>;
+  /** The wait before each new list. */
+  readonly backoff: BackoffOptions;
+  /** If its items end, a new list begins. */
+  readonly watch: (options: WatchOptions) => AsyncIterable<Timed<WatchItem>>;
+  /** Decides whether a new list follows an error. Default: it does, with a warning, if that can repair the watch. */
+  readonly onError?: (error: SextonError) => 'retry' | 'end';
   readonly tenant?: string;
   readonly namePrefix?: string;
   /** Default: that of a watch. */
@@ -32,9 +36,10 @@ export interface FollowDeps {
  */
 export async function followStreams(
   deps: FollowDeps,
-  onItem: (item: WatchItem) => void,
+  onItem: (item: Timed<WatchItem>) => void,
 ): Promise<SextonError | undefined> {
-  const { clock, random, limits, logger, signal, tenant, namePrefix, progressIntervalMs } = deps;
+  const { clock, random, backoff, logger, signal, tenant, namePrefix, progressIntervalMs } = deps;
+  const onError = deps.onError ?? ((error: SextonError) => decide(error, logger));
   const filter = {
     ...(tenant === undefined ? {} : { tenant }),
     ...(namePrefix === undefined ? {} : { namePrefix }),
@@ -59,16 +64,21 @@ export async function followStreams(
       if (!(error instanceof SextonError)) {
         return new SextonError('INTERNAL', `the watch failed: ${errorText(error)}`, { cause: error });
       }
-      if (!isRecoverable(error)) return error;
-      logger.warn({ err: error }, 'restarting the watch with a new list');
+      if (onError(error) === 'end') return error;
     }
     rounds += 1;
     try {
-      await delay(clock, backoffMs(limits.backoff, rounds, random), signal);
+      await delay(clock, backoffMs(backoff, rounds, random), signal);
     } catch {
       return undefined; // Only the signal ends a delay.
     }
   }
+}
+
+function decide(error: SextonError, logger: Logger): 'retry' | 'end' {
+  if (!isRecoverable(error)) return 'end';
+  logger.warn({ err: error }, 'restarting the watch with a new list');
+  return 'retry';
 }
 
 /**

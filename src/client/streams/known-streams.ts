@@ -1,8 +1,8 @@
 /**
  * The streams in certain states, according to a watch so far. Sessions and `StreamView` use it. Pure.
  *
- * - V1 The view contains every change up to its revision. An old event never overwrites a newer state from a listing.
- * - V2 When a stream leaves the view, its tombstone is *after* everything that the view had seen while the stream was
+ * - The view contains every change up to its revision. An old event never overwrites a newer state from a listing.
+ * - When a stream leaves the view, its tombstone is *after* everything that the view had seen while the stream was
  *   in it. If an event reports the deletion, the tombstone has the revision of the event. If a listing after a gap no
  *   longer contains the stream, the view uses the lowest revision that the tombstone can have.
  *
@@ -86,14 +86,14 @@ export class KnownStreams {
   #applyEvent({ type, stream, revision }: StreamEvent): readonly EndedStream[] {
     const { incarnation } = stream;
     const known = this.#streams.get(incarnation);
-    if (known !== undefined && revision <= known.revision) return []; // V1
+    if (known !== undefined && revision <= known.revision) return [];
     this.#newestEventRevision = Math.max(this.#newestEventRevision, revision);
     const key = keyOf(stream);
     if (stream.state !== 'ACTIVE' && this.#incarnations.get(key) === incarnation)
       this.#incarnations.delete(key);
     if (type !== 'FORGOTTEN' && this.#states.includes(stream.state)) {
-      if (stream.state === 'ACTIVE') this.#incarnations.set(key, incarnation);
       this.#streams.set(incarnation, stream);
+      this.#name(stream);
       this.#onChange?.(known, stream);
       return [];
     }
@@ -104,7 +104,7 @@ export class KnownStreams {
   }
 
   #takeListing(revision: number): readonly EndedStream[] {
-    // V2: these streams were still in the view when it had seen everything before the newest event.
+    // These streams were still in the view when it had seen everything before the newest event.
     const tombstoneRevision = Math.max(this.#revision + 1, this.#newestEventRevision);
     const before = this.#streams;
     const ended = [...before.values()]
@@ -113,11 +113,18 @@ export class KnownStreams {
     this.#streams = this.#listing;
     this.#listing = new Map();
     this.#incarnations = new Map();
-    for (const stream of this.#streams.values())
-      if (stream.state === 'ACTIVE') this.#incarnations.set(keyOf(stream), stream.incarnation);
+    for (const stream of this.#streams.values()) this.#name(stream);
     this.#revision = Math.max(this.#revision, revision);
     if (this.#onChange !== undefined) this.#compare(before, this.#onChange);
     return ended;
+  }
+
+  /** Later pages of a listing are newer than the events after it. A name therefore stays with its newest ACTIVE stream. */
+  #name(stream: Stream): void {
+    if (stream.state !== 'ACTIVE') return;
+    const holder = this.named(stream);
+    if (holder === undefined || holder.revision < stream.revision)
+      this.#incarnations.set(keyOf(stream), stream.incarnation);
   }
 
   #compare(before: ReadonlyMap<number, Stream>, onChange: OnStreamChange): void {

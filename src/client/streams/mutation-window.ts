@@ -2,12 +2,14 @@
  * The state of a pipeline: which mutations are unanswered, which ones are sent next, and which ones are given up. It is
  * pure, so that its rules can be tested without a network. `mutations.ts` sends the frames.
  *
- * - M1 Every mutation is answered exactly once.
- * - M2 Each stream has at most one unanswered mutation. The next one for the same stream waits, and all mutations after
+ * - Every mutation is answered exactly once.
+ * - Each stream has at most one unanswered mutation. The next one for the same stream waits, and all mutations after
  *   it wait too. A repetition after a broken call can therefore never overtake a later change.
- * - M3 After a broken call, all unanswered mutations are sent again in their original order and with the same request
+ * - After a broken call, all unanswered mutations are sent again in their original order and with the same request
  *   ids (AIP-155), before any new mutation.
- * - M4 At most `maxInFlight` mutations are unanswered. This limits the memory, however many the source offers.
+ * - At most `maxInFlight` mutations are unanswered. This limits the memory, however many the source offers.
+ * - A proxy may limit the bytes of one call: nginx ends it after 1 MiB. After a large call has broken, each later call
+ *   therefore carries at most half as much.
  */
 import { assertDefined } from '../../shared/assert.js';
 import type { StreamMutation as WireMutation } from '../../generated/sexton/v1/StreamMutation.js';
@@ -17,12 +19,15 @@ export const FRAME_MUTATIONS_MAX = 256;
 /** The server's limit, with a margin because sizes are estimated. */
 export const FRAME_BYTES_MAX = 1_000_000;
 
+/** A smaller call has broken for another reason than its size. */
+const CALL_BYTES_MIN = 256 * 1024;
+
 export interface PendingMutation {
   /** The position in the source, from 0. */
   readonly index: number;
   /** The message without its sequence number, which differs from call to call. */
   readonly wire: WireMutation;
-  /** Identifies the stream that it changes (M2). */
+  /** Identifies the stream that it changes. */
   readonly key: string;
   readonly bytes: number;
   /** When the mutation is given up, by the monotonic clock. */
@@ -39,6 +44,9 @@ export class MutationWindow {
   readonly #sent = new Map<number, PendingMutation>();
   readonly #keys = new Set<string>();
   #sequence = 0;
+  /** The bytes that the current call has carried, and their limit. */
+  #callBytes = 0;
+  #callBytesMax = Infinity;
 
   constructor(maxInFlight: number) {
     this.#maxInFlight = maxInFlight;
@@ -56,7 +64,13 @@ export class MutationWindow {
     return this.#waiting.length > 0;
   }
 
-  /** Returns false if the window is full (M4), or if the same stream has an unanswered mutation (M2). */
+  /** The next mutation needs a new call. */
+  get callIsFull(): boolean {
+    const [next] = this.#waiting;
+    return next !== undefined && !this.#fitsCall(next);
+  }
+
+  /** Returns false if the window is full, or if the same stream has an unanswered mutation. */
   hasRoomFor(key: string): boolean {
     return this.size < this.#maxInFlight && !this.#keys.has(key);
   }
@@ -76,7 +90,9 @@ export class MutationWindow {
         (frame.length > 0 && bytes + mutation.bytes > FRAME_BYTES_MAX)
       )
         break;
+      if (!this.#fitsCall(mutation)) break;
       bytes += mutation.bytes;
+      this.#callBytes += mutation.bytes;
       this.#sequence += 1;
       this.#sent.set(this.#sequence, mutation);
       frame.push({ ...mutation.wire, sequence: this.#sequence });
@@ -85,7 +101,7 @@ export class MutationWindow {
     return frame.length === 0 ? undefined : frame;
   }
 
-  /** Returns the mutation that an answer belongs to, or undefined if it was already answered or given up (M1). */
+  /** Returns the mutation that an answer belongs to, or undefined if it was already answered or given up. */
   find(sequence: number): PendingMutation | undefined {
     return this.#sent.get(sequence);
   }
@@ -105,22 +121,28 @@ export class MutationWindow {
     this.#sortWaiting();
   }
 
+  /** The connection broke the current call, perhaps because of its size. Call this before {@link callEnded}. */
+  shortenCalls(): void {
+    if (this.#callBytes > CALL_BYTES_MIN) this.#callBytesMax = Math.max(CALL_BYTES_MIN, this.#callBytes / 2);
+  }
+
   /**
-   * The call has ended. Its unanswered mutations are sent first in the next call (M3). `mayHaveTakenEffect` is false
+   * The call has ended. Its unanswered mutations are sent first in the next call. `mayHaveTakenEffect` is false
    * only if the call was never sent.
    */
-  callBroke(mayHaveTakenEffect: boolean): void {
+  callEnded(mayHaveTakenEffect: boolean): void {
     for (const mutation of this.#sent.values()) {
       mutation.uncertain ||= mayHaveTakenEffect;
       this.#waiting.push(mutation);
     }
     this.#sent.clear();
     this.#sequence = 0;
+    this.#callBytes = 0;
     this.#sortWaiting();
   }
 
   /**
-   * Removes and returns the mutations that get their final answer now (M1), in order. Those that were sent may still
+   * Removes and returns the mutations that get their final answer now, in order. Those that were sent may still
    * take effect.
    */
   giveUp(isOver: (mutation: PendingMutation) => boolean): PendingMutation[] {
@@ -134,6 +156,10 @@ export class MutationWindow {
     }
     for (const { key } of over) this.#keys.delete(key);
     return over.sort((a, b) => a.index - b.index);
+  }
+
+  #fitsCall({ bytes }: PendingMutation): boolean {
+    return this.#callBytes === 0 || this.#callBytes + bytes <= this.#callBytesMax;
   }
 
   #sortWaiting(): void {

@@ -2,7 +2,7 @@
  * Creates and deletes streams in a pipeline. Many mutations share a frame, a proposal and a disk write. The throughput
  * is therefore much higher than with single calls.
  *
- * Three loops share one window (`mutation-window.ts`, which has the rules M1 to M4). The reader takes mutations from
+ * Three loops share one window (`mutation-window.ts`, which states the rules). The reader takes mutations from
  * the source while there is room. The sender puts waiting mutations into frames. The receiver processes the answers. A
  * call that breaks, hangs or is redirected is replaced by another one, which sends the unanswered mutations again with
  * the same request ids.
@@ -21,7 +21,7 @@ import {
   type CreateStreamInput,
   type DeleteStreamInput,
 } from '../convert/requests.js';
-import type { TryFailure } from '../calls/retry.js';
+import { isConclusive, type TryFailure } from '../calls/retry.js';
 import {
   TransportError,
   type ClientTransport,
@@ -132,6 +132,11 @@ class Pipeline {
     return this.#scope.signal.aborted || this.isComplete;
   }
 
+  /** The current call has nothing more to send or to receive. */
+  get #callIsDone(): boolean {
+    return this.#over || (this.#window.callIsFull && this.#window.unanswered === 0);
+  }
+
   async *results(): AsyncGenerator<MutationResult, void, undefined> {
     while (true) {
       const ready = this.#results.splice(0);
@@ -176,7 +181,7 @@ class Pipeline {
     this.#changed.notify();
   }
 
-  /** Results that the caller has not read yet count like unanswered mutations, because both need memory (M4). */
+  /** Results that the caller has not read yet count like unanswered mutations, because both need memory. */
   #hasRoomFor(key: string): boolean {
     return this.#results.length < this.#maxInFlight && this.#window.hasRoomFor(key);
   }
@@ -216,25 +221,39 @@ class Pipeline {
         tried.clear();
         continue;
       }
-      tried.add(endpoint);
       const { failure, answered } = await this.#oneCall(endpoint);
-      if (failure === undefined || this.#scope.signal.aborted) return;
-      if (answered) {
+      if (this.#scope.signal.aborted) return;
+      if (answered || failure === undefined) {
         rounds = 0;
         tried.clear();
-        tried.add(endpoint);
       }
-      this.#lastFailure = failure.error;
-      learnFrom(failure, endpoint, routing, clock.monotonicMs());
-      const sent = failure.kind === 'refused' || failure.error.kind !== 'unreachable' || answered;
-      this.#window.callBroke(sent);
-      if (!this.#retry) this.#giveUp((mutation) => mutation.uncertain);
-      // This is a refusal of the whole call. `#take` handles refusals of single mutations.
-      if (failure.kind === 'refused' && failure.error.advice === 'never') throw failure.error;
+      if (failure === undefined) {
+        this.#window.callEnded(false);
+        continue;
+      }
+      tried.add(endpoint);
+      this.#callFailed(failure, endpoint, answered);
     }
   }
 
-  /** Runs one call until it ends. Without a failure, every mutation is answered. */
+  /** Throws a final refusal of the whole call. `#take` handles refusals of single mutations. */
+  #callFailed(failure: TryFailure, endpoint: string, answered: boolean): void {
+    const { routing, clock } = this.#deps;
+    this.#lastFailure = failure.error;
+    learnFrom(failure, endpoint, routing, clock.monotonicMs());
+    if (failure.kind === 'unanswered' && failure.error.kind === 'broken') this.#window.shortenCalls();
+    const isFinal = failure.kind === 'refused' && failure.error.advice === 'never';
+    const wasNotRead =
+      failure.kind === 'refused'
+        ? isFinal && failure.error.reason !== 'INTERNAL'
+        : failure.error.kind === 'unreachable';
+    this.#window.callEnded(answered || !wasNotRead);
+    // The final refusal must not stand for mutations that may have taken effect.
+    if (!this.#retry || isFinal) this.#giveUp((mutation) => mutation.uncertain);
+    if (isFinal) throw failure.error;
+  }
+
+  /** Runs one call until it ends. Without a failure, every mutation that it carried is answered. */
   async #oneCall(
     endpoint: string,
   ): Promise<{ readonly failure: TryFailure | undefined; readonly answered: boolean }> {
@@ -256,14 +275,14 @@ class Pipeline {
         const redirect = this.#take(answers);
         if (redirect !== undefined) return { failure: { kind: 'refused', error: redirect }, answered };
       }
-      if (this.#over) return { failure: undefined, answered };
+      if (this.#callIsDone) return { failure: undefined, answered };
       const error = new TransportError('broken', endpoint, 'the node ended the call early');
       return { failure: { kind: 'unanswered', error }, answered };
     } catch (error) {
       if (attempt.signal.reason instanceof TransportError) {
         return { failure: { kind: 'unanswered', error: attempt.signal.reason }, answered };
       }
-      if (this.#over) return { failure: undefined, answered };
+      if (this.#callIsDone) return { failure: undefined, answered };
       return { failure: failureOf(error), answered };
     } finally {
       this.#lastProgressMs = undefined;
@@ -278,12 +297,12 @@ class Pipeline {
   async #send(call: MutationCall, attempt: Scope): Promise<void> {
     const { clock } = this.#deps;
     while (!attempt.signal.aborted) {
-      if (this.#over) {
+      if (this.#callIsDone) {
         call.halfClose();
         attempt.abort(undefined); // No answer is missing. Do not wait for a node that may hang.
         return;
       }
-      if (!this.#window.hasWaiting) {
+      if (!this.#window.hasWaiting || this.#window.callIsFull) {
         await this.#changed.wait();
         continue;
       }
@@ -311,7 +330,9 @@ class Pipeline {
       if (error.reason === 'OUTCOME_UNKNOWN') pending.uncertain = true;
       if (!this.#retry || !isTemporary(error)) {
         this.#window.settle(sequence);
-        this.#results.push({ index: pending.index, ok: false, error });
+        const isUnknown = pending.uncertain && error.reason !== 'OUTCOME_UNKNOWN' && !isConclusive(error);
+        const told = isUnknown ? this.#errorOf(pending, error) : error;
+        this.#results.push({ index: pending.index, ok: false, error: told });
         continue;
       }
       this.#lastFailure = error;
@@ -361,8 +382,7 @@ class Pipeline {
     this.#changed.notify();
   }
 
-  #errorOf({ uncertain, wire }: PendingMutation): SextonError {
-    const cause = this.#lastFailure;
+  #errorOf({ uncertain, wire }: PendingMutation, cause = this.#lastFailure): SextonError {
     const last = cause === undefined ? '' : `; last error: ${cause.message}`;
     const requestId = wire.createStream?.requestId ?? wire.deleteStream?.requestId ?? '';
     const details = { metadata: { request_id: requestId }, cause };

@@ -14,8 +14,11 @@ import type { StreamSelector } from '../convert/requests.js';
 import { within } from '../options.js';
 import type { Timed } from '../timed.js';
 import type { Stream, StreamState, WatchItem } from '../types.js';
+import type { RetryLimits } from '../calls/retry.js';
+import { FirstWatch } from './first-watch.js';
 import { followStreams, type FollowDeps } from './follow.js';
 import { KnownStreams } from './known-streams.js';
+import type { WatchOptions } from './watch.js';
 
 /** Which streams a view contains, and how current it must be. */
 export interface FollowOptions {
@@ -56,7 +59,8 @@ export interface StreamChange {
  */
 export type StreamViewState = 'CURRENT' | 'STALE' | 'ENDED';
 
-export interface StreamViewDeps extends Omit<FollowDeps, 'signal' | 'tenant' | 'namePrefix'> {
+export interface StreamViewDeps extends Omit<FollowDeps, 'signal' | 'tenant' | 'namePrefix' | 'backoff'> {
+  readonly limits: RetryLimits;
   readonly clock: Clock;
   readonly lifetime: Lifetime;
   /** Returns a revision that is not below any that was acknowledged before the call. */
@@ -95,6 +99,7 @@ export class StreamView {
   readonly #maxStreams: number;
   readonly #scope: Scope;
   readonly #changed = new Condition();
+  readonly #firstWatch = new FirstWatch(() => this.#changed.notify());
   #isListed = false;
   /** Everything that was acknowledged before this time is in the view. */
   #confirmedMs: number;
@@ -120,7 +125,9 @@ export class StreamView {
       progressIntervalMs: Math.min(5_000, this.#staleAfterMs / 3),
     };
     const { signal } = this.#scope;
-    this.ended = followStreams({ ...deps, ...filter, signal }, (item) => this.#take(item)).then((error) => {
+    const watch = (given: WatchOptions) => deps.watch(this.#firstWatch.observing(given));
+    const following = { ...deps, ...filter, backoff: deps.limits.backoff, watch, signal };
+    this.ended = followStreams(following, (item) => this.#take(item)).then((error) => {
       this.#end = { error };
       this.#scope.abort(undefined);
       this.#scope.end();
@@ -180,24 +187,32 @@ export class StreamView {
   ): Promise<void> {
     const { timeoutMs = 10_000, signal } = options;
     within('timeoutMs', timeoutMs, 0, HOUR_MS);
-    const what = `reach revision ${revision} within ${timeoutMs} ms; it is at ${this.revision}`;
+    const what = (): string => `reach revision ${revision} within ${timeoutMs} ms; it is at ${this.revision}`;
     await this.#until(() => this.revision >= revision, timeoutMs, what, signal);
   }
 
-  /** Resolves when the first listing is complete. Called by `openStreamView`. */
+  /** Resolves when the first listing is complete and a node has accepted the watch. Called by `openStreamView`. */
   async listed(timeoutMs: number): Promise<void> {
-    const what = `receive a complete listing within ${timeoutMs} ms`;
-    await this.#until(() => this.#isListed, timeoutMs, what);
+    const what = (): string =>
+      this.#isListed
+        ? `open its watch within ${timeoutMs} ms: ${this.#firstWatch.failure?.message ?? 'no node has answered'}`
+        : `receive a complete listing within ${timeoutMs} ms`;
+    await this.#until(() => this.#isListed && this.#firstWatch.isAccepted, timeoutMs, what);
   }
 
-  async #until(isDone: () => boolean, maxMs: number, what: string, signal?: AbortSignal): Promise<void> {
+  async #until(
+    isDone: () => boolean,
+    maxMs: number,
+    what: () => string,
+    signal?: AbortSignal,
+  ): Promise<void> {
     const { clock } = this.#deps;
     const limits = { clock, maxMs, ...(signal === undefined ? {} : { signal }) };
     await this.#changed.until(() => isDone() || this.#end !== undefined, limits);
     if (isDone()) return;
     signal?.throwIfAborted();
     if (this.#end === undefined)
-      throw new SextonError('DEADLINE_EXCEEDED', `the view of the streams did not ${what}`);
+      throw new SextonError('DEADLINE_EXCEEDED', `the view of the streams did not ${what()}`);
     throw this.#end.error ?? new SextonError('CANCELLED', 'the view of the streams is closed');
   }
 

@@ -2,13 +2,14 @@
  * A watch that survives the failure of a node. It reads from one node. When that node fails, refuses the watch or sends
  * nothing more, the watch continues from the last revision on another node.
  *
- * - W1 No event is lost. Every connection after the first starts at the revision up to which everything has been
+ * - No event is lost. Every connection after the first starts at the revision up to which everything has been
  *   yielded. If a node starts at a later revision than requested, the watch fails instead of leaving a gap.
- * - W2 No event is yielded twice. Events at or below that revision are dropped. This is done message by message,
+ * - No event is yielded twice. Events at or below that revision are dropped. This is done message by message,
  *   because the events of one revision are always in one message. A progress item is repeated while nothing changes, so
  *   that the caller can distinguish a catalog without changes from a watch that hangs.
- * - W3 Revisions of one cluster have no meaning in another. A changed cluster id is treated like compacted revisions.
- * - W4 A node that sends nothing for three progress intervals is given up, even if its connection is open.
+ * - Revisions of one cluster have no meaning in another. A changed cluster id is treated like compacted revisions.
+ * - A node that sends nothing for three progress intervals is given up, even if its connection is open.
+ * - A node that no longer keeps up with the cluster ends the watch itself, with NO_LEADER.
  */
 import { backoffMs } from '../../shared/backoff.js';
 import { delay, type Clock } from '../../shared/clock.js';
@@ -49,6 +50,8 @@ export interface WatchOptions {
   readonly onCompacted?: 'throw' | 'relist';
   /** Time limit for the first connection. Default: the client's `requestTimeoutMs`. Later connections have no limit. */
   readonly connectTimeoutMs?: number;
+  /** Called each time that a node has accepted the watch. */
+  readonly onConnect?: (endpoint: string) => void;
   /** Called each time that the client gives up a node and tries another one. */
   readonly onDisconnect?: (error: Error, endpoint: string) => void;
   /** Ends the watch with the signal's reason. */
@@ -130,6 +133,7 @@ async function* follow(
         }
         routing.onAnswered(endpoint);
         yield* accept(message, position, endpoint);
+        if (message.content === 'header') options.onConnect?.(endpoint);
       }
       const error = new TransportError('broken', endpoint, 'the node ended the watch');
       failure = { kind: 'unanswered', error };
@@ -164,7 +168,7 @@ async function* follow(
   }
 }
 
-/** Opens a connection to one node. The connection ends if the node sends nothing for too long (W4). */
+/** Opens a connection to one node. The connection ends if the node sends nothing for too long. */
 function connect(
   deps: WatchDeps,
   options: CheckedOptions,
@@ -200,7 +204,7 @@ function* accept(
   if (message.header) {
     checkCluster(message.header.clusterId, position);
     if (before !== undefined && message.revision > before) {
-      const text = `${endpoint} started a watch at revision ${message.revision} instead of ${before}`; // W1
+      const text = `${endpoint} started a watch at revision ${message.revision} instead of ${before}`;
       throw new SextonError('INTERNAL', text);
     }
     position.connected = true;
@@ -210,7 +214,7 @@ function* accept(
   }
   const clusterTimeMs = timeMs(message.clusterTime);
   for (const wire of message.events?.events ?? []) {
-    const event = wire.revision > (before ?? 0) ? toEvent(wire) : undefined; // W2
+    const event = wire.revision > (before ?? 0) ? toEvent(wire) : undefined;
     if (event !== undefined) yield { ...event, clusterTimeMs };
   }
   const revision = Math.max(message.revision, before ?? 0);
@@ -225,7 +229,7 @@ function checkCluster(clusterId: string, position: Position): void {
   position.clusterId = clusterId;
   if (known === undefined || known === clusterId) return;
   const text = `cluster ${clusterId} has replaced cluster ${known}, so the old revisions are invalid; list all streams again`;
-  throw new SextonError('REVISION_COMPACTED', text, { metadata: { cluster_id: clusterId } }); // W3
+  throw new SextonError('REVISION_COMPACTED', text, { metadata: { cluster_id: clusterId } });
 }
 
 async function* relist(

@@ -4,12 +4,12 @@
  *
  * Every call ends exactly once, and its outcome is as certain as possible:
  *
- * - X1 A call that was not handed to the stream was never sent: it fails with `unreachable`, whatever happened.
- * - X2 If the stream breaks, the calls that were sent and not answered are unknown (`broken`), and only those.
- * - X3 If the node ends the stream with OK, it has answered every call that it read. The others were not executed
+ * - A call that was not handed to the stream was never sent: it fails with `unreachable`, whatever happened.
+ * - If the stream breaks, the calls that were sent and not answered are unknown (`broken`), and only those.
+ * - If the node ends the stream with OK, it has answered every call that it read. The others were not executed
  *   (NODE_STOPPING). If it refuses the stream before its header, it has executed nothing, and all calls fail with the
  *   refusal.
- * - X4 Until the node has sent its header, it receives only the first message. A node that cannot be reached, or does
+ * - Until the node has sent its header, it receives only the first message. A node that cannot be reached, or does
  *   not know the method, therefore never has more than that one message.
  *
  * It depends neither on gRPC nor on the retry rules. `call-streams.ts` decides which calls go through it.
@@ -60,6 +60,10 @@ const REQUEST_BYTES_MAX = 64 * 1024;
 /** The limits of one message. */
 const MESSAGE_CALLS_MAX = 1_000;
 const MESSAGE_BYTES_TARGET = 256 * 1024;
+/** A proxy may limit the bytes of one stream: nginx ends it after 1 MiB. */
+const STREAM_BYTES_TARGET = 768 * 1024;
+/** More than a call and its cancellation need besides the request. */
+const CALL_OVERHEAD_BYTES = 100;
 /** A stream without calls ends after this time. An open stream keeps the process alive and the node's connection busy. */
 const IDLE_MS = 1_000;
 
@@ -83,6 +87,7 @@ export class CallMultiplexer {
   /** Every call without an outcome, by id. */
   readonly #pending = new Map<number, Pending>();
   #bytes = 0;
+  #totalBytes = 0;
   /** What the next messages contain, in order. A call that ends before it is sent leaves the queue. */
   readonly #queue = new Set<Pending | { readonly cancelId: number }>();
   #lastId = 0;
@@ -90,7 +95,7 @@ export class CallMultiplexer {
   #willFlush = false;
   #hasRoom = true;
   #hasWritten = false;
-  /** The node has accepted the stream (X4). */
+  /** The node has accepted the stream. */
   #isAccepted = false;
   #state: 'open' | 'half-closed' | 'ended' = 'open';
 
@@ -142,9 +147,15 @@ export class CallMultiplexer {
       };
       this.#pending.set(id, pending);
       this.#bytes += length;
+      this.#totalBytes += length + CALL_OVERHEAD_BYTES;
       this.#deadlines.cover(deadlineMs);
       this.#enqueue(pending);
     });
+  }
+
+  /** Further calls belong in a new stream. This one ends when it has been idle for a while. */
+  get isUsedUp(): boolean {
+    return this.#totalBytes >= STREAM_BYTES_TARGET;
   }
 
   /** Breaks the stream off. All its calls fail with `cancelled`. */
@@ -220,7 +231,7 @@ export class CallMultiplexer {
     for (const pending of this.#pending.values()) {
       if (pending.deadlineMs > nowMs) nextMs = Math.min(nextMs, pending.deadlineMs);
       else if (pending.wasSent) this.#giveUp(pending, 'timeout', 'no answer in time');
-      else this.#giveUp(pending, 'unreachable', 'the connection did not accept the call in time'); // X1
+      else this.#giveUp(pending, 'unreachable', 'the connection did not accept the call in time');
     }
     if (this.#pending.size > 0 || this.#state !== 'open') return nextMs;
     if (!this.#isAccepted) {
@@ -245,12 +256,12 @@ export class CallMultiplexer {
           ? error
           : undefined;
     if (refusal !== undefined) {
-      this.#finish(error, () => refusal); // X3
+      this.#finish(error, () => refusal);
       return;
     }
     const sent = error instanceof TransportError ? error : this.#failure('broken', errorText(error), error);
     const unsent = this.#failure('unreachable', `the connection ended before the call was sent`, error);
-    this.#finish(error, ({ wasSent }) => (wasSent ? sent : unsent)); // X1, X2
+    this.#finish(error, ({ wasSent }) => (wasSent ? sent : unsent));
   }
 
   #finish(error: Error | undefined, errorOf: (pending: Pending) => Error): void {

@@ -1,6 +1,6 @@
 /**
  * Decides whether a call goes through the node's MultiplexCalls stream (`call-multiplexer.ts`) or on a stream of its
- * own. A MultiplexCalls stream is opened at the first call, and again after it has ended.
+ * own. A MultiplexCalls stream is opened at the first call, and again after it has ended or carried many bytes.
  *
  * A node of an older version does not know MultiplexCalls. This is remembered until the connection to the node is
  * replaced, because the node may then have a newer version.
@@ -96,7 +96,7 @@ export class CallStreams {
 
   #to(endpoint: string): CallMultiplexer | undefined {
     const existing = this.#current.get(endpoint);
-    if (existing !== undefined) return existing;
+    if (existing !== undefined && !existing.isUsedUp) return existing;
     const { clock, mayOpen, open, errorOf } = this.#deps;
     if (this.#withoutMethod.has(endpoint) || !mayOpen(endpoint)) return undefined;
     const multiplexer = new CallMultiplexer({

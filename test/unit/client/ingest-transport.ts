@@ -84,6 +84,8 @@ export class FakeIngestTransport implements ClientTransport {
   };
   /** A listing waits for this promise. */
   listGate: Promise<void> = Promise.resolve();
+  /** While it is set, every new watch is refused with it. */
+  watchRefusal: SextonError | undefined;
   readonly #now: () => number;
   #messages: WatchMessage[] = [];
   readonly #wakeUp = new Condition();
@@ -132,6 +134,7 @@ export class FakeIngestTransport implements ClientTransport {
     request: WatchStreamsRequest,
     signal: AbortSignal,
   ): AsyncGenerator<WatchStreamsResponse__Output, void, undefined> {
+    if (this.watchRefusal !== undefined) throw this.watchRefusal;
     const { clusterId } = this;
     const revision = Number(request.startRevision ?? this.revision);
     signal.addEventListener('abort', () => this.#wakeUp.notify(), { once: true });

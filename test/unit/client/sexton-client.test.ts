@@ -241,6 +241,25 @@ describe('finding the leader', () => {
     expect(a.requests('GetNodeStatus')).toHaveLength(1);
   });
 
+  it('calls a leader that is not configured only after it has answered in the background', async () => {
+    const [balancer, leader] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
+    const status = { leaderAddress: leader.address };
+    let answer: (() => void) | undefined;
+    balancer.on('GetNodeStatus', () => status);
+    leader.on('GetNodeStatus', () => new Promise((resolve) => (answer = () => resolve(status))));
+    for (const node of [balancer, leader]) node.on('CreateStream', created);
+    const client = clientOf([balancer], { perTryTimeoutMs: 60_000 });
+    const callsOfLeader = async () => {
+      await client.createStream({ name: 'app' });
+      return leader.requests('CreateStream').length;
+    };
+    await callsOfLeader();
+    await expect.poll(() => answer).toBeDefined();
+    expect(await callsOfLeader()).toBe(0);
+    answer?.();
+    await expect.poll(callsOfLeader).toBeGreaterThan(0);
+  });
+
   it('tries the next node without waiting when the leader is down', async () => {
     const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     a.on('CreateStream', created);

@@ -14,12 +14,22 @@ function routing(startAt = 0): LeaderRouting {
 }
 
 describe('LeaderRouting', () => {
-  it('selects the leader from a hint, even if it is not configured', () => {
+  it('selects a leader that is not configured only after it has answered', () => {
     const routes = routing();
-    expect(routes.pick('leader', NONE, 0)).toBe('a:1');
     routes.onHint('d:1', 0);
+    expect(routes.pick('leader', NONE, 0)).toBe('a:1');
+    routes.onAnswered('d:1');
     expect(routes.pick('leader', NONE, 0)).toBe('d:1');
     expect(routes.pick('any', NONE, 0)).toBe('a:1');
+  });
+
+  it('follows a refusal to an address that is not configured, until that address has failed', () => {
+    const routes = routing();
+    routes.onRedirect('d:1', 0);
+    expect(routes.pick('leader', NONE, 0)).toBe('d:1');
+    routes.onFailed('d:1', 0);
+    routes.onRedirect('d:1', 60_000);
+    expect(routes.pick('leader', NONE, 60_000)).toBe('a:1');
   });
 
   it('ignores an empty hint', () => {

@@ -1,4 +1,4 @@
-/** Tests the decisions after a failed try: the rules T1 to T5 of client/calls/retry.ts, for every reason and transport failure. */
+/** Tests the decisions after a failed try: the rules of client/calls/retry.ts, for every reason and transport failure. */
 import { describe, expect, it } from 'vitest';
 import {
   RetryPlan,
@@ -133,5 +133,35 @@ describe('RetryPlan', () => {
   it('returns different errors for a write and a read when the client is closed', () => {
     expect(plan(WRITE).closed().reason).toBe('OUTCOME_UNKNOWN');
     expect(plan(READ).closed().reason).toBe('CANCELLED');
+  });
+});
+
+describe('RetryPlan after a try that may have taken effect', () => {
+  it.each([
+    ['UNAUTHENTICATED', 'OUTCOME_UNKNOWN'],
+    ['PERMISSION_DENIED', 'OUTCOME_UNKNOWN'],
+    ['PREFIX_TOO_YOUNG', 'OUTCOME_UNKNOWN'],
+    ['STREAM_NOT_FOUND', 'STREAM_NOT_FOUND'],
+  ] as const)('reports the refusal %s as %s', (reason, told) => {
+    const retries = plan(WRITE);
+    retries.decide(unanswered('broken'), false, 5_000);
+    expect(reasonOf(retries.decide(refused(reason), false, 5_000))).toBe(told);
+  });
+});
+
+describe('RetryPlan near the deadline', () => {
+  it.each([
+    [true, 'NO_LEADER'],
+    [false, 'DEADLINE_EXCEEDED'],
+  ])('keeps a refusal only if the last try was cut short (%s)', (wasCutShort, told) => {
+    const retries = plan(READ);
+    retries.decide(refused('NO_LEADER'), true, 5_000);
+    expect(reasonOf(retries.decide(unanswered('timeout'), true, 0, wasCutShort))).toBe(told);
+  });
+
+  it('does not risk the definite refusal of a write for a try of a few milliseconds', () => {
+    const retries = plan(WRITE);
+    retries.decide(refused('NO_LEADER'), true, 5_000);
+    expect(reasonOf(retries.decide(refused('NO_LEADER'), false, 5))).toBe('NO_LEADER');
   });
 });

@@ -472,3 +472,16 @@ describe('closing', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 });
+
+describe('on nodes that refuse every watch', () => {
+  it.each([
+    ['a session', (client: SextonClient) => client.openIngestSession({ nodeId: 'a', openTimeoutMs: 15_000 })],
+    ['a view', (client: SextonClient) => client.followStreams({ openTimeoutMs: 15_000 })],
+  ])('%s does not open, and names the cause', async (_, open) => {
+    const { clock, transport, client } = cluster();
+    transport.watchRefusal = new SextonError('TOO_MANY_REQUESTS', 'too many watches', {
+      retryAfterMs: 1_000,
+    });
+    await expect(clock.run<unknown>(open(client))).rejects.toThrow(/DEADLINE_EXCEEDED.*too many watches/);
+  });
+});

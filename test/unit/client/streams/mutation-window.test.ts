@@ -58,7 +58,7 @@ describe('MutationWindow', () => {
     window.add(mutation(0));
     expect(window.hasRoomFor('s0')).toBe(false);
     window.nextFrame();
-    window.callBroke(true);
+    window.callEnded(true);
     expect(window.hasRoomFor('s0')).toBe(false);
     window.nextFrame();
     window.settle(1);
@@ -71,7 +71,7 @@ describe('MutationWindow', () => {
     window.nextFrame();
     window.add(mutation(3));
     window.settle(2);
-    window.callBroke(true);
+    window.callEnded(true);
     window.add(mutation(4));
     const frame = window.nextFrame();
     expect(names(frame)).toEqual(['s0', 's2', 's3', 's4']);
@@ -93,7 +93,7 @@ describe('MutationWindow', () => {
     const window = new MutationWindow(10);
     window.add(mutation(0));
     window.nextFrame();
-    window.callBroke(false);
+    window.callEnded(false);
     window.nextFrame();
     expect(window.find(1)?.uncertain).toBe(false);
   });
@@ -140,7 +140,7 @@ describe('MutationWindow', () => {
           if (action === 'send')
             sequences.push(...(window.nextFrame() ?? []).map(({ sequence }) => Number(sequence)));
           if (action === 'break') {
-            window.callBroke(true);
+            window.callEnded(true);
             sequences = [];
           }
           const first = sequences[0];

@@ -261,3 +261,57 @@ describe('mutateStreams', () => {
     expect(results).toMatchObject([{ ok: false, error: { reason: 'INVALID_ARGUMENT' } }, { ok: true }]);
   });
 });
+
+describe('mutateStreams behind a proxy', () => {
+  it('sends less in each call after the proxy has ended a large one', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    // Like nginx, it ends a call at about 1 MiB, before the node has answered anything.
+    node.onMutate((call) => {
+      const received: SeenMutation[] = [];
+      let answered = 0;
+      let timer: NodeJS.Timeout | undefined;
+      call.on('error', () => undefined);
+      call.on('data', ({ mutations }: { mutations: Parameters<typeof seenOf>[0][] }) => {
+        received.push(...mutations.map(seenOf));
+        clearTimeout(timer);
+        if (received.length > 90) {
+          call.emit('error', { code: 2, details: 'Received HTTP status code 413' });
+          return;
+        }
+        timer = setTimeout(() => {
+          call.write({ results: received.slice(answered).map((seen) => ({ ...seen, ...done(seen) })) });
+          answered = received.length;
+        }, 50);
+      });
+    });
+    const labels = { large: 'v'.repeat(10_000) };
+    const results = await all(
+      clientOf([node]).mutateStreams(creates(200).map((each) => ({ ...each, labels }))),
+    );
+    expect(results.filter(({ ok }) => ok)).toHaveLength(200);
+  });
+});
+
+describe('mutateStreams after a try that may have taken effect', () => {
+  const unknown = new SextonError('OUTCOME_UNKNOWN', 'the leader changed');
+
+  it('does not report a refusal of the credentials for one mutation as definite', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    const answers = [unknown, new SextonError('PERMISSION_DENIED', 'no longer')];
+    answering(node, () => refused(answers.shift()!));
+    expect(await all(clientOf([node]).mutateStreams(creates(1)))).toMatchObject([
+      { error: { reason: 'OUTCOME_UNKNOWN', cause: { reason: 'PERMISSION_DENIED' } } },
+    ]);
+  });
+
+  it('reports the unknown outcome before the refusal of the whole call', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    answering(node, () => {
+      node.onMutate((call) => endWith(call, new SextonError('UNAUTHENTICATED', 'withdrawn')));
+      return refused(unknown);
+    });
+    const results = clientOf([node]).mutateStreams(creates(1));
+    expect((await results.next()).value).toMatchObject({ error: { reason: 'OUTCOME_UNKNOWN' } });
+    await expect(results.next()).rejects.toMatchObject({ reason: 'UNAUTHENTICATED' });
+  });
+});

@@ -150,3 +150,13 @@ it('a call that is refused because of old credentials is repeated with the curre
   await expect(last).rejects.toMatchObject({ kind: 'cancelled' });
   expect(cancelled).toBe(2);
 });
+
+it('a stream carries less than the 1 MiB at which nginx ends it', async () => {
+  for (let count = 0; count < 20; count++) {
+    const settings = { timeoutMs: 900, signal: new AbortController().signal };
+    streams.unary('n1:7401', 'CreateStream', { name: 'n'.repeat(50_000) }, settings).catch(() => undefined);
+  }
+  await settle();
+  expect([opened.length, single.length]).toEqual([2, 0]);
+  streams.close();
+});
