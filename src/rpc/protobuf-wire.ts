@@ -1,10 +1,8 @@
 /**
- * The protobuf wire format, written by hand for three places only: the frames between members (`raft-wire.ts`), the
- * messages that contain many calls (`multiplexed-calls.ts`), and streams (`stream-responses.ts`). A reflection-based library creates an object per field and a
- * Long per 64-bit number, and copies data. Here a number is a number, and `bytes` fields are views into the frame.
- *
- * In a frame of 256 entries, an entry costs 1.0 µs of CPU time to encode, decode and verify, and 2.5 µs with the library
- * (`npm run bench -- frames`). With two followers, that saves 3 µs of the 0.7 ms that a write costs three members.
+ * The protobuf wire format, written by hand for the messages that contain many calls (`multiplexed-calls.ts`) and for streams
+ * (`stream-responses.ts`). A reflection-based library creates an object per field and a Long per 64-bit number. Here a number
+ * is a number, and `bytes` fields are views into the frame. Frames between members use the library; this reader only checks
+ * them and finds their items.
  *
  * The reader is total. For any input it returns a value or throws {@link WireError}, and it reads nothing
  * outside its bounds. It always terminates, because every step consumes at least one byte. It does not
@@ -164,6 +162,11 @@ export class ProtoReader {
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
     this.#end = bytes.length;
+  }
+
+  /** The offset of the next byte to read. */
+  get position(): number {
+    return this.#at;
   }
 
   /** Moves to the next field; false at the end of the message. */

@@ -1,5 +1,5 @@
 /**
- * RaftService for grpc-js: the generated definition, except that the frames of Connect are encoded by hand
+ * RaftService for grpc-js: the generated definition, except that the frames of Connect have their own codec
  * (`raft-wire.ts`). Input that cannot be decoded reaches the handler as `{ ok: false }` and does not end the
  * call inside gRPC. The handler can then answer with the reason, and count it.
  *

@@ -3,27 +3,23 @@
  *
  * `decodeFrame` never throws because of bad bytes, and a frame is used as a whole or not at all. It does not
  * check the sender that a message claims. The receiver does, because it knows the connection: {@link
- * checkEnvelopes}. Items keep the order in which they were produced.
+ * checkEnvelopes}.
+ *
+ * Items keep the order in which they were produced. The protobuf library would group them by kind. It therefore gets one item
+ * at a time, as a Batch of its own: in protobuf, the concatenation of messages is a message with all their fields.
  */
-import type { LogIndex, MemberId } from '../../raft/types.js';
+import type { Batch, Batch__Output } from '../../generated/sexton/raft/v1/Batch.js';
+import type { Hello, Hello__Output } from '../../generated/sexton/raft/v1/Hello.js';
+import type { MemberId } from '../../raft/types.js';
 import { unlessEmpty, unlessZero } from '../../shared/absent.js';
-import { asLogIndex, asTerm } from '../../shared/ids.js';
-import type {
-  DigestNotice,
-  EntryTrace,
-  ForwardedProposal,
-  PeerItem,
-  ProposalRefusal,
-  ProposalRefusalCause,
-  StateDigest,
-} from '../transport.js';
-import { assertNever } from '../../shared/assert.js';
-import { TRACEPARENT_LENGTH } from '../../shared/tracing.js';
+import type { PeerItem } from '../transport.js';
 import type { Decoded } from './decoded.js';
 import { ProtoReader, ReverseProtoWriter, WireError } from '../../rpc/protobuf-wire.js';
-import { ChecksumError, ENTRY_OVERHEAD_BYTES, readCount } from './raft-entry-codec.js';
-import { MESSAGE_OVERHEAD_BYTES, readMessage, writeMessage } from './raft-message-codec.js';
-import { peerReportBytes, readPeerReport, writePeerReport } from './raft-report-codec.js';
+import { ChecksumError, ENTRY_OVERHEAD_BYTES } from './raft-entry-codec.js';
+import { readItem, toBatch } from './raft-item-codec.js';
+import { MESSAGE_OVERHEAD_BYTES } from './raft-message-codec.js';
+import { peerReportBytes } from './raft-report-codec.js';
+import { StrictMessage } from './strict-message.js';
 
 /** The protocol version of this node; see HandshakeRequest.protocol_version. */
 export const PEER_PROTOCOL_VERSION = 1;
@@ -47,15 +43,11 @@ export type PeerFrame =
   | { readonly kind: 'hello'; readonly hello: PeerHello }
   | { readonly kind: 'batch'; readonly items: readonly PeerItem[] };
 
-const REFUSAL_REASON = {
-  notLeader: 1,
-  overloaded: 2,
-  transferring: 3,
-  tooLarge: 4,
-} as const satisfies Record<ProposalRefusalCause, number>;
-
-/** The size of a state digest (S7): two words of 32 bits. */
-const DIGEST_BYTES = 8;
+/** The fields of ConnectRequest. */
+const HELLO_FIELD = 1;
+const BATCH_FIELD = 2;
+const HELLO = new StrictMessage<Hello, Hello__Output>('Hello');
+const BATCH = new StrictMessage<Batch, Batch__Output>('Batch');
 
 /** The approximate size that `item` adds to a frame, never too low. Used to keep frames below their limit. */
 export function estimateItemBytes(item: PeerItem): number {
@@ -77,76 +69,17 @@ export function estimateItemBytes(item: PeerItem): number {
 }
 
 export function encodeFrame(frame: PeerFrame): Buffer {
-  if (frame.kind === 'hello') return encodeHello(frame.hello);
-  let capacity = MESSAGE_OVERHEAD_BYTES;
-  for (const item of frame.items) capacity += estimateItemBytes(item);
-  const writer = new ReverseProtoWriter(capacity);
-  for (let i = frame.items.length - 1; i >= 0; i--) writeItem(writer, frame.items[i] as PeerItem);
-  writer.endMessage(2, 0);
+  const body =
+    frame.kind === 'hello'
+      ? HELLO.encode({
+          ...frame.hello,
+          address: frame.hello.address ?? '',
+          featureLevelMax: frame.hello.featureLevelMax ?? 0,
+        })
+      : Buffer.concat(frame.items.map((item) => BATCH.encode(toBatch(item))));
+  const writer = new ReverseProtoWriter(body.length + MESSAGE_OVERHEAD_BYTES);
+  writer.message(frame.kind === 'hello' ? HELLO_FIELD : BATCH_FIELD, body);
   return writer.finish();
-}
-
-function encodeHello(hello: PeerHello): Buffer {
-  const writer = new ReverseProtoWriter(256);
-  writer.uint(8, hello.featureLevelMax ?? 0);
-  writer.string(7, hello.address ?? '');
-  writer.uint(6, hello.bootId);
-  writer.string(5, hello.directoryId);
-  writer.uint(4, hello.to);
-  writer.uint(3, hello.from);
-  writer.string(2, hello.clusterId);
-  writer.uint(1, hello.protocolVersion);
-  writer.endMessage(1, 0);
-  return writer.finish();
-}
-
-function writeItem(writer: ReverseProtoWriter, item: PeerItem): void {
-  const start = writer.length;
-  switch (item.kind) {
-    case 'message':
-      writeMessage(writer, 1, item.message);
-      return;
-    case 'proposal':
-      if (item.proposal.traceparent !== undefined) writer.string(4, item.proposal.traceparent);
-      writer.bytes(3, item.proposal.command);
-      writer.uint(2, item.proposal.processEpoch);
-      writer.uint(1, item.proposal.sequence);
-      writer.endMessage(2, start);
-      return;
-    case 'refusal':
-      writer.uint(4, item.refusal.leaderHint ?? 0);
-      writer.uint(3, REFUSAL_REASON[item.refusal.cause]);
-      writer.uint(2, item.refusal.processEpoch);
-      writer.uint(1, item.refusal.sequence);
-      writer.endMessage(3, start);
-      return;
-    case 'digest':
-      writer.bytes(2, Buffer.from(item.digest.digest, 'hex'));
-      writer.uint(1, item.digest.index);
-      writer.endMessage(4, start);
-      return;
-    case 'digestNotice':
-      writer.uint(6, item.notice.voters);
-      writer.uint(5, item.notice.agreeing);
-      writer.bytes(4, Buffer.from(item.notice.expected, 'hex'));
-      writer.bytes(3, Buffer.from(item.notice.reported, 'hex'));
-      writer.uint(2, item.notice.index);
-      writer.uint(1, item.notice.term);
-      writer.endMessage(5, start);
-      return;
-    case 'report':
-      writePeerReport(writer, item.report);
-      writer.endMessage(6, start);
-      return;
-    case 'trace':
-      writer.string(3, item.trace.traceparent);
-      writer.uint(2, item.trace.term);
-      writer.uint(1, item.trace.index);
-      writer.endMessage(7, start);
-      return;
-    default:
-      assertNever(item);
-  }
 }
 
 /** Reads one frame. The `data` and `command` fields of the result are views into `bytes`. */
@@ -184,55 +117,16 @@ export function checkEnvelopes(
 function readFrame(reader: ProtoReader): PeerFrame {
   let frame: PeerFrame | undefined;
   while (reader.next()) {
-    if (reader.field === 1) frame = { kind: 'hello', hello: reader.message(readHello) };
-    else if (reader.field === 2) frame = { kind: 'batch', items: reader.message(readBatch) };
+    if (reader.field === HELLO_FIELD) frame = { kind: 'hello', hello: readHello(reader.bytes()) };
+    else if (reader.field === BATCH_FIELD) frame = { kind: 'batch', items: readBatch(reader.bytes()) };
     else reader.skip();
   }
   if (frame === undefined) throw new WireError('the frame has neither hello nor batch');
   return frame;
 }
 
-function readHello(reader: ProtoReader): PeerHello {
-  const hello = {
-    protocolVersion: 0,
-    clusterId: '',
-    from: 0,
-    to: 0,
-    directoryId: '',
-    bootId: 0,
-    address: '',
-    featureLevelMax: 0,
-  };
-  while (reader.next()) {
-    switch (reader.field) {
-      case 1:
-        hello.protocolVersion = reader.uint32();
-        break;
-      case 2:
-        hello.clusterId = reader.string();
-        break;
-      case 3:
-        hello.from = reader.uint32();
-        break;
-      case 4:
-        hello.to = reader.uint32();
-        break;
-      case 5:
-        hello.directoryId = reader.string();
-        break;
-      case 6:
-        hello.bootId = reader.uint();
-        break;
-      case 7:
-        hello.address = reader.string();
-        break;
-      case 8:
-        hello.featureLevelMax = reader.uint32();
-        break;
-      default:
-        reader.skip();
-    }
-  }
+function readHello(bytes: Buffer): PeerHello {
+  const hello = HELLO.decode(bytes);
   return {
     ...hello,
     address: unlessEmpty(hello.address),
@@ -240,160 +134,13 @@ function readHello(reader: ProtoReader): PeerHello {
   };
 }
 
-function readBatch(reader: ProtoReader): PeerItem[] {
+function readBatch(bytes: Buffer): PeerItem[] {
   const items: PeerItem[] = [];
-  while (reader.next()) {
-    switch (reader.field) {
-      case 1: {
-        const message = reader.message(readMessage);
-        if (message !== undefined) items.push({ kind: 'message', message });
-        break;
-      }
-      case 2:
-        items.push({ kind: 'proposal', proposal: reader.message(readProposal) });
-        break;
-      case 3:
-        items.push({ kind: 'refusal', refusal: reader.message(readRefusal) });
-        break;
-      case 4:
-        items.push({ kind: 'digest', digest: reader.message(readDigest) });
-        break;
-      case 5:
-        items.push({ kind: 'digestNotice', notice: reader.message(readDigestNotice) });
-        break;
-      case 6:
-        items.push({ kind: 'report', report: reader.message(readPeerReport) });
-        break;
-      case 7: {
-        const trace = reader.message(readEntryTrace);
-        if (trace !== undefined) items.push({ kind: 'trace', trace });
-        break;
-      }
-      default:
-        reader.skip();
-    }
+  const reader = new ProtoReader(bytes);
+  for (let start = 0; reader.next(); start = reader.position) {
+    reader.skip();
+    const item = readItem(BATCH.decode(bytes.subarray(start, reader.position)));
+    if (item !== undefined) items.push(item);
   }
   return items;
-}
-
-function readProposal(reader: ProtoReader): ForwardedProposal {
-  let sequence = 0;
-  let processEpoch = 0;
-  let command: Uint8Array | undefined;
-  let traceparent: string | undefined;
-  while (reader.next()) {
-    if (reader.field === 1) sequence = reader.uint();
-    else if (reader.field === 2) processEpoch = reader.uint();
-    else if (reader.field === 3) command = reader.bytes();
-    else if (reader.field === 4) traceparent = readTraceparent(reader);
-    else reader.skip();
-  }
-  if (sequence === 0 || command === undefined)
-    throw new WireError('a proposal has no sequence or no command');
-  const proposal = { sequence, processEpoch, command };
-  return traceparent === undefined ? proposal : { ...proposal, traceparent };
-}
-
-function readEntryTrace(reader: ProtoReader): EntryTrace | undefined {
-  let index = asLogIndex(0);
-  let term = asTerm(0);
-  let traceparent: string | undefined;
-  while (reader.next()) {
-    if (reader.field === 1) index = readCount(reader);
-    else if (reader.field === 2) term = readCount(reader);
-    else if (reader.field === 3) traceparent = readTraceparent(reader);
-    else reader.skip();
-  }
-  return traceparent === undefined ? undefined : { index, term, traceparent };
-}
-
-/** A context of another length is ignored: it must neither fill the memory nor cost the frame. */
-function readTraceparent(reader: ProtoReader): string | undefined {
-  const bytes = reader.bytes();
-  return bytes.length === TRACEPARENT_LENGTH ? bytes.toString('latin1') : undefined;
-}
-
-function readRefusal(reader: ProtoReader): ProposalRefusal {
-  let sequence = 0;
-  let processEpoch = 0;
-  let reason = 0;
-  let leaderHint: MemberId | undefined;
-  while (reader.next()) {
-    if (reader.field === 1) sequence = reader.uint();
-    else if (reader.field === 2) processEpoch = reader.uint();
-    else if (reader.field === 3) reason = reader.uint32();
-    else if (reader.field === 4) leaderHint = reader.uint32() || undefined;
-    else reader.skip();
-  }
-  if (sequence === 0) throw new WireError('a refusal has no sequence');
-  return { sequence, processEpoch, cause: toCause(reason), leaderHint };
-}
-
-function readDigest(reader: ProtoReader): StateDigest {
-  let index: LogIndex = 0;
-  let digest = '';
-  while (reader.next()) {
-    if (reader.field === 1) index = readCount(reader);
-    else if (reader.field === 2) digest = readDigestBytes(reader);
-    else reader.skip();
-  }
-  if (index === 0 || digest === '') throw new WireError('a state digest has no index or no digest');
-  return { index, digest };
-}
-
-function readDigestNotice(reader: ProtoReader): DigestNotice {
-  const notice = {
-    term: asTerm(0),
-    index: asLogIndex(0),
-    reported: '',
-    expected: '',
-    agreeing: 0,
-    voters: 0,
-  };
-  while (reader.next()) {
-    switch (reader.field) {
-      case 1:
-        notice.term = readCount(reader);
-        break;
-      case 2:
-        notice.index = readCount(reader);
-        break;
-      case 3:
-        notice.reported = readDigestBytes(reader);
-        break;
-      case 4:
-        notice.expected = readDigestBytes(reader);
-        break;
-      case 5:
-        notice.agreeing = reader.uint32();
-        break;
-      case 6:
-        notice.voters = reader.uint32();
-        break;
-      default:
-        reader.skip();
-    }
-  }
-  const { term, index, reported, expected, agreeing, voters } = notice;
-  if (term === 0 || index === 0 || reported === '' || expected === '') {
-    throw new WireError('a digest notice lacks its term, index or digests');
-  }
-  if (voters === 0 || agreeing > voters) {
-    throw new WireError(`a digest notice reports ${agreeing} of ${voters} voters`);
-  }
-  return notice;
-}
-
-function readDigestBytes(reader: ProtoReader): string {
-  const bytes = reader.bytes();
-  if (bytes.length !== DIGEST_BYTES)
-    throw new WireError(`a state digest has ${bytes.length} bytes instead of ${DIGEST_BYTES}`);
-  return bytes.toString('hex');
-}
-
-function toCause(reason: number): ProposalRefusalCause {
-  for (const [cause, number] of Object.entries(REFUSAL_REASON)) {
-    if (number === reason) return cause as ProposalRefusalCause;
-  }
-  throw new WireError(`unknown refusal reason ${reason}`);
 }

@@ -270,6 +270,23 @@ describe('frames', () => {
     expect(decodeFrame(bytes)).toEqual({ ok: true, value: { kind: 'batch', items: [] } });
   });
 
+  it('have the bytes of released versions: items in their order, and no field that is zero', () => {
+    const envelope = { from: 1, to: 2, term: 9 };
+    const entries = [{ index: 1, term: 3, payload: { kind: 'noop' } }] as const;
+    const append = { prevLogIndex: 0, prevLogTerm: 0, entries, commitIndex: 0 };
+    const heard = [{ member: 2, agoMs: 0, clock: { offsetMs: -1.5, errorMs: 0 } }];
+    const report = { sequence: 1, wallMs: 0, echo: undefined, echoHeldMs: 0, heard, featureLevel: undefined };
+    const sent: PeerItem[] = [
+      { kind: 'digest', digest: { index: 5, digest: '0102030405060708' } },
+      { kind: 'message', message: { kind: 'appendRequest', ...envelope, ...append } },
+      { kind: 'report', report },
+      { kind: 'message', message: { kind: 'voteResponse', ...envelope, granted: false } },
+    ];
+    expect(encodeFrame({ kind: 'batch', items: sent }).toString('hex')).toBe(
+      '123c220c0805120801020304050607080a15080110021809420d1a0b0801100318012d83423263320b08012a07080218b71720010a080801100218093a00',
+    );
+  });
+
   it('carry a hello', () => {
     const hello = {
       protocolVersion: 1,
@@ -444,6 +461,16 @@ describe('an invalid frame', () => {
     const { code, cause: said } = refusal(connectRequest.serialize({ batch }));
     expect(code).toBe('INVALID_ARGUMENT');
     expect(said).toMatch(cause);
+  });
+
+  it.each([
+    ['a sender of 2^32 + 1', [0x08, 0x81, 0x80, 0x80, 0x80, 0x10], /2\^32 or more/],
+    ['a sender of another wire type', [0x0a, 0x00], /wire type 2 instead of 0/],
+  ])('is refused for %s, which the library would accept', (_name, from, cause) => {
+    const message = [...from, 0x10, 0x02, 0x72, 0x00];
+    expect(refusal(Buffer.from([0x12, message.length + 2, 0x0a, message.length, ...message])).cause).toMatch(
+      cause,
+    );
   });
 
   it('is refused without hello and batch', () => {
