@@ -1,12 +1,12 @@
 /** How the client shows who it is, and checks whom it talks to: TLS and a bearer token. */
-import { readFileSync } from 'node:fs';
 import { type Interceptor, InterceptingCall } from '@grpc/grpc-js';
 import { CertificateFiles, type CertificatePaths } from '../../rpc/certificate-files.js';
 import type { ConnectionSecurity } from '../../rpc/connection.js';
-import { systemClock } from '../../shared/clock.js';
+import { systemClock, type Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
+import { parseTokenFile, readUserFile } from '../../shared/user-file.js';
 
 export interface ClientCredentials {
   /**
@@ -14,7 +14,10 @@ export interface ClientCredentials {
    * `certFile` and `keyFile` are the client's own certificate. The files may be replaced at any time. Default: plain text.
    */
   readonly tls?: boolean | CertificatePaths;
-  /** A file with a bearer token: one of `sexton token create`, or a JWT. It is read again every 10 s, as clusters replace them. */
+  /**
+   * A file with a bearer token: one of `sexton token create`, or a JWT. It is read again every 10 s, as clusters replace them.
+   * While it holds no usable token, the last one stays in use.
+   */
   readonly tokenFile?: string;
   /** The token itself. Prefer `tokenFile`. */
   readonly token?: string;
@@ -28,15 +31,18 @@ const READ_TOKEN_EVERY_MS = 10_000;
 const FIELDS = { cert: 'tls.certFile', key: 'tls.keyFile', ca: 'tls.caFile' };
 
 /** Throws INVALID_ARGUMENT, which names the option. */
-export function openCredentials(options: ClientCredentials, logger: Logger): OpenCredentials {
+export function openCredentials(
+  options: ClientCredentials,
+  logger: Logger,
+  clock: Clock = systemClock,
+): OpenCredentials {
   const { tls = false, tokenFile, token } = options;
   if (tokenFile !== undefined && token !== undefined)
     throw invalidArgument('token', 'and tokenFile exclude each other; set one of them');
+  // Before the certificate files are opened, because an error would leave them watched.
+  const tokenOf = tokenFile === undefined ? checkedToken(token) : new TokenFile(tokenFile, clock, logger);
   const files =
-    tls === false
-      ? undefined
-      : new CertificateFiles(tls === true ? {} : tls, FIELDS, { clock: systemClock, logger });
-  const tokenOf = tokenFile === undefined ? token : new TokenFile(tokenFile);
+    tls === false ? undefined : new CertificateFiles(tls === true ? {} : tls, FIELDS, { clock, logger });
   return {
     certificates: files,
     interceptors:
@@ -55,35 +61,50 @@ function bearer(token: string | (() => string)): Interceptor {
     });
 }
 
+/** gRPC would throw for any other character, in the middle of a call and with the token in its message. */
+function checkedToken(token: string | undefined): string | undefined {
+  const trimmed = token?.trim();
+  if (/^[ -~]*$/.test(trimmed ?? '')) return trimmed;
+  throw invalidArgument(
+    'token',
+    'has a line break or another character that no token has; it must be one token and nothing else',
+  );
+}
+
 class TokenFile {
   readonly #path: string;
+  readonly #clock: Clock;
+  readonly #logger: Logger;
   #token: string;
   #readMs: number;
+  #problem: string | undefined;
 
-  constructor(path: string) {
+  constructor(path: string, clock: Clock, logger: Logger) {
     this.#path = path;
-    try {
-      this.#token = readToken(path);
-    } catch (error) {
-      throw invalidArgument('tokenFile', errorText(error));
-    }
-    if (!/^[!-~]+$/.test(this.#token))
-      throw invalidArgument('tokenFile', `${path} must have one token and nothing else`);
-    this.#readMs = systemClock.monotonicMs();
+    this.#clock = clock;
+    this.#logger = logger;
+    this.#token = readToken(path);
+    this.#readMs = clock.monotonicMs();
   }
 
   read(): string {
-    if (systemClock.monotonicMs() - this.#readMs < READ_TOKEN_EVERY_MS) return this.#token;
-    this.#readMs = systemClock.monotonicMs();
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - this.#readMs < READ_TOKEN_EVERY_MS) return this.#token;
+    this.#readMs = nowMs;
     try {
       this.#token = readToken(this.#path);
-    } catch {
-      // It is being replaced. The last token may still be valid, and the server says so if it is not.
+      this.#problem = undefined;
+    } catch (error) {
+      // The file may be in the middle of being replaced. The server reports it if the last token is no longer valid.
+      const cause = errorText(error);
+      if (cause !== this.#problem)
+        this.#logger.warn({ cause }, 'cannot use the token file; the last token stays in use');
+      this.#problem = cause;
     }
     return this.#token;
   }
 }
 
 function readToken(path: string): string {
-  return readFileSync(path, 'utf8').trim();
+  return readUserFile({ field: 'tokenFile', path }, parseTokenFile);
 }
