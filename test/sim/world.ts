@@ -187,6 +187,10 @@ export class World {
       },
     });
     this.#demands = new Demands({
+      plan,
+      trace: this.trace,
+      network: this.network,
+      cast: this.#cast,
       loop: this.#loop,
       committed: this.committed,
       watch: this.#watch,

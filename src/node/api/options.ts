@@ -39,7 +39,7 @@ export interface NodeOptions {
   readonly maxMessageBytes: number;
   /** Limit of waiting linearizable reads. Further reads get TOO_MANY_REQUESTS. Default 50,000. */
   readonly maxPendingReads: number;
-  /** Limit of open watches on this node. Further watches get TOO_MANY_REQUESTS. Default 1,000. */
+  /** Limit of open watches on this node. A backstop behind the quotas of the server. Default 40,000. */
   readonly maxWatches: number;
   /** Limit of one encoded command. Default 1 MiB. */
   readonly maxCommandBytes: number;

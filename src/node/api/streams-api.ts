@@ -69,6 +69,8 @@ export interface WatchOptions {
   readonly startRevision: Revision | undefined;
   readonly tenant: string | undefined;
   readonly namePrefix: string;
+  /** Hides the streams that the caller may not see. Default: all are visible. */
+  readonly isVisible?: (stream: StreamRecord) => boolean;
   /** Undefined: the default, 10 s. */
   readonly progressIntervalMs: number | undefined;
   /** Also the progress of purges, as long as the watch keeps up: progress is published once and not kept. */

@@ -73,6 +73,9 @@ export class MemberCalls {
       'grpc.max_receive_message_length': RESPONSE_BYTES_MAX,
       'grpc.max_reconnect_backoff_ms': 1000,
       'grpc.initial_reconnect_backoff_ms': 100,
+      // Without pings, calls would use the connection to a vanished leader until TCP gives up.
+      'grpc.keepalive_time_ms': 2000,
+      'grpc.keepalive_timeout_ms': 3000,
       'grpc.enable_retries': 0,
     });
     this.#connections.set(address, connection);
