@@ -45,8 +45,7 @@ export function buildClientPackage(directory = join(DIST, 'client-package')): re
   // `rpc/proto.ts` loads these at start, from the same relative place.
   for (const file of protoFiles()) copy(join(ROOT, 'proto', file), join('proto', file));
   copy(join(ROOT, 'proto/INGEST_CLIENT.md'), 'proto/INGEST_CLIENT.md');
-  const readme = readFileSync(join(ROOT, 'docs/client.md'), 'utf8');
-  writeFileSync(join(directory, 'README.md'), readme.replaceAll("from 'sexton'", `from '${NAME}'`));
+  copy(join(ROOT, 'docs/client.md'), 'README.md');
   copy(join(ROOT, 'LICENSE'), 'LICENSE');
   const { version, license, engines, type } = root;
   const manifest = {
@@ -68,7 +67,7 @@ export function buildClientPackage(directory = join(DIST, 'client-package')): re
     ),
   };
   writeFileSync(join(directory, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
-  return [...files, 'README.md', 'package.json'];
+  return [...files, 'package.json'];
 }
 
 function reachableModules(): { readonly files: ReadonlySet<string>; readonly packages: ReadonlySet<string> } {

@@ -66,7 +66,7 @@ function matches(files: readonly SourceFile[], pattern: RegExp): string[] {
 
 describe('the top level', () => {
   it('has five folders of ours', () => {
-    // Git ignores them. The commands of the README create the last two.
+    // Git ignores them. The commands of the manual create the last two.
     const local = ['node_modules', 'dist', 'coverage', 'data', 'sexton-data', 'certificates'];
     const folders = readdirSync(root, { withFileTypes: true })
       .filter((entry) => entry.isDirectory() && !entry.name.startsWith('.') && !local.includes(entry.name))
@@ -153,14 +153,49 @@ describe('comments', () => {
     expect(matches([...documents, ...sources], unknown)).toEqual([]);
   });
 
-  it('a relative link in a document leads somewhere', () => {
+  it('a relative link in a document leads to a file, and to one of its headings', () => {
+    const anchorsOf = (name: string) =>
+      [...readFile(name).text.matchAll(/^#+ (.*)$/gm)].map(([, title = '']) =>
+        title
+          .toLowerCase()
+          .replaceAll(/[^\w -]/g, '')
+          .replaceAll(' ', '-'),
+      );
     const broken = documents.flatMap(({ name, text }) =>
-      [...text.matchAll(/\]\((?!https?:|#)([^)#\s]+)/g)]
-        .map(([, target = '']) => path.posix.join(path.posix.dirname(name), target).replace(/\/$/, ''))
-        .filter((target) => !existsSync(path.join(root, target)))
-        .map((target) => `${name}: ${target}`),
+      [...text.matchAll(/\]\((?!https?:)([^)#\s]*)(?:#([^)]+))?\)/g)]
+        .filter(([, file = '', anchor]) => {
+          const target = file === '' ? name : path.posix.join(path.posix.dirname(name), file);
+          if (!existsSync(path.join(root, target))) return true;
+          return anchor !== undefined && !anchorsOf(target).includes(anchor);
+        })
+        .map(([link]) => `${name}: ${link}`),
     );
     expect(broken).toEqual([]);
+  });
+
+  it('a heading that a comment or a message names exists', () => {
+    const page = String.raw`(docs/[\w/-]+\.md)`;
+    const broken = written.flatMap(({ name, text }) =>
+      [
+        ...[...text.matchAll(new RegExp(`"([^"\n]+)" in ${page}`, 'g'))].map(([, title, file]) => [
+          file,
+          title,
+        ]),
+        ...[...text.matchAll(new RegExp(`${page}, "([^"\n]+)"`, 'g'))].map(([, file, title]) => [
+          file,
+          title,
+        ]),
+      ]
+        .filter(([file = '', title = '']) => !readFile(file).text.includes(`# ${title}\n`))
+        .map(([file, title]) => `${name}: "${title}" in ${file}`),
+    );
+    expect(broken).toEqual([]);
+  });
+
+  it('the README links every page of docs/', () => {
+    const { text } = readFile('README.md');
+    const pages = documents.map(({ name }) => name).filter((name) => name.startsWith('docs/'));
+    expect(pages.filter((name) => !text.includes(`](${name})`))).toEqual([]);
   });
 });
 
@@ -169,7 +204,7 @@ describe('symbols', () => {
   const KNOWN_ELSEWHERE = new Set(['Promise.withResolvers', 'RemoteLogManager', 'apply.property']);
   const IS_FILE = /\.(ts|js|md|proto|json|cc)$/;
 
-  it('a symbol that a comment or a README of src/ names exists', () => {
+  it('a symbol that a comment of src/ or a page of docs/ names exists', () => {
     const isComment = (line: string) => /^\s*(\/?\*|\/\/)/.test(line);
     // Strings count too: kinds of messages, commands and settings are strings.
     const words = new Set(
@@ -188,7 +223,7 @@ describe('symbols', () => {
       return [...links, ...quoted];
     };
     const unknown = written
-      .filter((file) => file.name.startsWith('src/') && /\.(ts|md)$/.test(file.name))
+      .filter((file) => /^src\/.*\.ts$|^docs\/.*\.md$/.test(file.name))
       .flatMap(({ name, lines }) =>
         lines.flatMap((line, index) =>
           (name.endsWith('.md') || isComment(line) ? symbolsIn(line) : [])
@@ -214,7 +249,7 @@ describe('invariants', () => {
         .map((cells) => [cells[1] ?? '', cells.slice(2, -1)]),
     );
 
-  it('every one that the code cites has a row in the map', () => {
+  it('every one that the code cites has a row in the list', () => {
     const listed = rowsOf('docs/internals/invariants.md');
     const unknown = [
       ...sources,
@@ -230,16 +265,15 @@ describe('invariants', () => {
   });
 
   it('each one of Raft is cited by the files that keep it and by the tests that prove it', () => {
-    const rows = rowsOf('docs/internals/raft.md');
-    const inMap = [...rowsOf('docs/internals/invariants.md').keys()].filter((id) => id.startsWith('R'));
-    expect([...rows.keys()]).toEqual(inMap);
+    const rows = [...rowsOf('docs/internals/invariants.md')].filter(([id]) => id.startsWith('R'));
+    expect(rows.length).toBeGreaterThan(30);
 
     const namesIn = (cell = '') => [...cell.matchAll(/`([^`]+)`/g)].map(([, name = '']) => name);
     // A number is a conversation: `02` is scenarios/02-a-vote-waits-for-the-disk.txt.
     const testFile = (name: string) =>
       everything.find((file) => file.startsWith(`test/unit/raft/scenarios/${name}-`)) ??
       `test/unit/raft/${name}.test.ts`;
-    const silent = [...rows].flatMap(([id, cells]) =>
+    const silent = rows.flatMap(([id, cells]) =>
       [...namesIn(cells.at(-2)).map((name) => `src/raft/${name}`), ...namesIn(cells.at(-1)).map(testFile)]
         .filter((name) => !new Set<string>(readFile(name).text.match(INVARIANT)).has(id))
         .map((name) => `${name} does not cite ${id}`),

@@ -85,7 +85,6 @@ const CONTEXT = `import type * as sexton from 'sexton-client';
 declare global {
   const client: sexton.SextonClient;
   const SextonError: typeof sexton.SextonError;
-  const parquet: Uint8Array;
 }
 `;
 

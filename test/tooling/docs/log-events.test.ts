@@ -10,8 +10,8 @@ const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 
 describe('the events of the log', () => {
   it('are those of the table in docs/monitoring.md, with the same meaning', () => {
-    const readme = readFileSync(join(ROOT, 'docs/monitoring.md'), 'utf8');
-    const [, section = ''] = /^## Events in the log\n([^]*?)^#/m.exec(readme) ?? [];
+    const page = readFileSync(join(ROOT, 'docs/monitoring.md'), 'utf8');
+    const [, section = ''] = /^## Events in the log\n([^]*?)^#/m.exec(page) ?? [];
     const rows = [...section.matchAll(/^\| `([a-z_]+\.[a-z_]+)` *\| (.*?) *\|$/gm)];
     expect(rows.map(([, event, meaning]) => [event, meaning])).toEqual(Object.entries(LOG_EVENTS));
   });

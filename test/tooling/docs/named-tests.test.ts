@@ -1,4 +1,4 @@
-/** The README's tables name the tests that prove each row. Every named test must exist under that title. */
+/** The table of Parseable's windows names a test for each row. Every named test must exist under that title. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -22,11 +22,10 @@ describe('docs/internals/purge.md', () => {
   const lines = readFileSync(`${ROOT}docs/internals/purge.md`, 'utf8').split('\n');
   const all = lines.filter((line) => line.startsWith('|')).flatMap(claims);
 
-  it('names tests for every window and every incident', () => {
-    const rows = lines.filter((line) => /^\| W\d+ \|/.test(line));
+  it('names a test for every window', () => {
+    const rows = lines.filter((line) => line.startsWith('| ')).slice(1);
     expect(rows).toHaveLength(11);
     expect(rows.filter((row) => claims(row).length === 0)).toEqual([]);
-    expect(all.length).toBeGreaterThan(50);
   });
 
   it.each([...new Map(all.map((claim) => [JSON.stringify(claim), claim])).values()])(

@@ -1,5 +1,5 @@
-/** docs/parseable-setup.md: its commands, settings, alerts and files exist. */
-import { existsSync } from 'node:fs';
+/** The guides: their commands, settings, alerts and metrics exist. `test/unit/cli/advice.test.ts` tries the commands of every page. */
+import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
@@ -11,7 +11,14 @@ import { run } from '../../unit/cli/run.js';
 import { readText, root } from '../deploy/deploy-files.js';
 import { refusedCommands } from '../deploy/documented-commands.js';
 
-const text = readText('docs/parseable-setup.md');
+const guides = readText('docs/deploy.md') + readText('docs/parseable-setup.md');
+
+/** The text of all files below `folder` whose names end in `ending`. */
+const textOf = (folder: string, ending: string): string =>
+  readdirSync(path.join(root, folder), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith(ending))
+    .map((name) => readText(path.join(folder, name)))
+    .join('\n');
 
 function variablesOf(name: string): readonly (string | undefined)[] {
   const program = new Command();
@@ -20,7 +27,9 @@ function variablesOf(name: string): readonly (string | undefined)[] {
   return command?.options.map(variableOf) ?? [];
 }
 
-it('gives only commands that the program accepts', async () => {
+it('give only commands that the program accepts', async () => {
+  const text = guides + readText('docs/operations.md');
+  expect(text).toContain('-- sexton member add');
   // These need no node, and therefore do not fail like the others.
   const withNodes = text.replace(/^sexton (token create|backup verify) .*$/gm, '');
   expect(await refusedCommands(withNodes)).toEqual([]);
@@ -34,9 +43,9 @@ it.each([
   ['parseable.env', variablesOf('sync')],
   ['parseable-gateway.env', variablesOf('gateway')],
 ])('%s has only settings of its command', (file, known) => {
-  const [, settings = ''] = text.split(new RegExp(`cat >/etc/sexton/${file} <<END\n`));
+  const [, settings = ''] = guides.split(new RegExp(`cat >/etc/sexton/${file} <<END\n`));
   const [block = ''] = settings.split('\nEND\n');
-  const standalone = [...text.matchAll(/^(SEXTON_[A-Z_]+)=\S+ +# in (\S+)$/gm)].filter(
+  const standalone = [...guides.matchAll(/^(SEXTON_[A-Z_]+)=\S+ +# in (\S+)$/gm)].filter(
     ([, , to]) => to === file,
   );
   const names = [...block.matchAll(/^(SEXTON_[A-Z_]+)=/gm), ...standalone].map(([, name]) => name);
@@ -44,11 +53,15 @@ it.each([
   expect(names.filter((name) => !known.includes(name))).toEqual([]);
 });
 
-it('names alerts and files that exist', () => {
-  const alerts = readText('deploy/prometheus/alerts.yaml');
-  const named = [...text.matchAll(/^\| `(Sexton\w+)`/gm)].map(([, name = '']) => name);
+it.each([
+  ['alerts', /`(Sexton[A-Z]\w+)`/g],
+  ['metrics', /`(sexton_\w+)`/g],
+  ['flags', /`(--[a-z-]+)/g],
+])('every page names only %s that exist', (_what, pattern) => {
+  // Sources contain the classes of the client, which look like the names of alerts.
+  const known = textOf('src', '.ts') + readText('deploy/prometheus/alerts.yaml');
+  const pages = textOf('docs', '.md').replaceAll(readText('docs/performance.md'), '');
+  const named = [...pages.matchAll(pattern)].map(([, name = '']) => name);
   expect(named.length).toBeGreaterThan(3);
-  for (const name of named) expect(alerts).toContain(`alert: ${name}\n`);
-  const files = [...text.matchAll(/\]\(([^)#:]+)[^)]*\)/g)].map(([, file = '']) => file);
-  for (const file of files) expect(existsSync(path.join(root, 'docs', file)), file).toBe(true);
+  expect(named.filter((name) => !new RegExp(`${name}(?![\\w-])`).test(known))).toEqual([]);
 });
