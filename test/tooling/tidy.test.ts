@@ -200,8 +200,8 @@ describe('comments', () => {
 });
 
 describe('symbols', () => {
-  // Not ours, or not code: a newer language feature, a class of Kafka, a test file by its short name.
-  const KNOWN_ELSEWHERE = new Set(['Promise.withResolvers', 'RemoteLogManager', 'apply.property']);
+  // Not ours, or not code: a newer language feature, and the names of alerts, which `docs/guides.test.ts` checks.
+  const KNOWN_ELSEWHERE = /^(Promise\.withResolvers|Sexton(?!Client$|Error$)[A-Z]\w+)$/;
   const IS_FILE = /\.(ts|js|md|proto|json|cc)$/;
 
   it('a symbol that a comment of src/ or a page of docs/ names exists', () => {
@@ -219,7 +219,7 @@ describe('symbols', () => {
       const quoted = [...line.matchAll(/`((?:\w+\.)*\w+)(\(\))?`/g)]
         .filter(([, name = '', call]) => call !== undefined || /\.|[a-z][A-Z]/.test(name))
         .map(([, name = '']) => name)
-        .filter((name) => !KNOWN_ELSEWHERE.has(name) && !IS_FILE.test(name));
+        .filter((name) => !KNOWN_ELSEWHERE.test(name) && !IS_FILE.test(name));
       return [...links, ...quoted];
     };
     const unknown = written

@@ -21,7 +21,7 @@ export async function refusedCommands(text: string): Promise<string[]> {
   const refused: string[] = [];
   for (const command of commands) {
     const filled = PLACEHOLDERS.reduce((line, [name, value]) => line.replace(name, value), command);
-    const args = [...filled.split(/\s+/), '--endpoints=127.0.0.1:1', '--timeout=1ms'];
+    const args = [...filled.trim().split(/\s+/), '--endpoints=127.0.0.1:1', '--timeout=1ms'];
     const { status, stderr } = await run(args);
     if (status !== EXIT_STATUS.UNAVAILABLE) refused.push(`sexton ${command}: ${status} ${stderr}`);
   }

@@ -10,6 +10,7 @@ import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
 import { run } from '../../unit/cli/run.js';
 import { readText, root } from '../deploy/deploy-files.js';
 import { refusedCommands } from '../deploy/documented-commands.js';
+import { exportedSeries } from '../deploy/exported-metrics.js';
 
 const guides = readText('docs/deploy.md') + readText('docs/parseable-setup.md');
 
@@ -53,15 +54,29 @@ it.each([
   expect(names.filter((name) => !known.includes(name))).toEqual([]);
 });
 
-it.each([
-  ['alerts', /`(Sexton[A-Z]\w+)`/g],
-  ['metrics', /`(sexton_\w+)`/g],
-  ['flags', /`(--[a-z-]+)/g],
-])('every page names only %s that exist', (_what, pattern) => {
-  // Sources contain the classes of the client, which look like the names of alerts.
-  const known = textOf('src', '.ts') + readText('deploy/prometheus/alerts.yaml');
-  const pages = textOf('docs', '.md').replaceAll(readText('docs/performance.md'), '');
-  const named = [...pages.matchAll(pattern)].map(([, name = '']) => name);
-  expect(named.length).toBeGreaterThan(3);
-  expect(named.filter((name) => !new RegExp(`${name}(?![\\w-])`).test(known))).toEqual([]);
+/** The first group of every match in `pages`. */
+function namesIn(pages: string, pattern: RegExp): readonly string[] {
+  const names = [...pages.matchAll(pattern)].map(([, name = '']) => name);
+  expect(names.length).toBeGreaterThan(3);
+  return names;
+}
+
+const manual = textOf('docs', '.md');
+
+it('the manual names only alerts that exist', () => {
+  const alerts = readText('deploy/prometheus/alerts.yaml');
+  const named = namesIn(manual, /`(Sexton(?!Client\b|Error\b)[A-Z]\w+)`/g);
+  expect(named.filter((name) => !alerts.includes(`alert: ${name}\n`))).toEqual([]);
+});
+
+it('the manual names only metrics that a node exports', async () => {
+  const exported = (await exportedSeries()).map(({ metric }) => metric.replace(/_count$/, ''));
+  expect(namesIn(manual, /`(sexton_\w+)`/g).filter((name) => !exported.includes(name))).toEqual([]);
+});
+
+it('the manual names only flags that exist', () => {
+  // The benchmarks and the simulator have flags of their own.
+  const code = ['src/cli', 'test/bench', 'test/sim'].map((folder) => textOf(folder, '.ts')).join('\n');
+  const named = namesIn(manual, /`(--[a-z][a-z-]+)/g);
+  expect(named.filter((flag) => !new RegExp(`${flag}(?![\\w-])`).test(code))).toEqual([]);
 });
