@@ -80,7 +80,7 @@ describe('values', () => {
 
   it('every object store can be parsed and resolved by the program', () => {
     const stores = valuesOf('SEXTON_OBJECT_STORE');
-    expect(stores).toHaveLength(3);
+    expect(stores).toHaveLength(4);
     for (const store of stores) {
       const config = resolveObjectStoreConfig(parseObjectStoreUrl(store), {
         AWS_ACCESS_KEY_ID: 'id',
