@@ -40,6 +40,7 @@ import {
   type LogLevel,
   type ProcessLogger,
 } from './process/process-logger.js';
+import type { DiskSpace } from '../node/api/cluster-api.js';
 import { aborted } from '../shared/abort.js';
 import { packageVersion } from '../shared/package-version.js';
 
