@@ -8,17 +8,14 @@ import type { LogIndex } from '../raft/types.js';
 import type { CatalogSpace } from './catalog-space.js';
 import type { KeyValueStore } from './key-value-store.js';
 import { Serial } from './serial.js';
+import type { StorageSizes } from './sizes.js';
 import type { WriteGate } from './write-gate.js';
-
-/** Entries in one batch. Also entries without effects count: a start reads them again. */
-const BATCH_ENTRIES = 4_096;
 
 export interface CatalogWriterOptions {
   readonly store: KeyValueStore;
   readonly gate: WriteGate;
   readonly catalog: CatalogSpace;
-  /** 0 = everything is written at once. */
-  readonly batchBytes: number;
+  readonly sizes: Pick<StorageSizes, 'batchBytes' | 'batchEntries'>;
 }
 
 export class CatalogWriter {
@@ -34,10 +31,10 @@ export class CatalogWriter {
 
   /** Call it after entries were applied. Resolves at once, unless the database is too far behind. */
   async applied(): Promise<void> {
-    const { catalog, batchBytes } = this.#options;
+    const { catalog, sizes } = this.#options;
     const entryCount = catalog.position.appliedIndex - catalog.storedIndex;
     const reaches = (batches: number): boolean =>
-      catalog.unstoredBytes >= batches * batchBytes || entryCount >= batches * BATCH_ENTRIES;
+      catalog.unstoredBytes >= batches * sizes.batchBytes || entryCount >= batches * sizes.batchEntries;
     if (!reaches(1)) return;
     const written = this.written();
     if (reaches(2)) await written;

@@ -2,7 +2,7 @@
  * {@link NodeStorage}: the order of writes. Every method here is a short sequence of durable steps; the
  * reasons for their order are beside the step.
  *
- * S2: what this node promises is durable once the journal has it. The database follows in the background
+ * What this node acknowledges is durable once the journal has it. The database follows in the background
  * (`journal/write-behind.ts`). After a crash it is brought up to the journal's end before anything is read.
  *
  * Applied entries are not durable by themselves: their effects gather in memory (`catalog-space.ts`), and a start applies
@@ -13,9 +13,10 @@
  * records has no lane: it touches only keys that nothing refers to.
  */
 import { assertKnownLevel, decodeFeatureLevel } from '../catalog/feature-level.js';
+import { levelOf } from '../catalog/features.js';
 import { FEATURE_LEVEL_KEY, KEY_SPACE } from '../catalog/keys.js';
 import type { CatalogReader, CatalogWrite } from '../catalog/types.js';
-import type { Entry, HardState, LogIndex, LogReader, MemberId, SnapshotMeta } from '../raft/types.js';
+import type { HardState, LogIndex, LogReader, MemberId, SnapshotMeta } from '../raft/types.js';
 import { assert } from '../shared/assert.js';
 import { type CatalogSpace, catalogOperations, openHistory } from './catalog-space.js';
 import { CatalogWriter } from './catalog-writer.js';
@@ -35,7 +36,9 @@ import {
   logRange,
   otherGeneration,
 } from './keys.js';
-import { Journal, type ScannedJournal } from './journal/journal.js';
+import { Journal } from './journal/journal.js';
+import type { ScannedJournal } from './journal/scan.js';
+import { splitBatch, type BatchPart } from './journal/split-batch.js';
 import { encodePayload, type JournalPayload } from './journal/payload-codec.js';
 import { WriteBehind } from './journal/write-behind.js';
 import type { DurableLog } from './log/log.js';
@@ -61,6 +64,7 @@ import type {
 } from './node-storage.js';
 import { RangeSweeper } from './range-sweeper.js';
 import { Serial } from './serial.js';
+import type { StorageSizes } from './sizes.js';
 import { RECORD_LIMIT_BYTES } from './snapshot/chunk.js';
 import { beforeFirstChunk, StoredSnapshotInstall } from './snapshot/install.js';
 import { StoredSnapshotSource } from './snapshot/source.js';
@@ -85,13 +89,8 @@ export interface DurableNodeStorageOptions {
   readonly journal: ScannedJournal;
   readonly identity: IdentityRecord;
   readonly recovered: RecoveredState;
-  /** How much gathers in memory before the database gets it. */
-  readonly batchBytes: number;
+  readonly sizes: StorageSizes;
 }
-
-/** What one record of the journal may carry of several entries; a larger entry has one of its own. */
-const RECORD_BYTES = 1024 * 1024;
-const ENTRY_OVERHEAD_BYTES = 32;
 
 export class DurableNodeStorage implements NodeStorage {
   readonly #files: DurableFiles;
@@ -104,13 +103,14 @@ export class DurableNodeStorage implements NodeStorage {
   readonly #log: DurableLog;
   readonly #catalog: CatalogSpace;
   readonly #catalogWriter: CatalogWriter;
+  readonly #sizes: StorageSizes;
   #identity: IdentityRecord;
   #hardState: HardState;
   #install: StoredSnapshotInstall | undefined;
   #closed: Promise<void> | undefined;
 
   static async open(options: DurableNodeStorageOptions): Promise<DurableNodeStorage> {
-    const { store, journal: contents, recovered, files, identity } = options;
+    const { store, journal: contents, recovered, files } = options;
     const gate = new WriteGate(options.directory);
     const writeBehind = new WriteBehind({
       store,
@@ -118,12 +118,20 @@ export class DurableNodeStorage implements NodeStorage {
       log: recovered.log,
       sequence: recovered.journalSequence,
       hardState: recovered.hardState,
-      batchBytes: options.batchBytes,
+      sizes: options.sizes,
     });
-    const journal = await Journal.open(files, contents, recovered.journalSequence, identity.directoryId, {
+    const journal = await Journal.open(files, contents, recovered.journalSequence, {
       release: (sequence) => writeBehind.synced(sequence),
     });
-    return new DurableNodeStorage(options, { gate, writeBehind, journal });
+    const storage = new DurableNodeStorage(options, { gate, writeBehind, journal });
+    try {
+      // A crash may have come between the level and the first mirrored record.
+      await storage.#mirrorJournal();
+    } catch (error) {
+      await storage.close();
+      throw error;
+    }
+    return storage;
   }
 
   private constructor(
@@ -134,6 +142,7 @@ export class DurableNodeStorage implements NodeStorage {
     this.#store = options.store;
     this.#journal = parts.journal;
     this.#writeBehind = parts.writeBehind;
+    this.#sizes = options.sizes;
     this.#identity = options.identity;
     this.#log = options.recovered.log;
     this.#catalog = options.recovered.catalog;
@@ -141,11 +150,11 @@ export class DurableNodeStorage implements NodeStorage {
       store: options.store,
       gate: parts.gate,
       catalog: this.#catalog,
-      batchBytes: options.batchBytes,
+      sizes: options.sizes,
     });
     this.#hardState = options.recovered.hardState;
     this.#gate = parts.gate;
-    this.#sweeper = new RangeSweeper(options.store, this.#gate);
+    this.#sweeper = new RangeSweeper(options.store, this.#gate, options.sizes.sweepKeys);
     const { install } = options.recovered;
     if (install !== undefined) this.#install = this.#makeInstall(install);
     // What an interrupted compaction, swap or abort left. Nothing refers to it.
@@ -247,6 +256,15 @@ export class DurableNodeStorage implements NodeStorage {
     assertKnownLevel(featureLevel);
     if (featureLevel.level <= (this.#identity.featureLevel?.level ?? 0)) return;
     await this.#replaceIdentity({ ...this.#identity, featureLevel });
+    await this.#mirrorJournal();
+  }
+
+  /** Changes the layout of the journal once the identity file has the level that keeps older programs out. */
+  async #mirrorJournal(): Promise<void> {
+    const level = this.#identity.featureLevel?.level ?? 0;
+    if (this.#journal.isMirrored || level < levelOf('mirroredJournal')) return;
+    await this.#journal.beginMirroring();
+    await this.#appendRecord({ hardState: this.#hardState, truncateFrom: undefined, entries: [] });
   }
 
   appendLog(batch: LogBatch): Promise<void> {
@@ -267,18 +285,19 @@ export class DurableNodeStorage implements NodeStorage {
       this.#writeBehind.note(hardState);
       return;
     }
-    let cut = truncateFrom;
-    const recordBytes = Math.min(RECORD_BYTES, this.#journal.payloadBytesMax / 2);
-    for (const part of inParts(entries, recordBytes)) {
-      await this.#writeBehind.room();
-      const change = this.#log.prepare(cut, part);
-      const { records } = change;
-      const sequence = await this.#writeRecord({ kind: 'append', hardState, truncateFrom: cut, records });
-      this.#hardState = hardState;
-      this.#log.commit(change, sequence);
-      this.#writeBehind.add(sequence, bytesOf(records), hardState);
-      cut = undefined;
-    }
+    const recordBytes = Math.min(this.#sizes.journalRecordBytes, this.#journal.payloadBytesMax / 2);
+    for (const part of splitBatch({ hardState, truncateFrom, entries }, recordBytes))
+      await this.#appendRecord(part);
+  }
+
+  async #appendRecord({ hardState, truncateFrom, entries }: BatchPart): Promise<void> {
+    await this.#writeBehind.room();
+    const change = this.#log.prepare(truncateFrom, entries);
+    const { records } = change;
+    const sequence = await this.#writeRecord({ kind: 'append', hardState, truncateFrom, records });
+    this.#hardState = hardState;
+    this.#log.commit(change, sequence);
+    this.#writeBehind.add(sequence, records, hardState);
   }
 
   /** Resolves when it is durable, with its place in the journal. */
@@ -346,7 +365,8 @@ export class DurableNodeStorage implements NodeStorage {
       return Promise.resolve({ view, header: { meta: metaOf(start), chain: start.chain } });
     });
     const approximateSizeBytes = await this.#store.approximateSizeBytes();
-    return new StoredSnapshotSource({ ...opened, store: this.#store, approximateSizeBytes });
+    const { chunkBytes } = this.#sizes;
+    return new StoredSnapshotSource({ ...opened, store: this.#store, approximateSizeBytes, chunkBytes });
   }
 
   async beginSnapshotInstall(header: SnapshotHeader): Promise<SnapshotInstall> {
@@ -396,8 +416,8 @@ export class DurableNodeStorage implements NodeStorage {
       index >= this.#log.lastIndex || this.#log.termAt(index) !== term,
       () => `snapshot at ${index} agrees with a log up to ${this.#log.lastIndex}`,
     );
-    await this.#writeBehind.written();
     await this.#recordFeatureLevel(this.#store.getSync(catalogKey(generation, FEATURE_LEVEL_KEY)));
+    await this.#writeBehind.written();
     const history = await openHistory(this.#store, generation);
 
     const start: LogStart = { index, term, chain: header.chain, configuration: header.meta.configuration };
@@ -419,7 +439,7 @@ export class DurableNodeStorage implements NodeStorage {
     this.#log.restart(start);
     this.#catalog.replaced({ generation, appliedIndex: index }, history);
     this.#hardState = hardState;
-    this.#writeBehind.add(sequence, 0, hardState);
+    this.#writeBehind.add(sequence, [], hardState);
     this.#install = undefined;
     this.#sweeper.sweepInBackground(generationRange(otherGeneration(generation)));
   }
@@ -450,25 +470,4 @@ export class DurableNodeStorage implements NodeStorage {
     })();
     return this.#closed;
   }
-}
-
-/** As what waits for the database: the records, and what each of them costs besides. */
-function bytesOf(records: readonly Uint8Array[]): number {
-  return records.reduce((sum, { length }) => sum + length + ENTRY_OVERHEAD_BYTES, 0);
-}
-
-/** What goes into one record each. A batch that is not whole after a crash was not acknowledged: any part of it may stay. */
-function inParts(entries: readonly Entry[], limitBytes: number): (readonly Entry[])[] {
-  const parts: Entry[][] = [[]];
-  let bytes = 0;
-  for (const entry of entries) {
-    const size = entry.payload.kind === 'command' ? entry.payload.data.length : 0;
-    if (bytes + size > limitBytes && bytes > 0) {
-      parts.push([]);
-      bytes = 0;
-    }
-    parts.at(-1)?.push(entry);
-    bytes += size + ENTRY_OVERHEAD_BYTES;
-  }
-  return parts;
 }

@@ -8,17 +8,17 @@ import type { KeyRange, KeyValueStore, Operation } from './key-value-store.js';
 import { Serial } from './serial.js';
 import type { WriteGate } from './write-gate.js';
 
-const BATCH_KEYS = 512;
-
 export class RangeSweeper {
   readonly #store: KeyValueStore;
   readonly #gate: WriteGate;
+  readonly #batchKeys: number;
   readonly #serial = new Serial();
   #stopped = false;
 
-  constructor(store: KeyValueStore, gate: WriteGate) {
+  constructor(store: KeyValueStore, gate: WriteGate, batchKeys: number) {
     this.#store = store;
     this.#gate = gate;
+    this.#batchKeys = batchKeys;
   }
 
   /** Resolves when the range is empty, or the sweeper was stopped. A failure shuts the gate (S5). */
@@ -36,7 +36,7 @@ export class RangeSweeper {
     for await (const [key] of this.#store.iterate(range)) {
       if (this.#stopped) return;
       batch.push({ kind: 'delete', key });
-      if (batch.length === BATCH_KEYS) {
+      if (batch.length === this.#batchKeys) {
         await this.#store.batch(batch, { sync: false });
         batch = [];
       }

@@ -1,55 +1,100 @@
 /**
- * Flips one bit on a simulated disk. Each place has another check that must find the damage:
+ * Damages a simulated disk, mostly by one flipped bit. Each place has another check that must find the damage:
  *
  *   entry     in the value of a log entry: the chain of checksums must find it (S1)
  *   database  anywhere else in the database: LevelDB's files are verified before they are opened (S3)
  *   tail      in the last record of LevelDB's log: it looks torn and is cut off; the journal must replace it (S2)
  *   journal   in one copy of a record: the other copy is used (S2)
+ *   zeros     a run of zeros over the last record in one file of a mirrored journal: the other file is used
+ *   cut       both files of the journal are cut to the same length: their length is known
  *   identity  in the identity file: its own checksum must find it
  */
 import { IDENTITY_FILE } from '../../src/storage/files/identity-file.js';
 import { logRange } from '../../src/storage/keys.js';
-import { SEGMENTS } from '../../src/storage/journal/journal.js';
+import { BLOCK_BYTES, JOURNAL_FILES, LAYOUT } from '../../src/storage/journal/layout.js';
+import { decodeHeader } from '../../src/storage/journal/record-copies.js';
 import type { DiskDatabase } from './disk-database.js';
 import type { DiskFiles } from './disk-files.js';
 import { toKey } from '../support/ordered-map.js';
 import type { Prng } from './prng.js';
 
-export interface BitFlip {
-  readonly place: 'entry' | 'database' | 'tail' | 'journal' | 'identity';
+export interface DiskDamage {
+  readonly place: 'entry' | 'database' | 'tail' | 'journal' | 'zeros' | 'cut' | 'identity';
   /** Position of the byte in the file, or index of the entry. For the trace. */
   readonly position: number;
 }
 
 /** `entry` is listed twice, because its check is the only one that is not simulated. */
-export const FLIP_PLACES: readonly BitFlip['place'][] = [
+export const DAMAGE_PLACES: readonly DiskDamage['place'][] = [
   'entry',
   'entry',
   'database',
   'tail',
   'journal',
+  'zeros',
+  'cut',
   'identity',
 ];
 /** The number of last entries that a restart is likely to read again. */
 const LAST_ENTRIES = 3;
 
-/** Flips a bit in the first of `places`, in random order, that exists. */
-export function flipBitOf(
+/** Damages the first of `places`, in random order, that exists. */
+export function damageOf(
   files: DiskFiles,
   database: DiskDatabase | undefined,
   random: Prng,
-  places: readonly BitFlip['place'][],
-): BitFlip | undefined {
+  places: readonly DiskDamage['place'][],
+): DiskDamage | undefined {
   for (const place of random.shuffle(places)) {
-    const position =
-      place === 'journal' || place === 'identity'
-        ? flipFile(files, place === 'journal' ? random.pick([...SEGMENTS]) : IDENTITY_FILE, random)
-        : database === undefined
-          ? undefined
-          : flipDatabase(database, place, random);
+    const position = damageAt(place, files, database, random);
     if (position !== undefined) return { place, position };
   }
   return undefined;
+}
+
+function damageAt(
+  place: DiskDamage['place'],
+  files: DiskFiles,
+  database: DiskDatabase | undefined,
+  random: Prng,
+): number | undefined {
+  switch (place) {
+    case 'identity':
+      return flipFile(files, IDENTITY_FILE, random);
+    case 'journal':
+      return flipFile(files, random.pick([...JOURNAL_FILES]), random);
+    case 'zeros':
+      return zeroLastRecord(files, random.pick([...JOURNAL_FILES]), random);
+    case 'cut':
+      return cutJournal(files, random);
+    case 'entry':
+    case 'database':
+    case 'tail':
+      return database === undefined ? undefined : flipDatabase(database, place, random);
+  }
+}
+
+/** Spares a journal with adjacent copies, which is known not to survive this. */
+function zeroLastRecord(files: DiskFiles, name: string, random: Prng): number | undefined {
+  const bytes = files.visible(name) ?? new Uint8Array(0);
+  let last: { readonly sequence: number; readonly at: number } | undefined;
+  for (let at = 0; at < bytes.length; at += BLOCK_BYTES) {
+    const header = decodeHeader(bytes.subarray(at));
+    if (header?.version === LAYOUT.mirrored && header.sequence > (last?.sequence ?? 0))
+      last = { sequence: header.sequence, at };
+  }
+  if (last === undefined) return undefined;
+  const from = Math.max(0, last.at - random.between(0, 4) * BLOCK_BYTES);
+  files.zero(name, from, last.at + random.between(2, 8) * BLOCK_BYTES);
+  return from;
+}
+
+function cutJournal(files: DiskFiles, random: Prng): number | undefined {
+  const fileBytes = files.visible(JOURNAL_FILES[1])?.length ?? 0;
+  if (fileBytes === 0) return undefined;
+  const length = random.between(0, fileBytes / BLOCK_BYTES - 1) * BLOCK_BYTES;
+  for (const name of JOURNAL_FILES) files.cut(name, length);
+  return length;
 }
 
 function flipFile(files: DiskFiles, name: string, random: Prng): number | undefined {

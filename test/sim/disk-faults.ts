@@ -1,6 +1,6 @@
 /**
  * Settings for the faults of a simulated disk, and counters of faults that have occurred. The settings can change at any time
- * during a run. Other faults are method calls on the disk: crash, flipBit, stall, wipe.
+ * during a run. Other faults are method calls on the disk: crash, damage, stall, wipe.
  */
 export interface DiskFaults {
   /** Typical latencies. Some random latencies are much longer. */
@@ -39,6 +39,7 @@ export interface DiskCounts {
   lostBatches: number;
   /** Slots of files with a mixture of old and new bytes, and batches of which only a part was written. */
   tornWrites: number;
+  /** Flipped bits, and the other kinds of damage. */
   bitFlips: number;
   stalls: number;
   fullDisk: number;

@@ -133,9 +133,21 @@ export class DiskFiles {
   }
 
   corrupt(name: string, at: number, bit: number): void {
+    this.#damage(name, (bytes) => bytes.fill((bytes[at] ?? 0) ^ (1 << bit), at, at + 1));
+  }
+
+  zero(name: string, from: number, end: number): void {
+    this.#damage(name, (bytes) => bytes.fill(0, from, end));
+  }
+
+  cut(name: string, length: number): void {
+    this.#damage(name, (bytes) => bytes.slice(0, length));
+  }
+
+  #damage(name: string, change: (bytes: Uint8Array) => Uint8Array): void {
     for (const contents of [this.#visible, this.#durable]) {
       const bytes = contents.get(name);
-      if (bytes !== undefined) bytes[at] = (bytes[at] ?? 0) ^ (1 << bit);
+      if (bytes !== undefined) contents.set(name, change(bytes));
     }
   }
 }

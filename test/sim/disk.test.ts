@@ -2,7 +2,14 @@
 import { describe, expect, it } from 'vitest';
 import { FatalError } from '../../src/shared/fatal.js';
 import type { Operation } from '../../src/storage/key-value-store.js';
-import { append, commands, put as write, readCatalog, readLog } from '../unit/storage/node-fixture.js';
+import {
+  append,
+  commands,
+  mirrorJournal,
+  put as write,
+  readCatalog,
+  readLog,
+} from '../unit/storage/node-fixture.js';
 import { keyValueStoreSuite } from '../unit/storage/key-value-store-suite.js';
 import { Prng } from './prng.js';
 import { ProcessScope } from './process-scope.js';
@@ -242,7 +249,7 @@ describe('a fault', () => {
       await machine.run(store.batch([put('a', '3')], { sync: false }));
       machine.crash('power');
       const left = text(machine.disk.peek(bytes('a')));
-      expect(machine.disk.flipBit(new Prng(seed), ['tail'])?.place).toBe('tail');
+      expect(machine.disk.damage(new Prng(seed), ['tail'])?.place).toBe('tail');
       const { store: reopened, tear } = await machine.run(
         machine.disk.environment(machine.scope).openDatabase(),
       );
@@ -250,7 +257,7 @@ describe('a fault', () => {
       expect(tear).toMatchObject({ file: 'db/000007.log' });
       // Data that was opened once is in a table by now.
       machine.crash('process');
-      expect(machine.disk.flipBit(new Prng(seed), ['tail'])).toBeUndefined();
+      expect(machine.disk.damage(new Prng(seed), ['tail'])).toBeUndefined();
     }
   });
 
@@ -317,24 +324,25 @@ describe("a node's storage", () => {
       const log = readLog(await machine.openNode());
       if (log.length === 3) reread++;
       machine.crash('power');
-      expect(machine.disk.flipBit(new Prng(seed), ['tail'])).toBeDefined();
+      expect(machine.disk.damage(new Prng(seed), ['tail'])).toBeDefined();
       expect(readLog(await machine.openNode())).toEqual(log);
     }
     expect(reread).toBeGreaterThan(0);
   });
 
-  it('detects every flipped bit that has an effect, and reports it', async () => {
+  it('detects all damage that has an effect, and reports it', async () => {
     const found = new Map<string, { refused: number; harmless: number }>();
     for (let seed = 0; seed < 200; seed++) {
       const machine = new Machine(seed);
       // Otherwise the log is in the journal alone, and the database has no entry to damage.
       let storage = await machine.bootstrapped(0);
       await machine.run(append(storage, commands(1, 20, 1)));
+      if (seed % 5 !== 0) await machine.run(mirrorJournal(storage));
       await machine.run(append(storage, commands(21, 2, 1)));
       if (seed % 2 === 0) await machine.run(storage.applyBatch(22, [write('key', 'value')]));
       const log = readLog(storage);
       machine.crash(seed % 3 === 0 ? 'power' : 'process');
-      const { place } = machine.disk.flipBit()!;
+      const { place } = machine.disk.damage()!;
       const count = found.get(place) ?? { refused: 0, harmless: 0 };
       found.set(place, count);
       try {
@@ -349,10 +357,18 @@ describe("a node's storage", () => {
       }
       expect(machine.disk.counts.bitFlips).toBe(1);
     }
-    expect([...found.keys()].sort()).toEqual(['database', 'entry', 'identity', 'journal', 'tail']);
-    for (const place of ['entry', 'database', 'identity']) expect(found.get(place)?.harmless).toBe(0);
+    expect([...found.keys()].sort()).toEqual([
+      'cut',
+      'database',
+      'entry',
+      'identity',
+      'journal',
+      'tail',
+      'zeros',
+    ]);
+    for (const place of ['entry', 'database', 'identity', 'cut']) expect(found.get(place)?.harmless).toBe(0);
     // Records that the end of the database's log has lost are restored from the journal, which contains each of them twice.
-    for (const place of ['tail', 'journal']) {
+    for (const place of ['tail', 'journal', 'zeros']) {
       expect(found.get(place)).toMatchObject({ refused: 0, harmless: expect.toSatisfy(Boolean) });
     }
   });

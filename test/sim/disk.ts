@@ -12,8 +12,8 @@ import { assert, assertDefined } from '../../src/shared/assert.js';
 import type { KeyRange } from '../../src/storage/key-value-store.js';
 import type { DirectoryOwner } from '../../src/storage/files/rejoin-advice.js';
 import type { StorageEnvironment } from '../../src/storage/directory/storage-environment.js';
-import { FLIP_PLACES, flipBitOf } from './disk-damage.js';
-import type { BitFlip } from './disk-damage.js';
+import { DAMAGE_PLACES, damageOf } from './disk-damage.js';
+import type { DiskDamage } from './disk-damage.js';
 import { DiskDatabase } from './disk-database.js';
 import type { Records } from './disk-database.js';
 import { DiskEnvironment } from './disk-environment.js';
@@ -27,7 +27,7 @@ import type { Prng } from './prng.js';
 import type { ProcessScope } from './process-scope.js';
 import type { Scheduler } from './scheduler.js';
 
-export type { BitFlip } from './disk-damage.js';
+export type { DiskDamage } from './disk-damage.js';
 export type { CrashKind } from './disk-queue.js';
 export { healthyDisk } from './disk-faults.js';
 export type { DiskCounts, DiskFaults } from './disk-faults.js';
@@ -119,12 +119,12 @@ export class SimulatedDisk {
     this.queue.endStall();
   }
 
-  /** Flips one bit while no process runs. Returns undefined if there was nothing to damage. */
-  flipBit(random: Prng = this.random, places = FLIP_PLACES): BitFlip | undefined {
-    assert(!this.isHeld, 'a bit is flipped only while the process is down');
-    const flip = flipBitOf(this.#files, this.#database, random, places);
-    if (flip !== undefined) this.counts.bitFlips += 1;
-    return flip;
+  /** Damages one place while no process runs. Returns undefined if there was nothing to damage. */
+  damage(random: Prng = this.random, places = DAMAGE_PLACES): DiskDamage | undefined {
+    assert(!this.isHeld, 'a disk is damaged only while the process is down');
+    const damage = damageOf(this.#files, this.#database, random, places);
+    if (damage !== undefined) this.counts.bitFlips += 1;
+    return damage;
   }
 
   /** Replaces the disk with a new one. */

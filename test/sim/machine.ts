@@ -32,6 +32,7 @@ import { FatalError, asFatal } from '../../src/shared/fatal.js';
 import type { NodeStorage } from '../../src/storage/node-storage.js';
 import { openNodeStorageIn } from '../../src/storage/directory/open-node-storage.js';
 import type { SimulatedDisk } from './disk.js';
+import { drawSizes } from './disk-sizes.js';
 import { LogMirror } from './log-mirror.js';
 import type { Network } from './network.js';
 import type { SimulatedBucket } from './object-store.js';
@@ -46,11 +47,6 @@ import { SimulatedClock, type MachineClock } from './simulated-clock.js';
 import type { Trace } from './trace.js';
 import type { Listener } from './client-transport.js';
 import { Violation } from './violation.js';
-
-/** Small, so that segments are overwritten within a run and must wait for the database. */
-const JOURNAL_SEGMENT_BYTES = 128 * 1024;
-/** The amount that is buffered before the database gets it: nothing, some writes, or as much as the journal allows. */
-const BATCH_BYTES = [0, 4_000, 256 * 1024];
 
 export interface MachineDeps {
   readonly member: MemberId;
@@ -287,8 +283,7 @@ export class Machine implements ObservedMachine {
         memberId,
         logger,
         makeDirectoryId: () => hex(deps.random, 32),
-        journalSegmentBytes: JOURNAL_SEGMENT_BYTES,
-        batchBytes: deps.random.fork(`storage ${life}`).pick(BATCH_BYTES),
+        ...drawSizes(deps.random.fork(`storage ${life}`)),
       },
     );
     process.storage = storage;

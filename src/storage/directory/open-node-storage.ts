@@ -20,6 +20,8 @@ import {
 } from '../files/identity-file.js';
 import type { IdentityRecord } from '../files/identity-file.js';
 import { Journal } from '../journal/journal.js';
+import { scanJournal } from '../journal/scan.js';
+import { DEFAULT_SIZES, type StorageSizes } from '../sizes.js';
 import { ACTIVE_GENERATION_KEY, appliedKey, DIRECTORY_KEY, HARD_STATE_KEY, JOURNAL_KEY } from '../keys.js';
 import { localEnvironment, unusable } from './local-environment.js';
 import { MARK_FILE, readMark } from './mark-file.js';
@@ -38,9 +40,6 @@ import { damageError } from '../files/rejoin-advice.js';
 import type { NodeStorageOptions, OpenedDatabase, StorageEnvironment } from './storage-environment.js';
 import { writeFailed } from '../write-gate.js';
 
-/** About 12,000 entries: three times what a bulk writer has in flight. */
-const TAIL_CACHE_BYTES = 4 * 1024 * 1024;
-const BATCH_BYTES = 256 * 1024;
 const BEFORE_THE_LOG: LogIndex = 0;
 /** System calls that write, as Node names them in an error. */
 const WRITING_SYSCALLS: ReadonlySet<string> = new Set([
@@ -118,6 +117,10 @@ async function open(
   return openExisting(environment, { store, tear: undefined }, { ...identity, state: 'ready' }, options);
 }
 
+function sizesOf(options: NodeStorageOptions): StorageSizes {
+  return { ...DEFAULT_SIZES, ...options };
+}
+
 function newIdentity(options: NodeStorageOptions): IdentityRecord {
   const directoryId = options.makeDirectoryId?.() ?? randomBytes(16).toString('hex');
   return {
@@ -165,7 +168,7 @@ async function create(
       ],
       { sync: true },
     );
-    await Journal.create(files, options.journalSegmentBytes);
+    await Journal.create(files, sizesOf(options).journalSegmentBytes);
     await writeIdentity(files, { ...identity, state: 'ready' });
     return store;
   } catch (error) {
@@ -182,13 +185,13 @@ async function openExisting(
 ): Promise<DurableNodeStorage> {
   const { files } = environment;
   const { directoryId, initialized } = identity;
-  const tailCacheBytes = options.tailCacheBytes ?? TAIL_CACHE_BYTES;
-  const input = { store, tear, directoryId, initialized, owner: options, tailCacheBytes };
+  const sizes = sizesOf(options);
+  const input = { store, tear, directoryId, initialized, owner: options, sizes };
   try {
     if (store.getSync(JOURNAL_KEY) === undefined) await replaceMark(files, input, options);
-    const contents = await Journal.read(files, directoryId, options);
+    const contents = await scanJournal(files, { directoryId, fileBytes: sizes.journalSegmentBytes }, options);
     const recovered = await recover({ ...input, witness: { kind: 'journal', contents } });
-    // The node may promise everything that it reads from here on. Therefore all of it must be durable twice: in the journal, and then
+    // The node may acknowledge everything that it reads from here on. Therefore all of it must be durable twice: in the journal, and then
     // in the database.
     await Journal.rewriteLast(files, contents);
     const { hardState, log, journalSequence } = recovered;
@@ -209,7 +212,7 @@ async function openExisting(
       journal: contents,
       identity,
       recovered,
-      batchBytes: options.batchBytes ?? BATCH_BYTES,
+      sizes,
     });
   } catch (error) {
     await store.close();
@@ -232,7 +235,7 @@ async function replaceMark(
   }
   const mark = await readMark(files, input.directoryId, options);
   await recover({ ...input, witness: { kind: 'mark', mark } });
-  await Journal.create(files, options.journalSegmentBytes);
+  await Journal.create(files, input.sizes.journalSegmentBytes);
   const position: Operation = { kind: 'put', key: JOURNAL_KEY, value: encodeJournalPosition(0) };
   await input.store.batch([position], { sync: true });
   await files.remove(MARK_FILE);

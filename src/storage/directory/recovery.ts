@@ -24,8 +24,9 @@ import {
   logRange,
 } from '../keys.js';
 import { DurableLog } from '../log/log.js';
-import type { JournalContents } from '../journal/journal.js';
-import { replay } from '../journal/replay.js';
+import type { ScannedJournal } from '../journal/scan.js';
+import type { StorageSizes } from '../sizes.js';
+import { endsInsideBatch, replay } from '../journal/replay.js';
 import type { Mark } from './mark-file.js';
 import { decodeDirectoryId, decodeHardState, decodeJournalPosition, decodeLogStart } from '../meta-codec.js';
 import { damageError } from '../files/rejoin-advice.js';
@@ -38,15 +39,15 @@ export interface RecoveryInput {
   readonly store: KeyValueStore;
   /** The place at which the database's history was cut before it was opened. If records are missing, this is the cause. */
   readonly tear: Damage | undefined;
-  /** The record of what was promised (S2). A directory of an earlier version has a mark instead of a journal. */
+  /** The record of what was acknowledged (S2). A directory of an earlier version has a mark instead of a journal. */
   readonly witness:
-    | { readonly kind: 'journal'; readonly contents: JournalContents }
+    | { readonly kind: 'journal'; readonly contents: ScannedJournal }
     | { readonly kind: 'mark'; readonly mark: Mark };
   readonly directoryId: string;
   /** The first start is complete. There must be a configuration. */
   readonly initialized: boolean;
   readonly owner: DirectoryOwner;
-  readonly tailCacheBytes: number;
+  readonly sizes: StorageSizes;
 }
 
 export async function recover(input: RecoveryInput): Promise<RecoveredState> {
@@ -73,7 +74,7 @@ export async function recover(input: RecoveryInput): Promise<RecoveredState> {
     const log = new DurableLog({
       store,
       start,
-      tailCacheBytes: input.tailCacheBytes,
+      sizes: input.sizes,
       damaged: (index, what, cause) => damaged(`log entry ${index}: ${what}`, cause),
     });
     await verifyChain(store, log, damaged);
@@ -86,6 +87,8 @@ export async function recover(input: RecoveryInput): Promise<RecoveredState> {
       const position = read(JOURNAL_KEY, 'position in the journal', decodeJournalPosition);
       stored = replay(witness.contents.after(position, damaged), log, stored, damaged);
       journalSequence = Math.max(position, witness.contents.lastSequence);
+      if (stored.commitIndex > log.lastIndex && endsInsideBatch(witness.contents.last, log.lastIndex))
+        stored = { ...stored, commitIndex: log.lastIndex };
     }
     if (stored.commitIndex > log.lastIndex) {
       throw damaged(`entry ${stored.commitIndex} was committed here, but the log ends at ${log.lastIndex}`);
@@ -121,8 +124,8 @@ function readInstall(
   const bytes = store.getSync(INSTALL_KEY);
   if (bytes === undefined) return undefined;
   const install = decodeInstallRecord(bytes);
-  const isNews = install.header.meta.index > Math.max(appliedIndex, commitIndex);
-  return isNews && install.generation !== generation ? install : undefined;
+  const isNewer = install.header.meta.index > Math.max(appliedIndex, commitIndex);
+  return isNewer && install.generation !== generation ? install : undefined;
 }
 
 /** S1: every entry exists in its place and continues the chain of checksums. */
@@ -163,7 +166,7 @@ function checkTerms(items: readonly CachedEntry[], before: Term, damaged: (what:
   }
 }
 
-/** S2: checks that LevelDB has at least everything that was promised according to the mark. */
+/** S2: checks that LevelDB has at least everything that was acknowledged according to the mark. */
 function checkMark(
   mark: Mark,
   hardState: HardState,

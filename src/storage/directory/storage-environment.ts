@@ -5,6 +5,7 @@
 import type { DurableFiles } from '../files/durable-file.js';
 import type { KeyValueStore } from '../key-value-store.js';
 import type { Damage } from '../files/rejoin-advice.js';
+import type { StorageSizes } from '../sizes.js';
 import type { MemberId } from '../../raft/types.js';
 import type { Logger } from '../../shared/logger.js';
 
@@ -31,7 +32,7 @@ export interface OpenedDatabase {
   readonly tear: Damage | undefined;
 }
 
-export interface NodeStorageOptions {
+export interface NodeStorageOptions extends Partial<StorageSizes> {
   /** Contains all data of this node. It is created if it does not exist. */
   readonly directory: string;
   readonly clusterId: string;
@@ -49,10 +50,4 @@ export interface NodeStorageOptions {
   readonly restoredFrom?: string;
   /** The progress of the check of LevelDB's tables (S3): the part of opening that grows with the catalog. */
   readonly onUncheckedBytes?: (bytes: number) => void;
-  /** Memory for recent log entries. Default 16 MiB. */
-  readonly tailCacheBytes?: number;
-  /** What gathers in memory before the database gets it. 0 = the database gets everything at once. Default 256 KiB. */
-  readonly batchBytes?: number;
-  /** Size of each of the two files of a new journal, a multiple of 4 KiB. Default 8 MiB. */
-  readonly journalSegmentBytes?: number;
 }

@@ -1,13 +1,10 @@
 /**
- * The journal: where what this node promises becomes durable, with one write and one sync. LevelDB gets the same later,
- * in larger batches, and is synced before the journal forgets it.
+ * Writes the journal. Entries, truncations, terms and votes become durable here, with one wait for the disk. LevelDB gets the same
+ * later, in larger batches, and is synced before the journal overwrites them.
  *
- *   journal-0   | 7 7 | 8 8 | 9 9 | . . . . |        two segments of fixed size, written by turns;
- *   journal-1   | 4 4 | 5 5 | 6 6 6 6 | . . |        each record lies there twice (record-copies.ts)
- *
- * Records have consecutive sequence numbers. One is written at a time, and the next one only when it is durable. After a
- * crash the journal is therefore a run of records, of which only the last can be torn, and that one was never
- * acknowledged. Anything else that is missing is damage (S2, S4).
+ * Records have consecutive sequence numbers. One is written at a time, and the next one only when both its copies are durable.
+ * After a crash the journal is therefore a run of records, of which only the last can be torn, and that one was never
+ * acknowledged. Anything else that is missing is damage (`scan.ts`).
  *
  * The files are written in full when they are created. Later writes change no size and allocate no block: there is
  * nothing else to sync, and a file that has another size was damaged.
@@ -16,50 +13,28 @@
  * sure of. It is asked for when the other segment begins, so that it has been done long before it is needed.
  */
 import { assert } from '../../shared/assert.js';
-import { FatalError, programTooOld } from '../../shared/fatal.js';
 import type { DurableFiles, SlotFile } from '../files/durable-file.js';
-import { damageError, type DirectoryOwner } from '../files/rejoin-advice.js';
 import {
   BLOCK_BYTES,
-  decodeCopy,
-  encodeCopies,
-  isNewerCopy,
-  recordBytes,
-  type JournalRecord,
-  type PlacedRecord,
-} from './record-copies.js';
+  fits,
+  JOURNAL_FILES,
+  LAYOUT,
+  locationsOf,
+  other,
+  placeAfter,
+  type Location,
+  type Place,
+} from './layout.js';
+import { blocksOfCopy, encodeCopy } from './record-copies.js';
+import type { JournalIdentity, PlacedRecord, ScannedJournal } from './scan.js';
 
-export const SEGMENTS = ['journal-0', 'journal-1'] as const;
-/** Of one segment: some seconds of bulk writes. */
-export const SEGMENT_BYTES = 8 * 1024 * 1024;
 /** A record may take this part of a segment. */
 const RECORDS_PER_SEGMENT_MIN = 2;
+const FIRST_PLACE: Place = { layout: LAYOUT.adjacent, segment: 0, block: 0 };
+/** In the segment that begins `journal-1`. Both files then begin with a record, which names their directory. */
+const FIRST_MIRRORED_PLACE: Place = { layout: LAYOUT.mirrored, segment: 1, block: 0 };
 
-/** Where the journal ends. */
-interface Position {
-  readonly segment: 0 | 1;
-  readonly block: number;
-  /** Of the last record. */
-  readonly sequence: number;
-}
-
-interface Scanned {
-  readonly bytes: Uint8Array;
-  readonly records: readonly PlacedRecord[];
-}
-
-/** What an opened journal holds. */
-export interface JournalContents {
-  readonly segmentBytes: number;
-  /** Of the last record; 0 = there has been none. */
-  readonly lastSequence: number;
-  /**
-   * The records after `sequence`, all of them, in order. Throws what `damaged` makes when one is missing. None where the database is
-   * ahead: the last record before a crash may be readable at the next start, reach the database, and be lost from the journal by a
-   * power failure then. It was never acknowledged from the journal.
-   */
-  after(sequence: number, damaged: (what: string) => Error): readonly JournalRecord[];
-}
+type SlotFiles = readonly [SlotFile, SlotFile];
 
 export interface JournalDeps {
   /** Resolves when every record up to `sequence` is durable in the database. */
@@ -67,96 +42,78 @@ export interface JournalDeps {
 }
 
 export class Journal {
-  readonly #directoryId: string;
-  readonly #segmentBytes: number;
-  readonly #files: readonly [SlotFile, SlotFile];
+  readonly #files: SlotFiles;
+  readonly #identity: JournalIdentity;
   readonly #deps: JournalDeps;
-  #at: Position;
-  /** The last record of the segment that is not being written. */
-  #otherLast: number;
+  /** Behind the last record. */
+  #next: Place;
+  #lastSequence: number;
+  /** Resolves when the segment that is not being written may be overwritten. */
   #releasing: Promise<void> | undefined;
 
   private constructor(
-    files: readonly [SlotFile, SlotFile],
-    contents: ScannedJournal,
+    files: SlotFiles,
+    { identity, last }: ScannedJournal,
     lastSequence: number,
-    directoryId: string,
     deps: JournalDeps,
   ) {
     this.#files = files;
-    this.#directoryId = directoryId;
-    this.#segmentBytes = contents.segmentBytes;
+    this.#identity = identity;
     this.#deps = deps;
-    this.#at = { ...contents.end, sequence: lastSequence };
-    this.#otherLast = contents.lastOf(other(contents.end.segment));
+    this.#next =
+      last === undefined
+        ? FIRST_PLACE
+        : placeAfter(last.place, blocksOfCopy(last.place.layout, last.payload.length));
+    this.#lastSequence = lastSequence;
   }
 
-  /** Writes new, empty segments over whatever there is. */
-  static async create(files: DurableFiles, segmentBytes = SEGMENT_BYTES): Promise<void> {
-    assert(segmentBytes % BLOCK_BYTES === 0, 'a segment consists of whole blocks');
-    for (const name of SEGMENTS) await files.replace(name, new Uint8Array(segmentBytes));
+  /** Writes new, empty files over whatever there is. */
+  static async create(files: DurableFiles, fileBytes: number): Promise<void> {
+    assert(fileBytes % (2 * BLOCK_BYTES) === 0, 'each half of a file consists of whole blocks');
+    for (const name of JOURNAL_FILES) await files.replace(name, new Uint8Array(fileBytes));
   }
 
   static async exists(files: DurableFiles): Promise<boolean> {
-    for (const name of SEGMENTS) if ((await files.read(name)) !== undefined) return true;
+    for (const name of JOURNAL_FILES) if ((await files.read(name)) !== undefined) return true;
     return false;
   }
 
-  /** Throws FatalError: STORAGE_DAMAGED, WRONG_DATA_DIRECTORY for another directory's file, PROGRAM_TOO_OLD. */
-  static async read(
-    files: DurableFiles,
-    directoryId: string,
-    owner: DirectoryOwner,
-  ): Promise<ScannedJournal> {
-    const segments: Scanned[] = [];
-    for (const name of SEGMENTS) {
-      const bytes = await files.read(name);
-      if (bytes === undefined) throw damageError(owner, { file: name, what: 'the file is missing' });
-      segments.push(scan(bytes, name, directoryId, owner));
-    }
-    const [first, second] = segments as [Scanned, Scanned];
-    if (first.bytes.length !== second.bytes.length || first.bytes.length % BLOCK_BYTES !== 0) {
-      const what = `the files have ${first.bytes.length} and ${second.bytes.length} bytes, but both were written in full`;
-      throw damageError(owner, { file: SEGMENTS.join(', '), what });
-    }
-    return new ScannedJournal([first, second]);
-  }
-
   /**
-   * Writes the last record again, before anything relies on it. Its sync may have failed: the page cache then still has the record,
-   * and another sync would succeed without writing it (https://wiki.postgresql.org/wiki/Fsync_Errors). All earlier records are
-   * durable.
+   * Writes the last record again, before anything relies on it. A crash may have left only one copy, or its sync may have failed.
+   * The page cache then still has the record, and another sync would succeed without writing it
+   * (https://wiki.postgresql.org/wiki/Fsync_Errors). All earlier records are durable.
    */
-  static async rewriteLast(files: DurableFiles, { end: { segment }, last }: ScannedJournal): Promise<void> {
+  static async rewriteLast(files: DurableFiles, { identity, last }: ScannedJournal): Promise<void> {
     if (last === undefined) return;
-    const file = await files.openSlots(SEGMENTS[segment]);
+    const slots = await openSlots(files);
     try {
-      const { firstBlock, directoryId } = last;
-      await file.write(firstBlock * BLOCK_BYTES, encodeCopies(last, directoryId, firstBlock));
+      await writeCopies(slots, last, identity);
     } finally {
-      await file.close();
+      for (const file of slots) await file.close();
     }
   }
 
-  /** To write after what was read. `lastSequence`: of the last record that the journal or the database has. */
+  /** Continues after what was found. The database must have all of that durably, up to the record `lastSequence`. */
   static async open(
     files: DurableFiles,
-    contents: ScannedJournal,
+    found: ScannedJournal,
     lastSequence: number,
-    directoryId: string,
     deps: JournalDeps,
   ): Promise<Journal> {
-    const slots = [await files.openSlots(SEGMENTS[0]), await files.openSlots(SEGMENTS[1])] as const;
-    return new Journal(slots, contents, lastSequence, directoryId, deps);
+    return new Journal(await openSlots(files), found, lastSequence, deps);
   }
 
   get lastSequence(): number {
-    return this.#at.sequence;
+    return this.#lastSequence;
   }
 
-  /** The largest payload that one record can carry. */
+  get isMirrored(): boolean {
+    return this.#next.layout === LAYOUT.mirrored;
+  }
+
+  /** The largest payload that one record can carry, in either layout. */
   get payloadBytesMax(): number {
-    return this.#segmentBytes / RECORDS_PER_SEGMENT_MIN / 2 - BLOCK_BYTES;
+    return this.#identity.fileBytes / RECORDS_PER_SEGMENT_MIN / 2 - BLOCK_BYTES;
   }
 
   /** Resolves when the record is durable, with its sequence number. One call at a time. */
@@ -165,25 +122,30 @@ export class Journal {
       payload.length <= this.payloadBytesMax,
       () => `a journal record of ${payload.length} bytes, at most ${this.payloadBytesMax}`,
     );
-    const sizeBytes = recordBytes(payload.length);
-    if (this.#at.block * BLOCK_BYTES + sizeBytes > this.#segmentBytes) await this.#turn();
-    const { segment, block } = this.#at;
-    const sequence = this.#at.sequence + 1;
-    const copies = encodeCopies({ sequence, payload }, this.#directoryId, block);
-    await this.#files[segment].write(block * BLOCK_BYTES, copies);
-    this.#at = { segment, block: block + sizeBytes / BLOCK_BYTES, sequence };
-    return sequence;
+    const copyBlocks = blocksOfCopy(this.#next.layout, payload.length);
+    if (!fits(this.#next, copyBlocks, this.#identity.fileBytes / BLOCK_BYTES)) await this.#turn();
+    const record = { sequence: this.#lastSequence + 1, payload, place: this.#next };
+    await writeCopies(this.#files, record, this.#identity);
+    this.#next = placeAfter(record.place, copyBlocks);
+    this.#lastSequence = record.sequence;
+    return record.sequence;
+  }
+
+  /**
+   * Later records are mirrored. They overwrite both adjacent segments, so the database must have everything first. The first of them
+   * must be small: a torn write of one block cannot destroy both copies of the last adjacent record. Not during an append.
+   */
+  async beginMirroring(): Promise<void> {
+    await this.#deps.release(this.#lastSequence);
+    this.#next = FIRST_MIRRORED_PLACE;
   }
 
   /** Goes to the other segment, once nobody needs it, and has the one that is full released meanwhile. */
   async #turn(): Promise<void> {
     await this.#releasing;
-    if (this.#otherLast > 0) await this.#deps.release(this.#otherLast);
-    const { segment, sequence } = this.#at;
-    this.#otherLast = sequence;
-    this.#at = { segment: other(segment), block: 0, sequence };
-    this.#releasing = this.#deps.release(sequence);
-    // Whoever writes next waits for it, and meets its failure.
+    this.#next = { ...this.#next, segment: other(this.#next.segment), block: 0 };
+    this.#releasing = this.#deps.release(this.#lastSequence);
+    // The next turn waits for it, and meets its failure.
     this.#releasing.catch(() => undefined);
   }
 
@@ -192,80 +154,21 @@ export class Journal {
   }
 }
 
-/** The journal as it was found. */
-export class ScannedJournal implements JournalContents {
-  readonly segmentBytes: number;
-  readonly end: Position;
-  /** Undefined: there has been none. */
-  readonly last: PlacedRecord | undefined;
-  readonly #segments: readonly [Scanned, Scanned];
-
-  constructor(segments: readonly [Scanned, Scanned]) {
-    this.#segments = segments;
-    this.segmentBytes = segments[0].bytes.length;
-    const segment = this.lastOf(1) > this.lastOf(0) ? 1 : 0;
-    const last = segments[segment].records.at(-1);
-    this.end = { segment, block: last?.endBlock ?? 0, sequence: last?.sequence ?? 0 };
-    this.last = last;
-  }
-
-  get lastSequence(): number {
-    return this.end.sequence;
-  }
-
-  /** The newest sequence number of a segment; 0 = it is empty. */
-  lastOf(segment: 0 | 1): number {
-    return this.#segments[segment].records.at(-1)?.sequence ?? 0;
-  }
-
-  after(sequence: number, damaged: (what: string) => Error): readonly JournalRecord[] {
-    const found = new Map<number, JournalRecord>();
-    for (const { records } of this.#segments)
-      for (const record of records) found.set(record.sequence, record);
-    const wanted: JournalRecord[] = [];
-    for (let next = sequence + 1; next <= this.lastSequence; next++) {
-      const record = found.get(next);
-      if (record === undefined) {
-        throw damaged(
-          `the log there ends at record ${sequence} of the journal; record ${next} was acknowledged and is gone`,
-        );
-      }
-      wanted.push(record);
-    }
-    return wanted;
-  }
+async function openSlots(files: DurableFiles): Promise<SlotFiles> {
+  return [await files.openSlots(JOURNAL_FILES[0]), await files.openSlots(JOURNAL_FILES[1])];
 }
 
-/** Every record with an intact copy, ascending. What an earlier use of the segment left behind the last one is older. */
-function scan(bytes: Uint8Array, name: string, directoryId: string, owner: DirectoryOwner): Scanned {
-  const records: PlacedRecord[] = [];
-  const blocks = Math.floor(bytes.length / BLOCK_BYTES);
-  let newerCopies = 0;
-  for (let block = 0; block < blocks; block++) {
-    const record = decodeCopy(bytes, block);
-    if (record === undefined) {
-      if (isNewerCopy(bytes, block) && ++newerCopies === 2) {
-        throw programTooOld(
-          `${owner.directory}: a newer version of the program wrote the file ${name}: use that version`,
-        );
-      }
-      continue;
-    }
-    if (record.directoryId !== directoryId) {
-      throw new FatalError(
-        'WRONG_DATA_DIRECTORY',
-        `${owner.directory}: the file ${name} belongs to data directory ${record.directoryId}, ` +
-          `the identity file to ${directoryId}; files of two directories were mixed`,
-      );
-    }
-    const last = records.at(-1);
-    if (last !== undefined && record.sequence < last.sequence) break;
-    if (last?.sequence !== record.sequence) records.push(record);
-    block = Math.max(block, record.endBlock - 1);
-  }
-  return { bytes, records };
-}
-
-function other(segment: 0 | 1): 0 | 1 {
-  return segment === 0 ? 1 : 0;
+/** Adjacent copies take one write. Mirrored ones take two, at the same time. */
+async function writeCopies(
+  files: SlotFiles,
+  record: PlacedRecord,
+  { directoryId, fileBytes }: JournalIdentity,
+): Promise<void> {
+  const { place } = record;
+  const copy = encodeCopy(record, directoryId, place);
+  const [first, second] = locationsOf(place, copy.length / BLOCK_BYTES, fileBytes / BLOCK_BYTES);
+  const write = ({ file, block }: Location, bytes: Uint8Array): Promise<void> =>
+    files[file].write(block * BLOCK_BYTES, bytes);
+  if (place.layout === LAYOUT.adjacent) await write(first, Buffer.concat([copy, copy]));
+  else await Promise.all([write(first, copy), write(second, copy)]);
 }

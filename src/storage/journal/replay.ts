@@ -29,6 +29,21 @@ export function replay(
   return last;
 }
 
+/**
+ * Whether the last record ends at `lastIndex` and names a higher commit index. Earlier programs wrote the commit index of a whole
+ * batch into each of its records. A crash between two of them has lost nothing: the batch was not acknowledged. Throws DecodeError.
+ */
+export function endsInsideBatch(last: JournalRecord | undefined, lastIndex: LogIndex): boolean {
+  if (last === undefined) return false;
+  const payload = decodePayload(last.payload);
+  const entry = payload.kind === 'append' ? payload.records.at(-1) : undefined;
+  return (
+    entry !== undefined &&
+    decodeEntry(entry).entry.index === lastIndex &&
+    payload.hardState.commitIndex > lastIndex
+  );
+}
+
 /** The database was synced with the snapshot before this record was written: it must have it. */
 function checkRestart(
   { start }: Extract<JournalPayload, { kind: 'restart' }>,

@@ -3,9 +3,9 @@
  * states up to which record of the journal LevelDB is complete, in the same atomic write, so that a start knows where to
  * continue.
  *
- * Nothing is written before {@link WriteBehindOptions.batchBytes} have gathered or a caller waits for it: LevelDB charges for
+ * Nothing is written before `batchBytes` have gathered or a caller waits for it: LevelDB charges for
  * each operation, and a start replays the journal anyway. Bounded: a writer that is further ahead than
- * {@link PENDING_BYTES_MAX} waits.
+ * `pendingBytesMax` waits.
  */
 import type { HardState } from '../../raft/types.js';
 import { deferred, type Deferred } from '../../shared/deferred.js';
@@ -13,10 +13,11 @@ import type { KeyValueStore } from '../key-value-store.js';
 import { HARD_STATE_KEY, JOURNAL_KEY } from '../keys.js';
 import type { DurableLog } from '../log/log.js';
 import { encodeHardState, encodeJournalPosition } from '../meta-codec.js';
+import type { StorageSizes } from '../sizes.js';
 import type { WriteGate } from '../write-gate.js';
 
-/** Entries that wait are in memory, and replayed after a crash. */
-const PENDING_BYTES_MAX = 4 * 1024 * 1024;
+/** What an entry costs in memory besides its bytes. */
+const ENTRY_OVERHEAD_BYTES = 32;
 
 export interface WriteBehindOptions {
   readonly store: KeyValueStore;
@@ -26,8 +27,7 @@ export interface WriteBehindOptions {
   readonly sequence: number;
   /** As the store has it. */
   readonly hardState: HardState;
-  /** 0 = everything is written at once. */
-  readonly batchBytes: number;
+  readonly sizes: Pick<StorageSizes, 'batchBytes' | 'pendingBytesMax'>;
 }
 
 export class WriteBehind {
@@ -55,10 +55,10 @@ export class WriteBehind {
   }
 
   /** The log has what record `sequence` of the journal says. */
-  add(sequence: number, sizeBytes: number, hardState: HardState): void {
+  add(sequence: number, records: readonly Uint8Array[], hardState: HardState): void {
     this.note(hardState);
     this.#lastAdded = sequence;
-    this.#pendingBytes += sizeBytes;
+    for (const { length } of records) this.#pendingBytes += length + ENTRY_OVERHEAD_BYTES;
     this.#run();
   }
 
@@ -70,7 +70,7 @@ export class WriteBehind {
 
   /** Resolves at once, unless too much is waiting. */
   async room(): Promise<void> {
-    while (this.#pendingBytes > PENDING_BYTES_MAX) await this.#nextBatch();
+    while (this.#pendingBytes > this.#options.sizes.pendingBytesMax) await this.#nextBatch();
   }
 
   /** Resolves when everything that was added so far is in the store. */
@@ -102,10 +102,11 @@ export class WriteBehind {
   }
 
   get #isDue(): boolean {
+    const { batchBytes, pendingBytesMax } = this.#options.sizes;
     return (
       this.#wantedSynced > this.#syncedSequence ||
       this.#wantedWritten > this.#writtenSequence ||
-      (this.#lastAdded > this.#writtenSequence && this.#pendingBytes >= this.#options.batchBytes)
+      (this.#lastAdded > this.#writtenSequence && this.#pendingBytes >= Math.min(batchBytes, pendingBytesMax))
     );
   }
 

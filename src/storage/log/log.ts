@@ -16,6 +16,7 @@ import type { Chain } from './chain.js';
 import { decodeEntry, encodeEntry } from './entry-codec.js';
 import type { KeyValueStore, Operation } from '../key-value-store.js';
 import type { LogStart } from '../meta-codec.js';
+import type { StorageSizes } from '../sizes.js';
 import { StoredBlocks } from './stored-blocks.js';
 import { TailCache } from './tail-cache.js';
 import type { CachedEntry } from './tail-cache.js';
@@ -41,7 +42,7 @@ export interface LogChange {
 export interface DurableLogOptions {
   readonly store: KeyValueStore;
   readonly start: LogStart;
-  readonly tailCacheBytes: number;
+  readonly sizes: Pick<StorageSizes, 'tailCacheBytes' | 'logBlockBytes'>;
   /** Makes the error for an entry that was fine at open and is not any more. */
   readonly damaged: (index: LogIndex, what: string, cause?: unknown) => Error;
 }
@@ -60,9 +61,9 @@ export class DurableLog implements LogReader {
   #recentBlock: readonly CachedEntry[] = [];
 
   constructor(options: DurableLogOptions) {
-    this.#blocks = new StoredBlocks(options.store);
+    this.#blocks = new StoredBlocks(options.store, options.sizes.logBlockBytes);
     this.#damaged = options.damaged;
-    this.#tail = new TailCache(options.tailCacheBytes);
+    this.#tail = new TailCache(options.sizes.tailCacheBytes);
     this.#start = options.start;
     this.#last = options.start;
   }

@@ -9,9 +9,6 @@ import type { KeyValueStore, Operation } from '../key-value-store.js';
 import { logKey } from '../keys.js';
 import { decodeBlock, encodeBlock } from './block-codec.js';
 
-/** A block is closed before it would grow beyond this: a follower that lags reads and decodes whole blocks. */
-const BLOCK_BYTES = 64 * 1024;
-
 export interface StoredBlock {
   readonly firstIndex: LogIndex;
   readonly bytes: Uint8Array;
@@ -19,13 +16,15 @@ export interface StoredBlock {
 
 export class StoredBlocks {
   readonly #store: KeyValueStore;
+  readonly #blockBytes: number;
   /** Ascending. */
   #firstIndexes: LogIndex[] = [];
   /** After the last entry of the last block. */
   #endIndex: LogIndex = 0;
 
-  constructor(store: KeyValueStore) {
+  constructor(store: KeyValueStore, blockBytes: number) {
     this.#store = store;
+    this.#blockBytes = blockBytes;
   }
 
   get firstIndex(): LogIndex | undefined {
@@ -65,7 +64,7 @@ export class StoredBlocks {
       operations.push({ kind: 'put', key: logKey(last), value: encodeBlock(kept) });
     }
     this.#endIndex = index;
-    for (const block of inBlocks(records)) {
+    for (const block of inBlocks(records, this.#blockBytes)) {
       operations.push({ kind: 'put', key: logKey(this.#endIndex), value: encodeBlock(block) });
       this.adopt(this.#endIndex, this.#endIndex + block.length);
     }
@@ -100,11 +99,11 @@ export class StoredBlocks {
   }
 }
 
-function inBlocks(records: readonly Uint8Array[]): readonly (readonly Uint8Array[])[] {
+function inBlocks(records: readonly Uint8Array[], blockBytes: number): readonly (readonly Uint8Array[])[] {
   const blocks: Uint8Array[][] = [];
   let bytes = Infinity;
   for (const record of records) {
-    if (bytes + record.length > BLOCK_BYTES) {
+    if (bytes + record.length > blockBytes) {
       blocks.push([]);
       bytes = 0;
     }

@@ -14,7 +14,7 @@ import type { KeyValueStore } from '../key-value-store.js';
 import { generationRange, withoutGeneration } from '../keys.js';
 import type { CatalogReader } from '../../catalog/types.js';
 import type { CatalogSnapshot, SnapshotHeader, SnapshotProgress } from '../node-storage.js';
-import { CHUNK_TARGET_BYTES, encodeChunk } from './chunk.js';
+import { encodeChunk } from './chunk.js';
 import type { CatalogRecord, SnapshotChunk } from './chunk.js';
 
 /** Upper limit for the encoded lengths of one key and its value. */
@@ -38,6 +38,8 @@ export interface SnapshotSourceOptions {
   /** Closed with the source. */
   readonly view: StoredCatalogView;
   readonly approximateSizeBytes: number;
+  /** A chunk is closed before it would exceed this. */
+  readonly chunkBytes: number;
 }
 
 export class StoredSnapshotSource implements CatalogSnapshot {
@@ -45,6 +47,7 @@ export class StoredSnapshotSource implements CatalogSnapshot {
   readonly approximateSizeBytes: number;
   readonly #store: KeyValueStore;
   readonly #view: StoredCatalogView;
+  readonly #chunkBytes: number;
   /** Element n is the state after n chunks. */
   readonly #boundaries: Boundary[] = [START];
   #closed: Promise<void> | undefined;
@@ -54,6 +57,7 @@ export class StoredSnapshotSource implements CatalogSnapshot {
     this.approximateSizeBytes = options.approximateSizeBytes;
     this.#store = options.store;
     this.#view = options.view;
+    this.#chunkBytes = options.chunkBytes;
   }
 
   get catalog(): CatalogReader {
@@ -83,7 +87,7 @@ export class StoredSnapshotSource implements CatalogSnapshot {
     for await (const [prefixed, value] of this.#records(lastKey)) {
       const key = withoutGeneration(prefixed);
       const size = key.length + value.length + LENGTHS_BYTES;
-      if (bytes + size > CHUNK_TARGET_BYTES && records.length > 0) {
+      if (bytes + size > this.#chunkBytes && records.length > 0) {
         yield close({ kind: 'records', records });
         records = [];
         bytes = 0;

@@ -19,8 +19,8 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/storage/journal/journal.ts',
-        find: 'await this.#files[segment].write(block * BLOCK_BYTES, copies);',
-        replace: 'void this.#files[segment].write(block * BLOCK_BYTES, copies);',
+        find: 'await writeCopies(this.#files, record, this.#identity);',
+        replace: 'void writeCopies(this.#files, record, this.#identity);',
       },
     ],
     withinSeeds: 200,
@@ -28,12 +28,12 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
   {
     name: 'journal-record-written-once',
     about:
-      'A record has only one copy. A flipped bit in the last one looks like a torn write, and its promises are lost (S2).',
+      'A record has only one copy. A flipped bit in the last one looks like a torn write, and acknowledged entries are lost (S2).',
     edits: [
       {
-        file: 'src/storage/journal/record-copies.ts',
-        find: 'bytes.copyWithin(bytes.length / 2, 0, end + CRC_BYTES);',
-        replace: '',
+        file: 'src/storage/journal/journal.ts',
+        find: 'await Promise.all([write(first, copy), write(second, copy)]);',
+        replace: 'await write(first, copy);',
       },
     ],
     withinSeeds: 1_000,
@@ -44,16 +44,59 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/storage/journal/journal.ts',
-        find: 'if (this.#otherLast > 0) await this.#deps.release(this.#otherLast);',
-        replace: '',
-      },
-      {
-        file: 'src/storage/journal/journal.ts',
-        find: 'this.#releasing = this.#deps.release(sequence);',
+        find: 'this.#releasing = this.#deps.release(this.#lastSequence);',
         replace: 'this.#releasing = Promise.resolve();',
       },
     ],
     withinSeeds: 200,
+  },
+  {
+    name: 'commit-index-beyond-its-record',
+    about:
+      'Each record of a split batch has the commit index of the whole batch. After a crash between them, the node never starts again.',
+    edits: [
+      {
+        file: 'src/storage/journal/split-batch.ts',
+        find: 'close(Math.min(hardState.commitIndex, entry.index - 1));',
+        replace: 'close(hardState.commitIndex);',
+      },
+      {
+        file: 'src/storage/journal/replay.ts',
+        find: 'if (last === undefined) return false;',
+        replace: 'if (last === undefined || lastIndex >= 0) return false;',
+      },
+    ],
+    withinSeeds: 1_000,
+  },
+  {
+    name: 'journal-copies-side-by-side',
+    about:
+      'The second copy of a record follows the first. One run of zeros removes both, and acknowledged entries with them (S2).',
+    edits: [
+      {
+        file: 'src/storage/journal/layout.ts',
+        find: '{ file: other(segment), block: block + fileBlocks / 2 }',
+        replace: '{ file: segment, block: block + copyBlocks }',
+      },
+      {
+        file: 'src/storage/journal/layout.ts',
+        find: '(place.layout === LAYOUT.adjacent ? 2 : 1) * copyBlocks',
+        replace: '2 * copyBlocks',
+      },
+    ],
+    withinSeeds: 1_000,
+  },
+  {
+    name: 'journal-length-not-checked',
+    about: 'Journal files that were cut to the same length are accepted (S2).',
+    edits: [
+      {
+        file: 'src/storage/journal/scan.ts',
+        find: 'if (bytes.length !== fileBytes) {',
+        replace: 'if (bytes.length === 0) {',
+      },
+    ],
+    withinSeeds: 1_000,
   },
   {
     name: 'applied-index-apart-from-its-effects',

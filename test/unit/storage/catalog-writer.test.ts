@@ -5,6 +5,7 @@ import { CatalogWriter } from '../../../src/storage/catalog-writer.js';
 import type { Operation } from '../../../src/storage/key-value-store.js';
 import { appliedKey, catalogKey } from '../../../src/storage/keys.js';
 import { encodeApplied } from '../../../src/storage/meta-codec.js';
+import { DEFAULT_SIZES } from '../../../src/storage/sizes.js';
 import { WriteGate } from '../../../src/storage/write-gate.js';
 import { bytes, put, text } from './node-fixture.js';
 import { OrderedStore } from './ordered-store.js';
@@ -27,7 +28,12 @@ let writer: CatalogWriter;
 beforeEach(async () => {
   store = new SlowStore();
   catalog = new CatalogSpace(store, { generation: 0, appliedIndex: 0 }, await openHistory(store, 0));
-  writer = new CatalogWriter({ store, gate: new WriteGate('test'), catalog, batchBytes: 1_000 });
+  writer = new CatalogWriter({
+    store,
+    gate: new WriteGate('test'),
+    catalog,
+    sizes: { ...DEFAULT_SIZES, batchBytes: 1_000 },
+  });
 });
 
 const SETTLED = Symbol('settled');

@@ -1,7 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { levelOf } from '../../../src/catalog/features.js';
 import { FatalError } from '../../../src/shared/fatal.js';
 import { openNodeStorageIn } from '../../../src/storage/directory/open-node-storage.js';
+import { readIdentity, writeIdentity } from '../../../src/storage/files/identity-file.js';
 import { CrashModel } from './crash-model.js';
 import type { Action } from './crash-model.js';
 import { nodeOptions } from './node-fixture.js';
@@ -15,6 +17,10 @@ const options = fc
     batchBytes: fc.constantFrom(0, 0, 100, 1_000_000),
     // Entries are read from the database, or from memory.
     tailCacheBytes: fc.constantFrom(0, 1_000_000),
+    pendingBytesMax: fc.constantFrom(50, 1_000_000),
+    logBlockBytes: fc.constantFrom(70, 1_000_000),
+    chunkBytes: fc.constantFrom(1, 100_000),
+    sweepKeys: fc.constantFrom(2, 512),
   })
   .map((settings) => nodeOptions('simulated', { makeDirectoryId: () => 'd'.repeat(32), ...settings }));
 
@@ -41,6 +47,17 @@ const crash: fc.Arbitrary<CrashPoint> = fc.record({
   fraction: fc.constantFrom(0, 0.01, 0.3, 0.5, 0.7, 1),
 });
 
+/** Raises the level in the identity file, so that the next start changes the layout of the journal. */
+async function allowMirroring(
+  environment: SimulatedEnvironment,
+  settings: NodeStorageOptions,
+): Promise<void> {
+  if ((await readIdentity(environment, settings))?.state !== 'ready')
+    await (await openNodeStorageIn(environment, settings)).close();
+  const featureLevel = { level: levelOf('mirroredJournal'), programVersion: '1.0.0' };
+  await writeIdentity(environment, { ...(await readIdentity(environment, settings))!, featureLevel });
+}
+
 /** Runs until the end or the crash. */
 async function live(
   environment: SimulatedEnvironment,
@@ -65,10 +82,12 @@ describe('after a crash at any step', () => {
       fc.asyncProperty(
         fc.array(fc.tuple(fc.array(action, { maxLength: 12 }), crash), { minLength: 1, maxLength: 4 }),
         options,
-        async (lives, settings) => {
+        fc.nat(4),
+        async (lives, settings, adjacentLives) => {
           const model = new CrashModel();
           let environment = new SimulatedEnvironment();
-          for (const [actions, point] of lives) {
+          for (const [life, [actions, point]] of lives.entries()) {
+            if (life >= adjacentLives) await allowMirroring(environment, settings);
             environment.plan(point);
             await live(environment, model, actions, settings);
             environment = environment.restart();
@@ -90,9 +109,11 @@ describe('when the database loses what was synced', () => {
         fc.array(action, { minLength: 3, maxLength: 15 }),
         fc.nat(),
         options,
-        async (actions, choice, settings) => {
+        fc.boolean(),
+        async (actions, choice, settings, isMirrored) => {
           const model = new CrashModel();
           const environment = new SimulatedEnvironment();
+          if (isMirrored) await allowMirroring(environment, settings);
           const storage = await openNodeStorageIn(environment, settings);
           const earlier = [environment.store?.crash(Infinity)];
           for (const item of actions) {

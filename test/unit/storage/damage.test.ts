@@ -7,10 +7,21 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { FatalError } from '../../../src/shared/fatal.js';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
+import { BLOCK_BYTES, JOURNAL_FILES } from '../../../src/storage/journal/layout.js';
 import type { NodeStorage } from '../../../src/storage/node-storage.js';
 import { copyDirectory, filesIn } from './copy-directory.js';
 import type { FileInDirectory } from './copy-directory.js';
-import { append, bytes, commands, nodeOptions, readCatalog, readLog, VOTERS } from './node-fixture.js';
+import {
+  append,
+  bytes,
+  commands,
+  JOURNAL_SEGMENT_BYTES,
+  mirrorJournal,
+  nodeOptions,
+  readCatalog,
+  readLog,
+  VOTERS,
+} from './node-fixture.js';
 import { seededRandom } from './seeded-random.js';
 import { temporaryDirectory } from './temporary-directory.js';
 import type { TemporaryDirectory } from './temporary-directory.js';
@@ -204,4 +215,74 @@ describe('a damaged directory', () => {
     };
     expect(await openDamaged(onlyDatabase)).toBe('refused');
   });
+});
+
+describe('the journal of a killed node, which alone has the last entry,', () => {
+  const ENTRIES = 11;
+  const offsets = Array.from(
+    { length: JOURNAL_SEGMENT_BYTES / BLOCK_BYTES },
+    (_, block) => block * BLOCK_BYTES,
+  );
+  const killed = (layout: string): string => join(temporary.path, `killed-${layout}`);
+
+  beforeAll(async () => {
+    for (const layout of ['adjacent', 'mirrored']) {
+      const directory = join(temporary.path, layout);
+      const options = nodeOptions(directory, { batchBytes: 1_000_000 });
+      let storage = await openNodeStorage(options);
+      for (let index = 1; index <= ENTRIES; index++) {
+        await append(storage, commands(index, 1, 1));
+        if (index === 2 && layout === 'mirrored') await mirrorJournal(storage);
+        // No write of the database is then in flight during the copy.
+        if (index === ENTRIES - 1) {
+          await storage.close();
+          storage = await openNodeStorage(options);
+        }
+      }
+      copyDirectory(directory, killed(layout));
+      await storage.close();
+    }
+  });
+
+  /** The last entry after the damage, or the kind of the refusal. */
+  async function afterDamage(layout: string, names: readonly string[], change: (contents: Buffer) => Buffer) {
+    const directory = join(temporary.path, `trial-${(trial += 1)}`);
+    copyDirectory(killed(layout), directory);
+    for (const name of names)
+      await writeFile(join(directory, name), change(await readFile(join(directory, name))));
+    try {
+      const storage = await openNodeStorage(nodeOptions(directory));
+      await storage.close();
+      return storage.log.lastIndex;
+    } catch (error) {
+      if (!(error instanceof FatalError)) throw error;
+      return error.kind;
+    }
+  }
+
+  const zeros = (from: number, length: number) => (contents: Buffer) =>
+    contents.fill(0, from, Math.min(from + length, contents.length));
+
+  test('loses nothing by a run of zeros in one file, or by the same run in both', async () => {
+    const half = JOURNAL_SEGMENT_BYTES / 2;
+    await forEach(offsets, async (offset) => {
+      for (const name of JOURNAL_FILES)
+        expect(await afterDamage('mirrored', [name], zeros(offset, 8 * 1024))).toBe(ENTRIES);
+      expect(await afterDamage('mirrored', JOURNAL_FILES, zeros(offset, half))).toBe(ENTRIES);
+    });
+    for (const name of JOURNAL_FILES)
+      expect(await afterDamage('mirrored', [name], zeros(0, Infinity))).toBe(ENTRIES);
+  });
+
+  test.each(['adjacent', 'mirrored'])(
+    'is refused if both %s files are all zeros, or cut to the same length',
+    async (layout) => {
+      expect(await afterDamage(layout, [], (contents) => contents)).toBe(ENTRIES);
+      expect(await afterDamage(layout, JOURNAL_FILES, zeros(0, Infinity))).toBe('STORAGE_DAMAGED');
+      await forEach([100, ...offsets], async (length) => {
+        const outcome = await afterDamage(layout, JOURNAL_FILES, (contents) => contents.subarray(0, length));
+        expect({ length, outcome }).toEqual({ length, outcome: 'STORAGE_DAMAGED' });
+      });
+    },
+  );
 });

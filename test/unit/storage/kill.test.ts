@@ -45,7 +45,7 @@ test('a killed process has everything it acknowledged', async () => {
   const random = seededRandom(11);
   for (let life = 0; life < LIVES; life++) {
     const acknowledged = await liveAndDie(directory, 30 + Math.floor(random() * 60));
-    const storage = await openNodeStorage(nodeOptions(directory));
+    const storage = await openNodeStorage(nodeOptions(directory, { journalSegmentBytes: 1024 * 1024 }));
     const { log, hardState, appliedIndex } = storage;
     expect(log.lastIndex).toBeGreaterThanOrEqual(acknowledged.lastIndex);
     expect(hardState.term).toBeGreaterThanOrEqual(acknowledged.term);

@@ -10,7 +10,7 @@ import { NewerVersionError } from '../../../src/shared/binary.js';
 import { assertDefined } from '../../../src/shared/assert.js';
 import { readIdentity, writeIdentity } from '../../../src/storage/files/identity-file.js';
 import { LocalDurableFiles } from '../../../src/storage/files/local-durable-files.js';
-import { BLOCK_BYTES } from '../../../src/storage/journal/record-copies.js';
+import { BLOCK_BYTES } from '../../../src/storage/journal/layout.js';
 import { CHAIN_ORIGIN } from '../../../src/storage/log/chain.js';
 import { chainOf } from '../../../src/storage/log/entry-codec.js';
 import { HARD_STATE_KEY, logKey } from '../../../src/storage/keys.js';

@@ -2,6 +2,8 @@
 import { join } from 'node:path';
 import type { Configuration, Entry, LogIndex, Term } from '../../../src/raft/types.js';
 import type { CatalogWrite } from '../../../src/catalog/types.js';
+import { featureLevelWrite } from '../../../src/catalog/feature-level.js';
+import { levelOf } from '../../../src/catalog/features.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
 import type { NodeStorage } from '../../../src/storage/node-storage.js';
@@ -58,6 +60,12 @@ export async function append(
   truncateFrom?: LogIndex,
 ): Promise<void> {
   await storage.appendLog({ hardState: undefined, truncateFrom, entries });
+}
+
+/** Applies the next entry as the one that raises the level: the journal is mirrored from then on. */
+export function mirrorJournal(storage: NodeStorage): Promise<void> {
+  const level = featureLevelWrite({ level: levelOf('mirroredJournal'), programVersion: '1.0.0' });
+  return storage.applyBatch(storage.appliedIndex + 1, [level]);
 }
 
 /** The whole kept log, without its noise: `index.term data`. */
