@@ -380,7 +380,7 @@ export class Nemesis {
       case 'bit flip': {
         if (!operator.mayLose(machine)) return;
         machine.crash(random.pick(['process', 'power']));
-        const flipped = machine.disk.flipBit();
+        const flipped = machine.disk.damage();
         note(`${machine.host}: ${flipped === undefined ? 'nothing to flip' : JSON.stringify(flipped)}`);
         this.#hold(machine, random.between(0, 1_000));
         if (flipped !== undefined) operator.suspect(machine);

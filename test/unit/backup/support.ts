@@ -9,6 +9,7 @@ import type { Command } from '../../../src/catalog/types.js';
 import type { Entry } from '../../../src/raft/types.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
+import { DEFAULT_SIZES } from '../../../src/storage/sizes.js';
 import { envelope } from '../catalog/support/memory-catalog.js';
 import { nodeOptions, VOTERS } from '../storage/node-fixture.js';
 import { temporaryDirectory } from '../storage/temporary-directory.js';
@@ -32,7 +33,7 @@ export async function backupFixture(): Promise<BackupFixture> {
   const { path, remove } = await temporaryDirectory();
   const member = async (name: string, commands: readonly Command[]): Promise<string> => {
     const directory = join(path, name);
-    const storage = await openNodeStorage(nodeOptions(directory));
+    const storage = await openNodeStorage(nodeOptions(directory, DEFAULT_SIZES));
     await storage.initialize({ configuration: VOTERS }, new Map());
     const entries = commands.map((command, at): Entry => {
       const data = encodeEnvelope(envelope(command));
