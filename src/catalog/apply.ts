@@ -14,6 +14,7 @@ import { assert, assertDefined } from '../shared/assert.js';
 import { rollDigest } from './digest.js';
 import { execute } from './execute.js';
 import { guardWrites } from './guard-state.js';
+import { restartsDigest } from './feature-level.js';
 import {
   digestCommand,
   evictRequests,
@@ -37,6 +38,7 @@ import { requestIdViolations } from './names.js';
 import { resultOf, type ExecutionContext, type Outcome, type StreamChange } from './outcome.js';
 import { readMeta, readSession, readStreamByIncarnation } from './queries.js';
 import {
+  EMPTY_META,
   encodeEventAround,
   encodeIncarnation,
   encodeMeta,
@@ -114,7 +116,8 @@ export function applyEntry(
   meta.committedTimeMs = nowMs;
   meta.eventFloor = trimmed.eventFloor;
   const body = encodeMetaBody(meta);
-  meta.digest = rollDigest(before.digest, index, [...writes, { key: META_KEY, value: body }]);
+  const { digest } = restartsDigest(reader, envelope.command) ? EMPTY_META : before;
+  meta.digest = rollDigest(digest, index, [...writes, { key: META_KEY, value: body }]);
   writes.push({ key: META_KEY, value: encodeMeta(body, meta.digest) });
   return { result: effects.result, writes, event: effects.event, meta };
 }

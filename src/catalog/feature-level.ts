@@ -6,9 +6,11 @@ import { BinaryReader, BinaryWriter, NewerVersionError, readVersion } from '../s
 import { LEVEL_BEFORE_AGREEMENT, levelOf, NEWEST_LEVEL } from './features.js';
 import { FEATURE_LEVEL_KEY } from './keys.js';
 import { unchanged, type ExecutionContext, type Outcome } from './outcome.js';
-import type { CatalogReader, CatalogWrite, RaiseFeatureLevel } from './types.js';
+import type { CatalogReader, CatalogWrite, Command, RaiseFeatureLevel } from './types.js';
 
 const VERSION = 1;
+/** Programs up to this level continue the digest at the first agreement. */
+const LAST_LEVEL_WITHOUT_RESTART = 23;
 
 export interface FeatureLevel {
   readonly level: number;
@@ -43,20 +45,33 @@ export function assertKnownLevel(agreed: FeatureLevel): void {
 }
 
 /**
- * Why a program must not take part in the cluster. Undefined: it may. `levelMax`: the highest level that it knows; undefined if it
- * does not report one.
+ * Why a program must not take part in the cluster. Undefined: it may. `levelMax`: the highest level that it knows. Undefined: it
+ * reports none, like the first release. That one stops at commands that every later version proposes.
  */
 export function whyTooOld(
   agreed: FeatureLevel | undefined,
   levelMax: number | undefined,
   program: string,
 ): string | undefined {
+  if (agreed === undefined) {
+    if (levelMax !== undefined) return undefined;
+    return `${program} is the first release, which cannot run beside a later one: stop it, and start it with the new program`;
+  }
   const known = levelMax ?? LEVEL_BEFORE_AGREEMENT;
-  if (agreed === undefined || agreed.level <= known) return undefined;
+  if (agreed.level <= known) return undefined;
   return (
     `the cluster has agreed on feature level ${agreed.level}, but ${program} knows only levels up to ${known}: ` +
     `use version ${agreed.programVersion} or newer`
   );
+}
+
+/**
+ * S7: the digest begins again at the first agreed level, and members compare it only from there on. The first release wrote the
+ * same state in other bytes. The digest before therefore depends on how much a member had applied when its program was replaced.
+ */
+export function restartsDigest(reader: CatalogReader, command: Command): boolean {
+  if (command.kind !== 'raiseFeatureLevel' || command.level <= LAST_LEVEL_WITHOUT_RESTART) return false;
+  return readFeatureLevel(reader) === undefined;
 }
 
 /** The level never falls. Two leaders may each propose one. */

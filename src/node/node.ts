@@ -27,6 +27,7 @@ import type { LeadershipDeps } from './leader/leadership.js';
 import { SessionCalls } from './leader/session-calls.js';
 import { bootstrap } from './membership/bootstrap.js';
 import { HandshakeResponder } from './membership/handshake-responder.js';
+import { awaitUpgradedMajority } from './membership/first-release.js';
 import { joinCluster } from './membership/join.js';
 import { PurgeCalls } from './calls/purge-calls.js';
 import { StreamCalls } from './calls/stream-calls.js';
@@ -124,7 +125,12 @@ export class SextonNode implements NodeApi {
     const { signal } = this.#stopping;
     const entry = { storage, transport, clock, logger, signal, owner: this.#handshakes.owner };
     const members = options.initialMembers;
-    const isFirstStart = !storage.membership.initialized && !options.join;
+    // There is no way back to the first release, and therefore no rollback window to wait for.
+    const isFirstStart = storage.needsConversion || (!storage.membership.initialized && !options.join);
+    if (storage.needsConversion) {
+      await awaitUpgradedMajority(entry);
+      await storage.convert(this.#deps.version);
+    }
     if (options.join) await joinCluster({ ...entry, contacts: members });
     else await bootstrap({ ...entry, members });
     const engine = this.#openEngine(isFirstStart);

@@ -13,7 +13,7 @@
  * records has no lane: it touches only keys that nothing refers to.
  */
 import { assertKnownLevel, decodeFeatureLevel } from '../catalog/feature-level.js';
-import { levelOf } from '../catalog/features.js';
+import { LEVEL_BEFORE_AGREEMENT, levelOf } from '../catalog/features.js';
 import { FEATURE_LEVEL_KEY, KEY_SPACE } from '../catalog/keys.js';
 import type { CatalogReader, CatalogWrite } from '../catalog/types.js';
 import type { HardState, LogIndex, LogReader, MemberId, SnapshotMeta } from '../raft/types.js';
@@ -89,6 +89,7 @@ export interface DurableNodeStorageOptions {
   readonly journal: ScannedJournal;
   readonly identity: IdentityRecord;
   readonly recovered: RecoveredState;
+  readonly needsConversion: boolean;
   readonly sizes: StorageSizes;
 }
 
@@ -104,6 +105,7 @@ export class DurableNodeStorage implements NodeStorage {
   readonly #catalog: CatalogSpace;
   readonly #catalogWriter: CatalogWriter;
   readonly #sizes: StorageSizes;
+  readonly #hadMark: boolean;
   #identity: IdentityRecord;
   #hardState: HardState;
   #install: StoredSnapshotInstall | undefined;
@@ -144,6 +146,7 @@ export class DurableNodeStorage implements NodeStorage {
     this.#writeBehind = parts.writeBehind;
     this.#sizes = options.sizes;
     this.#identity = options.identity;
+    this.#hadMark = options.needsConversion;
     this.#log = options.recovered.log;
     this.#catalog = options.recovered.catalog;
     this.#catalogWriter = new CatalogWriter({
@@ -193,6 +196,16 @@ export class DurableNodeStorage implements NodeStorage {
 
   get catalog(): CatalogReader {
     return this.#catalog;
+  }
+
+  get needsConversion(): boolean {
+    return this.#hadMark && this.#identity.featureLevel === undefined;
+  }
+
+  /** The mark stays until the next start. The first release refuses an identity file with a level before it reads the mark. */
+  convert(programVersion: string): Promise<void> {
+    const featureLevel = { level: LEVEL_BEFORE_AGREEMENT, programVersion };
+    return this.#logLane.run(() => this.#replaceIdentity({ ...this.#identity, featureLevel }));
   }
 
   recordDirectory(member: MemberId, directoryId: string): Promise<void> {

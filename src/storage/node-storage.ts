@@ -124,6 +124,11 @@ export interface NodeStorage {
   /** As of `appliedIndex`: point reads in one turn of the event loop agree with one another. */
   readonly catalog: CatalogReader;
 
+  /** The first release wrote this directory, and can still open it. Nothing may be written before {@link convert}. */
+  readonly needsConversion: boolean;
+  /** From now on the first release refuses the directory, and names a newer program as the remedy. */
+  convert(programVersion: string): Promise<void>;
+
   /** Records a member's directory id, durably, before any of its messages is believed (S6). */
   recordDirectory(member: MemberId, directoryId: string): Promise<void>;
   /** Ends the first start: configuration and all directory ids, durably, at once. */

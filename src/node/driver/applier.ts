@@ -7,6 +7,7 @@
  */
 import { applyEntry } from '../../catalog/apply.js';
 import { decodeEnvelope } from '../../catalog/codec.js';
+import { readFeatureLevel } from '../../catalog/feature-level.js';
 import { Overlay } from '../../catalog/overlay.js';
 import { readMeta } from '../../catalog/queries.js';
 import type {
@@ -46,7 +47,7 @@ export interface AppliedBatch {
   /** Streams with a changed lifecycle or purge. Undefined: many may have changed. */
   readonly changedStreams: readonly (StreamRecord | undefined)[];
   readonly changedSessions: readonly SessionId[];
-  /** S7: the digest of the state at each checkpoint in the batch and at its end, ascending. */
+  /** S7: the digest of the state at each checkpoint in the batch and at its end, ascending. None before a level is agreed. */
   readonly digests: readonly StateDigest[];
 }
 
@@ -64,6 +65,8 @@ export class Applier {
   #appliedIndex: LogIndex;
   #running = false;
   #stopped = false;
+  /** Remembered, because repeated reads of one key make LevelDB compact. */
+  #hasLevel = false;
   #idle: Deferred<void>[] = [];
 
   constructor(deps: ApplierDeps) {
@@ -158,7 +161,8 @@ export class Applier {
         }
       }
       if (last % DIGEST_CHECKPOINT_ENTRIES === 0 || entry === entries[entries.length - 1]) {
-        digests.push({ index: last, digest: formatDigest(meta.digest) });
+        this.#hasLevel ||= readFeatureLevel(overlay) !== undefined;
+        if (this.#hasLevel) digests.push({ index: last, digest: formatDigest(meta.digest) });
       }
     }
     await this.#deps.storage.applyBatch(last, overlay.writes());

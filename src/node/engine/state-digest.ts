@@ -1,9 +1,11 @@
 /** The first digest for the monitors, after a start or a snapshot. */
 import type { StateDigest } from '../../catalog/digest.js';
+import { readFeatureLevel } from '../../catalog/feature-level.js';
 import { readDigest } from '../../catalog/queries.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 
-/** The digest of the stored state, with its index (S7). */
+/** The digest of the stored state, with its index (S7). Index 0 is never compared: see `restartsDigest`. */
 export function stateDigest(storage: Pick<NodeStorage, 'appliedIndex' | 'catalog'>): StateDigest {
-  return { index: storage.appliedIndex, digest: readDigest(storage.catalog) };
+  const index = readFeatureLevel(storage.catalog) === undefined ? 0 : storage.appliedIndex;
+  return { index, digest: readDigest(storage.catalog) };
 }

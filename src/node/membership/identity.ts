@@ -2,7 +2,7 @@
  * Checks the identity of a peer (S6). Only permanent facts lead to a refusal:
  *
  * - The peer belongs to another cluster, or it wanted to reach another member.
- * - Its program does not know the feature level that the cluster has agreed on.
+ * - Its program does not know the feature level that the cluster has agreed on, or knows no feature levels at all.
  * - Its data directory is not the one bound to its id. A binding never changes, whether it comes from the configuration or
  *   from the first start.
  * - The committed configuration has used its id and no longer lists it: the member was removed. Ids are never reused.
@@ -61,7 +61,6 @@ export async function judgePeer(
       message: `member ${peer.to} was expected here, this is member ${memberId}`,
     };
   }
-  if (knowledge.kind === 'joining') return undefined;
   const { featureLevelMax } = peer;
   const program = `the program of member ${peer.from}`;
   const tooOld = whyTooOld(readFeatureLevel(storage.catalog), featureLevelMax, program);
@@ -70,6 +69,7 @@ export async function judgePeer(
     const refusal = featureLevelMax === undefined ? 'PROTOCOL_MISMATCH' : 'PROGRAM_TOO_OLD';
     return { refusal, message: tooOld };
   }
+  if (knowledge.kind === 'joining') return undefined;
   // Before the peer's directory is recorded: the operator can still replace it.
   if (knowledge.kind === 'firstStart' && peer.restoredFrom !== storage.membership.restoredFrom) {
     return { refusal: 'BACKUP_MISMATCH', message: backupMismatch(storage, peer) };

@@ -14,6 +14,7 @@
  * Only then does the node initialise its directory, with an empty configuration. It neither votes nor campaigns, and gets
  * everything else from the leader as entries or as a snapshot.
  */
+import { whyTooOld } from '../../catalog/feature-level.js';
 import type { Configuration, Member, MemberId } from '../../raft/types.js';
 import { delay, type Clock } from '../../shared/clock.js';
 import { FatalError } from '../../shared/fatal.js';
@@ -143,6 +144,8 @@ function checked(
   storage: NodeStorage,
 ): HandshakeInfo {
   const { memberId, directoryId } = storage.identity;
+  const tooOld = whyTooOld(undefined, info.featureLevelMax, `the program of ${by}`);
+  if (tooOld !== undefined) throw new FatalError('CONFIG', `${tooOld}. Add members after the upgrade.`);
   const known = info.knownDirectories.get(memberId);
   if (known !== undefined && known !== directoryId) {
     throw wipedError(

@@ -24,7 +24,7 @@ export interface FeatureLevelsDeps {
   /** Of this program. */
   readonly programVersion: string;
   readonly rollbackWindowMs: number;
-  /** This process took part in the first start of the cluster. */
+  /** This process took part in the first start of the cluster, or converted a directory of the first release. */
   readonly isFirstStart: boolean;
   /** The lowest level that any member has reported. 0: one has not reported. */
   readonly lowestLevel: () => number;

@@ -188,8 +188,10 @@ async function openExisting(
   const sizes = sizesOf(options);
   const input = { store, tear, directoryId, initialized, owner: options, sizes };
   try {
-    if (store.getSync(JOURNAL_KEY) === undefined) await replaceMark(files, input, options);
+    if (store.getSync(JOURNAL_KEY) === undefined) await addJournal(files, input, options);
     const contents = await scanJournal(files, { directoryId, fileBytes: sizes.journalSegmentBytes }, options);
+    const isUnused = contents.lastSequence === 0 && identity.featureLevel === undefined;
+    const needsConversion = await checkOrRemoveMark(files, input, isUnused);
     const recovered = await recover({ ...input, witness: { kind: 'journal', contents } });
     // The node may acknowledge everything that it reads from here on. Therefore all of it must be durable twice: in the journal, and then
     // in the database.
@@ -212,6 +214,7 @@ async function openExisting(
       journal: contents,
       identity,
       recovered,
+      needsConversion,
       sizes,
     });
   } catch (error) {
@@ -221,11 +224,10 @@ async function openExisting(
 }
 
 /**
- * Converts a directory of an earlier version. It checks the database against the mark for the last time, and then creates a
- * journal. One synced batch writes the position in the journal to the database. After a crash before that batch, the
- * conversion starts again. After a crash that follows it, a mark remains that is never read.
+ * Gives a directory of the first release an empty journal, which that release ignores. One synced batch writes the position in the
+ * journal to the database. After a crash before that batch, this starts again.
  */
-async function replaceMark(
+async function addJournal(
   files: DurableFiles,
   input: Omit<RecoveryInput, 'witness'>,
   options: NodeStorageOptions,
@@ -233,11 +235,27 @@ async function replaceMark(
   if ((await files.read(MARK_FILE)) === undefined && (await Journal.exists(files))) {
     throw damageError(options, { file: DATABASE, what: 'its position in the journal is missing' });
   }
-  const mark = await readMark(files, input.directoryId, options);
-  await recover({ ...input, witness: { kind: 'mark', mark } });
+  await checkMark(files, input);
   await Journal.create(files, input.sizes.journalSegmentBytes);
   const position: Operation = { kind: 'put', key: JOURNAL_KEY, value: encodeJournalPosition(0) };
   await input.store.batch([position], { sync: true });
-  await files.remove(MARK_FILE);
-  options.logger.info({}, 'created a journal for a directory of an earlier version');
+}
+
+/**
+ * Returns whether the mark is still the record of what was acknowledged (S2). It is until this program first uses the directory,
+ * because the first release may have run again since the journal was added.
+ */
+async function checkOrRemoveMark(
+  files: DurableFiles,
+  input: Omit<RecoveryInput, 'witness'>,
+  isUnused: boolean,
+): Promise<boolean> {
+  if ((await files.read(MARK_FILE)) === undefined) return false;
+  await (isUnused ? checkMark(files, input) : files.remove(MARK_FILE));
+  return isUnused;
+}
+
+async function checkMark(files: DurableFiles, input: Omit<RecoveryInput, 'witness'>): Promise<void> {
+  const mark = await readMark(files, input.directoryId, input.owner);
+  await recover({ ...input, witness: { kind: 'mark', mark } });
 }

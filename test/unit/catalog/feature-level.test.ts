@@ -37,7 +37,8 @@ describe('the feature level', () => {
       /it knows only levels up to 20:/,
     );
     expect(whyTooOld({ ...agreed, level: NEWEST_LEVEL }, NEWEST_LEVEL, 'it')).toBeUndefined();
-    expect(whyTooOld(undefined, undefined, 'it')).toBeUndefined();
+    expect(whyTooOld(undefined, 21, 'it')).toBeUndefined();
+    expect(whyTooOld(undefined, undefined, 'it')).toMatch(/^it is the first release/);
   });
 });
 

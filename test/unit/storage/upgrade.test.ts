@@ -46,11 +46,11 @@ describe.each(['directory-with-a-mark.json', 'directory-with-single-entries.json
     expect(storage.hardState).toEqual({ term: 3, votedFor: 2, commitIndex: 4 });
     expect(storage.snapshotMeta).toMatchObject({ index: 2, configuration: VOTERS });
     expect(await readCatalog(storage)).toEqual([1, 2, 3, 4].map((i) => `key ${i}=value ${i}`));
-    expect(await readdir(node.path)).toEqual(['db', 'identity', 'journal-0', 'journal-1']);
     await append(storage, commands(9, 1, 3));
     await storage.close();
     storage = await node.open();
     expect(readLog(storage).length).toBe(ENTRIES.length + 1);
+    expect(await readdir(node.path)).toEqual(['db', 'identity', 'journal-0', 'journal-1']);
   });
 
   test('can be cut, compacted and read from the database', async () => {
@@ -74,4 +74,22 @@ test('a mark is compared with the database one last time', async () => {
   mark.fill(0, 4096, 4104);
   await writeFile(path, mark);
   await expect(node.open()).rejects.toMatchObject({ kind: 'STORAGE_DAMAGED' });
+});
+
+test('the mark and the identity file stay as they are until the directory is converted', async () => {
+  await unpack('directory-with-a-mark.json');
+  const contents = () => Promise.all(['mark', 'identity'].map((name) => readFile(join(node.path, name))));
+  const before = await contents();
+  await (await node.open()).close();
+  let storage = await node.open();
+  expect(storage.needsConversion).toBe(true);
+  expect(await contents()).toEqual(before);
+
+  await storage.convert('1.0.0');
+  expect(storage.needsConversion).toBe(false);
+  await storage.close();
+  storage = await node.open();
+  expect(storage.needsConversion).toBe(false);
+  expect(await readdir(node.path)).not.toContain('mark');
+  expect(await readFile(join(node.path, 'identity'), 'utf8')).toContain('"format":2');
 });
