@@ -22,6 +22,7 @@ const info = (from: number, to: number, fields: Partial<HandshakeInfo> = {}): Ha
   directoryId: OWN,
   initialized: true,
   knownDirectories: new Map(),
+  featureLevelMax: 23,
   ...fields,
 });
 const answered = (answer: HandshakeInfo): HandshakeOutcome => ({ kind: 'answered', info: answer });

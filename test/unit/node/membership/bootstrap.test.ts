@@ -38,6 +38,7 @@ function answered(fields: Partial<HandshakeInfo>): HandshakeOutcome {
     directoryId: OTHER,
     initialized: true,
     knownDirectories: new Map(),
+    featureLevelMax: 23,
     ...fields,
   };
   return { kind: 'answered', info };
@@ -105,6 +106,7 @@ describe('a disk that fails', () => {
         directoryId: OTHER,
         initialized: false,
         knownDirectories: new Map(),
+        featureLevelMax: 23,
       });
       await expect(answer).rejects.toBe(broken);
       expect(failures).toEqual([broken]);

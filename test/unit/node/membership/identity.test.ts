@@ -40,6 +40,7 @@ const peer = (from: number, fields: Partial<HandshakeInfo> = {}): HandshakeInfo 
   directoryId: directory(from),
   initialized: true,
   knownDirectories: new Map(),
+  featureLevelMax: 23,
   ...fields,
 });
 
@@ -66,7 +67,7 @@ describe('a peer', () => {
     expect(await judged(peer(2, { featureLevelMax: 22 }), three, here)).toBe('let in');
     expect(await judged(peer(2, { featureLevelMax: 21 }), three, here)).toBe('PROGRAM_TOO_OLD');
     // A program without levels knows only the older refusal.
-    expect(await judgePeer(here, peer(2), three)).toEqual({
+    expect(await judgePeer(here, peer(2, { featureLevelMax: undefined }), three)).toEqual({
       refusal: 'PROTOCOL_MISMATCH',
       message: expect.stringMatching(
         /the program of member 2 knows only .*: use version 2\.0\.0 or newer$/,
