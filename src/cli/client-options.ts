@@ -12,7 +12,7 @@ import { parseDuration } from './duration.js';
 import { adviceLine, localAdviceLine, NEXT_COMMAND, nextForFile } from './error-advice.js';
 import { EXIT_STATUS_HELP, exitStatusOf } from './exit-status.js';
 import type { CliIo } from './io.js';
-import { printable } from './render/table.js';
+import { printable } from '../shared/printable.js';
 import { onAbort } from '../shared/abort.js';
 
 export type OutputFormat = 'table' | 'json';

@@ -1,8 +1,8 @@
-/** Parses and formats durations. Input is a whole number and one unit. */
+/** Parses and formats durations. */
 import { InvalidArgumentError } from 'commander';
 
-const UNIT_MS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
-const FORM = /^(\d{1,15})(ms|s|m|h|d)$/;
+const UNIT_MS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 } as const;
+const PART = /(\d{1,15}(?:\.\d{1,9})?|\.\d{1,9}) ?(ms|s|m|h|d|w) ?/gi;
 
 export interface DurationBounds {
   readonly minMs: number;
@@ -11,17 +11,35 @@ export interface DurationBounds {
 
 /** Throws InvalidArgumentError; commander adds the name of the flag or variable. */
 export function parseDuration(text: string, bounds: DurationBounds): number {
-  const match = FORM.exec(text);
-  if (match === null) {
-    throw new InvalidArgumentError('It must be a whole number and a unit: 500ms, 30s, 5m, 24h or 7d.');
-  }
-  const durationMs = Number(match[1]) * UNIT_MS[match[2] as keyof typeof UNIT_MS];
+  const durationMs = sumOfParts(text.trim());
   if (durationMs < bounds.minMs || durationMs > bounds.maxMs) {
     throw new InvalidArgumentError(
       `It must be between ${formatDuration(bounds.minMs)} and ${formatDuration(bounds.maxMs)}.`,
     );
   }
   return durationMs;
+}
+
+function sumOfParts(text: string): number {
+  if (text === '0') return 0;
+  if (text === '' || text.replace(PART, '') !== '') {
+    throw new InvalidArgumentError(
+      'It must be numbers with the units ms, s, m, h, d or w: for example 30s, 1h30m, 1.5h or 7d.',
+    );
+  }
+  let sumMs = 0;
+  let unitBeforeMs = Infinity;
+  for (const [, count, unit = ''] of text.matchAll(PART)) {
+    // Taking months for minutes would cut a grace period short.
+    if (unit === 'M')
+      throw new InvalidArgumentError('M is ambiguous: write m for minutes, or 30d for a month.');
+    const unitMs = UNIT_MS[unit.toLowerCase() as keyof typeof UNIT_MS];
+    if (unitMs >= unitBeforeMs)
+      throw new InvalidArgumentError('Its units must go from large to small, as in 1h30m.');
+    unitBeforeMs = unitMs;
+    sumMs += Number(count) * unitMs;
+  }
+  return Math.round(sumMs);
 }
 
 /** Formats the two largest units: `2d 3h`, `4m 10s`, `230ms`. */

@@ -8,6 +8,8 @@ import { stopSignal } from './stop-signal.js';
 // Who runs the program cannot change its libraries. gRPC causes a warning for each TLS connection to an IP address.
 process.noDeprecation = true;
 const interrupt = stopSignal();
+// The timers of `systemClock` keep no process alive. Without this one, a command that only waits would end with status 13.
+const keepAlive = setInterval(() => undefined, 3_600_000);
 const status = await runCli(process.argv.slice(2), {
   ...processOutput(),
   env: process.env,
@@ -22,6 +24,7 @@ const status = await runCli(process.argv.slice(2), {
   ask: process.stdin.isTTY && process.stderr.isTTY ? (question) => ask(question, interrupt) : undefined,
   interrupt,
 });
+clearInterval(keepAlive);
 process.exitCode = status;
 // Handles that are still open must not keep a stopped node alive.
 if (process.argv[2] === 'serve') process.exit(status);

@@ -21,12 +21,17 @@ import { addStream } from './commands/stream.js';
 import { reportError } from './client-options.js';
 import { seeHelp } from './error-advice.js';
 import { applyEnvironment, variableOf } from './environment.js';
+import { unknownVariables } from './unknown-variables.js';
 import type { CliIo } from './io.js';
+import { printableJson } from '../shared/printable.js';
 import { packageVersion } from '../shared/package-version.js';
 
 export async function runCli(args: readonly string[], outer: CliIo): Promise<number> {
   const io = {
     ...outer,
+    // For every command: a text from the cluster or the bucket must not reverse or hide others. JSON keeps its value.
+    stdout: (text: string) => outer.stdout(printableJson(text)),
+    stderr: (text: string) => outer.stderr(printableJson(text)),
     commandName: 'sexton',
     get columns() {
       return outer.columns;
@@ -39,7 +44,7 @@ export async function runCli(args: readonly string[], outer: CliIo): Promise<num
   const exit = (code: number): void => {
     status = code;
   };
-  const program = new Command('sexton')
+  const program: Command = new Command('sexton')
     .description('Keeps the lifecycle of log streams, and purges deleted streams from object storage.')
     .version(packageVersion(), '-V, --version')
     .showHelpAfterError(seeHelp(io))
@@ -47,6 +52,7 @@ export async function runCli(args: readonly string[], outer: CliIo): Promise<num
     .configureHelp({ optionDescription })
     .hook('preAction', (_program, command) => {
       io.commandName = nameOf(command);
+      for (const warning of unknownVariables(program, io.env)) io.stderr(`warning: ${warning}\n`);
       applyEnvironment(command, io.env);
     })
     .configureOutput({ writeOut: io.stdout, writeErr: io.stderr })

@@ -11,7 +11,8 @@ import { tableColumns, type CliIo } from '../io.js';
 import { FINDING_COLUMNS, findingRow, headerText, summaryText } from '../render/audit.js';
 import { RowBuffer } from '../render/row-buffer.js';
 import { paintFor } from '../render/style.js';
-import { printable, TableWriter } from '../render/table.js';
+import { TableWriter } from '../render/table.js';
+import { printable } from '../../shared/printable.js';
 import { minimumAgeOption } from './flags.js';
 
 interface AuditFlags extends ClientFlags {

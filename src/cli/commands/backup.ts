@@ -18,7 +18,8 @@ import { nextForBackup, nextForNode } from '../error-advice.js';
 import { exitStatusOf } from '../exit-status.js';
 import type { CliIo } from '../io.js';
 import { bytes, count, counted, time } from '../render/cluster.js';
-import { printable, renderFields } from '../render/table.js';
+import { renderFields } from '../render/table.js';
+import { printable } from '../../shared/printable.js';
 import { withStepProgress } from '../progress/steps.js';
 
 const STDOUT = '-';

@@ -5,7 +5,7 @@ import { EXIT_STATUS } from '../../shared/fatal.js';
 import { type OutputFormat, reportError } from '../client-options.js';
 import type { CliIo } from '../io.js';
 import { paintFor, type Paint } from '../render/style.js';
-import { printable } from '../render/table.js';
+import { printable } from '../../shared/printable.js';
 import { numberOption } from './flags.js';
 
 interface ConformanceFlags {

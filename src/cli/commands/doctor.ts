@@ -9,7 +9,7 @@ import type { TlsPaths } from '../doctor/examine.js';
 import { type Finding, ok, type Severity, worstFirst } from '../doctor/finding.js';
 import type { CliIo } from '../io.js';
 import { paintFor, type Paint } from '../render/style.js';
-import { printable } from '../render/table.js';
+import { printable } from '../../shared/printable.js';
 import { type ReportStep, withStepProgress } from '../progress/steps.js';
 
 interface DoctorFlags extends ClientFlags {

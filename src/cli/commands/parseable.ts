@@ -11,7 +11,7 @@ import {
   type ClientFlags,
 } from '../client-options.js';
 import type { CliIo } from '../io.js';
-import { printable } from '../render/table.js';
+import { printable } from '../../shared/printable.js';
 import { ParseableCredentials } from './parseable-credentials.js';
 import { logger, nodesFlag, readCertificates } from './parseable-flags.js';
 import { addGateway } from './parseable-gateway.js';

@@ -10,7 +10,7 @@ import { nextForBackup, nextForNode } from '../error-advice.js';
 import { exitStatusOf } from '../exit-status.js';
 import type { CliIo } from '../io.js';
 import { time } from '../render/cluster.js';
-import { printable } from '../render/table.js';
+import { printable } from '../../shared/printable.js';
 import { SERVE_FLAGS } from '../serve/flags.js';
 import { type MemberFlags, memberSettings } from '../serve/options.js';
 import { numberOption } from './flags.js';

@@ -3,12 +3,11 @@ import { type Command, Option } from 'commander';
 import type { DeleteStreamInput, SextonClient, Stream } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
-import { seeHelp } from '../error-advice.js';
 import { deletePreview } from '../delete-preview.js';
 import { parseDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
 import { qualifiedName, streamDetails, validatedLine } from '../render/cluster.js';
-import { printable } from '../render/table.js';
+import { printable } from '../../shared/printable.js';
 import { waitForPurge } from '../progress/wait-for-purge.js';
 import {
   etagOption,
@@ -38,14 +37,14 @@ export function addStreamDelete(stream: Command, io: CliIo, exit: (status: numbe
     stream
       .command('delete <stream>')
       .description(
-        'mark a stream as deleted, after a question; its objects are removed after the grace period',
+        'mark a stream as deleted, on a terminal after a question; its objects are removed after the grace period',
       ),
   )
     .addOption(incarnationOption())
     .addOption(gracePeriodOption())
     .addOption(etagOption())
     .option('--allow-missing', 'succeed if the stream does not exist', false)
-    .option('--yes', 'do not ask; required where there is no terminal', false)
+    .option('--yes', 'do not ask; without a terminal there is no question', false)
     .addOption(
       new Option(
         '--wait [duration]',
@@ -61,14 +60,6 @@ export function addStreamDelete(stream: Command, io: CliIo, exit: (status: numbe
       '\nExamples:\n  sexton stream delete web --grace-period 7d\n  sexton stream delete web --grace-period 0s --yes --wait',
     )
     .action(async (name: string, flags: DeleteFlags) => {
-      if (!flags.yes && !flags.validateOnly && io.ask === undefined) {
-        io.stderr(
-          'error: there is no terminal to ask on before the delete: add --yes to delete without a question, ' +
-            `or --validate-only to check the request\n${seeHelp(io)}\n`,
-        );
-        exit(EXIT_STATUS.INVALID_INPUT);
-        return;
-      }
       exit(await withClient(io, flags, (client) => run(io, name, flags, client)));
     });
 }
@@ -80,7 +71,7 @@ async function run(io: CliIo, name: string, flags: DeleteFlags, client: SextonCl
     allowMissing,
     ...(gracePeriod === undefined ? {} : { gracePeriodMs: gracePeriod }),
   };
-  if (!flags.yes && !validateOnly) {
+  if (!flags.yes && !validateOnly && io.ask !== undefined) {
     const planned = await client.deleteStream(input, { validateOnly: true });
     if (planned !== undefined) {
       if (!(await isConfirmed(io, client, planned))) {

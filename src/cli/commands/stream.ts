@@ -19,7 +19,7 @@ import {
   validatedLine,
 } from '../render/cluster.js';
 import { paintFor } from '../render/style.js';
-import { printable } from '../render/table.js';
+import { printable } from '../../shared/printable.js';
 import { addStreamDelete } from './stream-delete.js';
 import { listFlag, parseStreamName, watchStartFlag } from './parse.js';
 import { waitOption, waitProblem, whenPrefixIsFree } from '../progress/wait-for-prefix.js';
@@ -153,7 +153,7 @@ export function addStream(program: Command, io: CliIo, exit: (status: number) =>
   addClientOptions(
     stream
       .command('undelete <stream>')
-      .description('restore a deleted stream; possible until its purge begins'),
+      .description('restore a deleted stream; possible until its grace period ends'),
   )
     .addOption(incarnationOption())
     .addOption(etagOption())

@@ -10,7 +10,7 @@ import { SextonError } from '../../shared/errors.js';
 import { formatDuration, parseDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
 import { time } from '../render/cluster.js';
-import { printable } from '../render/table.js';
+import { printable } from '../../shared/printable.js';
 
 const LIMIT = { minMs: 1_000, maxMs: 24 * 3_600_000 };
 const DEFAULT_LIMIT = '5m';

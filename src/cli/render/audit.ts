@@ -8,7 +8,8 @@ import type {
 } from '../../client/index.js';
 import { formatDuration } from '../duration.js';
 import { bytes, count, counted, qualifiedName, time } from './cluster.js';
-import { printable, renderFields, type Column } from './table.js';
+import { renderFields, type Column } from './table.js';
+import { printable } from '../../shared/printable.js';
 
 export const FINDING_COLUMNS: readonly Column[] = [
   { title: 'FINDING' },

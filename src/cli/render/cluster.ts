@@ -15,7 +15,8 @@ import { memberState } from './member.js';
 import { storeLoadText, storeText } from './store.js';
 import { plain, type Paint } from './style.js';
 import { verdictLine } from './verdict.js';
-import { printable, renderFields, renderTable, type Column, type TableLook } from './table.js';
+import { renderFields, renderTable, type Column, type TableLook } from './table.js';
+import { printable } from '../../shared/printable.js';
 
 export function time(timeMs: number | undefined): string {
   return timeMs === undefined ? '-' : new Date(timeMs).toISOString().replace('.000Z', 'Z');

@@ -8,7 +8,8 @@ import type {
   RemoveMemberAnswer,
 } from '../../client/index.js';
 import { formatDuration } from '../duration.js';
-import { printable, renderTable, type Column, type TableLook } from './table.js';
+import { renderTable, type Column, type TableLook } from './table.js';
+import { printable } from '../../shared/printable.js';
 
 const COLUMNS: readonly Column[] = [
   { title: 'ID', align: 'right' },

@@ -3,7 +3,7 @@
  * Call `clear` before anything else is written to the terminal.
  */
 import type { CliIo } from '../io.js';
-import { printable } from './table.js';
+import { printable } from '../../shared/printable.js';
 
 const CLEAR_LINE = '\r\u001b[K';
 const APPEARS_AFTER_MS = 1_000;

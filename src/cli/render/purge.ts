@@ -3,7 +3,8 @@ import type { Purge, PurgePage } from '../../client/index.js';
 import { formatDuration } from '../duration.js';
 import { bytes, count, qualifiedName, summaryText, time } from './cluster.js';
 import { storeLoadText } from './store.js';
-import { printable, renderTable, type Column, type TableLook } from './table.js';
+import { renderTable, type Column, type TableLook } from './table.js';
+import { printable } from '../../shared/printable.js';
 
 export const PURGE_COLUMNS: readonly Column[] = [
   { title: 'STREAM' },

@@ -1,4 +1,5 @@
 /** Aligned columns for terminals. Widths are counted in terminal cells: CJK characters and emoji take two. */
+import { printable } from '../../shared/printable.js';
 import { plain, type Paint } from './style.js';
 
 const WIDE =
@@ -23,14 +24,6 @@ export interface TableLook {
   /** The width of the terminal; 0 (default) = no limit. */
   readonly columns?: number;
   readonly paint?: Paint;
-}
-
-// oxlint-disable-next-line no-control-regex -- finding control characters is the purpose
-const CONTROL = /[\u0000-\u001f\u007f-\u009f]/g;
-
-/** Replaces control characters with escape sequences, so that a stored text cannot move the cursor. */
-export function printable(text: string): string {
-  return text.replace(CONTROL, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`);
 }
 
 function pad(text: string, width: number, align: Column['align']): string {

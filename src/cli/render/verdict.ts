@@ -3,7 +3,7 @@ import type { Alarm } from '../../client/index.js';
 import type { SextonError } from '../../shared/errors.js';
 import { adviceFor, worstFirst } from '../alarm-advice.js';
 import { plain, type Paint } from './style.js';
-import { printable } from './table.js';
+import { printable } from '../../shared/printable.js';
 
 export function verdictLine(alarms: readonly Alarm[], paint: Paint = plain): string {
   const [worst] = worstFirst(alarms);

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { decodeCommand, encodeCommand } from '../../../src/catalog/codec.js';
 import { assertKnownLevel, readFeatureLevel, whyTooOld } from '../../../src/catalog/feature-level.js';
 import { COMMAND_TAGS, levelOf, NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { readDigest } from '../../../src/catalog/queries.js';
 import type { RaiseFeatureLevel } from '../../../src/catalog/types.js';
 import { NewerVersionError } from '../../../src/shared/binary.js';
 import { TestCatalog } from './support/memory-catalog.js';
@@ -21,6 +22,24 @@ describe('the feature level', () => {
     expect(catalog.apply(raise(NEWEST_LEVEL))).toMatchObject({ changed: false });
     expect(readFeatureLevel(catalog.store)).toEqual({ level: NEWEST_LEVEL + 1, programVersion: '2.0.0' });
   });
+
+  it.each([
+    [[NEWEST_LEVEL], true],
+    [[23], false],
+    [[23, NEWEST_LEVEL], false],
+  ])(
+    'raised to %j, makes the digests of equal states with different histories equal: %s',
+    (levels, isEqual) => {
+      const digests = ['a', 'b'].map((bucketId) => {
+        const catalog = new TestCatalog();
+        catalog.apply({ kind: 'bindBucket', bucketId, replaces: undefined });
+        catalog.apply({ kind: 'bindBucket', bucketId: 'c', replaces: bucketId });
+        for (const level of levels) catalog.apply(raise(level));
+        return readDigest(catalog.store);
+      });
+      expect(digests[0] === digests[1]).toBe(isEqual);
+    },
+  );
 
   it('cannot be one of the time before there was agreement, whose programs do not know the command', () => {
     const result = new TestCatalog().apply(raise(levelOf('by')));

@@ -16,16 +16,35 @@ describe('durations', () => {
     ['5m', 300_000],
     ['24h', 86_400_000],
     ['7d', 604_800_000],
+    ['0', 0],
+    ['1w', 604_800_000],
+    ['1h30m', 5_400_000],
+    ['1d12h', 129_600_000],
+    ['1.5h', 5_400_000],
+    ['1m 1s', 61_000],
+    ['1s500ms', 1_500],
+    [' 24H\r', 86_400_000],
   ])('reads %s', (text, expected) => {
     expect(parseDuration(text, ANY)).toBe(expected);
   });
 
-  it.each(['', '5', 's', '-1s', '1.5h', '1h30m', ' 1s', '1S', '1e3s', '9999999999999999s'])(
-    'refuses %j',
-    (text) => {
-      expect(() => parseDuration(text, ANY)).toThrow(InvalidArgumentError);
-    },
-  );
+  it.each([
+    '',
+    '5',
+    's',
+    '-1s',
+    '1,5h',
+    '1h30',
+    '1M',
+    '1m1h',
+    '1h1h',
+    '1.2.3h',
+    '1mo',
+    '1e3s',
+    '9999999999999999s',
+  ])('refuses %j', (text) => {
+    expect(() => parseDuration(text, ANY)).toThrow(InvalidArgumentError);
+  });
 
   it('refuses values outside the bounds, and names the bounds', () => {
     expect(() => parseDuration('11s', { minMs: 1_000, maxMs: 10_000 })).toThrow('between 1s and 10s');

@@ -77,10 +77,8 @@ it('with --validate-only, says that nothing was changed', async () => {
   expect(stdout).toMatch(/nothing was changed: web would be DELETED, and web\/ purged after \d/);
 });
 
-it('without a terminal, needs --yes or --validate-only', async () => {
-  const refused = await remove(undefined);
-  expect([refused.status, refused.state]).toEqual([3, 'ACTIVE']);
-  expect(refused.stderr).toMatch(/no terminal.*add --yes/);
+it('without a terminal, deletes without a question', async () => {
+  expect(await remove(undefined)).toMatchObject({ status: 0, state: 'DELETED' });
   expect(await remove(undefined, '--validate-only')).toMatchObject({ status: 0, state: 'ACTIVE' });
   expect(await remove(undefined, '--yes')).toMatchObject({ status: 0, state: 'DELETED' });
 });

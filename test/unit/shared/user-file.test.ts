@@ -7,7 +7,8 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { lineOf, parseJson } from '../../../src/shared/json-file.js';
 import { parseCertificates, parsePrivateKey } from '../../../src/shared/pem-file.js';
-import { printable, printableJson } from '../../../src/shared/printable.js';
+import { printableJson } from '../../../src/shared/printable.js';
+import { printable } from '../../../src/shared/printable.js';
 import {
   decodeText,
   FileProblem,
