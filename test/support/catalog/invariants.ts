@@ -18,6 +18,7 @@ import {
   STREAM_STATES,
   type StreamRecord,
 } from '../../../src/catalog/types.js';
+import { checkGuards, checkGuardStep, checkReceipts } from './guard-invariants.js';
 
 /** Checks the invariants of one state. `entries` in key order. Throws DecodeError. */
 export function checkInvariants(entries: Entries): readonly string[] {
@@ -36,6 +37,8 @@ export function checkImage(image: CatalogImage): readonly string[] {
     ...checkCounters(image),
     ...checkEvents(image),
     ...checkRequests(image),
+    ...checkGuards(image),
+    ...checkReceipts(image),
   ];
 }
 
@@ -312,7 +315,14 @@ export function checkStep(before: CatalogImage, after: CatalogImage): readonly s
     }
     if (now === undefined) continue;
     if (now.prefix !== old.prefix) violations.push(`C2: ${incarnation} changed its prefix`);
-    if (old.state !== 'ACTIVE' && now.state !== 'ACTIVE' && now.purgeAfterMs !== old.purgeAfterMs) {
+    const isReleased = old.state === 'DELETED' && old.hold !== undefined && now.hold === undefined;
+    const isPostponed = isReleased && isInOrder(old.purgeAfterMs, now.purgeAfterMs);
+    if (
+      old.state !== 'ACTIVE' &&
+      now.state !== 'ACTIVE' &&
+      now.purgeAfterMs !== old.purgeAfterMs &&
+      !isPostponed
+    ) {
       violations.push(`C5: the deadline of ${incarnation} moved`);
     }
     if (now.purge.objectsDeleted < old.purge.objectsDeleted)
@@ -320,7 +330,7 @@ export function checkStep(before: CatalogImage, after: CatalogImage): readonly s
     if (now.sweep.done < old.sweep.done || now.sweep.objectsFound < old.sweep.objectsFound)
       violations.push(`P8: sweeps of ${incarnation} were undone`);
   }
-  violations.push(...checkSessionStep(before, after));
+  violations.push(...checkSessionStep(before, after), ...checkGuardStep(before, after));
   for (const incarnation of after.streams.keys()) {
     if (!before.streams.has(incarnation) && incarnation <= before.meta.lastIndex) {
       violations.push(`C2: incarnation ${incarnation} appeared a second time`);

@@ -37,7 +37,7 @@ import {
 import { unlessEmpty, unlessZero } from '../../../src/shared/absent.js';
 import { DecodeError } from '../../../src/shared/binary.js';
 import { REASONS } from '../../../src/shared/errors.js';
-import { anyCommands } from './support/arbitraries.js';
+import { anyCommands } from './support/any-commands.js';
 import { create, envelope, hex, uuid } from './support/memory-catalog.js';
 
 const text = fc.string({ unit: 'grapheme', maxLength: 100 });
@@ -115,6 +115,28 @@ const sessions: fc.Arbitrary<SessionRecord> = fc.record({
 
 const ownedSessions = fc.tuple(sessions, text).map(([session, by]): SessionRecord => ({ ...session, by }));
 
+const guardedStreams = fc
+  .tuple(
+    streams,
+    fc.record(
+      {
+        hold: fc.record({ reason: text, timeMs: count }),
+        approval: fc.record({ by: fc.constant('root'), timeMs: count }),
+        awaitsApproval: fc.constant(true as const),
+        gracePeriodRaised: fc.constant(true as const),
+        receiptNumber: fc.integer({ min: 1 }),
+        deletedBy: fc.constant('ci'),
+      },
+      { requiredKeys: [] },
+    ),
+  )
+  .map(([stream, guards]): StreamRecord => ({ ...stream, ...guards }));
+
+const texts = fc.option(fc.array(text, { maxLength: 3 }), { nil: undefined });
+const scopedSessions = fc
+  .tuple(sessions, fc.record({ tenants: texts, namePrefixes: texts }))
+  .map(([session, scope]): SessionRecord => ({ ...session, scope }));
+
 const metas: fc.Arbitrary<CatalogMeta> = fc
   .record({
     lastIndex: count,
@@ -189,8 +211,8 @@ const FORMATS: Record<string, Format<unknown>> = {
     encodeEnvelope,
     decodeEnvelope,
   ),
-  stream: format(fc.oneof(streams, namedStreams), encodeStream, decodeStream),
-  session: format(fc.oneof(sessions, ownedSessions), encodeSession, decodeSession),
+  stream: format(fc.oneof(streams, namedStreams, guardedStreams), encodeStream, decodeStream),
+  session: format(fc.oneof(sessions, ownedSessions, scopedSessions), encodeSession, decodeSession),
   event: format(
     fc.record({ kind: fc.constantFrom(...EVENT_KINDS), revision: count, timeMs: count, stream: streams }),
     encodeEvent,

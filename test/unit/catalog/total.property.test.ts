@@ -14,7 +14,8 @@ import { readMeta } from '../../../src/catalog/queries.js';
 import { encodeMeta, encodeMetaBody } from '../../../src/catalog/record-codec.js';
 import type { Command } from '../../../src/catalog/types.js';
 import { unlessZero } from '../../../src/shared/absent.js';
-import { anyCommands, commands } from './support/arbitraries.js';
+import { anyCommands } from './support/any-commands.js';
+import { commands } from './support/arbitraries.js';
 import { MemoryCatalog, START_MS } from './support/memory-catalog.js';
 
 const RUNS = Number(process.env['CATALOG_RUNS'] ?? 150);

@@ -1,8 +1,10 @@
 /** Random valid commands, over few names and prefixes, so that they conflict. */
 import fc from 'fast-check';
 import { NEWEST_LEVEL } from '../../../../src/catalog/features.js';
-import { BLOCKED_REASONS, type Command, type CommandEnvelope } from '../../../../src/catalog/types.js';
+import { RECEIPT_RETENTION_MS_MIN } from '../../../../src/catalog/limits.js';
+import type { Command, CommandEnvelope } from '../../../../src/catalog/types.js';
 import { unlessEmpty, unlessZero } from '../../../../src/shared/absent.js';
+import { RAISE_LEVEL, setPolicy } from './memory-catalog.js';
 import { ModelCatalog } from './model.js';
 
 const tenant = fc.constantFrom('', '', 'acme');
@@ -23,6 +25,20 @@ const steps = fc.integer({ min: 0, max: 5 }).map((count) => count * STEP_MS);
 function dueTimes(baseMs: number): fc.Arbitrary<number> {
   return steps.map((ms) => baseMs + 4 * ms);
 }
+
+const target = { tenant, name, incarnation: maybeIncarnation };
+const policy = fc.record({
+  defaultGracePeriodMs: fc.constant(undefined),
+  minGracePeriodMs: steps,
+  purgesPerHourMax: fc.constantFrom(undefined, 0, 1, 2),
+  receiptRetentionMs: fc.constant(RECEIPT_RETENTION_MS_MIN),
+});
+const guardCommands: fc.Arbitrary<Command> = fc.oneof(
+  fc.record({ kind: fc.constant('holdStream' as const), ...target, reason: fc.constant('case 17') }),
+  fc.record({ kind: fc.constant('releaseHold' as const), ...target }),
+  fc.record({ kind: fc.constant('approvePurge' as const), ...target, ifRevision }),
+  fc.record({ kind: fc.constant('setPolicy' as const), policy, ifRevision: fc.constant(undefined) }),
+);
 
 /** `baseMs`: the approximate time. Fences lie a few steps after it. */
 export function commands(baseMs: number): fc.Arbitrary<Command> {
@@ -191,6 +207,7 @@ export function commands(baseMs: number): fc.Arbitrary<Command> {
         programVersion: fc.constant('1.2.3'),
       }),
     },
+    { weight: 5, arbitrary: guardCommands },
     { weight: 3, arbitrary: fc.record({ kind: fc.constant('forgetStream' as const), incarnation }) },
     {
       weight: 1,
@@ -245,6 +262,7 @@ const AIMS: Readonly<Partial<Record<Command['kind'], ModelCatalog['lives'][numbe
   setPurgePaused: 'DELETED',
   beginSweep: 'PURGED',
   recordSweep: 'PURGED',
+  approvePurge: 'DELETED',
 };
 
 function aim(command: Command, model: ModelCatalog, pick: number): Command {
@@ -283,7 +301,15 @@ export function envelopes(baseMs: number): fc.Arbitrary<CommandEnvelope[]> {
     isAimed: fc.integer({ min: 0, max: 9 }).map((digit) => digit < 8),
     pick: fc.nat({ max: 99 }),
   });
-  return fc.array(step, { minLength: 1, maxLength: 60, size: 'max' }).map((steps) => {
+  const logs = fc.tuple(
+    fc.array(step, { minLength: 1, maxLength: 60, size: 'max' }),
+    fc.option(policy, { freq: 2 }),
+  );
+  return logs.map(([drawn, first]) => {
+    // Half of the logs begin with a policy. In the others the level may be raised at any point.
+    const start: Command[] = first === null ? [] : [RAISE_LEVEL, setPolicy(first)];
+    const fixed = { requestId: undefined, stepMs: 0, isAimed: false, pick: 0 };
+    const steps = [...start.map((command) => ({ ...fixed, command })), ...drawn];
     const model = new ModelCatalog();
     let stampMs = baseMs;
     return steps.map(({ command, requestId: id, stepMs, isAimed, pick }, at) => {
@@ -299,107 +325,4 @@ export function envelopes(baseMs: number): fc.Arbitrary<CommandEnvelope[]> {
       return entry;
     });
   });
-}
-
-/** Any values that the types allow, for the codec. */
-export function anyCommands(): fc.Arbitrary<Command> {
-  const text = fc.string({ unit: 'grapheme', maxLength: 80 });
-  const count = fc.maxSafeNat();
-  const labels = fc
-    .uniqueArray(fc.tuple(text, text), { maxLength: 5, selector: ([key]) => key })
-    .map((list) => list.sort(([a], [b]) => (a < b ? -1 : 1)));
-  const target = { tenant: text, name: text, incarnation: count.map(unlessZero) };
-  const totals = { incarnation: count, objectsDeleted: count, bytesDeleted: count, uploadsAborted: count };
-  return fc.oneof(
-    fc.record({
-      kind: fc.constant('createStream' as const),
-      tenant: text,
-      name: text,
-      prefix: text.map(unlessEmpty),
-      labels,
-    }),
-    fc.record({
-      kind: fc.constant('createStream' as const),
-      tenant: text,
-      name: text,
-      prefix: text.map(unlessEmpty),
-      labels,
-      by: text,
-    }),
-    fc.record({
-      kind: fc.constant('markDeleted' as const),
-      ...target,
-      gracePeriodMs: count,
-      ifRevision: count.map(unlessZero),
-      allowMissing: fc.boolean(),
-    }),
-    fc.record({ kind: fc.constant('undelete' as const), ...target, ifRevision: count.map(unlessZero) }),
-    fc.record({ kind: fc.constant('beginDrain' as const), incarnation: count }),
-    fc.record({ kind: fc.constant('beginPurge' as const), incarnation: count, drainRevision: count }),
-    fc.record({
-      kind: fc.constant('beginPurgeUndrained' as const),
-      incarnation: count,
-      tombstoneRevision: count.map(unlessZero),
-    }),
-    fc.record({
-      kind: fc.constant('recordPurgeProgress' as const),
-      ...totals,
-      phase: fc.constantFrom('RUNNING' as const, 'RETRYING' as const, 'BLOCKED' as const),
-      blockedReason: fc.constantFrom(...BLOCKED_REASONS),
-      attempts: count,
-      lastError: text.map(unlessEmpty),
-      nextAttemptTimeMs: count.map(unlessZero),
-    }),
-    fc.record({
-      kind: fc.constant('markPurged' as const),
-      ...totals,
-      reusableAfterMs: count,
-      nextSweepTimeMs: count.map(unlessZero),
-    }),
-    fc.record({ kind: fc.constant('forgetStream' as const), incarnation: count }),
-    fc.record({ kind: fc.constant('retryPurge' as const), ...target, discardNewWrites: fc.boolean() }),
-    fc.record({
-      kind: fc.constant('setPurgePaused' as const),
-      ...target,
-      name: text.map(unlessEmpty),
-      paused: fc.boolean(),
-    }),
-    fc.record({ kind: fc.constant('beginSweep' as const), incarnation: count, reusableAfterMs: count }),
-    fc.record({
-      kind: fc.constant('recordSweep' as const),
-      incarnation: count,
-      objectsFound: count,
-      bytesFound: count,
-      newestWriteMs: count.map(unlessZero),
-      nextSweepTimeMs: count.map(unlessZero),
-      foundDataOnly: fc.boolean(),
-    }),
-    fc.record({
-      kind: fc.constant('adoptStream' as const),
-      tenant: text,
-      name: text,
-      prefix: text,
-      labels,
-      state: fc.constantFrom('ACTIVE' as const, 'DELETED' as const),
-      gracePeriodMs: count,
-    }),
-    fc.record({
-      kind: fc.constant('openSession' as const),
-      nodeId: text,
-      ttlMs: count,
-      uploadDeadlineMs: count,
-      coversEarlier: fc.boolean(),
-    }),
-    fc.record({ kind: fc.constant('closeSession' as const), sessionId: count, settled: fc.boolean() }),
-    fc.record({
-      kind: fc.constant('closeSession' as const),
-      sessionId: count,
-      settled: fc.boolean(),
-      by: text,
-    }),
-    fc.record({ kind: fc.constant('expireSession' as const), sessionId: count }),
-    fc.record({ kind: fc.constant('bindBucket' as const), bucketId: text, replaces: text.map(unlessEmpty) }),
-    fc.record({ kind: fc.constant('assignClusterUid' as const), clusterUid: text }),
-    fc.record({ kind: fc.constant('raiseFeatureLevel' as const), level: count, programVersion: text }),
-  );
 }

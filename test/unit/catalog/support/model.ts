@@ -2,6 +2,7 @@
  * A second catalog, simple on purpose: a list of lives, prefixes that are compared with each other as text,
  * no keys, no counters, no encodings. The property tests compare the real one with it.
  */
+import type { Policy } from '../../../../src/catalog/guard-types.js';
 import type { Command, CommandEnvelope, StreamState } from '../../../../src/catalog/types.js';
 
 interface Life {
@@ -23,6 +24,8 @@ interface Life {
   totals: [objects: number, bytes: number, attempts: number];
   nextSweepMs: number;
   sweeps: number;
+  heldSinceMs: number | undefined;
+  approval: 'not needed' | 'awaited' | 'given';
 }
 
 interface ModelSession {
@@ -46,6 +49,10 @@ export class ModelCatalog {
   #bucket: string | undefined;
   #paused = false;
   #activations = 0;
+  #policy: Policy | undefined;
+  /** The lives that the budget has counted at their deletes, and at their points of no return. No log lasts an hour. */
+  readonly #ordered = new Set<Life>();
+  readonly #passed = new Set<Life>();
   readonly #requests = new Map<string, { command: string; answer: ModelAnswer }>();
 
   apply({ command, requestId, stampMs }: CommandEnvelope, index: number): ModelAnswer {
@@ -68,6 +75,8 @@ export class ModelCatalog {
   }
 
   #execute(command: Command, index: number): ModelAnswer {
+    const isGuard = ['holdStream', 'releaseHold', 'approvePurge', 'setPolicy'].includes(command.kind);
+    if (isGuard && this.#featureLevel === 0) return 'FEATURE_NOT_ENABLED';
     if (command.kind === 'createStream' || command.kind === 'adoptStream')
       return this.#create(command, index);
     if (command.kind === 'openSession') {
@@ -94,7 +103,11 @@ export class ModelCatalog {
       this.#featureLevel = Math.max(command.level, this.#featureLevel);
       return { changed, life: undefined };
     }
-    if (command.kind === 'setPolicy') throw new Error('the model has no policy');
+    if (command.kind === 'setPolicy') {
+      const changed = JSON.stringify(command.policy) !== JSON.stringify(this.#policy);
+      this.#policy = command.policy;
+      return { changed, life: undefined };
+    }
     if (command.kind === 'bindBucket') {
       const changed = command.replaces === this.#bucket && command.bucketId !== this.#bucket;
       if (changed) this.#bucket = command.bucketId;
@@ -169,7 +182,7 @@ export class ModelCatalog {
     if (reasons.size > 1) return 'PREFIX_OVERLAP or PURGE_PENDING';
     for (const reason of reasons) return reason;
     const isDead = command.kind === 'adoptStream' && command.state === 'DELETED';
-    this.lives.push({
+    const life: Life = {
       tenant,
       name,
       incarnation: index,
@@ -177,8 +190,8 @@ export class ModelCatalog {
       state: isDead ? 'DELETED' : 'ACTIVE',
       revision: index,
       activation: ++this.#activations,
-      purgeAfterMs: isDead ? this.#nowMs + command.gracePeriodMs : 0,
-      tombstone: isDead ? index : 0,
+      purgeAfterMs: 0,
+      tombstone: 0,
       drain: 0,
       discards: false,
       nextSweepMs: 0,
@@ -187,8 +200,28 @@ export class ModelCatalog {
       paused: false,
       progress: '',
       totals: [0, 0, 0],
-    });
+      heldSinceMs: undefined,
+      approval: 'not needed',
+    };
+    this.lives.push(life);
+    if (isDead) this.#delete(life, command.gracePeriodMs, index);
     return { changed: true, life: index };
+  }
+
+  #delete(life: Life, gracePeriodMs: number, index: number): void {
+    life.purgeAfterMs = this.#nowMs + Math.max(gracePeriodMs, this.#policy?.minGracePeriodMs ?? 0);
+    life.tombstone = index;
+    life.approval = 'not needed';
+    this.#charge(this.#ordered, life);
+  }
+
+  /** False: the life has to wait for approval. */
+  #charge(counted: Set<Life>, life: Life): boolean {
+    const max = this.#policy?.purgesPerHourMax;
+    if (max === undefined || life.approval === 'given') return true;
+    if (counted.size >= max) life.approval = 'awaited';
+    else counted.add(life);
+    return life.approval !== 'awaited';
   }
 
   #onLife(life: Life, command: Command, index: number): ModelAnswer {
@@ -198,16 +231,19 @@ export class ModelCatalog {
       life.revision = index;
       return done(true);
     };
+    if (command.kind === 'approvePurge' && life.state !== 'DELETED')
+      return life.state === 'ACTIVE' ? 'STREAM_NOT_DELETED' : done(false);
+    const isHeld = life.heldSinceMs !== undefined;
     if ('ifRevision' in command && command.ifRevision !== undefined && command.ifRevision !== life.revision) {
       return 'ETAG_MISMATCH';
     }
     switch (command.kind) {
       case 'markDeleted':
         if (life.state !== 'ACTIVE') return done(false);
-        life.purgeAfterMs = this.#nowMs + command.gracePeriodMs;
+        if (isHeld) return 'STREAM_HELD';
+        this.#delete(life, command.gracePeriodMs, index);
         life.progress = '';
         life.totals = [0, 0, 0];
-        life.tombstone = index;
         return moveTo('DELETED');
       case 'undelete': {
         if (life.state === 'ACTIVE') return 'STREAM_NOT_DELETED';
@@ -215,13 +251,17 @@ export class ModelCatalog {
         if (this.#current(life.tenant, life.name)?.state === 'ACTIVE') return 'STREAM_EXISTS';
         life.activation = ++this.#activations;
         life.paused = false;
+        if (life.approval === 'not needed') this.#ordered.delete(life);
         return moveTo('ACTIVE');
       }
       case 'beginDrain':
         if (life.state === 'ACTIVE') return 'STREAM_NOT_DELETED';
         if (life.state === 'DRAINING' || life.state === 'PURGING') return done(false);
         if (life.state === 'PURGED') return 'PURGE_STARTED';
-        if (this.#nowMs < life.purgeAfterMs || life.paused || this.#paused) return 'PURGE_PENDING';
+        if (this.#nowMs < life.purgeAfterMs) return 'PURGE_PENDING';
+        if (isHeld) return 'STREAM_HELD';
+        if (life.paused || this.#paused || life.approval === 'awaited') return 'PURGE_PENDING';
+        if (!this.#charge(this.#passed, life)) return done(true);
         life.drain = index;
         return moveTo('DRAINING');
       case 'beginPurge':
@@ -229,6 +269,7 @@ export class ModelCatalog {
         if (life.state === 'PURGING') return done(false);
         if (life.state === 'PURGED') return 'PURGE_STARTED';
         if (life.state === 'DELETED' || command.drainRevision !== life.drain) return 'PURGE_PENDING';
+        if (isHeld) return 'STREAM_HELD';
         if (life.paused || this.#paused) return 'PURGE_PENDING';
         life.progress = 'RUNNING,,0';
         return moveTo('PURGING');
@@ -237,8 +278,11 @@ export class ModelCatalog {
         if (life.state === 'PURGING') return done(false);
         if (life.state === 'PURGED') return 'PURGE_STARTED';
         if (life.state === 'DRAINING') return 'PURGE_PENDING';
-        if (this.#nowMs < life.purgeAfterMs || life.paused || this.#paused) return 'PURGE_PENDING';
+        if (this.#nowMs < life.purgeAfterMs) return 'PURGE_PENDING';
         if (![undefined, life.tombstone].includes(command.tombstoneRevision)) return 'PURGE_PENDING';
+        if (isHeld) return 'STREAM_HELD';
+        if (life.paused || this.#paused || life.approval === 'awaited') return 'PURGE_PENDING';
+        if (!this.#charge(this.#passed, life)) return done(true);
         life.progress = 'RUNNING,,0';
         return moveTo('PURGING');
       case 'recordPurgeProgress': {
@@ -259,6 +303,7 @@ export class ModelCatalog {
         if (life.state === 'ACTIVE') return 'STREAM_NOT_DELETED';
         if (life.state === 'DELETED' || life.state === 'DRAINING') return 'PURGE_PENDING';
         if (life.state === 'PURGED') return done(false);
+        if (isHeld) return 'STREAM_HELD';
         life.reusableAfterMs = command.reusableAfterMs;
         life.nextSweepMs = command.nextSweepTimeMs ?? 0;
         return moveTo('PURGED');
@@ -288,6 +333,7 @@ export class ModelCatalog {
         if (life.state === 'ACTIVE') return 'STREAM_NOT_DELETED';
         const isPurged = life.state === 'DRAINING' || life.state === 'PURGING';
         if (!isPurged) return command.discardNewWrites ? 'PURGE_PENDING' : done(false);
+        if (isHeld && command.discardNewWrites) return 'STREAM_HELD';
         const before = `${life.progress} ${life.discards}`;
         life.discards ||= command.discardNewWrites;
         if (life.state === 'PURGING') {
@@ -300,6 +346,20 @@ export class ModelCatalog {
         if (life.state === 'ACTIVE') return 'STREAM_NOT_DELETED';
         const changed = life.paused !== command.paused;
         life.paused = command.paused;
+        return done(changed);
+      }
+      case 'holdStream':
+        if (life.state === 'PURGED') return 'PURGE_STARTED';
+        life.heldSinceMs ??= this.#nowMs;
+        return done(!isHeld);
+      case 'releaseHold':
+        if (life.state === 'DELETED' && life.purgeAfterMs > (life.heldSinceMs ?? Infinity))
+          life.purgeAfterMs += this.#nowMs - life.heldSinceMs!;
+        life.heldSinceMs = undefined;
+        return done(isHeld);
+      case 'approvePurge': {
+        const changed = life.approval !== 'given';
+        life.approval = 'given';
         return done(changed);
       }
       default:

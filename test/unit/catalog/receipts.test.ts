@@ -1,0 +1,107 @@
+/** What a purge leaves in the catalog, and for how long. */
+import { describe, expect, it } from 'vitest';
+import { isKeptByRestore } from '../../../src/catalog/after-restore.js';
+import { readImage } from '../../../src/catalog/image.js';
+import { RECEIPT_RETENTION_MS_DEFAULT, RECEIPT_RETENTION_MS_MIN } from '../../../src/catalog/limits.js';
+import { addReceipt, readReceipt, readReceiptNumbers } from '../../../src/catalog/receipts.js';
+import {
+  approve,
+  create,
+  forget,
+  markDeleted,
+  markPurged,
+  progress,
+  RAISE_LEVEL,
+  recordSweep,
+  START_MS,
+  TestCatalog,
+} from './support/memory-catalog.js';
+
+const storedNames = ({ store }: TestCatalog) =>
+  [...readImage(store.entries()).receipts.values()].map(({ name }) => name);
+
+describe('a receipt', () => {
+  it('tells the whole purge, follows the sweeps, and outlasts the stream and a restore', () => {
+    const catalog = TestCatalog.guarded();
+    const { incarnation } = catalog.stream(create('web', { tenant: 'acme', prefix: 'web/', by: 'ci' }));
+    const later = () => (catalog.nowMs += 1_000);
+    const deleteTimeMs = later();
+    catalog.stream(markDeleted('web', { tenant: 'acme', gracePeriodMs: 2_000, by: 'ops' }));
+    const approvalMs = later();
+    catalog.stream(approve('web', { tenant: 'acme', by: 'root' }));
+    const drainTimeMs = later();
+    catalog.purging(incarnation);
+    catalog.stream(progress(incarnation, { objectsDeleted: 5, versionsDeleted: 3 }));
+    const purgeTimeMs = later();
+    const totals = { objectsDeleted: 9, bytesDeleted: 900, uploadsAborted: 1 };
+    const findings = { countsExact: true, mayRemain: ['REPLICAS' as const] };
+    catalog.stream(markPurged(incarnation, { ...totals, ...findings, nextSweepTimeMs: purgeTimeMs }));
+    catalog.stream(recordSweep(incarnation, { nextSweepTimeMs: purgeTimeMs }));
+    expect(readReceipt(catalog.store, 1)).toMatchObject({ countsExact: true, sweep: { done: 1 } });
+    catalog.stream(recordSweep(incarnation, { objectsFound: 2, bytesFound: 20, newestWriteMs: 7 }));
+    catalog.stream(forget(incarnation));
+
+    const restored = readImage(catalog.store.entries().filter(([key]) => isKeptByRestore(key)));
+    expect([...restored.receipts.values()]).toEqual([
+      {
+        tenant: 'acme',
+        name: 'web',
+        incarnation,
+        prefix: 'web/',
+        createdBy: 'ci',
+        createTimeMs: START_MS,
+        deletedBy: 'ops',
+        deleteTimeMs,
+        gracePeriodMs: 2_000,
+        approval: { by: 'root', timeMs: approvalMs },
+        drainTimeMs,
+        purgeTimeMs,
+        ...totals,
+        versionsDeleted: 3,
+        countsExact: false,
+        discardedNewWrites: false,
+        mayRemain: ['REPLICAS'],
+        sweep: { done: 2, objectsFound: 2, bytesFound: 20, newestWriteMs: 7 },
+      },
+    ]);
+  });
+
+  it.each([
+    [undefined, RECEIPT_RETENTION_MS_DEFAULT],
+    [{ receiptRetentionMs: RECEIPT_RETENTION_MS_MIN }, RECEIPT_RETENTION_MS_MIN],
+  ])(
+    'is kept under the policy %j for %i ms, and its stream can be swept afterwards',
+    (policy, retentionMs) => {
+      const catalog = TestCatalog.guarded(policy);
+      const { incarnation } = catalog.streamIn('PURGING', 'a');
+      catalog.stream(markPurged(incarnation, { nextSweepTimeMs: START_MS }));
+      catalog.nowMs += retentionMs;
+      catalog.streamIn('PURGED', 'b');
+      expect(storedNames(catalog)).toEqual(['a', 'b']);
+      catalog.nowMs += 1;
+      catalog.streamIn('PURGED', 'c');
+      expect(catalog.stream(recordSweep(incarnation)).sweep.done).toBe(1);
+      expect(storedNames(catalog)).toEqual(['b', 'c']);
+    },
+  );
+
+  it('makes room for a new one at the limit of the count', () => {
+    const catalog = TestCatalog.guarded();
+    catalog.streamIn('PURGED', 'a');
+    const purged = catalog.streamIn('PURGED', 'b');
+    catalog.store.write(addReceipt(catalog.store, { ...purged, name: 'c' }, {}, 2).writes);
+    expect([storedNames(catalog), readReceiptNumbers(catalog.store)]).toEqual([
+      ['b', 'c'],
+      { first: 2, end: 4 },
+    ]);
+  });
+
+  it('is written for every purge that ends after the feature level was raised', () => {
+    const catalog = new TestCatalog();
+    catalog.streamIn('PURGED', 'a');
+    const { incarnation } = catalog.streamIn('PURGING', 'b');
+    catalog.apply(RAISE_LEVEL);
+    catalog.stream(markPurged(incarnation));
+    expect(storedNames(catalog)).toEqual(['b']);
+  });
+});
