@@ -13,10 +13,11 @@ import { timeMs, toPurge, toPurgeSummary, toStoreLoad, toStream } from './conver
 import { toLeaderStatus, toMember, toNodeStatus } from './convert/cluster.js';
 import { openCredentials } from './transport/credentials.js';
 import { GrpcTransport } from './transport/grpc-transport.js';
+import { GuardCalls } from './guard-calls.js';
 import { openIngestSession } from './ingest/open.js';
 import type { IngestSessionOptions } from './ingest/options.js';
 import type { IngestSession } from './ingest/ingest-session.js';
-import { LeaderRouting, type Route } from './calls/leader-routing.js';
+import { LeaderRouting } from './calls/leader-routing.js';
 import { Lifetime } from './calls/lifetime.js';
 import {
   mutateStreams,
@@ -31,6 +32,7 @@ import {
   deleteRequest,
   listPurgesRequest,
   listStreamsRequest,
+  matchesGuardFilters,
   selector,
   WIRE_CONSISTENCY,
   type CreateStreamInput,
@@ -52,7 +54,6 @@ import type { Timed } from './timed.js';
 import type {
   AddMemberAnswer,
   AddMemberInput,
-  Consistency,
   HealthAnswer,
   LeaderStatus,
   NodeStatus,
@@ -68,7 +69,7 @@ import type {
   WatchItem,
 } from './types.js';
 import type { CreateOptions, ReadOptions, ValidatedWriteOptions, WriteOptions } from './calls/options.js';
-import { COOLDOWN, UnaryCaller } from './calls/unary-caller.js';
+import { COOLDOWN, present, routeOf, UnaryCaller } from './calls/unary-caller.js';
 import { openStreamView, type FollowOptions, type StreamView } from './streams/stream-view.js';
 import { watchStreams, type WatchOptions } from './streams/watch.js';
 
@@ -155,7 +156,7 @@ export class SextonClient {
     const request = listStreamsRequest(input, consistency);
     const answer = await this.#calls.read('ListStreams', request, options, routeOf(consistency));
     return {
-      streams: answer.streams.map(toStream),
+      streams: answer.streams.map(toStream).filter((stream) => matchesGuardFilters(stream, input)),
       nextPageToken: answer.nextPageToken,
       revision: answer.revision,
       clusterTimeMs: timeMs(answer.clusterTime),
@@ -195,7 +196,7 @@ export class SextonClient {
    * Marks a stream as deleted. After this resolves, the purge of its objects after `purgeAfterMs` is certain, whichever
    * nodes fail. Deleting a stream that is already deleted succeeds and changes nothing. Returns undefined if the stream
    * does not exist and `allowMissing` is set, and for a repeated `requestId` if the cluster has forgotten the stream in
-   * the meantime. STREAM_NOT_FOUND, INCARNATION_MISMATCH, ETAG_MISMATCH.
+   * the meantime. STREAM_NOT_FOUND, INCARNATION_MISMATCH, ETAG_MISMATCH, STREAM_HELD.
    */
   async deleteStream(
     input: DeleteStreamInput,
@@ -325,6 +326,11 @@ export class SextonClient {
   async resumePurges(target: StreamSelector | 'cluster', options: WriteOptions = {}): Promise<PauseAnswer> {
     const request = { ...targetOf(target), requestId: this.#requestId(options) };
     return toPauseAnswer(await this.#calls.write('ResumePurges', request, options));
+  }
+
+  /** Holds, the policy, approvals of purges, and the receipts of finished ones. */
+  get guards(): GuardCalls {
+    return new GuardCalls(this.#calls, (options) => this.#requestId(options));
   }
 
   /** Finds objects in the bucket that no stream owns. Continues with another node if one fails. STORAGE_NOT_READY. */
@@ -461,21 +467,10 @@ const PAGE_SIZE_MAX = 1_000;
 /** Repeating a membership change has no further effect. */
 const REPEATABLE = { write: true, repeatable: true, route: 'leader' } as const;
 
-/** Every node can answer a local read by itself, so the leader need not. */
-function routeOf(consistency: Consistency): Route {
-  return consistency === 'local' ? 'any' : 'leader';
-}
-
 function targetOf(target: StreamSelector | 'cluster'): { target?: ReturnType<typeof selector> } {
   return target === 'cluster' ? {} : { target: selector(target) };
 }
 
 function toPauseAnswer({ stream, summary }: PausePurgesResponse__Output): PauseAnswer {
   return { stream: stream ? toStream(stream) : undefined, summary: toPurgeSummary(summary) };
-}
-
-/** The API guarantees this field. An answer without it is an error, and must not be treated as an empty answer. */
-function present<T>(value: T | null | undefined): T {
-  if (value !== null && value !== undefined) return value;
-  throw new SextonError('INTERNAL', 'the server sent an answer without the stream');
 }

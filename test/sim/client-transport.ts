@@ -2,7 +2,7 @@
  * Sends a client's calls over the simulated network to the production handlers of a node. Protobuf bytes, conversions and
  * errors are the same as with gRPC, but there are no sockets.
  */
-import { ANYONE } from '../../src/access/roles.js';
+import { ANYONE, type Principal } from '../../src/access/roles.js';
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { CallLink, CallLinkEvents } from '../../src/client/transport/call-multiplexer.js';
 import { CallStreams } from '../../src/client/transport/call-streams.js';
@@ -52,6 +52,8 @@ export interface ClientTransportDeps {
   readonly hostOf: (endpoint: string) => string;
   /** The client's process. A dead process gets no answers, and a paused one gets them late. Absent: the client always runs. */
   readonly scope?: ProcessScope;
+  /** Who makes the calls. Default: anyone, as without access control. */
+  readonly principal?: Principal;
   /** The clock of the calls that share a stream. Absent: each call is sent alone. */
   readonly sharedCallsClock?: Clock;
 }
@@ -180,7 +182,7 @@ export class SimulatedClientTransport implements ClientTransport {
           }
           const forget = listener.onDeath(() => fail('broken', 'connection reset'));
           listener.scope.enter(() => {
-            execute(listener, method, wire, bytes, (given) => {
+            execute(listener, this.#deps.principal ?? ANYONE, method, wire, bytes, (given) => {
               forget();
               answer(given);
             });
@@ -303,7 +305,7 @@ export class SimulatedClientTransport implements ClientTransport {
             network,
             host,
             listener,
-            metadata: forwardingMetadata(0, ANYONE),
+            metadata: forwardingMetadata(0, this.#deps.principal ?? ANYONE),
             onMessage: (response) => {
               const bytes = wire.responseSerialize(response);
               this.#hear(() => callbacks.onMessage(wire.responseDeserialize(bytes)));
@@ -349,6 +351,7 @@ export class SimulatedClientTransport implements ClientTransport {
 
 function execute(
   listener: Listener,
+  principal: Principal,
   method: string,
   wire: WireMethod,
   bytes: Buffer,
@@ -361,7 +364,7 @@ function execute(
     sendMetadata: () => undefined,
     // Marks the call as already forwarded. A node that does not lead then names the leader instead of opening a real
     // connection to it.
-    metadata: forwardingMetadata(0, ANYONE),
+    metadata: forwardingMetadata(0, principal),
     // Only the node's own limit for waiting applies, because a deadline would be compared with the real clock.
     getDeadline: () => Infinity,
     on: () => undefined,

@@ -2,12 +2,14 @@
  * Calls one unary method of the API. It decides where the call goes and whether it may be repeated, and updates the
  * known leader. {@link CallRunner} makes the tries; the caller provides the messages.
  */
+import { SextonError } from '../../shared/errors.js';
 import type { Tracer } from '../../shared/tracing.js';
 import { CallRunner, type Call, type CallOptions, type CallRunnerDeps } from './call-runner.js';
 import { CallSpan } from './call-span.js';
 import { LeaderDiscovery, type LeaderDiscoveryDeps } from './leader-discovery.js';
 import { LeaderRouting, type Route } from './leader-routing.js';
 import type { ClientTransport, UnaryCalls, UnaryMethod } from '../transport/transport.js';
+import type { Consistency } from '../types.js';
 
 /** How long a failed endpoint is not used while others answer. */
 export const COOLDOWN = { cooldownInitialMs: 100, cooldownMaxMs: 2_000 };
@@ -109,4 +111,15 @@ export class UnaryCaller {
       transport.unary(to, method, request, settings);
     return runner.run({ write: false, repeatable: true, route: 'any', attempt }, { ...options, timeoutMs });
   }
+}
+
+/** Every node can answer a local read by itself, so the leader need not. */
+export function routeOf(consistency: Consistency): Route {
+  return consistency === 'local' ? 'any' : 'leader';
+}
+
+/** The API guarantees this field. An answer without it is an error, and must not be treated as an empty answer. */
+export function present<T>(value: T | null | undefined): T {
+  if (value !== null && value !== undefined) return value;
+  throw new SextonError('INTERNAL', 'the server sent an answer without the stream');
 }

@@ -4,15 +4,18 @@
  *
  * The server checks all values. This file refuses only values that a message cannot represent.
  */
+import type { Timestamp } from '../../generated/google/protobuf/Timestamp.js';
 import type { CreateStreamRequest } from '../../generated/sexton/v1/CreateStreamRequest.js';
 import type { DeleteStreamRequest } from '../../generated/sexton/v1/DeleteStreamRequest.js';
 import type { ListPurgesRequest } from '../../generated/sexton/v1/ListPurgesRequest.js';
 import type { ListStreamsRequest } from '../../generated/sexton/v1/ListStreamsRequest.js';
-import { wireDuration } from './streams.js';
+import { wireDuration, wireTimestamp } from './streams.js';
 import { within } from '../options.js';
-import type { Consistency, PurgePhase, StreamState } from '../types.js';
+import type { Consistency, PurgePhase, Stream, StreamState } from '../types.js';
 
-const TEN_YEARS_MS = 3_653 * 24 * 3_600_000;
+export const TEN_YEARS_MS = 3_653 * 24 * 3_600_000;
+/** The end of the year 9999, which is the limit of a Timestamp. */
+const TIME_MAX_MS = 253_402_300_799_999;
 
 /** What people call a stream. */
 export interface StreamName {
@@ -44,7 +47,10 @@ export interface CreateStreamInput extends StreamName {
 
 /** The stream to delete, and when its purge may begin. */
 export interface DeleteStreamInput extends StreamSelector {
-  /** How long the stream can be undeleted. Default: the cluster's setting (24 h unless changed). 0 to 10 years. */
+  /**
+   * How long the stream can be undeleted. Default: the cluster's setting (24 h unless changed). 0 to 10 years. A period below
+   * the policy's minimum is raised to the minimum.
+   */
   readonly gracePeriodMs?: number;
   /** The last known `Stream.etag`. If the stream has changed since, the delete fails with ETAG_MISMATCH. */
   readonly etag?: string;
@@ -66,6 +72,14 @@ export interface ListStreamsInput {
   readonly states?: readonly Exclude<StreamState, 'UNKNOWN'>[];
   /** Only names that start with this text. */
   readonly namePrefix?: string;
+  /** Only streams that this principal deleted. This filter and the following ones imply `showDeleted`. */
+  readonly deletedBy?: string;
+  /** Only streams that were deleted at or after this time. */
+  readonly deletedSinceMs?: number;
+  /** Only streams with a hold. */
+  readonly held?: boolean;
+  /** Only streams whose purge waits for approval. */
+  readonly awaitsApproval?: boolean;
 }
 
 /** The purge to retry. */
@@ -136,13 +150,35 @@ export const WIRE_CONSISTENCY = {
 } as const satisfies Record<Consistency, string>;
 
 export function listStreamsRequest(input: ListStreamsInput, consistency: Consistency): ListStreamsRequest {
+  const { deletedBy, deletedSinceMs, held = false, awaitsApproval = false } = input;
+  const impliesDeleted = deletedBy !== undefined || deletedSinceMs !== undefined || held || awaitsApproval;
   return {
     ...pageRequest(input),
-    showDeleted: input.showDeleted ?? false,
+    showDeleted: impliesDeleted || (input.showDeleted ?? false),
+    deletedBy: deletedBy ?? '',
+    deletedSince: optionalTimestamp('deleted_since', deletedSinceMs),
+    held,
+    awaitsApproval,
     states: (input.states ?? []).map((state) => `STREAM_STATE_${state}` as const),
     namePrefix: input.namePrefix ?? '',
     consistency: WIRE_CONSISTENCY[consistency],
   };
+}
+
+/** A node of an older version ignores these filters. A caller that acts on the answer must not get all streams then. */
+export function matchesGuardFilters(stream: Stream, input: ListStreamsInput): boolean {
+  const { deletedBy, deletedSinceMs, held, awaitsApproval } = input;
+  const { deleteTimeMs = -Infinity } = stream;
+  return (
+    (deletedBy === undefined || (stream.state !== 'ACTIVE' && stream.deletedBy === deletedBy)) &&
+    (deletedSinceMs === undefined || deleteTimeMs >= Math.floor(deletedSinceMs)) &&
+    (held !== true || stream.hold !== undefined) &&
+    (awaitsApproval !== true || stream.purge?.awaitsApproval === true)
+  );
+}
+
+export function optionalTimestamp(field: string, timeMs: number | undefined): Timestamp | null {
+  return timeMs === undefined ? null : wireTimestamp(within(field, timeMs, 0, TIME_MAX_MS));
 }
 
 export function listPurgesRequest(input: ListPurgesInput): ListPurgesRequest {
@@ -152,7 +188,7 @@ export function listPurgesRequest(input: ListPurgesInput): ListPurgesRequest {
   };
 }
 
-function pageRequest({ tenant, pageSize = 0, pageToken = '' }: ListStreamsInput | ListPurgesInput) {
+export function pageRequest({ tenant, pageSize = 0, pageToken = '' }: Omit<ListPurgesInput, 'phases'>) {
   return { tenant: tenant ?? '', allTenants: tenant === undefined, pageSize, pageToken };
 }
 

@@ -4,6 +4,7 @@
  */
 import type { Duration, Duration__Output } from '../../generated/google/protobuf/Duration.js';
 import type { Timestamp, Timestamp__Output } from '../../generated/google/protobuf/Timestamp.js';
+import type { Approval__Output } from '../../generated/sexton/v1/Approval.js';
 import type { Purge__Output } from '../../generated/sexton/v1/Purge.js';
 import type { PurgeEstimate__Output } from '../../generated/sexton/v1/PurgeEstimate.js';
 import type { PurgeStatus__Output } from '../../generated/sexton/v1/PurgeStatus.js';
@@ -22,6 +23,7 @@ import {
   STREAM_STATES,
 } from '../../shared/enum-names.js';
 import type {
+  Approval,
   Purge,
   PurgeEstimate,
   PurgeStatus,
@@ -100,6 +102,9 @@ export function toStream(wire: Stream__Output): Stream {
     purgeTimeMs: timeMs(wire.purgeTime),
     reusableAfterMs: timeMs(wire.reusableAfter),
     purge: wire.purge ? toPurgeStatus(wire.purge) : undefined,
+    hold: wire.hold
+      ? { reason: wire.hold.reason, heldBy: wire.hold.heldBy, holdTimeMs: timeMs(wire.hold.holdTime) }
+      : undefined,
   };
 }
 
@@ -121,7 +126,15 @@ function toPurgeStatus(wire: PurgeStatus__Output): PurgeStatus {
     drainTimeMs: timeMs(wire.drainTime),
     drainWait: enumName(wire.drainWait, 'DRAIN_WAIT_', DRAIN_WAITS),
     discardNewWrites: wire.discardNewWrites,
+    awaitsApproval: wire.awaitsApproval,
+    approval: toApproval(wire.approval),
+    gracePeriodRaised: wire.gracePeriodRaised,
+    versionsDeleted: wire.versionsDeleted,
   };
+}
+
+export function toApproval(wire: Approval__Output | null): Approval | undefined {
+  return wire ? { approvedBy: wire.approvedBy, approveTimeMs: timeMs(wire.approveTime) } : undefined;
 }
 
 /** Returns undefined for an event type that this client does not know. The revision of the event still counts. */

@@ -93,25 +93,10 @@ type Definitions = {
 };
 
 const UNARY: Definitions = {
-  CreateStream: streamMethods.CreateStream,
-  GetStream: streamMethods.GetStream,
-  ListStreams: streamMethods.ListStreams,
-  DeleteStream: streamMethods.DeleteStream,
-  UndeleteStream: streamMethods.UndeleteStream,
-  GetLeaderStatus: clusterServiceDefinition.GetLeaderStatus,
-  GetNodeStatus: clusterServiceDefinition.GetNodeStatus,
-  TransferLeadership: clusterServiceDefinition.TransferLeadership,
-  AddMember: clusterServiceDefinition.AddMember,
-  PromoteMember: clusterServiceDefinition.PromoteMember,
-  RemoveMember: clusterServiceDefinition.RemoveMember,
-  ListPurges: storageServiceDefinition.ListPurges,
-  RetryPurge: storageServiceDefinition.RetryPurge,
-  PausePurges: storageServiceDefinition.PausePurges,
-  ResumePurges: storageServiceDefinition.ResumePurges,
-  AdoptStream: storageServiceDefinition.AdoptStream,
-  OpenSession: ingestServiceDefinition.OpenSession,
-  CloseSession: ingestServiceDefinition.CloseSession,
-  ListSessions: ingestServiceDefinition.ListSessions,
+  ...streamMethods,
+  ...clusterServiceDefinition,
+  ...storageServiceDefinition,
+  ...ingestServiceDefinition,
 };
 
 export class GrpcTransport implements ClientTransport {

@@ -10,10 +10,12 @@ import type { AddMemberRequest } from '../../generated/sexton/v1/AddMemberReques
 import type { AddMemberResponse__Output } from '../../generated/sexton/v1/AddMemberResponse.js';
 import type { AdoptStreamRequest } from '../../generated/sexton/v1/AdoptStreamRequest.js';
 import type { AdoptStreamResponse__Output } from '../../generated/sexton/v1/AdoptStreamResponse.js';
+import type { ApprovePurgeRequest } from '../../generated/sexton/v1/ApprovePurgeRequest.js';
+import type { ApprovePurgeResponse__Output } from '../../generated/sexton/v1/ApprovePurgeResponse.js';
 import type { AuditStorageRequest } from '../../generated/sexton/v1/AuditStorageRequest.js';
+import type { AuditStorageResponse__Output } from '../../generated/sexton/v1/AuditStorageResponse.js';
 import type { BackupRequest } from '../../generated/sexton/v1/BackupRequest.js';
 import type { BackupResponse__Output } from '../../generated/sexton/v1/BackupResponse.js';
-import type { AuditStorageResponse__Output } from '../../generated/sexton/v1/AuditStorageResponse.js';
 import type { CloseSessionRequest } from '../../generated/sexton/v1/CloseSessionRequest.js';
 import type { CloseSessionResponse__Output } from '../../generated/sexton/v1/CloseSessionResponse.js';
 import type { CreateStreamRequest } from '../../generated/sexton/v1/CreateStreamRequest.js';
@@ -24,12 +26,18 @@ import type { GetLeaderStatusRequest } from '../../generated/sexton/v1/GetLeader
 import type { GetLeaderStatusResponse__Output } from '../../generated/sexton/v1/GetLeaderStatusResponse.js';
 import type { GetNodeStatusRequest } from '../../generated/sexton/v1/GetNodeStatusRequest.js';
 import type { GetNodeStatusResponse__Output } from '../../generated/sexton/v1/GetNodeStatusResponse.js';
+import type { GetPolicyRequest } from '../../generated/sexton/v1/GetPolicyRequest.js';
+import type { GetPolicyResponse__Output } from '../../generated/sexton/v1/GetPolicyResponse.js';
 import type { GetStreamRequest } from '../../generated/sexton/v1/GetStreamRequest.js';
 import type { GetStreamResponse__Output } from '../../generated/sexton/v1/GetStreamResponse.js';
+import type { HoldStreamRequest } from '../../generated/sexton/v1/HoldStreamRequest.js';
+import type { HoldStreamResponse__Output } from '../../generated/sexton/v1/HoldStreamResponse.js';
 import type { KeepAliveRequest } from '../../generated/sexton/v1/KeepAliveRequest.js';
 import type { KeepAliveResponse__Output } from '../../generated/sexton/v1/KeepAliveResponse.js';
 import type { ListPurgesRequest } from '../../generated/sexton/v1/ListPurgesRequest.js';
 import type { ListPurgesResponse__Output } from '../../generated/sexton/v1/ListPurgesResponse.js';
+import type { ListReceiptsRequest } from '../../generated/sexton/v1/ListReceiptsRequest.js';
+import type { ListReceiptsResponse__Output } from '../../generated/sexton/v1/ListReceiptsResponse.js';
 import type { ListSessionsRequest } from '../../generated/sexton/v1/ListSessionsRequest.js';
 import type { ListSessionsResponse__Output } from '../../generated/sexton/v1/ListSessionsResponse.js';
 import type { ListStreamsRequest } from '../../generated/sexton/v1/ListStreamsRequest.js';
@@ -41,12 +49,16 @@ import type { PausePurgesRequest } from '../../generated/sexton/v1/PausePurgesRe
 import type { PausePurgesResponse__Output } from '../../generated/sexton/v1/PausePurgesResponse.js';
 import type { PromoteMemberRequest } from '../../generated/sexton/v1/PromoteMemberRequest.js';
 import type { PromoteMemberResponse__Output } from '../../generated/sexton/v1/PromoteMemberResponse.js';
+import type { ReleaseHoldRequest } from '../../generated/sexton/v1/ReleaseHoldRequest.js';
+import type { ReleaseHoldResponse__Output } from '../../generated/sexton/v1/ReleaseHoldResponse.js';
 import type { RemoveMemberRequest } from '../../generated/sexton/v1/RemoveMemberRequest.js';
 import type { RemoveMemberResponse__Output } from '../../generated/sexton/v1/RemoveMemberResponse.js';
 import type { ResumePurgesRequest } from '../../generated/sexton/v1/ResumePurgesRequest.js';
 import type { ResumePurgesResponse__Output } from '../../generated/sexton/v1/ResumePurgesResponse.js';
 import type { RetryPurgeRequest } from '../../generated/sexton/v1/RetryPurgeRequest.js';
 import type { RetryPurgeResponse__Output } from '../../generated/sexton/v1/RetryPurgeResponse.js';
+import type { SetPolicyRequest } from '../../generated/sexton/v1/SetPolicyRequest.js';
+import type { SetPolicyResponse__Output } from '../../generated/sexton/v1/SetPolicyResponse.js';
 import type { Stream__Output } from '../../generated/sexton/v1/Stream.js';
 import type { TransferLeadershipRequest } from '../../generated/sexton/v1/TransferLeadershipRequest.js';
 import type { TransferLeadershipResponse__Output } from '../../generated/sexton/v1/TransferLeadershipResponse.js';
@@ -77,6 +89,12 @@ export interface UnaryCalls {
   readonly OpenSession: Exchange<OpenSessionRequest, OpenSessionResponse__Output>;
   readonly CloseSession: Exchange<CloseSessionRequest, CloseSessionResponse__Output>;
   readonly ListSessions: Exchange<ListSessionsRequest, ListSessionsResponse__Output>;
+  readonly HoldStream: Exchange<HoldStreamRequest, HoldStreamResponse__Output>;
+  readonly ReleaseHold: Exchange<ReleaseHoldRequest, ReleaseHoldResponse__Output>;
+  readonly ApprovePurge: Exchange<ApprovePurgeRequest, ApprovePurgeResponse__Output>;
+  readonly GetPolicy: Exchange<GetPolicyRequest, GetPolicyResponse__Output>;
+  readonly SetPolicy: Exchange<SetPolicyRequest, SetPolicyResponse__Output>;
+  readonly ListReceipts: Exchange<ListReceiptsRequest, ListReceiptsResponse__Output>;
 }
 
 interface Exchange<Request, Response> {

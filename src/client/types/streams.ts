@@ -6,6 +6,7 @@ import type {
   STREAM_EVENT_TYPES,
   STREAM_STATES,
 } from '../../shared/enum-names.js';
+import type { Approval, Hold } from './guards.js';
 
 /** The states follow each other in this order. The only way back is an undelete, from DELETED to ACTIVE. */
 export type StreamState = (typeof STREAM_STATES)[number] | 'UNKNOWN';
@@ -46,6 +47,14 @@ export interface PurgeStatus {
   readonly drainWait: DrainWait | undefined;
   /** An operator has decided that data written after the tombstone is removed too. */
   readonly discardNewWrites: boolean;
+  /** The purge is beyond the policy's budget. The stream stays DELETED until an admin approves, and can be undeleted. */
+  readonly awaitsApproval?: boolean;
+  /** Undefined: nobody has approved the purge. */
+  readonly approval?: Approval | undefined;
+  /** The delete asked for less than the policy's minimum grace period, and got the minimum. */
+  readonly gracePeriodRaised?: boolean;
+  /** The part of `objectsDeleted` that was old versions and delete markers. */
+  readonly versionsDeleted?: number;
 }
 
 /** One incarnation of a log stream. Streams that have the same name after each other differ in `incarnation`. */
@@ -81,6 +90,8 @@ export interface Stream {
   readonly reusableAfterMs: number | undefined;
   /** Undefined while ACTIVE. */
   readonly purge: PurgeStatus | undefined;
+  /** Undefined: the stream is not held. A hold makes no event, so watches and views may not show it: use `getStream`. */
+  readonly hold?: Hold | undefined;
 }
 
 /** A stream, and the revision at which it was read. */

@@ -1,0 +1,156 @@
+/** `SextonClient.guards`: holds, the policy, approvals and receipts. `sexton-client.ts` lists the errors of every method. */
+import type { ReadOptions, ValidatedWriteOptions, WriteOptions } from './calls/options.js';
+import { pagesOf } from './calls/paging.js';
+import { present, routeOf, type UnaryCaller } from './calls/unary-caller.js';
+import { toPolicy, toReceipt, wirePolicy } from './convert/guards.js';
+import {
+  optionalTimestamp,
+  pageRequest,
+  selector,
+  WIRE_CONSISTENCY,
+  type StreamSelector,
+} from './convert/requests.js';
+import { toStream } from './convert/streams.js';
+import type { Policy, PolicyAnswer, PolicyRules, PurgeReceipt, ReceiptPage, Stream } from './types.js';
+
+/** The stream to hold, and why. */
+export interface HoldInput extends StreamSelector {
+  /** For people. 1 to 1,024 bytes of UTF-8, without control characters. */
+  readonly reason: string;
+}
+
+/** The purge to approve. */
+export interface ApproveInput extends StreamSelector {
+  /** The last known `Stream.etag`. If the stream has changed since, the approval fails with ETAG_MISMATCH. */
+  readonly etag?: string;
+}
+
+/** The options of a change of the policy. */
+export interface PolicyOptions extends WriteOptions {
+  /** The last known `Policy.etag`. If the policy has changed since, the call fails with ETAG_MISMATCH. */
+  readonly etag?: string;
+}
+
+/** Which receipts to list. Default: all. */
+export interface ListReceiptsInput {
+  /** Only this tenant; '' = streams without a tenant. Default: all tenants. */
+  readonly tenant?: string;
+  /** Only streams with exactly this name. */
+  readonly name?: string;
+  /** Only names that start with this text. */
+  readonly namePrefix?: string;
+  /** Only purges that this principal ordered or approved. */
+  readonly principal?: string;
+  /** Only purges that finished at or after this time. */
+  readonly sinceMs?: number;
+  /** Only purges that finished before this time. */
+  readonly untilMs?: number;
+  /** Default 100. The maximum is 1,000; a higher value counts as 1,000. */
+  readonly pageSize?: number;
+  /** `nextPageToken` of the previous page. All other fields must stay the same. */
+  readonly pageToken?: string;
+}
+
+/**
+ * What protects streams from being destroyed by mistake: `SextonClient.guards`. Until an upgrade to a version with guards has
+ * finished, changes fail with FEATURE_NOT_ENABLED. A node of an older version answers UNIMPLEMENTED.
+ */
+export class GuardCalls {
+  readonly #calls: UnaryCaller;
+  readonly #requestId: (options: ValidatedWriteOptions) => string;
+
+  /** Called by `SextonClient`. */
+  constructor(calls: UnaryCaller, requestId: (options: ValidatedWriteOptions) => string) {
+    this.#calls = calls;
+    this.#requestId = requestId;
+  }
+
+  /**
+   * Keeps a stream and its data until an admin releases it. An ACTIVE stream cannot be deleted, the grace period of a DELETED
+   * one stops running, and the deletes of a PURGING one stop. A second hold changes nothing.
+   * STREAM_NOT_FOUND, INCARNATION_MISMATCH, PURGE_STARTED (the stream is PURGED).
+   */
+  hold(input: HoldInput, options: ValidatedWriteOptions = {}): Promise<Stream> {
+    return this.#change('HoldStream', input, { reason: input.reason }, options);
+  }
+
+  /** Ends a hold. Only for admins. Succeeds for a stream without a hold. STREAM_NOT_FOUND, INCARNATION_MISMATCH. */
+  release(input: StreamSelector, options: ValidatedWriteOptions = {}): Promise<Stream> {
+    return this.#change('ReleaseHold', input, {}, options);
+  }
+
+  /**
+   * Exempts one purge from the budget, without shortening its grace period. Only for an admin who did not delete the stream.
+   * STREAM_NOT_FOUND, STREAM_NOT_DELETED, ETAG_MISMATCH.
+   */
+  approve(input: ApproveInput, options: ValidatedWriteOptions = {}): Promise<Stream> {
+    return this.#change('ApprovePurge', input, { etag: input.etag ?? '' }, options);
+  }
+
+  /** Returns the policy, and how many streams are held or wait for approval. */
+  async getPolicy(options: ReadOptions = {}): Promise<PolicyAnswer> {
+    const consistency = options.consistency ?? 'linearizable';
+    const request = { consistency: WIRE_CONSISTENCY[consistency] };
+    const answer = await this.#calls.read('GetPolicy', request, options, routeOf(consistency));
+    const { heldStreams, awaitingApproval } = answer;
+    return { policy: toPolicy(answer.policy), heldStreams, awaitingApproval };
+  }
+
+  /**
+   * Replaces the whole policy: a rule that is left out returns to its default. It applies to later deletes. Only for admins
+   * without limits. Returns the policy that is in force afterwards. That is undefined only for a repeated `requestId`, if the
+   * policy was removed in the meantime. ETAG_MISMATCH.
+   */
+  async setPolicy(rules: PolicyRules, options: PolicyOptions = {}): Promise<Policy | undefined> {
+    const request = { policy: wirePolicy(rules), ...this.#policyChange(options) };
+    return toPolicy((await this.#calls.write('SetPolicy', request, options)).policy);
+  }
+
+  /** Removes the policy. Purges that wait for approval continue to wait. Only for admins without limits. ETAG_MISMATCH. */
+  async removePolicy(options: PolicyOptions = {}): Promise<void> {
+    await this.#calls.write('SetPolicy', { remove: true, ...this.#policyChange(options) }, options);
+  }
+
+  /** Returns one page of the receipts of finished purges, newest first. */
+  async listReceiptsPage(input: ListReceiptsInput = {}, options: ReadOptions = {}): Promise<ReceiptPage> {
+    const consistency = options.consistency ?? 'linearizable';
+    const request = {
+      ...pageRequest(input),
+      name: input.name ?? '',
+      namePrefix: input.namePrefix ?? '',
+      principal: input.principal ?? '',
+      since: optionalTimestamp('since', input.sinceMs),
+      until: optionalTimestamp('until', input.untilMs),
+      consistency: WIRE_CONSISTENCY[consistency],
+    };
+    const answer = await this.#calls.read('ListReceipts', request, options, routeOf(consistency));
+    return { receipts: answer.receipts.map(toReceipt), nextPageToken: answer.nextPageToken };
+  }
+
+  /** Yields all receipts that match, newest first. The timeout in `options` applies to each page. */
+  async *listReceipts(
+    input: ListReceiptsInput = {},
+    options: ReadOptions = {},
+  ): AsyncGenerator<PurgeReceipt, void, undefined> {
+    const pages = pagesOf((pageToken) => this.listReceiptsPage({ ...input, pageToken }, options), {
+      from: input.pageToken,
+    });
+    for await (const page of pages) yield* page.receipts;
+  }
+
+  async #change(
+    method: 'HoldStream' | 'ReleaseHold' | 'ApprovePurge',
+    target: StreamSelector,
+    fields: { readonly reason?: string; readonly etag?: string },
+    options: ValidatedWriteOptions,
+  ): Promise<Stream> {
+    const validateOnly = options.validateOnly ?? false;
+    const request = { ...selector(target), ...fields, requestId: this.#requestId(options), validateOnly };
+    const answer = await this.#calls.write(method, request, options, !validateOnly);
+    return toStream(present(answer.stream));
+  }
+
+  #policyChange(options: PolicyOptions): { readonly etag: string; readonly requestId: string } {
+    return { etag: options.etag ?? '', requestId: this.#requestId(options) };
+  }
+}
