@@ -5,7 +5,7 @@
  *       "principals": [
  *         { "name": "alice", "role": "admin", "tokens": ["<hash>"] },
  *         { "name": "ingest-1", "role": "ingest", "certificates": ["ingest-1.logs.example"],
- *           "namePrefixes": ["web-"], "requestsPerSecond": 100 },
+ *           "namePrefixes": ["web-"], "extraPrefixes": ["archive/web/"], "requestsPerSecond": 100 },
  *         { "name": "parseable", "role": "operator",
  *           "subjects": [{ "issuer": "https://kubernetes.default.svc", "subject": "system:serviceaccount:logs:parseable" }] }
  *       ],
@@ -63,8 +63,12 @@ export function parseAccessRules(text: string): AccessRules {
   const certificates = new Map<string, NamedPrincipal>();
   const subjects = new Map<string, NamedPrincipal>();
   const names = new Set<string>();
-  for (const entry of file.list('principals', PRINCIPALS_MAX)) {
-    const principal = readPrincipal(entry);
+  const entries = file
+    .list('principals', PRINCIPALS_MAX)
+    .map((entry) => [entry, readPrincipal(entry)] as const);
+  const knownTenants = [...new Set(entries.flatMap(([, { streams }]) => streams?.tenants ?? []))];
+  for (const [entry, read] of entries) {
+    const principal = { ...read, streams: read.streams && { ...read.streams, knownTenants } };
     if (names.has(principal.name)) throw entry.wrong('name', `'${principal.name}' is there twice`);
     names.add(principal.name);
     for (const hash of entry.texts('tokens') ?? []) {
@@ -100,7 +104,16 @@ function readPrincipal(entry: Fields): NamedPrincipal {
   const tenants = entry.texts('tenants');
   const namePrefixes = entry.texts('namePrefixes');
   const requestsPerSecond = entry.number('requestsPerSecond', 0.1, 1_000_000);
-  const streams = tenants === undefined && namePrefixes === undefined ? undefined : { tenants, namePrefixes };
+  const extraPrefixes = entry.texts('extraPrefixes');
+  const isLimited = tenants !== undefined || namePrefixes !== undefined;
+  if (extraPrefixes !== undefined && !isLimited)
+    throw entry.wrong(
+      'extraPrefixes',
+      "needs 'tenants' or 'namePrefixes': without them, every prefix is allowed",
+    );
+  if (extraPrefixes?.some((prefix) => !prefix.endsWith('/') || prefix.startsWith('/')))
+    throw entry.wrong('extraPrefixes', "must be folders of the bucket, like 'archive/web/'");
+  const streams = isLimited ? { tenants, namePrefixes, extraPrefixes } : undefined;
   return { name, role, streams, requestsPerSecond };
 }
 

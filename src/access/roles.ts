@@ -1,6 +1,7 @@
 /**
  * Who may do what. A principal has one role, a role has permissions, and every method needs one permission. The table is
  * closed: a method that is not in it is refused to everyone (`test/unit/server/access-control.test.ts` compares it with the proto files).
+ * `server/admission/authorize.ts` applies the table, and the limits of a principal, to a request.
  */
 import { SextonError } from '../shared/errors.js';
 
@@ -8,12 +9,12 @@ export const ROLES = ['reader', 'ingest', 'operator', 'admin'] as const;
 export type Role = (typeof ROLES)[number];
 
 /**
- * - `read`: streams, sessions, purges, status, metrics.
+ * - `read`: streams, sessions, purges, receipts, the policy, status, metrics.
  * - `create`: create streams.
  * - `upload`: the sessions of ingest nodes, which delay purges.
  * - `delete`: delete and undelete streams.
- * - `operate`: purges, audits, adoption, leadership.
- * - `administer`: members and backups.
+ * - `operate`: purges, placing holds, audits, adoption, leadership.
+ * - `administer`: members, backups, and whatever weakens a guard: the policy, approvals, releasing holds.
  */
 export type Permission = 'read' | 'create' | 'upload' | 'delete' | 'operate' | 'administer';
 
@@ -24,11 +25,8 @@ const PERMISSIONS: Readonly<Record<Role, readonly Permission[]>> = {
   admin: ['read', 'create', 'upload', 'delete', 'operate', 'administer'],
 };
 
-/**
- * `Service/Method`. MutateStreams also checks each mutation: a delete in it needs `delete`. Each call in MultiplexCalls is
- * checked like a call of its own.
- */
-export const METHOD_PERMISSION: ReadonlyMap<string, Permission> = new Map<string, Permission>([
+/** `Service/Method`. Each mutation in MutateStreams and each call in MultiplexCalls is also checked like a call of its own. */
+const METHODS = [
   ['StreamService/GetStream', 'read'],
   ['StreamService/ListStreams', 'read'],
   ['StreamService/WatchStreams', 'read'],
@@ -37,6 +35,8 @@ export const METHOD_PERMISSION: ReadonlyMap<string, Permission> = new Map<string
   ['StreamService/MutateStreams', 'create'],
   ['StreamService/DeleteStream', 'delete'],
   ['StreamService/UndeleteStream', 'delete'],
+  ['StreamService/HoldStream', 'operate'],
+  ['StreamService/ReleaseHold', 'administer'],
   ['IngestService/OpenSession', 'upload'],
   ['IngestService/KeepAlive', 'upload'],
   ['IngestService/CloseSession', 'upload'],
@@ -54,7 +54,15 @@ export const METHOD_PERMISSION: ReadonlyMap<string, Permission> = new Map<string
   ['StorageService/ResumePurges', 'operate'],
   ['StorageService/AuditStorage', 'operate'],
   ['StorageService/AdoptStream', 'operate'],
-]);
+  ['StorageService/ListReceipts', 'read'],
+  ['StorageService/GetPolicy', 'read'],
+  ['StorageService/SetPolicy', 'administer'],
+  ['StorageService/ApprovePurge', 'administer'],
+] as const satisfies readonly (readonly [string, Permission])[];
+
+export type Method = (typeof METHODS)[number][0];
+
+export const METHOD_PERMISSION: ReadonlyMap<string, Permission> = new Map(METHODS);
 
 export type Principal = NamedPrincipal | Anyone;
 
@@ -63,17 +71,21 @@ export interface NamedPrincipal {
   /** As in the access file. */
   readonly name: string;
   readonly role: Role;
-  /** Streams that it may create and delete. Undefined = all. */
-  readonly streams?: StreamScope | undefined;
+  /** The streams that it may read and change. Undefined = all, and the cluster as a whole. */
+  readonly streams?: StreamLimits | undefined;
   /** Undefined = no limit. */
   readonly requestsPerSecond?: number | undefined;
 }
 
-export interface StreamScope {
+export interface StreamLimits {
   /** Undefined = every tenant. */
   readonly tenants?: readonly string[] | undefined;
   /** Undefined = every name. */
   readonly namePrefixes?: readonly string[] | undefined;
+  /** Folders of the bucket that it may use besides those of its streams. Each ends in `/`. */
+  readonly extraPrefixes?: readonly string[] | undefined;
+  /** Every tenant that the access file names. A stream without a tenant may not take the folder of one. */
+  readonly knownTenants?: readonly string[] | undefined;
 }
 
 /** Every caller, while access control is off. It has no name and no limits. */
@@ -86,39 +98,28 @@ interface Anyone {
 
 export const ANYONE: Principal = { name: undefined, role: 'admin' };
 
+export function hasPermission({ role }: Principal, permission: Permission): boolean {
+  return PERMISSIONS[role].includes(permission);
+}
+
 /** Throws PERMISSION_DENIED. `what`: the method, or the action, for the message. */
 export function requirePermission(
   principal: Principal,
   permission: Permission | undefined,
   what: string,
 ): void {
-  if (permission !== undefined && PERMISSIONS[principal.role].includes(permission)) return;
+  if (permission !== undefined && hasPermission(principal, permission)) return;
   const able = ROLES.filter((role) => permission !== undefined && PERMISSIONS[role].includes(permission));
   const needed = able.length === 0 ? '' : `, which needs the role ${able.join(' or ')}`;
   throw denied(principal, `has the role ${principal.role} and may not use ${what}${needed}`);
 }
 
 /** The name under which a principal must have opened the sessions that it uses. Undefined: it may use all. */
-export function sessionOwner({ name, role }: Principal): string | undefined {
-  return PERMISSIONS[role].includes('operate') ? undefined : name;
+export function sessionOwner(principal: Principal): string | undefined {
+  return hasPermission(principal, 'operate') && principal.streams === undefined ? undefined : principal.name;
 }
 
-/** Throws PERMISSION_DENIED if the stream is not one of the principal's. */
-export function requireStream(principal: Principal, tenant: string, name: string): void {
-  const { tenants, namePrefixes } = principal.streams ?? {};
-  const isTenant = tenants === undefined || tenants.includes(tenant);
-  if (isTenant && (namePrefixes === undefined || namePrefixes.some((prefix) => name.startsWith(prefix))))
-    return;
-  const limit = isTenant
-    ? `streams whose names begin with ${namePrefixes?.map(quoted).join(' or ') ?? ''}`
-    : `streams of the tenants ${tenants.map(quoted).join(', ')}`;
-  throw denied(principal, `may only change ${limit}`);
-}
-
-function denied({ name = 'anyone', role }: Principal, reason: string): SextonError {
+/** `reason` continues a sentence that begins with the principal's name. */
+export function denied({ name = 'anyone', role }: Principal, reason: string): SextonError {
   return new SextonError('PERMISSION_DENIED', `${name} ${reason}`, { metadata: { principal: name, role } });
-}
-
-function quoted(text: string): string {
-  return `'${text}'`;
 }

@@ -36,6 +36,11 @@ export interface ServerLimits {
    * Default 3 MiB.
    */
   readonly pageBytesMax: number;
+  /**
+   * The watches that the principals of a node share: see `admission/watch-quota.ts`. Default 24,000, so that one principal can have a
+   * watch for each of the 10,000 possible sessions.
+   */
+  readonly watchesMax: number;
   /** Events in one watch message. Default 500. */
   readonly watchEventsPerMessageMax: number;
   /** A watch or pipeline ends when its receiver reads nothing for this long. Default 60 s. */
@@ -59,6 +64,7 @@ export const SERVER_LIMITS: ServerLimits = {
   multiplexedInFlightBytesMax: 8 * 1024 * 1024,
   responseBytesTarget: 256 * 1024,
   pageBytesMax: 3 * 1024 * 1024,
+  watchesMax: 24_000,
   watchEventsPerMessageMax: 500,
   stalledReceiverMs: 60_000,
   readProbeTimeoutMs: 2000,

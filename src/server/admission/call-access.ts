@@ -15,6 +15,7 @@ import {
   requirePermission,
   type Role,
   ROLES,
+  type StreamLimits,
 } from '../../access/roles.js';
 import type { Clock, Timer } from '../../shared/clock.js';
 import type { MemberId } from '../../shared/ids.js';
@@ -25,6 +26,8 @@ import type { ConnectedCall, MemberGate } from '../../transport/member-gate.js';
 export const FORWARDED_KEY = 'sexton-forwarded-by';
 /** For whom: `role name`. */
 const PRINCIPAL_KEY = 'sexton-principal';
+/** The tenants and name prefixes of that principal, as JSON. Absent: it has no limits. */
+const LIMITS_KEY = 'sexton-limits-bin';
 
 export interface AccessedCall extends ConnectedCall {
   readonly metadata: Metadata;
@@ -104,13 +107,26 @@ export class CallAccess {
       throw new SextonError('CREDENTIALS_EXPIRED', `'${FORWARDED_KEY}' is for members of the cluster`);
     }
     const [, role, name] = /^(\S+) (.*)$/.exec(String(call.metadata.get(PRINCIPAL_KEY)[0] ?? '')) ?? [];
-    return isRole(role) && name !== undefined ? { name, role } : ANYONE;
+    if (!isRole(role) || name === undefined) return ANYONE;
+    const [limits] = call.metadata.get(LIMITS_KEY);
+    return {
+      name,
+      role,
+      streams: limits === undefined ? undefined : (JSON.parse(String(limits)) as StreamLimits),
+    };
   }
 }
 
-export function setForwarding(metadata: Metadata, memberId: MemberId, { role, name }: Principal): void {
+export function setForwarding(metadata: Metadata, memberId: MemberId, principal: Principal): void {
+  const { role, name, streams } = principal;
   metadata.set(FORWARDED_KEY, String(memberId));
   if (name !== undefined) metadata.set(PRINCIPAL_KEY, `${role} ${name}`);
+  if (streams !== undefined) metadata.set(LIMITS_KEY, Buffer.from(limitsText(principal)));
+}
+
+/** Equal for two principals that may use the same streams. */
+export function limitsText({ streams }: Principal): string {
+  return JSON.stringify({ tenants: streams?.tenants, namePrefixes: streams?.namePrefixes });
 }
 
 function permitted(principal: Principal, permission: Permission | undefined, what: string): Principal {

@@ -8,14 +8,13 @@ import type { AuditFinding } from '../../generated/sexton/v1/AuditFinding.js';
 import type { AuditStorageRequest__Output } from '../../generated/sexton/v1/AuditStorageRequest.js';
 import type { AuditStorageResponse } from '../../generated/sexton/v1/AuditStorageResponse.js';
 import type { AuditItem, Finding, FindingKind, Totals } from '../../audit/findings.js';
-import { GRACE_PERIOD_MS_MAX } from '../../catalog/limits.js';
 import type { AdoptStream, StreamRecord } from '../../catalog/types.js';
 import { unlessEmpty } from '../../shared/absent.js';
 import { assertNever } from '../../shared/assert.js';
 import { prefixOfParseableStream } from '../../shared/parseable-prefix.js';
 import { Checks } from './checks.js';
 import { toStream } from './stream.js';
-import { finish, type WriteRequest } from './stream-requests.js';
+import { finish, GRACE_PERIOD, type WriteRequest } from './stream-requests.js';
 import { type DurationBounds, durationMs, toDuration, toTimestamp } from './time.js';
 
 const DAY_MS = 24 * 3_600_000;
@@ -24,11 +23,6 @@ const MINIMUM_AGE: DurationBounds = {
   minMs: 3_600_000,
   maxMs: 3_650 * DAY_MS,
   text: '1 hour to 10 years (3,650 days)',
-};
-const GRACE_PERIOD: DurationBounds = {
-  minMs: 0,
-  maxMs: GRACE_PERIOD_MS_MAX,
-  text: '0 to 10 years (3,650 days)',
 };
 
 export interface AuditCall {
@@ -77,6 +71,7 @@ export function fromAdoptStream(
     labels: Object.entries(request.labels),
     state,
     gracePeriodMs: state === 'DELETED' ? gracePeriodMs : 0,
+    ...(state === 'DELETED' && request.gracePeriod === null ? { usesDefaultGrace: true } : {}),
   };
   return { ...finish(command, requestId, !execute, checks), minimumAgeMs, force };
 }

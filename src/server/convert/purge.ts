@@ -22,6 +22,7 @@ import type {
   RetryingSweep,
 } from '../../purge/purge-status.js';
 import { assertNever } from '../../shared/assert.js';
+import { toApproval } from './guards.js';
 import { toDuration, toTimestamp } from './time.js';
 
 /** Only the leader has this information. */
@@ -95,7 +96,10 @@ export type PhaseName = Exclude<PurgePhase, number>;
 export function purgePhase(record: StreamRecord, live: LivePurgeView | undefined): PhaseName | undefined {
   if (record.state === 'ACTIVE') return undefined;
   if (record.state === 'PURGED') return 'PURGE_PHASE_DONE';
-  if (record.purge.paused || live?.purgesPaused === true) return 'PURGE_PHASE_PAUSED';
+  // Holds and approvals have no phases of their own, so that programs from before them still conclude the right thing.
+  if (record.hold !== undefined || record.purge.paused || live?.purgesPaused === true)
+    return 'PURGE_PHASE_PAUSED';
+  if (record.awaitsApproval) return 'PURGE_PHASE_WAITING';
   // HELD applies only to purges that would run now. One that waits for its time or is blocked keeps its own
   // phase.
   const ready = live?.purges.stopKind === undefined ? 'PURGE_PHASE_QUEUED' : 'PURGE_PHASE_HELD';
@@ -153,10 +157,10 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
     drainTime: toTimestamp(purge.drainTimeMs),
     drainWait: drainWait(waiting),
     discardNewWrites: purge.discardNewWrites,
-    awaitsApproval: false,
-    approval: null,
-    gracePeriodRaised: false,
-    versionsDeleted: 0,
+    awaitsApproval: record.awaitsApproval === true,
+    approval: toApproval(record.approval),
+    gracePeriodRaised: record.gracePeriodRaised === true,
+    versionsDeleted: purge.versionsDeleted ?? 0,
   };
 }
 

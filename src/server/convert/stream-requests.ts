@@ -5,7 +5,6 @@
  * proposes. It is called here only if something else is already wrong. The caller then gets all errors at
  * once, and a valid request is not checked twice.
  */
-import type { Principal } from '../../access/roles.js';
 import type { CreateStreamRequest__Output } from '../../generated/sexton/v1/CreateStreamRequest.js';
 import type { DeleteStreamRequest__Output } from '../../generated/sexton/v1/DeleteStreamRequest.js';
 import type { GetStreamRequest__Output } from '../../generated/sexton/v1/GetStreamRequest.js';
@@ -15,7 +14,14 @@ import type { WatchStreamsRequest__Output } from '../../generated/sexton/v1/Watc
 import { decodeStreamListKey } from '../../catalog/keys.js';
 import { GRACE_PERIOD_MS_MAX } from '../../catalog/limits.js';
 import { nameViolations, requestIdViolations, tenantViolations } from '../../catalog/names.js';
-import type { Command, CreateStream, MarkDeleted, Revision, Undelete } from '../../catalog/types.js';
+import type {
+  Command,
+  CreateStream,
+  MarkDeleted,
+  Revision,
+  StreamRecord,
+  Undelete,
+} from '../../catalog/types.js';
 import { validateCommand } from '../../catalog/validate-command.js';
 import type { Consistency } from '../../node/api/calls.js';
 import type { ListStreamsQuery, StreamSelector, WatchOptions } from '../../node/api/streams-api.js';
@@ -32,9 +38,9 @@ import {
 } from './common-fields.js';
 import { fromEtag } from './etag.js';
 import { decodePageToken, encodePageToken } from './page-token.js';
-import { type DurationBounds, durationMs } from './time.js';
+import { type DurationBounds, durationMs, timestampMs } from './time.js';
 
-const GRACE_PERIOD: DurationBounds = {
+export const GRACE_PERIOD: DurationBounds = {
   minMs: 0,
   maxMs: GRACE_PERIOD_MS_MAX,
   text: '0 to 10 years (3,650 days)',
@@ -50,16 +56,6 @@ export interface WriteRequest<C extends Command = Command> {
 
 /** The prefix of a stream that is created without one: unique to this life, or in Parseable's own layout. */
 export type CreatePrefixes = 'per-life' | 'parseable';
-
-/** Records who asked, in the commands whose streams or sessions keep it. */
-export function withCaller(command: Command, { name }: Principal): Command {
-  const isKept =
-    command.kind === 'createStream' ||
-    command.kind === 'markDeleted' ||
-    command.kind === 'adoptStream' ||
-    command.kind === 'openSession';
-  return isKept && name !== undefined ? { ...command, by: name } : command;
-}
 
 export function fromCreateStream(
   request: CreateStreamRequest__Output,
@@ -99,6 +95,7 @@ export function fromDeleteStream(
       durationMs(request.gracePeriod, 'grace_period', GRACE_PERIOD, checks) ?? defaultGracePeriodMs,
     ifRevision: fromEtag(request.etag, checks),
     allowMissing,
+    ...(request.gracePeriod === null ? { usesDefaultGrace: true } : {}),
   };
   return finish(command, requestId, validateOnly, checks);
 }
@@ -157,18 +154,62 @@ export function fromListStreams(request: ListStreamsRequest__Output): ListStream
   const checks = new Checks();
   const tenant = tenantFilterOf(request, checks);
   const namePrefix = namePrefixOf(request.namePrefix, checks);
-  const states = statesOf(request, checks);
+  const filters = deletionFiltersOf(request, checks);
+  const states = statesOf({ ...request, showDeleted: request.showDeleted || filters !== undefined }, checks);
   const consistency = consistencyOf(request.consistency, checks);
   const pageSize = pageSizeOf(request.pageSize, checks);
-  const bound = ['ListStreams', tenant ?? null, namePrefix, states, consistency];
+  // Without filters, a token is the same as that of a version without them, and is valid on its nodes.
+  const bound = [
+    'ListStreams',
+    tenant ?? null,
+    namePrefix,
+    states,
+    consistency,
+    ...(filters ? [filters] : []),
+  ];
   const position = decodePageToken(request.pageToken, bound, decodeStreamListKey, checks);
   checks.throwIfAny();
   return {
-    query: { tenant, namePrefix, states, pageSize, after: position?.after },
+    query: {
+      tenant,
+      namePrefix,
+      states,
+      pageSize,
+      after: position?.after,
+      select: filters && ((record) => matches(filters, record)),
+    },
     consistency,
     revision: position?.revision,
     nextToken: (after, revision) => encodePageToken({ revision, stage: 0, after }, bound),
   };
+}
+
+interface DeletionFilters {
+  readonly deletedBy: string | undefined;
+  readonly deletedSinceMs: number | undefined;
+  readonly held: boolean;
+  readonly awaitsApproval: boolean;
+}
+
+/** Undefined: the request has none. */
+function deletionFiltersOf(request: ListStreamsRequest__Output, checks: Checks): DeletionFilters | undefined {
+  const { held, awaitsApproval } = request;
+  const deletedBy = unlessEmpty(request.deletedBy);
+  const deletedSinceMs = timestampMs(request.deletedSince, 'deleted_since', checks);
+  const hasAny = held || awaitsApproval || deletedBy !== undefined || deletedSinceMs !== undefined;
+  return hasAny ? { deletedBy, deletedSinceMs, held, awaitsApproval } : undefined;
+}
+
+function matches(
+  { deletedBy, deletedSinceMs, held, awaitsApproval }: DeletionFilters,
+  record: StreamRecord,
+): boolean {
+  return (
+    (deletedBy === undefined || record.deletedBy === deletedBy) &&
+    (deletedSinceMs === undefined || (record.deleteTimeMs ?? -1) >= deletedSinceMs) &&
+    (!held || record.hold !== undefined) &&
+    (!awaitsApproval || record.awaitsApproval === true)
+  );
 }
 
 export function fromWatchStreams(request: WatchStreamsRequest__Output): Omit<WatchOptions, 'signal'> {

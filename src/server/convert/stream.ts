@@ -4,6 +4,7 @@ import type { StreamEvent as WireEvent } from '../../generated/sexton/v1/StreamE
 import type { EventKind, StreamEvent, StreamRecord, StreamState } from '../../catalog/types.js';
 import type { PurgeProgressed } from '../../node/api/streams-api.js';
 import { toEtag } from './etag.js';
+import { toHold } from './guards.js';
 import { type LivePurgeView, toPurgeStatus } from './purge.js';
 import { toTimestamp } from './time.js';
 
@@ -45,7 +46,7 @@ export function toStream(record: StreamRecord, live?: LivePurgeView): Stream__Ou
     drainRevision: record.drainRevision ?? 0,
     createdBy: record.createdBy ?? '',
     deletedBy: record.deletedBy ?? '',
-    hold: null,
+    hold: toHold(record.hold),
   };
 }
 
@@ -55,6 +56,8 @@ export function estimateStreamBytes(record: StreamRecord): number {
     record.tenant.length + record.name.length + record.prefix.length + (record.purge.lastError?.length ?? 0);
   for (const [key, value] of record.labels) characters += key.length + value.length + 4;
   characters += (record.createdBy?.length ?? 0) + (record.deletedBy?.length ?? 0);
+  characters += (record.hold?.reason.length ?? 0) + (record.hold?.by?.length ?? 0);
+  characters += record.approval?.by?.length ?? 0;
   return 200 + 3 * characters;
 }
 

@@ -6,6 +6,7 @@
  */
 import type { Duration, Duration__Output } from '../../generated/google/protobuf/Duration.js';
 import type { Timestamp__Output } from '../../generated/google/protobuf/Timestamp.js';
+import { TIME_MS_MAX } from '../../catalog/limits.js';
 import type { Checks } from './checks.js';
 
 /** The field is absent if the time is unknown. Some stores report such a time as 0. */
@@ -19,6 +20,21 @@ export function toTimestamp(ms: number | undefined): Timestamp__Output | null {
 export function fromTimestamp(timestamp: Timestamp__Output | null): number | undefined {
   if (timestamp === null) return undefined;
   return timestamp.seconds * 1000 + Math.floor(timestamp.nanos / 1_000_000);
+}
+
+/** A time from a caller, in milliseconds. Undefined when absent, or when invalid and a violation was added. */
+export function timestampMs(
+  timestamp: Timestamp__Output | null,
+  field: string,
+  checks: Checks,
+): number | undefined {
+  if (timestamp === null) return undefined;
+  const { seconds, nanos } = timestamp;
+  // Stored times are whole milliseconds. Rounding up keeps both "at or after" and "before" exact.
+  const ms = seconds * 1000 + Math.ceil(nanos / 1_000_000);
+  if (nanos >= 0 && nanos <= 999_999_999 && ms >= 0 && ms <= TIME_MS_MAX) return ms;
+  checks.add(field, 'must be a time from 1970 to 9999');
+  return undefined;
 }
 
 /** Negative values become 0. Fractions of a millisecond are kept to the nanosecond. */

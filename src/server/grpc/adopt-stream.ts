@@ -10,7 +10,7 @@ import type { StreamsApi } from '../../node/api/streams-api.js';
 import { fromAdoptStream, toAdoptAnswer } from '../convert/audit.js';
 import type { AuditRunner } from './audit-storage.js';
 import type { CallScope } from './call-scope.js';
-import { write } from './stream-service.js';
+import { write } from './write.js';
 
 const NOTHING: Totals = {
   objects: 0,

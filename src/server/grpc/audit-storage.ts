@@ -4,11 +4,13 @@
  */
 import type { AuditStorageRequest__Output } from '../../generated/sexton/v1/AuditStorageRequest.js';
 import type { AuditStorageResponse } from '../../generated/sexton/v1/AuditStorageResponse.js';
+import type { Principal } from '../../access/roles.js';
 import { audit, type AuditDeps } from '../../audit/audit.js';
 import type { AuditItem } from '../../audit/findings.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { ObjectStore } from '../../objectstore/object-store.js';
+import { includesKeys } from '../admission/principal-limits.js';
 import { fromAuditStorage, toAuditMessage } from '../convert/audit.js';
 import { markToken, unmarkToken } from '../../rpc/cluster-uid.js';
 import type { Clock } from '../../shared/clock.js';
@@ -57,7 +59,7 @@ export class AuditRunner {
 
   async serve(
     request: AuditStorageRequest__Output,
-    { signal, writer }: StreamScope<AuditStorageResponse>,
+    { call: caller, signal, writer }: StreamScope<AuditStorageResponse>,
   ): Promise<void> {
     const clusterUid = this.#cluster.clusterUid();
     const resumeToken = unmarkToken(request.resumeToken, clusterUid);
@@ -67,7 +69,8 @@ export class AuditRunner {
         // Metrics describe the whole bucket, so an audit of a part of it does not count.
         if (item.kind === 'summary' && call.prefix === '' && call.resumeToken === undefined)
           this.#metrics.auditFinished({ ...item, endMs: this.#clock.wallMs() });
-        await writer.write(toAuditMessage(marked(item, clusterUid)), signal);
+        const visible = visibleTo(caller.principal, item);
+        if (visible !== undefined) await writer.write(toAuditMessage(marked(visible, clusterUid)), signal);
       }
     });
   }
@@ -85,6 +88,14 @@ export class AuditRunner {
       this.#running[kind]--;
     }
   }
+}
+
+/** An audit explores the whole top-level folder of its prefix, which may contain streams outside the limits. */
+function visibleTo({ streams }: Principal, item: AuditItem): AuditItem | undefined {
+  if (item.kind === 'finding') return includesKeys(streams, item.finding.prefix) ? item : undefined;
+  if (item.kind === 'progress' && !includesKeys(streams, item.lastKey ?? ''))
+    return { ...item, lastKey: undefined };
+  return item;
 }
 
 /**

@@ -6,6 +6,7 @@ import { SextonError } from '../../shared/errors.js';
 import type { MemberId } from '../../shared/ids.js';
 import type { Span } from '../../shared/tracing.js';
 import { TRACEPARENT_HEADER } from '../../rpc/call-span.js';
+import { CLUSTER_UID_HEADER } from '../../rpc/cluster-uid.js';
 import { type AccessedCall, FORWARDED_KEY, setForwarding } from '../admission/call-access.js';
 
 /**
@@ -26,7 +27,12 @@ export interface SurfaceCall extends AccessedCall {
   on(event: 'cancelled', listener: () => void): unknown;
 }
 
-export class CallScope implements CallContext {
+/** What the handler of an operation knows about its call, however the request arrived. */
+export interface Caller extends CallContext {
+  readonly principal: Principal;
+}
+
+export class CallScope implements Caller {
   readonly #call: SurfaceCall;
   /** Who makes the call. It is set before the handler sees the call. */
   principal: Principal = ANYONE;
@@ -71,6 +77,11 @@ export class CallScope implements CallContext {
   /** Address and port of the other end. */
   get peer(): string {
     return this.#call.getPeer();
+  }
+
+  /** The caller has sent the uid of the cluster that it expects. */
+  get namesCluster(): boolean {
+    return this.#call.metadata.get(CLUSTER_UID_HEADER).length > 0;
   }
 
   get isForwarded(): boolean {

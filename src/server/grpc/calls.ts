@@ -1,5 +1,5 @@
 /**
- * What all handlers share. A request is checked before the handler sees it. Deadline and cancellation become
+ * What all handlers share. A request is decoded and authorised before the handler sees it. Deadline and cancellation become
  * a CallContext. Every error becomes a status through `rpc/status.ts`, and an unexpected one also gets a log
  * line with an id. Each call is counted once.
  *
@@ -13,6 +13,7 @@ import type {
 } from '@grpc/grpc-js';
 import { status } from '@grpc/grpc-js';
 import { randomUUID } from 'node:crypto';
+import type { Method, Principal } from '../../access/roles.js';
 import { callSpanOptions, endCallSpan, TRACEPARENT_HEADER } from '../../rpc/call-span.js';
 import { type CallStatus, toCallStatus } from '../../rpc/status.js';
 import type { Clock } from '../../shared/clock.js';
@@ -22,7 +23,9 @@ import type { Logger } from '../../shared/logger.js';
 import type { Span, Tracer } from '../../shared/tracing.js';
 import { CallScope, type SurfaceCall } from './call-scope.js';
 import type { AccessLog } from '../admission/access-log.js';
-import type { CallAccess } from '../admission/call-access.js';
+import { accessSubject } from '../admission/access-subject.js';
+import { authorize } from '../admission/authorize.js';
+import { type CallAccess, limitsText } from '../admission/call-access.js';
 import type { ClusterBinding } from './cluster-binding.js';
 import type { Guarded } from './guarded-definition.js';
 import type { ServerLimits } from '../limits.js';
@@ -48,16 +51,29 @@ export interface StreamScope<Response> {
   /** Fires when the caller is gone or the server stops. */
   readonly signal: AbortSignal;
   readonly writer: ResponseWriter<Response>;
-  /** One change of many in this call. Throws TOO_MANY_REQUESTS. */
-  readonly countChange: () => void;
-  /** For the access log: one change of many in this call. `method`: the one that makes the change alone. */
-  readonly recordChange: (method: string, request: object, error?: unknown) => void;
+  /**
+   * Runs one change of many in this call. It is counted, authorised and recorded as a call of `method` would be. `handle` is
+   * called at once or never, so that changes keep their order.
+   */
+  readonly change: <Result>(
+    method: Method,
+    request: object,
+    handle: () => Promise<Result>,
+  ) => Promise<Result>;
+}
+
+interface OpenStream {
+  readonly method: Method;
+  readonly call: SurfaceCall;
+  readonly scope: CallScope;
+  /** False while its credentials are still being verified. */
+  isAdmitted: boolean;
 }
 
 export class Calls {
   readonly #deps: CallsDeps;
   /** The open streaming calls. One listener on `stopping` serves all of them. */
-  readonly #streams = new Map<AbortController, { readonly method: string; readonly call: SurfaceCall }>();
+  readonly #streams = new Map<AbortController, OpenStream>();
 
   constructor(deps: CallsDeps) {
     this.#deps = deps;
@@ -67,27 +83,27 @@ export class Calls {
     });
   }
 
-  /** Ends the streaming calls of principals that may not make them any more. Those may call again with new credentials. */
+  /** Ends the streaming calls of principals whose access has changed. They may call again, and then have their new access. */
   checkAccessAgain(): void {
-    const { access } = this.#deps;
-    for (const [stream, { method, call }] of this.#streams) {
-      const end = (cause: unknown): void =>
-        stream.abort(
-          new SextonError(
-            'CREDENTIALS_EXPIRED',
-            `the caller may no longer use ${method}: ${errorText(cause)}`,
-          ),
-        );
-      try {
-        Promise.resolve(access.admit(method, call)).catch(end);
-      } catch (error) {
-        end(error);
-      }
+    for (const [ending, stream] of this.#streams) {
+      if (!stream.isAdmitted) continue;
+      const { method, call, scope } = stream;
+      (async () => this.#deps.access.admit(method, call))().then(
+        (principal) => {
+          const error = accessChange(method, scope.principal, principal);
+          scope.principal = principal;
+          if (error !== undefined) ending.abort(error);
+        },
+        (cause: unknown) => {
+          const text = `the caller may no longer use ${method}: ${errorText(cause)}`;
+          ending.abort(new SextonError('CREDENTIALS_EXPIRED', text));
+        },
+      );
     }
   }
 
   unary<Request, Response>(
-    method: string,
+    method: Method,
     handle: (request: Request, call: CallScope) => Promise<Response>,
     /**
      * `ofAnyCluster`: the answer is about this node alone, so a caller that expects another cluster gets it
@@ -106,13 +122,13 @@ export class Calls {
         scope.principal = principal instanceof Promise ? await principal : principal;
         access.count(scope.principal);
         if (!options.ofAnyCluster) cluster.check(call.metadata);
-        return cluster.response(await handle(cluster.request(admit(call.request)), scope));
+        return cluster.response(await handle(cluster.request(admit(method, scope, call.request)), scope));
       };
       answer().then(
         (response) => {
           scope.markAnswered();
           done(status.OK);
-          this.#record(method, scope, call.request);
+          this.#record(method, scope, requestOf(call), response);
           if (scope.span !== undefined) endCallSpan(scope.span, 'server');
           if (!options.ofAnyCluster) call.sendMetadata(cluster.header);
           callback(null, response);
@@ -121,7 +137,7 @@ export class Calls {
           const ended = this.#statusOf(error, method);
           scope.markAnswered();
           done(ended.code);
-          this.#record(method, scope, call.request, error);
+          this.#record(method, scope, requestOf(call), undefined, error);
           if (scope.span !== undefined) endCallSpan(scope.span, 'server', error);
           callback(ended);
         },
@@ -130,16 +146,16 @@ export class Calls {
   }
 
   serverStream<Request, Response>(
-    method: string,
+    method: Method,
     handle: (request: Request, scope: StreamScope<Response>) => Promise<void>,
   ): handleServerStreamingCall<Guarded<Request>, Response> {
     return (call) => {
-      this.#runStream(method, call, (scope) => handle(admit(call.request), scope));
+      this.#runStream(method, call, (scope) => handle(admit(method, scope.call, call.request), scope));
     };
   }
 
   bidi<Request, Response>(
-    method: string,
+    method: Method,
     handle: (
       call: ServerDuplexStream<Guarded<Request>, Response>,
       scope: StreamScope<Response>,
@@ -156,9 +172,13 @@ export class Calls {
   }
 
   #runStream<Response>(
-    method: string,
+    method: Method,
     call: SurfaceCall &
-      Sink<Response> & { end(): unknown; emit(event: 'error', status: CallStatus): boolean },
+      Sink<Response> & {
+        readonly request?: Guarded<unknown>;
+        end(): unknown;
+        emit(event: 'error', status: CallStatus): boolean;
+      },
     run: (scope: StreamScope<Response>) => Promise<void>,
     carriesCalls = false,
   ): void {
@@ -171,7 +191,8 @@ export class Calls {
     const ending = new AbortController();
     const { signal } = ending;
     if (stopping.aborted) ending.abort(stopping.reason);
-    this.#streams.set(ending, { method, call });
+    const open = { method, call, scope, isAdmitted: false };
+    this.#streams.set(ending, open);
     onAbort(scope.signal, () => ending.abort(scope.signal.reason));
     const { stalledReceiverMs } = limits;
     const writer = new ResponseWriter<Response>(call, { clock, stalledReceiverMs, signal: scope.signal });
@@ -180,6 +201,7 @@ export class Calls {
         const { cluster, access } = this.#deps;
         const principal = access.admit(method, call);
         scope.principal = principal instanceof Promise ? await principal : principal;
+        open.isAdmitted = true;
         if (!carriesCalls) access.count(scope.principal);
         cluster.check(call.metadata);
         call.sendMetadata(cluster.header);
@@ -187,8 +209,7 @@ export class Calls {
           call: scope,
           signal,
           writer,
-          countChange: () => access.count(scope.principal),
-          recordChange: (change, request, error) => this.#record(change, scope, { ok: true, request }, error),
+          change: (alone, request, handle) => this.#change(alone, scope, request, handle),
         });
       } finally {
         this.#streams.delete(ending);
@@ -198,14 +219,14 @@ export class Calls {
       () => {
         scope.markAnswered();
         done(status.OK);
-        this.#record(method, scope);
+        this.#record(method, scope, requestOf(call));
         if (scope.span !== undefined) endCallSpan(scope.span, 'server');
         call.end();
       },
       (error: unknown) => {
         const ended = this.#statusOf(error, method);
         done(ended.code);
-        this.#record(method, scope, undefined, error);
+        this.#record(method, scope, requestOf(call), undefined, error);
         if (scope.span !== undefined) endCallSpan(scope.span, 'server', error);
         // The caller is gone, and gRPC has already ended the call.
         if (scope.isCancelled) return;
@@ -215,12 +236,33 @@ export class Calls {
     );
   }
 
+  async #change<Result>(
+    method: Method,
+    scope: CallScope,
+    request: object,
+    handle: () => Promise<Result>,
+  ): Promise<Result> {
+    try {
+      this.#deps.access.count(scope.principal);
+      authorize(scope.principal, method, request);
+      const result = await handle();
+      this.#record(method, scope, request, result);
+      return result;
+    } catch (error) {
+      this.#record(method, scope, request, undefined, error);
+      throw error;
+    }
+  }
+
   /** `error` undefined: the call succeeded. */
-  #record(method: string, scope: CallScope, request?: Guarded<unknown>, error?: unknown): void {
-    const { accessLog } = this.#deps;
-    if (accessLog === undefined) return;
-    const subject = request?.ok === true ? request.request : undefined;
-    accessLog.record(method, scope.peer, scope.principal, subject, error);
+  #record(method: Method, scope: CallScope, request: unknown, response?: unknown, error?: unknown): void {
+    this.#deps.accessLog?.record(
+      method,
+      scope.peer,
+      scope.principal,
+      accessSubject(request, response),
+      error,
+    );
   }
 
   #observe(method: string): (code: status) => void {
@@ -259,17 +301,32 @@ function startSpan(
     callSpanOptions('server', `sexton.v1.${method}`),
     traceparent?.toString(),
   );
-  const { tenant, name } = (call.request?.ok === true ? call.request.request : {}) as Readonly<
-    Record<string, unknown>
-  >;
+  const { tenant, name } = (requestOf(call) ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof tenant === 'string' && tenant !== '') span.set({ 'sexton.tenant': tenant });
   if (typeof name === 'string' && name !== '') span.set({ 'sexton.stream': name });
   return span;
 }
 
-function admit<Request>(guarded: Guarded<Request>): Request {
+function admit<Request>(method: Method, { principal }: CallScope, guarded: Guarded<Request>): Request {
   if (!guarded.ok) throw guarded.error;
+  authorize(principal, method, guarded.request);
   return guarded.request;
+}
+
+/** Undefined: the call has a stream of requests, or its request did not decode. */
+function requestOf({ request }: { readonly request?: Guarded<unknown> }): unknown {
+  return request?.ok === true ? request.request : undefined;
+}
+
+/** The error that ends a streaming call of `before`. Undefined: the call may continue. */
+function accessChange(method: Method, before: Principal, after: Principal): SextonError | undefined {
+  if (before === after) return undefined;
+  const hasSameLimits = limitsText(before) === limitsText(after);
+  if (hasSameLimits && before.name === after.name && before.role === after.role) return undefined;
+  // A watch that only resumed would never hear of the streams that the caller has gained or lost.
+  if (!hasSameLimits && method === 'StreamService/WatchStreams')
+    return new SextonError('REVISION_COMPACTED', "the caller's limits have changed; list the streams again");
+  return new SextonError('CREDENTIALS_EXPIRED', "the caller's role or limits have changed; call again");
 }
 
 /** Counts one call when it ends. */

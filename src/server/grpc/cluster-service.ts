@@ -22,6 +22,7 @@ import { clusterServiceDefinition } from '../../rpc/proto.js';
 import type { BackupRunner } from './backup.js';
 import type { Calls } from './calls.js';
 import type { LeaderRouter } from './leader-router.js';
+import { withVisibleAlarms } from './limited-reads.js';
 
 export interface ClusterServiceDeps {
   readonly cluster: ClusterApi;
@@ -43,20 +44,21 @@ export function clusterService({
     ),
     GetLeaderStatus: calls.unary<GetLeaderStatusRequest, GetLeaderStatusResponse>(
       'ClusterService/GetLeaderStatus',
-      (request, call) =>
-        leader.call(
-          { definition: clusterServiceDefinition.GetLeaderStatus, readOnly: true },
-          request,
-          call,
-          async () => {
-            const view = await cluster.leaderView();
-            return view === undefined ? undefined : toLeaderStatus(view);
-          },
-        ),
+      async (request, call) => {
+        const method = { definition: clusterServiceDefinition.GetLeaderStatus, readOnly: true };
+        const status = await leader.call(method, request, call, async () => {
+          const view = await cluster.leaderView();
+          return view === undefined ? undefined : toLeaderStatus(view);
+        });
+        return withVisibleAlarms(call.principal.streams, status);
+      },
     ),
     GetNodeStatus: calls.unary<GetNodeStatusRequest__Output, GetNodeStatusResponse>(
       'ClusterService/GetNodeStatus',
-      async () => toNodeStatus(await cluster.nodeView(), cluster.leaderHint()?.address ?? ''),
+      async (_request, call) => {
+        const status = toNodeStatus(await cluster.nodeView(), cluster.leaderHint()?.address ?? '');
+        return withVisibleAlarms(call.principal.streams, status);
+      },
       { ofAnyCluster: true },
     ),
     TransferLeadership: calls.unary<TransferLeadershipRequest__Output, TransferLeadershipResponse>(

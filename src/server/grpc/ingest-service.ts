@@ -24,9 +24,10 @@ import {
   sessionIdOf,
   toSession,
 } from '../convert/session.js';
-import { sessionOwner } from '../../access/roles.js';
+import { type Principal, sessionOwner } from '../../access/roles.js';
+import { sessionScopeOf } from '../admission/principal-limits.js';
 import { Checks } from '../convert/checks.js';
-import { finish, withCaller, type WriteRequest } from '../convert/stream-requests.js';
+import { finish, type WriteRequest } from '../convert/stream-requests.js';
 import { ingestServiceDefinition } from '../../rpc/proto.js';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
@@ -35,6 +36,7 @@ import type { CallScope } from './call-scope.js';
 import type { Calls } from './calls.js';
 import { KeepAliveCall } from './keep-alive-call.js';
 import type { LeaderRouter } from './leader-router.js';
+import { propose } from './write.js';
 
 export interface IngestServiceDeps {
   readonly sessions: SessionsApi;
@@ -68,7 +70,7 @@ export function ingestService(deps: IngestServiceDeps): UntypedServiceImplementa
       (request, call) => {
         const list = fromListSessions(request);
         const method = { definition: ingestServiceDefinition.ListSessions, readOnly: true };
-        return leader.call(method, request, call, () => listSessions(deps, list));
+        return leader.call(method, request, call, () => listSessions(deps, list, call.principal));
       },
     ),
   };
@@ -77,18 +79,14 @@ export function ingestService(deps: IngestServiceDeps): UntypedServiceImplementa
 /** Undefined when this node does not lead. */
 async function openSession(
   { sessions, cluster }: IngestServiceDeps,
-  { command, requestId }: WriteRequest<OpenSession>,
+  open: WriteRequest<OpenSession>,
   context: CallScope,
 ): Promise<OpenSessionResponse | undefined> {
   const held = sessions.asLeader();
   if (held === undefined) return undefined;
-  const { signal, deadlineMs, span } = context;
-  const { session, changed } = await sessions.propose(withCaller(command, context.principal), {
-    requestId,
-    signal,
-    deadlineMs,
-    span,
-  });
+  const scope = sessionScopeOf(context.principal);
+  const command = scope === undefined ? open.command : { ...open.command, scope };
+  const { session, changed } = await propose(sessions, { ...open, command }, context);
   if (session === undefined) {
     throw new SextonError(
       'SESSION_EXPIRED',
@@ -132,6 +130,7 @@ async function closeSession(
 export async function listSessions(
   { sessions, cluster }: Pick<NodeApi, 'sessions' | 'cluster'>,
   { nodeId, waitingOnly, pageSize, after, nextToken }: ListSessionsCall,
+  principal: Principal,
 ): Promise<ListSessionsResponse | undefined> {
   // Confirms leadership with a majority first.
   const view = await cluster.leaderView();
@@ -143,6 +142,7 @@ export async function listSessions(
     .list()
     .filter(
       ({ record, waitingPurges }) =>
+        (principal.streams === undefined || record.by === principal.name) &&
         (after === undefined || compareSessions(record, after) > 0) &&
         (nodeId === undefined || record.nodeId === nodeId) &&
         (!waitingOnly || waitingPurges > 0),

@@ -11,6 +11,7 @@ import type { KeepAliveResponse } from '../../generated/sexton/v1/KeepAliveRespo
 import { sessionOwner } from '../../access/roles.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { SessionsApi } from '../../node/api/session-api.js';
+import { sessionScopeOf } from '../admission/principal-limits.js';
 import { fromKeepAlive, sessionIdOf, toKeepAliveResponse } from '../convert/session.js';
 import { ingestServiceDefinition } from '../../rpc/proto.js';
 import { fromCallError } from '../../rpc/status.js';
@@ -77,7 +78,9 @@ export class KeepAliveCall {
 
   async #answer(guarded: Guarded<KeepAliveRequest__Output>): Promise<void> {
     if (!guarded.ok) throw guarded.error;
-    const frame = guarded.request;
+    // The first released API had only this meaning of a drained revision, and its programs cannot know the header.
+    const { isForwarded, namesCluster } = this.#scope.call;
+    const frame = isForwarded || namesCluster ? guarded.request : { ...guarded.request, countsDeletes: true };
     const sessionId = sessionIdOf(frame.sessionId, this.#deps.cluster.clusterUid());
     this.#sessionId ??= frame.sessionId;
     if (frame.sessionId !== this.#sessionId) {
@@ -92,10 +95,12 @@ export class KeepAliveCall {
       await this.#scope.writer.write(await this.#forward(frame));
       return;
     }
+    const { principal } = this.#scope.call;
     const lease = await sessions.keepAlive({
       sessionId,
       ...report,
-      by: sessionOwner(this.#scope.call.principal),
+      by: sessionOwner(principal),
+      scope: sessionScopeOf(principal),
     });
     await this.#scope.writer.write(toKeepAliveResponse(frame.sequence, lease));
   }

@@ -14,35 +14,27 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { MutateStreamsRequest__Output } from '../../generated/sexton/v1/MutateStreamsRequest.js';
 import type { MutateStreamsResponse } from '../../generated/sexton/v1/MutateStreamsResponse.js';
 import type { StreamMutation__Output } from '../../generated/sexton/v1/StreamMutation.js';
-import { requirePermission, requireStream } from '../../access/roles.js';
 import type { StreamRecord } from '../../catalog/types.js';
-import type { CallContext } from '../../node/api/calls.js';
-import type { CommandsApi } from '../../node/api/calls.js';
-import { estimateStreamBytes, toStream } from '../convert/stream.js';
-import {
-  fromCreateStream,
-  fromDeleteStream,
-  withCaller,
-  type WriteRequest,
-} from '../convert/stream-requests.js';
+import { estimateStreamBytes } from '../convert/stream.js';
 import { toRpcStatus } from '../../rpc/status.js';
 import type { MutationAnswer } from '../../rpc/stream-responses.js';
 import { type Deferred, deferred } from '../../shared/deferred.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import type { StreamScope } from './calls.js';
-import type { DefaultPrefixes } from './default-prefixes.js';
 import type { Guarded } from './guarded-definition.js';
 import type { ServerLimits } from '../limits.js';
 import { onAbort } from '../../shared/abort.js';
+import { createStream, deleteStream, type StreamWritesDeps } from './stream-writes.js';
+import { answerWith } from './write.js';
 
-export interface PipelineDeps {
-  readonly streams: CommandsApi;
+export interface PipelineDeps extends StreamWritesDeps {
   readonly limits: ServerLimits;
-  readonly defaultGracePeriodMs: number;
-  readonly defaultPrefixes?: DefaultPrefixes | undefined;
 }
 
 type MutationCall = ServerDuplexStream<Guarded<MutateStreamsRequest__Output>, MutateStreamsResponse>;
+
+/** `bytes`: the approximate size of the answer on the wire. */
+type Outcome = ReturnType<typeof answerWith> & { readonly bytes: number };
 
 /** The approximate size of a refusal on the wire. */
 const ERROR_BYTES = 512;
@@ -53,11 +45,12 @@ export class MutationPipeline {
   readonly #deps: PipelineDeps;
   readonly #call: MutationCall;
   readonly #scope: StreamScope<MutateStreamsResponse>;
-  readonly #context: CallContext;
+  /** Taken once, because all mutations have the deadline of the call. */
+  readonly #deadlineMs: number;
   readonly #finished: Deferred<void> = deferred();
   #lastSequence = 0;
   #inFlight = 0;
-  #proposed = 0;
+  #started = 0;
   #reading = true;
   /**
    * Why the call ends when nothing is in flight any more. `error` undefined: the sender half-closed the call.
@@ -71,9 +64,7 @@ export class MutationPipeline {
     this.#deps = deps;
     this.#call = call;
     this.#scope = scope;
-    // Taken once, because all mutations have the deadline of the call.
-    const { deadlineMs } = scope.call;
-    this.#context = { signal: scope.call.signal, deadlineMs };
+    this.#deadlineMs = scope.call.deadlineMs;
   }
 
   /**
@@ -137,58 +128,36 @@ export class MutationPipeline {
     return mutations;
   }
 
-  /**
-   * Keeps the order sent, because `propose` takes its place in the order of the log before it first waits.
-   */
   #start(mutation: StreamMutation__Output): void {
     this.#inFlight++;
     const { sequence } = mutation;
     this.#execute(mutation).then(
-      (record) => {
-        this.#record(mutation);
-        if (record === undefined) this.#answer({ sequence }, 16);
-        else this.#answer({ sequence, stream: toStream(record) }, estimateStreamBytes(record));
-      },
+      ({ stream, bytes }) => this.#answer(stream === null ? { sequence } : { sequence, stream }, bytes),
       (error: unknown) => {
-        this.#record(mutation, error);
         if (error instanceof SextonError) this.#answer({ sequence, error: toRpcStatus(error) }, ERROR_BYTES);
         else this.#finished.reject(error);
       },
     );
   }
 
-  #record({ createStream, deleteStream }: StreamMutation__Output, error?: unknown): void {
-    const { recordChange } = this.#scope;
-    if (createStream) recordChange('StreamService/CreateStream', createStream, error);
-    else if (deleteStream) recordChange('StreamService/DeleteStream', deleteStream, error);
-  }
-
-  async #execute(mutation: StreamMutation__Output): Promise<StreamRecord | undefined> {
-    const { requestId, validateOnly, ...write } = this.#toWrite(mutation);
-    const command = withCaller(write.command, this.#scope.call.principal);
-    const { streams } = this.#deps;
-    if (validateOnly) return streams.validate(command, this.#context);
-    const { signal, deadlineMs } = this.#context;
-    const span = ++this.#proposed <= TRACED_MUTATIONS_MAX ? this.#scope.call.span : undefined;
-    return (await streams.propose(command, { requestId, signal, deadlineMs, span })).stream;
-  }
-
-  #toWrite({ createStream, deleteStream }: StreamMutation__Output): WriteRequest {
-    const { principal } = this.#scope.call;
-    this.#scope.countChange();
-    if (createStream) {
-      requireStream(principal, createStream.tenant, createStream.name);
-      const { defaultPrefixes } = this.#deps;
-      // A pipeline may last for days, so start a new check of the bucket if one is due. Do not wait for it.
-      void defaultPrefixes?.ready();
-      return fromCreateStream(createStream, defaultPrefixes?.current);
+  /** Keeps the order sent, because both handlers propose before they first wait. */
+  #execute({ createStream: create, deleteStream: remove }: StreamMutation__Output): Promise<Outcome> {
+    const { call, change } = this.#scope;
+    const span = ++this.#started <= TRACED_MUTATIONS_MAX ? call.span : undefined;
+    const caller = { principal: call.principal, signal: call.signal, deadlineMs: this.#deadlineMs, span };
+    if (create) {
+      return change('StreamService/CreateStream', create, async () =>
+        outcomeOf((await createStream(this.#deps, create, caller, true)).record),
+      );
     }
-    if (deleteStream) {
-      requirePermission(principal, 'delete', 'delete_stream');
-      requireStream(principal, deleteStream.tenant, deleteStream.name);
-      return fromDeleteStream(deleteStream, this.#deps.defaultGracePeriodMs);
+    if (remove) {
+      return change('StreamService/DeleteStream', remove, async () =>
+        outcomeOf(await deleteStream(this.#deps, remove, caller)),
+      );
     }
-    throw invalidArgument('mutation', 'is required: create_stream or delete_stream');
+    return change('StreamService/MutateStreams', {}, () =>
+      Promise.reject(invalidArgument('mutation', 'is required: create_stream or delete_stream')),
+    );
   }
 
   #answer(result: MutationAnswer, bytes: number): void {
@@ -244,4 +213,11 @@ export class MutationPipeline {
     if (error === undefined) this.#finished.resolve();
     else this.#finished.reject(error);
   }
+}
+
+function outcomeOf(record: StreamRecord | undefined): Outcome {
+  return {
+    stream: answerWith(record).stream,
+    bytes: record === undefined ? 16 : estimateStreamBytes(record),
+  };
 }

@@ -1,6 +1,6 @@
 /**
  * StorageService. The leader answers the calls about purges, because only it knows their current progress.
- * Audits and adoptions run on the node that receives the call.
+ * Audits, adoptions and the calls about guards run on the node that receives the call.
  */
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { AdoptStreamRequest__Output } from '../../generated/sexton/v1/AdoptStreamRequest.js';
@@ -15,7 +15,6 @@ import type { Purge } from '../../generated/sexton/v1/Purge.js';
 import type { RetryPurgeRequest__Output } from '../../generated/sexton/v1/RetryPurgeRequest.js';
 import type { RetryPurgeResponse } from '../../generated/sexton/v1/RetryPurgeResponse.js';
 import type { StreamRecord } from '../../catalog/types.js';
-import type { CallContext } from '../../node/api/calls.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import {
   type LivePurgeView,
@@ -39,10 +38,12 @@ import { storageServiceDefinition } from '../../rpc/proto.js';
 import type { Clock } from '../../shared/clock.js';
 import { adoptStream } from './adopt-stream.js';
 import type { AuditRunner } from './audit-storage.js';
-import type { CallScope } from './call-scope.js';
+import type { Caller, CallScope } from './call-scope.js';
 import type { Calls } from './calls.js';
 import type { LeaderRouter } from './leader-router.js';
-import { write } from './stream-service.js';
+import { guardMethods, requireAdminUnderPolicy } from './guard-methods.js';
+import { listVisiblePurges } from './limited-reads.js';
+import { answerWith, write } from './write.js';
 
 export interface StorageServiceDeps extends NodeApi {
   readonly calls: Calls;
@@ -61,6 +62,12 @@ export function storageService(deps: StorageServiceDeps): UntypedServiceImplemen
   ): Promise<PausePurgesResponse | undefined> => {
     const command = fromSetPurgePaused(request, paused);
     if (!leader.isLeader) return undefined;
+    if (!paused && !request.target) {
+      const before = await cluster.leaderView();
+      if (before === undefined) return undefined;
+      if (before.summary.pausedByRestore)
+        await requireAdminUnderPolicy(purges, call, 'ResumePurges after a restore');
+    }
     const stream = await write(purges, command, call);
     const view = await cluster.leaderView();
     return {
@@ -71,6 +78,7 @@ export function storageService(deps: StorageServiceDeps): UntypedServiceImplemen
   };
   return {
     ...auditMethods(deps),
+    ...guardMethods(purges, calls),
     ListPurges: calls.unary<ListPurgesRequest__Output, ListPurgesResponse>(
       'StorageService/ListPurges',
       (request, call) => {
@@ -82,9 +90,10 @@ export function storageService(deps: StorageServiceDeps): UntypedServiceImplemen
     RetryPurge: calls.unary<RetryPurgeRequest__Output, RetryPurgeResponse>(
       'StorageService/RetryPurge',
       async (request, call) => {
+        const retry = fromRetryPurge(request);
+        if (request.discardNewWrites) await requireAdminUnderPolicy(purges, call, 'discard_new_writes');
         // An ordinary proposal: the node itself forwards it to the leader.
-        const stream = await write(purges, fromRetryPurge(request), call);
-        return { stream: stream === undefined ? null : toStream(stream) };
+        return answerWith(await write(purges, retry, call));
       },
     ),
     PausePurges: calls.unary<PausePurgesRequest__Output, PausePurgesResponse>(
@@ -122,14 +131,15 @@ function auditMethods({ streams, calls, audits }: StorageServiceDeps): UntypedSe
 export async function listPurges(
   { purges, sessions, cluster, clock }: Omit<NodeApi, 'streams'> & { readonly clock: Clock },
   list: ListPurgesCall,
-  context: CallContext,
+  caller: Caller,
 ): Promise<ListPurgesResponse | undefined> {
   // This confirms leadership with a majority. The reads below are therefore linearizable without another
   // round trip.
   const view = await cluster.leaderView();
   if (view === undefined) return undefined;
   let live = livePurgeView(view.purge, view.summary, clock.wallMs(), sessions.asLeader());
-  const page = await purges.listPurges(
+  const page = await listVisiblePurges(
+    purges,
     {
       tenant: list.tenant,
       pageSize: list.pageSize,
@@ -146,8 +156,7 @@ export async function listPurges(
         };
       },
     },
-    'local',
-    context,
+    caller,
   );
   const { next, revision } = page;
   return {

@@ -14,71 +14,63 @@ import type { UndeleteStreamRequest__Output } from '../../generated/sexton/v1/Un
 import type { UndeleteStreamResponse } from '../../generated/sexton/v1/UndeleteStreamResponse.js';
 import type { WatchStreamsRequest__Output } from '../../generated/sexton/v1/WatchStreamsRequest.js';
 import type { WatchStreamsResponse } from '../../generated/sexton/v1/WatchStreamsResponse.js';
-import { requireStream } from '../../access/roles.js';
-import type { StreamRecord } from '../../catalog/types.js';
+import type { HoldStreamRequest__Output } from '../../generated/sexton/v1/HoldStreamRequest.js';
+import type { ReleaseHoldRequest__Output } from '../../generated/sexton/v1/ReleaseHoldRequest.js';
+import type { HoldStreamResponse } from '../../generated/sexton/v1/HoldStreamResponse.js';
+import type { ReleaseHoldResponse } from '../../generated/sexton/v1/ReleaseHoldResponse.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { StreamsApi } from '../../node/api/streams-api.js';
-import type { CommandsApi, ProposeOptions } from '../../node/api/calls.js';
-import { joinNotes } from '../../shared/join-notes.js';
+import { WatchQuota } from '../admission/watch-quota.js';
+import { fromHoldStream, fromReleaseHold } from '../convert/guard-requests.js';
 import { toStream } from '../convert/stream.js';
-import {
-  fromCreateStream,
-  fromDeleteStream,
-  fromGetStream,
-  fromListStreams,
-  fromUndeleteStream,
-  withCaller,
-  type WriteRequest,
-} from '../convert/stream-requests.js';
+import { fromGetStream, fromListStreams, fromUndeleteStream } from '../convert/stream-requests.js';
 import { toTimestamp } from '../convert/time.js';
 import type { AnswerItem, CallItem } from '../../rpc/multiplexed-calls.js';
 import type { Clock } from '../../shared/clock.js';
-import type { CallScope } from './call-scope.js';
 import type { Calls } from './calls.js';
-import type { DefaultPrefixes } from './default-prefixes.js';
+import { listVisibleStreams } from './limited-reads.js';
 import type { ServerLimits } from '../limits.js';
 import { MultiplexedCalls } from './multiplexed-calls.js';
 import { multiplexedHandlers } from './multiplexed-call.js';
 import { MutationPipeline } from './mutation-pipeline.js';
-import type { PrefixContents } from './prefix-contents.js';
+import { createStream, deleteStream, type StreamWritesDeps } from './stream-writes.js';
 import { serveWatch } from './watch-streams.js';
+import { answerWith, write } from './write.js';
 
-export interface StreamServiceDeps {
+export interface StreamServiceDeps extends StreamWritesDeps {
   readonly streams: StreamsApi;
   readonly cluster: ClusterApi;
   readonly calls: Calls;
   readonly clock: Clock;
   readonly limits: ServerLimits;
-  /** The grace period for a DeleteStream without one. */
-  readonly defaultGracePeriodMs: number;
-  /** The prefix for a CreateStream without one. Absent: `name/<incarnation>/`. */
-  readonly defaultPrefixes?: DefaultPrefixes | undefined;
-  /** For a CreateStream with `check_prefix`. Absent: this server has no object store. */
-  readonly prefixContents?: PrefixContents | undefined;
 }
 
 export function streamService(deps: StreamServiceDeps): UntypedServiceImplementation {
   const { streams, cluster, calls, clock, limits } = deps;
+  const watches = new WatchQuota(limits.watchesMax);
   const service = {
     CreateStream: calls.unary<CreateStreamRequest__Output, CreateStreamResponse__Output>(
       'StreamService/CreateStream',
-      (request, call) => createStream(deps, request, call),
+      async (request, call) => {
+        const { record, note } = await createStream(deps, request, call);
+        return { stream: answerWith(record).stream, note };
+      },
     ),
     DeleteStream: calls.unary<DeleteStreamRequest__Output, DeleteStreamResponse>(
       'StreamService/DeleteStream',
-      async (request, call) => {
-        requireStream(call.principal, request.tenant, request.name);
-        return {
-          stream: streamOf(await write(streams, fromDeleteStream(request, deps.defaultGracePeriodMs), call)),
-        };
-      },
+      async (request, call) => answerWith(await deleteStream(deps, request, call)),
     ),
     UndeleteStream: calls.unary<UndeleteStreamRequest__Output, UndeleteStreamResponse>(
       'StreamService/UndeleteStream',
-      async (request, call) => {
-        requireStream(call.principal, request.tenant, request.name);
-        return { stream: streamOf(await write(streams, fromUndeleteStream(request), call)) };
-      },
+      async (request, call) => answerWith(await write(streams, fromUndeleteStream(request), call)),
+    ),
+    HoldStream: calls.unary<HoldStreamRequest__Output, HoldStreamResponse>(
+      'StreamService/HoldStream',
+      async (request, call) => answerWith(await write(streams, fromHoldStream(request), call)),
+    ),
+    ReleaseHold: calls.unary<ReleaseHoldRequest__Output, ReleaseHoldResponse>(
+      'StreamService/ReleaseHold',
+      async (request, call) => answerWith(await write(streams, fromReleaseHold(request), call)),
     ),
     GetStream: calls.unary<GetStreamRequest__Output, GetStreamResponse>(
       'StreamService/GetStream',
@@ -93,7 +85,7 @@ export function streamService(deps: StreamServiceDeps): UntypedServiceImplementa
       async (request, call) => {
         const list = fromListStreams(request);
         const query = { ...list.query, bytesMax: limits.pageBytesMax };
-        const page = await streams.listStreams(query, list.consistency, call);
+        const page = await listVisibleStreams(streams, query, list.consistency, call);
         const revision = list.revision ?? page.revision;
         return {
           streams: page.streams.map((stream) => toStream(stream)),
@@ -105,7 +97,8 @@ export function streamService(deps: StreamServiceDeps): UntypedServiceImplementa
     ),
     WatchStreams: calls.serverStream<WatchStreamsRequest__Output, WatchStreamsResponse>(
       'StreamService/WatchStreams',
-      (request, scope) => serveWatch({ streams, cluster }, limits, request, scope),
+      (request, scope) =>
+        watches.run(scope.call.principal, () => serveWatch({ streams, cluster }, limits, request, scope)),
     ),
     MutateStreams: calls.bidi<MutateStreamsRequest__Output, MutateStreamsResponse>(
       'StreamService/MutateStreams',
@@ -121,55 +114,4 @@ export function streamService(deps: StreamServiceDeps): UntypedServiceImplementa
       { carriesCalls: true },
     ),
   };
-}
-
-async function createStream(
-  { streams, defaultPrefixes, prefixContents }: StreamServiceDeps,
-  request: CreateStreamRequest__Output,
-  call: CallScope,
-): Promise<CreateStreamResponse__Output> {
-  requireStream(call.principal, request.tenant, request.name);
-  const isDefault = request.prefix === '' && !request.prefixPerLife;
-  if (isDefault) await defaultPrefixes?.ready();
-  const create = fromCreateStream(request, isDefault ? defaultPrefixes?.current : undefined);
-  const notes = [isDefault ? defaultPrefixes?.note : undefined];
-  // Check before the stream exists: afterwards its own writers may already have written.
-  if (request.checkPrefix) notes.push(await prefixContents?.note(create.command.prefix, call.signal));
-  const stream = streamOf(await write(streams, create, call));
-  return { stream, note: joinNotes(notes) ?? '' };
-}
-
-/** Proposes the write. With `validate_only` it only returns what would happen (AIP-163). */
-export async function write(
-  commands: CommandsApi,
-  request: WriteRequest,
-  context: CallScope,
-): Promise<StreamRecord | undefined> {
-  const { requestId, validateOnly } = request;
-  const command = withCaller(request.command, context.principal);
-  if (validateOnly) return commands.validate(command, context);
-  return (await commands.propose(command, new ProposalOfCall(context, requestId))).stream;
-}
-
-/** The signal is made only on demand: it costs as much as the rest of the call. An object literal with a getter would be slow too. */
-class ProposalOfCall implements ProposeOptions {
-  readonly #call: CallScope;
-  readonly requestId: string | undefined;
-  readonly deadlineMs: number;
-  readonly span: CallScope['span'];
-
-  constructor(call: CallScope, requestId: string | undefined) {
-    this.#call = call;
-    this.requestId = requestId;
-    this.deadlineMs = call.deadlineMs;
-    this.span = call.span;
-  }
-
-  get signal(): AbortSignal {
-    return this.#call.signal;
-  }
-}
-
-function streamOf(record: StreamRecord | undefined): ReturnType<typeof toStream> | null {
-  return record === undefined ? null : toStream(record);
 }

@@ -87,7 +87,10 @@ export class StatusSources {
         return view === undefined ? undefined : toLeaderStatus(view);
       }),
       this.#askLeader(storageServiceDefinition.ListPurges, PURGES, (context) =>
-        listPurges({ purges, sessions, cluster, clock }, fromListPurges(PURGES), context),
+        listPurges({ purges, sessions, cluster, clock }, fromListPurges(PURGES), {
+          ...context,
+          principal: ANYONE,
+        }),
       ),
       this.#sessions().catch((error: unknown) => {
         if (error instanceof SextonError && error.reason === 'NO_LEADER') return undefined;
@@ -104,7 +107,9 @@ export class StatusSources {
     const [delaying, all] = await Promise.all(
       [true, false].map((waitingOnly) => {
         const request = { ...SESSIONS, waitingOnly };
-        return this.#askLeader(ListSessions, request, () => listSessions(node, fromListSessions(request)));
+        return this.#askLeader(ListSessions, request, () =>
+          listSessions(node, fromListSessions(request), ANYONE),
+        );
       }),
     );
     const found = new Map<string, Session__Output>();

@@ -22,6 +22,7 @@ describe('the access file', () => {
           certificates: ['Ingest-1.example'],
           namePrefixes: ['web-'],
           tenants: ['a'],
+          extraPrefixes: ['old/'],
         },
         { name: 'pod', role: 'reader', subjects: [{ issuer: issuer.issuer, subject: 'pod-1' }] },
       ],
@@ -33,7 +34,7 @@ describe('the access file', () => {
     expect(rules.certificates.get('ingest-1.example')).toEqual({
       name: 'ingest-1',
       role: 'ingest',
-      streams: { tenants: ['a'], namePrefixes: ['web-'] },
+      streams: { tenants: ['a'], namePrefixes: ['web-'], extraPrefixes: ['old/'], knownTenants: ['a'] },
     });
     expect(rules.subjects.get(subjectKey(issuer.issuer, 'pod-1'))).toMatchObject({ name: 'pod' });
   });
@@ -57,6 +58,16 @@ describe('the access file', () => {
       'a token in place of its hash',
       { principals: [{ name: 'a', role: 'reader', tokens: [token] }] },
       /must have the hashes/,
+    ],
+    [
+      'extra prefixes alone',
+      { principals: [{ name: 'a', role: 'ingest', extraPrefixes: ['x/'] }] },
+      /needs 'tenants'/,
+    ],
+    [
+      'an extra prefix that is no folder',
+      { principals: [{ name: 'a', role: 'ingest', tenants: ['a'], extraPrefixes: [''] }] },
+      /must be folders/,
     ],
     ['an empty list', { principals: [{ name: 'a', role: 'ingest', tenants: [] }] }, /not empty/],
     [

@@ -214,17 +214,23 @@ describe('the methods', () => {
         "IngestService/ListSessions": "reader ingest operator admin",
         "IngestService/OpenSession": "ingest operator admin",
         "StorageService/AdoptStream": "operator admin",
+        "StorageService/ApprovePurge": "admin",
         "StorageService/AuditStorage": "operator admin",
+        "StorageService/GetPolicy": "reader ingest operator admin",
         "StorageService/ListPurges": "reader ingest operator admin",
+        "StorageService/ListReceipts": "reader ingest operator admin",
         "StorageService/PausePurges": "operator admin",
         "StorageService/ResumePurges": "operator admin",
         "StorageService/RetryPurge": "operator admin",
+        "StorageService/SetPolicy": "admin",
         "StreamService/CreateStream": "ingest operator admin",
         "StreamService/DeleteStream": "operator admin",
         "StreamService/GetStream": "reader ingest operator admin",
+        "StreamService/HoldStream": "operator admin",
         "StreamService/ListStreams": "reader ingest operator admin",
         "StreamService/MultiplexCalls": "reader ingest operator admin",
         "StreamService/MutateStreams": "ingest operator admin",
+        "StreamService/ReleaseHold": "admin",
         "StreamService/UndeleteStream": "operator admin",
         "StreamService/WatchStreams": "reader ingest operator admin",
       }
@@ -253,28 +259,6 @@ describe('the methods', () => {
     setForwarding(metadata, 2, { name: 'mallory', role: 'admin' });
     const answers = await Promise.all(METHODS.map((method) => call(method, metadata)));
     expect(new Set(answers)).toEqual(new Set(['CREDENTIALS_EXPIRED']));
-  });
-});
-
-describe('a limited principal', () => {
-  it('creates its own streams only, alone and in a pipeline', async () => {
-    const web = client(plain, { token: limited.token });
-    expect(await web.createStream({ name: 'web-1' })).toMatchObject({ createdBy: 'web', deletedBy: '' });
-    await expect(web.createStream({ name: 'db-1' })).rejects.toMatchObject({
-      reason: 'PERMISSION_DENIED',
-      rawMessage: "web may only change streams whose names begin with 'web-'",
-    });
-    await expect(web.createStream({ tenant: 'other', name: 'web-1' })).rejects.toMatchObject({
-      reason: 'PERMISSION_DENIED',
-    });
-    const results = web.mutateStreams([
-      { kind: 'create', name: 'web-2' },
-      { kind: 'create', name: 'db-2' },
-      { kind: 'delete', name: 'web-1' },
-    ]);
-    const reasons: string[] = [];
-    for await (const result of results) reasons.push(result.ok ? 'done' : result.error.reason);
-    expect(reasons.sort()).toEqual(['PERMISSION_DENIED', 'PERMISSION_DENIED', 'done']);
   });
 });
 

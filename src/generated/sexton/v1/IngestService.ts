@@ -15,7 +15,7 @@ import type { OpenSessionResponse as _sexton_v1_OpenSessionResponse, OpenSession
  * The barrier between uploads and purges. It delays the purge of a deleted stream until no ingest
  * node can still write to it.
  * 
- * An ingest node opens a session. While the session exists, no stream that was deleted after the
+ * An ingest node opens a session. While the session exists, no stream whose drain began after the
  * session opened is purged until one of these is true:
  * - the node has reported that its uploads for the stream are settled, or
  * - the session has ended in a way that guarantees this.
@@ -135,7 +135,7 @@ export interface IngestServiceClient extends grpc.Client {
  * The barrier between uploads and purges. It delays the purge of a deleted stream until no ingest
  * node can still write to it.
  * 
- * An ingest node opens a session. While the session exists, no stream that was deleted after the
+ * An ingest node opens a session. While the session exists, no stream whose drain began after the
  * session opened is purged until one of these is true:
  * - the node has reported that its uploads for the stream are settled, or
  * - the session has ended in a way that guarantees this.

@@ -18,11 +18,7 @@ export interface KeepAliveRequest {
   /**
    * The node has seen every change up to this revision, and its uploads are settled for every
    * stream that was deleted by then. Never less than reported before, and at least
-   * `opened_revision`.
-   * 
-   * A purge waits until the session has reported the stream's `tombstone_revision`, which is that of
-   * its latest delete. A session opened with `covers_earlier` must report the stream's
-   * `drain_revision` instead, because its node keeps a stream until the drain begins.
+   * `opened_revision`. See `counts_deletes`.
    */
   'drainedRevision'?: (number | string | Long);
   /**
@@ -37,6 +33,15 @@ export interface KeepAliveRequest {
    * and `taken_up` are ignored.
    */
   'renewOnly'?: (boolean);
+  /**
+   * `drained_revision` covers every stream that was deleted by then, also one that is still in its
+   * grace period. A purge may then begin as soon as the session has reported the stream's
+   * `tombstone_revision`, which is that of its latest delete. Without this field, the purge waits
+   * until the session has reported the stream's `drain_revision`, because a node may keep a deleted
+   * stream until its drain begins. Always true for a caller that does not send the header
+   * `sexton-cluster-uid`. Ignored for a session with `covers_earlier`.
+   */
+  'countsDeletes'?: (boolean);
 }
 
 /**
@@ -54,11 +59,7 @@ export interface KeepAliveRequest__Output {
   /**
    * The node has seen every change up to this revision, and its uploads are settled for every
    * stream that was deleted by then. Never less than reported before, and at least
-   * `opened_revision`.
-   * 
-   * A purge waits until the session has reported the stream's `tombstone_revision`, which is that of
-   * its latest delete. A session opened with `covers_earlier` must report the stream's
-   * `drain_revision` instead, because its node keeps a stream until the drain begins.
+   * `opened_revision`. See `counts_deletes`.
    */
   'drainedRevision': (number);
   /**
@@ -73,4 +74,13 @@ export interface KeepAliveRequest__Output {
    * and `taken_up` are ignored.
    */
   'renewOnly': (boolean);
+  /**
+   * `drained_revision` covers every stream that was deleted by then, also one that is still in its
+   * grace period. A purge may then begin as soon as the session has reported the stream's
+   * `tombstone_revision`, which is that of its latest delete. Without this field, the purge waits
+   * until the session has reported the stream's `drain_revision`, because a node may keep a deleted
+   * stream until its drain begins. Always true for a caller that does not send the header
+   * `sexton-cluster-uid`. Ignored for a session with `covers_earlier`.
+   */
+  'countsDeletes': (boolean);
 }

@@ -22,7 +22,8 @@ export interface KeepAliveResponse {
   'drainedRevision'?: (number | string | Long);
   /**
    * At least one purge waits until this session has drained up to this revision. Report that as
-   * soon as possible, without waiting for the next regular frame. 0: no purge waits.
+   * soon as possible, without waiting for the next regular frame. It is a tombstone or a drain
+   * revision, as `counts_deletes` of the last report said. 0: no purge waits.
    */
   'awaitedRevision'?: (number | string | Long);
   /**
@@ -50,7 +51,8 @@ export interface KeepAliveResponse__Output {
   'drainedRevision': (number);
   /**
    * At least one purge waits until this session has drained up to this revision. Report that as
-   * soon as possible, without waiting for the next regular frame. 0: no purge waits.
+   * soon as possible, without waiting for the next regular frame. It is a tombstone or a drain
+   * revision, as `counts_deletes` of the last report said. 0: no purge waits.
    */
   'awaitedRevision': (number);
   /**

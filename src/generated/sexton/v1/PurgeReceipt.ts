@@ -25,6 +25,9 @@ export interface PurgeReceipt {
    */
   'deletedBy'?: (string);
   'deleteTime'?: (_google_protobuf_Timestamp | null);
+  /**
+   * From the delete to its deadline, including any time that the stream was held.
+   */
   'gracePeriod'?: (_google_protobuf_Duration | null);
   /**
    * Absent: nobody approved the purge, because it was within the budget.
@@ -90,6 +93,9 @@ export interface PurgeReceipt__Output {
    */
   'deletedBy': (string);
   'deleteTime': (_google_protobuf_Timestamp__Output | null);
+  /**
+   * From the delete to its deadline, including any time that the stream was held.
+   */
   'gracePeriod': (_google_protobuf_Duration__Output | null);
   /**
    * Absent: nobody approved the purge, because it was within the budget.

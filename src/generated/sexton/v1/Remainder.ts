@@ -25,6 +25,14 @@ export const Remainder = {
    * A later incarnation uses the prefix, and its objects were left alone.
    */
   REMAINDER_NEW_INCARNATION: 'REMAINDER_NEW_INCARNATION',
+  /**
+   * The store did not say whether the bucket is replicated.
+   */
+  REMAINDER_REPLICAS_NOT_CHECKED: 'REMAINDER_REPLICAS_NOT_CHECKED',
+  /**
+   * The store did not say whether it keeps deleted objects.
+   */
+  REMAINDER_SOFT_DELETE_NOT_CHECKED: 'REMAINDER_SOFT_DELETE_NOT_CHECKED',
 } as const;
 
 /**
@@ -58,6 +66,16 @@ export type Remainder =
    */
   | 'REMAINDER_NEW_INCARNATION'
   | 5
+  /**
+   * The store did not say whether the bucket is replicated.
+   */
+  | 'REMAINDER_REPLICAS_NOT_CHECKED'
+  | 6
+  /**
+   * The store did not say whether it keeps deleted objects.
+   */
+  | 'REMAINDER_SOFT_DELETE_NOT_CHECKED'
+  | 7
 
 /**
  * Data that a purge cannot remove, or cannot see. New kinds may be added.

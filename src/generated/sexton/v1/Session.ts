@@ -22,7 +22,7 @@ export interface Session {
   'ttl'?: (_google_protobuf_Duration | null);
   'uploadDeadline'?: (_google_protobuf_Duration | null);
   /**
-   * The session does not delay streams that were deleted at or before this revision. 0: the session
+   * The session does not delay streams whose drain began at or before this revision. 0: the session
    * was opened with `covers_earlier` and delays every stream that drains.
    */
   'openedRevision'?: (number | string | Long);
@@ -68,7 +68,7 @@ export interface Session__Output {
   'ttl': (_google_protobuf_Duration__Output | null);
   'uploadDeadline': (_google_protobuf_Duration__Output | null);
   /**
-   * The session does not delay streams that were deleted at or before this revision. 0: the session
+   * The session does not delay streams whose drain began at or before this revision. 0: the session
    * was opened with `covers_earlier` and delays every stream that drains.
    */
   'openedRevision': (number);

@@ -78,8 +78,8 @@ export interface Stream {
    */
   'etag'?: (string);
   /**
-   * The log index of the entry that marked this life deleted. An ingest node with a drained
-   * revision at or above it has no upload of this stream in flight. 0 while ACTIVE.
+   * The log index of the entry that marked this life deleted. A session that reports a drained
+   * revision at or above it, with `counts_deletes`, no longer delays the purge. 0 while ACTIVE.
    */
   'tombstoneRevision'?: (number | string | Long);
   /**
@@ -172,8 +172,8 @@ export interface Stream__Output {
    */
   'etag': (string);
   /**
-   * The log index of the entry that marked this life deleted. An ingest node with a drained
-   * revision at or above it has no upload of this stream in flight. 0 while ACTIVE.
+   * The log index of the entry that marked this life deleted. A session that reports a drained
+   * revision at or above it, with `counts_deletes`, no longer delays the purge. 0 while ACTIVE.
    */
   'tombstoneRevision': (number);
   /**

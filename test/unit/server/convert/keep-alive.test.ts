@@ -7,7 +7,14 @@ import { SextonError } from '../../../../src/shared/errors.js';
 const YEAR_9999_S = Date.UTC(9999, 11, 31, 23, 59, 59) / 1000;
 
 function frame(fields: object = {}): KeepAliveRequest__Output {
-  const empty = { sessionId: '9', sequence: 2, drainedRevision: 7, takenUp: [], renewOnly: false };
+  const empty = {
+    sessionId: '9',
+    sequence: 2,
+    drainedRevision: 7,
+    takenUp: [],
+    renewOnly: false,
+    countsDeletes: false,
+  };
   return Object.assign(empty, fields);
 }
 
@@ -43,6 +50,7 @@ describe('a keep-alive', () => {
         { incarnation: 5, lastSeenTimeMs: 0 },
       ],
       renewOnly: false,
+      countsDeletes: false,
     });
   });
 

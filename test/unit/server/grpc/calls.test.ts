@@ -74,9 +74,9 @@ function run<T>(
   handle: (scope: StreamScope<unknown>) => Promise<T>,
 ): Promise<T> {
   return new Promise((resolve) => {
-    calls.bidi<unknown, unknown>('Follow', async (_call, scope) => resolve(await handle(scope)))(
-      call as unknown as ServerDuplexStream<Guarded<unknown>, unknown>,
-    );
+    calls.bidi<unknown, unknown>('StreamService/MutateStreams', async (_call, scope) =>
+      resolve(await handle(scope)),
+    )(call as unknown as ServerDuplexStream<Guarded<unknown>, unknown>);
   });
 }
 

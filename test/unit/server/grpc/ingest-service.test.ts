@@ -135,7 +135,8 @@ describe('KeepAlive', () => {
         sequence: 1,
         leaseRemaining: { seconds: 30, nanos: 0 },
         drainedRevision: id,
-        awaitedRevision: dead,
+        // The tombstone, because this caller does not name the cluster.
+        awaitedRevision: dead - 1,
         revision: dead,
       });
       call.send(id, 2, dead);

@@ -1,5 +1,5 @@
 /** The client side of IngestService.KeepAlive, for tests. */
-import type { ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
+import { type ClientDuplexStream, Metadata, type ServiceError } from '@grpc/grpc-js';
 import type { KeepAliveRequest } from '../../../../src/generated/sexton/v1/KeepAliveRequest.js';
 import type { KeepAliveResponse__Output } from '../../../../src/generated/sexton/v1/KeepAliveResponse.js';
 import { errorDetails } from '../../../../src/rpc/status.js';
@@ -13,8 +13,8 @@ export class KeepAlives {
   error: ServiceError | undefined;
   ended = false;
 
-  constructor(at: GrpcFixture) {
-    this.#call = at.ingest.KeepAlive();
+  constructor(at: GrpcFixture, metadata = new Metadata()) {
+    this.#call = at.ingest.KeepAlive(metadata);
     this.#call.on('data', (answer: KeepAliveResponse__Output) => {
       this.#answers.push(answer);
       this.#wake();
@@ -33,7 +33,7 @@ export class KeepAlives {
     sessionId: number | string,
     sequence: number,
     drainedRevision: number,
-    fields: Pick<KeepAliveRequest, 'takenUp' | 'renewOnly'> = {},
+    fields: Pick<KeepAliveRequest, 'takenUp' | 'renewOnly' | 'countsDeletes'> = {},
   ): void {
     this.#call.write({ sessionId: String(sessionId), sequence, drainedRevision, ...fields });
   }

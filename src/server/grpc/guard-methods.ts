@@ -1,0 +1,71 @@
+/** The methods of StorageService about the policy, approvals and receipts. The node that receives a call answers it. */
+import type { UntypedServiceImplementation } from '@grpc/grpc-js';
+import { hasPermission, requirePermission } from '../../access/roles.js';
+import { isInScope } from '../../catalog/scope.js';
+import type { ApprovePurgeRequest__Output } from '../../generated/sexton/v1/ApprovePurgeRequest.js';
+import type { GetPolicyRequest__Output } from '../../generated/sexton/v1/GetPolicyRequest.js';
+import type { ListReceiptsRequest__Output } from '../../generated/sexton/v1/ListReceiptsRequest.js';
+import type { SetPolicyRequest__Output } from '../../generated/sexton/v1/SetPolicyRequest.js';
+import type { ApprovePurgeResponse } from '../../generated/sexton/v1/ApprovePurgeResponse.js';
+import type { GetPolicyResponse } from '../../generated/sexton/v1/GetPolicyResponse.js';
+import type { ListReceiptsResponse } from '../../generated/sexton/v1/ListReceiptsResponse.js';
+import type { SetPolicyResponse } from '../../generated/sexton/v1/SetPolicyResponse.js';
+import type { PurgesApi } from '../../node/api/purges-api.js';
+import {
+  fromApprovePurge,
+  fromGetPolicy,
+  fromListReceipts,
+  fromSetPolicy,
+} from '../convert/guard-requests.js';
+import { toPolicy, toPolicyAnswer, toReceipt } from '../convert/guards.js';
+import type { Caller } from './call-scope.js';
+import type { Calls } from './calls.js';
+import { answerWith, write } from './write.js';
+
+export function guardMethods(purges: PurgesApi, calls: Calls): UntypedServiceImplementation {
+  return {
+    ApprovePurge: calls.unary<ApprovePurgeRequest__Output, ApprovePurgeResponse>(
+      'StorageService/ApprovePurge',
+      async (request, call) => answerWith(await write(purges, fromApprovePurge(request), call)),
+    ),
+    GetPolicy: calls.unary<GetPolicyRequest__Output, GetPolicyResponse>(
+      'StorageService/GetPolicy',
+      async (request, call) => toPolicyAnswer(await purges.getGuards(fromGetPolicy(request), call)),
+    ),
+    SetPolicy: calls.unary<SetPolicyRequest__Output, SetPolicyResponse>(
+      'StorageService/SetPolicy',
+      async (request, call) => {
+        await write(purges, fromSetPolicy(request), call);
+        // A write returns when this node has applied it.
+        return { policy: toPolicy((await purges.getGuards('local', call)).policy) };
+      },
+    ),
+    ListReceipts: calls.unary<ListReceiptsRequest__Output, ListReceiptsResponse>(
+      'StorageService/ListReceipts',
+      async (request, call) => {
+        const { query, matches, consistency, nextToken } = fromListReceipts(request);
+        const page = await purges.listReceipts(
+          { ...query, select: (receipt) => isInScope(call.principal.streams, receipt) && matches(receipt) },
+          consistency,
+          call,
+        );
+        return { receipts: page.receipts.map(toReceipt), nextPageToken: nextToken(page) };
+      },
+    ),
+  };
+}
+
+/**
+ * For the two acts of an operator that destroy data without a grace period of its own: discarding new writes, and resuming purges
+ * after a restore. They would be a way around the policy. Rejects with PERMISSION_DENIED.
+ */
+export async function requireAdminUnderPolicy(
+  purges: PurgesApi,
+  caller: Caller,
+  what: string,
+): Promise<void> {
+  if (hasPermission(caller.principal, 'administer')) return;
+  const { policy } = await purges.getGuards('linearizable', caller);
+  if (policy !== undefined)
+    requirePermission(caller.principal, 'administer', `${what} while a policy is set`);
+}

@@ -1,0 +1,49 @@
+/** The handlers of CreateStream and DeleteStream. Single calls, multiplexed calls and pipelines all end here. */
+import type { StreamRecord } from '../../catalog/types.js';
+import type { CreateStreamRequest__Output } from '../../generated/sexton/v1/CreateStreamRequest.js';
+import type { DeleteStreamRequest__Output } from '../../generated/sexton/v1/DeleteStreamRequest.js';
+import type { CommandsApi } from '../../node/api/calls.js';
+import { joinNotes } from '../../shared/join-notes.js';
+import { fromCreateStream, fromDeleteStream } from '../convert/stream-requests.js';
+import type { Caller } from './call-scope.js';
+import type { DefaultPrefixes } from './default-prefixes.js';
+import type { PrefixContents } from './prefix-contents.js';
+import { write } from './write.js';
+
+export interface StreamWritesDeps {
+  readonly streams: CommandsApi;
+  /** The grace period for a DeleteStream without one, unless the policy has a default. */
+  readonly defaultGracePeriodMs: number;
+  /** The prefix for a CreateStream without one. Absent: `name/<incarnation>/`. */
+  readonly defaultPrefixes?: DefaultPrefixes | undefined;
+  /** For a CreateStream with `check_prefix`. Absent: this server has no object store. */
+  readonly prefixContents?: PrefixContents | undefined;
+}
+
+/** `keepsOrder`: propose before the first wait, and therefore do not wait for the bucket. */
+export async function createStream(
+  { streams, defaultPrefixes, prefixContents }: StreamWritesDeps,
+  request: CreateStreamRequest__Output,
+  caller: Caller,
+  keepsOrder = false,
+): Promise<{ readonly record: StreamRecord | undefined; readonly note: string }> {
+  const defaults = request.prefix === '' && !request.prefixPerLife ? defaultPrefixes : undefined;
+  // Starts a new check of the bucket if one is due.
+  const checked = defaults?.ready();
+  if (checked !== undefined && !keepsOrder) await checked;
+  const create = fromCreateStream(request, defaults?.current);
+  const notes = [defaults?.note];
+  // Check before the stream exists: afterwards its own writers may already have written.
+  if (request.checkPrefix && !keepsOrder)
+    notes.push(await prefixContents?.note(create.command.prefix, caller.signal));
+  return { record: await write(streams, create, caller), note: joinNotes(notes) ?? '' };
+}
+
+/** Proposes before the first wait. */
+export function deleteStream(
+  { streams, defaultGracePeriodMs }: StreamWritesDeps,
+  request: DeleteStreamRequest__Output,
+  caller: Caller,
+): Promise<StreamRecord | undefined> {
+  return write(streams, fromDeleteStream(request, defaultGracePeriodMs), caller);
+}
