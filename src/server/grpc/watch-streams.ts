@@ -3,6 +3,8 @@
  * watch that catches up does not need one message per event. No event waits for later ones. The receiver's
  * pace controls how fast items are taken from the node's watch, so a slow receiver needs no queue.
  */
+import { isInScope } from '../../catalog/scope.js';
+import type { StreamRecord } from '../../catalog/types.js';
 import type { StreamEvent as WireEvent } from '../../generated/sexton/v1/StreamEvent.js';
 import type { WatchStreamsRequest__Output } from '../../generated/sexton/v1/WatchStreamsRequest.js';
 import type { WatchStreamsResponse } from '../../generated/sexton/v1/WatchStreamsResponse.js';
@@ -30,10 +32,11 @@ export async function serveWatch(
       scope.writer.write({ ...message, clusterTime: toTimestamp(cluster.clusterTimeMs() ?? 0) }, until),
   };
   const options = fromWatchStreams(request);
+  const isVisible = (stream: StreamRecord): boolean => isInScope(scope.call.principal.streams, stream);
   // Without a uid, the header of this watch cannot name the cluster. If the watch is resumed later, the
   // caller could not detect that the cluster was replaced.
   const isUnbound = cluster.clusterUid() === undefined;
-  const items = streams.watchStreams({ ...options, signal })[Symbol.asyncIterator]();
+  const items = streams.watchStreams({ ...options, isVisible, signal })[Symbol.asyncIterator]();
   const batch = new EventBatch();
   let next = items.next();
   try {
