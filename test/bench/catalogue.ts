@@ -54,12 +54,6 @@ export const PROGRAMS: readonly Program[] = [
     nodeArguments: ['--expose-gc'],
   },
   {
-    name: 'frames',
-    summary: 'processor time of an entry in the frames between members; beside the protobuf library',
-    file: 'frame-codec.ts',
-    nodeArguments: [],
-  },
-  {
     name: 'write-path',
     summary: 'processor time and database operations of a write in the node, without gRPC',
     file: 'write-path.ts',

@@ -1,167 +1,177 @@
 /**
- * A rolling upgrade while clients write and read: from the version before to this one, back, and up again permanently. No call may
- * fail, and nothing that was acknowledged may be missing.
+ * Upgrades from every release, with real processes, while the release's own client library writes and reads. No call may fail, nothing
+ * that was acknowledged may be missing, and no member may end.
  */
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
-import { LEVEL_BEFORE_AGREEMENT, NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { SextonClient } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
-import { collect, PROGRAM, testCluster, type TestCluster } from '../integration/processes.js';
-import { buildVersionBefore, hasVersionBefore, VERSION_BEFORE } from './version-before.js';
+import { buildRelease, isInHistory } from '../../released/build.js';
+import { isReady, load as loadModule, programOf } from '../../released/program.js';
+import { RELEASES } from '../../released/releases.js';
+import {
+  collect,
+  PROGRAM,
+  scratchDirectory,
+  testCluster,
+  type TestCluster,
+} from '../integration/processes.js';
+import { Load } from './load.js';
 
-const WRITERS = 2;
-/** Between two calls of one writer or reader: the test is about upgrades, not about throughput. */
-const PAUSE_MS = 50;
+const IDS = [1, 2, 3];
 const POLL = { timeout: 60_000, interval: 200 };
-/** Thirteen nodes start, one after another, and a compiler runs before. */
-const TIMEOUT_MS = 600_000;
+const NO_WINDOW = '--rollback-window=0s';
 
-let running: TestCluster | undefined;
+let running: TestCluster;
+let load: Load;
 const members = new Map<number, MemberProcess>();
-afterEach(async () => {
-  await Promise.all([...members.values()].map((member) => member.kill()));
-  members.clear();
-  await running?.close();
-  running = undefined;
-});
 
-/** Writers and a reader that never stop, with the client's own retries. */
-class Load {
-  readonly acknowledged: string[] = [];
-  readonly failures: unknown[] = [];
-  readonly #client: SextonClient;
-  readonly #loops: readonly Promise<void>[];
-  #isOver = false;
+function start(id: number, program: string, ...flags: string[]): MemberProcess {
+  const member = running.cluster.member(id).withProgram(program, flags);
+  members.set(id, member);
+  member.start();
+  return member;
+}
 
-  constructor(client: SextonClient) {
-    this.#client = client;
-    const writers = Array.from({ length: WRITERS }, (_, writer) =>
-      this.#repeat(async (at) => {
-        const { name } = await client.createStream({ name: `w${writer}-${at}` });
-        this.acknowledged.push(name);
-      }),
-    );
-    const reader = this.#repeat(async () => {
-      const name = this.acknowledged.at(-1);
-      if (name !== undefined) await client.getStream({ name });
-    });
-    this.#loops = [...writers, reader];
-  }
-
-  async #repeat(call: (at: number) => Promise<void>): Promise<void> {
-    for (let at = 0; !this.#isOver; at++) {
-      await call(at).catch((error: unknown) => this.failures.push(error));
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
-    }
-  }
-
-  async stop(): Promise<void> {
-    this.#isOver = true;
-    await Promise.all(this.#loops);
-    this.#client.close();
-  }
+async function stop(id: number): Promise<void> {
+  expect(await members.get(id)?.stop()).toMatchObject({ code: EXIT_STATUS.OK });
 }
 
 /** As an operator does it: stop, start on the same directory, wait until the node is ready. */
-async function replace(member: MemberProcess, program: string, ...flags: string[]): Promise<void> {
-  expect(await members.get(member.id)?.stop()).toMatchObject({ code: EXIT_STATUS.OK });
-  const after = member.withProgram(program, flags);
-  members.set(member.id, after);
-  after.start();
-  const isReady = async (): Promise<boolean> =>
-    fetch(`${after.httpUrl}/readyz`).then(
-      ({ ok }) => ok,
-      () => false,
-    );
-  await expect.poll(isReady, POLL).toBe(true);
+async function replace(id: number, program: string, ...flags: string[]): Promise<void> {
+  await stop(id);
+  const member = start(id, program, ...flags);
+  await expect.poll(() => isReady(member), POLL).toBe(true);
 }
 
-describe.skipIf(!hasVersionBefore())(`a rolling upgrade from ${VERSION_BEFORE}`, () => {
-  it(
-    'fails no call and loses nothing, can be taken back, and is final once the level has moved',
-    async () => {
-      const cluster = await testCluster();
-      running = cluster;
-      const { client } = cluster;
-      const { program: before, level: levelBefore } = await buildVersionBefore(cluster.directory);
-      for (const member of cluster.cluster.members) {
-        members.set(member.id, member.withProgram(before));
-        members.get(member.id)?.start();
-      }
-      await client.leaderStatus();
-      const level = async (): Promise<number | undefined> => (await client.leaderStatus()).featureLevel;
-      const knowsLevels = levelBefore > LEVEL_BEFORE_AGREEMENT;
-      const hasNewFeatures = levelBefore < NEWEST_LEVEL;
-      if (knowsLevels) await expect.poll(level, POLL).toBe(levelBefore);
-      const load = new Load(
-        new SextonClient({ endpoints: cluster.cluster.endpoints, requestTimeoutMs: 60_000 }),
-      );
+async function moreWrites(): Promise<void> {
+  const count = load.acknowledged.length;
+  await expect.poll(() => load.acknowledged.length, POLL).toBeGreaterThan(count + 20);
+}
 
-      /** Members of both versions have applied the same entries to the same state (S7). */
-      const agree = async (): Promise<void> => {
-        const compared = async (): Promise<boolean> => {
-          const status = await client.leaderStatus();
-          return status.members.every(({ digestEqualIndex }) => digestEqualIndex > 0);
-        };
-        await expect.poll(compared, POLL).toBe(true);
-      };
+/** All members have applied the entries up to now to the same state (S7). */
+async function digestsAgree(): Promise<void> {
+  const { commitIndex } = await running.client.leaderStatus();
+  const lowest = async () =>
+    Math.min(
+      ...(await running.client.leaderStatus()).members.map(({ digestEqualIndex }) => digestEqualIndex),
+    );
+  await expect.poll(lowest, POLL).toBeGreaterThanOrEqual(commitIndex);
+}
+
+const level = async () => (await running.client.leaderStatus()).featureLevel;
+
+async function expectUpgraded(): Promise<void> {
+  await expect.poll(level, POLL).toBe(NEWEST_LEVEL);
+  await moreWrites();
+  await digestsAgree();
+  await load.stop();
+  expect(load.failures).toEqual([]);
+  expect([...members.values()].map(({ isRunning }) => isRunning)).toEqual([true, true, true]);
+  for (const endpoint of running.cluster.endpoints) {
+    const one = new SextonClient({ endpoints: [endpoint], requestTimeoutMs: 60_000 });
+    const names = new Set((await collect(one.listStreams())).map(({ name }) => name));
+    one.close();
+    expect(load.acknowledged.filter((name) => !names.has(name))).toEqual([]);
+  }
+}
+
+for (const release of RELEASES) {
+  describe.skipIf(!isInHistory(release))(`from ${release.name}`, { timeout: 600_000 }, () => {
+    const { featureLevel } = release;
+    let scratch: string;
+    let checkout: string;
+    let old: string;
+
+    beforeAll(async () => {
+      scratch = await scratchDirectory();
+      checkout = await buildRelease(release, scratch);
+      old = programOf(checkout);
+    }, 120_000);
+    afterAll(() => rm(scratch, { recursive: true, force: true }));
+
+    beforeEach(async () => {
+      running = await testCluster();
+      for (const id of IDS) start(id, old);
+      await expect.poll(level, POLL).toBe(featureLevel ?? 0);
+      const library = await loadModule<{ SextonClient: typeof SextonClient }>(checkout, 'client/index.js');
+      load = new Load(
+        new library.SextonClient({ endpoints: running.cluster.endpoints, requestTimeoutMs: 120_000 }),
+      );
+      await moreWrites();
+    }, 120_000);
+    afterEach(async () => {
+      await load.stop();
+      await Promise.all([...members.values()].map((member) => member.kill()));
+      await running.close();
+    }, 150_000);
+
+    it('all members are killed at different lags, and start with the new program', async () => {
+      await members.get(3)?.kill();
+      await moreWrites();
+      await Promise.all([...members.values()].map((member) => member.kill()));
+      for (const id of IDS) start(id, PROGRAM, NO_WINDOW);
+      await expectUpgraded();
+    });
+
+    if (featureLevel === undefined) {
+      it('a new member waits beside old ones and can go back; an old one beside new ones is not harmed', async () => {
+        await stop(3);
+        start(3, PROGRAM);
+        await expect.poll(() => running.log(3), POLL).toMatch(/upgrade\.waiting.*stop the other members/);
+        await moreWrites();
+        await replace(3, old);
+        await digestsAgree();
+
+        for (const id of IDS) await stop(id);
+        for (const id of [1, 2]) start(id, PROGRAM);
+        await moreWrites();
+        const forgotten = start(3, old);
+        await expect.poll(() => running.log(3), POLL).toMatch(/member 3 is the first release/);
+        await moreWrites();
+        expect(forgotten.isRunning).toBe(true);
+        await replace(3, PROGRAM);
+        await expectUpgraded();
+
+        await stop(3);
+        expect(await start(3, old).exited).toMatchObject({ code: EXIT_STATUS.WRONG_DATA_DIRECTORY });
+        expect(await running.log(3)).toMatch(/newer version/);
+      });
+      return;
+    }
+
+    it('one member after the other, back again, and for good once the level has risen', async () => {
       const all = async (program: string, ...flags: string[]): Promise<void> => {
-        for (const member of cluster.cluster.members) {
-          await replace(member, program, ...flags);
-          await agree();
+        for (const id of IDS) {
+          await replace(id, program, ...flags);
+          await moreWrites();
+          await digestsAgree();
         }
       };
-
       await all(PROGRAM);
-      // Everybody runs the new version, but may still go back.
-      expect(await client.leaderStatus()).toMatchObject({
-        featureLevel: levelBefore,
+      const hasNewFeatures = featureLevel < NEWEST_LEVEL;
+      expect(await running.client.leaderStatus()).toMatchObject({
+        featureLevel,
         featureLevelMax: NEWEST_LEVEL,
-        featureLevelWaitsFor: hasNewFeatures ? [1, 2, 3] : [],
+        featureLevelWaitsFor: hasNewFeatures ? IDS : [],
       });
-      await all(before);
-      await all(PROGRAM, '--rollback-window=0s');
-      await expect.poll(level, POLL).toBe(NEWEST_LEVEL);
+      await all(old);
+      await all(PROGRAM, NO_WINDOW);
+      await expectUpgraded();
 
-      await load.stop();
-      expect(load.failures).toEqual([]);
-      expect(load.acknowledged.length).toBeGreaterThan(100);
-      for (const { endpoint } of cluster.cluster.members) {
-        const one = new SextonClient({ endpoints: [endpoint], requestTimeoutMs: 60_000 });
-        const names = new Set((await collect(one.listStreams())).map(({ name }) => name));
-        one.close();
-        expect(load.acknowledged.filter((name) => !names.has(name))).toEqual([]);
-      }
-
-      if (!hasNewFeatures) {
-        // The level has not moved. The way back therefore stays open.
-        await replace(cluster.cluster.member(3), before);
-        return;
-      }
-      await members.get(3)?.stop();
-      const startBefore = async (...flags: string[]): Promise<number | null> => {
-        const refused = cluster.cluster.member(3).withProgram(before, flags);
-        members.set(3, refused);
-        refused.start();
-        return (await refused.exited).code;
-      };
-      expect(await startBefore()).toBe(
-        knowsLevels ? EXIT_STATUS.PROGRAM_TOO_OLD : EXIT_STATUS.WRONG_DATA_DIRECTORY,
-      );
-      expect(await cluster.log(3)).toMatch(
-        knowsLevels ? /use version \S+ or newer/ : /the data format is 2, .*run a newer version/,
-      );
+      // Without a new level the way back stays open.
+      if (!hasNewFeatures) return replace(3, old);
+      await stop(3);
+      const tooOld = { code: EXIT_STATUS.PROGRAM_TOO_OLD };
+      expect(await start(3, old).exited).toMatchObject(tooOld);
+      expect(await running.log(3)).toMatch(/use version \S+ or newer/);
       // On an empty directory, the other members refuse it.
-      const directory = join(cluster.directory, 'new-member');
-      expect(await startBefore('--member-id=4', `--data-dir=${directory}`, '--join')).toBe(
-        knowsLevels ? EXIT_STATUS.PROGRAM_TOO_OLD : EXIT_STATUS.CONFIG,
-      );
-      expect(await cluster.log(3)).toMatch(
-        new RegExp(`has agreed on feature level ${NEWEST_LEVEL}, but .* use version \\S+ or newer`),
-      );
-    },
-    TIMEOUT_MS,
-  );
-});
+      const joining = ['--member-id=4', `--data-dir=${join(running.directory, 'new-member')}`, '--join'];
+      expect(await start(3, old, ...joining).exited).toMatchObject(tooOld);
+      expect(await running.log(3)).toMatch(/but the program of member 4 knows only levels up to/);
+    });
+  });
+}

@@ -78,8 +78,8 @@ it('with --validate-only, says that nothing was changed', async () => {
 });
 
 it('without a terminal, deletes without a question', async () => {
-  expect(await remove(undefined)).toMatchObject({ status: 0, state: 'DELETED' });
   expect(await remove(undefined, '--validate-only')).toMatchObject({ status: 0, state: 'ACTIVE' });
+  expect(await remove(undefined)).toMatchObject({ status: 0, state: 'DELETED' });
   expect(await remove(undefined, '--yes')).toMatchObject({ status: 0, state: 'DELETED' });
 });
 

@@ -11,7 +11,7 @@ import { readCurrent } from '../../../src/catalog/queries.js';
 import type { Command } from '../../../src/catalog/types.js';
 import { Applier } from '../../../src/node/driver/applier.js';
 import type { Entry } from '../../../src/raft/types.js';
-import { backupFrames } from '../../../src/server/convert/backup.js';
+import { backupFrames } from '../../../src/backup/backup-frames.js';
 import { openNodeStorageIn } from '../../../src/storage/directory/open-node-storage.js';
 import { BLOCK_BYTES, LAYOUT, type Layout } from '../../../src/storage/journal/layout.js';
 import { encodeCopy } from '../../../src/storage/journal/record-copies.js';

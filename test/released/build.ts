@@ -1,0 +1,36 @@
+/** Builds a released commit from the history of the repository. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdir, symlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Release } from './releases.js';
+
+export const REPOSITORY = fileURLToPath(new URL('../..', import.meta.url));
+
+/** False in a source archive and in a shallow clone. */
+export function isInHistory({ commit }: Release): boolean {
+  const { status } = spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], {
+    cwd: REPOSITORY,
+    stdio: 'ignore',
+  });
+  if (status !== 0) {
+    process.stderr.write(
+      `\nNOT TESTED: commit ${commit} is not here. Use a clone with its whole history.\n\n`,
+    );
+  }
+  return status === 0;
+}
+
+/** Builds it below `directory` with the dependencies and the compiler of this version. Returns the path of the checkout. */
+export async function buildRelease({ name, commit }: Release, directory: string): Promise<string> {
+  const checkout = join(directory, name);
+  const archive = `${checkout}.tar`;
+  await mkdir(checkout);
+  const parts = ['src', 'proto', 'package.json', 'tsconfig.json'];
+  execFileSync('git', ['archive', '--output', archive, commit, ...parts], { cwd: REPOSITORY });
+  execFileSync('tar', ['-xf', archive, '-C', checkout]);
+  await symlink(join(REPOSITORY, 'node_modules'), join(checkout, 'node_modules'));
+  const compiler = join(REPOSITORY, 'node_modules', '.bin', 'tsc');
+  execFileSync(compiler, ['-p', 'tsconfig.json'], { cwd: checkout, stdio: 'inherit' });
+  return checkout;
+}

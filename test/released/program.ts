@@ -1,0 +1,69 @@
+/** Runs a built checkout of any version: its commands in this process, and a cluster of one member as a process. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import type { runCli } from '../../src/cli/run-cli.js';
+import { freePorts, MemberProcess } from '../../src/demo/local-cluster.js';
+import { testIo } from '../unit/cli/run.js';
+
+/** The address is stored in the data directory, and therefore cannot be a free port. A single member never dials it. */
+export const MEMBER_FLAGS = ['--cluster-id=released', '--member-id=1', '--members=1=127.0.0.1:1'];
+const POLL_MS = 50;
+const POLLS_MAX = 2_400;
+
+export const programOf = (checkout: string): string => join(checkout, 'dist', 'cli', 'main.js');
+
+export function load<Module>(checkout: string, path: string): Promise<Module> {
+  return import(pathToFileURL(join(checkout, 'dist', path)).href) as Promise<Module>;
+}
+
+/** Returns what the command printed. Rejects unless its exit status is one of `statuses`. */
+export async function command(checkout: string, args: readonly string[], statuses = [0]): Promise<string> {
+  const cli = await load<{ runCli: typeof runCli }>(checkout, 'cli/run-cli.js');
+  let stdout = '';
+  let stderr = '';
+  const io = testIo({ stdout: (text) => (stdout += text), stderr: (text) => (stderr += text) });
+  const status = await cli.runCli(args, io);
+  if (!statuses.includes(status))
+    throw new Error(`sexton ${args.join(' ')} ended with ${status}: ${stderr}${stdout}`);
+  return stdout;
+}
+
+export async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
+  for (let polls = 0; !(await isTrue()); polls++) {
+    if (polls === POLLS_MAX) throw new Error(`still not true: ${what}`);
+    await sleep(POLL_MS);
+  }
+}
+
+export const isReady = (member: MemberProcess): Promise<boolean> =>
+  fetch(`${member.httpUrl}/readyz`).then(
+    ({ ok }) => ok,
+    () => false,
+  );
+
+/** Starts the member on `directory/data`, with the bucket `directory/bucket`. Resolves when it is ready. */
+export async function startMember(checkout: string, directory: string): Promise<MemberProcess> {
+  const host = '127.0.0.1';
+  const [grpcPort = 0, httpPort = 0] = await freePorts(host, 2);
+  const dataDirectory = join(directory, 'data');
+  const logFile = join(directory, 'log');
+  const flags = [
+    `--data-dir=${dataDirectory}`,
+    `--listen=${host}:${grpcPort}`,
+    `--http-listen=${host}:${httpPort}`,
+    `--object-store=local:${join(directory, 'bucket')}`,
+  ];
+  const member = new MemberProcess(
+    { id: 1, host, grpcPort, httpPort, dataDirectory, logFile },
+    [programOf(checkout), 'serve', ...MEMBER_FLAGS, ...flags],
+    process.env,
+  );
+  member.start();
+  await until('the member is ready', async () => {
+    if (!member.isRunning) throw new Error(`the member has ended: ${await readFile(logFile, 'utf8')}`);
+    return isReady(member);
+  });
+  return member;
+}

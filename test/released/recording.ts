@@ -1,0 +1,51 @@
+/** The files in `recordings/`: what each release stored, and its surface. */
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import type { MemberProcess } from '../../src/demo/local-cluster.js';
+import { command } from './program.js';
+import type { Release } from './releases.js';
+import { documentsIn } from './surface.js';
+
+export interface Stored {
+  /** Path to gzipped content in base64: `data/` as a killed member left it, `bucket/`, and `backup` if the release could write one. */
+  readonly files: Readonly<Record<string, string>>;
+  /** What the release listed of it. */
+  readonly streams: readonly unknown[];
+}
+
+export function recordingOf({ name }: Release, kind: 'stored.json' | 'surface.txt'): string {
+  return fileURLToPath(new URL(`recordings/${name}-${kind}`, import.meta.url));
+}
+
+export async function listStreams(checkout: string, { endpoint }: MemberProcess): Promise<unknown[]> {
+  const args = [
+    'stream',
+    'list',
+    '--state=ACTIVE,DELETED,PURGING,PURGED',
+    `--endpoints=${endpoint}`,
+    '--output=json',
+  ];
+  return documentsIn(await command(checkout, args)).flat();
+}
+
+export async function pack(directory: string): Promise<Stored['files']> {
+  const files: Record<string, string> = {};
+  for (const entry of await readdir(directory, { recursive: true, withFileTypes: true })) {
+    // The logs of the member and of LevelDB have paths of the machine.
+    if (!entry.isFile() || /^(log|LOG.*)$/.test(entry.name)) continue;
+    const path = join(entry.parentPath, entry.name);
+    files[relative(directory, path)] = gzipSync(await readFile(path), { level: 9 }).toString('base64');
+  }
+  return files;
+}
+
+export async function unpack(release: Release, directory: string): Promise<Stored> {
+  const stored = JSON.parse(await readFile(recordingOf(release, 'stored.json'), 'utf8')) as Stored;
+  for (const [name, packed] of Object.entries(stored.files)) {
+    await mkdir(dirname(join(directory, name)), { recursive: true });
+    await writeFile(join(directory, name), gunzipSync(Buffer.from(packed, 'base64')));
+  }
+  return stored;
+}

@@ -1,0 +1,16 @@
+/**
+ * The released commits, oldest first. What they stored must open in every later version, and programs that were written against them
+ * must keep working. After a release, add its commit here and run `npm run record-releases`.
+ */
+export interface Release {
+  /** The short form of the commit. Its recordings have this name. */
+  readonly name: string;
+  readonly commit: string;
+  /** The level on which its members agree. Undefined: they cannot, and the release does not run beside a later one. */
+  readonly featureLevel: number | undefined;
+}
+
+export const RELEASES: readonly Release[] = [
+  { name: 'e145d2f', commit: 'e145d2f318d5c26bcee6dfed1405d5d3d36bea84', featureLevel: undefined },
+  { name: '3ad03d55', commit: '3ad03d552eedd789e44bd8bc27b03fcb928a2e54', featureLevel: 23 },
+];

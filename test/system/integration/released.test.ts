@@ -1,0 +1,77 @@
+/** The two promises to users, against the recordings of each release: what it stored opens whole, and its surface has only grown. */
+import { readFileSync } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { MemberProcess } from '../../../src/demo/local-cluster.js';
+import { REPOSITORY } from '../../released/build.js';
+import { command, MEMBER_FLAGS, startMember } from '../../released/program.js';
+import { listStreams, recordingOf, unpack } from '../../released/recording.js';
+import { RELEASES } from '../../released/releases.js';
+import { runningSurface, staticSurface, typeChecks } from '../../released/surface.js';
+import { runProcess } from '../../support/run-process.js';
+import { scratchDirectory } from './processes.js';
+
+let directory: string;
+let member: MemberProcess | undefined;
+beforeEach(async () => {
+  directory = await scratchDirectory();
+});
+afterEach(async () => {
+  await member?.kill();
+  await rm(directory, { recursive: true, force: true });
+});
+
+const isType = (line: string) => line.startsWith('type ');
+const surfaceOf = (release: (typeof RELEASES)[number]) =>
+  readFileSync(recordingOf(release, 'surface.txt'), 'utf8').trimEnd().split('\n');
+
+describe.each(RELEASES)('release $name', (release) => {
+  const recorded = surfaceOf(release);
+
+  it('wrote a directory that opens whole, on which every command, field, metric and route of it still exists', async () => {
+    const { streams } = await unpack(release, directory);
+    member = await startMember(REPOSITORY, directory);
+    expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
+    const surface = await staticSurface(REPOSITORY);
+    const present = new Set([...surface, ...(await runningSurface(REPOSITORY, member, surface))]);
+    expect(recorded.filter((line) => !isType(line) && !present.has(line))).toEqual([]);
+
+    await command(REPOSITORY, ['stream', 'create', 'zebra', `--endpoints=${member.endpoint}`]);
+    const before = await listStreams(REPOSITORY, member);
+    await member.kill();
+    member = await startMember(REPOSITORY, directory);
+    expect(await listStreams(REPOSITORY, member)).toEqual(before);
+    expect(before).toHaveLength(streams.length + 1);
+  });
+});
+
+it.each(RELEASES.filter((release) => surfaceOf(release).includes('command sexton backup save')))(
+  'release $name wrote a backup that is restored whole',
+  async (release) => {
+    const { streams } = await unpack(release, directory);
+    const data = join(directory, 'data');
+    await rm(data, { recursive: true });
+    await command(REPOSITORY, [
+      'restore',
+      join(directory, 'backup'),
+      `--data-dir=${data}`,
+      ...MEMBER_FLAGS.slice(0, 2),
+    ]);
+    member = await startMember(REPOSITORY, directory);
+    expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
+  },
+);
+
+it('the client library has every type and member of every release', async () => {
+  const lines = new Set(RELEASES.flatMap((release) => surfaceOf(release).filter(isType)));
+  expect(lines).toContain("type SextonClient['createStream']");
+  await writeFile(
+    join(directory, 'checks.mts'),
+    typeChecks(join(REPOSITORY, 'dist/client/index.js'), [...lines]),
+  );
+  const compilerOptions = { module: 'NodeNext', noEmit: true, skipLibCheck: true, types: [] };
+  await writeFile(join(directory, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
+  const compiled = await runProcess(join(REPOSITORY, 'node_modules/.bin/tsc'), ['-p', directory], 120_000);
+  expect(compiled).toMatchObject({ code: 0, stdout: '' });
+});
