@@ -42,7 +42,7 @@ async function record(release: Release, scratch: string): Promise<void> {
   const client = new library.SextonClient({ endpoints: [member.endpoint] });
   const endpoints = `--endpoints=${member.endpoint}`;
   const surface = await staticSurface(checkout);
-  let streams: unknown[];
+  let streams: Stored['streams'];
   try {
     await until(
       'the level is agreed',

@@ -3,6 +3,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import type { Stream } from '../../src/client/index.js';
 import type { MemberProcess } from '../../src/demo/local-cluster.js';
 import { command } from './program.js';
 import type { Release } from './releases.js';
@@ -12,14 +13,14 @@ export interface Stored {
   /** Path to gzipped content in base64: `data/` as a killed member left it, `bucket/`, and `backup` if the release could write one. */
   readonly files: Readonly<Record<string, string>>;
   /** What the release listed of it. */
-  readonly streams: readonly unknown[];
+  readonly streams: readonly Stream[];
 }
 
 export function recordingOf({ name }: Release, kind: 'stored.json' | 'surface.txt'): string {
   return fileURLToPath(new URL(`recordings/${name}-${kind}`, import.meta.url));
 }
 
-export async function listStreams(checkout: string, { endpoint }: MemberProcess): Promise<unknown[]> {
+export async function listStreams(checkout: string, { endpoint }: MemberProcess): Promise<Stream[]> {
   const args = [
     'stream',
     'list',
@@ -27,7 +28,7 @@ export async function listStreams(checkout: string, { endpoint }: MemberProcess)
     `--endpoints=${endpoint}`,
     '--output=json',
   ];
-  return documentsIn(await command(checkout, args)).flat();
+  return documentsIn(await command(checkout, args)).flat() as Stream[];
 }
 
 export async function pack(directory: string): Promise<Stored['files']> {
@@ -47,5 +48,13 @@ export async function unpack(release: Release, directory: string): Promise<Store
     await mkdir(dirname(join(directory, name)), { recursive: true });
     await writeFile(join(directory, name), gunzipSync(Buffer.from(packed, 'base64')));
   }
-  return stored;
+  return { ...stored, streams: stored.streams.map(corrected) };
+}
+
+/** The first release did not count the attempt with which a purge succeeded. */
+function corrected(stream: Stream): Stream {
+  const { purge } = stream;
+  return purge?.phase === 'DONE' && purge.attempts === 0
+    ? { ...stream, purge: { ...purge, attempts: 1 } }
+    : stream;
 }

@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { SextonClient } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { REPOSITORY } from '../../released/build.js';
 import { command, MEMBER_FLAGS, startMember } from '../../released/program.js';
@@ -33,6 +34,10 @@ describe.each(RELEASES)('release $name', (release) => {
     const { streams } = await unpack(release, directory);
     member = await startMember(REPOSITORY, directory);
     expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
+    // Some fields appear only for a session that has reported to this leader.
+    const client = new SextonClient({ endpoints: [member.endpoint] });
+    onTestFinished(() => client.close());
+    await client.openIngestSession({ nodeId: 'ingest-2' });
     const surface = await staticSurface(REPOSITORY);
     const present = new Set([...surface, ...(await runningSurface(REPOSITORY, member, surface))]);
     expect(recorded.filter((line) => !isType(line) && !present.has(line))).toEqual([]);
@@ -52,12 +57,7 @@ it.each(RELEASES.filter((release) => surfaceOf(release).includes('command sexton
     const { streams } = await unpack(release, directory);
     const data = join(directory, 'data');
     await rm(data, { recursive: true });
-    await command(REPOSITORY, [
-      'restore',
-      join(directory, 'backup'),
-      `--data-dir=${data}`,
-      ...MEMBER_FLAGS.slice(0, 2),
-    ]);
+    await command(REPOSITORY, ['restore', join(directory, 'backup'), `--data-dir=${data}`, ...MEMBER_FLAGS]);
     member = await startMember(REPOSITORY, directory);
     expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
   },
