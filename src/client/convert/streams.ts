@@ -22,6 +22,7 @@ import {
   STREAM_EVENT_TYPES,
   STREAM_STATES,
 } from '../../shared/enum-names.js';
+import type { Received } from '../transport/received.js';
 import type {
   Approval,
   Purge,
@@ -82,7 +83,7 @@ export function streamState(value: string | number): StreamState {
   return enumName(value, 'STREAM_STATE_', STREAM_STATES) ?? 'UNKNOWN';
 }
 
-export function toStream(wire: Stream__Output): Stream {
+export function toStream(wire: Received<Stream__Output>): Stream {
   return {
     tenant: wire.tenant,
     name: wire.name,
@@ -108,7 +109,7 @@ export function toStream(wire: Stream__Output): Stream {
   };
 }
 
-function toPurgeStatus(wire: PurgeStatus__Output): PurgeStatus {
+function toPurgeStatus(wire: Received<PurgeStatus__Output>): PurgeStatus {
   return {
     phase: enumName(wire.phase, 'PURGE_PHASE_', PURGE_PHASES) ?? 'UNKNOWN',
     objectsDeleted: wire.objectsDeleted,
@@ -126,19 +127,19 @@ function toPurgeStatus(wire: PurgeStatus__Output): PurgeStatus {
     drainTimeMs: timeMs(wire.drainTime),
     drainWait: enumName(wire.drainWait, 'DRAIN_WAIT_', DRAIN_WAITS),
     discardNewWrites: wire.discardNewWrites,
-    awaitsApproval: wire.awaitsApproval,
+    awaitsApproval: wire.awaitsApproval ?? false,
     approval: toApproval(wire.approval),
-    gracePeriodRaised: wire.gracePeriodRaised,
-    versionsDeleted: wire.versionsDeleted,
+    gracePeriodRaised: wire.gracePeriodRaised ?? false,
+    versionsDeleted: wire.versionsDeleted ?? 0,
   };
 }
 
-export function toApproval(wire: Approval__Output | null): Approval | undefined {
+export function toApproval(wire: Approval__Output | null | undefined): Approval | undefined {
   return wire ? { approvedBy: wire.approvedBy, approveTimeMs: timeMs(wire.approveTime) } : undefined;
 }
 
 /** Returns undefined for an event type that this client does not know. The revision of the event still counts. */
-export function toEvent(wire: StreamEvent__Output): StreamEvent | undefined {
+export function toEvent(wire: Received<StreamEvent__Output>): StreamEvent | undefined {
   const type = enumName(wire.type, 'STREAM_EVENT_TYPE_', STREAM_EVENT_TYPES);
   if (type === undefined || type === 'UNKNOWN' || !wire.stream) return undefined;
   return { kind: 'event', type, revision: wire.revision, stream: toStream(wire.stream) };

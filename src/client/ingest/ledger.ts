@@ -3,14 +3,14 @@
  * view, and the end of the lease. From these it computes the revision that may be reported as drained. This is the
  * ingest node's part of the barrier (P3). The ledger is pure: time is an argument, from one monotonic clock.
  *
- * - L1 An upload is admitted only if its stream is ACTIVE in the view, the view has reached the revision at which the
+ * - An upload is admitted only if its stream is ACTIVE in the view, the view has reached the revision at which the
  *   session opened, and the lease is certainly valid.
- * - L2 An upload with a known outcome is settled. After any other end, the store may apply the upload until its
+ * - An upload with a known outcome is settled. After any other end, the store may apply the upload until its
  *   deadline, counted from its start. An upload that is in flight and was never aborted is unsettled, however late it
  *   is.
- * - L3 The drained revision is lower than the tombstone of every stream with an unsettled upload. It is never higher
+ * - The drained revision is lower than the tombstone of every stream with an unsettled upload. It is never higher
  *   than the revision of the view, and never decreases.
- * - L4 Each upload belongs to the ACTIVE period in which it began. Otherwise a stream that was undeleted, and that is
+ * - Each upload belongs to the ACTIVE period in which it began. Otherwise a stream that was undeleted, and that is
  *   written to without a pause, would block the tombstones in between forever.
  *
  * Memory: one entry for each upload in flight, at most `uploadsMax`, and one for each stream that was written to.
@@ -58,7 +58,7 @@ export interface Tombstone extends EndedStream {
   readonly uploads: readonly LedgerUpload[];
 }
 
-/** A period in which a stream is ACTIVE: from a create or undelete to the tombstone (L4). */
+/** A period in which a stream is ACTIVE: from a create or undelete to the tombstone. */
 interface ActivePeriod {
   readonly inFlight: Set<Upload>;
   /** Until this time the store may still apply uploads with an unknown outcome. */
@@ -150,7 +150,6 @@ export class IngestLedger {
 
   // ---------------------------------------------------------------------------------------- uploads
 
-  /** L1. */
   begin(incarnation: number, nowMs: number): Admission {
     if (this.#over) return { admitted: false, refusal: 'session-over' };
     if (!this.viewIsReady) return { admitted: false, refusal: 'view-behind' };
@@ -182,7 +181,7 @@ export class IngestLedger {
     const { period, incarnation, deadlineMs } = ours;
     this.#uploads.delete(ours);
     period.inFlight.delete(ours);
-    if (outcome === 'unknown') period.unknownUntilMs = Math.max(period.unknownUntilMs, deadlineMs); // L2
+    if (outcome === 'unknown') period.unknownUntilMs = Math.max(period.unknownUntilMs, deadlineMs);
     if (this.#periods.get(incarnation) === period && settledFromMs(period) <= nowMs)
       this.#periods.delete(incarnation);
   }
@@ -200,7 +199,7 @@ export class IngestLedger {
 
   // ---------------------------------------------------------------------------------------- drained
 
-  /** L3. Returns the revision that may be reported now. */
+  /** Returns the revision that may be reported now. */
   drainedRevision(nowMs: number): number {
     let heldAt = Infinity;
     for (const period of this.#ending) {
@@ -252,7 +251,7 @@ export class IngestLedger {
   }
 }
 
-/** L2. Returns Infinity while an upload of the period is in flight and was not aborted. */
+/** Returns Infinity while an upload of the period is in flight and was not aborted. */
 function settledFromMs(period: ActivePeriod): number {
   let fromMs = period.unknownUntilMs;
   for (const upload of period.inFlight)

@@ -331,8 +331,8 @@ class Pipeline {
       if (!this.#retry || !isTemporary(error)) {
         this.#window.settle(sequence);
         const isUnknown = pending.uncertain && error.reason !== 'OUTCOME_UNKNOWN' && !isConclusive(error);
-        const told = isUnknown ? this.#errorOf(pending, error) : error;
-        this.#results.push({ index: pending.index, ok: false, error: told });
+        const reported = isUnknown ? this.#errorOf(pending, error) : error;
+        this.#results.push({ index: pending.index, ok: false, error: reported });
         continue;
       }
       this.#lastFailure = error;

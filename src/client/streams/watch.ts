@@ -22,6 +22,7 @@ import { timeMs, toEvent, wireDuration } from '../convert/streams.js';
 import type { LeaderRouting } from '../calls/leader-routing.js';
 import type { Lifetime, Scope } from '../calls/lifetime.js';
 import { nodeMessages } from '../transport/node-messages.js';
+import type { Received } from '../transport/received.js';
 import { within } from '../options.js';
 import type { RetryLimits, TryFailure } from '../calls/retry.js';
 import { TransportError, type ClientTransport } from '../transport/transport.js';
@@ -71,6 +72,7 @@ export interface WatchDeps {
   readonly listPages: (signal: AbortSignal) => AsyncIterable<Timed<StreamPage>>;
 }
 
+type WatchMessage = Received<WatchStreamsResponse__Output>;
 type CheckedOptions = WatchOptions & { readonly progressIntervalMs: number };
 
 /** The position of the watch. */
@@ -176,7 +178,7 @@ function connect(
   scope: Scope,
   position: Position,
   connectByMs: number,
-): AsyncGenerator<WatchStreamsResponse__Output, void, undefined> {
+): AsyncGenerator<WatchMessage, void, undefined> {
   const { progressIntervalMs } = options;
   const request = {
     ...(position.revision === undefined ? {} : { startRevision: position.revision }),
@@ -189,14 +191,14 @@ function connect(
   const silenceMs = progressIntervalMs * 3;
   const patienceMs = (): number =>
     position.connected ? silenceMs : Math.max(1, Math.min(silenceMs, connectByMs - deps.clock.monotonicMs()));
-  const open = (signal: AbortSignal): AsyncIterable<WatchStreamsResponse__Output> =>
+  const open = (signal: AbortSignal): AsyncIterable<WatchMessage> =>
     deps.transport.watchStreams(endpoint, request, signal);
   return nodeMessages(deps, endpoint, scope.signal, open, patienceMs);
 }
 
 /** Processes one message: yields what is new in it, and advances the position. */
 function* accept(
-  message: WatchStreamsResponse__Output,
+  message: WatchMessage,
   position: Position,
   endpoint: string,
 ): Generator<Timed<WatchItem>, void, undefined> {

@@ -10,7 +10,7 @@ import { parseTokenFile, readUserFile } from '../../shared/user-file.js';
 
 export interface ClientCredentials {
   /**
-   * `true`: TLS with the authorities of the system. Otherwise paths of PEM files: `caFile` has the authorities of the nodes;
+   * `true`: TLS with the system's certificate authorities. Otherwise paths of PEM files: `caFile` has those of the nodes;
    * `certFile` and `keyFile` are the client's own certificate. The files may be replaced at any time. Default: plain text.
    */
   readonly tls?: boolean | CertificatePaths;

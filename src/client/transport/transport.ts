@@ -67,6 +67,7 @@ import type { UndeleteStreamResponse__Output } from '../../generated/sexton/v1/U
 import type { WatchStreamsRequest } from '../../generated/sexton/v1/WatchStreamsRequest.js';
 import type { WatchStreamsResponse__Output } from '../../generated/sexton/v1/WatchStreamsResponse.js';
 import type { SextonError } from '../../shared/errors.js';
+import type { Received } from './received.js';
 
 /** Every call with one request and one answer, by its name in the service definition. */
 export interface UnaryCalls {
@@ -120,7 +121,7 @@ export interface TrySettings {
  */
 export interface MutationAnswer {
   readonly sequence: number;
-  readonly stream?: Stream__Output;
+  readonly stream?: Received<Stream__Output>;
   readonly error?: SextonError;
 }
 
@@ -168,7 +169,7 @@ export interface ClientTransport {
     endpoint: string,
     request: WatchStreamsRequest,
     signal: AbortSignal,
-  ): AsyncIterable<WatchStreamsResponse__Output>;
+  ): AsyncIterable<Received<WatchStreamsResponse__Output>>;
 
   /** Like {@link watchStreams}, but the node ends the call. Undefined if the transport does not support audits. */
   auditStorage?(

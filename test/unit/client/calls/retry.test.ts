@@ -47,7 +47,7 @@ describe('RetryPlan', () => {
     expect(decision).toEqual({ kind: 'wait', waitMs: 225 });
   });
 
-  it('T1 repeats a write without a request id only when it was certainly not proposed', () => {
+  it('repeats a write without a request id only when it was certainly not proposed', () => {
     const once = plan(WRITE_ONCE);
     expect(reasonOf(once.decide(unanswered('unreachable'), false, 5_000))).toBe('next-endpoint');
     expect(reasonOf(once.decide(refused('NOT_LEADER'), false, 5_000))).toBe('next-endpoint');
@@ -58,44 +58,41 @@ describe('RetryPlan', () => {
     );
   });
 
-  it.each(['broken', 'timeout'] as const)(
-    'T2 a refusal after a %s try leaves the outcome unknown',
-    (kind) => {
-      const write = plan(WRITE);
-      write.decide(unanswered(kind), false, 5_000);
-      write.decide(refused('NO_LEADER'), false, 5_000);
-      expect(write.outOfTime('in time').reason).toBe('OUTCOME_UNKNOWN');
-      const crashed = plan(WRITE);
-      crashed.decide(unanswered(kind), false, 5_000);
-      expect(reasonOf(crashed.decide(refused('INTERNAL'), false, 5_000))).toBe('OUTCOME_UNKNOWN');
-      const spared = plan(WRITE);
-      spared.decide(unanswered(kind), false, 5_000);
-      expect(reasonOf(spared.decide(refused('TOO_MANY_REQUESTS', 9_000), false, 5_000))).toBe(
-        'OUTCOME_UNKNOWN',
-      );
-    },
-  );
+  it.each(['broken', 'timeout'] as const)('a refusal after a %s try leaves the outcome unknown', (kind) => {
+    const write = plan(WRITE);
+    write.decide(unanswered(kind), false, 5_000);
+    write.decide(refused('NO_LEADER'), false, 5_000);
+    expect(write.outOfTime('in time').reason).toBe('OUTCOME_UNKNOWN');
+    const crashed = plan(WRITE);
+    crashed.decide(unanswered(kind), false, 5_000);
+    expect(reasonOf(crashed.decide(refused('INTERNAL'), false, 5_000))).toBe('OUTCOME_UNKNOWN');
+    const spared = plan(WRITE);
+    spared.decide(unanswered(kind), false, 5_000);
+    expect(reasonOf(spared.decide(refused('TOO_MANY_REQUESTS', 9_000), false, 5_000))).toBe(
+      'OUTCOME_UNKNOWN',
+    );
+  });
 
-  it('T2 a definite answer settles an uncertain write', () => {
+  it('a definite answer settles an uncertain write', () => {
     const write = plan(WRITE);
     write.decide(unanswered('broken'), false, 5_000);
     expect(reasonOf(write.decide(refused('STREAM_EXISTS'), false, 5_000))).toBe('STREAM_EXISTS');
   });
 
-  it('T2 a read never ends with an unknown outcome', () => {
+  it('a read never ends with an unknown outcome', () => {
     const read = plan(READ);
     expect(reasonOf(read.decide(unanswered('broken'), false, 5_000))).toBe('next-endpoint');
     expect(read.outOfTime('in time').reason).toBe('DEADLINE_EXCEEDED');
   });
 
-  it('T3 does not return OUTCOME_UNKNOWN while there is time', () => {
+  it('does not return OUTCOME_UNKNOWN while there is time', () => {
     const write = plan(WRITE);
     expect(reasonOf(write.decide(refused('OUTCOME_UNKNOWN'), false, 5_000))).toBe('next-endpoint');
     expect(reasonOf(write.decide(refused('OUTCOME_UNKNOWN'), true, 5_000))).toBe('wait');
     expect(reasonOf(write.decide(refused('OUTCOME_UNKNOWN'), true, 1))).toBe('OUTCOME_UNKNOWN');
   });
 
-  it('T4 waits only after a whole round, and longer after each round up to the limit', () => {
+  it('waits only after a whole round, and longer after each round up to the limit', () => {
     const read = plan(READ);
     const waits: number[] = [];
     for (let round = 0; round < 5; round++) {
@@ -106,7 +103,7 @@ describe('RetryPlan', () => {
     expect(waits).toEqual([75, 150, 300, 600, 750]);
   });
 
-  it('T5 fails at once if the wait would exceed the deadline', () => {
+  it('fails at once if the wait would exceed the deadline', () => {
     expect(reasonOf(plan(READ).decide(unanswered('unreachable'), true, 75))).toBe('UNREACHABLE');
     expect(reasonOf(plan(READ).decide(unanswered('unreachable'), true, 76))).toBe('wait');
     const error = plan(READ).decide(refused('NO_LEADER'), true, 10);

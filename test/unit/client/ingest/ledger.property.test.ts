@@ -1,7 +1,7 @@
 /**
  * Tests the ledger with random histories: streams that are created, deleted and undeleted, watches that break and
  * list again, uploads that end in every way, and time that passes. In every history, the ledger never reports drained too
- * early (L3), and always does so in the end.
+ * early, and always does so in the end.
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -28,7 +28,7 @@ const refusal = (subject: IngestLedger, nowMs: number, incarnation = APP.incarna
   return admission.admitted ? 'admitted' : admission.refusal;
 };
 
-describe('L1 an upload may begin', () => {
+describe('an upload may begin', () => {
   it('when the view has reached the opening revision, the lease is valid, and the stream is ACTIVE', () => {
     const subject = ledger();
     expect(refusal(subject, 0)).toBe('view-behind');
@@ -67,7 +67,7 @@ describe('L1 an upload may begin', () => {
   });
 });
 
-describe('L2 an upload is settled', () => {
+describe('an upload is settled', () => {
   it('by a known outcome, otherwise at its deadline; while in flight, only if it was aborted', () => {
     const subject = ready();
     expect(subject.settledFromMs()).toBe(-Infinity);
@@ -84,7 +84,7 @@ describe('L2 an upload is settled', () => {
   });
 });
 
-describe('L3 the drained revision', () => {
+describe('the drained revision', () => {
   it('stays below the first tombstone with an unsettled upload, and is reported early when it passes a drain', () => {
     const subject = ready();
     const upload = begin(subject, 0);
@@ -136,7 +136,7 @@ describe('KnownStreams', () => {
     expect(view.size).toBe(2);
   });
 
-  it('V1 ignores events that are older than a listing', () => {
+  it('ignores events that are older than a listing', () => {
     const view = new KnownStreams();
     view.apply(listing(10, { ...APP, revision: 15 }));
     expect(view.apply(changed(APP, 12, 'DELETED'))).toEqual([]);
@@ -144,7 +144,7 @@ describe('KnownStreams', () => {
     expect(view.apply(changed(APP, 16, 'DELETED'))).toHaveLength(1);
   });
 
-  it('V2 uses the lowest revision that a tombstone in a gap can have', () => {
+  it('uses the lowest revision that a tombstone in a gap can have', () => {
     const view = new KnownStreams();
     view.apply(listing(10, APP));
     view.apply({ kind: 'snapshot', streams: [], revision: 30, first: true, last: false });

@@ -1,4 +1,4 @@
-/** Tests the rules M1 to M4 of client/streams/mutation-window.ts one by one, and all together with random histories. */
+/** Tests the rules of client/streams/mutation-window.ts one by one, and all together with random histories. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -44,7 +44,7 @@ describe('MutationWindow', () => {
     expect(big.nextFrame()).toHaveLength(2);
   });
 
-  it('M1 ignores a second answer and a late one', () => {
+  it('ignores a second answer and a late one', () => {
     const window = new MutationWindow(10);
     window.add(mutation(0));
     window.nextFrame();
@@ -53,7 +53,7 @@ describe('MutationWindow', () => {
     expect(window.size).toBe(0);
   });
 
-  it('M2 has no room for a second change of the same stream until the first is answered', () => {
+  it('has no room for a second change of the same stream until the first is answered', () => {
     const window = new MutationWindow(10);
     window.add(mutation(0));
     expect(window.hasRoomFor('s0')).toBe(false);
@@ -65,7 +65,7 @@ describe('MutationWindow', () => {
     expect(window.hasRoomFor('s0')).toBe(true);
   });
 
-  it('M3 sends unanswered mutations again in their original order, before new ones', () => {
+  it('sends unanswered mutations again in their original order, before new ones', () => {
     const window = new MutationWindow(10);
     [0, 1, 2].forEach((index) => window.add(mutation(index)));
     window.nextFrame();
@@ -80,7 +80,7 @@ describe('MutationWindow', () => {
     expect(window.find(3)?.uncertain).toBe(false);
   });
 
-  it('M3 puts a mutation back into its place after a temporary refusal', () => {
+  it('puts a mutation back into its place after a temporary refusal', () => {
     const window = new MutationWindow(10);
     [0, 1].forEach((index) => window.add(mutation(index)));
     window.nextFrame();
@@ -98,7 +98,7 @@ describe('MutationWindow', () => {
     expect(window.find(1)?.uncertain).toBe(false);
   });
 
-  it('M4 refuses mutations above its limit', () => {
+  it('refuses mutations above its limit', () => {
     const window = new MutationWindow(2);
     [0, 1].forEach((index) => window.add(mutation(index)));
     expect(window.hasRoomFor('other')).toBe(false);

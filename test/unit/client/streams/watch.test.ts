@@ -124,7 +124,7 @@ describe('watchStreams', () => {
     ]);
   });
 
-  it('W1 W2 continues with another node from the last revision, and drops repeated events', async () => {
+  it('continues with another node from the last revision, and drops repeated events', async () => {
     const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     a.onWatch((call) => {
       send(call, header(0), events(1, 2), events(3));
@@ -143,7 +143,7 @@ describe('watchStreams', () => {
     expect(left).toEqual([a.address]);
   });
 
-  it('W1 never repeats or loses an event when the node is killed many times', async () => {
+  it('never repeats or loses an event when the node is killed many times', async () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
     node.onWatch((call) => {
       const from = call.request.startRevision ?? 0;
@@ -157,7 +157,7 @@ describe('watchStreams', () => {
     expect(revisions(items).slice(0, 8)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
   });
 
-  it('W1 refuses a node that starts at a later revision than requested', async () => {
+  it('refuses a node that starts at a later revision than requested', async () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
     node.onWatch((call) => send(call, header(9)));
     await expect(collect(clientOf([node]), { from: 5 }, () => false)).rejects.toMatchObject({
@@ -165,7 +165,7 @@ describe('watchStreams', () => {
     });
   });
 
-  it('W4 leaves a node that sends nothing more', async () => {
+  it('leaves a node that sends nothing more', async () => {
     const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     a.onWatch((call) => send(call, header(0), events(1)));
     b.onWatch((call) => send(call, header(1), events(2)));
@@ -220,7 +220,7 @@ describe('watchStreams', () => {
     expect(items.map(({ kind }) => kind)).toEqual(['snapshot', 'event']);
   });
 
-  it('W3 treats a changed cluster like compaction', async () => {
+  it('treats a changed cluster like compaction', async () => {
     const [a, b] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     a.onWatch((call) => {
       send(call, header(0), events(1));
