@@ -13,6 +13,7 @@ import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
 import type { CloseSessionRequest } from '../../generated/sexton/v1/CloseSessionRequest.js';
+import type { KeepAliveRequest } from '../../generated/sexton/v1/KeepAliveRequest.js';
 import type { KeepAliveResponse__Output } from '../../generated/sexton/v1/KeepAliveResponse.js';
 import type { Session__Output } from '../../generated/sexton/v1/Session.js';
 import { durationMs } from '../convert/streams.js';
@@ -243,10 +244,11 @@ export class IngestSession {
 
   // ----------------------------------------------------------------------------------------- lease
 
-  #nextFrame(): { readonly sessionId: string; readonly drainedRevision: number } {
+  #nextFrame(): Omit<KeepAliveRequest, 'sequence'> {
     const drainedRevision = this.#ledger.drainedRevision(this.#deps.clock.monotonicMs());
     this.#ledger.reported(drainedRevision);
-    return { sessionId: this.sessionId, drainedRevision };
+    // The ledger stops uploads at the tombstone, so a purge need not wait for a report after its drain has begun.
+    return { sessionId: this.sessionId, drainedRevision, countsDeletes: true };
   }
 
   #onAnswer(answer: KeepAliveResponse__Output, sentMs: number): void {

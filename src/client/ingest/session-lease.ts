@@ -43,7 +43,13 @@ export interface SessionLeaseOptions {
    */
   readonly coversEarlier?: boolean;
   /**
-   * Returns the revision up to which everything has drained: every purge that began to drain at or before it. Called
+   * True: {@link drainedRevision} covers every stream that was deleted at or before it, also one that is still in its grace
+   * period. Set it to false if the node keeps writing to a deleted stream until its drain begins: the revision then covers only
+   * the purges that began to drain at or before it. Default: true, unless `coversEarlier` or `takenUp` is given.
+   */
+  readonly countsDeletes?: boolean;
+  /**
+   * Returns the revision up to which everything has drained; {@link countsDeletes} says which streams that covers. Called
    * right before each report, with the last reported revision, or the one at which the session began. The reported
    * revision never decreases; name streams at or below it that have not drained in {@link takenUp}. Return undefined if
    * the revision is not known at the moment; the report then only renews the lease.
@@ -196,15 +202,17 @@ export class SessionLease {
   }
 
   #nextFrame(): Omit<KeepAliveRequest, 'sequence'> {
+    const { sessionId } = this;
+    const countsDeletes = countsDeletesOf(this.#options);
     const drained = this.#options.drainedRevision(this.#reported);
     if (drained === undefined)
-      return { sessionId: this.sessionId, drainedRevision: this.#reported, renewOnly: true };
+      return { sessionId, drainedRevision: this.#reported, countsDeletes, renewOnly: true };
     this.#reported = Math.max(this.#reported, drained);
     const takenUp = (this.#options.takenUp?.() ?? []).map(({ incarnation, lastSeenTimeMs }) => ({
       incarnation,
       lastSeenTime: wireTimestamp(lastSeenTimeMs),
     }));
-    return { sessionId: this.sessionId, drainedRevision: this.#reported, takenUp };
+    return { sessionId, drainedRevision: this.#reported, countsDeletes, takenUp };
   }
 
   #onAnswer(answer: KeepAliveResponse__Output, sentMs: number): void {
@@ -228,4 +236,9 @@ export class SessionLease {
     this.#scope.end();
     this.#end.resolve(end);
   }
+}
+
+/** The other two options exist for nodes that keep deleted streams. Programs of the first release know neither of them. */
+function countsDeletesOf({ countsDeletes, coversEarlier, takenUp }: SessionLeaseOptions): boolean {
+  return countsDeletes ?? (coversEarlier === undefined && takenUp === undefined);
 }

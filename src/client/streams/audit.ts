@@ -28,6 +28,7 @@ import {
 } from '../calls/call-runner.js';
 import { enumName, timeMs, toStream, wireDuration } from '../convert/streams.js';
 import type { Scope } from '../calls/lifetime.js';
+import type { Received } from '../transport/received.js';
 import { nodeMessages } from '../transport/node-messages.js';
 import { within } from '../options.js';
 import { TransportError, type ClientTransport } from '../transport/transport.js';
@@ -123,7 +124,7 @@ function connect(
   endpoint: string,
   scope: Scope,
   resumeToken: string,
-): AsyncGenerator<AuditStorageResponse__Output, void, undefined> {
+): AsyncGenerator<Received<AuditStorageResponse__Output>, void, undefined> {
   const { prefix = '', minimumAgeMs, includeUsage = false } = input;
   const request = {
     prefix,
@@ -131,7 +132,7 @@ function connect(
     resumeToken,
     ...(minimumAgeMs === undefined ? {} : { minimumAge: minimumAge(minimumAgeMs) }),
   };
-  const messages = (signal: AbortSignal): AsyncIterable<AuditStorageResponse__Output> =>
+  const messages = (signal: AbortSignal): AsyncIterable<Received<AuditStorageResponse__Output>> =>
     open(endpoint, request, signal);
   return nodeMessages(deps, endpoint, scope.signal, messages, () => SILENCE_MS_MAX);
 }
@@ -170,7 +171,10 @@ class AuditRun {
     this.#base = this.#atToken;
   }
 
-  *accept(message: AuditStorageResponse__Output, nowMs: number): Generator<AuditItem, void, undefined> {
+  *accept(
+    message: Received<AuditStorageResponse__Output>,
+    nowMs: number,
+  ): Generator<AuditItem, void, undefined> {
     const { header, finding, progress, summary } = message;
     if (header && !this.#headerYielded) {
       this.#headerYielded = true;
@@ -227,7 +231,7 @@ class AuditRun {
   }
 }
 
-function toFinding(wire: AuditFinding__Output): AuditFinding {
+function toFinding(wire: Received<AuditFinding__Output>): AuditFinding {
   const kind = enumName(wire.kind, 'AUDIT_FINDING_KIND_', AUDIT_FINDING_KINDS) ?? 'UNKNOWN';
   const {
     prefix,

@@ -176,7 +176,7 @@ export interface ClientTransport {
     endpoint: string,
     request: AuditStorageRequest,
     signal: AbortSignal,
-  ): AsyncIterable<AuditStorageResponse__Output>;
+  ): AsyncIterable<Received<AuditStorageResponse__Output>>;
 
   /** Like {@link auditStorage}. */
   backup?(

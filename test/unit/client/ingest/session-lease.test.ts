@@ -247,3 +247,20 @@ describe('a held session', () => {
     await expect(cluster().hold(options)).rejects.toThrow(message);
   });
 });
+
+describe('a held session of a released program', () => {
+  it('has its watermark under the first name too', async () => {
+    expect(await cluster().hold()).toHaveProperty('floorRevision', 10);
+  });
+
+  it.each<[Partial<SessionLeaseOptions>, boolean]>([
+    [{}, true],
+    [{ coversEarlier: false }, false],
+    [{ takenUp: () => [] }, false],
+    [{ countsDeletes: false }, false],
+  ])('with %o counts deletes: %s', async (options, countsDeletes) => {
+    const { transport, hold } = cluster();
+    await hold(options);
+    expect(transport.frames).toMatchObject([{ countsDeletes }]);
+  });
+});
