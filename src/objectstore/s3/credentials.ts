@@ -2,14 +2,23 @@
  * The credentials that sign requests. Credentials from the environment are fixed for the life of the process. All others come
  * from the SDK's chain of providers (shared credentials file, web identity token, container and instance roles) and can change
  * while the node runs: when the store refuses them, they are read again from their source.
+ *
+ * A source that fails is a temporary error. The SDK reports an outage of the instance metadata service in the same words as a machine
+ * that has none.
  */
 import { homedir } from 'node:os';
 import type { S3Config, StaticCredentials } from './config.js';
 import { ObjectStoreError } from '../object-store.js';
+import { systemClock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
+import { withTimeLimit } from '../../shared/time-limit.js';
 
 const MISSING_ADVICE =
   'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (or P_S3_ACCESS_KEY and P_S3_SECRET_KEY), or give this machine a role';
+
+/** The SDK has no time limit of its own for STS. It tries three times. */
+const SILENCE_MS_MAX = 3_000;
+const READ_MS_MAX = 12_000;
 
 type Chain = (options?: { readonly forceRefresh?: boolean }) => Promise<StaticCredentials>;
 
@@ -32,12 +41,12 @@ export class S3Credentials {
     return this.#generation;
   }
 
-  /** The provider caches the credentials and renews them before they expire. Throws BAD_CREDENTIALS. */
+  /** The provider caches the credentials and renews them before they expire. Throws TRANSIENT, or BAD_CREDENTIALS without any source. */
   current(): Promise<StaticCredentials> {
     return this.#read(false);
   }
 
-  /** Call it after the store refused a request signed at `generation`. True: there are new credentials now. Throws BAD_CREDENTIALS. */
+  /** Call it after the store refused a request signed at `generation`. True: there are new credentials now. Throws as {@link current}. */
   async renew(generation: number): Promise<boolean> {
     if (this.#fixed !== undefined) return false;
     if (generation === this.#generation) await this.#read(true);
@@ -46,14 +55,28 @@ export class S3Credentials {
 
   async #read(forceRefresh: boolean): Promise<StaticCredentials> {
     if (this.#fixed !== undefined) return this.#fixed;
+    const chain = (this.#chain ??= openChain(this.#region));
+    const late = (): Error => {
+      // Every later call of this chain would wait for the same answer.
+      if (this.#chain === chain) this.#chain = undefined;
+      return new Error(`their source did not answer within ${READ_MS_MAX} ms`);
+    };
     let found;
     try {
-      this.#chain ??= openChain(this.#region);
-      found = await (await this.#chain)({ forceRefresh });
+      const limit = { clock: systemClock, limitMs: READ_MS_MAX, error: late };
+      found = await withTimeLimit(limit, async () => (await chain)({ forceRefresh }));
     } catch (error) {
-      const said = errorText(error);
-      const message = `no credentials for ${this.#bucketUrl}: ${said}; ${MISSING_ADVICE}`;
-      throw new ObjectStoreError('BAD_CREDENTIALS', undefined, message, { cause: error });
+      const said = `no credentials for ${this.#bucketUrl}: ${errorText(error)}`;
+      if (
+        !hasRemoteSource(process.env) &&
+        error instanceof Error &&
+        error.name === 'CredentialsProviderError'
+      )
+        throw new ObjectStoreError('BAD_CREDENTIALS', undefined, `${said}; ${MISSING_ADVICE}`, {
+          cause: error,
+        });
+      const message = `${said}; if this is no outage of STS or of the metadata service, ${MISSING_ADVICE}`;
+      throw new ObjectStoreError('TRANSIENT', 'CredentialsUnavailable', message, { cause: error });
     }
     const identity = JSON.stringify([found.accessKeyId, found.secretAccessKey, found.sessionToken]);
     if (identity !== this.#last) this.#generation++;
@@ -62,12 +85,29 @@ export class S3Credentials {
   }
 }
 
+/** Whether the SDK asks a service for credentials, by the variables that it reads. */
+function hasRemoteSource(env: NodeJS.ProcessEnv): boolean {
+  const isSet = (name: string): boolean => (env[name] ?? '') !== '';
+  const isMetadataOff = isSet('AWS_EC2_METADATA_DISABLED') && env['AWS_EC2_METADATA_DISABLED'] !== 'false';
+  return (
+    !isMetadataOff ||
+    [
+      'AWS_WEB_IDENTITY_TOKEN_FILE',
+      'AWS_CONTAINER_CREDENTIALS_RELATIVE_URI',
+      'AWS_CONTAINER_CREDENTIALS_FULL_URI',
+    ].some(isSet)
+  );
+}
+
 /** The SDK's default chain. Without `ignoreCache` it would read each file only once per process. */
 async function openChain(region: string): Promise<Chain> {
   provideHome();
   const { defaultProvider } = await import('@aws-sdk/credential-provider-node');
+  const clientConfig = {
+    requestHandler: { connectionTimeout: SILENCE_MS_MAX, socketTimeout: SILENCE_MS_MAX },
+  };
   // oxlint-disable-next-line typescript/no-deprecated -- the SDK marks it so, and adds that it is not truly deprecated
-  return defaultProvider({ ignoreCache: true, parentClientConfig: { region } });
+  return defaultProvider({ ignoreCache: true, parentClientConfig: { region }, clientConfig });
 }
 
 /**

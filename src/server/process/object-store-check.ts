@@ -1,14 +1,16 @@
 /**
- * Checks the object store once before a node serves. A problem that only an operator can fix stops the start
- * with a clear message. A temporary problem does not: consensus must not wait for a bucket, and the purger
- * will retry.
+ * Checks the object store once when a node starts. At the first start, a problem that only an operator can fix ends the node with a
+ * clear message, because the settings are probably wrong. Nothing else does: consensus must not wait for a bucket, a store may refuse
+ * valid credentials for a while, and the purger retries and raises an alarm.
  */
 import { ObjectStoreError, type ObjectStore, type StoreErrorKind } from '../../objectstore/object-store.js';
+import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { FatalError } from '../../shared/fatal.js';
 import type { Logger } from '../../shared/logger.js';
+import { withTimeLimit } from '../../shared/time-limit.js';
 
-const PROBE_TIMEOUT_MS = 15_000;
+const PROBE_MS_MAX = 15_000;
 
 const NEEDS_AN_OPERATOR: ReadonlySet<StoreErrorKind> = new Set([
   'ACCESS_DENIED',
@@ -18,21 +20,42 @@ const NEEDS_AN_OPERATOR: ReadonlySet<StoreErrorKind> = new Set([
   'INVALID',
 ]);
 
-/** Rejects with FatalError OBJECT_STORE_UNUSABLE. */
-export async function checkObjectStore(store: ObjectStore, logger: Logger): Promise<void> {
+export interface StoreCheck {
+  readonly isFirstStart: boolean;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Ends the check without a message. */
+  readonly signal: AbortSignal;
+}
+
+/** Only the first start waits for the result. It rejects with FatalError OBJECT_STORE_UNUSABLE. */
+export async function checkObjectStore(
+  store: Pick<ObjectStore, 'probe' | 'description'>,
+  check: StoreCheck,
+): Promise<void> {
+  const checked = probe(store, check);
+  if (check.isFirstStart) await checked;
+}
+
+async function probe(
+  store: Pick<ObjectStore, 'probe' | 'description'>,
+  { isFirstStart, clock, logger, signal }: StoreCheck,
+): Promise<void> {
   try {
-    const capabilities = await store.probe({ signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) });
+    const late = (): Error => new Error(`no answer within ${PROBE_MS_MAX} ms`);
+    const limit = { clock, limitMs: PROBE_MS_MAX, error: late, signal };
+    const capabilities = await withTimeLimit(limit, (limited) => store.probe({ signal: limited }));
     logger.info({ store: store.description, ...capabilities }, 'object store probed');
   } catch (error) {
-    if (error instanceof ObjectStoreError && NEEDS_AN_OPERATOR.has(error.kind)) {
+    if (signal.aborted) return;
+    if (isFirstStart && error instanceof ObjectStoreError && NEEDS_AN_OPERATOR.has(error.kind)) {
       throw new FatalError('OBJECT_STORE_UNUSABLE', `object store ${store.description}: ${error.message}`, {
         cause: error,
       });
     }
-    const message = errorText(error);
     logger.error(
-      { event: 'store.failed', store: store.description, cause: message },
-      'the object store does not answer; nothing is purged until it does',
+      { event: 'store.failed', store: store.description, cause: errorText(error) },
+      'the object store cannot be used; nothing is purged until it can',
     );
   }
 }

@@ -133,6 +133,46 @@ describe('credentials that are replaced', () => {
     expect(await keys()).toEqual(['a']);
   });
 
+  it.each(['STS', 'instance metadata'])(
+    'are a temporary error while %s is down, and work afterwards',
+    async (source) => {
+      const { accessKeyId: AccessKeyId, secretAccessKey: SecretAccessKey } = pair('old');
+      const fields = {
+        AccessKeyId,
+        SecretAccessKey,
+        Expiration: new Date(Date.now() + 3_600_000).toISOString(),
+      };
+      const xml = Object.entries({ ...fields, SessionToken: 't' }).map(
+        ([name, value]) => `<${name}>${value}</${name}>`,
+      );
+      const answers: Record<string, string> = {
+        '/': `<R><AssumeRoleWithWebIdentityResult><Credentials>${xml.join('')}</Credentials></AssumeRoleWithWebIdentityResult></R>`,
+        '/latest/meta-data/iam/security-credentials/role': JSON.stringify({ ...fields, Token: 't' }),
+      };
+      let status = 503;
+      const service = createServer(({ url = '' }, response) =>
+        response.writeHead(status).end(answers[url] ?? 'role'),
+      );
+      tokenService = service;
+      await new Promise<void>((resolve) => service.listen(0, '127.0.0.1', resolve));
+      const url = `http://127.0.0.1:${(service.address() as AddressInfo).port}`;
+      vi.stubEnv('AWS_EC2_METADATA_SERVICE_ENDPOINT', url);
+      vi.stubEnv('AWS_ENDPOINT_URL_STS', url);
+      if (source === 'STS') {
+        await writeFile(join(directory, 'token'), 'token');
+        vi.stubEnv('AWS_WEB_IDENTITY_TOKEN_FILE', join(directory, 'token'));
+        vi.stubEnv('AWS_ROLE_ARN', 'arn:aws:iam::123456789012:role/sexton');
+      } else vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'false');
+      store = open();
+      await expect(store.probe(call)).rejects.toMatchObject({
+        kind: 'TRANSIENT',
+        code: 'CredentialsUnavailable',
+      });
+      status = 200;
+      expect(await keys()).toEqual(['a']);
+    },
+  );
+
   it('in variables are read only at start: the refusal names the way out', async () => {
     store = open({ AWS_ACCESS_KEY_ID: 'old-key', AWS_SECRET_ACCESS_KEY: 'old-secret' });
     expect(await keys()).toEqual(['a']);
