@@ -2,10 +2,10 @@
  * Recognises a caller by its client certificate or its bearer token. The rules are in a file that may be replaced at any time, as may
  * the key sets that it names ({@link WatchedFiles}).
  */
-import { assertDefined } from '../shared/assert.js';
 import type { Clock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import type { Logger } from '../shared/logger.js';
+import { ACCESS_FILE_BYTES_MAX, decodeText } from '../shared/user-file.js';
 import { WatchedFiles } from '../shared/watched-files.js';
 import { type AccessRules, parseAccessRules, subjectKey } from './access-rules.js';
 import { JsonWebTokens } from './json-web-tokens.js';
@@ -30,27 +30,36 @@ export interface AuthenticatorOptions {
 export class Authenticator {
   readonly #file: WatchedFiles;
   #rules!: AccessRules;
-  #jwts: JsonWebTokens | undefined;
+  readonly #jwts: JsonWebTokens;
   readonly #listeners = new Set<() => void>();
 
-  /** Throws if the access file cannot be read or is not valid. */
+  /** Throws INVALID_ARGUMENT if the access file cannot be read or is not valid. */
   constructor({ accessFile, clock, logger }: AuthenticatorOptions) {
+    this.#jwts = new JsonWebTokens({ clock, logger, keysReplaced: () => this.#replaced() });
     this.#file = new WatchedFiles({
       name: 'the access file',
       subject: 'access',
-      paths: [accessFile],
+      paths: [{ field: '--access-file', path: accessFile, bytesMax: ACCESS_FILE_BYTES_MAX }],
       clock,
       logger,
-      accept: ([content]) => {
-        const rules = parseAccessRules(String(content));
-        const keysReplaced = (): void => this.#replaced();
-        const jwts = new JsonWebTokens(rules.issuers, { clock, logger, keysReplaced });
-        this.#jwts?.close();
-        this.#jwts = jwts;
+      accept: ([content = Buffer.alloc(0)]) => {
+        const rules = parseAccessRules(decodeText(content));
+        this.#jwts.trust(rules.issuers);
         this.#rules = rules;
         this.#replaced();
       },
     });
+  }
+
+  /** Replaced files that are not valid, as sentences. What was withdrawn in them still works. */
+  get refusals(): readonly string[] {
+    const { refusal } = this.#file;
+    return [...(refusal === undefined ? [] : [refusal]), ...this.#jwts.refusals];
+  }
+
+  /** Issuers that do not answer, as sentences. */
+  get issuerProblems(): readonly string[] {
+    return this.#jwts.issuerProblems;
   }
 
   /**
@@ -80,12 +89,12 @@ export class Authenticator {
   /** Reads the access file and the key sets now. */
   async refresh(): Promise<void> {
     await this.#file.refresh();
-    await this.#jwts?.refresh();
+    await this.#jwts.refresh();
   }
 
   close(): void {
     this.#file.close();
-    this.#jwts?.close();
+    this.#jwts.close();
   }
 
   #replaced(): void {
@@ -98,7 +107,7 @@ export class Authenticator {
       throw new SextonError('UNAUTHENTICATED', "the header 'authorization' must be 'Bearer TOKEN'");
     const id = tokenId(token);
     if (id === undefined) {
-      const verified = assertDefined(this.#jwts, 'the access file was read').verify(token);
+      const verified = this.#jwts.verify(token);
       return verified instanceof Promise
         ? verified.then(({ issuer, subject }) => this.#bySubject(issuer, subject))
         : this.#bySubject(verified.issuer, verified.subject);

@@ -1,11 +1,10 @@
 /**
  * JWTs of an issuer in the access file: service accounts of Kubernetes, and any OpenID provider. `jose` checks signature, issuer,
- * audience and times. A token that passed is remembered until it expires, so that a call costs a look-up.
+ * audience and times. A token that passed is remembered until it expires, or until keys are replaced, so that a call costs a look-up.
  */
 import { createHash } from 'node:crypto';
 import {
   createLocalJWKSet,
-  createRemoteJWKSet,
   decodeJwt,
   errors,
   type JSONWebKeySet,
@@ -15,23 +14,20 @@ import {
 import { assertDefined } from '../shared/assert.js';
 import type { Clock } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
-import { invalidArgument, SextonError } from '../shared/errors.js';
+import { SextonError } from '../shared/errors.js';
+import { parseJson } from '../shared/json-file.js';
 import type { Logger } from '../shared/logger.js';
+import { decodeText, FileProblem } from '../shared/user-file.js';
 import { WatchedFiles } from '../shared/watched-files.js';
 import type { Issuer } from './access-rules.js';
+import { RemoteKeySet } from './remote-key-set.js';
 
 /** Only signatures with a public key: a shared key would let every reader of the access file sign. */
 const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA'];
 const CLOCK_TOLERANCE_S = 30;
-const KEYS_TIMEOUT_MS = 5_000;
 const REMEMBERED_MAX = 10_000;
-const TOKEN_LENGTH_MAX = 16_384;
-/** The issuer did not answer with a key set. `jose` has only its generic code for a wrong status and for a body that is not JSON. */
-const KEY_SET_FAILURES: ReadonlySet<string> = new Set([
-  errors.JOSEError.code,
-  errors.JWKSTimeout.code,
-  errors.JWKSInvalid.code,
-]);
+/** As large as the metadata of a call may be. */
+const TOKEN_LENGTH_MAX = 64 * 1024;
 
 export interface VerifiedToken {
   readonly issuer: string;
@@ -42,6 +38,7 @@ export interface VerifiedToken {
 interface Trusted {
   readonly issuer: Issuer;
   readonly keys: JWTVerifyGetKey;
+  readonly source: WatchedFiles | RemoteKeySet;
 }
 
 export interface JsonWebTokensDeps {
@@ -53,31 +50,55 @@ export interface JsonWebTokensDeps {
 
 export class JsonWebTokens {
   readonly #deps: JsonWebTokensDeps;
-  readonly #keyFiles: WatchedFiles[] = [];
-  readonly #trusted: ReadonlyMap<string, Trusted>;
+  #trusted: readonly Trusted[] = [];
   /** By the hash of the token, the oldest first. */
-  readonly #verified = new Map<string, VerifiedToken>();
+  #verified = new Map<string, VerifiedToken>();
 
-  /** Throws INVALID_ARGUMENT for a key set that cannot be read. */
-  constructor(issuers: readonly Issuer[], deps: JsonWebTokensDeps) {
+  constructor(deps: JsonWebTokensDeps) {
     this.#deps = deps;
+  }
+
+  /** Files with keys that were replaced and are not valid, as sentences. */
+  get refusals(): readonly string[] {
+    return this.#trusted.flatMap(({ source }) =>
+      source instanceof WatchedFiles ? (source.refusal ?? []) : [],
+    );
+  }
+
+  /** Issuers that do not answer, as sentences. */
+  get issuerProblems(): readonly string[] {
+    return this.#trusted.flatMap(({ source }) =>
+      source instanceof RemoteKeySet ? (source.problem ?? []) : [],
+    );
+  }
+
+  /**
+   * Replaces the issuers. One with the same source keeps its keys, because it may not answer now. Throws INVALID_ARGUMENT for a key
+   * set that cannot be read, and changes nothing then.
+   */
+  trust(issuers: readonly Issuer[]): void {
+    const before = this.#trusted;
+    const next: Trusted[] = [];
     try {
-      this.#trusted = new Map(
-        issuers.map((issuer) => [issuer.issuer, { issuer, keys: this.#keysOf(issuer) }]),
-      );
-    } catch (error) {
-      this.close();
-      throw error;
+      for (const issuer of issuers) {
+        const known = before.find((each) => hasSameSource(each.issuer, issuer));
+        next.push({ ...(known ?? this.#open(issuer)), issuer });
+      }
+      this.#trusted = next;
+      this.#verified = new Map();
+    } finally {
+      for (const { source } of [...before, ...next])
+        if (!this.#trusted.some((each) => each.source === source)) source.close();
     }
   }
 
   close(): void {
-    for (const file of this.#keyFiles) file.close();
+    this.trust([]);
   }
 
-  /** Reads the files with keys now. */
+  /** Reads the keys now. */
   async refresh(): Promise<void> {
-    await Promise.all(this.#keyFiles.map((file) => file.refresh()));
+    await Promise.all(this.#trusted.map(({ source }) => source.refresh()));
   }
 
   /** Synchronous for a token that was verified before. Throws or rejects with UNAUTHENTICATED. */
@@ -95,6 +116,8 @@ export class JsonWebTokens {
 
   async #verify(token: string, hash: string): Promise<VerifiedToken> {
     const { issuer, keys } = this.#issuerOf(token);
+    // If the keys are replaced in the meantime, the result is remembered in a map that is no longer used.
+    const remembered = this.#verified;
     try {
       const { payload } = await jwtVerify(token, keys, {
         issuer: issuer.issuer,
@@ -109,17 +132,17 @@ export class JsonWebTokens {
         subject: payload.sub ?? '',
         expiresAtMs: ((payload.exp ?? 0) + CLOCK_TOLERANCE_S) * 1000,
       };
-      if (this.#verified.size >= REMEMBERED_MAX) {
-        const [oldest] = this.#verified.keys();
-        if (oldest !== undefined) this.#verified.delete(oldest);
+      if (remembered.size >= REMEMBERED_MAX) {
+        const [oldest] = remembered.keys();
+        if (oldest !== undefined) remembered.delete(oldest);
       }
-      this.#verified.set(hash, verified);
+      remembered.set(hash, verified);
       return verified;
     } catch (error) {
       if (error instanceof errors.JWTExpired) throw refused('has expired');
       if (error instanceof errors.JWTClaimValidationFailed)
         throw refused(`has a wrong claim '${error.claim}'`);
-      if (error instanceof errors.JOSEError && !KEY_SET_FAILURES.has(error.code))
+      if (error instanceof errors.JOSEError && !(error instanceof errors.JWKSInvalid))
         throw refused(`is not valid: ${errorText(error)}`);
       // Neither the token nor the caller is at fault.
       throw new SextonError(
@@ -136,37 +159,48 @@ export class JsonWebTokens {
     } catch {
       throw refused('is neither a token of Sexton nor a JWT');
     }
-    const trusted = issuer === undefined ? undefined : this.#trusted.get(issuer);
+    const trusted = this.#trusted.findLast((each) => each.issuer.issuer === issuer);
     if (trusted === undefined) throw refused('is a JWT of an issuer that the access file does not name');
     return trusted;
   }
 
-  #keysOf({ issuer, jwksFile, jwksUrl }: Issuer): JWTVerifyGetKey {
-    if (jwksUrl !== undefined)
-      return createRemoteJWKSet(new URL(jwksUrl), { timeoutDuration: KEYS_TIMEOUT_MS });
-    let keys: JWTVerifyGetKey | undefined;
-    const accept = ([content]: readonly Buffer[]): void => {
-      const isNew = keys === undefined;
-      keys = createLocalJWKSet(JSON.parse(String(content)) as JSONWebKeySet);
-      if (isNew) return;
-      this.#verified.clear();
+  #open({ issuer, jwksFile = '', jwksUrl }: Issuer): Omit<Trusted, 'issuer'> {
+    const { clock, logger } = this.#deps;
+    const keysReplaced = (): void => {
+      this.#verified = new Map();
       this.#deps.keysReplaced();
     };
-    try {
-      const paths = [jwksFile ?? ''];
-      this.#keyFiles.push(
-        new WatchedFiles({
-          name: `the key set of ${issuer}`,
-          subject: 'access',
-          paths,
-          accept,
-          ...this.#deps,
-        }),
-      );
-    } catch (error) {
-      throw invalidArgument(`access file: jwksFile of ${issuer}`, `${jwksFile}: ${errorText(error)}`);
+    if (jwksUrl !== undefined) {
+      const source = new RemoteKeySet(issuer, jwksUrl, { clock, logger, keysReplaced });
+      return { source, keys: source.keyFor };
     }
-    return (header, token) => assertDefined(keys, 'the key set was read')(header, token);
+    let keys: JWTVerifyGetKey | undefined;
+    const source = new WatchedFiles({
+      name: `the key set of ${issuer}`,
+      subject: 'access',
+      paths: [{ field: `access file: jwksFile of ${issuer}`, path: jwksFile }],
+      clock,
+      logger,
+      accept: ([content = Buffer.alloc(0)]) => {
+        const isFirst = keys === undefined;
+        keys = parseKeySet(content);
+        if (!isFirst) keysReplaced();
+      },
+    });
+    return { source, keys: (header, token) => assertDefined(keys, 'the key set was read')(header, token) };
+  }
+}
+
+function hasSameSource(a: Issuer, b: Issuer): boolean {
+  return a.issuer === b.issuer && a.jwksFile === b.jwksFile && a.jwksUrl === b.jwksUrl;
+}
+
+function parseKeySet(bytes: Buffer): JWTVerifyGetKey {
+  try {
+    return createLocalJWKSet(parseJson(decodeText(bytes)) as JSONWebKeySet);
+  } catch (error) {
+    if (!(error instanceof errors.JWKSInvalid)) throw error;
+    throw new FileProblem('is not a JSON Web Key Set: it must be an object with a list of objects in "keys"');
   }
 }
 

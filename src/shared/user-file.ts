@@ -12,6 +12,8 @@ import { invalidArgument } from './errors.js';
 const MIB = 1024 * 1024;
 /** The largest ordinary file is a system's bundle of certificate authorities, with less than 1 MiB. */
 export const FILE_BYTES_MAX = 4 * MIB;
+/** Room for the largest number of principals, each with limits and several tokens. */
+export const ACCESS_FILE_BYTES_MAX = 16 * MIB;
 const CHUNK_BYTES = 64 * 1024;
 
 /** What is wrong with a file. The message continues a sentence that begins with the path: "is empty". */
