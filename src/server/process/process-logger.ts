@@ -4,6 +4,7 @@ import { Writable } from 'node:stream';
 import { pino } from 'pino';
 import type * as Pretty from 'pino-pretty';
 import type { Logger } from '../../shared/logger.js';
+import { printableJson } from '../../shared/printable.js';
 import type { WriteBytes } from '../../shared/write-fully.js';
 import { LogOutput } from './log-output.js';
 
@@ -45,8 +46,10 @@ export function createProcessLogger(options: LoggerOptions): ProcessLogger {
       return loss.trimEnd();
     },
   });
-  const streamTo = (take: (line: string) => void): { write(line: string): void } =>
-    pretty ? prettyStream(take) : { write: take };
+  const streamTo = (take: (line: string) => void): { write(line: string): void } => {
+    const stream = pretty ? prettyStream(take) : { write: take };
+    return { write: (line) => stream.write(printableJson(line)) };
+  };
   const describing = pino(
     settings,
     streamTo((line) => (loss = line)),
@@ -70,5 +73,14 @@ function prettyStream(take: (line: string) => void): { write(line: string): void
   });
   // The name of the event is for programs: the message says the same to a person.
   const ignore = 'pid,hostname,event';
-  return PinoPretty({ destination, sync: true, colorize: process.stdout.isTTY, ignore });
+  const stream = PinoPretty({ destination, sync: true, colorize: process.stdout.isTTY, ignore });
+  return { write: (line) => void stream.write(keepEscapes(line)) };
+}
+
+/** pino-pretty parses the JSON and prints its texts as they are. Escapes therefore become text, and further lines are indented. */
+function keepEscapes(json: string): string {
+  return json.replace(/\\(.)/g, (escape, letter: string) => {
+    if (letter === 'n') return `${escape}    `;
+    return 'ubfr'.includes(letter) ? `\\${escape}` : escape;
+  });
 }
