@@ -5,20 +5,23 @@
  *     {"time":"2026-01-31T12:00:00.000Z","principal":"alice","role":"operator","peer":"10.0.0.7:51234",
  *      "method":"StreamService/DeleteStream","name":"web","requestId":"…","result":"OK"}
  *
- * Lines are written in the background. If the disk does not keep up, lines are dropped, and the log of the process says how many.
+ * Anybody can make a call that is refused. Such calls must not push the other lines out of the log, so their lines have nothing from
+ * the request, and only a few are written. A line with `omitted` counts the rest.
  */
-import { appendFile, rename, stat } from 'node:fs/promises';
 import { METHOD_PERMISSION, type Principal } from '../../access/roles.js';
-import type { Clock } from '../../shared/clock.js';
-import { errorText } from '../../shared/error-text.js';
+import type { ProcessAlarm } from '../../node/api/alarm.js';
+import type { Clock, Timer } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { LogEvent } from '../../shared/log-events.js';
-import type { Logger } from '../../shared/logger.js';
+import { printableJson } from '../../shared/printable.js';
+import { LineOutput, type LineOutputOptions } from './line-output.js';
 
-const QUEUE_LENGTH_MAX = 16 * 1024 * 1024;
-const FILE_BYTES_MAX = 64 * 1024 * 1024;
-/** `path.1` is the newest. */
-const OLD_FILES = 5;
+/** No valid value is longer. */
+const VALUE_LENGTH_MAX = 1_024;
+const METHOD_LENGTH_MAX = 100;
+/** Unauthenticated callers get this many lines at once, and then one each minute: less than 1 MiB a day. */
+const ANONYMOUS_LINES_MAX = 100;
+const ANONYMOUS_LINE_EVERY_MS = 60_000;
 
 /** The fields of requests that say what a call was about. None is a secret. */
 const SUBJECT_FIELDS = [
@@ -38,91 +41,81 @@ const SUBJECT_FIELDS = [
 /** On the line of a refused call. */
 const DENIED: { readonly event: LogEvent } = { event: 'access.denied' };
 
-export interface AccessLogOptions {
-  /** '-' = stdout. */
-  readonly path: string;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  /** Default 64 MiB. Then the file is renamed, and the five newest ones are kept. */
-  readonly fileBytesMax?: number;
+export interface AccessLogOptions extends LineOutputOptions {
+  /** True: a caller without a name has not been authenticated. Otherwise no caller has one. */
+  readonly hasAccessControl?: boolean;
 }
 
 export class AccessLog {
-  readonly #options: AccessLogOptions;
-  #lines: string[] = [];
-  #queued = 0;
-  #dropped = 0;
-  #writing: Promise<void> | undefined;
+  readonly #clock: Clock;
+  readonly #hasAccessControl: boolean;
+  readonly #output: LineOutput;
+  #anonymousLinesLeft = ANONYMOUS_LINES_MAX;
+  #omitted = 0;
+  #timer: Timer | undefined;
 
   constructor(options: AccessLogOptions) {
-    this.#options = options;
+    this.#clock = options.clock;
+    this.#hasAccessControl = options.hasAccessControl ?? false;
+    this.#output = new LineOutput(options);
   }
 
   /** `error` undefined: the call succeeded. */
   record(method: string, peer: string, principal: Principal, request: unknown, error?: unknown): void {
+    if (!isRefusal(error) && METHOD_PERMISSION.get(method) === 'read') return;
     const result = error === undefined ? 'OK' : error instanceof SextonError ? error.reason : 'INTERNAL';
     const refused = result === 'PERMISSION_DENIED' ? (error as SextonError).metadata : undefined;
-    const known = result === 'UNAUTHENTICATED' ? undefined : principal;
-    if (!isRefusal(error) && METHOD_PERMISSION.get(method) === 'read') return;
-    const line = `${JSON.stringify({
-      time: new Date(this.#options.clock.wallMs()).toISOString(),
-      ...(isRefusal(error) ? DENIED : {}),
-      ...(refused ?? (known === undefined ? {} : { principal: known.name ?? '', role: known.role })),
-      peer,
-      method,
-      ...subjectOf(request),
-      result,
-    })}\n`;
-    if (this.#queued + line.length > QUEUE_LENGTH_MAX) {
-      this.#dropped++;
+    const event = isRefusal(error) ? DENIED : {};
+    const call = { peer, method: shortened(method, METHOD_LENGTH_MAX) };
+    const hasFailedUnnamed = error !== undefined && refused === undefined && principal.name === undefined;
+    if (result === 'UNAUTHENTICATED' || (this.#hasAccessControl && hasFailedUnnamed)) {
+      this.#writeAnonymous({ ...event, ...call, result });
       return;
     }
-    this.#lines.push(line);
-    this.#queued += line.length;
-    this.#writing ??= this.#write();
+    const caller = refused ?? { principal: principal.name ?? '', role: principal.role };
+    this.#write({ ...event, ...caller, ...call, ...subjectOf(request), result });
+  }
+
+  alarms(): readonly ProcessAlarm[] {
+    const { problem: message } = this.#output;
+    return message === undefined ? [] : [{ kind: 'ACCESS_LOG_FAILED', message }];
   }
 
   /** Resolves when everything recorded so far is written or given up. */
   async close(): Promise<void> {
-    await this.#writing;
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#writeOmitted();
+    await this.#output.close();
   }
 
-  async #write(): Promise<void> {
-    const { path, logger } = this.#options;
-    // Lines of one turn of the event loop are written together.
-    await new Promise((resolve) => setImmediate(resolve));
-    while (this.#lines.length > 0) {
-      const lines = this.#lines;
-      this.#lines = [];
-      this.#queued = 0;
-      try {
-        const text = lines.join('');
-        if (path === '-') await print(text);
-        else await this.#append(text);
-      } catch (error) {
-        this.#dropped += lines.length;
-        logger.error(
-          { event: 'access_log.failed', path, cause: errorText(error) },
-          'the access log cannot be written',
-        );
-      }
-      if (this.#dropped > 0)
-        logger.error(
-          { event: 'access_log.failed', path, lines: this.#dropped },
-          'lines of the access log are lost',
-        );
-      this.#dropped = 0;
+  #writeAnonymous(fields: object): void {
+    if (this.#anonymousLinesLeft === 0) this.#omitted++;
+    else {
+      this.#anonymousLinesLeft--;
+      this.#write(fields);
     }
-    this.#writing = undefined;
+    this.#timer ??= this.#allowMoreLater();
   }
 
-  async #append(text: string): Promise<void> {
-    const { path, fileBytesMax = FILE_BYTES_MAX } = this.#options;
-    await appendFile(path, text, { mode: 0o640 });
-    if ((await stat(path)).size < fileBytesMax) return;
-    for (let at = OLD_FILES - 1; at >= 1; at--)
-      await rename(`${path}.${at}`, `${path}.${at + 1}`).catch(unlessMissing);
-    await rename(path, `${path}.1`);
+  #allowMoreLater(): Timer {
+    return this.#clock.setTimer(ANONYMOUS_LINE_EVERY_MS, () => {
+      this.#writeOmitted();
+      this.#timer = ++this.#anonymousLinesLeft < ANONYMOUS_LINES_MAX ? this.#allowMoreLater() : undefined;
+    });
+  }
+
+  #writeOmitted(): void {
+    if (this.#omitted > 0) this.#write({ ...DENIED, omitted: this.#omitted, result: 'UNAUTHENTICATED' });
+    this.#omitted = 0;
+  }
+
+  #write(fields: object): void {
+    const line = JSON.stringify(
+      { time: new Date(this.#clock.wallMs()).toISOString(), ...fields },
+      (_name, value: unknown) => (typeof value === 'string' ? shortened(value, VALUE_LENGTH_MAX) : value),
+    );
+    this.#output.write(`${printableJson(line)}\n`);
   }
 }
 
@@ -134,13 +127,8 @@ export function isRefusal(error: unknown): boolean {
   );
 }
 
-function print(text: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    process.stdout.write(text, (error) => {
-      if (error) reject(error);
-      else resolve();
-    });
-  });
+function shortened(text: string, lengthMax: number): string {
+  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax)}… (${text.length} characters)`;
 }
 
 function subjectOf(request: unknown): object {
@@ -149,8 +137,4 @@ function subjectOf(request: unknown): object {
   return Object.fromEntries(
     SUBJECT_FIELDS.filter((field) => Boolean(fields[field])).map((field) => [field, fields[field]]),
   );
-}
-
-function unlessMissing(error: NodeJS.ErrnoException): void {
-  if (error.code !== 'ENOENT') throw error;
 }

@@ -76,6 +76,11 @@ describe(file, () => {
     expect(only('Service.EnvironmentFile')).toBe('/etc/sexton/sexton.env');
   });
 
+  it('may write the access log where the example settings put it', () => {
+    const directory = `/var/log/${only('Service.LogsDirectory')}`;
+    expect(readText('deploy/sexton.env.example')).toContain(`${directory}/access.log`);
+  });
+
   it('is restricted, but allows V8 to write executable memory', () => {
     expect(only('Service.NoNewPrivileges')).toBe('yes');
     expect(only('Service.ProtectSystem')).toBe('strict');
