@@ -152,10 +152,79 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: 'Member {{ $labels.member }} of {{ $labels.job }} runs with --insecure'
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} runs without TLS or access control'
           description: >-
             Whoever reaches its port can do what the message in `sexton status` says. Set the TLS flags and an access file:
             see docs/security.md.
+
+  - name: sexton-access
+    rules:
+      - alert: SextonCertificateInvalid
+        expr: max by (job, namespace, member) (sexton_alarms{kind="certificate_invalid"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The certificate of member {{ $labels.member }} of {{ $labels.job }} cannot be used for new connections'
+          description: >-
+            `sexton status` and the log of the node name the cause: dates, usages, names or chain. Replace the files.
+            The node reads them again within 10 seconds. Do not restart it before, because only its open connections
+            still work.
+
+      - alert: SextonCertificateExpiring
+        expr: max by (job, namespace, member) (sexton_alarms{kind="certificate_expiring"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The certificate of member {{ $labels.member }} of {{ $labels.job }}, or its authority, expires soon'
+          description: >-
+            `sexton status` says which one, and when. Replace the files; the node needs no restart. For certificates
+            that are short-lived on purpose, shorten `--certificate-expiry-alarm`.
+
+      - alert: SextonClientAuthorityExpiring
+        expr: sexton_certificate_expiry_timestamp_seconds{kind="other_authority"} - time() < 21 * 86400
+        for: 1h
+        labels:
+          severity: info
+        annotations:
+          summary: 'An authority that node {{ $labels.instance }} of {{ $labels.job }} trusts expires in {{ $value | humanizeDuration }}'
+          description: >-
+            Clients with a certificate of this authority are refused from then on. Add its successor to
+            `--tls-client-ca-file`, and remove it from that file when no client needs it.
+
+      - alert: SextonFileRefused
+        expr: max by (job, namespace, member) (sexton_alarms{kind="file_refused"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} has refused a replaced file, and uses the old one'
+          description: >-
+            `sexton status` names the file and the cause. Until it is corrected, a token that was withdrawn in it still
+            works, and the node may not start again.
+
+      - alert: SextonIssuerUnreachable
+        expr: max by (job, namespace, member) (sexton_alarms{kind="issuer_unreachable"}) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} cannot fetch the keys of an issuer of JWTs'
+          description: >-
+            `sexton status` names the issuer and the cause. The node uses the last keys for 24 hours, or until it
+            restarts. After that it refuses all tokens of this issuer.
+
+      - alert: SextonAccessLogFailed
+        expr: max by (job, namespace, member) (sexton_alarms{kind="access_log_failed"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} cannot write its access log'
+          description: >-
+            `sexton status` shows the cause. Create the directory of `--access-log`, correct its permissions, or free
+            space. The node keeps 16 MiB of lines in memory, and writes them as soon as it can.
 
   - name: sexton-clocks
     rules:
@@ -272,6 +341,27 @@ groups:
 
   - name: sexton-purges
     rules:
+      - alert: SextonPurgesAwaitApproval
+        expr: max by (job, namespace) (sexton_alarms{kind="purges_await_approval"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: 'More streams of {{ $labels.job }} were deleted than the budget of its policy allows'
+          description: >-
+            `sexton status` names who deleted them. The streams over the budget wait for an admin, but the others are
+            purged when their grace period ends. If the deletes were not intended, revoke the token, run `sexton purge
+            pause --all`, and undelete the streams. Otherwise approve them.
+
+      - alert: SextonGracePeriodRaised
+        expr: max by (job, namespace) (sexton_alarms{kind="grace_period_raised"}) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Streams of {{ $labels.job }} were deleted with less than the minimum grace period'
+          description: >-
+            They got the minimum of the policy instead. `sexton status` names who deleted them. If that was not
+            intended, undelete them before the grace period ends: `sexton stream undelete NAME`.
+
       - alert: SextonPurgeBlocked
         expr: max by (job, namespace) (sexton_alarms{kind="purge_blocked"}) > 0
         for: 5m

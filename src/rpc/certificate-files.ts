@@ -1,9 +1,11 @@
 /**
  * The TLS certificate of this process, its key, and the authorities that it trusts, from files that may be replaced at any time.
  * New connections use the new files; open ones stay. It serves gRPC and HTTP servers, clients, and connections between members.
+ *
+ * A replacement is refused if it has a kind of problem that the certificate in use does not have.
  */
-import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { rootCertificates } from 'node:tls';
+import { X509Certificate } from 'node:crypto';
+import { createSecureContext } from 'node:tls';
 import {
   type ChannelCredentials,
   experimental,
@@ -14,9 +16,19 @@ import type { Clock } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
 import { invalidArgument } from '../shared/errors.js';
 import type { Logger } from '../shared/logger.js';
+import { parseCertificates, parsePrivateKey } from '../shared/pem-file.js';
+import { systemAuthorities } from '../shared/system-authorities.js';
+import { aboutFile, type UserFile } from '../shared/user-file.js';
 import { WatchedFiles } from '../shared/watched-files.js';
+import {
+  type CertificateChain,
+  type CertificateDuty,
+  type CertificateProblem,
+  chainOf,
+  problemsOf,
+} from './certificate-checks.js';
 
-/** PEM files. They may be replaced at any time. */
+/** Files in PEM or DER format. They may be replaced at any time. */
 export interface CertificatePaths {
   /** With `keyFile`, or neither. Undefined: this side shows no certificate, as most clients. */
   readonly certFile?: string | undefined;
@@ -39,42 +51,84 @@ export interface CertificateFields {
   readonly ca: string;
 }
 
+export interface CertificateDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Default: only the dates matter. */
+  readonly duty?: () => CertificateDuty;
+}
+
+interface ReadFile extends UserFile {
+  readonly bytes: Buffer;
+}
+
+type ReadFiles = { readonly [kind in keyof CertificateFields]?: ReadFile };
 type CaListener = experimental.CaCertificateUpdateListener;
 type IdentityListener = experimental.IdentityCertificateUpdateListener;
 
 export class CertificateFiles implements experimental.CertificateProvider {
   readonly #files: WatchedFiles;
-  readonly #fields: CertificateFields;
+  readonly #deps: CertificateDeps;
   readonly #caListeners = new Set<CaListener>();
   readonly #identityListeners = new Set<IdentityListener>();
   readonly #contextListeners = new Set<(context: SecureContext) => void>();
   #context: SecureContext = {};
+  #chain: CertificateChain | undefined;
+  #authorities: readonly X509Certificate[] = [];
+  #system: readonly string[] | undefined;
+  #parsedSystem: readonly X509Certificate[] | undefined;
 
   /** Throws INVALID_ARGUMENT, which names the field, if a file cannot be read or used. */
   constructor(
     { certFile, keyFile, caFile }: CertificatePaths,
     fields: CertificateFields,
-    { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
+    deps: CertificateDeps,
   ) {
-    this.#fields = fields;
+    this.#deps = deps;
     if (certFile !== undefined && keyFile === undefined)
       throw invalidArgument(fields.key, `is required with ${fields.cert}`);
     if (certFile === undefined && keyFile !== undefined)
       throw invalidArgument(fields.cert, `is required with ${fields.key}`);
     const paths = { cert: certFile, key: keyFile, ca: caFile };
-    const kinds = (['cert', 'key', 'ca'] as const).filter((kind) => paths[kind] !== undefined);
+    const files = (['cert', 'key', 'ca'] as const).flatMap((kind) => {
+      const path = paths[kind];
+      return path === undefined ? [] : [{ kind, field: fields[kind], path }];
+    });
     this.#files = new WatchedFiles({
       name: 'the TLS certificate',
       subject: 'certificate',
-      paths: kinds.map((kind) => paths[kind] ?? ''),
-      clock,
-      logger,
-      accept: (contents) => this.#accept(Object.fromEntries(kinds.map((kind, at) => [kind, contents[at]]))),
+      paths: files,
+      clock: deps.clock,
+      logger: deps.logger,
+      accept: (contents) =>
+        this.#accept(
+          Object.fromEntries(files.map((file, at) => [file.kind, { ...file, bytes: contents[at] }])),
+        ),
     });
   }
 
   get context(): SecureContext {
     return this.#context;
+  }
+
+  /** Undefined: this side has no certificate. */
+  get chain(): CertificateChain | undefined {
+    return this.#chain;
+  }
+
+  /** Those in `caFile`. */
+  get authorities(): readonly X509Certificate[] {
+    return this.#authorities;
+  }
+
+  /** Why the files on disk are not the ones in use. Undefined: they are. */
+  get refusal(): string | undefined {
+    return this.#files.refusal;
+  }
+
+  /** Why the other side would refuse the certificate in use now. */
+  problems(): readonly CertificateProblem[] {
+    return this.#problemsOf(this.#chain);
   }
 
   /** Calls `listener` now and after each replacement. */
@@ -122,24 +176,51 @@ export class CertificateFiles implements experimental.CertificateProvider {
     this.#identityListeners.delete(listener);
   }
 
-  #accept(context: SecureContext): void {
-    const fields = this.#fields;
-    const { cert, key, ca } = context;
+  #accept({ cert, key, ca }: ReadFiles): void {
+    const trusted = ca === undefined ? undefined : aboutFile(ca, () => parseCertificates(ca.bytes));
+    let context: SecureContext = trusted === undefined ? {} : { ca: Buffer.from(trusted.pem) };
     if (cert !== undefined && key !== undefined) {
-      const certificate = usable(fields.cert, 'a certificate in PEM format', () => new X509Certificate(cert));
-      const privateKey = usable(fields.key, 'a private key in PEM format', () => createPrivateKey(key));
-      if (!certificate.checkPrivateKey(privateKey))
-        throw invalidArgument(fields.key, `does not belong to the certificate in ${fields.cert}`);
+      const { own, others, pems } = readIdentity(cert, key);
+      const chain = chainOf(own, others, trusted?.certificates ?? this.#systemAuthoritiesForChain());
+      this.#refuseIfWorse(chain, cert);
+      this.#chain = chain;
+      context = { ...context, ...pems };
     }
-    if (ca !== undefined) usable(fields.ca, 'certificates in PEM format', () => new X509Certificate(ca));
+    this.#authorities = trusted?.certificates ?? [];
     this.#context = context;
     for (const listener of this.#identityListeners) listener(this.#identityUpdate());
     for (const listener of this.#caListeners) listener(this.#caUpdate());
     for (const listener of this.#contextListeners) listener(context);
   }
 
+  #refuseIfWorse(chain: CertificateChain, { field, path }: UserFile): void {
+    if (this.#chain === undefined) return;
+    const before = new Set(this.problems().map(({ kind }) => kind));
+    const problems = this.#problemsOf(chain);
+    // Nobody accepts an expired certificate, so any other is better.
+    if (before.has('dates') && !problems.some(({ kind }) => kind === 'dates')) return;
+    const worse = problems.filter(({ kind }) => !before.has(kind));
+    if (worse.length > 0)
+      throw invalidArgument(field, `${path}: ${worse.map(({ text }) => text).join('; ')}`);
+  }
+
+  #problemsOf(chain: CertificateChain | undefined): readonly CertificateProblem[] {
+    const { clock, duty } = this.#deps;
+    return chain === undefined ? [] : problemsOf(chain, duty?.() ?? {}, clock.wallMs());
+  }
+
+  /** Parsing them takes a moment. A client's certificate is judged by the server's authorities, so a client does without. */
+  #systemAuthoritiesForChain(): readonly X509Certificate[] {
+    if (this.#deps.duty === undefined) return [];
+    return (this.#parsedSystem ??= this.#systemAuthorities().map((pem) => new X509Certificate(pem)));
+  }
+
+  #systemAuthorities(): readonly string[] {
+    return (this.#system ??= systemAuthorities());
+  }
+
   #caUpdate(): experimental.CaCertificateUpdate {
-    return { caCertificate: this.#context.ca ?? Buffer.from(rootCertificates.join('\n')) };
+    return { caCertificate: this.#context.ca ?? Buffer.from(this.#systemAuthorities().join('\n')) };
   }
 
   #identityUpdate(): experimental.IdentityCertificateUpdate | null {
@@ -148,10 +229,23 @@ export class CertificateFiles implements experimental.CertificateProvider {
   }
 }
 
-function usable<T>(field: string, expected: string, read: () => T): T {
+/** The key shows which certificate of the file is this side's own. TLS needs that one first. */
+function readIdentity(cert: ReadFile, key: ReadFile) {
+  const { certificates } = aboutFile(cert, () => parseCertificates(cert.bytes));
+  const privateKey = aboutFile(key, () => parsePrivateKey(key.bytes));
+  const own = certificates.find((each) => each.checkPrivateKey(privateKey));
+  if (own === undefined)
+    throw invalidArgument(key.field, `does not belong to the certificate in ${cert.field}`);
+  const others = certificates.filter((each) => each !== own);
+  const pems = {
+    cert: Buffer.from([own, ...others].map(String).join('')),
+    key: Buffer.from(privateKey.export({ type: 'pkcs8', format: 'pem' })),
+  };
   try {
-    return read();
+    // OpenSSL refuses short keys and weak signatures only here.
+    createSecureContext(pems);
   } catch (error) {
-    throw invalidArgument(field, `must name a file with ${expected}: ${errorText(error)}`);
+    throw invalidArgument(cert.field, `${cert.path} cannot be used for TLS: ${errorText(error)}`);
   }
+  return { own, others, pems };
 }

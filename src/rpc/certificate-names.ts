@@ -1,4 +1,5 @@
 /** The names in a client's certificate, for which an authority has vouched. */
+import { isIPv6, SocketAddress } from 'node:net';
 import type { PeerCertificate } from 'node:tls';
 
 /**
@@ -18,7 +19,13 @@ export function certificateNames(certificate: PeerCertificate | undefined): read
 
 /** `pattern`: a name, or `*.` and a name, which stands for one more label. Both in lower case. */
 export function matchesName(pattern: string, name: string): boolean {
+  // A certificate spells an IPv6 address in full, and a member's address seldom does.
+  if (pattern.includes(':') && isIPv6(pattern) && isIPv6(name)) return shortest(pattern) === shortest(name);
   if (!pattern.startsWith('*.')) return pattern === name;
   const dot = name.indexOf('.');
   return dot > 0 && name.slice(dot) === pattern.slice(1);
+}
+
+function shortest(address: string): string {
+  return new SocketAddress({ address, family: 'ipv6' }).address;
 }

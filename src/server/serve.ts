@@ -25,6 +25,14 @@ import { systemRandom } from '../shared/random.js';
 import type { NodeStorage } from '../storage/node-storage.js';
 import { openNodeStorage } from '../storage/directory/open-node-storage.js';
 import { AccessLog } from './admission/access-log.js';
+import {
+  isExempt,
+  isNewDirectory,
+  isProtected,
+  type Listeners,
+  onLoopback,
+  recordExemption,
+} from './admission/exposure.js';
 import { AlarmLog } from './process/alarm-log.js';
 import { createGrpcServer, type GrpcServer } from './grpc/grpc-server.js';
 import { createHttpServer, type HttpServer } from './http/http-server.js';
@@ -43,14 +51,13 @@ import {
 import type { DiskSpace } from '../node/api/cluster-api.js';
 import { aborted } from '../shared/abort.js';
 import { packageVersion } from '../shared/package-version.js';
+import { printable } from '../shared/printable.js';
 
-export interface ServeSettings {
+export interface ServeSettings extends Listeners {
   readonly node: NodeSettings;
   readonly dataDirectory: string;
-  /** `host:port` of the gRPC listener. */
-  readonly listen: string;
-  /** `host:port`; undefined = no HTTP listener. */
-  readonly httpListen: string | undefined;
+  /** The listeners that no flag has set. */
+  readonly defaultListeners: readonly (keyof Listeners)[];
   /** The value of `--object-store`. Undefined: the environment alone decides. */
   readonly objectStore: string | undefined;
   readonly defaultGracePeriodMs: number;
@@ -143,6 +150,7 @@ class RunningNode {
   #alarmLog: AlarmLog | undefined;
   #failed: FatalError | undefined;
   readonly #failure = new AbortController();
+  readonly #closing = new AbortController();
 
   constructor(
     settings: ServeSettings,
@@ -176,19 +184,9 @@ class RunningNode {
     const { clusterId, memberId, address, initialMembers } = settings.node;
     this.#tracing = await startTracing(env, { clusterId, memberId, version, logger });
     const tracer = this.#tracing?.tracer;
-    const security = openSecurity(settings.security, {
-      listeners: [settings.listen, ...(settings.httpListen === undefined ? [] : [settings.httpListen])],
-      memberAddresses: () => [
-        ...initialMembers.map((member) => member.address),
-        ...(this.#node?.handshakeInfo(0).addresses?.values() ?? []),
-      ],
-      clock: systemClock,
-      logger,
-    });
-    this.#security = security;
-    const { accessLog: path } = settings;
-    if (path !== undefined) this.#accessLog = new AccessLog({ path, clock: systemClock, logger });
-    await checkObjectStore(store, logger);
+    const { security, listen, httpListen } = await this.#openAdmission();
+    const isFirstStart = isNewDirectory(settings.dataDirectory);
+    await checkObjectStore(store, { isFirstStart, clock: systemClock, logger, signal: this.#closing.signal });
     const storage = await openNodeStorage({
       directory: settings.dataDirectory,
       clusterId,
@@ -201,7 +199,11 @@ class RunningNode {
     });
     this.#storage = storage;
 
-    const metrics = createMetrics({ version, droppedLogLines: logger.droppedLines });
+    const metrics = createMetrics({
+      version,
+      droppedLogLines: logger.droppedLines,
+      certificateExpiries: security.certificateExpiries,
+    });
     const processEpoch = Math.floor(systemRandom.next() * Number.MAX_SAFE_INTEGER);
     const defer = (callback: () => void): void => void setImmediate(callback);
     const transport = new GrpcTransport({
@@ -222,8 +224,7 @@ class RunningNode {
     });
     const node: SextonNode = new SextonNode({
       options: resolveNodeOptions(settings.node),
-      processAlarms: () =>
-        security.insecurity === undefined ? [] : [{ kind: 'INSECURE', message: security.insecurity }],
+      processAlarms: () => [...security.alarms(), ...(this.#accessLog?.alarms() ?? [])],
       storage,
       transport,
       clock: systemClock,
@@ -290,8 +291,8 @@ class RunningNode {
       accessLog: this.#accessLog,
       tracer,
     });
-    await this.#grpc.listen(settings.listen);
-    if (settings.httpListen !== undefined) {
+    await this.#grpc.listen(listen);
+    if (httpListen !== undefined) {
       this.#http = createHttpServer({
         node,
         metrics,
@@ -300,7 +301,7 @@ class RunningNode {
         security,
         accessLog: this.#accessLog,
       });
-      await this.#http.listen(settings.httpListen);
+      await this.#http.listen(httpListen);
     }
     const failure = this.#failure.signal;
     const ended = aborted(stop, failure);
@@ -315,8 +316,8 @@ class RunningNode {
       logger.info(
         {
           event: 'node.serving',
-          listen: settings.listen,
-          httpListen: settings.httpListen,
+          listen,
+          httpListen,
           store: store.description,
         },
         'serving',
@@ -330,6 +331,7 @@ class RunningNode {
   }
 
   async close(): Promise<void> {
+    this.#closing.abort();
     this.#alarmLog?.close();
     await this.#http?.stop();
     const isOrderly = this.#failed === undefined;
@@ -351,6 +353,34 @@ class RunningNode {
     this.#logger.info({ event: 'node.stopped' }, 'stopped');
   }
 
+  /** Opens what decides about callers, and chooses the addresses to listen on. */
+  async #openAdmission(): Promise<Listeners & { readonly security: Security }> {
+    const settings = this.#settings;
+    const { dataDirectory, accessLog: path, node } = settings;
+    const deps = { clock: systemClock, logger: this.#logger };
+    const initial = node.initialMembers.map(({ address }) => address);
+    const exempt = isExempt(dataDirectory);
+    const insecure = settings.security.insecure || exempt;
+    const { listen, httpListen } =
+      insecure || isProtected(settings.security)
+        ? settings
+        : onLoopback(settings, settings.defaultListeners, node.address, initial);
+    const security = openSecurity(
+      { ...settings.security, insecure },
+      {
+        ...deps,
+        listeners: httpListen === undefined ? [listen] : [listen, httpListen],
+        address: node.address,
+        memberAddresses: () => [...initial, ...(this.#node?.handshakeInfo(0).addresses?.values() ?? [])],
+      },
+    );
+    this.#security = security;
+    if (exempt) await recordExemption(dataDirectory, settings.security);
+    const hasAccessControl = security.authenticator !== undefined;
+    if (path !== undefined) this.#accessLog = new AccessLog({ ...deps, path, hasAccessControl });
+    return { security, listen, httpListen };
+  }
+
   #purgeStatus(): PurgeStatus {
     return this.#purger?.status() ?? IDLE_PURGES;
   }
@@ -364,6 +394,6 @@ async function diskSpace(directory: string): Promise<DiskSpace> {
 function exitStatusOf(error: unknown, logger: Logger): number {
   const fatal = asFatal(error);
   logger.error({ event: 'node.failed', kind: fatal.kind, status: fatal.exitStatus }, fatal.message);
-  process.stderr.write(`${fatal.kind}: ${fatal.message}\n`);
+  process.stderr.write(`${fatal.kind}: ${fatal.message.split('\n').map(printable).join('\n')}\n`);
   return fatal.exitStatus;
 }

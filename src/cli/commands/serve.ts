@@ -4,7 +4,7 @@ import type { ServeHooks } from '../../server/serve.js';
 import { reportError } from '../client-options.js';
 import { nextForNode } from '../error-advice.js';
 import type { CliIo } from '../io.js';
-import { addServeOptions, serveSettings, type ServeFlags } from '../serve/options.js';
+import { addServeOptions, serveFlags, serveSettings, type ServeFlags } from '../serve/options.js';
 
 const HELP = `
 Example:
@@ -29,7 +29,7 @@ Exit status:
   84  another process uses the data directory
   85  the disk of this member was wiped: rejoin as a new member
   86  a port is in use
-  87  the object store cannot be used
+  87  the object store cannot be used at the first start
   88  the state of this member differs from the majority's: rejoin as a new member
   89  this member was removed from the cluster
   90  another member's disk was set back: keep this directory, it holds acknowledged entries
@@ -39,8 +39,9 @@ Exit status:
 export function addServe(program: Command, io: CliIo, exit: (status: number) => void): void {
   addServeOptions(program.command('serve').description('run one node of a cluster'))
     .addHelpText('after', HELP)
-    .action(async (flags: ServeFlags) => {
+    .action(async (_options: unknown, command: Command) => {
       try {
+        const flags = serveFlags(command);
         const settings = serveSettings(flags);
         // Loaded here, so that client commands load neither the database nor the object store SDK.
         const { runServe } = await import('../../server/serve.js');

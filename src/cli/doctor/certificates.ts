@@ -1,7 +1,8 @@
 /** Looks at the certificate that a node shows, without trusting it. */
 import { isIP } from 'node:net';
-import { checkServerIdentity, connect } from 'node:tls';
+import { checkServerIdentity, connect, type DetailedPeerCertificate } from 'node:tls';
 import { errorText } from '../../shared/error-text.js';
+import { systemAuthorities } from '../../shared/system-authorities.js';
 import { type NextCommand, quoted } from '../error-advice.js';
 import { type Finding, error, warning } from './finding.js';
 
@@ -14,6 +15,8 @@ export type CertificateLook =
   | {
       readonly kind: 'shown';
       readonly expiresMs: number;
+      /** The earliest end among the authorities in its chain. Undefined: none is known. */
+      readonly authorityExpiresMs?: number | undefined;
       /** Why no client that trusts the given authorities accepts it; undefined: accepted. */
       readonly distrust: string | undefined;
       /** Why it does not belong to the host; undefined: it does. */
@@ -30,7 +33,7 @@ export function lookAtCertificate(endpoint: string, ca: Buffer | undefined): Pro
       host,
       port: Number(endpoint.slice(colon + 1)),
       ...(isIP(host) === 0 ? { servername: host } : {}),
-      ...(ca === undefined ? {} : { ca }),
+      ca: ca ?? [...systemAuthorities()],
       ALPNProtocols: ['h2'],
       // The look must not fail for what it is to find. Nothing is sent over this connection.
       rejectUnauthorized: false,
@@ -47,15 +50,24 @@ export function lookAtCertificate(endpoint: string, ca: Buffer | undefined): Pro
     socket.setTimeout(CONNECT_MS_MAX, () => end({ kind, problem: 'no answer in time' }));
     socket.on('error', (cause) => end({ kind, problem: errorText(cause) }));
     socket.on('secureConnect', () => {
-      const certificate = socket.getPeerCertificate();
+      const certificate = socket.getPeerCertificate(true);
       end({
         kind: 'shown',
         expiresMs: Date.parse(certificate.valid_to),
+        authorityExpiresMs: authorityExpiryOf(certificate),
         distrust: socket.authorized ? undefined : String(socket.authorizationError),
         wrongName: checkServerIdentity(host, certificate)?.message,
       });
     });
   });
+}
+
+function authorityExpiryOf(own: DetailedPeerCertificate): number | undefined {
+  // A root is its own issuer, and a chain that is not complete ends without one.
+  const chain = new Set([own]);
+  for (const each of chain) if (Object.hasOwn(each, 'issuerCertificate')) chain.add(each.issuerCertificate);
+  const ends = [...chain].slice(1).map((each) => Date.parse(each.valid_to));
+  return ends.length === 0 ? undefined : Math.min(...ends);
 }
 
 /** `owner`: whose certificate it is, for messages. `show`: the command that shows it. */
@@ -94,6 +106,8 @@ export function judgeCertificate(endpoint: string, look: CertificateLook, nowMs:
       ),
     ];
   const expiry = judgeExpiry(endpoint, look.expiresMs, nowMs, show);
+  if (look.authorityExpiresMs !== undefined)
+    expiry.push(...judgeExpiry(`an authority of ${endpoint}`, look.authorityExpiresMs, nowMs, handshake));
   if (look.wrongName !== undefined)
     expiry.push(
       error(
@@ -102,7 +116,7 @@ export function judgeCertificate(endpoint: string, look: CertificateLook, nowMs:
         show,
       ),
     );
-  if (look.distrust !== undefined && expiry.length === 0)
+  if (look.distrust !== undefined && !expiry.some(({ severity }) => severity === 'error'))
     expiry.push(
       error(
         `the certificate of ${endpoint} is not trusted: ${look.distrust}`,

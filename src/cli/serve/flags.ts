@@ -5,6 +5,9 @@ import { parseDuration, type DurationBounds } from '../duration.js';
 
 const TEN_YEARS_MS = 10 * 365 * 86_400_000;
 
+/** The value of a flag that is set to its default, `off`. Commander cannot store undefined. */
+export const OFF = Symbol('off');
+
 export interface FlagRow {
   readonly flags: string;
   readonly env: string;
@@ -115,7 +118,7 @@ export const SERVE_FLAGS: readonly FlagRow[] = [
   ),
   row(
     '--listen <host:port>',
-    'listen address for gRPC, used by clients and members',
+    'listen address for gRPC, used by clients and members; without TLS, the default is loopback if all members are there',
     '0.0.0.0:7401',
     hostPort,
     '0.0.0.0:7401',
@@ -169,7 +172,7 @@ export const SERVE_FLAGS: readonly FlagRow[] = [
   ),
   row(
     '--heartbeat-ticks <number>',
-    'ticks between heartbeats; at most half of --election-ticks',
+    'ticks between heartbeats; at most half of --election-ticks; the default is at most a third',
     '4',
     wholeNumber(1, 50_000),
     4,
@@ -276,6 +279,13 @@ export const SERVE_FLAGS: readonly FlagRow[] = [
     (value) => value.split(',').map((name) => peerName(name.trim())),
   ),
   row(
+    '--certificate-expiry-alarm <duration>',
+    'raise an alarm this long before the certificate or an authority in its chain expires; shorten it for short-lived certificates',
+    '21d',
+    duration({ minMs: 0, maxMs: TEN_YEARS_MS }),
+    21 * 86_400_000,
+  ),
+  row(
     '--cluster-secret-file <path>',
     'secret that members prove to each other, at least 32 characters; for private links without TLS',
     'off',
@@ -350,7 +360,7 @@ function row(
     env,
     description,
     defaultText,
-    parse,
+    parse: defaultText === 'off' ? (value) => (value === 'off' ? OFF : parse(value)) : parse,
     ...(byDefault === undefined ? {} : { default: byDefault }),
   };
 }

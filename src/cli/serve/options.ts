@@ -6,7 +6,7 @@ import { type Command, Option } from 'commander';
 import type { SecuritySettings } from '../../server/admission/security.js';
 import type { ServeSettings } from '../../server/serve.js';
 import { SextonError } from '../../shared/errors.js';
-import { type MemberAddress, SERVE_FLAGS } from './flags.js';
+import { type MemberAddress, OFF, SERVE_FLAGS } from './flags.js';
 
 export function addServeOptions(command: Command): Command {
   for (const { flags, description, parse, default: byDefault, defaultText } of SERVE_FLAGS) {
@@ -49,6 +49,7 @@ export interface ServeFlags {
   readonly tlsKeyFile?: string;
   readonly tlsClientCaFile?: string;
   readonly tlsPeerNames?: readonly string[];
+  readonly certificateExpiryAlarm: number;
   readonly clusterSecretFile?: string;
   readonly accessFile?: string;
   readonly accessLog?: string;
@@ -58,6 +59,17 @@ export interface ServeFlags {
   readonly backupKeep: number;
   readonly logLevel: ServeSettings['logLevel'];
   readonly logFormat: ServeSettings['logFormat'];
+  /** The flags that neither the command line nor a variable has set. */
+  readonly unset: ReadonlySet<string>;
+}
+
+/** The flags of a command that has parsed its arguments. A flag that is `off` is absent. */
+export function serveFlags(command: Command): ServeFlags {
+  const values = Object.entries(command.opts()).filter(([, value]) => value !== OFF);
+  const unset = values
+    .map(([name]) => name)
+    .filter((name) => command.getOptionValueSource(name) === 'default');
+  return { ...(Object.fromEntries(values) as Omit<ServeFlags, 'unset'>), unset: new Set(unset) };
 }
 
 export type MemberFlags = Pick<ServeFlags, 'clusterId' | 'memberId' | 'dataDir' | 'members'>;
@@ -102,7 +114,11 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
       `is ${address}, but --members has ${own.address} for this node; make them equal`,
     );
   }
-  if (2 * flags.heartbeatTicks > flags.electionTicks) {
+  // With a third, one lost heartbeat starts no election.
+  const heartbeatTicks = flags.unset.has('heartbeatTicks')
+    ? Math.max(1, Math.min(flags.heartbeatTicks, Math.floor(flags.electionTicks / 3)))
+    : flags.heartbeatTicks;
+  if (2 * heartbeatTicks > flags.electionTicks) {
     throw invalid(
       'heartbeat-ticks',
       `is ${flags.heartbeatTicks}, but must be at most half of --election-ticks, ${flags.electionTicks}`,
@@ -117,7 +133,7 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
       join: flags.join,
       tickMs: flags.tickInterval,
       electionTicks: flags.electionTicks,
-      heartbeatTicks: flags.heartbeatTicks,
+      heartbeatTicks,
       proposalTimeoutMs: flags.proposalTimeout,
       maxPendingProposals: flags.maxPendingProposals,
       clockOffsetAlarmMs: flags.clockOffsetAlarm,
@@ -127,6 +143,7 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
     dataDirectory,
     listen: flags.listen,
     httpListen: flags.httpListen === 'off' ? undefined : flags.httpListen,
+    defaultListeners: (['listen', 'httpListen'] as const).filter((name) => flags.unset.has(name)),
     objectStore: flags.objectStore,
     defaultGracePeriodMs: flags.defaultGracePeriod,
     purge: {
@@ -157,6 +174,7 @@ function securitySettings(flags: ServeFlags): SecuritySettings {
     clusterSecretFile: flags.clusterSecretFile,
     accessFile: flags.accessFile,
     insecure: flags.insecure,
+    certificateExpiryAlarmMs: flags.certificateExpiryAlarm,
   };
 }
 

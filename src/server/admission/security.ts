@@ -3,28 +3,37 @@
  * combinations that only look safe.
  */
 import { Authenticator } from '../../access/authenticator.js';
-import { CertificateFiles, type CertificatePaths } from '../../rpc/certificate-files.js';
+import type { ProcessAlarm } from '../../node/api/alarm.js';
+import type { CertificateDuty } from '../../rpc/certificate-checks.js';
+import { CertificateFiles } from '../../rpc/certificate-files.js';
 import type { Clock } from '../../shared/clock.js';
-import { errorText } from '../../shared/error-text.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
+import { FileProblem, linesOf } from '../../shared/user-file.js';
 import { WatchedFiles } from '../../shared/watched-files.js';
 import { MemberGate } from '../../transport/member-gate.js';
+import {
+  certificateAlarms,
+  type CertificateExpiries,
+  certificateExpiries,
+  relevantProblems,
+} from './certificate-alarms.js';
+import { hasPeerProof, hostOf, insecurityOf, type Protection } from './exposure.js';
 
-export interface SecuritySettings {
-  /** Undefined: plain text. */
-  readonly tls: CertificatePaths | undefined;
+export interface SecuritySettings extends Protection {
   /** More names that client certificates of members may have, besides the members' hosts. */
   readonly peerNames: readonly string[];
-  readonly clusterSecretFile: string | undefined;
-  readonly accessFile: string | undefined;
   /** Listen on other addresses than loopback although something is missing. */
   readonly insecure: boolean;
+  /** The alarm begins this long before a certificate expires. Default: no alarm. */
+  readonly certificateExpiryAlarmMs?: number;
 }
 
 export interface SecurityDeps {
   /** The addresses to listen on. */
   readonly listeners: readonly string[];
+  /** `host:port` at which the others reach this node. Default: the certificate is checked only for its dates. */
+  readonly address?: string;
   /** `host:port` of all members that this node knows now. */
   readonly memberAddresses: () => readonly string[];
   readonly clock: Clock;
@@ -36,139 +45,130 @@ export interface Security {
   readonly gate: MemberGate;
   /** Undefined: everybody may do everything. */
   readonly authenticator: Authenticator | undefined;
-  /** What anybody on the network can do, for the alarm. Undefined: nothing. */
-  readonly insecurity: string | undefined;
+  readonly alarms: () => readonly ProcessAlarm[];
+  readonly certificateExpiries: () => CertificateExpiries;
   close(): void;
 }
 
-const SECRET_BYTES_MIN = 32;
+const SECRET_LENGTH_MIN = 32;
 const FIELDS = { cert: '--tls-cert-file', key: '--tls-key-file', ca: '--tls-client-ca-file' };
 
 /** Throws SextonError INVALID_ARGUMENT, which names the flag. */
 export function openSecurity(settings: SecuritySettings, deps: SecurityDeps): Security {
-  const { tls, peerNames, clusterSecretFile, accessFile } = settings;
-  const { clock, logger, memberAddresses } = deps;
-  const hasPeerProof = clusterSecretFile !== undefined || tls?.caFile !== undefined;
-  if (accessFile !== undefined && !hasPeerProof) {
-    throw invalid(
-      '--access-file',
-      'needs --cluster-secret-file or --tls-client-ca-file: without them, anybody can claim to be a member',
-    );
-  }
-  const insecurity = insecurityOf(settings, hasPeerProof, deps.listeners);
-  if (insecurity !== undefined && !settings.insecure) {
-    throw invalid(
-      '--insecure',
-      `is required to start like this: ${insecurity}. Set --tls-cert-file, --tls-key-file, --tls-client-ca-file and ` +
-        '--access-file, or listen on 127.0.0.1 only',
-    );
-  }
-  if (insecurity !== undefined) logger.warn({}, `--insecure: ${insecurity}`);
-  const secrets =
-    clusterSecretFile === undefined
+  const { tls, peerNames, clusterSecretFile, accessFile, certificateExpiryAlarmMs: warnMs = 0 } = settings;
+  const { clock, logger, address, memberAddresses } = deps;
+  const insecurity = checkExposure(settings, deps);
+  const hasPeers = (): boolean => memberAddresses().some((each) => each !== address);
+  const memberNames =
+    tls?.caFile === undefined
       ? undefined
-      : named(() => new ClusterSecrets(clusterSecretFile, deps), '--cluster-secret-file');
-  const certificate = tls === undefined ? undefined : named(() => new CertificateFiles(tls, FIELDS, deps));
+      : () => [...peerNames.map((name) => name.toLowerCase()), ...memberAddresses().map(hostOf)];
+  const duty = (): CertificateDuty => {
+    if (address === undefined) return {};
+    const host = hostOf(address);
+    const provesMembership = memberNames !== undefined && clusterSecretFile === undefined && hasPeers();
+    return provesMembership ? { host, clientNames: [host, ...memberNames()] } : { host };
+  };
+  const secrets = clusterSecretFile === undefined ? undefined : new ClusterSecrets(clusterSecretFile, deps);
+  const certificate =
+    tls === undefined ? undefined : new CertificateFiles(tls, FIELDS, { clock, logger, duty });
+  // The node starts nevertheless: there is no other certificate, its own clock may be wrong, and it takes corrected files by itself.
+  for (const { text } of certificate === undefined ? [] : relevantProblems(certificate, hasPeers()))
+    logger.error({ event: 'certificate.invalid', path: tls?.certFile }, `connections will fail: ${text}`);
   const gate = new MemberGate({
     clock,
     certificate,
     secrets: secrets === undefined ? undefined : () => secrets.current,
-    memberNames:
-      tls?.caFile === undefined
-        ? undefined
-        : () => [...peerNames.map((name) => name.toLowerCase()), ...memberAddresses().map(hostOf)],
+    memberNames,
   });
   const authenticator =
-    accessFile === undefined
-      ? undefined
-      : named(() => new Authenticator({ accessFile, clock, logger }), '--access-file');
+    accessFile === undefined ? undefined : new Authenticator({ accessFile, clock, logger });
   return {
     certificate,
     gate,
     authenticator,
-    insecurity,
+    alarms: () => [
+      ...(certificate === undefined
+        ? []
+        : certificateAlarms(certificate, { hasPeers: hasPeers(), nowMs: clock.wallMs(), warnMs })),
+      ...alarmOf('FILE_REFUSED', [
+        ...(authenticator?.refusals ?? []),
+        certificate?.refusal,
+        secrets?.file.refusal,
+      ]),
+      ...alarmOf('ISSUER_UNREACHABLE', authenticator?.issuerProblems ?? []),
+      ...alarmOf('INSECURE', [insecurity]),
+    ],
+    certificateExpiries: () =>
+      certificate === undefined ? {} : certificateExpiries(certificate, clock.wallMs()),
     close: () => {
-      secrets?.close();
+      secrets?.file.close();
       certificate?.close();
       authenticator?.close();
     },
   };
 }
 
-function insecurityOf(
-  { tls, accessFile }: SecuritySettings,
-  hasPeerProof: boolean,
-  listeners: readonly string[],
-): string | undefined {
-  const open = listeners.filter((address) => !isLoopback(hostOf(address)));
-  if (open.length === 0) return undefined;
-  const found = [
-    ...(tls === undefined ? ['can read and change all traffic'] : []),
-    // TLS alone refuses nobody: a client certificate is optional, because a caller may have a token instead.
-    ...(accessFile === undefined ? ['can delete every stream'] : []),
-    ...(hasPeerProof ? [] : ['can take part as a member']),
-  ];
-  if (found.length === 0) return undefined;
-  return `whoever reaches ${open.join(' or ')} ${found.join(', and ')}`;
+/** Returns what anybody on the network can do, if the settings allow that. */
+function checkExposure(settings: SecuritySettings, { listeners, logger }: SecurityDeps): string | undefined {
+  if (settings.accessFile !== undefined && !hasPeerProof(settings)) {
+    throw invalid(
+      '--access-file',
+      'needs --cluster-secret-file or --tls-client-ca-file: without them, anybody can claim to be a member',
+    );
+  }
+  const insecurity = insecurityOf(settings, listeners);
+  if (insecurity === undefined) return undefined;
+  if (!settings.insecure) {
+    throw invalid(
+      '--insecure',
+      `is required to start like this: ${insecurity}. Set --tls-cert-file, --tls-key-file, --tls-client-ca-file and ` +
+        '--access-file, or listen on 127.0.0.1 only',
+    );
+  }
+  logger.warn({}, `the node is insecure: ${insecurity}`);
+  return insecurity;
 }
 
-function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || /^127\.\d+\.\d+\.\d+$/.test(host);
-}
-
-/** Without the port and the brackets of IPv6. '' = all addresses. */
-function hostOf(address: string): string {
-  return address
-    .slice(0, address.lastIndexOf(':'))
-    .replace(/^\[|\]$/g, '')
-    .toLowerCase();
+/** Status shows one alarm of a kind for each member. */
+function alarmOf(
+  kind: ProcessAlarm['kind'],
+  causes: readonly (string | undefined)[],
+): readonly ProcessAlarm[] {
+  const message = causes.filter((cause) => cause !== undefined).join('; ');
+  return message === '' ? [] : [{ kind, message }];
 }
 
 /** The secrets in the file, one a line: more than one while they are being replaced. */
 class ClusterSecrets {
   current: readonly Buffer[] = [];
-  readonly #file: WatchedFiles;
+  readonly file: WatchedFiles;
 
   constructor(path: string, { clock, logger }: Pick<SecurityDeps, 'clock' | 'logger'>) {
-    this.#file = new WatchedFiles({
+    this.file = new WatchedFiles({
       name: 'the cluster secret',
       subject: 'secret',
-      paths: [path],
+      paths: [{ field: '--cluster-secret-file', path }],
       clock,
       logger,
-      accept: ([content]) => {
-        this.current = readSecrets(String(content));
+      accept: ([content = Buffer.alloc(0)]) => {
+        const lines = linesOf(content);
+        const advice = 'create one with: openssl rand -hex 32';
+        if (lines.length === 0) throw new FileProblem(`is empty; it needs a secret: ${advice}`);
+        for (const { number, text } of lines) {
+          if (text.length < SECRET_LENGTH_MIN) {
+            const size = `${text.length} characters in line ${number}; it needs at least ${SECRET_LENGTH_MIN}`;
+            throw new FileProblem(`has a secret of ${size}: ${advice}`);
+          }
+          if (text.startsWith('# '))
+            logger.warn(
+              { path, line: number },
+              'this line looks like a comment, but it counts as a cluster secret',
+            );
+        }
+        this.current = lines.map(({ text }) => Buffer.from(text));
       },
     });
-  }
-
-  close(): void {
-    this.#file.close();
-  }
-}
-
-function readSecrets(text: string): readonly Buffer[] {
-  const lines = text
-    .split('\n')
-    .map((line) => line.trim())
-    .filter((line) => line !== '');
-  const shortest = Math.min(...lines.map((line) => line.length));
-  if (lines.length > 0 && shortest >= SECRET_BYTES_MIN) return lines.map((line) => Buffer.from(line));
-  throw invalid(
-    '--cluster-secret-file',
-    lines.length === 0
-      ? 'is empty; create a secret with: openssl rand -hex 32'
-      : `has a secret of ${shortest} characters; it needs at least ${SECRET_BYTES_MIN}. Create one with: openssl rand -hex 32`,
-  );
-}
-
-/** Gives errors of the file system the name of the flag. */
-function named<T>(open: () => T, flag = '--tls-cert-file, --tls-key-file or --tls-client-ca-file'): T {
-  try {
-    return open();
-  } catch (error) {
-    if (error instanceof SextonError) throw error;
-    throw invalid(flag, errorText(error));
   }
 }
 

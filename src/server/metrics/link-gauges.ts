@@ -18,7 +18,7 @@ export class LinkGauges {
     this.#ago = gauge('last_heard_seconds', 'Time since this node last received a message from the peer.');
     this.#offset = gauge(
       'clock_offset_seconds',
-      'The clock of the peer minus the clock of this node; nothing is ordered by it.',
+      'The clock of the peer minus the clock of this node; the cluster’s time is the median of the members’ clocks.',
     );
     this.#error = gauge(
       'clock_offset_error_seconds',

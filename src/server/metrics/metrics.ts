@@ -16,6 +16,7 @@ import { nodeCounters } from './node-counters.js';
 import { purgeCounters } from './purge-counters.js';
 import { ScrapeGauges, type ScrapeSources } from './scrape-gauges.js';
 import type { AuditMetrics } from '../../audit/metrics.js';
+import type { CertificateExpiries } from '../admission/certificate-alarms.js';
 import type { RequestMetrics } from '../grpc/calls.js';
 
 export interface Metrics {
@@ -36,6 +37,8 @@ export interface MetricsOptions {
   readonly version: string;
   /** The number of log lines that could not be written; read at each scrape. */
   readonly droppedLogLines?: () => number;
+  /** Read at each scrape. Default: the node has no certificate. */
+  readonly certificateExpiries?: () => CertificateExpiries;
   /**
    * CPU, memory and garbage collection of this process. Default true. Set false if several nodes share a
    * process.
@@ -75,6 +78,18 @@ export function createMetrics(options: MetricsOptions): Metrics {
       },
     });
   }
+
+  new Gauge({
+    name: 'sexton_certificate_expiry_timestamp_seconds',
+    help: 'When the TLS certificate in use expires, the first authority in its chain, and the first other authority of clients.',
+    labelNames: ['kind'],
+    registers: [registry],
+    collect() {
+      this.reset();
+      for (const [kind, endMs] of Object.entries(options.certificateExpiries?.() ?? {}))
+        this.set({ kind }, endMs / 1000);
+    },
+  });
 
   const scrape = new ScrapeGauges(registry);
   let sources: ScrapeSources | undefined;

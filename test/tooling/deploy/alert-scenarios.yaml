@@ -767,3 +767,115 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 15m
         exp_samples: []
+  - name: a certificate cannot be used
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="b", kind="certificate_invalid", member="2"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonCertificateInvalid", severity="critical", job="logs", member="2"}
+            value: 1
+  - name: a certificate expires soon
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="b", kind="certificate_expiring", member="2"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 61m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 62m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonCertificateExpiring", severity="warning", job="logs", member="2"}
+            value: 1
+  - name: a replaced file is refused
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="b", kind="file_refused", member="2"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 6m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 7m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonFileRefused", severity="warning", job="logs", member="2"}
+            value: 1
+  - name: an issuer does not answer
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="b", kind="issuer_unreachable", member="2"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 11m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 12m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonIssuerUnreachable", severity="warning", job="logs", member="2"}
+            value: 1
+  - name: the access log cannot be written
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="b", kind="access_log_failed", member="2"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonAccessLogFailed", severity="warning", job="logs", member="2"}
+            value: 1
+  - name: deletes exceed the budget
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="b", kind="purges_await_approval", member="0"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonPurgesAwaitApproval", severity="critical", job="logs"}
+            value: 1
+  - name: deletes ask for less than the minimum grace period
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="b", kind="grace_period_raised", member="0"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonGracePeriodRaised", severity="warning", job="logs"}
+            value: 1
+  - name: an authority of clients expires in 21 days and 10 minutes
+    interval: 1m
+    input_series:
+      - series: sexton_certificate_expiry_timestamp_seconds{job="logs", instance="b", kind="other_authority"}
+        values: 1815000x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonClientAuthorityExpiring", severity="info", job="logs", instance="b", kind="other_authority"}
+            value: 1

@@ -33,8 +33,7 @@ describe('deploy/sexton.env.example', () => {
   });
 
   it('shows the default of the flag for each setting that is commented out', () => {
-    // A switch: commander treats any value of its variable as true, so the example shows `true`.
-    const shown = example.filter((setting) => setting.isDefault && setting.name !== 'SEXTON_JOIN');
+    const shown = example.filter((setting) => setting.isDefault);
     const defaults = SERVE_FLAGS.filter((flag) => shown.some((setting) => setting.name === flag.env));
     expect(shown.length).toBeGreaterThan(5);
     expect(Object.fromEntries(shown.map((setting) => [setting.name, setting.value]))).toEqual(

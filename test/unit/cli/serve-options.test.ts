@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { addServeOptions, serveSettings, type ServeFlags } from '../../../src/cli/serve/options.js';
+import { addServeOptions, serveFlags, serveSettings } from '../../../src/cli/serve/options.js';
 import type { ServeSettings } from '../../../src/server/serve.js';
 import { run } from './run.js';
 
@@ -9,8 +9,8 @@ const REQUIRED = ['--cluster-id=logs', '--member-id=2', '--data-dir=/data', `--m
 
 function settings(...args: string[]): ServeSettings {
   let parsed: ServeSettings | undefined;
-  const program = addServeOptions(new Command().exitOverride()).action((flags: ServeFlags) => {
-    parsed = serveSettings(flags);
+  const program = addServeOptions(new Command().exitOverride()).action(() => {
+    parsed = serveSettings(serveFlags(program));
   });
   program.parse(args, { from: 'user' });
   if (parsed === undefined) throw new Error('not parsed');
@@ -38,6 +38,29 @@ describe('serve settings', () => {
       bucketReplaces: undefined,
       logFormat: 'auto',
     });
+  });
+
+  it.each([
+    [2, 1],
+    [6, 2],
+    [20, 4],
+    [100, 4],
+  ])('with %i election ticks have a heartbeat every %i', (ticks, heartbeatTicks) => {
+    expect(settings(...REQUIRED, `--election-ticks=${ticks}`).node).toMatchObject({ heartbeatTicks });
+  });
+
+  it('keep a heartbeat that a flag sets, or refuse it', () => {
+    expect(settings(...REQUIRED, '--election-ticks=8', '--heartbeat-ticks=4').node.heartbeatTicks).toBe(4);
+    expect(() => settings(...REQUIRED, '--election-ticks=6', '--heartbeat-ticks=4')).toThrow(/at most half/);
+  });
+
+  it('say which listeners no flag has set', () => {
+    expect(settings(...REQUIRED, '--listen=0.0.0.0:7401').defaultListeners).toEqual(['httpListen']);
+  });
+
+  it('take the default `off` as a value, and not as the name of a file', () => {
+    const off = ['access-log', 'tls-cert-file', 'tls-peer-names', 'take-over-bucket-from', 'bucket-replaces'];
+    expect(settings(...REQUIRED, ...off.map((name) => `--${name}=off`))).toEqual(settings(...REQUIRED));
   });
 
   it('for sweeps are a list of times, or off', () => {

@@ -30,9 +30,9 @@ function open(logged: (message: string) => void = () => undefined, clock = new M
 
 describe('the file with the cluster secret', () => {
   it.each([
-    ['', /--cluster-secret-file is empty/],
-    ['short', /has a secret of 5 characters; it needs at least 32/],
-    [`${'a'.repeat(32)}\nshort\n`, /has a secret of 5 characters/],
+    ['', /--cluster-secret-file: .*secret is empty/],
+    ['short', /has a secret of 5 characters in line 1; it needs at least 32/],
+    [`${'a'.repeat(32)}\nshort\n`, /has a secret of 5 characters in line 2/],
   ])('is refused with the content %j', (content, message) => {
     writeFileSync(secretFile, content);
     expect(() => open()).toThrow(message);
@@ -50,6 +50,40 @@ describe('the file with the cluster secret', () => {
     writeFileSync(secretFile, `${'a'.repeat(32)}\n${'b'.repeat(64)}\n`);
     clock.advance(10_000);
     expect(await replaced).toBe('the cluster secret was replaced, and the new one is in use');
+  });
+});
+
+describe('the access file', () => {
+  const accessFile = join(directory, 'replaced.json');
+  const jwksFile = join(directory, 'keys.json');
+  const openWith = (contents: string | Buffer) => {
+    writeFileSync(accessFile, contents);
+    return openSecurity(
+      { tls: clientTls('member'), peerNames: [], clusterSecretFile: undefined, accessFile, insecure: false },
+      { listeners: [], memberAddresses: () => [], clock: new ManualClock(), logger: silentLogger },
+    );
+  };
+
+  it('may be in UTF-16, and a wrong field is named with its line', () => {
+    const text = '\ufeff{"principals": [\r\n{"name": "a",\r\n"role": "root"}]}';
+    expect(() => openWith(Buffer.from(text, 'utf16le'))).toThrow(/role: must be one of .* \(line 3\)/);
+  });
+
+  it('is an alarm while its replacement is refused, and is taken when the file that it names appears', async () => {
+    const { authenticator, alarms } = openWith('{}');
+    writeFileSync(accessFile, JSON.stringify({ issuers: [{ issuer: 'i', audience: 'a', jwksFile }] }));
+    await authenticator?.refresh();
+    expect(alarms()).toEqual([
+      { kind: 'FILE_REFUSED', message: expect.stringContaining('keys.json cannot be read') as string },
+    ]);
+    writeFileSync(jwksFile, '\ufeff{"keys": []}');
+    await authenticator?.refresh();
+    expect(alarms()).toEqual([]);
+    writeFileSync(jwksFile, '[]');
+    await authenticator?.refresh();
+    expect(alarms()).toEqual([
+      { kind: 'FILE_REFUSED', message: expect.stringContaining('not a JSON Web Key Set') as string },
+    ]);
   });
 });
 
@@ -78,7 +112,7 @@ describe('a node that listens on a network', () => {
       },
     );
     security.close();
-    return security.insecurity;
+    return security.alarms().find(({ kind }) => kind === 'INSECURE')?.message;
   }
 
   it('has no alarm with TLS and an access file', () => {

@@ -1,0 +1,43 @@
+/** Where a node without TLS listens, and which directories may start without it. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { isExempt, onLoopback, recordExemption } from '../../../src/server/admission/exposure.js';
+import { clientTls } from '../../support/tls/files.js';
+
+const DEFAULTS = { listen: '0.0.0.0:7401', httpListen: '0.0.0.0:7411' };
+
+it.each([
+  ['127.0.0.2:7401', '127.0.0.1:7401', '127.0.0.2'],
+  ['localhost:7401', '127.0.0.1:7402', '127.0.0.1'],
+  ['[::1]:7401', '[::1]:7402', '[::1]'],
+  ['127.0.0.1:7401', 'two.example:7401', '0.0.0.0'],
+  ['one.example:7401', '127.0.0.1:7401', '0.0.0.0'],
+])('with the members %s and %s, the default listeners are on %s', (own, other, host) => {
+  expect(onLoopback(DEFAULTS, ['listen', 'httpListen'], own, [other])).toEqual({
+    listen: `${host}:7401`,
+    httpListen: `${host}:7411`,
+  });
+});
+
+it('never moves a listener that a flag has set', () => {
+  expect(onLoopback(DEFAULTS, ['httpListen'], '127.0.0.1:7401', []).listen).toBe('0.0.0.0:7401');
+});
+
+it('exempts a directory from before access control, also after its upgrade, until it starts with protection', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'sexton-exposure-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const open = { tls: undefined, clusterSecretFile: undefined, accessFile: undefined };
+  expect(isExempt(directory)).toBe(false);
+  writeFileSync(join(directory, 'identity'), '');
+  expect(isExempt(directory)).toBe(false);
+  writeFileSync(join(directory, 'mark'), '');
+  expect(isExempt(directory)).toBe(true);
+  await recordExemption(directory, open);
+  rmSync(join(directory, 'mark'));
+  await recordExemption(directory, { ...open, tls: clientTls('member') });
+  expect(isExempt(directory)).toBe(true);
+  await recordExemption(directory, { ...open, tls: clientTls('member'), accessFile: 'access.json' });
+  expect(isExempt(directory)).toBe(false);
+});
