@@ -14,6 +14,7 @@ import type { Clock, Timer } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { LogEvent } from '../../shared/log-events.js';
 import { printableJson } from '../../shared/printable.js';
+import type { AccessSubject } from './access-subject.js';
 import { LineOutput, type LineOutputOptions } from './line-output.js';
 
 /** No valid value is longer. */
@@ -22,21 +23,6 @@ const METHOD_LENGTH_MAX = 100;
 /** Unauthenticated callers get this many lines at once, and then one each minute: less than 1 MiB a day. */
 const ANONYMOUS_LINES_MAX = 100;
 const ANONYMOUS_LINE_EVERY_MS = 60_000;
-
-/** The fields of requests that say what a call was about. None is a secret. */
-const SUBJECT_FIELDS = [
-  'tenant',
-  'name',
-  'incarnation',
-  'prefix',
-  'nodeId',
-  'sessionId',
-  'memberId',
-  'targetMemberId',
-  'address',
-  'requestId',
-  'validateOnly',
-] as const;
 
 /** On the line of a refused call. */
 const DENIED: { readonly event: LogEvent } = { event: 'access.denied' };
@@ -61,7 +47,13 @@ export class AccessLog {
   }
 
   /** `error` undefined: the call succeeded. */
-  record(method: string, peer: string, principal: Principal, request: unknown, error?: unknown): void {
+  record(
+    method: string,
+    peer: string,
+    principal: Principal,
+    subject: AccessSubject | undefined,
+    error?: unknown,
+  ): void {
     if (!isRefusal(error) && METHOD_PERMISSION.get(method) === 'read') return;
     const result = error === undefined ? 'OK' : error instanceof SextonError ? error.reason : 'INTERNAL';
     const refused = result === 'PERMISSION_DENIED' ? (error as SextonError).metadata : undefined;
@@ -73,7 +65,7 @@ export class AccessLog {
       return;
     }
     const caller = refused ?? { principal: principal.name ?? '', role: principal.role };
-    this.#write({ ...event, ...caller, ...call, ...subjectOf(request), result });
+    this.#write({ ...event, ...caller, ...call, ...subject, result });
   }
 
   alarms(): readonly ProcessAlarm[] {
@@ -129,12 +121,4 @@ export function isRefusal(error: unknown): boolean {
 
 function shortened(text: string, lengthMax: number): string {
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax)}… (${text.length} characters)`;
-}
-
-function subjectOf(request: unknown): object {
-  if (typeof request !== 'object' || request === null) return {};
-  const fields = request as Readonly<Record<string, unknown>>;
-  return Object.fromEntries(
-    SUBJECT_FIELDS.filter((field) => Boolean(fields[field])).map((field) => [field, fields[field]]),
-  );
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ANYONE } from '../../../src/access/roles.js';
 import { AccessLog } from '../../../src/server/admission/access-log.js';
+import { accessSubject } from '../../../src/server/admission/access-subject.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { ManualClock } from '../../support/manual-clock.js';
@@ -33,7 +34,7 @@ const lines = (file = path) =>
 it('has changes and refusals with their caller and subject, and no reads', async () => {
   const log = open();
   const denied = new SextonError('PERMISSION_DENIED', '', { metadata: { principal: 'bob', role: 'reader' } });
-  log.record('StreamService/DeleteStream', '10.0.0.7:1', alice, { tenant: '', name: 'web', labels: ['x'] });
+  log.record('StreamService/DeleteStream', '10.0.0.7:1', alice, { name: 'web', gracePeriodMs: 0 });
   log.record('StreamService/GetStream', '10.0.0.7:1', alice, { name: 'web' });
   log.record(
     'StreamService/GetStream',
@@ -49,21 +50,27 @@ it('has changes and refusals with their caller and subject, and no reads', async
       principal: 'alice',
       role: 'operator',
       name: 'web',
+      gracePeriodMs: 0,
       result: 'OK',
       peer: '10.0.0.7:1',
     }),
     expect.not.objectContaining({ principal: expect.anything() as string }),
     expect.objectContaining({ principal: 'bob', role: 'reader', name: 'db', result: 'PERMISSION_DENIED' }),
   ]);
-  expect(readFileSync(path, 'utf8')).not.toContain('labels');
 });
 
 it('distinguishes a delete that was only validated from a real one', async () => {
   const log = open();
   for (const validateOnly of [true, false])
-    log.record('StreamService/DeleteStream', '10.0.0.7:1', alice, { name: 'web', validateOnly });
+    log.record(
+      'StreamService/DeleteStream',
+      '10.0.0.7:1',
+      alice,
+      accessSubject({ name: 'web', validateOnly, labels: ['x'] }, undefined),
+    );
   await log.close();
   expect(lines().map((line) => 'validateOnly' in line)).toEqual([true, false]);
+  expect(readFileSync(path, 'utf8')).not.toContain('labels');
 });
 
 it('keeps the five newest files', async () => {
