@@ -1,8 +1,9 @@
 /** Asks every node of a deployment about itself: those that the caller names, and those that these name as members. */
-import { readFileSync } from 'node:fs';
 import type { ClockMeasurement, SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { packageVersion } from '../../shared/package-version.js';
+import { parseCertificates } from '../../shared/pem-file.js';
+import { readUserFile } from '../../shared/user-file.js';
 import { type NextCommand, quoted } from '../error-advice.js';
 import type { ReportStep } from '../progress/steps.js';
 import { CONNECT_MS_MAX, judgeCertificate, judgeExpiry, lookAtCertificate } from './certificates.js';
@@ -87,15 +88,18 @@ export async function examineCertificates(
   if (!usesTls) return [];
   report({ name: 'checking the certificates', limitMs: CONNECT_MS_MAX });
   const nowMs = Date.now();
-  const ca = caFile === undefined ? undefined : readFileSync(caFile);
+  const ca =
+    caFile === undefined
+      ? undefined
+      : Buffer.from(readUserFile({ field: '--tls-ca-file', path: caFile }, parseCertificates).pem);
   const found = await Promise.all(
     nodes.map(async ({ endpoint }) =>
       judgeCertificate(endpoint, await lookAtCertificate(endpoint, ca), nowMs),
     ),
   );
   if (certFile === undefined) return found.flat();
-  const { X509Certificate } = await import('node:crypto');
-  const own = new X509Certificate(readFileSync(certFile));
+  const { certificates } = readUserFile({ field: '--tls-cert-file', path: certFile }, parseCertificates);
+  const endMs = Math.min(...certificates.map(({ validTo }) => Date.parse(validTo)));
   const show: NextCommand = `openssl x509 -noout -dates -in ${quoted(certFile)}`;
-  return [...found.flat(), ...judgeExpiry(certFile, Date.parse(own.validTo), nowMs, show)];
+  return [...found.flat(), ...judgeExpiry(certFile, endMs, nowMs, show)];
 }

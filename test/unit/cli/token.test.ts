@@ -54,7 +54,10 @@ it('refuses to replace a token, a second entry of the same name, and a file with
   writeFileSync(other, 'not JSON');
   for (const [flags, message] of [
     [['--token-to', file, '--entry-to', join(directory, 'c.json')], 'cannot write'],
-    [['--token-to', join(directory, 'c.token'), '--entry-to', access], "'alice' is there twice"],
+    [
+      ['--token-to', join(directory, 'c.token'), '--entry-to', access],
+      "'alice' is in the access file already; --rotate",
+    ],
     [['--entry-to', other], 'is not JSON'],
   ] as const) {
     const { status, stdout, stderr } = await create('alice', ...flags);
