@@ -4,9 +4,6 @@
  * Inputs send nothing. `flush` visits every follower once, when the effects are taken. However many proposals came before, a
  * follower receives them in as few requests as possible, together with the commit index. That is the batching; the
  * window in `progress.ts` is the pipelining.
- *
- * Kept here: R8 (`send`), R16 (`replicatedIndex`), R18 (`broadcastHeartbeat`), R21 (`flush`), R22 (`confirmReads`)
- * and R29 (both counts).
  */
 import { sizeBytesOf } from './log.js';
 import type { Progress } from './progress.js';

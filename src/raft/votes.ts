@@ -3,7 +3,7 @@
  *
  * R4: only the term and the log of the candidate count, not whether this member knows it. A candidate may have been
  * added by an entry that has not arrived here yet (thesis §4.1). A removed member that continues to ask is stopped by
- * pre-vote and by R6.
+ * pre-vote, and because a member that hears its leader votes for nobody else.
  *
  * R7: every request gets an answer with this member's own term, even a stale one. A node with an old term learns the
  * current one from it. Silence looks equivalent, but deadlocks pre-vote (etcd #8243, #8501, #9586).

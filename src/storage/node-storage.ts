@@ -3,7 +3,7 @@
  * space and the snapshot in and out. One writer: the driver calls the mutating methods one at a time,
  * except that `applyBatch` may run beside `appendLog`.
  *
- * Invariants S1 to S6 are kept by the files behind this (see docs/internals/storage.md). Every rejection of a
+ * Nothing acknowledged is lost, and damage is found at the start (see docs/internals/storage.md). Every rejection of a
  * mutating call is a FatalError: the process stops (S5).
  */
 import type {

@@ -64,7 +64,7 @@ function damageAt(
     case 'journal':
       return flipFile(files, random.pick([...JOURNAL_FILES]), random);
     case 'zeros':
-      return zeroLastRecord(files, random.pick([...JOURNAL_FILES]), random);
+      return zeroLastRecord(files, random);
     case 'cut':
       return cutJournal(files, random);
     case 'entry':
@@ -75,17 +75,19 @@ function damageAt(
 }
 
 /** Spares a journal with adjacent copies, which is known not to survive this. */
-function zeroLastRecord(files: DiskFiles, name: string, random: Prng): number | undefined {
-  const bytes = files.visible(name) ?? new Uint8Array(0);
-  let last: { readonly sequence: number; readonly at: number } | undefined;
-  for (let at = 0; at < bytes.length; at += BLOCK_BYTES) {
-    const header = decodeHeader(bytes.subarray(at));
-    if (header?.version === LAYOUT.mirrored && header.sequence > (last?.sequence ?? 0))
-      last = { sequence: header.sequence, at };
+function zeroLastRecord(files: DiskFiles, random: Prng): number | undefined {
+  let last: { readonly sequence: number; readonly name: string; readonly at: number } | undefined;
+  for (const name of random.shuffle([...JOURNAL_FILES])) {
+    const bytes = files.visible(name) ?? new Uint8Array(0);
+    for (let at = 0; at < bytes.length; at += BLOCK_BYTES) {
+      const header = decodeHeader(bytes.subarray(at));
+      if (header?.version === LAYOUT.mirrored && header.sequence > (last?.sequence ?? 0))
+        last = { sequence: header.sequence, name, at };
+    }
   }
   if (last === undefined) return undefined;
   const from = Math.max(0, last.at - random.between(0, 4) * BLOCK_BYTES);
-  files.zero(name, from, last.at + random.between(2, 8) * BLOCK_BYTES);
+  files.zero(last.name, from, last.at + random.between(2, 8) * BLOCK_BYTES);
   return from;
 }
 

@@ -2,7 +2,7 @@
  * A node's storage in a directory of the local file system:
  *
  *   identity               the owner of the directory (identity-file.ts)
- *   journal-0, journal-1   the latest promises of the node (journal/journal.ts)
+ *   journal-0, journal-1   the latest entries, term and vote (journal/journal.ts)
  *   db/                    LevelDB
  *   db.set-aside/          only after damage: the part that was cut off LevelDB's logs (leveldb/set-aside.ts)
  */

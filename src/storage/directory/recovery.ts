@@ -1,6 +1,8 @@
 /**
- * Compares the database and the journal of a directory when it is opened. It checks S1 and S2, and the consistency of log,
- * catalog and configuration. If the journal has records that the database lacks, they are added to the log here, and the
+ * Compares the database and the journal of a directory when it is opened. It checks the chain of checksums, that nothing
+ * acknowledged is missing, and that log, catalog and configuration agree.
+ *
+ * If the journal has records that the database lacks, they are added to the log here, and the
  * caller writes them to the database (`DurableLog.unstoredOperations`).
  *
  * Any other difference is damage. The node then stops before it sends any message (S4).

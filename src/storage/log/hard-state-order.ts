@@ -12,7 +12,7 @@ export function assertFollows(before: HardState, next: HardState): void {
   );
 }
 
-/** Nothing was promised between the two: only the commit index may differ, which is a hint. */
+/** Term and vote are the same. Only the commit index may differ, which is a hint. */
 export function sameVote(a: HardState, b: HardState): boolean {
   return a.term === b.term && a.votedFor === b.votedFor;
 }
