@@ -1,12 +1,14 @@
 /**
  * Decides whether a prefix may be put under the catalog. The decision needs a new listing, because the result of an
- * earlier audit proves nothing. Anything that exists may be adopted as a living stream. As a dead stream only residue
+ * earlier audit proves nothing. A prefix that contains a tenant, another complete stream or a backup is never adopted. Anything
+ * else that exists may be adopted as a living stream. As a dead stream only residue
  * may be adopted, by the rules of the audit: it must be old enough, and must not contain a single key that a purge must
  * not delete.
  *
  * `force` also permits a complete stream and objects that are not log data. It never makes a young prefix old, and
  * never permits a part of a stream that a Parseable node can list, or a dot folder.
  */
+import { clearStream } from '../shared/destruction-gate.js';
 import { SextonError } from '../shared/errors.js';
 import { agesAt, openLister, type AuditDeps } from './audit.js';
 import { notReady, readBucketFacts } from './bucket-facts.js';
@@ -14,7 +16,7 @@ import { isUnchanged, type PrefixView } from './catalog-port.js';
 import { Contents } from './contents.js';
 import type { Totals } from './findings.js';
 import { lifeBelow } from './life-below.js';
-import { futureNote, isTooYoung, mixedNote, natureOf } from './judgement.js';
+import { foreignNote, futureNote, isTooYoung, lostNote, mixedNote, natureOf } from './judgement.js';
 import { isHidden, nameOfPrefix } from './layout.js';
 import { ListingFailed, type Lister } from './lister.js';
 
@@ -56,12 +58,15 @@ export async function inspectForAdoption(
       if (!isUnchanged(before, after)) continue;
       if (contents.everything.isEmpty && newestUploadMs === undefined)
         throw new SextonError('PREFIX_EMPTY', `there are no objects below '${prefix}' in ${description}`);
+      const foreign = foreignNote(contents);
+      if (request.as === 'ACTIVE' && foreign !== undefined)
+        throw notResidue(`'${prefix}': ${foreign}`, prefix);
       if (request.as === 'DELETED') {
         const named = nameOfPrefix(prefix);
         const current = named && (await deps.catalog.current(named.tenant, named.name, signal));
         const nameIsKnown = current?.prefixReusable === false;
         const life = await lifeBelow(lister, contents, after.owner);
-        refuseLiving(contents, after, request, { isParseable, nameIsKnown, life });
+        askGate(prefix, after, occupantOf(contents, after, request, { isParseable, nameIsKnown, life }));
         const newestMs = Math.max(contents.everything.newestMadeMs, newestUploadMs ?? 0);
         const ages = agesAt(deps.clock, capabilities, request.minimumAgeMs);
         if (isTooYoung(newestMs, ages)) throw tooYoung(prefix, newestMs, request.minimumAgeMs);
@@ -94,33 +99,42 @@ async function refuseInsideStream(lister: Lister, prefix: string): Promise<void>
   }
 }
 
-function refuseLiving(
+/** P13. `occupant`: see {@link occupantOf}. The bucket's marker has been checked, and the catalog checks the prefix. */
+function askGate(prefix: string, { owner }: PrefixView, occupant: string | undefined): void {
+  const decided = clearStream('adopt', {
+    target: { prefix, incarnation: owner?.incarnation },
+    stream: owner,
+    isClusterPaused: false,
+    ownsPrefix: true,
+    occupant: occupant === undefined ? 'none' : 'other',
+  });
+  if (typeof decided === 'string')
+    throw notResidue(occupant ?? `the owner of '${prefix}' is ${decided}`, prefix);
+}
+
+/** Why a purge of the prefix could delete more than residue. Undefined: it cannot, or `force` permits it. */
+function occupantOf(
   contents: Contents,
   view: PrefixView,
   { prefix, force }: AdoptionRequest,
   facts: Parameters<typeof natureOf>[2],
-): void {
+): string | undefined {
   const nature = natureOf(contents, view, facts);
   const isFormerLife = nature === 'FORMER_LIFE';
   // Only a prefix that is never reused is certain to contain nothing but the data of one life.
-  if (isFormerLife && view.owner?.prefixReusable !== true) return;
-  if (contents.hiddenKey !== undefined)
-    throw notResidue(`'${prefix}': ${mixedNote(contents)}, not even by force`, prefix);
-  if (isFormerLife || force) return;
+  const isOfOneLife = isFormerLife && view.owner?.prefixReusable !== true;
+  if (contents.hiddenKey !== undefined && !isOfOneLife)
+    return `'${prefix}': ${mixedNote(contents)}, not even by force`;
+  if (contents.foreign !== undefined) return `'${prefix}': ${foreignNote(contents)}`;
+  if (isFormerLife || force) return undefined;
   if (nature === 'COMPLETE_STREAM')
-    throw notResidue(
-      `'${prefix}' is a complete stream, because '${contents.streamJsonKey}' exists. Delete the stream in Parseable, or use force`,
-      prefix,
-    );
-  const future = futureNote(prefix, view);
-  if (future !== undefined) throw notResidue(`'${prefix}': ${future} Use force if it may be purged`, prefix);
+    return `'${prefix}' is a complete stream, because '${contents.streamJsonKey}' exists. Delete the stream in Parseable, or use force`;
+  const doubt = lostNote(prefix, view, facts.life) ?? futureNote(prefix, view);
+  if (doubt !== undefined) return `'${prefix}': ${doubt} Use force if it may be purged`;
   const mixed = mixedNote(contents);
   if (mixed !== undefined)
-    throw notResidue(
-      `'${prefix}': ${mixed}. A purge would delete that, too. Use force to permit this`,
-      prefix,
-    );
-  if (nature === 'FOREIGN') throw notResidue(`'${prefix}' contains no known log data`, prefix);
+    return `'${prefix}': ${mixed}. A purge would delete that, too. Use force to permit this`;
+  return nature === 'FOREIGN' ? `'${prefix}' contains no known log data` : undefined;
 }
 
 async function newestUpload(lister: Lister, prefix: string): Promise<number | undefined> {

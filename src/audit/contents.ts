@@ -2,6 +2,7 @@
  * The objects below one prefix, classified by the rules of the layout and added up. The folders are listed in parallel.
  * Only totals are kept, no keys.
  */
+import { foreignSignOf, isInDotFolder } from '../bucket-layout/foreign-data.js';
 import { METADATA_FOLDER, OLD_STREAM_JSON } from '../bucket-layout/stream-metadata.js';
 import { madeMs, partOf } from './layout.js';
 import type { Child, Listed, Lister } from './lister.js';
@@ -33,6 +34,10 @@ export class Contents {
   hasCertainData = false;
   /** The first key in a dot folder that is not `.stream/`; undefined: none. */
   hiddenKey: string | undefined;
+  /** The first current key in such a folder. Unlike {@link hiddenKey}, it is never only a dot file. */
+  dotFolderKey: string | undefined;
+  /** The first current key that no stream at this prefix can own, and why. */
+  foreign: { readonly key: string; readonly sign: string } | undefined;
   readonly #lateAfterMs: number;
 
   /** `lateAfterMs`: in the store's time. */
@@ -42,7 +47,8 @@ export class Contents {
   }
 
   add(object: Listed): void {
-    const part = partOf(object.key.slice(this.prefix.length));
+    const relative = object.key.slice(this.prefix.length);
+    const part = partOf(relative);
     const nodeId = 'nodeId' in part ? part.nodeId : undefined;
     const contentMs = madeMs(part, object.lastModifiedMs);
     this.everything.add(object, nodeId, contentMs);
@@ -50,6 +56,10 @@ export class Contents {
     if (part.kind === 'other' || part.kind === 'hidden') {
       this.other.add(object);
       if (part.kind === 'hidden' && this.hiddenKey === undefined) this.hiddenKey = object.key;
+      if (!object.current) return;
+      if (isInDotFolder(relative)) this.dotFolderKey ??= object.key;
+      const sign = foreignSignOf(relative);
+      if (sign !== undefined) this.foreign ??= { key: object.key, sign };
       return;
     }
     this.layout.add(object, nodeId, contentMs);

@@ -17,11 +17,14 @@ import { Contents, FOLDERS_AT_ONCE } from './contents.js';
 import type { Finding } from './findings.js';
 import {
   finding,
+  foreignNote,
   futureNote,
   internalNote,
   isLive,
+  isLostPrefix,
   isPastIncarnation,
   lateAfterMs,
+  lostNote,
   mixedNote,
   natureOf,
   ownershipObstacle,
@@ -165,7 +168,7 @@ export class PrefixExplorer {
     const isFormer = view.owner?.prefixReusable === false || (await this.#isPastLife(prefix, view));
     // The requested part may not include the metadata that makes a stream complete.
     if ((narrow(prefix) ?? prefix) !== prefix) await contents.noteStreamJson(lister);
-    if (isFormer && !view.anyBelow) {
+    if ((isFormer || (view.owner === undefined && isLostPrefix(prefix, view))) && !view.anyBelow) {
       // Everything below the prefix belonged to one stream, whatever the names look like.
       await contents.addAll(lister, narrow(prefix) ?? prefix);
       return { ...NO_FINDINGS, findings: await this.#verdict(contents, view, isFormer, undefined) };
@@ -179,7 +182,7 @@ export class PrefixExplorer {
       descend,
     );
     const isBlank = contents.everything.isEmpty && found.dates.length === 0 && !found.descended;
-    if (place.depth === 0 && isBlank && !inTenant && (await looksLikeTenant(lister, prefix))) {
+    if (place.depth === 0 && isBlank && !inTenant && (await looksLikeTenant(lister, prefix, view))) {
       found = await this.#children(new Contents(prefix), view, { ...place, inTenant: true }, descend);
     }
     const life = await lifeBelow(lister, contents, view.owner);
@@ -189,11 +192,14 @@ export class PrefixExplorer {
         lister,
         found.dates.map((folder) => narrow(folder) ?? folder),
       );
-      if (view.owner !== undefined && !view.anyBelow)
+      if (view.owner !== undefined && !view.anyBelow) {
         await contents.addFolders(
           lister,
           found.others.map((folder) => narrow(folder) ?? folder),
         );
+        // These folders count for the former owner, and must not be reported again as foreign.
+        if (!found.descended) found = { ...found, foreign: new Tally() };
+      }
     }
     const findings = await this.#verdict(contents, view, isFormer, life, found);
     if (findings.length > 0) return { ...found, findings };
@@ -292,6 +298,11 @@ export class PrefixExplorer {
       ];
     }
     const others = beside.descended ? 'prefixes of other streams lie below it' : undefined;
+    if (nature === 'LOST_STREAM') {
+      const hindrance = joinNotes([deletion, obstacle ?? foreignNote(contents) ?? others]);
+      const lost = { stream, obstacle: hindrance, note: lostNote(prefix, view, life) };
+      return [finding('UNKNOWN_STREAM', prefix, contents.everything.totals(), ages(), lost)];
+    }
     if (nature === 'FORMER_LIFE') {
       const totals = contents.everything.totals();
       const note = stream === undefined ? 'of a stream that the catalog has forgotten' : deletion;
@@ -300,7 +311,7 @@ export class PrefixExplorer {
         stream?.prefixReusable !== true
           ? undefined
           : contents.hiddenKey === undefined
-            ? others
+            ? (foreignNote(contents) ?? others)
             : mixedNote(contents);
       return [
         finding('PURGED_PREFIX', prefix, totals, ages(), { stream, obstacle: obstacle ?? shared, note }),

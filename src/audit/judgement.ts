@@ -4,8 +4,10 @@
  * A leftover is the exception. Whatever the catalog owns, a complete stream, and everything that is not log data is
  * never a leftover, however old it is.
  */
+import { mayHaveLostSuccessor } from '../catalog/deleted-before-restore.js';
 import { tombstoneOf } from '../catalog/milestones.js';
 import { prefixViolations } from '../catalog/names.js';
+import { endsInIncarnation } from '../bucket-layout/foreign-data.js';
 import type { Life } from '../bucket-layout/life-of-metadata.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { joinNotes } from '../shared/join-notes.js';
@@ -63,21 +65,38 @@ function isLost(incarnation: number, { lostRevisions }: PrefixView): boolean {
   return lostRevisions.some(({ after, upTo }) => incarnation > after && incarnation <= upTo);
 }
 
-/**
- * Why apparent residue may be alive: it belongs to a stream that the old cluster created after the backup from which
- * this catalog was restored, or its incarnation is higher than this catalog's revision.
- */
-export function futureNote(prefix: string, view: PrefixView): string | undefined {
-  const incarnation = incarnationOf(lastSegment(prefix)) ?? 0;
+/** Whether the old cluster may have given this default prefix to a stream that the restored catalog does not contain. */
+export function isLostPrefix(prefix: string, view: PrefixView): boolean {
+  return isLost(defaultIncarnationOf(prefix), view);
+}
+
+/** 0: not a prefix of the default layout. */
+function defaultIncarnationOf(prefix: string): number {
   const isDefault = prefix.indexOf('/') < prefix.length - 1 && nameOfPrefix(prefix) !== undefined;
-  if (isDefault && isLost(incarnation, view))
-    return `its incarnation is ${incarnation}, and this cluster was restored from an older backup: is the stream alive?`;
-  return isDefault && incarnation > view.revision
+  return (isDefault ? incarnationOf(lastSegment(prefix)) : undefined) ?? 0;
+}
+
+/** Why the objects may belong to a stream that the old cluster created after the backup. Undefined: they cannot. */
+export function lostNote(prefix: string, view: PrefixView, life: Life | undefined): string | undefined {
+  const { owner, lostRevisions } = view;
+  const question = 'this cluster was restored from an older backup: is the stream alive?';
+  if (owner === undefined)
+    return isLostPrefix(prefix, view)
+      ? `its incarnation is ${defaultIncarnationOf(prefix)}, and ${question}`
+      : undefined;
+  const mayBeReused = mayHaveLostSuccessor(owner, lostRevisions) && life?.kind !== 'dead';
+  return mayBeReused ? `the prefix may have been assigned again, and ${question}` : undefined;
+}
+
+/** Why apparent residue may be alive: its incarnation is higher than this catalog's revision. */
+export function futureNote(prefix: string, view: PrefixView): string | undefined {
+  const incarnation = defaultIncarnationOf(prefix);
+  return incarnation > view.revision
     ? `its incarnation is ${incarnation}, but the catalog is only at revision ${view.revision}: was a backup restored?`
     : undefined;
 }
 
-export type Nature = 'NOTHING' | 'COMPLETE_STREAM' | 'FORMER_LIFE' | 'RESIDUE' | 'FOREIGN';
+export type Nature = 'NOTHING' | 'COMPLETE_STREAM' | 'LOST_STREAM' | 'FORMER_LIFE' | 'RESIDUE' | 'FOREIGN';
 
 /**
  * Classifies a prefix without a living owner. `contents` covers the whole prefix, or only the metadata for a complete
@@ -96,6 +115,7 @@ export function natureOf(
   const isDead = owner?.prefixReusable === false || facts.life?.kind === 'dead';
   if (contents.hasStreamJson && !isDead) return 'COMPLETE_STREAM';
   if (contents.everything.isEmpty) return 'NOTHING';
+  if (lostNote(contents.prefix, view, facts.life) !== undefined) return 'LOST_STREAM';
   if (owner !== undefined) return 'FORMER_LIFE';
   const hasLogData = !contents.layout.isEmpty && (facts.isParseable || contents.hasCertainData);
   if (isPastIncarnation(contents.prefix, view) && (facts.nameIsKnown || hasLogData)) return 'FORMER_LIFE';
@@ -128,6 +148,14 @@ export function mixedNote(contents: Contents): string | undefined {
   return key === undefined
     ? undefined
     : `it also contains objects that are not log data, such as ${JSON.stringify(key)}`;
+}
+
+/** Why no stream may own the prefix, in any state. Undefined: nothing that was listed shows it. */
+export function foreignNote({ foreign, dotFolderKey, hasStreamJson, prefix }: Contents): string | undefined {
+  if (foreign !== undefined) return `it contains ${JSON.stringify(foreign.key)}, which is ${foreign.sign}`;
+  // A live stream must not stay outside the catalog because of a stray folder. Its purge stops there.
+  if (dotFolderKey === undefined || hasStreamJson || endsInIncarnation(prefix)) return undefined;
+  return `it contains ${JSON.stringify(dotFolderKey)}, which must never be touched`;
 }
 
 /** The note for a complete stream below the prefix of a purged one. */

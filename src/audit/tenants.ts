@@ -2,6 +2,8 @@
  * Determines whether a folder below the root belongs to a tenant: by Parseable's marker, or by the form of its folders.
  */
 import { TENANT_MARKER } from '../bucket-layout/stream-metadata.js';
+import type { PrefixView } from './catalog-port.js';
+import { isLostPrefix } from './judgement.js';
 import { isTenantName, lastSegment, ownerByLooks } from './layout.js';
 import type { Lister } from './lister.js';
 
@@ -18,8 +20,11 @@ export async function isTenant(lister: Lister, prefix: string): Promise<boolean>
  * The folder of a tenant still contains prefixes of streams when neither Parseable nor the catalog knows the tenant any
  * more.
  */
-export async function looksLikeTenant(lister: Lister, prefix: string): Promise<boolean> {
+export async function looksLikeTenant(lister: Lister, prefix: string, view: PrefixView): Promise<boolean> {
   const tenant = lastSegment(prefix);
   if (!isTenantName(tenant)) return false;
-  return (await lister.peek(prefix, LOOK_KEYS)).some(({ key }) => ownerByLooks(key)?.tenant === tenant);
+  const isOfLostStream = (key: string): boolean =>
+    isLostPrefix(/^(?:[^/]+\/){3}/.exec(key)?.[0] ?? prefix, view);
+  const objects = await lister.peek(prefix, LOOK_KEYS);
+  return objects.some(({ key }) => ownerByLooks(key)?.tenant === tenant || isOfLostStream(key));
 }

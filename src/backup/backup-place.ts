@@ -9,6 +9,7 @@ import { parseObjectStoreUrl } from '../objectstore/object-store-url.js';
 import { resolveS3Config, type Environment, type S3Config } from '../objectstore/s3/config.js';
 import type { S3LargeObjects } from '../objectstore/s3/large-objects.js';
 import { assert } from '../shared/assert.js';
+import type { Clearance } from '../shared/destruction-gate.js';
 import { invalidArgument } from '../shared/errors.js';
 import { saveFile } from './save-file.js';
 
@@ -23,7 +24,8 @@ export interface BackupPlace {
   read(name: string, onSize?: (bytes: number) => void): AsyncIterable<Buffer>;
   /** Names without the directory or prefix, in no particular order. */
   list(): Promise<readonly string[]>;
-  remove(name: string): Promise<void>;
+  /** Removes the backup that the clearance names. */
+  remove(clearance: Clearance<'prune'>): Promise<void>;
   close(): void;
 }
 
@@ -128,7 +130,7 @@ class BackupDirectory implements BackupPlace {
     }
   }
 
-  remove(name: string): Promise<void> {
+  remove({ scope: name }: Clearance<'prune'>): Promise<void> {
     return rm(join(this.description, name), { force: true });
   }
 
@@ -162,7 +164,7 @@ class BackupPrefix implements BackupPlace {
     return names;
   }
 
-  remove(name: string): Promise<void> {
+  remove({ scope: name }: Clearance<'prune'>): Promise<void> {
     return this.#objects.delete(this.#prefix + name);
   }
 

@@ -6,15 +6,16 @@ import { sleep, type Clock } from '../shared/clock.js';
 import { backoffMs } from '../shared/backoff.js';
 import { errorText } from '../shared/error-text.js';
 import { isUnrecoverable } from '../shared/fatal.js';
-import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
-import type { BackupPlace } from './backup-place.js';
+import { BackupPruner, type PruneDeps } from './prune.js';
 
 const RETRY = { initialMs: 60_000, maxMs: 3_600_000 };
 /** Between two leaders. */
 const CLOCK_ERROR_MS = 60_000;
 /** `20261221T041500Z` */
 const TIME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
+const UID_POLL_MS = 200;
+const UID_POLLS_MAX = 150;
 const SUFFIX = '.backup';
 
 export interface BackupMetrics {
@@ -23,30 +24,30 @@ export interface BackupMetrics {
   failed(): void;
 }
 
-export interface BackupScheduleDeps {
+export interface BackupScheduleDeps extends PruneDeps {
   readonly clusterId: string;
-  readonly place: BackupPlace;
   /** Time between the beginnings of two backups. */
   readonly everyMs: number;
-  /** Older ones are removed. */
-  readonly keepCount: number;
   /** Yields the bytes of a new backup. */
   readonly backup: (signal: AbortSignal) => AsyncIterable<Uint8Array>;
   readonly clock: Clock;
   readonly random: Random;
-  readonly logger: Logger;
   readonly metrics: BackupMetrics;
 }
 
 /** Runs until the signal fires. Never rejects, except for an error that must end the process. */
 export async function runBackupSchedule(deps: BackupScheduleDeps, signal: AbortSignal): Promise<void> {
   const { clock, random, logger, metrics, place } = deps;
+  const pruner = new BackupPruner(deps);
+  // A new cluster gets its uid in its first moments. A backup without it would never be removed.
+  for (let polls = 0; polls < UID_POLLS_MAX && deps.clusterUid() === undefined && !signal.aborted; polls++)
+    await sleep(clock, UID_POLL_MS, signal);
   let failures = 0;
   while (!signal.aborted) {
     let waitMs;
     try {
       waitMs = await untilDueMs(deps);
-      if (waitMs === 0) await makeBackup(deps, signal);
+      if (waitMs === 0) await makeBackup(deps, pruner, signal);
       failures = 0;
     } catch (error) {
       if (signal.aborted) return;
@@ -79,8 +80,12 @@ async function untilDueMs({ place, clusterId, clock, everyMs }: BackupScheduleDe
   return newest === undefined ? 0 : Math.min(everyMs, Math.max(0, newest.atMs + everyMs - nowMs));
 }
 
-async function makeBackup(deps: BackupScheduleDeps, signal: AbortSignal): Promise<void> {
-  const { clusterId, place, keepCount, backup, clock, logger, metrics } = deps;
+async function makeBackup(
+  deps: BackupScheduleDeps,
+  pruner: BackupPruner,
+  signal: AbortSignal,
+): Promise<void> {
+  const { clusterId, place, backup, clock, logger, metrics } = deps;
   const atMs = clock.wallMs();
   const name = backupName(clusterId, atMs);
   let sizeBytes = 0;
@@ -96,10 +101,10 @@ async function makeBackup(deps: BackupScheduleDeps, signal: AbortSignal): Promis
   logger.info({ event: 'backup.saved', place: place.description, name, sizeBytes }, 'scheduled backup saved');
   // Only after a success: a place whose newest backups cannot be written keeps its old ones.
   const saved = backupsUntil(atMs, clusterId, await place.list());
-  for (const old of saved.slice(0, Math.max(0, saved.length - keepCount))) {
-    signal.throwIfAborted();
-    await place.remove(old.name);
-  }
+  await pruner.prune(
+    saved.map((each) => each.name),
+    signal,
+  );
 }
 
 /** `CLUSTER-20261221T041500Z.backup`, in UTC. */
@@ -108,7 +113,7 @@ export function backupName(clusterId: string, atMs: number): string {
   return `${clusterId}-${time}${SUFFIX}`;
 }
 
-/** The scheduled backups of this cluster, oldest first. Everything else in the place is left alone. */
+/** The scheduled backups under this cluster's name, oldest first. Everything else in the place is left alone. */
 export function backupsOf(
   clusterId: string,
   names: readonly string[],

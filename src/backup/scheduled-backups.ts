@@ -40,6 +40,8 @@ export async function openScheduledBackups(
         place,
         everyMs,
         keepCount,
+        clusterUid: () => cluster.clusterUid(),
+        isPaused: async () => (await cluster.leaderView())?.summary.purgesPaused ?? true,
         clock,
         random: systemRandom,
         logger: logger.child({ component: 'backup' }),

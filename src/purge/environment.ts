@@ -19,6 +19,7 @@ import type { BucketOwnership } from './store/ownership-marker.js';
 import type { ResolvedPurgeOptions } from './options.js';
 import type { PurgeCluster } from './purge-cluster.js';
 import type { RebornPolicy, RebornStreams } from './sweep/reborn-streams.js';
+import type { Remainders } from './store/remainders.js';
 import type { StoreRequests } from './store/store-requests.js';
 import { isUnrecoverable } from '../shared/fatal.js';
 import type { SharedRound } from '../shared/shared-round.js';
@@ -49,6 +50,7 @@ export interface PurgeEnvironment {
   readonly confirmed: ConfirmedKeys;
   /** P9: whether the bucket is ours. */
   readonly ownership: BucketOwnership;
+  readonly remainders: Remainders;
   /** P8: when a purged prefix is swept, after PURGED. */
   readonly sweepAfterMs: readonly number[];
   /** P12: what to do with a stream that its writer has created again below a purged prefix. */

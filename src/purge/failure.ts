@@ -8,6 +8,7 @@
 import type { BlockedReason } from '../catalog/types.js';
 import { ObjectStoreError, type StoreErrorKind } from '../objectstore/object-store.js';
 
+/** `paused`: by a pause or a hold. An event reports its end. */
 export type StopReason = 'leadership' | 'paused' | 'gone';
 
 export class PurgeStopped extends Error {
@@ -24,7 +25,7 @@ export class PurgeStopped extends Error {
  * P12: the writer has begun a new life below the prefix without the catalog. Nothing more is deleted there.
  */
 export class StreamReborn extends Error {
-  override readonly name = 'StreamReborn';
+  override readonly name: string = 'StreamReborn';
   /** By the clock of the writer. */
   readonly createdMs: number;
   /** The key of the metadata that shows the new life. */
@@ -34,6 +35,19 @@ export class StreamReborn extends Error {
     super(`a new life of the stream began at ${new Date(createdMs).toISOString()}: ${JSON.stringify(key)}`);
     this.createdMs = createdMs;
     this.key = key;
+  }
+}
+
+/** After a restore: objects that are newer than the deleted stream, without metadata that would show whose they are. */
+export class PossibleSuccessor extends StreamReborn {
+  override readonly name = 'PossibleSuccessor';
+
+  /** `createdMs`: the earliest possible time, by the store's clock. */
+  constructor(createdMs: number, key: string) {
+    super(createdMs, key);
+    this.message =
+      `${JSON.stringify(key)} was written after the grace period, and this cluster was restored from an older backup: ` +
+      'it may belong to a later incarnation';
   }
 }
 

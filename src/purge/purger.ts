@@ -21,6 +21,7 @@ import type { PurgeCluster } from './purge-cluster.js';
 import type { PurgeStatus, PurgeStopKind } from './purge-status.js';
 import { RebornStreams, type RebornPolicy } from './sweep/reborn-streams.js';
 import { PurgeScheduler } from './streams/scheduler.js';
+import { Remainders } from './store/remainders.js';
 import { StoreRequests } from './store/store-requests.js';
 import { StoreReadiness } from './store/store-readiness.js';
 import { SweepLane } from './sweep/lane.js';
@@ -131,6 +132,7 @@ export function startPurger(deps: PurgerDeps): Purger {
     tracer: deps.tracer,
     batchSize,
     ownership,
+    remainders: new Remainders(store, clock, leading.signal),
     leadership: new SharedRound(() => cluster.confirmLeadership()),
     noProgress: new NoProgressCounter(),
     confirmed: new ConfirmedKeys(),

@@ -128,7 +128,7 @@ export interface BackupFacts {
   /** The uid of the cluster that the backup contains. Undefined: it has none, or cannot be read. */
   readonly backupUid: string | undefined;
   readonly clusterUid: string | undefined;
-  /** Complete backups of this cluster that are newer than this one. */
+  /** The number of backups that are newer than this one, without those that are known to be another cluster's. */
   readonly newerCount: number;
   readonly keepCount: number;
   readonly isClusterPaused: boolean;

@@ -3,9 +3,15 @@
  * point. One {@link FakeCatalog} outlives any number of {@link FakeLeader}s, as the log does.
  */
 import { setMaxListeners } from 'node:events';
-import { writesAfterRestore } from '../../src/catalog/after-restore.js';
+import {
+  readLostRevisions,
+  writesAfterRestore,
+  type LostRevisions,
+} from '../../src/catalog/after-restore.js';
+import { forAgreedLevel } from '../../src/catalog/agreed-command.js';
 import { applyEntry } from '../../src/catalog/apply.js';
 import { decodeCommand, encodeCommand } from '../../src/catalog/codec.js';
+import { NEWEST_LEVEL } from '../../src/catalog/features.js';
 import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/catalog/keys.js';
 import { maySweepPrefix } from '../../src/catalog/ownership.js';
 import { readStreamByIncarnation, readSummary } from '../../src/catalog/queries.js';
@@ -95,6 +101,19 @@ export class FakeCatalog {
 
   pause(name: string | undefined, paused: boolean): void {
     this.apply({ kind: 'setPurgePaused', tenant: '', name, incarnation: undefined, paused });
+  }
+
+  /** Enables holds, the policy and receipts. */
+  enableGuards(): void {
+    this.apply({ kind: 'raiseFeatureLevel', level: NEWEST_LEVEL, programVersion: '0.0.0' });
+  }
+
+  hold(name: string): StreamRecord {
+    return this.must({ kind: 'holdStream', tenant: '', name, incarnation: undefined, reason: 'lawsuit' });
+  }
+
+  release(name: string): StreamRecord {
+    return this.must({ kind: 'releaseHold', tenant: '', name, incarnation: undefined });
   }
 
   retry(name: string, discardNewWrites = false): CommandResult {
@@ -204,13 +223,19 @@ export class FakeLeader implements PurgeCluster {
     return maySweepPrefix(this.#catalog.reader, stream);
   }
 
+  lostRevisions(): readonly LostRevisions[] {
+    return readLostRevisions(this.#catalog.reader);
+  }
+
   onStreamChanged(listener: Listener): () => void {
     this.#catalog.listeners.add(listener);
     return () => this.#catalog.listeners.delete(listener);
   }
 
   propose(command: Command): Promise<CommandResult> {
-    return this.#whileLeading(this.proposeMs, 'OUTCOME_UNKNOWN', () => this.#catalog.apply(command));
+    return this.#whileLeading(this.proposeMs, 'OUTCOME_UNKNOWN', () =>
+      this.#catalog.apply(forAgreedLevel(command, this.#catalog.reader)),
+    );
   }
 
   confirmLeadership(): Promise<void> {

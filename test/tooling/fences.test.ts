@@ -34,7 +34,8 @@ function forge(folder: string, code: string): () => readonly string[] {
 /** Only what the fences say: a forged import is also unused, and leads nowhere. */
 function forgeForFences(folder: string, code: string): () => readonly string[] {
   const problems = forge(folder, code);
-  return () => problems().filter((line) => /^(sexton|eslint)\((layer|\w+-syntax|no-restricted)/.test(line));
+  return () =>
+    problems().filter((line) => /^(sexton|eslint)\((layer|destruction|\w+-syntax|no-restricted)/.test(line));
 }
 
 function lint(): Promise<Report> {
@@ -234,6 +235,37 @@ describe.each(PURE_LAYERS)('purity fence of src/%s', (layer) => {
 
   it('lets the helpers through', () => {
     expect(helpers()).toEqual([]);
+  });
+});
+
+describe('destruction fence', () => {
+  const inFunction = (parameter: string, call: string) =>
+    `export function f(${parameter}) { return () => ${call}; }`;
+
+  it.each(
+    [
+      { layer: 'purge', call: 'store.prepareDelete(keys)' },
+      { layer: 'purge', call: 'store.abortUpload(upload)' },
+      { layer: 'audit', call: `store['deleteObject'](key)` },
+      { layer: 'parseable', call: 'client.deleteStream(stream)' },
+      { layer: 'parseable', call: `call('DELETE', path)` },
+      { layer: 'server', call: `fetch(url, { method: 'DELETE' })` },
+    ].map(({ layer, call }) => ({
+      call,
+      without: forgeForFences(inLayer(layer), inFunction('name: string', call)),
+      optional: forgeForFences(inLayer(layer), inFunction('clearance?: Clearance', call)),
+      cleared: forgeForFences(inLayer(layer), inFunction(`clearance: Clearance<'purge'>`, call)),
+    })),
+  )('permits $call only with a clearance', ({ without, optional, cleared }) => {
+    for (const problems of [without, optional])
+      expect(problems()).toEqual([expect.stringContaining('This call destroys data')]);
+    expect(cleared()).toEqual([]);
+  });
+
+  const cast = forgeForFences(inLayer('cli'), `export const x = {} as unknown as Clearance<'purge'>;`);
+
+  it('refuses a cast to a clearance', () => {
+    expect(cast()).toEqual([expect.stringContaining('Only the gate makes a Clearance')]);
   });
 });
 

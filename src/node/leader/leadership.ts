@@ -10,6 +10,7 @@ import {
   sweepQueueRange,
   type CatalogRange,
 } from '../../catalog/keys.js';
+import { readLostRevisions } from '../../catalog/after-restore.js';
 import { forAgreedLevel } from '../../catalog/agreed-command.js';
 import { encodeCommand } from '../../catalog/codec.js';
 import { maySweepPrefix } from '../../catalog/ownership.js';
@@ -206,6 +207,7 @@ export class LeadershipServices {
       pendingPurges: () => this.#queued(purgeQueueRange, (key) => decodePurgeQueueKey(key).incarnation),
       pendingSweeps: () => this.#queued(sweepQueueRange, (key) => decodeSweepQueueKey(key).incarnation),
       maySweep: (stream) => maySweepPrefix(storage.catalog, stream),
+      lostRevisions: () => readLostRevisions(storage.catalog),
       onStreamChanged: (listener) => {
         this.#listeners.add(listener);
         return () => this.#listeners.delete(listener);

@@ -6,6 +6,7 @@
 import { ObjectStoreError, type UploadInfo } from '../../objectstore/object-store.js';
 import { confirmLeadership } from '../environment.js';
 import { failureOf, isBlocking, PurgeFailure } from '../failure.js';
+import { abortUpload } from './cleared-requests.js';
 import { hashOf, KeySample } from './key-sample.js';
 import { listUploads } from './listing.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
@@ -45,6 +46,7 @@ async function abortListed(
   await forEachParallel(listUploads(deletion), room, async (upload) => {
     found++;
     deletion.sawWritten(upload.initiatedMs);
+    deletion.occupants.saw(upload.key, upload.initiatedMs, false);
     const error = await abortOne(deletion, upload);
     if (error === undefined) {
       const identity = hashOf(`${upload.key}\n${upload.uploadId}`);
@@ -66,8 +68,7 @@ async function abortOne(deletion: PrefixDeletion, upload: UploadInfo): Promise<O
         await deletion.life.assertNoNewIncarnation(); // P12: an upload of a new life must not be aborted.
         await confirmLeadership(env); // P2
         await deletion.life.assertNoNewIncarnation(); // P12
-        deletion.assertMayProceed(); // P1
-        await env.store.abortUpload(upload, { signal: env.leading });
+        await abortUpload(deletion.clearance(), env.store, upload, { signal: env.leading }); // P1, P13
       });
       env.metrics.keysAnswered('deleted', 1, 0);
       return undefined;

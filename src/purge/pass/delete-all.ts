@@ -12,6 +12,7 @@ import { PurgeFailure } from '../failure.js';
 import { firstObjectLeft, firstVersionLeft } from './listing.js';
 import type { ListingPlan } from './pass-listing.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
+import { survey } from './survey.js';
 
 /** Rounds of delete and proof in one attempt. A second round is needed when an object appeared or a 200 was false. */
 const PROOF_ROUNDS_MAX = 3;
@@ -19,6 +20,7 @@ const PROOF_ROUNDS_MAX = 3;
 /** Returns when a listing has proved the prefix empty. Throws PurgeFailure, PurgeStopped. */
 export async function deleteAll(deletion: PrefixDeletion): Promise<void> {
   deletion.assertMayProceed(); // P1
+  await survey(deletion);
   let versions = deletion.env.capabilities().versioning !== 'never';
   for (let round = 1; ; round++) {
     deletion.step = 'data';

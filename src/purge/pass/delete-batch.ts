@@ -1,6 +1,6 @@
 /**
  * Deletes one batch of listed keys (P2, P12). The order is: read the metadata, prepare the request, confirm leadership by
- * a quorum round trip that began after the prepare, read the metadata again, check the stream's record, send. Nothing may
+ * a quorum round trip that began after the prepare, read the metadata again, ask the gate (P13), send. Nothing may
  * come between that last check and the send.
  *
  * A batch that fails as a whole is prepared again, in the size that the store now accepts. Keys that fail inside an
@@ -10,6 +10,7 @@ import { DELETE_EXPIRY_MS } from '../../objectstore/limits.js';
 import { ObjectStoreError, type DeleteOutcome } from '../../objectstore/object-store.js';
 import { assert } from '../../shared/assert.js';
 import { confirmLeadership } from '../environment.js';
+import { prepareDelete } from './cleared-requests.js';
 import { EXPOSED_EXPIRY_MS } from './life-check.js';
 import { totalBytes, type PassTally } from './pass-tally.js';
 import type { ListedKey } from './listed-key.js';
@@ -59,21 +60,25 @@ async function sendOnce(
   const call = { signal: env.leading };
   return env.requests.run('delete', deletion.stopSignal, async (permit) => {
     await deletion.life.assertNoNewIncarnation(); // P12: after the keys were listed.
+    deletion.clearance(); // Before a sweep raises a fence for nothing.
     await deletion.coverRequests(); // P11
-    const prepared = await env.store.prepareDelete(
+    const prepared = await prepareDelete(
+      deletion.clearance(),
+      env.store,
       batch.map(({ target }) => target),
       { ...call, expiryMs: expiryFor(deletion, batch, expired) },
     );
     deletion.fence.prepared(prepared.expiresAtMs, env.clock.wallMs());
     await confirmLeadership(env); // P2: after the prepare.
     await deletion.life.assertNoNewIncarnation(); // P12: again, after the round trip.
-    deletion.assertMayProceed(prepared.expiresAtMs); // P1, and the pause switch.
+    const clearance = deletion.clearance(); // P1, P13
+    deletion.assertFenced(prepared.expiresAtMs); // P11
     if (env.clock.wallMs() >= prepared.expiresAtMs) {
       // P11: a process that slept here must not rely on the store's clock alone.
       throw new ObjectStoreError('EXPIRED', undefined, 'the prepared delete expired before it was sent');
     }
     env.metrics.batchSent(batch.length);
-    const outcomes = await prepared.send(call);
+    const outcomes = await prepared.send(clearance, call);
     assert(
       outcomes.length === batch.length,
       () => `${outcomes.length} outcomes for ${batch.length} delete targets`,
@@ -126,7 +131,8 @@ function account(
       totalBytes(keys),
     );
   }
-  deletion.removed(gone.length, totalBytes(gone));
+  if (gone.length < batch.length) deletion.progress.isExact = false;
+  deletion.removed(gone.length, totalBytes(gone), batch[0]?.target.versionId !== undefined);
 }
 
 /**

@@ -52,7 +52,7 @@ export async function deletePart(
     deletion.confirmed.set(plan.part, tally.confirmed);
     if (previous !== undefined) {
       const settled = previous.settledBy(tally);
-      deletion.removed(settled.objects, settled.bytes);
+      deletion.removed(settled.objects, settled.bytes, plan.versions);
     }
     const madeProgress = previous === undefined || !previousWasWhole || tally.isProgressOver(previous);
     const { found, deleted, blocked } = tally;

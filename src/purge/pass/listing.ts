@@ -32,11 +32,14 @@ export async function listKeys(
     const { items, next } = await fetchPage(deletion, 'listVersions', prefix, (signal) =>
       store.listVersions(options, { signal }),
     );
+    for (const { key, lastModifiedMs, isLatest, isDeleteMarker } of items)
+      deletion.occupants.saw(key, lastModifiedMs, isLatest && !isDeleteMarker);
     return { items: items.map(listedVersion), next: advanced(options.page, next, prefix) };
   }
   const { items, next } = await fetchPage(deletion, 'listObjects', prefix, (signal) =>
     store.listObjects(options, { signal }),
   );
+  for (const { key, lastModifiedMs } of items) deletion.occupants.saw(key, lastModifiedMs, true);
   return {
     items: items.map((item) => listedObject(deletion, item)),
     next: advanced(options.page, next, prefix),
@@ -96,12 +99,15 @@ export function listUploads(deletion: PrefixDeletion): AsyncGenerator<readonly U
   );
 }
 
+export function listObjects(deletion: PrefixDeletion, prefix: string): AsyncGenerator<readonly ObjectInfo[]> {
+  return pages(deletion, 'listObjects', prefix, (page, signal) =>
+    deletion.env.store.listObjects({ prefix, ...page }, { signal }),
+  );
+}
+
 /** A key that still exists, or undefined after a complete listing without one (P4). */
 export async function firstObjectLeft(deletion: PrefixDeletion): Promise<string | undefined> {
-  const { prefix } = deletion.stream;
-  for await (const objects of pages(deletion, 'listObjects', prefix, (page, signal) =>
-    deletion.env.store.listObjects({ prefix, ...page }, { signal }),
-  )) {
+  for await (const objects of listObjects(deletion, deletion.stream.prefix)) {
     if (objects[0] !== undefined) return objects[0].key;
   }
   return undefined;
@@ -133,10 +139,7 @@ export async function olderLeft(deletion: PrefixDeletion, beforeMs: number): Pro
 }
 
 async function olderObjectLeft(deletion: PrefixDeletion, beforeMs: number): Promise<string | undefined> {
-  const { prefix } = deletion.stream;
-  for await (const objects of pages(deletion, 'listObjects', prefix, (page, signal) =>
-    deletion.env.store.listObjects({ prefix, ...page }, { signal }),
-  )) {
+  for await (const objects of listObjects(deletion, deletion.stream.prefix)) {
     const older = objects.find(({ lastModifiedMs }) => lastModifiedMs < beforeMs);
     if (older !== undefined) return older.key;
   }

@@ -5,7 +5,8 @@
  */
 import { setMaxListeners } from 'node:events';
 import type { StreamRecord } from '../../catalog/types.js';
-import { assert } from '../../shared/assert.js';
+import { assert, assertDefined } from '../../shared/assert.js';
+import { clearStream, type Clearance } from '../../shared/destruction-gate.js';
 import type { PurgeEnvironment } from '../environment.js';
 import { PurgeFailure, PurgeStopped, type StopReason } from '../failure.js';
 import type { ActivePurge } from '../purge-status.js';
@@ -14,6 +15,7 @@ import type { Part } from './listed-key.js';
 import { RemainderEstimate } from './estimate.js';
 import type { KeySample } from './key-sample.js';
 import { LifeCheck } from './life-check.js';
+import { Occupants } from './occupants.js';
 import { ProgressCount } from './progress.js';
 import { ReuseFence, sendsConditions } from './reuse-fence.js';
 import { onAbort } from '../../shared/abort.js';
@@ -21,11 +23,10 @@ import { onAbort } from '../../shared/abort.js';
 /** The decisions in which a purge and a sweep differ. */
 export interface DeletionPolicy {
   readonly kind: 'purge' | 'sweep';
-  /**
-   * P1: throws PurgeStopped unless this purge or sweep may still delete the stream, as applied here. `requestDiesMs`: the
-   * wall-clock expiry of the prepared delete; undefined if no delete is prepared.
-   */
-  assertOwned(record: StreamRecord | undefined, requestDiesMs: number | undefined): void;
+  /** Whether the prefix still belongs to this purge or sweep, as applied here. */
+  ownsPrefix(record: StreamRecord): boolean;
+  /** P11: throws PurgeFailure unless the fence of the prefix outlasts a request with this wall-clock expiry. */
+  assertFenced(requestDiesMs: number): void;
   /** P11: resolves when the fence of the prefix covers a delete that is prepared from now on. Throws PurgeStopped. */
   coverRequests(): Promise<void>;
   /** Limit on requests that are prepared or in flight. */
@@ -47,6 +48,7 @@ export class PrefixDeletion {
   readonly span: DeletionSpan | undefined;
   /** P12. */
   readonly life: LifeCheck;
+  readonly occupants: Occupants;
   /** P11: deletes carry a condition, so that only the object that was listed is deleted. */
   readonly conditional: boolean;
   /** P12: the same for keys with recurring names, even where it costs one request for each key. */
@@ -69,6 +71,7 @@ export class PrefixDeletion {
     this.env = this.span?.env ?? env;
     this.stream = stream;
     this.life = new LifeCheck(this.env, stream);
+    this.occupants = new Occupants(env, stream, this.life);
     this.conditional = stream.prefixReusable && sendsConditions(env.capabilities());
     this.recurringConditional = stream.prefixReusable && env.capabilities().conditionalDelete;
     this.startedMs = env.clock.monotonicMs();
@@ -93,18 +96,40 @@ export class PrefixDeletion {
     if (!this.#stopping.signal.aborted) this.#stopping.abort(new PurgeStopped(because));
   }
 
-  /**
-   * The last check before a request with an effect is sent: P1, P9 and the pause switches, by the state applied here.
-   * `requestDiesMs` as in {@link DeletionPolicy.assertOwned}. Throws PurgeStopped, PurgeFailure.
-   */
-  assertMayProceed(requestDiesMs?: number): void {
+  /** Asks the gate (P13), with the state applied here. Throws PurgeStopped, PurgeFailure, StreamReborn. */
+  clearance(): Clearance<'purge' | 'sweep'> {
+    const decided = this.#decide();
+    if (decided !== 'occupied') return decided;
+    throw assertDefined(this.occupants.found, 'the prefix is occupied, but nothing was found');
+  }
+
+  /** For steps that destroy nothing, and that data of somebody else therefore does not stop. Throws PurgeStopped, PurgeFailure. */
+  assertMayProceed(): void {
+    this.#decide();
+  }
+
+  #decide(): Clearance<'purge' | 'sweep'> | 'occupied' {
     this.stopSignal.throwIfAborted();
     const { cluster, ownership } = this.env;
     const record = cluster.stream(this.stream.incarnation);
-    this.#policy.assertOwned(record, requestDiesMs);
-    if (record?.purge.paused === true || cluster.summary().purgesPaused) throw new PurgeStopped('paused');
-    if (ownership.obstacle !== undefined)
+    const ownsPrefix = record !== undefined && this.#policy.ownsPrefix(record);
+    const decided = clearStream(this.#policy.kind, {
+      target: this.stream,
+      stream: record,
+      isClusterPaused: cluster.summary().purgesPaused,
+      ownsPrefix: ownsPrefix && ownership.obstacle === undefined, // P9
+      occupant: this.occupants.found === undefined ? 'none' : 'other',
+    });
+    if (typeof decided !== 'string' || decided === 'occupied') return decided;
+    if (decided === 'held' || decided === 'paused') throw new PurgeStopped('paused');
+    if (decided === 'not-owned' && ownsPrefix && ownership.obstacle !== undefined)
       throw new PurgeFailure('FOREIGN_MARKER', ownership.obstacle, { storeWide: true });
+    throw new PurgeStopped('gone');
+  }
+
+  /** See {@link DeletionPolicy.assertFenced}. */
+  assertFenced(requestDiesMs: number): void {
+    this.#policy.assertFenced(requestDiesMs);
   }
 
   /** See {@link DeletionPolicy.coverRequests}. */
@@ -121,8 +146,8 @@ export class PrefixDeletion {
   }
 
   /** Counts objects that are confirmed as deleted. */
-  removed(objects: number, bytes: number): void {
-    this.progress.add(objects, bytes);
+  removed(objects: number, bytes: number, areVersions: boolean): void {
+    this.progress.add(objects, bytes, areVersions);
     this.#policy.progressed();
   }
 

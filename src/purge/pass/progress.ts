@@ -4,7 +4,7 @@
  * After a failover the totals continue from the committed record. They never shrink. They may be wrong by the batches in
  * flight at a failover: those were deleted but not committed, or the next leader counts them again when a store confirms
  * keys that are gone. A key that the store confirms but does not delete is counted once (`confirmed-keys.ts`). The totals
- * are for display; no decision depends on them.
+ * are for display and for the receipt; no decision depends on them.
  *
  * A commit is due every `progressIntervalMs` or `progressObjects`, never for each batch, and only if the totals changed.
  * The interval grows with the attempt, to 1/50 of its age. Therefore a failover loses the count of at most 1/50 of the
@@ -19,12 +19,15 @@ import { Rate } from '../../objectstore/pacing/rate.js';
 const INTERVAL_PER_AGE = 1 / 50;
 
 export class ProgressCount {
+  /** False once the store has left the fate of a key open, or has confirmed one key twice. */
+  isExact = true;
   readonly #clock: Clock;
   readonly #intervalMs: number;
   readonly #everyObjects: number;
   readonly #startedMs: number;
   readonly #atStart: number;
   #objects: number;
+  #versions: number;
   #bytes: number;
   #uploads: number;
   /** Objects and uploads together. */
@@ -42,6 +45,7 @@ export class ProgressCount {
     this.#intervalMs = options.intervalMs;
     this.#everyObjects = options.everyObjects;
     this.#objects = record.objectsDeleted;
+    this.#versions = record.versionsDeleted ?? 0;
     this.#bytes = record.bytesDeleted;
     this.#uploads = record.uploadsAborted;
     this.#atStart = this.removals;
@@ -54,6 +58,11 @@ export class ProgressCount {
 
   get objects(): number {
     return this.#objects;
+  }
+
+  /** The part of {@link objects} that was deleted by version id. */
+  get versions(): number {
+    return this.#versions;
   }
 
   get bytes(): number {
@@ -87,8 +96,9 @@ export class ProgressCount {
     return nowMs - this.#committedMs >= intervalMs;
   }
 
-  add(objects: number, bytes: number): void {
+  add(objects: number, bytes: number, areVersions = false): void {
     if (objects === 0) return;
+    if (areVersions) this.#versions = addCounts(this.#versions, objects);
     this.#objects = addCounts(this.#objects, objects);
     this.#bytes = addCounts(this.#bytes, bytes);
     this.#objectRate.add(objects);

@@ -2,6 +2,7 @@
  * Decides when a stream's purge may be worked on, from its record alone. It is pure: the scheduler calls it for records from
  * scans and from events, and both get the same answer.
  */
+import { purgeObstacleOf } from '../../catalog/guards.js';
 import type { StreamRecord } from '../../catalog/types.js';
 
 /**
@@ -34,7 +35,7 @@ const NEVER: DueTime = { kind: 'never' };
 
 export function dueTimeOf(stream: StreamRecord, context: DueTimeContext): DueTime {
   const { nowMs } = context;
-  if (stream.purge.paused) return NEVER;
+  if (purgeObstacleOf(stream) !== undefined) return NEVER;
   switch (stream.state) {
     case 'ACTIVE':
     case 'PURGED':

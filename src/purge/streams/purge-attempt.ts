@@ -3,7 +3,6 @@
  * `purge-job.ts` has the sequence of steps.
  */
 import type { BlockedReason, RecordPurgeProgress, StreamRecord } from '../../catalog/types.js';
-import { lifeStateOf } from '../../catalog/lifecycle.js';
 import { propose, type PurgeEnvironment } from '../environment.js';
 import { cutText, PurgeStopped, type StopReason } from '../failure.js';
 import { PrefixDeletion, type DeletionPolicy } from '../pass/prefix-deletion.js';
@@ -25,17 +24,23 @@ export class PurgeAttempt implements DeletionPolicy {
   #committing: Promise<void> | undefined;
   #commitError: { readonly error: unknown } | undefined;
 
-  constructor(env: PurgeEnvironment, stream: StreamRecord) {
+  /** `isFirst`: no attempt came before this one. An earlier one may have deleted objects without committing their number. */
+  constructor(env: PurgeEnvironment, stream: StreamRecord, isFirst: boolean) {
     this.deletion = new PrefixDeletion(env, stream, this);
+    this.deletion.progress.isExact = isFirst;
   }
 
   stop(because: StopReason): void {
     this.deletion.stop(because);
   }
 
-  /** P1: PURGING is applied here. The stream owns the prefix until it is PURGED, so the expiry of a request does not matter. */
-  assertOwned(record: StreamRecord | undefined): void {
-    if (record === undefined || lifeStateOf(record) !== 'PURGING') throw new PurgeStopped('gone');
+  /** The stream owns its prefix until it is PURGED (C1). */
+  ownsPrefix(): boolean {
+    return true;
+  }
+
+  assertFenced(): void {
+    // The prefix is owned, so the expiry of a request does not matter yet.
   }
 
   /** Nothing to do: `markPurged` commits the fence after the last request. */
@@ -77,6 +82,7 @@ export class PurgeAttempt implements DeletionPolicy {
       incarnation: stream.incarnation,
       phase: change.phase,
       objectsDeleted: objects,
+      versionsDeleted: progress.versions,
       bytesDeleted: bytes,
       uploadsAborted: uploads,
       blockedReason: running ? 'NONE' : change.blockedReason,

@@ -127,6 +127,7 @@ async function markPurged(attempt: PurgeAttempt, isReborn: boolean): Promise<voi
   const { env, stream, progress } = deletion;
   deletion.step = 'committing';
   await attempt.commitsSettled();
+  const remainders = await env.remainders.of(stream, env.capabilities());
   deletion.assertMayProceed();
   const nowMs = env.clock.wallMs();
   const reusableAfterMs = deletion.fence.reusableAfterMs({
@@ -140,15 +141,20 @@ async function markPurged(attempt: PurgeAttempt, isReborn: boolean): Promise<voi
     kind: 'markPurged',
     incarnation: stream.incarnation,
     objectsDeleted: progress.objects,
+    versionsDeleted: progress.versions,
     bytesDeleted: progress.bytes,
     uploadsAborted: progress.uploads,
+    countsExact: progress.isExact,
+    mayRemain: isReborn ? [...remainders, 'NEW_INCARNATION'] : remainders,
     reusableAfterMs,
     // The next sweep handles a new life as soon as the catalog may reassign the prefix.
     nextSweepTimeMs: isReborn
       ? Math.min(reusableAfterMs, Math.ceil(nowMs + REBORN_SWEEP_MS_MAX))
       : firstSweepTimeMs(env.sweepAfterMs, nowMs),
   });
-  if (!result.ok) throw new PurgeFailure('retrying', `markPurged was refused: ${result.refusal.message}`);
+  if (result.ok) return;
+  deletion.assertMayProceed(); // A hold that was committed first is a stop, not a failure.
+  throw new PurgeFailure('retrying', `markPurged was refused: ${result.refusal.message}`);
 }
 
 async function settle(attempt: PurgeAttempt, thrown: unknown, log: object): Promise<AttemptOutcome> {

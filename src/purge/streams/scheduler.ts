@@ -6,6 +6,7 @@
  * The windows, the slots and the deferred streams are bounded. A scan reads the catalog in pages, ordered by `purge_after`,
  * and stops at the first tombstone whose grace period is not over.
  */
+import { purgeObstacleOf } from '../../catalog/guards.js';
 import { tombstoneOf } from '../../catalog/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import { AssertionError } from '../../shared/assert.js';
@@ -135,7 +136,7 @@ export class PurgeScheduler {
       this.#scanWanted = true;
     } else {
       const attempt = this.#slots.get(stream.incarnation)?.attempt;
-      if (stream.purge.paused) attempt?.stop('paused');
+      if (purgeObstacleOf(stream) !== undefined) attempt?.stop('paused');
       if (stream.state === 'PURGED') this.#deferred.delete(stream.incarnation);
       if (attempt === undefined) this.#consider(stream);
     }
@@ -193,7 +194,7 @@ export class PurgeScheduler {
       if (next === undefined) return;
       const stream = this.#env.cluster.stream(next.incarnation);
       if (stream === undefined || this.#slots.has(next.incarnation)) continue;
-      // The record may have changed while the stream waited: undeleted, paused or deferred.
+      // The record may have changed while the stream waited: undeleted, paused, held or deferred.
       if (this.#dueTimeOf(stream).kind !== 'now') {
         this.#consider(stream);
         continue;
@@ -254,7 +255,7 @@ export class PurgeScheduler {
     const purging = await this.#begun(stream);
     if (purging === 'refused') this.#defer(incarnation);
     if (purging === 'refused' || purging === 'draining') return;
-    const attempt = new PurgeAttempt(this.#env, purging);
+    const attempt = new PurgeAttempt(this.#env, purging, lifeStateOf(stream) !== 'PURGING');
     slot.attempt = attempt;
     try {
       this.#settle(incarnation, await runPurge(attempt));
@@ -358,7 +359,11 @@ export class PurgeScheduler {
     // Committed time has passed the purge_after of a PURGING stream, but our clock may not have.
     const { committedTimeMs } = this.#env.cluster.summary();
     const graceOver = purgeAfterMs <= Math.max(this.#env.clock.wallMs(), committedTimeMs);
-    if (graceOver) this.#oldestSeen ??= { incarnation: stream.incarnation, deleteTimeMs };
+    // A hold and the budget have their own displays. A purge that waits for them is not late.
+    const isGuarded = stream.hold !== undefined || stream.awaitsApproval === true;
+    if (graceOver && !isGuarded) this.#oldestSeen ??= { incarnation: stream.incarnation, deleteTimeMs };
+    // The scan ends here. If this stream is never due, the ones behind it still need a timer.
+    if (!graceOver) this.#nextDueMs = Math.min(this.#nextDueMs, purgeAfterMs);
     const { fresh } = this.#windows;
     return !graceOver || (fresh.isFull && fresh.overflowed);
   }

@@ -6,6 +6,7 @@
  *   prefix reassigned: nothing there is ours to delete ---^
  *   deleted, but new data appeared: recorded too, so that the writer is notified; another sweep follows soon
  *   a new life, unknown to the catalog: nothing is deleted (P12), and the lane decides what to do with it
+ *   somebody else's data, or perhaps an incarnation that a restore has lost: nothing is deleted (P13), and an alarm is raised
  *
  * A node that no barrier covered wrote whatever a sweep finds. The sweep deletes it, counts it, and reports it with the time
  * of the most recent write.
@@ -16,7 +17,7 @@ import { laterOf } from '../../shared/absent.js';
 import { errorText } from '../../shared/error-text.js';
 import { deleteAll, findLeft } from '../pass/delete-all.js';
 import { propose } from '../environment.js';
-import { PurgeFailure, PurgeStopped, StreamReborn } from '../failure.js';
+import { PossibleSuccessor, PurgeFailure, PurgeStopped, StreamReborn } from '../failure.js';
 import { listUploads } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 import type { SweepAttempt } from './sweep-attempt.js';
@@ -88,6 +89,12 @@ function outcomeOf(error: unknown, attempt: SweepAttempt, findings: SweepFinding
   if (isUnrecoverable(error)) throw error;
   if (attempt.deletion.env.leading.aborted || error instanceof PurgeStopped)
     return { kind: 'stopped', findings };
+  if (error instanceof PossibleSuccessor) {
+    const message =
+      `nothing is deleted below ${JSON.stringify(attempt.deletion.stream.prefix)}: ${error.message}. ` +
+      'Keep it with `sexton adopt NAME --prefix PREFIX`, and delete that stream if the objects are not wanted';
+    return { kind: 'failed', message, storeWide: false, isUnclear: true, findings };
+  }
   if (error instanceof StreamReborn)
     return { kind: 'reborn', createdMs: error.createdMs, key: error.key, findings };
   const storeWide = error instanceof PurgeFailure && error.storeWide;
@@ -155,6 +162,7 @@ async function record(
     objectsFound: objects,
     bytesFound: bytes,
     newestWriteMs,
+    countsExact: attempt.countsExact,
     nextSweepTimeMs: nextTimeMs,
     foundDataOnly: owned && objects > 0 && isDataOnly(attempt.deletion),
   });

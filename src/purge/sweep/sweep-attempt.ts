@@ -43,15 +43,26 @@ export class SweepAttempt implements DeletionPolicy {
     return this.deletion.progress.bytes - this.deletion.stream.purge.bytesDeleted;
   }
 
-  /** P1: PURGED is applied here, this sweep is the due one, and the prefix has not been reassigned. */
-  assertOwned(record: StreamRecord | undefined, requestDiesMs: number | undefined): void {
+  /**
+   * Whether the counts are complete. An earlier attempt that deleted something has raised the fence beyond the time of this sweep,
+   * and its leader may have taken its counts with it.
+   */
+  get countsExact(): boolean {
+    const { progress, stream } = this.deletion;
+    return progress.isExact && purgeEndOf(stream).reusableAfterMs <= (stream.sweep.nextTimeMs ?? 0);
+  }
+
+  /** This sweep is the due one, and the prefix has not been reassigned. */
+  ownsPrefix(record: StreamRecord): boolean {
     const { env, stream } = this.deletion;
-    if (record?.state !== 'PURGED' || record.sweep.nextTimeMs !== stream.sweep.nextTimeMs)
-      throw new PurgeStopped('gone');
-    if (!env.cluster.maySweep(record)) throw new PurgeStopped('gone');
-    if (requestDiesMs !== undefined && this.#fenceFor(requestDiesMs) > purgeEndOf(record).reusableAfterMs) {
+    return record.sweep.nextTimeMs === stream.sweep.nextTimeMs && env.cluster.maySweep(record);
+  }
+
+  assertFenced(requestDiesMs: number): void {
+    const { env, stream } = this.deletion;
+    const fencedUntilMs = env.cluster.stream(stream.incarnation)?.reusableAfterMs ?? 0;
+    if (this.#fenceFor(requestDiesMs) > fencedUntilMs)
       throw new PurgeFailure('retrying', 'the fence of the prefix ends before the request would die');
-    }
   }
 
   /** P11. Throws PurgeStopped when the prefix has been reassigned. */

@@ -2,20 +2,24 @@
  * Checks whether objects already exist below the prefix of a new stream, and says so to the person who
  * creates it. They may be late objects of an earlier life, which its sweeps leave alone as soon as another
  * stream owns the prefix. Or a writer that the catalog does not know already uses the prefix. Neither is an
- * error: the new owner may want the data.
+ * error: the new owner may want the data. The create is refused only if the first page of keys shows a tenant,
+ * another complete stream or a backup, which no purge would delete.
  *
  * A slow store must not block a create: the check takes at most two seconds, and its failure does not fail
  * the create.
  */
+import { foreignSignOf } from '../../bucket-layout/foreign-data.js';
 import { TIME_MS_MAX } from '../../catalog/limits.js';
 import { prefixViolations } from '../../catalog/names.js';
 import { timeText } from '../../catalog/time-text.js';
 import type { ObjectInfo, ObjectStore } from '../../objectstore/object-store.js';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
+import { SextonError } from '../../shared/errors.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
 
 const PATIENCE_MS = 2_000;
+const PAGE_KEYS = 100;
 
 export class PrefixContents {
   readonly #store: ObjectStore;
@@ -28,40 +32,46 @@ export class PrefixContents {
 
   /**
    * For people. Undefined if nothing exists below the prefix, or if the prefix is not valid: the catalog reports
-   * that better. Rejects only when `signal` aborts, with its reason.
+   * that better. Rejects with PREFIX_OVERLAP, and with the reason of `signal` when it aborts.
    */
   async note(prefix: string | undefined, signal: AbortSignal): Promise<string | undefined> {
     if (prefix === undefined || prefixViolations(prefix).length > 0) return undefined;
+    let objects: readonly ObjectInfo[];
     try {
-      const first = await withTimeLimit(
+      objects = await withTimeLimit(
         {
           clock: this.#clock,
           limitMs: PATIENCE_MS,
           error: () => new Error(`no answer within ${PATIENCE_MS / 1000} s`),
           signal,
         },
-        (limited) => this.#first(prefix, limited),
+        (limited) => this.#firstPage(prefix, limited),
       );
-      return first === undefined ? undefined : foundNote(prefix, first);
     } catch (error) {
       signal.throwIfAborted();
       const cause = errorText(error);
       return `could not check whether objects already exist below ${JSON.stringify(prefix)} (${cause})`;
     }
+    for (const { key } of objects) {
+      const sign = foreignSignOf(key.slice(prefix.length));
+      if (sign === undefined) continue;
+      const message = `prefix '${prefix}' contains ${JSON.stringify(key)}, which is ${sign}: choose another name or prefix`;
+      throw new SextonError('PREFIX_OVERLAP', message, { metadata: { prefix } });
+    }
+    return objects[0] && foundNote(prefix, objects[0]);
   }
 
-  async #first(prefix: string, signal: AbortSignal): Promise<ObjectInfo | undefined> {
+  async #firstPage(prefix: string, signal: AbortSignal): Promise<readonly ObjectInfo[]> {
     let page: string | undefined;
     do {
       const listed = await this.#store.listObjects(
-        { prefix, maxKeys: 1, ...(page === undefined ? {} : { page }) },
+        { prefix, maxKeys: PAGE_KEYS, ...(page === undefined ? {} : { page }) },
         { signal },
       );
-      const [first] = listed.items;
-      if (first !== undefined) return first;
+      if (listed.items.length > 0) return listed.items;
       page = listed.next; // More may follow an empty page.
     } while (page !== undefined);
-    return undefined;
+    return [];
   }
 }
 

@@ -6,9 +6,9 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     about: 'Objects are deleted before beginPurge is applied here (P1).',
     edits: [
       {
-        file: 'src/purge/streams/purge-attempt.ts',
-        find: "if (record === undefined || lifeStateOf(record) !== 'PURGING') throw new PurgeStopped('gone');",
-        replace: "if (record === undefined) throw new PurgeStopped('gone');",
+        file: 'src/shared/destruction-gate.ts',
+        find: " && DELETING_PHASES.includes(stream.purge?.phase ?? '')",
+        replace: '',
       },
       {
         file: 'src/purge/streams/purge-job.ts',
@@ -135,9 +135,8 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
       },
       {
         file: 'src/purge/sweep/sweep-attempt.ts',
-        find: 'if (requestDiesMs !== undefined && this.#fenceFor(requestDiesMs) > purgeEndOf(record).reusableAfterMs) {',
-        replace:
-          'if (requestDiesMs < 0 && this.#fenceFor(requestDiesMs) > purgeEndOf(record).reusableAfterMs) {',
+        find: 'if (this.#fenceFor(requestDiesMs) > fencedUntilMs)',
+        replace: 'if (requestDiesMs < 0 && fencedUntilMs > 0)',
       },
     ],
     withinSeeds: 500,

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type BackupPlace, openBackupPlace, withBackupFile } from '../../../src/backup/backup-place.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import { type TemporaryDirectory, temporaryDirectory } from '../storage/temporary-directory.js';
+import { clearanceFor } from './support.js';
 
 /** Above the size of a part, so that the bucket gets a multipart upload. */
 const LARGE_BYTES = 17 * 1024 * 1024;
@@ -61,8 +62,8 @@ describe.each(['directory', 'bucket'])('a %s', (kind) => {
     await place.save('b', parts('x'));
     expect([...(await place.list())].sort()).toEqual(['a', 'b']);
     expect(await textOf(place.read('a'))).toBe('first second');
-    await place.remove('a');
-    await place.remove('a');
+    await place.remove(clearanceFor('a'));
+    await place.remove(clearanceFor('a'));
     expect(await place.list()).toEqual(['b']);
   });
 

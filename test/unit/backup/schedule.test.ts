@@ -1,12 +1,32 @@
 /** The leader makes backups at regular times, and keeps the newest. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { readFile } from 'node:fs/promises';
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { BackupPlace } from '../../../src/backup/backup-place.js';
 import { backupName, backupsOf, runBackupSchedule } from '../../../src/backup/schedule.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { ManualClock } from '../../support/manual-clock.js';
+import { backupFixture } from './support.js';
 
 const HOUR_MS = 3_600_000;
 
+const UID = 'a'.repeat(32);
+
+/** Real backups. */
+let content: Record<'own' | 'foreign', Buffer>;
+beforeAll(async () => {
+  const fixture = await backupFixture();
+  const backupOf = async (clusterUid: string) =>
+    readFile(await fixture.backup(clusterUid, [{ kind: 'assignClusterUid', clusterUid }]));
+  content = { own: await backupOf(UID), foreign: await backupOf('b'.repeat(32)) };
+  await fixture.remove();
+});
+
+/** The content of the backups that are not this cluster's own. */
+let others: Map<string, Buffer | Error>;
+let reads: string[];
+let warnings: object[];
+let isPaused: boolean;
+let clusterUid: string | undefined;
 let clock: ManualClock;
 let names: string[];
 let refuses: boolean;
@@ -15,6 +35,11 @@ let leading: AbortController;
 let running: Promise<void>[];
 beforeEach(() => {
   clock = new ManualClock();
+  others = new Map();
+  reads = [];
+  warnings = [];
+  isPaused = false;
+  clusterUid = UID;
   names = [];
   refuses = false;
   failures = 0;
@@ -28,16 +53,19 @@ afterEach(async () => {
 
 const place: BackupPlace = {
   description: 'vault',
-  save: async (name, content) => {
-    for await (const _ of content);
+  save: async (name, bytes) => {
+    for await (const _ of bytes);
     if (refuses) throw new Error('the place is full');
     names.push(name);
   },
-  read: () => {
-    throw new Error('not read here');
+  async *read(name) {
+    reads.push(name);
+    const found = others.get(name) ?? content.own;
+    if (found instanceof Error) throw found;
+    yield await Promise.resolve(found);
   },
   list: () => Promise.resolve(names),
-  remove: (name) => {
+  remove: ({ scope: name }) => {
     names = names.filter((each) => each !== name);
     return Promise.resolve();
   },
@@ -60,7 +88,9 @@ function lead(): void {
       {
         ...{ clusterId: 'logs', place, everyMs: HOUR_MS, keepCount: 3, backup, clock, metrics },
         random: { next: () => 0 },
-        logger: silentLogger,
+        clusterUid: () => clusterUid,
+        isPaused: () => Promise.resolve(isPaused),
+        logger: { ...silentLogger, warn: (fields) => warnings.push(fields) },
       },
       leading.signal,
     ),
@@ -99,6 +129,38 @@ describe('scheduled backups', () => {
     await after(HOUR_MS);
     await after(HOUR_MS);
     expect(names).toHaveLength(6);
+  });
+
+  it('P13: never remove those of another cluster with this name, damaged ones or unreadable ones', async () => {
+    const contents = [content.foreign, content.own.subarray(0, 40), new Error('access denied')];
+    others = new Map(contents.map((each, day) => [backupName('logs', day * 86_400_000), each]));
+    names = [...others.keys()];
+    lead();
+    for (let hour = 0; hour < 6; hour++) await after(HOUR_MS);
+    expect(names).toHaveLength(6);
+    expect(names.slice(0, 3)).toEqual([...others.keys()]);
+    expect(reads.filter((name) => name === names[0])).toHaveLength(1);
+    expect(warnings).toContainEqual(expect.objectContaining({ event: 'backup.kept', newest: names[0] }));
+  });
+
+  it('P13: are not removed while purges are paused', async () => {
+    isPaused = true;
+    lead();
+    for (let hour = 0; hour < 4; hour++) await after(HOUR_MS);
+    expect(names).toHaveLength(5);
+    isPaused = false;
+    await after(HOUR_MS);
+    expect(names).toHaveLength(3);
+  });
+
+  it('wait for the uid of a new cluster', async () => {
+    clusterUid = undefined;
+    lead();
+    await after(1_000);
+    expect(names).toEqual([]);
+    clusterUid = UID;
+    await after(1_000);
+    expect(names).toHaveLength(1);
   });
 
   it('remove nothing and are tried again when the place refuses them', async () => {

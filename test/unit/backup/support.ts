@@ -7,6 +7,7 @@ import { openStoppedMember } from '../../../src/backup/stopped-member.js';
 import { encodeEnvelope } from '../../../src/catalog/codec.js';
 import type { Command } from '../../../src/catalog/types.js';
 import type { Entry } from '../../../src/raft/types.js';
+import { clearBackup, type Clearance } from '../../../src/shared/destruction-gate.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
 import { DEFAULT_SIZES } from '../../../src/storage/sizes.js';
@@ -19,6 +20,13 @@ export const CREATED_MS = 1_800_000_000_000;
 /** As the command line opens it. */
 export const fileAt = (path: string): Promise<BackupFile> =>
   withBackupFile(path, {}, (file) => Promise.resolve(file));
+
+export function clearanceFor(name: string): Clearance<'prune'> {
+  const facts = { backupUid: 'u', clusterUid: 'u', newerCount: 1, keepCount: 1, isClusterPaused: false };
+  const decided = clearBackup({ name, ...facts });
+  if (typeof decided === 'string') throw new Error(decided);
+  return decided;
+}
 
 export interface BackupFixture {
   readonly path: string;

@@ -37,7 +37,7 @@ describe('a cluster restored from a backup (P10)', () => {
 
   it('continues no purge that had begun, and starts no sweep', async () => {
     const world = new PurgeWorld({ pageKeys: 10, latencyMs: 50 });
-    const purged = world.stream('purged', 1, 'purged/');
+    const purged = world.stream('purged', 1);
     world.catalog.markDeleted('purged');
     const { leader } = world.lead();
     await world.until(purged, 'PURGED');
@@ -45,7 +45,7 @@ describe('a cluster restored from a backup (P10)', () => {
     world.catalog.markDeleted('begun');
     await world.until(begun, 'PURGING');
     leader.depose();
-    world.store.put('purged/late');
+    world.store.put(`${purged.prefix}late`);
     world.catalog.restored();
     const sent = world.store.requestsOf('delete').length;
     world.lead();

@@ -99,6 +99,8 @@ export class PurgeWorld {
     const state = lifeStateOf(this.catalog.stream(owner.incarnation));
     if (state !== 'PURGING' && state !== 'PURGED')
       this.violations.push(`P1: ${caller} deletes ${key} of a stream that is ${state}`);
+    if (this.catalog.stream(owner.incarnation)?.hold !== undefined)
+      this.violations.push(`P13: ${caller} deletes ${key} of a held stream`);
     const metadata = `${owner.prefix}.stream/`;
     if (!key.startsWith(metadata)) return;
     // Allowed: data that a late writer adds after the listing without data (its keys contain `late`), or a new life after the

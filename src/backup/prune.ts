@@ -1,0 +1,84 @@
+/**
+ * Removes the scheduled backups that this cluster no longer needs. A cluster that has lost its volumes, or was restored, has the
+ * same name as the one before it, and the backups of that one may be the only copy. Therefore each backup is read before it is
+ * removed, and the gate compares its uid (P13).
+ */
+import { readClusterUid } from '../catalog/cluster-uid.js';
+import { DecodeError } from '../shared/binary.js';
+import { clearBackup } from '../shared/destruction-gate.js';
+import { errorText } from '../shared/error-text.js';
+import { isUnrecoverable } from '../shared/fatal.js';
+import type { Logger } from '../shared/logger.js';
+import { BackupCheck } from './backup-check.js';
+import { decodeBackup } from './backup-file.js';
+import type { BackupPlace } from './backup-place.js';
+
+export interface PruneDeps {
+  readonly place: BackupPlace;
+  /** Older ones are removed. */
+  readonly keepCount: number;
+  /** Undefined: not assigned yet. */
+  readonly clusterUid: () => string | undefined;
+  readonly isPaused: () => Promise<boolean>;
+  readonly logger: Logger;
+}
+
+export class BackupPruner {
+  readonly #deps: PruneDeps;
+  /** Backups of other clusters, and damaged ones. They are read and reported once. */
+  #foreign = new Set<string>();
+
+  constructor(deps: PruneDeps) {
+    this.#deps = deps;
+  }
+
+  /** `names`: the scheduled backups under this cluster's name, oldest first. */
+  async prune(names: readonly string[], signal: AbortSignal): Promise<void> {
+    const { place, keepCount, clusterUid, isPaused, logger } = this.#deps;
+    this.#foreign = new Set(names.filter((name) => this.#foreign.has(name)));
+    const own = names.filter((name) => !this.#foreign.has(name));
+    const kept: string[] = [];
+    for (const [at, name] of own.slice(0, Math.max(0, own.length - keepCount)).entries()) {
+      const read = await this.#uidOf(name, signal);
+      if (read === undefined) continue;
+      const clearance = clearBackup({
+        name,
+        backupUid: read.uid,
+        clusterUid: clusterUid(),
+        newerCount: own.length - at - 1,
+        keepCount,
+        isClusterPaused: await isPaused(),
+      });
+      signal.throwIfAborted();
+      if (clearance === 'paused') break;
+      if (typeof clearance !== 'string') await place.remove(clearance);
+      else kept.push(name);
+    }
+    // Without a uid of its own, the cluster must ask again later.
+    if (kept.length === 0 || clusterUid() === undefined) return;
+    for (const name of kept) this.#foreign.add(name);
+    logger.warn(
+      { event: 'backup.kept', place: place.description, count: kept.length, newest: kept.at(-1) },
+      'found old backups of another cluster with this name, or damaged ones; they are never removed. ' +
+        'If this cluster has lost its data, restore the newest one',
+    );
+  }
+
+  /** Undefined: the backup cannot be read now. One such backup must not stop the removal of the others. */
+  async #uidOf(name: string, signal: AbortSignal): Promise<{ readonly uid: string | undefined } | undefined> {
+    const { place, logger } = this.#deps;
+    const check = new BackupCheck();
+    try {
+      for await (const _records of decodeBackup(place.read(name), name, check)) signal.throwIfAborted();
+      return { uid: readClusterUid(check.catalog) };
+    } catch (error) {
+      if (signal.aborted || isUnrecoverable(error)) throw error;
+      if (error instanceof DecodeError) return { uid: undefined };
+      logger.warn(
+        { event: 'backup.kept', place: place.description, name, cause: errorText(error) },
+        'an old backup cannot be read, and is therefore not removed',
+      );
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,57 @@
+/** Finds out what an S3 server may keep of deleted objects. It needs `s3:GetReplicationConfiguration`, and works without it. */
+import { ObjectStoreError, type CallOptions } from '../object-store.js';
+import type { RetainedCopies } from '../retained-copies.js';
+import type { UploadDialect } from './listing.js';
+import type { S3Transport } from './transport.js';
+import { childText, parseXml, XmlError, type XmlElement } from './xml.js';
+
+/** `endpoint`: undefined for AWS. A failure of the store is an answer here: only an abort rejects. */
+export async function retainedCopies(
+  transport: S3Transport,
+  endpoint: string | undefined,
+  uploads: UploadDialect,
+  call: CallOptions,
+): Promise<RetainedCopies> {
+  return {
+    replicatedPrefixes: await replicatedPrefixes(transport, call),
+    softDelete: softDeleteAt(endpoint),
+    // MinIO, the one known server of this dialect, omits the uploads from before its last restart.
+    hidesUploads: !uploads.byPrefix,
+  };
+}
+
+export function softDeleteAt(endpoint: string | undefined): RetainedCopies['softDelete'] {
+  if (endpoint === undefined) return 'never';
+  const { hostname } = new URL(endpoint);
+  if (hostname.endsWith('.amazonaws.com')) return 'never';
+  return hostname.endsWith('.googleapis.com') ? 'default' : 'unknown';
+}
+
+async function replicatedPrefixes(transport: S3Transport, call: CallOptions): Promise<string[] | undefined> {
+  try {
+    const request = { method: 'GET', query: { replication: '' } } as const;
+    const { body } = await transport.call(request, 'reading the replication rules', call);
+    return prefixesOfRules(Buffer.from(body).toString());
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError || error instanceof XmlError)) throw error;
+    const isAbsent =
+      error instanceof ObjectStoreError && error.code === 'ReplicationConfigurationNotFoundError';
+    return isAbsent ? [] : undefined;
+  }
+}
+
+/** Undefined: a server that does not know the request has answered with a listing. Throws XmlError. */
+export function prefixesOfRules(xml: string): string[] | undefined {
+  const root = parseXml(xml);
+  if (root.name !== 'ReplicationConfiguration') return undefined;
+  const rules = root.children.filter(
+    (rule) => rule.name === 'Rule' && childText(rule, 'Status') === 'Enabled',
+  );
+  return rules.map((rule) => prefixIn(rule) ?? '');
+}
+
+/** A rule has its prefix in `Filter`, in `Filter/And`, or, in the older form, directly. */
+function prefixIn(element: XmlElement): string | undefined {
+  const inner = element.children.find(({ name }) => name === 'Filter' || name === 'And');
+  return childText(element, 'Prefix') ?? (inner && prefixIn(inner));
+}

@@ -1,0 +1,86 @@
+/**
+ * Finds out whether somebody else's data lies below a caller-chosen prefix. The gate refuses every further request once this file
+ * has found some (P13). Each listed key is checked before any key of its page is deleted. In key order, the marker of a tenant and
+ * the metadata of a stream come before their data.
+ *
+ *   found                                                             belongs to
+ *   a tenant's marker, a complete stream, a backup                    somebody else
+ *   an object in a dot folder that is older than the stream           another program
+ *   after a restore: an object that is newer than the grace period    perhaps an incarnation that the backup does not contain
+ *
+ * `life-check.ts` finds the incarnations that Parseable begins outside Sexton.
+ */
+import { endsInIncarnation, foreignSignOf, isInDotFolder } from '../../bucket-layout/foreign-data.js';
+import { SKEW_MS } from '../../bucket-layout/life-of-metadata.js';
+import { mayHaveLostSuccessor } from '../../catalog/deleted-before-restore.js';
+import { tombstoneOf } from '../../catalog/milestones.js';
+import { dotSegmentViolations } from '../../catalog/names.js';
+import type { StreamRecord } from '../../catalog/types.js';
+import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
+import { PossibleSuccessor, PurgeFailure } from '../failure.js';
+import type { LifeCheck } from './life-check.js';
+
+export class Occupants {
+  readonly #stream: StreamRecord;
+  readonly #life: LifeCheck;
+  /** The store's clock minus real time. */
+  readonly #offsetMs: number;
+  readonly #isRestored: boolean;
+  readonly #inheritedBeforeMs: number;
+  #found: PurgeFailure | PossibleSuccessor | undefined;
+
+  constructor(env: PurgeEnvironment, stream: StreamRecord, life: LifeCheck) {
+    this.#stream = stream;
+    this.#life = life;
+    this.#offsetMs = storeOffsetMs(env);
+    // Below an adopted prefix of the default layout, everything belonged to one stream.
+    this.#inheritedBeforeMs = endsInIncarnation(stream.prefix) ? -Infinity : stream.createTimeMs - SKEW_MS;
+    const isDiscarded = stream.state === 'PURGING' && stream.purge.discardNewWrites;
+    this.#isRestored = !isDiscarded && mayHaveLostSuccessor(stream, env.cluster.lostRevisions());
+    // Catalogs of earlier versions accepted such a prefix.
+    if (dotSegmentViolations(stream.prefix).length > 0) {
+      this.#found = this.#refusal(
+        'it is a dot folder or lies in one, and Sexton never deletes there. The purge ends when the folder is empty',
+      );
+    }
+  }
+
+  /** What ends the attempt. Undefined: nothing was found so far. */
+  get found(): PurgeFailure | PossibleSuccessor | undefined {
+    return this.#found;
+  }
+
+  /** Metadata of the deleted incarnation proves that the old cluster never finished the purge, because it is deleted last (P7). */
+  get mayHaveSuccessor(): boolean {
+    return this.#isRestored && !this.#life.sawMetadata;
+  }
+
+  /** For each listed object, version and upload. `isCurrent`: false for a delete marker, an older version and an upload. */
+  saw(key: string, writtenMs: number, isCurrent: boolean): void {
+    const stream = this.#stream;
+    if (this.#found !== undefined || !stream.prefixReusable) return;
+    const relative = key.slice(stream.prefix.length);
+    const timeMs = writtenMs - this.#offsetMs;
+    const isInherited = timeMs < this.#inheritedBeforeMs && isInDotFolder(relative);
+    const sign =
+      foreignSignOf(relative) ?? (isInherited ? 'in a dot folder that is older than the stream' : undefined);
+    if (isCurrent && sign !== undefined) this.sawForeign(key, sign);
+    // A successor begins after the fence of the prefix, which ends more than SKEW_MS after the grace period (P11).
+    else if (this.mayHaveSuccessor && timeMs > tombstoneOf(stream).purgeAfterMs + SKEW_MS)
+      this.#found = new PossibleSuccessor(
+        tombstoneOf(stream).purgeAfterMs + 2 * SKEW_MS + this.#offsetMs,
+        key,
+      );
+  }
+
+  sawForeign(key: string, sign: string): void {
+    this.#found ??= this.#refusal(
+      `${JSON.stringify(key)} is ${sign}. The purge continues when that data has been moved or removed`,
+    );
+  }
+
+  #refusal(why: string): PurgeFailure {
+    const message = `nothing more is deleted below ${JSON.stringify(this.#stream.prefix)}: ${why}`;
+    return new PurgeFailure('METADATA_UNCLEAR', message);
+  }
+}

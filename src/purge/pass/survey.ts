@@ -1,0 +1,48 @@
+/** The listings before the first delete, for the two rare cases in which checking each page (`occupants.ts`) comes too late. */
+import { DATE_FOLDER_START } from '../../bucket-layout/foreign-data.js';
+import { isStreamJson, METADATA_KEYS_PREFIX } from '../../bucket-layout/stream-metadata.js';
+import { ObjectStoreError } from '../../objectstore/object-store.js';
+import { listObjects } from './listing.js';
+import type { PrefixDeletion } from './prefix-deletion.js';
+import { RequestRetry } from './request-retry.js';
+
+export async function survey(deletion: PrefixDeletion): Promise<void> {
+  await findStreamAbove(deletion);
+  if (deletion.occupants.mayHaveSuccessor) await findSuccessor(deletion);
+}
+
+/** A prefix in a day folder may be a part of a stream that the catalog does not know. */
+async function findStreamAbove(deletion: PrefixDeletion): Promise<void> {
+  const { prefix } = deletion.stream;
+  const above = prefix.slice(0, prefix.indexOf(`/${DATE_FOLDER_START}`) + 1);
+  if (above === '') return;
+  for await (const objects of listObjects(deletion, above + METADATA_KEYS_PREFIX)) {
+    const found = objects.find(({ key }) => isStreamJson(key.slice(above.length)));
+    if (found !== undefined)
+      deletion.occupants.sawForeign(found.key, 'the metadata of a complete stream that contains this prefix');
+  }
+}
+
+/** A stream that was undeleted after the backup has old objects too, and they may come first. */
+async function findSuccessor(deletion: PrefixDeletion): Promise<void> {
+  const { occupants, stream } = deletion;
+  await checkMetadata(deletion);
+  if (!occupants.mayHaveSuccessor) return;
+  for await (const objects of listObjects(deletion, stream.prefix)) {
+    for (const { key, lastModifiedMs } of objects) occupants.saw(key, lastModifiedMs, true);
+    if (occupants.found !== undefined) return;
+  }
+}
+
+async function checkMetadata(deletion: PrefixDeletion): Promise<void> {
+  const retry = new RequestRetry(deletion, 'listMetadata');
+  for (;;) {
+    try {
+      await deletion.life.assertNoNewIncarnation();
+      return;
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError)) throw error;
+      await retry.afterError(error, deletion.stream.prefix);
+    }
+  }
+}

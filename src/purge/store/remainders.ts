@@ -1,0 +1,77 @@
+/**
+ * For the receipt: what may remain of a purged stream outside its prefix, as far as the bucket shows it. No purge depends on the
+ * answers. A request that fails counts as "may remain", and answers are shared between purges for a minute.
+ */
+import { METADATA_FOLDER } from '../../bucket-layout/stream-metadata.js';
+import type { Remainder } from '../../catalog/guard-types.js';
+import type { StreamRecord } from '../../catalog/types.js';
+import { ObjectStoreError, type Capabilities, type ObjectStore } from '../../objectstore/object-store.js';
+import type { RetainedCopies } from '../../objectstore/retained-copies.js';
+import { abortable } from '../../shared/abort.js';
+import type { Clock } from '../../shared/clock.js';
+import { prefixOfParseableStream } from '../../shared/parseable-prefix.js';
+
+const ANSWER_LIFE_MS = 60_000;
+/** Parseable's internal stream with frequent values of every field of every stream. */
+const FIELD_STATS_STREAM = 'pstats';
+
+export class Remainders {
+  readonly #store: ObjectStore;
+  readonly #clock: Clock;
+  readonly #leading: AbortSignal;
+  /** Monotonic. */
+  #expiresMs = -Infinity;
+  #copies: Promise<RetainedCopies> | undefined;
+  /** By tenant. It holds at most the tenants of one minute's purges. */
+  readonly #hasFieldStats = new Map<string, Promise<boolean>>();
+
+  constructor(store: ObjectStore, clock: Clock, leading: AbortSignal) {
+    this.#store = store;
+    this.#clock = clock;
+    this.#leading = leading;
+  }
+
+  async of(stream: StreamRecord, capabilities: Capabilities): Promise<readonly Remainder[]> {
+    if (this.#clock.monotonicMs() >= this.#expiresMs) {
+      this.#expiresMs = this.#clock.monotonicMs() + ANSWER_LIFE_MS;
+      this.#copies = this.#store.retainedCopies?.({ signal: this.#leading });
+      this.#hasFieldStats.clear();
+    }
+    const copies = this.#copies && (await abortable(this.#copies, this.#leading));
+    const found = copies === undefined ? [] : remaindersOf(copies, stream.prefix, capabilities);
+    const { tenant, name, prefix } = stream;
+    if (prefix !== prefixOfParseableStream(tenant, name) || name === FIELD_STATS_STREAM) return found;
+    const hasFieldStats = this.#hasFieldStats.get(tenant) ?? this.#findFieldStats(tenant);
+    this.#hasFieldStats.set(tenant, hasFieldStats);
+    return (await abortable(hasFieldStats, this.#leading)) ? [...found, 'PARSEABLE_FIELD_STATS'] : found;
+  }
+
+  async #findFieldStats(tenant: string): Promise<boolean> {
+    const prefix = prefixOfParseableStream(tenant, FIELD_STATS_STREAM) + METADATA_FOLDER;
+    try {
+      const { items, next } = await this.#store.listObjects(
+        { prefix, maxKeys: 1 },
+        { signal: this.#leading },
+      );
+      return items.length > 0 || next !== undefined;
+    } catch (error) {
+      if (error instanceof ObjectStoreError) return true;
+      throw error;
+    }
+  }
+}
+
+function remaindersOf(
+  { replicatedPrefixes, softDelete, hidesUploads }: RetainedCopies,
+  prefix: string,
+  { multipartUploads }: Capabilities,
+): Remainder[] {
+  const found: Remainder[] = [];
+  if (replicatedPrefixes === undefined) found.push('REPLICAS_NOT_CHECKED');
+  else if (replicatedPrefixes.some((rule) => prefix.startsWith(rule) || rule.startsWith(prefix)))
+    found.push('REPLICAS');
+  if (softDelete === 'default') found.push('SOFT_DELETED_COPIES');
+  if (softDelete === 'unknown') found.push('SOFT_DELETE_NOT_CHECKED');
+  if (hidesUploads || !multipartUploads) found.push('UNLISTED_UPLOADS');
+  return found;
+}

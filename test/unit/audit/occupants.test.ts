@@ -1,0 +1,75 @@
+/** P13 for audits and adoptions: the data of others, and the streams that a restored catalog has lost. */
+import { describe, expect, it } from 'vitest';
+import { inspectForAdoption } from '../../../src/audit/adoption.js';
+import type { AuditCatalog } from '../../../src/audit/catalog-port.js';
+import { DAY_MS, OLD_MS, World } from './world.js';
+
+function adopt(
+  world: World,
+  prefix: string,
+  as: 'ACTIVE' | 'DELETED',
+  force = false,
+  catalog = world.deps.catalog,
+) {
+  const request = { prefix, as, minimumAgeMs: DAY_MS, force };
+  return inspectForAdoption({ ...world.deps, catalog }, request, new AbortController().signal);
+}
+
+const REFUSED = { reason: 'PREFIX_NOT_RESIDUE' };
+
+describe('adoption', () => {
+  it.each([
+    'acme/.parseable.json',
+    'acme/web/.stream/.stream.json',
+    'acme/logs-20261221T041500Z.backup',
+    'acme/.users/alice.json',
+  ])('refuses a folder with %s, in any state and by force', async (key) => {
+    const world = new World();
+    world.data('acme');
+    world.bucket.put(key, OLD_MS, '{}');
+    await expect(adopt(world, 'acme/', 'ACTIVE')).rejects.toMatchObject(REFUSED);
+    await expect(adopt(world, 'acme/', 'DELETED', true)).rejects.toMatchObject(REFUSED);
+  });
+
+  it('accepts a complete stream with a stray dot folder as ACTIVE', async () => {
+    const world = new World();
+    world.live('web');
+    world.bucket.put('web/.tmp/a', OLD_MS, '{}');
+    await expect(adopt(world, 'web/', 'ACTIVE')).resolves.toMatchObject({ objects: 6 });
+  });
+});
+
+describe('after a restore', () => {
+  const restored = ({ deps: { catalog } }: World): AuditCatalog => ({
+    lookUp: async (prefix, signal) => ({
+      ...(await catalog.lookUp(prefix, signal)),
+      revision: 2_000,
+      lostRevisions: [{ after: 100, upTo: 1_000 }],
+    }),
+    current: (...question) => catalog.current(...question),
+    activeStreams: (signal) => catalog.activeStreams(signal),
+  });
+
+  it.each([
+    ['late/123/', '', 'late'],
+    ['acme/late/123/', 'acme', 'late'],
+    ['web/', '', 'web'],
+  ])(
+    '%s is offered as a stream, whatever its keys are called, and is no residue',
+    async (prefix, tenant, name) => {
+      const world = new World(undefined, { parseable: false });
+      world.create('web', 'web/');
+      world.purge(world.remove('web'));
+      world.bucket.put(`${prefix}logs/minute-01.log`, OLD_MS, 5);
+      const catalog = restored(world);
+      const { findings } = await world.audit({}, {}, { catalog });
+      expect(findings).toMatchObject([
+        { kind: 'UNKNOWN_STREAM', prefix, tenant, name, adoptable: true, objects: 1 },
+      ]);
+      expect(findings[0]?.note).toContain('restored from an older backup');
+      await expect(adopt(world, prefix, 'DELETED', false, catalog)).rejects.toMatchObject(REFUSED);
+      await expect(adopt(world, prefix, 'DELETED', true, catalog)).resolves.toMatchObject({ objects: 1 });
+      await expect(adopt(world, prefix, 'ACTIVE', false, catalog)).resolves.toMatchObject({ objects: 1 });
+    },
+  );
+});
