@@ -197,8 +197,9 @@ export class PrefixExplorer {
           lister,
           found.others.map((folder) => narrow(folder) ?? folder),
         );
-        // These folders count for the former owner, and must not be reported again as foreign.
-        if (!found.descended) found = { ...found, foreign: new Tally() };
+        // A lost stream may have folders of any name. They must not be reported again as foreign.
+        if (!found.descended && lostNote(prefix, view, life) !== undefined)
+          found = { ...found, foreign: new Tally() };
       }
     }
     const findings = await this.#verdict(contents, view, isFormer, life, found);
