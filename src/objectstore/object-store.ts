@@ -5,6 +5,7 @@
  * Every call takes an AbortSignal and rejects with its reason when it fires. Every call also has its own hard deadline. No call
  * retries, except as its documentation says: the purger is responsible for pacing and retries (P6).
  */
+import type { RetainedCopies } from './retained-copies.js';
 
 export interface ObjectInfo {
   readonly key: string;
@@ -155,6 +156,8 @@ export interface ObjectStore {
   deleteObject(key: string, call: CallOptions): Promise<void>;
   /** The lifecycle rules that remove small objects without tags. Absent: the store has no such rules. */
   expiryRules?(call: CallOptions): Promise<readonly ExpiryRule[]>;
+  /** For the receipt of a purge. Absent: a delete leaves no copy that the store knows of. */
+  retainedCopies?(call: CallOptions): Promise<RetainedCopies>;
   close(): Promise<void>;
 }
 

@@ -44,6 +44,7 @@ export const LOG_EVENTS = {
   'snapshot.installed': 'this node caught up from a snapshot',
   'snapshot.failed': 'a follower could not be given a snapshot; it is sent again',
   'backup.saved': 'a scheduled backup is complete',
+  'backup.kept': "an old backup is not removed: it is another cluster's, is damaged, or cannot be read",
   'backup.failed': 'a scheduled backup failed and is repeated',
   'certificate.reloaded': 'a new TLS certificate is in use',
   'certificate.refused': 'the new TLS certificate is not valid; the old one stays in use',

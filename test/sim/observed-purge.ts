@@ -77,6 +77,7 @@ export class ObservedPurge {
       pendingPurges: () => cluster.pendingPurges(),
       pendingSweeps: () => cluster.pendingSweeps(),
       maySweep: (stream) => cluster.maySweep(stream),
+      lostRevisions: () => cluster.lostRevisions(),
       onStreamChanged: (listener) => cluster.onStreamChanged(listener),
       propose: (command) => {
         // The process is dead. Its unfinished calls have no effect, and its catalog can no longer be read.

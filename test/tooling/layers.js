@@ -94,6 +94,7 @@ export const LAYERS = {
       'transport',
       'node',
       'audit',
+      'bucket-layout',
       'backup',
       'access',
     ],

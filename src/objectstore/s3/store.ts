@@ -21,6 +21,7 @@ import type {
   UploadInfo,
   VersionPage,
 } from '../object-store.js';
+import type { RetainedCopies } from '../retained-copies.js';
 import { S3Calls } from './client.js';
 import type { S3Config } from './config.js';
 import { prepareDelete, type DeleteDialect } from './delete.js';
@@ -32,6 +33,7 @@ import {
   type UploadDialect,
 } from './listing.js';
 import { probe } from './probe.js';
+import { retainedCopies } from './retained-copies.js';
 import { S3Transport } from './transport.js';
 
 export interface S3StoreDeps {
@@ -146,6 +148,10 @@ export class S3Store implements ObjectStore {
 
   expiryRules(call: CallOptions): Promise<readonly ExpiryRule[]> {
     return this.#calls.expiryRules({ doing: 'reading the lifecycle rules', call });
+  }
+
+  retainedCopies(call: CallOptions): Promise<RetainedCopies> {
+    return retainedCopies(this.#transport, this.#config.endpoint, this.#uploads, call);
   }
 
   close(): Promise<void> {

@@ -46,10 +46,20 @@ describe('objects below a prefix', () => {
     const note = await below.note('web/', signal);
     expect(note).toContain('"web/late.parquet", written 2026-01-02T00:00:00.000Z');
     expect(asked).toEqual([
-      { prefix: 'web/', maxKeys: 1 },
-      { prefix: 'web/', maxKeys: 1, page: 'two' },
+      { prefix: 'web/', maxKeys: 100 },
+      { prefix: 'web/', maxKeys: 100, page: 'two' },
     ]);
     expect(clock.pendingTimers).toBe(0);
+  });
+
+  it('refuse the create if they belong to a tenant', async () => {
+    const page = {
+      items: [LATE, { ...LATE, key: 'web/.parseable.json' }],
+      commonPrefixes: [],
+      next: undefined,
+    };
+    const { contents: below } = contents(() => Promise.resolve(page));
+    await expect(below.note('web/', signal)).rejects.toMatchObject({ reason: 'PREFIX_OVERLAP' });
   });
 
   it.each([Number.NaN, Infinity, -1])(
