@@ -29,8 +29,14 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
     `compare the streams with what you expect, then run 'sexton purge resume --all'`,
     'sexton stream list --all',
   ],
-  PURGES_AWAIT_APPROVAL: () => ['undelete the streams, or have an admin approve their purges', PURGES],
-  GRACE_PERIOD_RAISED: () => ['check that the deletes were meant, and undelete the others', PURGES],
+  PURGES_AWAIT_APPROVAL: () => [
+    `run 'sexton stream undelete --deleted-by NAME', or have an admin run 'sexton purge approve --all'`,
+    'sexton stream list --awaits-approval',
+  ],
+  GRACE_PERIOD_RAISED: () => [
+    `if the deletes were not meant, run 'sexton stream undelete --deleted-by NAME'`,
+    PURGES,
+  ],
   PURGE_BLOCKED: () => [
     `remove the cause, then run 'sexton purge retry NAME'`,
     'sexton purge list --phase BLOCKED',

@@ -31,16 +31,14 @@ export interface ClientFlags {
 const DEFAULT_ENDPOINTS = '127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403';
 const TIMEOUT = { minMs: 1, maxMs: 600_000 };
 
-export function addClientOptions(command: Command): Command {
+export function addClientOptions(command: Command, formats: readonly string[] = ['table', 'json']): Command {
   return command
     .addOption(
       new Option('--endpoints <list>', 'host:port of one or more nodes, separated by commas')
         .default(DEFAULT_ENDPOINTS)
         .argParser(checkedEndpoints),
     )
-    .addOption(
-      new Option('-o, --output <format>', 'output format').choices(['table', 'json']).default('table'),
-    )
+    .addOption(new Option('-o, --output <format>', 'output format').choices(formats).default('table'))
     .addOption(
       new Option('--timeout <duration>', 'time limit for each call, including retries')
         .default(10_000, '10s')

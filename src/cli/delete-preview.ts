@@ -36,7 +36,7 @@ export async function deletePreview(
   ]);
 }
 
-function gracePeriodText({ deleteTimeMs, purgeAfterMs }: Stream): string {
+export function gracePeriodText({ deleteTimeMs, purgeAfterMs }: Stream): string {
   if (deleteTimeMs === undefined || purgeAfterMs === undefined) return 'not known';
   const periodMs = purgeAfterMs - deleteTimeMs;
   return periodMs <= 0

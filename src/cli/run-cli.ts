@@ -11,6 +11,7 @@ import { addDoctor } from './commands/doctor.js';
 import { addLocal } from './commands/local.js';
 import { addMember } from './commands/member.js';
 import { addParseable } from './commands/parseable.js';
+import { addPolicy } from './commands/policy.js';
 import { addPurge } from './commands/purge.js';
 import { addRestore } from './commands/restore.js';
 import { addServe } from './commands/serve.js';
@@ -68,6 +69,7 @@ export async function runCli(args: readonly string[], outer: CliIo): Promise<num
   addMember(program, io, exit);
   addStream(program, io, exit);
   addPurge(program, io, exit);
+  addPolicy(program, io, exit);
   addAudit(program, io, exit);
   addAdopt(program, io, exit);
   addSession(program, io, exit);

@@ -7,6 +7,7 @@ import { examineBucket, judgeBucket } from '../doctor/bucket.js';
 import { judgeDeployment } from '../doctor/deployment.js';
 import type { TlsPaths } from '../doctor/examine.js';
 import { type Finding, ok, type Severity, worstFirst } from '../doctor/finding.js';
+import { examinePolicy } from '../doctor/policy.js';
 import type { CliIo } from '../io.js';
 import { paintFor, type Paint } from '../render/style.js';
 import { printable } from '../../shared/printable.js';
@@ -73,6 +74,7 @@ async function examine(
   const certificates = await examineCertificates(look, tls, report);
   const findings = [...judgeDeployment(look), ...certificates];
   if (tls.usesTls && certificates.length === 0) findings.push(ok('the certificates are valid'));
+  if (!(look.leader instanceof Error)) findings.push(await examinePolicy(client));
   if (objectStore !== undefined) {
     const bucket = await examineBucket(objectStore, io.env, io.interrupt, (remaining) =>
       report({ name: 'checking the bucket', remaining }),

@@ -2,12 +2,12 @@
  * Flags that several commands have. Each has one name, one description and one parser. Each call returns a new option, because commander
  * changes it.
  */
-import { Option } from 'commander';
+import { type Command, Option } from 'commander';
 import { type DurationBounds, parseDuration } from '../duration.js';
-import { labelFlag, parseStreamName, wholeNumberFlag } from './parse.js';
+import { labelFlag, parseStreamName, timeFlag, wholeNumberFlag } from './parse.js';
 
 const HOUR_MS = 3_600_000;
-const TEN_YEARS_MS = 3_650 * 24 * HOUR_MS;
+export const TEN_YEARS_MS = 3_650 * 24 * HOUR_MS;
 
 /** The stream that a command is about: its name, and what these flags add. */
 export interface StreamSelectionFlags {
@@ -61,6 +61,46 @@ export const tenantOption = (): Option =>
 
 export const namePrefixOption = (): Option =>
   new Option('--name-prefix <text>', 'only names that start with this text').default('');
+
+export const deletedByOption = (): Option =>
+  new Option(
+    '--deleted-by <principal>',
+    "streams that this principal deleted; '' = deleted without access control",
+  );
+
+/** The value is in milliseconds since the epoch. */
+export const timeOption = (flag: string, description: string): Option =>
+  new Option(
+    `${flag} <time>`,
+    `${description}: a time such as 2026-03-01T14:00Z, or a duration ago, such as 2h`,
+  ).argParser((text) => timeFlag(text, Date.now()));
+
+/**
+ * Ends the command unless it names either one stream or, by one of `selectors`, many. `filters` only narrow many. Only the command
+ * line counts: a variable that was set for a listing must never turn a command into one for many streams.
+ */
+export function requireOneOrMany(
+  command: Command,
+  name: string | undefined,
+  selectors: readonly string[],
+  filters: readonly string[],
+): void {
+  const flagsOf = (keys: readonly string[]): string[] =>
+    command.options.filter((option) => keys.includes(option.attributeName())).map(({ long = '' }) => long);
+  const given = (keys: readonly string[]): string[] =>
+    flagsOf(keys.filter((key) => command.getOptionValueSource(key) === 'cli'));
+  if (name === undefined && given(selectors).length === 0) {
+    command.error(`error: name a stream, or select many with ${flagsOf(selectors).join(' or ')}`);
+  }
+  const [misplaced] = given(
+    name === undefined ? ['incarnation', 'etag', 'requestId', 'wait'] : [...selectors, ...filters],
+  );
+  if (misplaced !== undefined) {
+    command.error(
+      `error: ${misplaced} cannot be used ${name === undefined ? 'without' : 'with'} the name of a stream`,
+    );
+  }
+}
 
 export const limitOption = (byDefault: number): Option =>
   numberOption('--limit <number>', 'show at most this many', byDefault, 1, 100_000);

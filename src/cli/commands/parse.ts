@@ -1,5 +1,6 @@
 /** Parsers for flags that several commands share. */
 import { InvalidArgumentError } from 'commander';
+import { parseDuration } from '../duration.js';
 
 export function wholeNumberFlag(min: number, max: number): (text: string) => number {
   return (text) => {
@@ -45,4 +46,21 @@ export function watchStartFlag(text: string): number | 'now' | 'list' {
   if (text === 'now' || text === 'list') return text;
   if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError("It must be a revision, 'now' or 'list'.");
   return Number(text);
+}
+
+const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d:?\d\d)?)?$/i;
+
+/** A date or a time of ISO 8601, or a duration before `nowMs`. Without a zone it is UTC, like every time that a command prints. */
+export function timeFlag(text: string, nowMs: number): number {
+  const [, day, clock = '00:00', zone = 'Z'] = TIME.exec(text.trim()) ?? [];
+  if (day === undefined && !/[-:/]/.test(text))
+    return nowMs - parseDuration(text, { minMs: 0, maxMs: nowMs });
+  const timeMs = Date.parse(`${day}T${clock}${zone.toUpperCase()}`);
+  // Date.parse takes February 30 for a day in March.
+  if (Number.isNaN(timeMs) || !new Date(`${day}T00:00Z`).toISOString().startsWith(`${day}`)) {
+    throw new InvalidArgumentError(
+      'It must be a time such as 2026-03-01 or 2026-03-01T14:00Z, or a duration such as 2h.',
+    );
+  }
+  return timeMs;
 }

@@ -1,9 +1,9 @@
 /** `sexton purge ...`: lists purges and what delays them, and retries, pauses and resumes them. */
-import { setTimeout } from 'node:timers/promises';
 import { type Command, Option } from 'commander';
 import { PURGE_PHASES } from '../../shared/enum-names.js';
 import type { PauseAnswer, Purge, PurgePage, SextonClient } from '../../client/index.js';
 import { assertDefined } from '../../shared/assert.js';
+import { sleep, systemClock } from '../../shared/clock.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
 import { seeHelp } from '../error-advice.js';
@@ -14,6 +14,9 @@ import { printPages } from '../print-pages.js';
 import { PURGE_COLUMNS, purgeHeader, purgeRow, purgeTable } from '../render/purge.js';
 import { paintFor } from '../render/style.js';
 import { listFlag } from './parse.js';
+import { printStream } from './print-stream.js';
+import { addPurgeApprove } from './purge-approve.js';
+import { addPurgeHistory } from './purge-history.js';
 import {
   incarnationOption,
   intervalOption,
@@ -46,7 +49,9 @@ Examples:
   sexton purge retry web --discard-new-writes`;
 
 export function addPurge(program: Command, io: CliIo, exit: (status: number) => void): void {
-  const purge = program.command('purge').description('list, retry, pause and resume purges');
+  const purge = program
+    .command('purge')
+    .description('list, retry, pause, resume and approve purges, and show their receipts');
 
   addClientOptions(
     purge.command('list').description('list streams that are being purged or wait for it, longest due first'),
@@ -86,12 +91,13 @@ export function addPurge(program: Command, io: CliIo, exit: (status: number) => 
             { ...selectedStream(name, flags), discardNewWrites },
             writeOptions(flags),
           );
-          io.stdout(
-            flags.output === 'json' ? `${JSON.stringify(stream, undefined, 2)}\n` : streamDetails(stream),
-          );
+          printStream(io, flags, stream);
         }),
       );
     });
+
+  addPurgeApprove(purge, io, exit);
+  addPurgeHistory(purge, io, exit);
 
   for (const verb of ['pause', 'resume'] as const) {
     const description =
@@ -189,8 +195,7 @@ async function follow(io: CliIo, flags: ListFlags, client: SextonClient): Promis
         printChanged(io, listed.purges, shown);
       }
       await io.drained();
-      // Unlike the timers of the shared clock, this one keeps the process alive. It rejects only when interrupted.
-      await setTimeout(flags.interval, undefined, { signal: io.interrupt }).catch(() => undefined);
+      await sleep(systemClock, flags.interval, io.interrupt);
     }
   } finally {
     view.end();

@@ -1,12 +1,14 @@
 /** `sexton stream delete`: shows what it will delete, and asks before it does. */
 import { type Command, Option } from 'commander';
 import type { DeleteStreamInput, SextonClient, Stream } from '../../client/index.js';
+import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
-import { deletePreview } from '../delete-preview.js';
+import { deletePreview, gracePeriodText } from '../delete-preview.js';
 import { parseDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
-import { qualifiedName, streamDetails, validatedLine } from '../render/cluster.js';
+import { asListed, changeEach, confirmMany, isYes, previewOf, selectStreams } from '../many-streams.js';
+import { counted, qualifiedName, streamDetails, validatedLine } from '../render/cluster.js';
 import { printable } from '../../shared/printable.js';
 import { waitForPurge } from '../progress/wait-for-purge.js';
 import {
@@ -15,6 +17,7 @@ import {
   incarnationOption,
   type RequestIdFlag,
   requestIdOption,
+  requireOneOrMany,
   selectedStream,
   type StreamSelectionFlags,
   validateOnlyOption,
@@ -27,6 +30,8 @@ interface DeleteFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
   readonly validateOnly: boolean;
   readonly wait?: number;
   readonly yes: boolean;
+  readonly namePrefix?: string;
+  readonly tenant?: string;
 }
 
 const WAIT = { minMs: 1_000, maxMs: 30 * 86_400_000 };
@@ -35,16 +40,18 @@ const WAIT_DEFAULT = '1h';
 export function addStreamDelete(stream: Command, io: CliIo, exit: (status: number) => void): void {
   addClientOptions(
     stream
-      .command('delete <stream>')
+      .command('delete [stream]')
       .description(
-        'mark a stream as deleted, on a terminal after a question; its objects are removed after the grace period',
+        'mark a stream or many as deleted, on a terminal after a question; objects are removed after the grace period',
       ),
   )
     .addOption(incarnationOption())
     .addOption(gracePeriodOption())
     .addOption(etagOption())
+    .option('--name-prefix <text>', 'instead of one stream: all whose names start with this text')
+    .option('--tenant <tenant>', 'with --name-prefix: of this tenant; default: streams without a tenant')
     .option('--allow-missing', 'succeed if the stream does not exist', false)
-    .option('--yes', 'do not ask; without a terminal there is no question', false)
+    .option('--yes', 'do not ask; without a terminal only --name-prefix needs it', false)
     .addOption(
       new Option(
         '--wait [duration]',
@@ -57,10 +64,16 @@ export function addStreamDelete(stream: Command, io: CliIo, exit: (status: numbe
     .addOption(validateOnlyOption())
     .addHelpText(
       'after',
-      '\nExamples:\n  sexton stream delete web --grace-period 7d\n  sexton stream delete web --grace-period 0s --yes --wait',
+      '\nExamples:\n  sexton stream delete web --grace-period 7d\n  sexton stream delete web --grace-period 0s --yes --wait' +
+        '\n  sexton stream delete --name-prefix test-',
     )
-    .action(async (name: string, flags: DeleteFlags) => {
-      exit(await withClient(io, flags, (client) => run(io, name, flags, client)));
+    .action(async (name: string | undefined, flags: DeleteFlags, command: Command) => {
+      requireOneOrMany(command, name, ['namePrefix'], ['tenant']);
+      exit(
+        await withClient(io, flags, (client) =>
+          name === undefined ? deleteMany(io, flags, client) : run(io, name, flags, client),
+        ),
+      );
     });
 }
 
@@ -97,6 +110,30 @@ async function isConfirmed(io: CliIo, client: SextonClient, planned: Stream): Pr
   // Another delete changes nothing.
   if (active.state !== 'ACTIVE' || io.ask === undefined) return true;
   io.stderr(await deletePreview(client, { active, deleted: planned }));
-  const answer = await io.ask(`Delete ${printable(qualifiedName(active))}? [y/N] `);
-  return /^y(es)?$/i.test(answer.trim());
+  return isYes(await io.ask(`Delete ${printable(qualifiedName(active))}? [y/N] `));
+}
+
+async function deleteMany(io: CliIo, flags: DeleteFlags, client: SextonClient): Promise<number> {
+  const { namePrefix = '', tenant = '', gracePeriod, yes, validateOnly } = flags;
+  // An unset variable of a shell must not select everything.
+  if (namePrefix === '') throw invalidArgument('--name-prefix', 'must not be empty');
+  const remove = (stream: Stream, isTrial: boolean): Promise<Stream | undefined> =>
+    client.deleteStream(
+      { ...asListed(stream), ...(gracePeriod === undefined ? {} : { gracePeriodMs: gracePeriod }) },
+      { validateOnly: isTrial },
+    );
+  const { streams } = await selectStreams(client, { tenant, namePrefix }, 'refuse');
+  const free = streams.filter(({ hold }) => hold === undefined);
+  if (!yes && !validateOnly && free[0] !== undefined) {
+    const planned = await remove(free[0], true);
+    const preview = `${previewOf(io, free)}grace period: ${gracePeriodText(planned ?? free[0])}\n`;
+    const refused = await confirmMany(io, preview, `Delete ${counted(free.length, 'stream')}?`);
+    if (refused !== undefined) return refused;
+  }
+  // A held stream was not shown, and must stay even if it has been released since.
+  return changeEach(io, flags, streams, 'deleted', async (stream) => {
+    if (stream.hold !== undefined)
+      throw new SextonError('STREAM_HELD', `it has a hold: ${stream.hold.reason}`);
+    return remove(stream, validateOnly);
+  });
 }

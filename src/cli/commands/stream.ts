@@ -10,21 +10,17 @@ import { addClientOptions, type ClientFlags, withClient } from '../client-option
 import { seeHelp } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { printPages } from '../print-pages.js';
-import {
-  qualifiedName,
-  STREAM_COLUMNS,
-  streamDetails,
-  streamRow,
-  time,
-  validatedLine,
-} from '../render/cluster.js';
+import { qualifiedName, STREAM_COLUMNS, streamRow, time } from '../render/cluster.js';
 import { paintFor } from '../render/style.js';
 import { printable } from '../../shared/printable.js';
+import { printStream } from './print-stream.js';
 import { addStreamDelete } from './stream-delete.js';
+import { addStreamHold } from './stream-hold.js';
+import { addStreamUndelete } from './stream-undelete.js';
 import { listFlag, parseStreamName, watchStartFlag } from './parse.js';
 import { waitOption, waitProblem, whenPrefixIsFree } from '../progress/wait-for-prefix.js';
 import {
-  etagOption,
+  deletedByOption,
   incarnationOption,
   labelOption,
   localOption,
@@ -54,6 +50,9 @@ interface ListFlags extends ClientFlags {
   readonly namePrefix: string;
   readonly state: readonly (typeof STREAM_STATES)[number][];
   readonly all: boolean;
+  readonly held: boolean;
+  readonly awaitsApproval: boolean;
+  readonly deletedBy?: string;
   readonly local: boolean;
 }
 
@@ -65,17 +64,14 @@ interface WatchFlags extends ClientFlags {
   readonly relist: boolean;
 }
 
-function print(io: CliIo, flags: StreamFlags, stream: Stream): void {
-  const asText = flags.validateOnly ? validatedLine : streamDetails;
-  io.stdout(flags.output === 'json' ? `${JSON.stringify(stream, undefined, 2)}\n` : asText(stream));
-}
-
 function writing(flags: StreamFlags) {
   return { ...writeOptions(flags), validateOnly: flags.validateOnly };
 }
 
 export function addStream(program: Command, io: CliIo, exit: (status: number) => void): void {
-  const stream = program.command('stream').description('create, list, watch, delete and undelete streams');
+  const stream = program
+    .command('stream')
+    .description('create, list, watch, delete, undelete and hold streams');
 
   addClientOptions(stream.command('create <stream>').description('create a stream'))
     .option(
@@ -114,7 +110,7 @@ export function addStream(program: Command, io: CliIo, exit: (status: number) =>
           };
           const onNote = (note: string): void => io.stderr(`${printable(note)}\n`);
           const create = (): Promise<Stream> => client.createStream(input, { ...writing(flags), onNote });
-          print(io, flags, await whenPrefixIsFree(io, wait, create));
+          printStream(io, flags, await whenPrefixIsFree(io, wait, create));
         }),
       );
     });
@@ -128,7 +124,7 @@ export function addStream(program: Command, io: CliIo, exit: (status: number) =>
         await withClient(io, flags, async (client) => {
           const consistency = flags.local ? 'local' : 'linearizable';
           const answer = await client.getStream(selectedStream(name, flags), { consistency });
-          print(io, flags, answer.stream);
+          printStream(io, flags, answer.stream);
         }),
       );
     });
@@ -142,6 +138,9 @@ export function addStream(program: Command, io: CliIo, exit: (status: number) =>
         .default([], 'ACTIVE'),
     )
     .option('-a, --all', 'also list streams that are not ACTIVE', false)
+    .option('--held', 'only streams with a hold', false)
+    .option('--awaits-approval', 'only streams whose purge waits for approval', false)
+    .addOption(deletedByOption())
     .addOption(localOption())
     .addHelpText('after', '\nExample:\n  sexton stream list --all -o json | jq .name')
     .action(async (flags: ListFlags) => {
@@ -149,23 +148,8 @@ export function addStream(program: Command, io: CliIo, exit: (status: number) =>
     });
 
   addStreamDelete(stream, io, exit);
-
-  addClientOptions(
-    stream
-      .command('undelete <stream>')
-      .description('restore a deleted stream; possible until its grace period ends'),
-  )
-    .addOption(incarnationOption())
-    .addOption(etagOption())
-    .addOption(requestIdOption())
-    .addOption(validateOnlyOption())
-    .action(async (name: string, flags: StreamFlags) => {
-      exit(
-        await withClient(io, flags, async (client) => {
-          print(io, flags, await client.undeleteStream(selectedStream(name, flags), writing(flags)));
-        }),
-      );
-    });
+  addStreamUndelete(stream, io, exit);
+  addStreamHold(stream, io, exit);
 
   addClientOptions(stream.command('watch').description('print every change as it happens, until interrupted'))
     .addOption(
@@ -198,6 +182,9 @@ async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<
     namePrefix: flags.namePrefix,
     showDeleted: flags.all,
     states: flags.state,
+    held: flags.held,
+    awaitsApproval: flags.awaitsApproval,
+    ...(flags.deletedBy === undefined ? {} : { deletedBy: flags.deletedBy }),
     ...(flags.tenant === undefined ? {} : { tenant: flags.tenant }),
   };
   const consistency = flags.local ? 'local' : 'linearizable';

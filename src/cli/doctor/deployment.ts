@@ -40,6 +40,7 @@ const REFUSALS: ReadonlySet<Reason> = new Set([
 const WARNINGS: ReadonlySet<string> = new Set<AlarmKind>([
   'MEMBERS_DISCONNECTED',
   'PURGES_STOPPED',
+  'GRACE_PERIOD_RAISED',
   'COMMITTED_TIME_AHEAD',
   'CLOCK_OFFSET',
   'CLIENTS_STILL_SENDING',

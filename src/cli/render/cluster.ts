@@ -86,7 +86,7 @@ export function validatedLine(stream: Stream): string {
 }
 
 export function streamDetails(stream: Stream): string {
-  const { purge } = stream;
+  const { purge, hold } = stream;
   const fields: [string, string][] = [
     ['stream', qualifiedName(stream)],
     ['incarnation', String(stream.incarnation)],
@@ -97,6 +97,7 @@ export function streamDetails(stream: Stream): string {
     ['created', time(stream.createTimeMs) + by(stream.createdBy)],
   ];
   for (const [key, value] of Object.entries(stream.labels)) fields.push([`label ${key}`, value]);
+  if (hold !== undefined) fields.push(['held', `${time(hold.holdTimeMs)}${by(hold.heldBy)}: ${hold.reason}`]);
   if (stream.deleteTimeMs !== undefined)
     fields.push(['deleted', time(stream.deleteTimeMs) + by(stream.deletedBy)]);
   if (stream.tombstoneRevision !== undefined)
@@ -111,6 +112,10 @@ export function streamDetails(stream: Stream): string {
       `${purge.phase}, ${counted(purge.objectsDeleted, 'object')}, ${bytes(purge.bytesDeleted)}` +
         (purge.uploadsAborted > 0 ? `, ${count(purge.uploadsAborted)} uploads` : ''),
     ]);
+    if (purge.gracePeriodRaised === true) fields.push(['grace period', "raised to the policy's minimum"]);
+    if (purge.awaitsApproval === true) fields.push(['waits for', "an admin's 'sexton purge approve'"]);
+    if (purge.approval !== undefined)
+      fields.push(['approved', time(purge.approval.approveTimeMs) + by(purge.approval.approvedBy)]);
     if (purge.blockedReason !== undefined) fields.push(['blocked by', purge.blockedReason]);
     if (purge.drainTimeMs !== undefined) fields.push(['drain started', time(purge.drainTimeMs)]);
     if (purge.drainWait !== undefined) fields.push(['waits for', DRAIN_WAIT_TEXT[purge.drainWait]]);

@@ -66,6 +66,8 @@ export function left({ estimate }: Purge): string {
 export function reason({ stream, waitingNodeIds, silentNodeIds, takenUp }: Purge): string {
   const { purge } = stream;
   if (purge === undefined) return '';
+  if (stream.hold !== undefined) return `held: ${stream.hold.reason}`;
+  if (purge.awaitsApproval === true) return "waits for an admin's approval";
   if (purge.waitingSessions > 0) {
     const silent = new Set(silentNodeIds);
     return `waits for ${waitingNodeIds.map((id) => (silent.has(id) ? `${id} (silent)` : id)).join(', ')}`;

@@ -1,0 +1,68 @@
+/** `sexton stream hold` and `release`. */
+import type { Command } from 'commander';
+import { invalidArgument } from '../../shared/errors.js';
+import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
+import type { CliIo } from '../io.js';
+import { bytes, counted } from '../render/cluster.js';
+import {
+  incarnationOption,
+  type RequestIdFlag,
+  requestIdOption,
+  selectedStream,
+  type StreamSelectionFlags,
+  writeOptions,
+} from './flags.js';
+import { printStream } from './print-stream.js';
+
+interface HoldFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
+  readonly reason?: string;
+}
+
+const HOLD_HELP = `
+A held stream cannot be deleted. The grace period of a deleted one stops running, and the deletes of a purge stop.
+
+Example:
+  sexton stream hold web --reason 'case 2041'`;
+
+export function addStreamHold(stream: Command, io: CliIo, exit: (status: number) => void): void {
+  addClientOptions(
+    stream.command('hold <stream>').description('keep a stream and its data until an admin releases it'),
+  )
+    .option('--reason <text>', 'why it is held; required')
+    .addOption(incarnationOption())
+    .addOption(requestIdOption())
+    .addHelpText('after', HOLD_HELP)
+    .action(async (name: string, flags: HoldFlags) => {
+      exit(
+        await withClient(io, flags, async (client) => {
+          const { reason } = flags;
+          if (reason === undefined) throw invalidArgument('--reason', 'is required');
+          const held = await client.guards.hold(
+            { ...selectedStream(name, flags), reason },
+            writeOptions(flags),
+          );
+          printStream(io, flags, held);
+          if (held.purge?.beginTimeMs === undefined) return;
+          const gone = `${counted(held.purge.objectsDeleted, 'object')}, ${bytes(held.purge.bytesDeleted)}`;
+          io.stderr(
+            `the purge had begun, and has stopped. Already gone: at least ${gone}; 'sexton stream get' shows the final count in a moment\n`,
+          );
+        }),
+      );
+    });
+
+  addClientOptions(stream.command('release <stream>').description('end the hold of a stream; for admins'))
+    .addOption(incarnationOption())
+    .addOption(requestIdOption())
+    .action(async (name: string, flags: HoldFlags) => {
+      exit(
+        await withClient(io, flags, async (client) => {
+          printStream(
+            io,
+            flags,
+            await client.guards.release(selectedStream(name, flags), writeOptions(flags)),
+          );
+        }),
+      );
+    });
+}

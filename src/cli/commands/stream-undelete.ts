@@ -1,0 +1,109 @@
+/** `sexton stream undelete`: restores one stream, or all that one principal has deleted. */
+import type { Command } from 'commander';
+import type { SextonClient, Stream } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
+import type { CliIo } from '../io.js';
+import { asListed, changeEach, selectStreams } from '../many-streams.js';
+import {
+  deletedByOption,
+  etagOption,
+  incarnationOption,
+  namePrefixOption,
+  type RequestIdFlag,
+  requestIdOption,
+  requireOneOrMany,
+  selectedStream,
+  type StreamSelectionFlags,
+  tenantOption,
+  timeOption,
+  validateOnlyOption,
+  writeOptions,
+} from './flags.js';
+import { printStream } from './print-stream.js';
+
+interface UndeleteFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
+  readonly validateOnly: boolean;
+  readonly deletedBy?: string;
+  readonly since?: number;
+  readonly tenant?: string;
+  readonly namePrefix: string;
+}
+
+const HELP = `
+With --deleted-by, a stream whose name is in use again cannot be restored. It gets a hold instead, so that its data stays.
+
+Examples:
+  sexton stream undelete web
+  sexton stream undelete --deleted-by ci --since 2h`;
+
+export function addStreamUndelete(stream: Command, io: CliIo, exit: (status: number) => void): void {
+  addClientOptions(
+    stream
+      .command('undelete [stream]')
+      .description(
+        'restore a deleted stream, or all that a principal deleted; possible until the grace period ends',
+      ),
+  )
+    .addOption(incarnationOption())
+    .addOption(etagOption())
+    .addOption(deletedByOption())
+    .addOption(timeOption('--since', 'with --deleted-by: only streams deleted since then'))
+    .addOption(tenantOption())
+    .addOption(namePrefixOption())
+    .addOption(requestIdOption())
+    .addOption(validateOnlyOption())
+    .addHelpText('after', HELP)
+    .action(async (name: string | undefined, flags: UndeleteFlags, command: Command) => {
+      requireOneOrMany(command, name, ['deletedBy'], ['since', 'tenant', 'namePrefix']);
+      exit(
+        await withClient(io, flags, async (client) => {
+          if (name === undefined) return undeleteMany(io, flags, client);
+          const options = { ...writeOptions(flags), validateOnly: flags.validateOnly };
+          printStream(io, flags, await client.undeleteStream(selectedStream(name, flags), options));
+          return EXIT_STATUS.OK;
+        }),
+      );
+    });
+}
+
+async function undeleteMany(io: CliIo, flags: UndeleteFlags, client: SextonClient): Promise<number> {
+  const { deletedBy = '', since, tenant, namePrefix, validateOnly } = flags;
+  const filter = {
+    deletedBy,
+    namePrefix,
+    ...(since === undefined ? {} : { deletedSinceMs: since }),
+    ...(tenant === undefined ? {} : { tenant }),
+  };
+  const { streams, hasMore } = await selectStreams(client, { ...filter, states: ['DELETED'] }, 'truncate');
+  const status = await changeEach(io, flags, streams, 'undeleted', (stream) =>
+    undeleteOrHold(client, stream, validateOnly),
+  );
+  if (hasMore) io.stderr('more streams match: run this command again\n');
+  const late = await selectStreams(client, { ...filter, states: ['PURGING', 'PURGED'] }, 'truncate');
+  if (late.streams.length > 0) {
+    io.stderr(
+      `${late.streams.length} more cannot be undeleted, because their purge has begun or ended: ` +
+        "'sexton stream list --deleted-by' shows them, and 'sexton stream hold' stops a purge\n",
+    );
+  }
+  return hasMore || late.streams.length > 0 ? EXIT_STATUS.REFUSED : status;
+}
+
+/** Otherwise whoever deletes a stream could defeat the undelete by creating the name again. */
+async function undeleteOrHold(client: SextonClient, stream: Stream, validateOnly: boolean): Promise<Stream> {
+  try {
+    return await client.undeleteStream(asListed(stream), { validateOnly });
+  } catch (error) {
+    if (!(error instanceof SextonError) || error.reason !== 'STREAM_EXISTS' || validateOnly) throw error;
+    await client.guards.hold({
+      ...asListed(stream),
+      reason: 'could not be undeleted: its name is in use again',
+    });
+    throw new SextonError(
+      'STREAM_EXISTS',
+      'its name is in use again; it now has a hold, so that its data stays',
+    );
+  }
+}

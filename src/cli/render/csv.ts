@@ -1,0 +1,24 @@
+/** CSV as RFC 4180 defines it, in which a spreadsheet takes text for text. */
+import { printable } from '../../shared/printable.js';
+
+export type CsvCell = string | number | boolean | Date | undefined;
+
+/** Without a byte order mark, Excel reads UTF-8 in the machine's old code page. */
+export const CSV_START = '\ufeff';
+
+/** A formula, or something that may become a number, a date or a truth value. An apostrophe is marked too, so that marks can be removed. */
+const NOT_READ_AS_TEXT =
+  /^\s*[=+\-@'\d.#(]|^\s*(true|false|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[- ]?\d+)\s*$/i;
+
+export function csvLine(cells: readonly CsvCell[]): string {
+  return `${cells.map(csvCell).join(',')}\r\n`;
+}
+
+function csvCell(cell: CsvCell): string {
+  if (cell instanceof Date) return cell.toISOString();
+  if (typeof cell !== 'string') return String(cell ?? '');
+  const text = printable(cell);
+  const marked = NOT_READ_AS_TEXT.test(text) ? `'${text}` : text;
+  // Spreadsheets in many languages also split at a semicolon.
+  return /[",;]/.test(marked) ? `"${marked.replaceAll('"', '""')}"` : marked;
+}
