@@ -8,7 +8,7 @@ import { freePorts, MemberProcess } from '../../src/demo/local-cluster.js';
 import { testIo } from '../unit/cli/run.js';
 
 /** The address is stored in the data directory, and therefore cannot be a free port. A single member never dials it. */
-export const MEMBER_FLAGS = ['--cluster-id=released', '--member-id=1', '--members=1=127.0.0.1:1'];
+export const MEMBER_FLAGS = ['--member-id=1', '--members=1=127.0.0.1:1'];
 const POLL_MS = 50;
 const POLLS_MAX = 2_400;
 
@@ -44,12 +44,17 @@ export const isReady = (member: MemberProcess): Promise<boolean> =>
   );
 
 /** Starts the member on `directory/data`, with the bucket `directory/bucket`. Resolves when it is ready. */
-export async function startMember(checkout: string, directory: string): Promise<MemberProcess> {
+export async function startMember(
+  checkout: string,
+  directory: string,
+  clusterId = 'released',
+): Promise<MemberProcess> {
   const host = '127.0.0.1';
   const [grpcPort = 0, httpPort = 0] = await freePorts(host, 2);
   const dataDirectory = join(directory, 'data');
   const logFile = join(directory, 'log');
   const flags = [
+    `--cluster-id=${clusterId}`,
     `--data-dir=${dataDirectory}`,
     `--listen=${host}:${grpcPort}`,
     `--http-listen=${host}:${httpPort}`,

@@ -26,7 +26,7 @@ In the table, a count with >= is a lower bound. JSON and CSV have every field.
 
 Examples:
   sexton purge history acme/web
-  sexton purge history --principal ci --since 30d -o csv > purges.csv`;
+  sexton purge history --principal ci --since 30d -o csv`;
 
 export function addPurgeHistory(purge: Command, io: CliIo, exit: (status: number) => void): void {
   addClientOptions(

@@ -22,7 +22,7 @@ const HOLD_HELP = `
 A held stream cannot be deleted. The grace period of a deleted one stops running, and the deletes of a purge stop.
 
 Example:
-  sexton stream hold web --reason 'case 2041'`;
+  sexton stream hold web --reason case-2041`;
 
 export function addStreamHold(stream: Command, io: CliIo, exit: (status: number) => void): void {
   addClientOptions(
@@ -45,7 +45,7 @@ export function addStreamHold(stream: Command, io: CliIo, exit: (status: number)
           if (held.purge?.beginTimeMs === undefined) return;
           const gone = `${counted(held.purge.objectsDeleted, 'object')}, ${bytes(held.purge.bytesDeleted)}`;
           io.stderr(
-            `the purge had begun, and has stopped. Already gone: at least ${gone}; 'sexton stream get' shows the final count in a moment\n`,
+            `the purge had begun, and has stopped. Already gone: at least ${gone}; 'sexton stream get NAME' shows the final count in a moment\n`,
           );
         }),
       );

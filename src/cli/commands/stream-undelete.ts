@@ -85,7 +85,7 @@ async function undeleteMany(io: CliIo, flags: UndeleteFlags, client: SextonClien
   if (late.streams.length > 0) {
     io.stderr(
       `${late.streams.length} more cannot be undeleted, because their purge has begun or ended: ` +
-        "'sexton stream list --deleted-by' shows them, and 'sexton stream hold' stops a purge\n",
+        "'sexton stream list --deleted-by NAME' shows them, and 'sexton purge pause --all' stops the purges\n",
     );
   }
   return hasMore || late.streams.length > 0 ? EXIT_STATUS.REFUSED : status;

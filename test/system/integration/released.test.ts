@@ -57,8 +57,14 @@ it.each(RELEASES.filter((release) => surfaceOf(release).includes('command sexton
     const { streams } = await unpack(release, directory);
     const data = join(directory, 'data');
     await rm(data, { recursive: true });
-    await command(REPOSITORY, ['restore', join(directory, 'backup'), `--data-dir=${data}`, ...MEMBER_FLAGS]);
-    member = await startMember(REPOSITORY, directory);
+    await command(REPOSITORY, [
+      'restore',
+      join(directory, 'backup'),
+      `--data-dir=${data}`,
+      '--cluster-id=restored',
+      ...MEMBER_FLAGS,
+    ]);
+    member = await startMember(REPOSITORY, directory, 'restored');
     expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
   },
 );

@@ -9,7 +9,7 @@ import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { run } from './run.js';
 
 /** These commands run until they are stopped, or read or write a file. Only their names are checked. */
-const NOT_RUN = /^(serve|dev|demo|restore|backup verify|token create|parseable (sync|gateway))\b/;
+const NOT_RUN = /^(token revoke|serve|dev|demo|restore|backup verify|token|parseable (sync|gateway))\b/;
 
 const FILES = ['README.md', 'CHANGELOG.md'].concat(
   ['src', 'docs'].flatMap((folder) =>
@@ -41,7 +41,7 @@ const AT_THE_END = /(?:['"`] +|: +(?:npx )?)sexton ([a-z][^'"`\n]*)['"`]/g;
 /** The output of a command as the input of another one. */
 const IN_PARENTHESES = /\((?:npx )?sexton ([a-z][^()|]*)[)|]/g;
 const ANY_COMMAND =
-  /\bsexton (serve|dev|demo|status|doctor|health|leader|member|stream|purge|audit|adopt|session|parseable|completion|backup|restore)\b.*/g;
+  /\bsexton (serve|dev|demo|status|doctor|health|leader|member|stream|purge|audit|adopt|session|parseable|completion|backup|restore|policy)\b.*/g;
 
 function proseOf(path: string): string {
   const text = readFileSync(path, 'utf8');

@@ -66,7 +66,8 @@ describe('a bucket', () => {
         : undefined;
     const { status, stdout, stderr } = await examine(s3.storeUrl('logs'), s3.environment);
     expect([status, stderr]).toEqual([0, '']);
-    expect(stdout.match(/^\S+/gm)).toEqual(Array.from({ length: 7 }, () => 'OK'));
+    expect(stdout.match(/^\S+/gm)).toEqual(Array.from({ length: 8 }, () => 'OK'));
+    expect(stdout).toContain('no policy is set');
     expect(s3.buckets.get('logs')?.objects.size).toBe(0);
   });
 

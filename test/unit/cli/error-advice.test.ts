@@ -67,7 +67,7 @@ it('other local errors point to --help, unless they are bugs or already name a c
 
 it.each([
   ['stream create', 'sexton stream create --help'],
-  ['stream delete web', 'sexton stream delete --help'],
+  ['stream delete', 'sexton stream delete --help'],
   ['restore file', 'sexton restore --help'],
   ['status --token-file=/missing/token', "ls -la '/missing'"],
   ['backup verify src', "ls -la 'src'"],

@@ -110,7 +110,7 @@ it('purge history filters receipts, as a table and as CSV', async () => {
       (await sexton(`stream delete ${name} --grace-period 0 -o json`)).stdout,
     ) as Stream;
     const drained = world.node.apply({ kind: 'beginDrain', incarnation });
-    const drainRevision = (drained.ok && drained.stream?.drainRevision) || 0;
+    const drainRevision = drained.stream?.drainRevision ?? 0;
     world.node.apply({ kind: 'beginPurge', incarnation, drainRevision });
     const totals = { objectsDeleted: 1_200, bytesDeleted: 2_048, uploadsAborted: 0 };
     world.node.apply({
