@@ -2,8 +2,9 @@
  * IngestService over real gRPC, with a leader and a follower: the leader answers, whichever node receives the
  * call.
  */
-import { status } from '@grpc/grpc-js';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { Metadata, status } from '@grpc/grpc-js';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { CLUSTER_UID_HEADER } from '../../../../src/rpc/cluster-uid.js';
 import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
@@ -143,6 +144,20 @@ describe('KeepAlive', () => {
       expect(await call.answer()).toMatchObject({ sequence: 2, drainedRevision: dead, awaitedRevision: 0 });
       await call.halfClose();
     }
+  });
+
+  it('awaits the drain of a stream, not its delete, from a caller that names the cluster and does not count deletes', async () => {
+    const metadata = new Metadata();
+    metadata.set(CLUSTER_UID_HEADER, 'a'.repeat(32));
+    vi.spyOn(follower.cluster, 'clusterUid').mockReturnValue('a'.repeat(32));
+    const id = await opened(atFollower);
+    const dead = draining('app');
+    const call = new KeepAlives(atFollower, metadata);
+    call.send(id, 1, dead - 1);
+    expect((await call.answer()).awaitedRevision).toBe(dead);
+    call.send(id, 2, dead - 1, { countsDeletes: true });
+    expect((await call.answer()).awaitedRevision).toBe(0);
+    await call.halfClose();
   });
 
   it('reports streams that are taken up again: their purges wait and show for which node, on any node', async () => {
