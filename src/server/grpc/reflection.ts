@@ -4,16 +4,16 @@ import { ReflectionService } from '@grpc/reflection';
 import {
   CLUSTER_SERVICE,
   INGEST_SERVICE,
-  packageDefinition,
   RAFT_SERVICE,
   STORAGE_SERVICE,
   STREAM_SERVICE,
 } from '../../rpc/proto.js';
-import { assertDefined } from '../../shared/assert.js';
+import { reflectedFiles } from './descriptors.js';
 
 type Service = Parameters<Server['addService']>;
 type Handler = handleBidiStreamingCall<unknown, unknown>;
 
+const HEALTH_SERVICE = 'grpc.health.v1.Health';
 const METHOD = 'ServerReflectionInfo';
 const PATHS = ['v1', 'v1alpha'].map((version) => `/grpc.reflection.${version}.ServerReflection/${METHOD}`);
 
@@ -45,17 +45,15 @@ function methodAt(path: string): MethodDefinition<unknown, unknown> & { readonly
 
 function buildServices(): readonly Service[] {
   const built: Service[] = [];
-  new ReflectionService(allFilesByOneType(), {
-    services: [STREAM_SERVICE, INGEST_SERVICE, CLUSTER_SERVICE, STORAGE_SERVICE, RAFT_SERVICE],
+  new ReflectionService(reflectedFiles(), {
+    services: [
+      STREAM_SERVICE,
+      INGEST_SERVICE,
+      CLUSTER_SERVICE,
+      STORAGE_SERVICE,
+      RAFT_SERVICE,
+      HEALTH_SERVICE,
+    ],
   }).addToServer({ addService: (...service) => built.push(service) });
   return built;
-}
-
-/**
- * Every type in a package definition contains the descriptors of all files, and reflection decodes them once
- * per type: the same work a hundred times, 100 ms. One type is enough.
- */
-function allFilesByOneType(): typeof packageDefinition {
-  const type = 'sexton.v1.Stream';
-  return { [type]: assertDefined(packageDefinition[type], `${type} is not defined`) };
 }

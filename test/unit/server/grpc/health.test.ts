@@ -10,8 +10,12 @@ import {
   status,
 } from '@grpc/grpc-js';
 import { protoPath, service as healthService } from 'grpc-health-check';
+import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { SextonError } from '../../../../src/shared/errors.js';
+import { packagePath } from '../../../../src/shared/package-path.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
 import { ManualClock } from '../../../support/manual-clock.js';
@@ -19,6 +23,11 @@ import { askReflection } from '../../../support/reflection.js';
 
 interface HealthResponse {
   readonly status: string;
+}
+interface Message {
+  readonly name: string;
+  readonly field?: { name: string; number: number }[];
+  readonly nestedType?: Message[];
 }
 interface HealthClient {
   check(
@@ -132,12 +141,18 @@ describe('health', () => {
 
 describe('reflection', () => {
   it.each(['v1', 'v1alpha'])('%s lists the services and has their files', async (version) => {
-    const symbols = ['sexton.v1.StreamService', 'sexton.v1.Alarm', 'google.rpc.BadRequest'];
+    const symbols = [
+      'sexton.v1.StreamService',
+      'sexton.v1.Alarm',
+      'google.rpc.BadRequest',
+      'grpc.health.v1.Health',
+    ];
     const [list, ...files] = await askReflection(grpc.address, version, [
       { listServices: '*' },
       ...symbols.map((symbol) => ({ fileContainingSymbol: symbol })),
     ]);
     expect(list?.listServicesResponse?.service.map(({ name }) => name).sort()).toEqual([
+      'grpc.health.v1.Health',
       'sexton.raft.v1.RaftService',
       'sexton.v1.ClusterService',
       'sexton.v1.IngestService',
@@ -146,5 +161,25 @@ describe('reflection', () => {
     ]);
     for (const [at, symbol] of symbols.entries())
       expect(files[at]?.fileDescriptorResponse?.fileDescriptorProto.length, symbol).toBeGreaterThan(0);
+  });
+
+  it('sends files that other protobuf libraries accept: with imports, and with the names of the proto files', async () => {
+    const [answer] = await askReflection(grpc.address, 'v1', [{ fileContainingSymbol: 'sexton.v1.Stream' }]);
+    const codec = loadSync('google/protobuf/descriptor.proto')[
+      'google.protobuf.FileDescriptorProto'
+    ] as MessageTypeDefinition<object, { name: string; dependency: string[]; messageType: Message[] }>;
+    const [own, ...others] = answer!.fileDescriptorResponse!.fileDescriptorProto.map(codec.deserialize);
+    expect(own!.dependency.sort()).toEqual(others.map(({ name }) => name).sort());
+    const folder = packagePath('proto/sexton/v1');
+    const sources = readdirSync(folder)
+      .map((name) => readFileSync(join(folder, name), 'utf8'))
+      .join('');
+    const fields = own!.messageType.flatMap((message) => message.field ?? []);
+    expect(fields.filter(({ name, number }) => !sources.includes(` ${name} = ${number}`))).toEqual([]);
+    const stream = own!.messageType.find(({ name }) => name === 'Stream');
+    expect(stream!.nestedType).toMatchObject([{ name: 'LabelsEntry' }]);
+    expect(stream!.field).toContainEqual(
+      expect.objectContaining({ name: 'labels', typeName: 'LabelsEntry' }),
+    );
   });
 });
