@@ -3,7 +3,7 @@
  * that names it.
  */
 export interface ServerLimits {
-  /** One request, encoded. Default 4 MiB. */
+  /** One request, encoded. Also the size to which a compressed message may expand. Default 4 MiB. */
   readonly requestBytesMax: number;
   /** One frame of MutateStreams, encoded. Default 1 MiB, as its proto says. */
   readonly mutationFrameBytesMax: number;
@@ -50,6 +50,9 @@ export interface ServerLimits {
   /** The interval between health checks. Default 2 s. */
   readonly healthIntervalMs: number;
 }
+
+/** All headers of one call or HTTP request, as large JWTs need. Each header of a call counts 32 bytes more, and a call above the limit loses its connection. */
+export const METADATA_BYTES_MAX = 64 * 1024;
 
 export const SERVER_LIMITS: ServerLimits = {
   requestBytesMax: 4 * 1024 * 1024,

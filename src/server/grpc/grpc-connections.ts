@@ -11,7 +11,7 @@ import {
 } from 'node:http2';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { type Server, status } from '@grpc/grpc-js';
+import { type Server, type ServerInterceptor, status } from '@grpc/grpc-js';
 import { ingestServiceDefinition, RAFT_SERVICE, streamServiceDefinition } from '../../rpc/proto.js';
 import { assert } from '../../shared/assert.js';
 import type { Clock } from '../../shared/clock.js';
@@ -22,18 +22,19 @@ import { FORWARDED_KEY } from '../admission/call-access.js';
 import { CallAdmission } from '../admission/call-admission.js';
 import { CallMemory } from '../admission/call-memory.js';
 import { closedForOthers, ConnectionLimit } from '../admission/connection-limit.js';
+import { ENCODINGS, Inflater } from '../admission/inflater.js';
 import { TlsHandshakes } from '../admission/tls-handshakes.js';
+import { METADATA_BYTES_MAX, type ServerLimits } from '../limits.js';
+import { decompression, type Expand, isKnownEncoding } from './compressed-calls.js';
 
 /** What a call counts at least, for the objects that represent it. */
 const CALL_BYTES_MIN = 2_048;
 /** What HTTP/2 adds for each header field (RFC 9113 §6.5.2). */
 const FIELD_BYTES = 32;
-/** Enough for a large JWT. */
+/** Enough for most JWTs. */
 const USUAL_METADATA_BYTES = 4_096;
 /** Metadata beyond the usual counts this many times. It is cheap to send, and the garbage collector lets several copies pile up. */
 const UNUSUAL_METADATA_WEIGHT = 16;
-/** As on the HTTP port, and in other gRPC servers. A call with more loses its connection. */
-const METADATA_BYTES_MAX = 16_384;
 const WARN_EVERY_MS = 300_000;
 /** While connections are closed under a flood. V8 alone let their calls pile up to 430 MiB. */
 const COLLECT_EVERY_MS = 1_000;
@@ -54,6 +55,10 @@ const PIPELINES: ReadonlySet<unknown> = new Set(
 );
 
 export class GrpcConnections {
+  /** For the options of the server. */
+  readonly interceptor: ServerInterceptor;
+  readonly #inflater: Inflater<ServerHttp2Session>;
+  readonly #expanders = new WeakMap<ServerHttp2Stream, Expand>();
   readonly #limit: ConnectionLimit<ServerHttp2Session | Socket>;
   readonly #handshakes: TlsHandshakes;
   readonly #memory: CallMemory<ServerHttp2Session>;
@@ -66,8 +71,10 @@ export class GrpcConnections {
     logger: Logger,
     connectionsMax: number,
     gate: MemberGate,
-    openCallBytesMax: number,
+    { openCallBytesMax, requestBytesMax }: ServerLimits,
   ) {
+    this.#inflater = new Inflater(clock, requestBytesMax);
+    this.interceptor = decompression(this.#expanders, requestBytesMax);
     this.#gate = gate;
     this.#limit = new ConnectionLimit({
       connectionsMax,
@@ -113,6 +120,7 @@ export class GrpcConnections {
 
   stop(): void {
     this.#limit.stop();
+    this.#inflater.stop();
   }
 
   #opened(session: ServerHttp2Session, handle: CallHandler): void {
@@ -125,6 +133,7 @@ export class GrpcConnections {
       this.#limit.closed(session);
       this.#memory.closed(session);
       this.#admission.closed(session);
+      this.#inflater.closed(session);
       this.#gate.connectionClosed(caller.getPeer());
     });
     session.on(
@@ -148,6 +157,7 @@ export class GrpcConnections {
           return;
         }
         this.#countMemory(session, stream, headers, rawHeaders);
+        if (isKnownEncoding(headers['grpc-encoding'])) this.#expectCompressed(session, stream, headers);
         if (!this.#expelled.has(session))
           this.#admission.admit(session, () => beginCall(stream, headers, handle));
       },
@@ -159,6 +169,7 @@ export class GrpcConnections {
     if (session.destroyed || this.#expelled.has(session)) return;
     this.#expelled.add(session);
     this.#admission.closed(session);
+    this.#inflater.closed(session);
     session.goaway(constants.NGHTTP2_ENHANCE_YOUR_CALM);
     session.destroy();
   }
@@ -185,6 +196,33 @@ export class GrpcConnections {
     const usualBytes = Math.min(metadataBytes, USUAL_METADATA_BYTES);
     hold(Math.max(CALL_BYTES_MIN, usualBytes) + (metadataBytes - usualBytes) * UNUSUAL_METADATA_WEIGHT);
   }
+
+  /** Expanded messages count as memory of the call. */
+  #expectCompressed(
+    session: ServerHttp2Session,
+    stream: ServerHttp2Stream,
+    headers: IncomingHttpHeaders,
+  ): void {
+    let heldBytes = 0;
+    const release = (): void => {
+      this.#memory.release(session, heldBytes);
+      heldBytes = 0;
+    };
+    stream.once('close', release);
+    // gRPC reads on when the handler has taken every message.
+    if (PIPELINES.has(headers[':path'])) stream.on('resume', release);
+    this.#expanders.set(stream, (message) =>
+      this.#inflater.add(session, {
+        ...message,
+        done: (result) => {
+          const bytes = typeof result === 'string' ? 0 : result.length;
+          heldBytes += bytes;
+          this.#memory.hold(session, bytes);
+          message.done(result);
+        },
+      }),
+    );
+  }
 }
 
 /**
@@ -199,18 +237,20 @@ function deferDestruction(session: ServerHttp2Session): void {
   };
 }
 
-/** Compressed calls are refused: gRPC would inflate 8 KiB to 8 MiB for any stranger, in the threads that write the log. */
+/** Refuses an unknown compression, and says which ones this node accepts. */
 function beginCall(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, handle: CallHandler): void {
   if (stream.destroyed || stream.closed) return;
-  if ((headers['grpc-encoding'] ?? 'identity') === 'identity') {
+  const encoding = headers['grpc-encoding'] ?? 'identity';
+  if (encoding === 'identity' || isKnownEncoding(encoding)) {
     handle(stream, headers);
     return;
   }
+  const accepted = ['identity', ...Object.keys(ENCODINGS)].join(',');
   const refusal = {
     'content-type': 'application/grpc',
-    'grpc-accept-encoding': 'identity',
+    'grpc-accept-encoding': accepted,
     'grpc-status': status.UNIMPLEMENTED,
-    'grpc-message': 'grpc-encoding must be identity: turn compression off in the client',
+    'grpc-message': `grpc-encoding must be one of ${accepted}`,
   };
   stream.respond(refusal, { endStream: true });
   stream.resume();

@@ -116,7 +116,9 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   const probe = new ReadProbe({ cluster, clock, timeoutMs: limits.readProbeTimeoutMs });
   const health = new Health({ cluster, clock, probe, intervalMs: limits.healthIntervalMs });
 
+  const connections = new GrpcConnections(clock, logger, options.connectionsMax ?? Infinity, gate, limits);
   const server = new Server({
+    interceptors: [connections.interceptor],
     'grpc.max_receive_message_length': limits.transportBytesMax,
     'grpc.max_concurrent_streams': OPEN_CALLS_PER_CONNECTION_MAX,
     // A client that disappeared without closing its connection still holds watches and sessions. This detects
@@ -171,13 +173,6 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   health.addToServer(server);
   addReflection(server);
 
-  const connections = new GrpcConnections(
-    clock,
-    logger,
-    options.connectionsMax ?? Infinity,
-    gate,
-    limits.openCallBytesMax,
-  );
   let stopped: Promise<void> | undefined;
   return {
     listen: async (address) => {
@@ -221,7 +216,11 @@ function listen(
 
 function shutDown(server: Server, clock: Clock, graceMs: number): Promise<void> {
   return new Promise((resolve) => {
-    const timer = clock.setTimer(graceMs, () => server.forceShutdown());
+    const timer = clock.setTimer(graceMs, () => {
+      server.forceShutdown();
+      // grpc-js never calls back if a connection was already closing when the shutdown began.
+      resolve();
+    });
     // If the server never listened, this calls back with an error. Then there is nothing to wait for.
     server.tryShutdown(() => {
       timer.cancel();

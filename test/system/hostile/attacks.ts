@@ -2,12 +2,14 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { gzipSync } from 'node:zlib';
 import {
   callHeaders,
   END_HEADERS,
   END_STREAM,
   FILLER,
   frame,
+  GZIP,
   LARGE_FILLER,
   OPENING,
   TYPE,
@@ -84,7 +86,7 @@ function halfOpen(first: Buffer) {
   };
 }
 
-/** A call that never ends, with 60 KiB of metadata: just below what HTTP/2 accepts by default. */
+/** A call that never ends, with 60 KiB of metadata: just below the limit. */
 function callWithMetadata(stream: number): Buffer {
   return Buffer.concat([
     frame(TYPE.headers, 0, stream, callHeaders(LIST)),
@@ -98,6 +100,22 @@ function callWithData(stream: number): Buffer {
     frame(TYPE.data, END_STREAM, stream, Buffer.alloc(5)),
   ]);
 }
+
+/** A call with `count` small messages that each expand to `bytes`. */
+function compressedCalls(path: string, bytes: number, count: number): (stream: number) => Buffer {
+  const compressed = gzipSync(Buffer.alloc(bytes));
+  const header = Buffer.of(1, 0, 0, 0, 0);
+  header.writeUInt32BE(compressed.length, 1);
+  const messages = Buffer.concat(Array.from({ length: count }, () => [header, compressed]).flat());
+  return (stream) =>
+    Buffer.concat([
+      frame(TYPE.headers, END_HEADERS, stream, Buffer.concat([callHeaders(path), GZIP])),
+      frame(TYPE.data, 0, stream, messages),
+    ]);
+}
+
+const largeWhenExpanded = compressedCalls(LIST, 4_000_000, 1);
+const pipelineWhenExpanded = compressedCalls('/sexton.v1.StreamService/MutateStreams', 1_000_000, 15);
 
 const many = (make: (at: number) => Buffer): Buffer =>
   Buffer.concat(Array.from({ length: FRAMES_AT_ONCE }, (_, at) => make(at)));
@@ -214,6 +232,22 @@ export const ATTACKS: readonly Attack[] = [
     run: connections(
       4,
       flood(OPENING, (batch) => many((at) => callWithData(streamId(batch, at)))),
+    ),
+  },
+  {
+    name: 'compressed calls',
+    port: 'grpc',
+    run: connections(
+      4,
+      flood(OPENING, (at) => largeWhenExpanded(streamId(0, at))),
+    ),
+  },
+  {
+    name: 'compressed pipelines',
+    port: 'grpc',
+    run: connections(
+      4,
+      flood(OPENING, (at) => pipelineWhenExpanded(streamId(0, at))),
     ),
   },
   {

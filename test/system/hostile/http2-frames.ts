@@ -51,6 +51,8 @@ export function callHeaders(path: string): Buffer {
   ]);
 }
 
+export const GZIP = field('grpc-encoding', 'gzip');
+
 /** One more header field, for a list that never ends. */
 export const FILLER = field('x-filler', 'y'.repeat(100));
 

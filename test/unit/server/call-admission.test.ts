@@ -96,14 +96,14 @@ describe('the gRPC port', () => {
     await expect(unary(cluster, cluster.GetNodeStatus.bind(cluster), {})).resolves.toBeDefined();
   });
 
-  it('refuses a compressed call, and says what it accepts', async () => {
+  it('refuses an unknown compression, and says what it accepts', async () => {
     const call = (await start()).session.request({
       ':method': 'POST',
       ':path': '/sexton.v1.StreamService/GetStream',
       'content-type': 'application/grpc',
-      'grpc-encoding': 'gzip',
+      'grpc-encoding': 'snappy',
     });
     const [headers] = await once(call.end().resume(), 'response');
-    expect(headers).toMatchObject({ 'grpc-status': '12', 'grpc-accept-encoding': 'identity' });
+    expect(headers).toMatchObject({ 'grpc-status': '12', 'grpc-accept-encoding': 'identity,gzip,deflate' });
   });
 });

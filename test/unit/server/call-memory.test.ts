@@ -32,7 +32,6 @@ it('closes the connection that holds the most, and counts its calls no longer', 
 it.each([
   ['many calls', 20, '', Buffer.of(0), LIMIT_BYTES],
   ['large metadata', 1, 'y'.repeat(10_000), Buffer.of(0), LIMIT_BYTES],
-  ['more metadata than a call may have', 1, 'y'.repeat(17_000), Buffer.of(0), Infinity],
   ['an incomplete message', 1, '', INCOMPLETE, LIMIT_BYTES],
 ])('closes a connection with %s, and serves the others', async (_what, calls, filler, body, limitBytes) => {
   const grpc = await start(limitBytes);
