@@ -7,13 +7,14 @@
  *   /metrics   Prometheus text
  *
  * With access control, metrics and the data of the page are for principals that may read. The rest is open to everybody.
+ * Metrics name no stream or tenant, so that a principal with limits may read them too.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Credentials } from '../../access/authenticator.js';
-import { ANYONE } from '../../access/roles.js';
+import { ANYONE, type Principal } from '../../access/roles.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import { certificateNames } from '../../rpc/certificate-names.js';
 import { type Clock, systemClock } from '../../shared/clock.js';
@@ -25,7 +26,7 @@ import { type AccessLog, isRefusal } from '../admission/access-log.js';
 import { bindError } from '../process/bind-error.js';
 import { CallAccess } from '../admission/call-access.js';
 import { closedForOthers, ConnectionLimit } from '../admission/connection-limit.js';
-import { SERVER_LIMITS } from '../limits.js';
+import { METADATA_BYTES_MAX, SERVER_LIMITS } from '../limits.js';
 import type { Metrics } from '../metrics/metrics.js';
 import { StatusPage } from '../page/status-page.js';
 import { ReadProbe } from '../process/read-probe.js';
@@ -80,12 +81,17 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
     onAccessChanged: (check) => access?.whenChanged(check) ?? (() => undefined),
   });
 
+  /** Rejects unless the caller may read. */
+  const reader = async (request: IncomingMessage, path: string): Promise<Principal> =>
+    access?.check(credentialsOf(request), 'read', path) ?? ANYONE;
+
   /** Rejects unless the caller may read and is within its rate limit. */
-  const admit = async (request: IncomingMessage, path: string): Promise<void> => {
-    if (access === undefined) return;
+  const admit = async (request: IncomingMessage, path: string): Promise<Principal> => {
     const peer = `${request.socket.remoteAddress}:${request.socket.remotePort}`;
     try {
-      access.count(await access.check(credentialsOf(request), 'read', path));
+      const principal = await reader(request, path);
+      access?.count(principal);
+      return principal;
     } catch (error) {
       if (isRefusal(error))
         options.accessLog?.record(`${request.method} ${path}`, peer, ANYONE, undefined, error);
@@ -103,15 +109,15 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
       case '/':
         return { status: 200, ...(await page.html()) };
       case '/status/events': {
-        const checkAccess = (): unknown => access?.check(credentialsOf(request), 'read', path);
-        await admit(request, path);
+        const principal = await admit(request, path);
         if (request.method === 'HEAD') return { status: 200, headers: {}, body: '' };
-        page.watch(response, checkAccess);
+        page.watch(response, { principal, checkAccess: () => reader(request, path) });
         return undefined;
       }
-      case '/status/streams':
-        await admit(request, path);
-        return { status: 200, headers: JSON_TEXT, body: JSON.stringify(await page.streams(searchParams)) };
+      case '/status/streams': {
+        const list = await page.streams(searchParams, await admit(request, path));
+        return { status: 200, headers: JSON_TEXT, body: JSON.stringify(list) };
+      }
       case '/livez':
         return { status: 200, headers: TEXT, body: 'ok\n' };
       case '/readyz': {
@@ -164,8 +170,8 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
     response.once('close', () => limit.callEnded(socket, false));
     void handle(request, response);
   };
-  const timeouts = { requestTimeout: 10_000, headersTimeout: 10_000 };
-  const server = certificate === undefined ? createServer(timeouts, listener) : secureServer();
+  const bounds = { requestTimeout: 10_000, headersTimeout: 10_000, maxHeaderSize: METADATA_BYTES_MAX };
+  const server = certificate === undefined ? createServer(bounds, listener) : secureServer();
   const limit = new ConnectionLimit<Socket>({
     connectionsMax: options.connectionsMax ?? Infinity,
     clock,
@@ -176,7 +182,7 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
   handshakes.watch(server);
   function secureServer(): Server {
     const options = {
-      ...timeouts,
+      ...bounds,
       requestCert: certificate?.context.ca !== undefined,
       rejectUnauthorized: false,
     };

@@ -15,6 +15,7 @@ const SCRIPTS = [
   'charts.js',
   'summary.js',
   'members.js',
+  'guards.js',
   'purges.js',
   'streams.js',
   'store.js',

@@ -21,6 +21,10 @@ export interface StatusDocument {
   readonly alarmsOmitted: number;
   readonly members: readonly MemberRow[];
   readonly history: History;
+  /** As this node has applied them. Null: not read yet. */
+  readonly guards: GuardsPart | null;
+  /** The viewer has limits: the lists leave out other streams, and the totals are those of the cluster. */
+  readonly isLimited: boolean;
 }
 
 export interface LeaderPart {
@@ -75,6 +79,8 @@ export interface PurgeRow {
   readonly incarnation: number;
   readonly prefix: string;
   readonly phase: PhaseName;
+  readonly isHeld: boolean;
+  readonly awaitsApproval: boolean;
   readonly objectsDeleted: number;
   readonly bytesDeleted: number;
   readonly objectsPerSecond: number;
@@ -95,6 +101,54 @@ export interface PurgeRow {
   readonly nodes: readonly { readonly id: string; readonly isSilent: boolean }[];
   /** Nodes that hold the stream again because clients still send to it. */
   readonly takenUp: readonly { readonly id: string; readonly lastSeenTimeMs: number }[];
+}
+
+/** The counts are complete. The lists have only the first entries. */
+export interface GuardsPart {
+  /** Null: no policy is set. */
+  readonly policy: { readonly minGracePeriodMs: number; readonly purgesPerHourMax: number | null } | null;
+  readonly heldStreams: number;
+  readonly holds: readonly HoldRow[];
+  readonly awaitingApproval: number;
+  readonly unapproved: readonly UnapprovedRow[];
+  /** Newest first. */
+  readonly receipts: readonly ReceiptRow[];
+}
+
+interface NamedStream {
+  readonly tenant: string;
+  readonly name: string;
+  readonly incarnation: number;
+  readonly prefix: string;
+}
+
+/** Here and below, a principal is '' if access control was off. */
+export interface HoldRow extends NamedStream {
+  readonly state: StreamStateName;
+  readonly reason: string;
+  readonly heldBy: string;
+  readonly holdTimeMs: number;
+  /** What a purge had deleted before the hold. */
+  readonly objectsDeleted: number;
+}
+
+export interface UnapprovedRow extends NamedStream {
+  readonly deletedBy: string;
+  readonly deleteTimeMs: number;
+}
+
+export interface ReceiptRow extends NamedStream {
+  readonly deletedBy: string;
+  /** Null: nobody approved it. */
+  readonly approvedBy: string | null;
+  readonly purgeTimeMs: number;
+  readonly objectsDeleted: number;
+  readonly bytesDeleted: number;
+  /** What sweeps removed afterwards. */
+  readonly lateObjects: number;
+  /** False: the counts are a lower bound. */
+  readonly countsExact: boolean;
+  readonly mayRemain: readonly string[];
 }
 
 export interface SessionsPart {
@@ -204,4 +258,6 @@ export interface StreamRow {
   readonly deleteTimeMs: number;
   readonly purgeAfterMs: number;
   readonly purgeTimeMs: number;
+  readonly isHeld: boolean;
+  readonly awaitsApproval: boolean;
 }

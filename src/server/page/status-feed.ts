@@ -1,11 +1,14 @@
 /**
- * Sends the same document to all viewers of the status page, once a second, as server-sent events. Nothing runs while nobody
- * watches. A viewer that does not read as fast misses documents: each one is complete.
+ * Sends one document to all viewers of the status page, once a second, as server-sent events. A viewer with limits gets its part of
+ * it. Nothing runs while nobody watches.
+ * A viewer that does not read as fast misses documents: each one is complete.
  */
 import type { ServerResponse } from 'node:http';
+import type { Principal } from '../../access/roles.js';
 import type { Clock } from '../../shared/clock.js';
 import { sleep } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
+import { limitedDocument } from './limited-document.js';
 import type { StatusDocument } from './status-document.js';
 import { StatusRound } from './status-round.js';
 import type { StatusSourcesDeps } from './status-sources.js';
@@ -23,9 +26,14 @@ export interface StatusFeedDeps extends StatusSourcesDeps {
   readonly onAccessChanged: (check: () => void) => () => void;
 }
 
-interface Viewer {
-  /** Throws or rejects when the viewer may no longer read. */
-  readonly checkAccess: () => unknown;
+export interface ViewerAccess {
+  readonly principal: Principal;
+  /** Finds the principal again. Rejects when the viewer may no longer read. */
+  readonly checkAccess: () => Promise<Principal>;
+}
+
+interface Viewer extends ViewerAccess {
+  principal: Principal;
   blockedSinceMs: number | undefined;
 }
 
@@ -44,7 +52,7 @@ export class StatusFeed {
   }
 
   /** Answers the request until the viewer leaves. Throws TOO_MANY_REQUESTS or NODE_STOPPING. */
-  add(response: ServerResponse, checkAccess: () => unknown): void {
+  add(response: ServerResponse, access: ViewerAccess): void {
     if (this.#isStopped) throw new SextonError('NODE_STOPPING', 'this node is stopping; use another node');
     if (this.#viewers.size >= VIEWERS_MAX) {
       throw new SextonError('TOO_MANY_REQUESTS', `${VIEWERS_MAX} viewers watch this node: use another one`);
@@ -58,7 +66,7 @@ export class StatusFeed {
       connection: 'close',
     });
     response.flushHeaders();
-    this.#viewers.set(response, { checkAccess, blockedSinceMs: undefined });
+    this.#viewers.set(response, { ...access, blockedSinceMs: undefined });
     response.once('close', () => {
       this.#viewers.delete(response);
       if (this.#viewers.size === 0) this.#rest();
@@ -76,8 +84,11 @@ export class StatusFeed {
 
   /** Ends the answers to viewers that may no longer read. Their pages then ask for a token. */
   #checkAccessAgain(): void {
-    for (const [response, { checkAccess }] of this.#viewers) {
-      void (async () => checkAccess())().catch(() => response.end());
+    for (const [response, viewer] of this.#viewers) {
+      viewer.checkAccess().then(
+        (principal) => (viewer.principal = principal),
+        () => response.end(),
+      );
     }
   }
 
@@ -94,7 +105,7 @@ export class StatusFeed {
         const found = await round.next();
         this.#record(found);
         const document: StatusDocument = { ...found, history: { ...found.history, rates: this.#rates } };
-        this.#send(`data: ${JSON.stringify(document)}\n\n`);
+        this.#send(document);
       } catch (err) {
         this.#deps.logger.error({ err }, 'the status page has no data');
       }
@@ -116,12 +127,16 @@ export class StatusFeed {
     if (this.#rates.length > RATES_MAX) this.#rates.shift();
   }
 
-  #send(message: string): void {
+  #send(document: StatusDocument): void {
+    const whole = JSON.stringify(document);
     const nowMs = this.#clock.monotonicMs();
     for (const [response, viewer] of this.#viewers) {
       if (!response.writableNeedDrain) {
         viewer.blockedSinceMs = undefined;
-        response.write(message);
+        const limits = viewer.principal.streams;
+        response.write(
+          `data: ${limits === undefined ? whole : JSON.stringify(limitedDocument(document, limits))}\n\n`,
+        );
       } else if (nowMs - (viewer.blockedSinceMs ??= nowMs) > STALLED_MS) {
         response.destroy();
       }

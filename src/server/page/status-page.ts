@@ -8,11 +8,12 @@
  * The page asks for the last two with `fetch`, because it has to send a token and an EventSource cannot.
  */
 import type { ServerResponse } from 'node:http';
+import type { Principal } from '../../access/roles.js';
 import { SextonError } from '../../shared/errors.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
 import { type PageHtml, readPageHtml } from './page-html.js';
 import type { StreamList } from './status-document.js';
-import { StatusFeed, type StatusFeedDeps } from './status-feed.js';
+import { StatusFeed, type StatusFeedDeps, type ViewerAccess } from './status-feed.js';
 import { searchStreams } from './stream-search.js';
 
 const SEARCH_TIMEOUT_MS = 10_000;
@@ -31,16 +32,16 @@ export class StatusPage {
     return (this.#html ??= readPageHtml());
   }
 
-  /** Answers with events until the viewer leaves. `checkAccess` throws or rejects once the viewer may no longer read. */
-  watch(response: ServerResponse, checkAccess: () => unknown): void {
-    this.#feed.add(response, checkAccess);
+  /** Answers with events until the viewer leaves. */
+  watch(response: ServerResponse, access: ViewerAccess): void {
+    this.#feed.add(response, access);
   }
 
-  streams(query: URLSearchParams): Promise<StreamList> {
+  streams(query: URLSearchParams, principal: Principal): Promise<StreamList> {
     const { clock, node } = this.#deps;
     const error = (): Error => new SextonError('DEADLINE_EXCEEDED', 'the search took too long');
     return withTimeLimit({ clock, limitMs: SEARCH_TIMEOUT_MS, error }, (signal) =>
-      searchStreams(node.streams, query, { signal, deadlineMs: SEARCH_TIMEOUT_MS }),
+      searchStreams(node.streams, query, { signal, deadlineMs: SEARCH_TIMEOUT_MS, principal }),
     );
   }
 

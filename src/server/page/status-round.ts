@@ -1,10 +1,11 @@
-/** One look after the other at the leader, the members and the history, as long as somebody watches. */
+/** Reads the leader, the members, the guards and the history again and again, as long as somebody watches. */
 import type { GetNodeStatusResponse__Output } from '../../generated/sexton/v1/GetNodeStatusResponse.js';
 import type { Clock } from '../../shared/clock.js';
 import type { NodeApi } from '../../node/api/node-api.js';
+import { GuardReader } from './guard-reader.js';
 import { Latest } from './latest.js';
 import { type PurgeHistory, readPurgeHistory } from './purge-history.js';
-import type { MemberRow, StatusDocument } from './status-document.js';
+import type { GuardsPart, MemberRow, StatusDocument } from './status-document.js';
 import { type LeaderAnswer, StatusSources, type StatusSourcesDeps } from './status-sources.js';
 import { toAlarms, toLeaderPart, toMemberRow } from './to-document.js';
 
@@ -24,6 +25,7 @@ export class StatusRound {
   readonly #own: Latest<NodeStatus>;
   readonly #leader: Latest<LeaderAnswer>;
   readonly #history: Latest<PurgeHistory>;
+  readonly #guards: Latest<GuardsPart>;
   /** The numbers of purged streams and of swept objects that the history contains. */
   #endedBefore: string | undefined;
   /** By address, without this node. */
@@ -39,12 +41,14 @@ export class StatusRound {
     this.#leader = new Latest(deps, () => this.#sources.leader());
     const context = { signal: this.#closed.signal, deadlineMs: HISTORY_EVERY_MS };
     this.#history = new Latest(deps, () => readPurgeHistory(node.streams, clock.wallMs(), context));
+    const guards = new GuardReader(node, clock, context);
+    this.#guards = new Latest(deps, () => guards.read());
   }
 
   async next(): Promise<Omit<StatusDocument, 'history'> & { readonly history: PurgeHistory }> {
     await this.#within(WAIT_MS, [this.#own.refresh()]);
     const own = this.#own.value;
-    const asked = [this.#leader.refresh(), ...this.#askOthers(own)];
+    const asked = [this.#leader.refresh(), this.#guards.refresh(), ...this.#askOthers(own)];
     if (this.#isHistoryDue()) asked.push(this.#history.refresh());
     await this.#within(WAIT_MS, asked);
 
@@ -61,6 +65,8 @@ export class StatusRound {
       ...toAlarms(leader, statuses),
       members: this.#members(own),
       history: this.#history.value ?? { hours: [], isPartial: false },
+      guards: this.#guards.value ?? null,
+      isLimited: false,
     };
   }
 

@@ -1,9 +1,10 @@
 /** The list of streams on the status page: by state, and by any part of the name. Reads what this node has applied. */
 import { decodeStreamListKey, listingKey } from '../../catalog/keys.js';
 import { STREAM_STATES, type StreamRecord } from '../../catalog/types.js';
-import type { CallContext } from '../../node/api/calls.js';
 import type { StreamsApi } from '../../node/api/streams-api.js';
 import { SextonError } from '../../shared/errors.js';
+import type { Caller } from '../grpc/call-scope.js';
+import { listVisibleStreams } from '../grpc/limited-reads.js';
 import type { StreamList, StreamRow } from './status-document.js';
 
 const ROWS = 50;
@@ -16,7 +17,7 @@ const SEARCH_CHARACTERS_MAX = 255;
 export async function searchStreams(
   streams: StreamsApi,
   query: URLSearchParams,
-  context: CallContext,
+  caller: Caller,
 ): Promise<StreamList> {
   const state = STREAM_STATES.find((each) => each === query.get('state'));
   const search = (query.get('search') ?? '').slice(0, SEARCH_CHARACTERS_MAX).toLowerCase();
@@ -26,10 +27,11 @@ export async function searchStreams(
   do {
     // A search compares each name itself, whatever its state: a step then reads as many keys as it has streams.
     const scan = search === '' ? { states: state === undefined ? [] : [state], pageSize: ROWS } : SEARCH_STEP;
-    const page = await streams.listStreams(
+    const page = await listVisibleStreams(
+      streams,
       { tenant: undefined, namePrefix: '', after, ...scan },
       'local',
-      context,
+      caller,
     );
     after = page.next;
     for (const record of page.streams) {
@@ -73,5 +75,7 @@ function toRow(record: StreamRecord): StreamRow {
     deleteTimeMs: deleteTimeMs ?? 0,
     purgeAfterMs: purgeAfterMs ?? 0,
     purgeTimeMs: purgeTimeMs ?? 0,
+    isHeld: record.hold !== undefined,
+    awaitsApproval: record.awaitsApproval === true,
   };
 }

@@ -83,6 +83,8 @@ function toPurgeRow(purge: Purge__Output): PurgeRow {
     incarnation: stream?.incarnation ?? 0,
     prefix: stream?.prefix ?? '',
     phase,
+    isHeld: Boolean(stream?.hold),
+    awaitsApproval: status?.awaitsApproval ?? false,
     objectsDeleted: status?.objectsDeleted ?? 0,
     bytesDeleted: status?.bytesDeleted ?? 0,
     objectsPerSecond: purge.objectsPerSecond,

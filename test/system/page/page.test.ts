@@ -15,7 +15,7 @@ import { createToken } from '../../../src/access/tokens.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { PageCluster } from '../../support/page-cluster.js';
-import { blocked, healthy, manyStreams, purging, upgraded, withoutLeader } from './states.js';
+import { blocked, guarded, healthy, manyStreams, purging, upgraded, withoutLeader } from './states.js';
 
 const PROGRAMS = [
   process.env['SEXTON_TEST_CHROMIUM'],
@@ -112,6 +112,16 @@ describe.runIf(program !== undefined)('the status page', () => {
     ]);
     await shows('.purge', /sessions.*ingest-eu-1, ingest-eu-2/s);
     await shows('#sessions tr', /ingest-eu-1.*1 purge/s);
+    await isReadable();
+  });
+
+  it('shows holds, purges that wait for approval, and receipts', async () => {
+    await open(guarded);
+    await shows('#holds tr', /audit.*<b>Case 17<\/b>.*alice/s);
+    await shows('#approvals tr', /acme\/api-gateway.*bob/s);
+    await shows('.purge', /checkout.*approval of an admin/s);
+    await shows('#receipts tr', /search.*bob, approved by alice52,000 objects.*Replicas/s);
+    await shows('#receipts tr', /trial-1-at least 4,200 objects/s);
     await isReadable();
   });
 

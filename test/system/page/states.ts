@@ -88,6 +88,55 @@ export function blocked(cluster: PageCluster): void {
   ];
 }
 
+/** A policy, a hold whose reason looks like markup, a receipt with an approval, and two purges beyond the budget. */
+export function guarded(cluster: PageCluster): void {
+  for (const node of cluster.nodes) node.raiseFeatureLevel();
+  cluster.populate();
+  const target = (name: string, tenant = '') => ({
+    tenant,
+    name,
+    incarnation: undefined,
+    ifRevision: undefined,
+  });
+  const remove = (name: string, tenant = '') =>
+    cluster.apply({
+      kind: 'markDeleted',
+      ...target(name, tenant),
+      gracePeriodMs: 0,
+      allowMissing: false,
+      by: 'bob',
+    });
+  const { incarnation } = remove('search').stream!;
+  cluster.apply({ kind: 'approvePurge', ...target('search'), by: 'alice' });
+  const drainRevision = cluster.apply({ kind: 'beginDrain', incarnation }).stream!.drainRevision!;
+  cluster.apply({ kind: 'beginPurge', incarnation, drainRevision });
+  const counts = { objectsDeleted: 52_000, bytesDeleted: 9e9, uploadsAborted: 0, countsExact: true };
+  const mayRemain = ['REPLICAS', 'PARSEABLE_FIELD_STATS'] as const;
+  cluster.apply({
+    kind: 'markPurged',
+    incarnation,
+    ...counts,
+    mayRemain,
+    reusableAfterMs: 0,
+    nextSweepTimeMs: undefined,
+  });
+  const policy = {
+    defaultGracePeriodMs: undefined,
+    minGracePeriodMs: HOUR_MS,
+    purgesPerHourMax: 0,
+    receiptRetentionMs: 400 * 24 * HOUR_MS,
+  };
+  cluster.apply({ kind: 'setPolicy', policy, ifRevision: undefined });
+  cluster.apply({
+    kind: 'holdStream',
+    ...target('audit'),
+    reason: '<b>Case 17</b>: keep until the review ends',
+    by: 'alice',
+  });
+  remove('checkout');
+  remove('api-gateway', 'acme');
+}
+
 export function manyStreams(cluster: PageCluster): void {
   for (let at = 0; at < 10_000; at++)
     cluster.create(`service-${String(at).padStart(5, '0')}`, (10_000 - at) / 100);

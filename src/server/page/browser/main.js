@@ -3,6 +3,7 @@ import { historySection } from './charts.js';
 import { Connection } from './connection.js';
 import { h, update } from './elements.js';
 import { count, duration } from './format.js';
+import { approvalSection, holdSection, receiptSection } from './guards.js';
 import { memberSection } from './members.js';
 import { purgeSection } from './purges.js';
 import { sessionSection, storeSection } from './store.js';
@@ -44,13 +45,22 @@ function content() {
       { key: 'main', id: 'main', tabindex: '-1', class: status.leaderProblem === '' ? '' : 'leaderless' },
       alarmList(status),
       ageNote(status),
+      status.isLimited &&
+        h(
+          'p',
+          { key: 'limited', class: 'hint' },
+          'Your access is limited. Totals count the whole cluster. Lists leave out sessions and other streams, and only the list of streams is complete.',
+        ),
       figures(status),
       h(
         'div',
         { key: 'wide', class: 'wide' },
         memberSection(status),
+        approvalSection(status),
         purgeSection(status),
+        holdSection(status),
         streams.view(status),
+        receiptSection(status),
       ),
       h(
         'div',

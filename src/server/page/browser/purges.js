@@ -1,6 +1,7 @@
 /** Purges that are not finished: how far each is, and what it waits for. */
 import { bytes, clockTime, count, counted, duration, exactTime, qualified, sentence } from './format.js';
 import { h, section } from './elements.js';
+import { policyText } from './guards.js';
 
 /** @import { PurgeRow, StatusDocument } from '../status-document.js' */
 
@@ -8,7 +9,7 @@ import { h, section } from './elements.js';
 const WAITING_MAX = 5;
 
 /** @param {StatusDocument} status */
-export function purgeSection({ leader, timeMs }) {
+export function purgeSection({ leader, guards, timeMs }) {
   if (leader === null) return null;
   const { rows, hasMore, stopMessage, sweepsRetrying } = leader.purges;
   const due = rows.filter(({ phase }) => phase !== 'WAITING');
@@ -39,6 +40,7 @@ export function purgeSection({ leader, timeMs }) {
         { class: 'hint' },
         hasMore ? 'and more, with later deadlines' : `and ${count(hidden)} more in the grace period`,
       ),
+    guards !== null && h('p', { class: 'hint' }, policyText(guards.policy)),
   );
 }
 
@@ -105,6 +107,8 @@ function reasonOf(row, nowMs) {
     nextTimeMs > nowMs
       ? h('span', { title: exactTime(nextTimeMs) }, `in ${duration(nextTimeMs - nowMs)}`)
       : 'now';
+  if (row.isHeld) return 'Has a hold, which only an admin can release';
+  if (row.awaitsApproval) return 'Waits for the approval of an admin';
   if (phase === 'WAITING') return ['begins ', next];
   if (waitingSessions > 0) {
     const names = nodes.map(({ id, isSilent }) => (isSilent ? `${id} (silent)` : id)).join(', ');

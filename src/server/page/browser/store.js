@@ -62,8 +62,8 @@ export function storeSection({ leader, timeMs }) {
 }
 
 /** @param {StatusDocument} status */
-export function sessionSection({ leader, timeMs }) {
-  if (leader === null) return null;
+export function sessionSection({ leader, isLimited, timeMs }) {
+  if (leader === null || isLimited) return null;
   const { open, rows } = leader.sessions;
   if (rows === null) {
     const text = 'The leader is new, and does not know the sessions yet.';

@@ -198,7 +198,7 @@ function streamCells(row, nowMs) {
     h('strong', { title: `incarnation ${row.incarnation}` }, qualified(row)),
     h('span', { class: `state ${state.toLowerCase()}` }, titleOf(state)),
     h('code', {}, row.prefix),
-    when[state](),
+    row.isHeld ? 'has a hold' : row.awaitsApproval ? 'waits for approval' : when[state](),
   ];
 }
 

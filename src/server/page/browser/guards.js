@@ -1,0 +1,126 @@
+/** What the guards keep back, and the receipts of finished purges. */
+import { bytes, count, counted, duration, exactTime, qualified, sentence } from './format.js';
+import { h, section, table } from './elements.js';
+
+/** @import { GuardsPart, ReceiptRow, StatusDocument } from '../status-document.js' */
+
+/** Absent while nothing waits. @param {StatusDocument} status */
+export function approvalSection({ guards, timeMs }) {
+  if (guards === null || guards.awaitingApproval === 0) return null;
+  const { awaitingApproval, unapproved } = guards;
+  return section(
+    'approvals',
+    'Waiting for approval',
+    counted(awaitingApproval, 'purge'),
+    h(
+      'p',
+      { class: 'hint warning' },
+      'These deletes are beyond the budget. They can be undeleted until an admin approves.',
+    ),
+    unapproved.length > 0 &&
+      table(
+        'Purges that wait for approval',
+        ['Stream', 'Deleted by', { title: 'Deleted', class: 'number' }],
+        unapproved.map((row) => ({
+          key: row.incarnation,
+          cells: [streamName(row), row.deletedBy || '-', timeAgo(row.deleteTimeMs, timeMs)],
+        })),
+      ),
+    notShown(awaitingApproval - unapproved.length),
+  );
+}
+
+/** Absent while nothing is held. @param {StatusDocument} status */
+export function holdSection({ guards, timeMs }) {
+  if (guards === null || guards.heldStreams === 0) return null;
+  const { heldStreams, holds } = guards;
+  return section(
+    'holds',
+    'Holds',
+    counted(heldStreams, 'stream'),
+    holds.length > 0 &&
+      table(
+        'Streams with a hold',
+        ['Stream', 'State', 'Reason', 'Held by', { title: 'Placed', class: 'number' }],
+        holds.map((row) => ({
+          key: row.incarnation,
+          cells: [
+            streamName(row),
+            [
+              sentence(row.state),
+              row.objectsDeleted > 0 && `, ${counted(row.objectsDeleted, 'object')} gone`,
+            ],
+            h('bdi', {}, row.reason),
+            row.heldBy || '-',
+            timeAgo(row.holdTimeMs, timeMs),
+          ],
+        })),
+      ),
+    notShown(heldStreams - holds.length),
+  );
+}
+
+/** @param {StatusDocument} status */
+export function receiptSection({ guards, timeMs }) {
+  if (guards === null) return null;
+  const { receipts } = guards;
+  return section(
+    'receipts',
+    'Receipts',
+    "the latest; 'sexton purge history' has all",
+    receipts.length === 0
+      ? h('p', { class: 'empty' }, 'There are none to show.')
+      : table(
+          'Receipts of purges',
+          ['Stream', 'Deleted by', 'Removed', 'May remain', { title: 'Proved empty', class: 'number' }],
+          receipts.map((row) => ({
+            key: row.incarnation,
+            cells: [
+              streamName(row),
+              orderText(row),
+              removedText(row),
+              row.mayRemain.map(sentence).join('; ') || '-',
+              timeAgo(row.purgeTimeMs, timeMs),
+            ],
+          })),
+        ),
+  );
+}
+
+/** @param {GuardsPart['policy']} policy */
+export function policyText(policy) {
+  if (policy === null) return 'No policy: a delete may choose any grace period, and there is no budget.';
+  const { minGracePeriodMs, purgesPerHourMax } = policy;
+  const budget =
+    purgesPerHourMax === null
+      ? 'no budget'
+      : `${counted(purgesPerHourMax, 'purge')} an hour without approval`;
+  return `Policy: a grace period of at least ${duration(minGracePeriodMs)}, ${budget}.`;
+}
+
+/** @param {ReceiptRow} row */
+function orderText({ deletedBy, approvedBy }) {
+  const approval = approvedBy === null ? '' : approvedBy === '' ? 'approved' : `approved by ${approvedBy}`;
+  return [deletedBy, approval].filter(Boolean).join(', ') || '-';
+}
+
+/** @param {ReceiptRow} row */
+function removedText({ countsExact, objectsDeleted, bytesDeleted, lateObjects }) {
+  const late = lateObjects > 0 ? `, and ${count(lateObjects)} late` : '';
+  return `${countsExact ? '' : 'at least '}${counted(objectsDeleted, 'object')}, ${bytes(bytesDeleted)}${late}`;
+}
+
+/** @param {{ tenant: string, name: string, incarnation: number, prefix: string }} row */
+function streamName(row) {
+  return h('strong', { title: `incarnation ${row.incarnation}, ${row.prefix}` }, qualified(row));
+}
+
+/** @param {number} thenMs @param {number} nowMs */
+function timeAgo(thenMs, nowMs) {
+  return h('span', { title: exactTime(thenMs) }, `${duration(nowMs - thenMs)} ago`);
+}
+
+/** @param {number} more */
+function notShown(more) {
+  return more > 0 && h('p', { class: 'hint' }, `${count(more)} not shown`);
+}

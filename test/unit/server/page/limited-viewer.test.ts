@@ -1,0 +1,53 @@
+/** The status page has the guards and receipts, and a viewer with limits gets nothing about other streams. */
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { expect, it, onTestFinished } from 'vitest';
+import type { StatusDocument } from '../../../../src/server/page/status-document.js';
+import { PageCluster } from '../../../support/page-cluster.js';
+import { guarded } from '../../../system/page/states.js';
+import { securedCluster } from '../secured-cluster.js';
+
+it('shows a viewer the guards and streams within its present limits', async () => {
+  const { security, bearer, change } = await securedCluster({ eve: { role: 'reader' } });
+  const cluster = await PageCluster.start(security.authenticator);
+  onTestFinished(() => cluster.close());
+  guarded(cluster);
+  cluster.apply({
+    kind: 'openSession',
+    nodeId: 'ingest-9',
+    ttlMs: 30_000,
+    uploadDeadlineMs: 1_000,
+    coversEarlier: false,
+  });
+  cluster.leader.cluster.alarms = [
+    { kind: 'STREAM_REBORN', memberId: undefined, message: 'payments', raisedMs: undefined },
+  ];
+  const headers = { authorization: String(bearer('eve').get('authorization')[0]) };
+  const { body } = await fetch(`${cluster.url}status/events`, { headers });
+  const lines = createInterface({ input: Readable.fromWeb(body!) })[Symbol.asyncIterator]();
+  const next = async (isLimited: boolean): Promise<StatusDocument> => {
+    for (;;) {
+      const line = String((await lines.next()).value);
+      const status = line === '' ? undefined : (JSON.parse(line.slice('data: '.length)) as StatusDocument);
+      if (status?.leader && status.guards && status.isLimited === isLimited) return status;
+    }
+  };
+  const others = ['audit', 'checkout', 'search', 'staging', 'payments', 'ingest-9'];
+  const named = (value: unknown) => others.filter((name) => JSON.stringify(value).includes(`"${name}"`));
+
+  const whole = await next(false);
+  expect(whole.guards).toMatchObject({
+    heldStreams: 1,
+    holds: [{ name: 'audit', heldBy: 'alice' }],
+    awaitingApproval: 2,
+  });
+  expect(whole.guards!.receipts[0]).toMatchObject({ name: 'search', approvedBy: 'alice', countsExact: true });
+  expect(named(whole)).toEqual(others);
+
+  await change({ eve: { role: 'reader', tenants: ['acme'] } });
+  const limited = await next(true);
+  expect(limited.guards!.unapproved).toMatchObject([{ name: 'api-gateway' }]);
+  expect(named(limited)).toEqual([]);
+  const list = await (await fetch(`${cluster.url}status/streams`, { headers })).json();
+  expect(list).toMatchObject({ streams: [{ name: 'api-gateway', awaitsApproval: true }], next: '' });
+});
