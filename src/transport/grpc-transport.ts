@@ -17,6 +17,7 @@ import type { Random } from '../shared/random.js';
 import type { SnapshotSource } from '../storage/node-storage.js';
 import { MemberGate } from './member-gate.js';
 import { CAUSE_OF_REFUSAL } from './peer-error.js';
+import { PeerFailures } from './peer-failures.js';
 import { PeerLink } from './peer-link.js';
 import { type PeerRefusalCause, PeerRefusals } from './peer-refusals.js';
 import { RaftHandlers } from './raft-handlers.js';
@@ -63,6 +64,7 @@ export class GrpcTransport implements Transport {
   readonly handlers: RaftHandlers;
   readonly #gate: MemberGate;
   readonly #refusals: PeerRefusals;
+  readonly #failures: PeerFailures;
   readonly #links = new Map<MemberId, PeerLink>();
   #handler: TransportHandler | undefined;
   #closed = false;
@@ -70,6 +72,7 @@ export class GrpcTransport implements Transport {
   constructor(deps: GrpcTransportDeps) {
     this.#deps = deps;
     this.#gate = deps.gate ?? new MemberGate({ clock: deps.clock });
+    this.#failures = new PeerFailures(deps.logger);
     this.#refusals = new PeerRefusals({
       logger: deps.logger,
       isMember: (id) => deps.info(id).knownDirectories.has(id),
@@ -127,7 +130,7 @@ export class GrpcTransport implements Transport {
       new Metadata(),
       { deadline: Date.now() + HANDSHAKE_TIMEOUT_MS },
       (error, response) => {
-        if (error !== null) answer.resolve(failedHandshake(error));
+        if (error !== null) answer.resolve(this.#failedHandshake(member, error));
         else if (response === undefined)
           answer.resolve({ kind: 'unreachable', message: 'the peer sent an empty response' });
         else {
@@ -178,6 +181,15 @@ export class GrpcTransport implements Transport {
     return Promise.resolve();
   }
 
+  /** The caller reports a refusal. It repeats every other failure silently, so the cause is logged here. */
+  #failedHandshake(member: Member, error: ServiceError): HandshakeOutcome {
+    const refusal = refusalOf(error);
+    if (refusal !== undefined) return { kind: 'refused', ...refusal };
+    const message = callErrorText(error);
+    this.#failures.failed(member, message, error.code);
+    return { kind: 'unreachable', message };
+  }
+
   #link(member: Member): PeerLink {
     const { clock, random, logger, processEpoch, defer, info } = this.#deps;
     return new PeerLink({
@@ -185,6 +197,7 @@ export class GrpcTransport implements Transport {
       clock,
       random,
       logger,
+      failures: this.#failures,
       processEpoch,
       defer,
       connect: () => this.#connect(member.address),
@@ -209,11 +222,4 @@ export class GrpcTransport implements Transport {
   #connect(address: string): RaftClient {
     return this.#gate.connect(RaftClient, address, CHANNEL_OPTIONS);
   }
-}
-
-function failedHandshake(error: ServiceError): HandshakeOutcome {
-  const refusal = refusalOf(error);
-  return refusal === undefined
-    ? { kind: 'unreachable', message: callErrorText(error) }
-    : { kind: 'refused', ...refusal };
 }

@@ -18,6 +18,7 @@ import { backoffMs } from '../shared/backoff.js';
 import type { Clock, Timer } from '../shared/clock.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
+import type { PeerFailures } from './peer-failures.js';
 import type { HandshakeInfo, PeerItem } from './transport.js';
 
 /** The maximum size of a frame. Only a single larger item may exceed it. */
@@ -32,8 +33,6 @@ const AWAITED_MS = 1_000;
 const HELLO_TIMEOUT_MS = 15_000;
 /** An attempt of this age probably goes to an old address of a peer that has just connected to this node. */
 const SLOW_ATTEMPT_MS = 1_000;
-/** Distinct causes that are logged during one outage. */
-const LOGGED_CAUSES_MAX = 16;
 const RECONNECT = { initialMs: 20, maxMs: 1_000 } as const;
 
 export interface PeerLinkDeps {
@@ -41,6 +40,7 @@ export interface PeerLinkDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly failures: PeerFailures;
   readonly processEpoch: number;
   readonly defer: (callback: () => void) => void;
   /** Opens a channel to the member. */
@@ -79,7 +79,6 @@ export class PeerLink {
   #failures = 0;
   /** There was a connection, and `unreachable` has not been called since. */
   #wasConnected = false;
-  readonly #loggedCauses = new Set<string>();
 
   constructor(deps: PeerLinkDeps) {
     this.#deps = deps;
@@ -230,7 +229,7 @@ export class PeerLink {
     this.#state = { kind: 'connected', call, client: state.client, bootId: response.helloAck?.bootId };
     this.#failures = 0;
     this.#wasConnected = true;
-    this.#loggedCauses.clear();
+    this.#deps.failures.connected(this.member.id);
     this.#deps.logger.info({ event: 'peer.connected', peer: this.#deps.member.id }, 'connected to peer');
   }
 
@@ -257,7 +256,7 @@ export class PeerLink {
 
   #retry(cause: string, code: number | undefined): void {
     const { clock, random } = this.#deps;
-    this.#logOnce(cause, code);
+    this.#deps.failures.failed(this.member, cause, code);
     this.#failures++;
     this.#state = {
       kind: 'waiting',
@@ -265,21 +264,6 @@ export class PeerLink {
         this.#open();
       }),
     };
-  }
-
-  /** Logs each cause once in an outage. A peer that is down is normal; every other cause needs an operator. */
-  #logOnce(text: string, code: number | undefined): void {
-    // The library appends the time to some of its texts.
-    const cause = text.replace(/\s*\(\d{4}-[\d-]+T[\d:.]+Z\)/, '');
-    if (this.#loggedCauses.has(cause) || this.#loggedCauses.size >= LOGGED_CAUSES_MAX) return;
-    this.#loggedCauses.add(cause);
-    const { logger, member } = this.#deps;
-    const fields = { peer: member.id, address: member.address, cause };
-    if (code === grpcStatus.FAILED_PRECONDITION || code === grpcStatus.UNAUTHENTICATED)
-      logger.error({ event: 'peer.refused', ...fields }, 'a peer refuses this node');
-    else if (isSecurityFailure(cause))
-      logger.error({ event: 'peer.refused', ...fields }, 'cannot establish a secure connection to a peer');
-    else logger.debug(fields, 'a peer does not answer');
   }
 
   #stopLingering(): void {
@@ -298,13 +282,5 @@ export class PeerLink {
 function announcesCommit(item: PeerItem): boolean {
   return (
     item.kind === 'message' && item.message.kind === 'appendRequest' && item.message.entries.length === 0
-  );
-}
-
-/** The library reports TLS and the proof of the cluster secret as UNAVAILABLE, like a port that is closed. */
-function isSecurityFailure(cause: string): boolean {
-  return (
-    !cause.startsWith('Name resolution failed') &&
-    /certificate|altnames|SSL routines|cluster-secret-file/i.test(cause)
   );
 }

@@ -3,6 +3,7 @@ import { EventEmitter } from 'node:events';
 import { status } from '@grpc/grpc-js';
 import { expect, it, vi } from 'vitest';
 import { silentLogger } from '../../../src/shared/logger.js';
+import { PeerFailures } from '../../../src/transport/peer-failures.js';
 import { PeerLink } from '../../../src/transport/peer-link.js';
 import type { RaftClient } from '../../../src/transport/wire/raft-service.js';
 import { ManualClock } from '../../support/manual-clock.js';
@@ -19,7 +20,8 @@ function setUp() {
     member: { id: 2, address: 'tls-2:7401', directoryId: undefined },
     clock,
     random: { next: () => 0 },
-    logger: { ...silentLogger, error },
+    logger: silentLogger,
+    failures: new PeerFailures({ ...silentLogger, error }),
     processEpoch: 1,
     defer: queueMicrotask,
     connect: () => ({ Connect, close: () => undefined }) as unknown as RaftClient,

@@ -1,0 +1,54 @@
+/**
+ * Logs why this node cannot reach a peer, by a link or by a handshake. Each cause is logged once in an outage. A peer that is
+ * down is normal; a refusal or a failure of TLS needs an operator.
+ */
+import { status as grpcStatus } from '@grpc/grpc-js';
+import type { Member, MemberId } from '../raft/types.js';
+import type { Logger } from '../shared/logger.js';
+
+/** Distinct causes that are logged during one outage of a peer. */
+const CAUSES_MAX = 16;
+
+export class PeerFailures {
+  readonly #logger: Logger;
+  readonly #logged = new Map<MemberId, Set<string>>();
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  failed({ id, address }: Member, text: string, code: number | undefined): void {
+    const cause = causeOf(text);
+    const logged = this.#logged.get(id) ?? new Set();
+    if (logged.has(cause) || logged.size >= CAUSES_MAX) return;
+    this.#logged.set(id, logged.add(cause));
+    const fields = { peer: id, address, cause };
+    if (code === grpcStatus.FAILED_PRECONDITION || code === grpcStatus.UNAUTHENTICATED)
+      this.#logger.error({ event: 'peer.refused', ...fields }, 'a peer refuses this node');
+    else if (isSecurityFailure(cause))
+      this.#logger.error(
+        { event: 'peer.refused', ...fields },
+        'cannot establish a secure connection to a peer',
+      );
+    else this.#logger.debug(fields, 'a peer does not answer');
+  }
+
+  /** The outage is over. */
+  connected(id: MemberId): void {
+    this.#logged.delete(id);
+  }
+}
+
+function causeOf(text: string): string {
+  if (text.includes('wrong version number'))
+    return 'the peer does not use TLS; start all members with certificates, or none';
+  // The library appends the time to some of its texts.
+  return text.replace(/\s*\(\d{4}-[\d-]+T[\d:.]+Z\)/, '');
+}
+
+/** The library reports TLS and the proof of the cluster secret as UNAVAILABLE, like a port that is closed. */
+function isSecurityFailure(cause: string): boolean {
+  return (
+    !cause.startsWith('Name resolution failed') && /certificate|SSL routines|cluster-secret-file/i.test(cause)
+  );
+}

@@ -1,0 +1,55 @@
+/** Tests what a node logs when TLS to a peer fails at a first start, with real certificates. */
+import { Server, ServerCredentials } from '@grpc/grpc-js';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { openCredentials } from '../../../src/client/transport/credentials.js';
+import { systemClock } from '../../../src/shared/clock.js';
+import { silentLogger } from '../../../src/shared/logger.js';
+import { systemRandom } from '../../../src/shared/random.js';
+import { GrpcTransport } from '../../../src/transport/grpc-transport.js';
+import { MemberGate } from '../../../src/transport/member-gate.js';
+import { clientTls } from '../../support/tls/files.js';
+
+function certificatesOf(name: Parameters<typeof clientTls>[0]) {
+  const opened = openCredentials({ tls: clientTls(name) }, silentLogger);
+  onTestFinished(() => opened.close());
+  return opened.certificates!;
+}
+
+it.each([
+  ['plain text', () => ServerCredentials.createInsecure(), /the peer does not use TLS/],
+  ['a certificate for another name', () => certificatesOf('ingest').serverCredentials(), /certificate/],
+])('a handshake with a peer that has %s logs the cause once', async (_, credentials, cause) => {
+  const server = new Server();
+  onTestFinished(() => server.forceShutdown());
+  const port = await new Promise<number>((resolve) => {
+    server.bindAsync('127.0.0.1:0', credentials(), (_error, bound) => resolve(bound));
+  });
+  const error = vi.fn();
+  const info = {
+    clusterId: 'c',
+    from: 1,
+    to: 2,
+    directoryId: 'd',
+    initialized: false,
+    knownDirectories: new Map(),
+  };
+  const transport = new GrpcTransport({
+    clock: systemClock,
+    random: systemRandom,
+    logger: { ...silentLogger, error },
+    processEpoch: 1,
+    gate: new MemberGate({ clock: systemClock, certificate: certificatesOf('member') }),
+    defer: queueMicrotask,
+    info: () => info,
+    featureLevel: () => undefined,
+    dropped: () => undefined,
+    refused: () => undefined,
+  });
+  const handshake = () =>
+    transport.handshake({ id: 2, address: `127.0.0.1:${port}`, directoryId: undefined }, info);
+  while (error.mock.calls.length === 0) await handshake();
+  await handshake();
+  expect(error.mock.calls).toMatchObject([
+    [{ event: 'peer.refused', cause: expect.stringMatching(cause) }, expect.any(String)],
+  ]);
+});
