@@ -18,7 +18,8 @@ export const catalogActions: Actions = (state, config, emit) => {
   }
 
   for (const life of LIVES) {
-    if (may.markDeleted({ state: lifeOf(state, life) }) === undefined) {
+    const isHeld = life === 1 && state.stop === 'hold';
+    if (!isHeld && may.markDeleted({ state: lifeOf(state, life) }) === undefined) {
       emit('markDeleted', `life ${life} gets its tombstone`, tombstoned(state, life));
     }
   }

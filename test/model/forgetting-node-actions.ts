@@ -9,7 +9,7 @@
  */
 import type { LifeState } from '../../src/catalog/lifecycle.js';
 import * as may from './guards.js';
-import { UPLOADS_MAX, withUploads, type State } from './state.js';
+import { stopOf, UPLOADS_MAX, withUploads, type State } from './state.js';
 import type { Actions, Emit } from './step.js';
 
 export const forgettingNodeActions: Actions = (state, config, emit) => {
@@ -32,7 +32,8 @@ export const forgettingNodeActions: Actions = (state, config, emit) => {
     emit('openSession', 'the helper opens a session for the node', next);
   }
   const seen = seenByHelper(state);
-  if (helper === 'idle' && may.askToForget({ seen }, rules) === undefined) forget(state, emit);
+  const isCleared = may.gateOfHelper({ stop: stopOf(state) }, rules) === undefined;
+  if (helper === 'idle' && isCleared && may.askToForget({ seen }, rules) === undefined) forget(state, emit);
 
   if (helper === 'waits') {
     const uploadsAreOver = uploads.every(({ client }) => client !== 'unknown');
@@ -40,7 +41,7 @@ export const forgettingNodeActions: Actions = (state, config, emit) => {
     if (verdict === undefined) {
       const description = 'a deadline later the node counts as drained';
       emit('forgotten', description, { ...state, helper: 'settled' });
-    } else if (uploadsAreOver) {
+    } else if (uploadsAreOver && isCleared) {
       forget(state, emit);
     }
   }
@@ -54,7 +55,9 @@ function forget(state: State, emit: Emit): void {
   const { life1 } = state;
   const uploads = state.uploads.map((upload) => ({ ...upload, client: 'unknown' as const }));
   const next = withUploads({ ...state, isHeld: false, hasForgotten: true, helper: 'waits' }, uploads);
-  const broken = life1 === 'ACTIVE' ? 'a node is asked to forget a stream that is ACTIVE' : undefined;
+  const stop = stopOf(state);
+  const when = life1 === 'ACTIVE' ? 'that is ACTIVE' : stop && `during a ${stop}`;
+  const broken = when && `a node is asked to forget a stream ${when}`;
   emit('askToForget', `the helper asks the node to forget life 1 (${life1})`, next, broken);
 }
 

@@ -11,6 +11,31 @@ import type { Rules } from './rules.js';
 
 export type Verdict = string | undefined;
 
+// ---------------------------------------------------------------------------------------- the gate
+
+export type Stop = 'hold' | 'pause' | undefined;
+
+/** P13, for a delete. `mayBeSuccessor`: the cluster was restored, and a listed key is newer than the grace period. */
+export function gate(
+  { stop, mayBeSuccessor }: { readonly stop: Stop; readonly mayBeSuccessor: boolean },
+  rules: Rules,
+): Verdict {
+  if (rules.holdStopsDeletes && stop === 'hold') return 'the life is held';
+  if (rules.pauseStopsDeletes && stop === 'pause') return 'purges are paused';
+  return rules.lostSuccessor && mayBeSuccessor ? 'a later life may lie below its prefix' : undefined;
+}
+
+/** As the entries beginDrain, beginPurge and beginSweep are applied. */
+export function advance({ stop }: { readonly stop: Stop }, rules: Rules): Verdict {
+  if (stop === 'pause') return 'purges are paused';
+  return rules.holdStopsDrain && stop === 'hold' ? 'the life is held' : undefined;
+}
+
+/** P13, for a request to a node. The helper reads the catalog before each request. */
+export function gateOfHelper({ stop }: { readonly stop: Stop }, rules: Rules): Verdict {
+  return rules.helperAsksGate && stop !== undefined ? `a ${stop} stops it` : undefined;
+}
+
 // ---------------------------------------------------------------------------------------- the catalog
 
 /** `owned`: by another life that is not PURGED; `fenced`: its last owner's reusable_after has not passed. */

@@ -33,6 +33,8 @@ const WORST = {
   withStray: false,
   withForgettingNode: false,
   withReborn: 'never',
+  withStop: 'never',
+  withRestore: false,
 } as const;
 const OWN: Space = { layout: 'own', ...WORST };
 const REUSED: Space = { layout: 'reused', ...WORST };
@@ -40,6 +42,9 @@ const STRAY: Space = { ...REUSED, withStray: true };
 const FORGETTING: Space = { ...OWN, withForgettingNode: true };
 const REBORN: Space = { ...STRAY, withReborn: 'anytime' };
 const REBORN_BETWEEN_REQUESTS: Space = { ...STRAY, withReborn: 'betweenRequests' };
+const HELD: Space = { ...FORGETTING, withStop: 'hold' };
+const PAUSED: Space = { ...FORGETTING, withStop: 'pause' };
+const RESTORED: Space = { ...STRAY, withRestore: true };
 
 const SHOWN_IN: Readonly<Partial<Record<Rule, Space>>> = {
   prefixOwner: REUSED,
@@ -54,6 +59,11 @@ const SHOWN_IN: Readonly<Partial<Record<Rule, Space>>> = {
   metadataLook: REBORN,
   recurringKeys: REBORN,
   metadataLookAgain: REBORN_BETWEEN_REQUESTS,
+  holdStopsDrain: HELD,
+  holdStopsDeletes: HELD,
+  pauseStopsDeletes: PAUSED,
+  helperAsksGate: PAUSED,
+  lostSuccessor: RESTORED,
 };
 
 function explore(config: Config): SearchResult {
@@ -136,6 +146,16 @@ describe('with every rule', () => {
     expect(result).toMatchObject(HOLDS);
     expect(result.actions).toContain('streamReborn');
   });
+
+  it.each([
+    ['holdStream', HELD],
+    ['setPurgePaused', PAUSED],
+    ['restore', RESTORED],
+  ])('P13: %s at any time: nothing is destroyed against it, and the purge can still end', (action, space) => {
+    const result = explore({ ...space, rules: ALL_RULES });
+    expect(result).toMatchObject(HOLDS);
+    expect(result.actions).toContain(action);
+  });
 });
 
 describe('without one rule', () => {
@@ -160,6 +180,11 @@ describe('what a rule is not needed for', () => {
   it('one prefix for both lives needs no quorum round if a deposed leader prepares nothing new', () => {
     const rules = without('quorumRound');
     expect(explore({ ...REUSED, rules, deposedPrepares: false })).toMatchObject(HOLDS);
+  });
+
+  it('a hold needs the quorum round even so: a deposed leader does not know of it', () => {
+    const { counterexample } = explore({ ...HELD, rules: without('quorumRound') });
+    expect(counterexample?.broken).toBe('a delete is sent during a hold');
   });
 
   it('a store that honours conditions needs no second look', () => {

@@ -5,6 +5,7 @@ import { purgerActions } from './purger-actions.js';
 import { sessionActions } from './session-actions.js';
 import { copyOf, withUploads, type Purger, type State, type Upload } from './state.js';
 import type { Config, Step } from './step.js';
+import { stopActions } from './stop-actions.js';
 import { storeActions } from './store-actions.js';
 
 export function successors(state: State, config: Config): readonly Step[] {
@@ -16,6 +17,7 @@ export function successors(state: State, config: Config): readonly Step[] {
   sessionActions(state, config, emit);
   forgettingNodeActions(state, config, emit);
   purgerActions(state, config, emit);
+  stopActions(state, config, emit);
   storeActions(state, config, emit);
   return steps;
 }
@@ -34,7 +36,7 @@ export function isOver(state: State, { layout }: Config): boolean {
   // What a stray write left to the next owner of the prefix is that one's.
   const isLeft = state.object1 && !(layout === 'reused' && state.life2 !== 'ABSENT');
   // A life that was begun behind the catalog is in it by then.
-  const isKnown = state.reborn === 'none' || state.life2 !== 'ABSENT';
+  const isKnown = (state.reborn === 'none' && !state.isRestored) || state.life2 !== 'ABSENT';
   return state.life1 === 'PURGED' && isFree && !isLeft && isKnown && isQuiet(state);
 }
 

@@ -1,6 +1,6 @@
 /** What leaders do, the deposed one included, and what becomes of their proposals. */
 import * as may from './guards.js';
-import { IDLE, withPurger, type Leader, type State } from './state.js';
+import { IDLE, stopOf, withPurger, type Leader, type State } from './state.js';
 import type { Actions, Config, Emit } from './step.js';
 import type { LifeState } from '../../src/catalog/lifecycle.js';
 
@@ -66,7 +66,9 @@ const proposals: Actions = (state, config, emit) => {
   function drain(from: State, description: string): void {
     const { life1, graceOver } = from;
     if (may.beginDrain({ state: life1, graceOver }, rules) !== undefined) return;
-    const broken = graceOver ? undefined : 'a stream is past the point of no return before its deadline';
+    if (may.advance({ stop: stopOf(from) }, rules) !== undefined) return;
+    const when = graceOver ? stopOf(from) && 'although it is held' : 'before its deadline';
+    const broken = when && `a stream is past the point of no return ${when}`;
     const isAwaited = from.session === 'OPEN' || from.session === 'EXPIRED';
     const after: State = { ...from, life1: 'DRAINING', graceOver: false, pending: `${from.pending}P1` };
     emit('beginDrain', description, { ...after, barrier: isAwaited ? 'owed' : 'free' }, broken);
@@ -74,6 +76,7 @@ const proposals: Actions = (state, config, emit) => {
 
   function begin(from: State, description: string): void {
     if (may.beginPurge({ state: from.life1, sameDrain: true }) !== undefined) return;
+    if (may.advance({ stop: stopOf(from) }, rules) !== undefined) return;
     // The drain is not waited for any more.
     emit('beginPurge', description, { ...from, life1: 'PURGING', barrier: 'free' });
   }
@@ -91,7 +94,8 @@ function deposed(state: State, { rules, withStray }: Config): State {
   return {
     ...state,
     leadership: 'electing',
-    frozen: acts ? state.life1 : 'ABSENT',
+    // A leader that has seen a stop never learns of its end.
+    frozen: acts && stopOf(state) === undefined ? state.life1 : 'ABSENT',
     // What a session has reported is known to its leader alone.
     barrier: state.barrier === 'drained' ? 'owed' : state.barrier,
     // A proof is of use to nobody who cannot propose.
@@ -110,7 +114,11 @@ function deletes(state: State, config: Config, leader: Leader, emit: Emit): void
   const anyObject = state.object1 || (layout === 'reused' && state.object2);
   const becomes = (step: typeof purger.step): State => withPurger(state, leader, { ...purger, step });
 
-  if (isSweep && leads && !state.sweepFenced) {
+  const stop = leads ? stopOf(state) : undefined;
+  const mayBeSuccessor = state.isRestored && (state.object2 || isSweep);
+  const denial = may.gate({ stop, mayBeSuccessor }, rules);
+
+  if (isSweep && leads && !state.sweepFenced && may.advance({ stop }, rules) === undefined) {
     if (may.beginSweep({ state: state.life1, prefixIsFree }) === undefined) {
       const next: State = { ...state, sweepFenced: true, fencePassed: false };
       emit('beginSweep', `${leader} moves reusable_after of life 1 beyond its next request`, next);
@@ -124,7 +132,7 @@ function deletes(state: State, config: Config, leader: Leader, emit: Emit): void
     const verdict = isSweep
       ? may.prepareSweep({ seen, looksDead, prefixIsFree, isFenced: state.sweepFenced }, rules)
       : may.prepareDelete({ seen, looksDead }, rules);
-    if (anyObject && (leads || config.deposedPrepares) && verdict === undefined) {
+    if (anyObject && (leads || config.deposedPrepares) && (verdict ?? denial) === undefined) {
       const isFenced = isSweep ? state.sweepFenced : state.life1 !== 'PURGED';
       const ifLife = mayCondition(config) ? (state.object1 ? 1 : 2) : 0;
       const next = withPurger(state, leader, { step: 'prepared', isFenced, ifLife });
@@ -137,7 +145,7 @@ function deletes(state: State, config: Config, leader: Leader, emit: Emit): void
         withPurger(state, leader, { ...IDLE, step: 'empty' }),
       );
     }
-    if (leads && seen === 'PURGING' && !looksDead && !state.object1) {
+    if (leads && seen === 'PURGING' && (!looksDead || mayBeSuccessor) && !state.object1) {
       const next = withPurger(state, leader, { ...IDLE, step: 'younger' });
       emit('list', `${leader} finds a new life below the prefix, and nothing from before it`, next);
     }
@@ -151,12 +159,16 @@ function deletes(state: State, config: Config, leader: Leader, emit: Emit): void
     const verdict = isSweep
       ? may.sendSweep({ seen, looksDead, prefixIsFree, isFenced: purger.isFenced, isConfirmed }, rules)
       : may.sendDelete({ seen, looksDead, isConfirmed }, rules);
-    if (verdict === undefined) emit('sendDelete', `${leader} sends the delete`, becomes('sent'));
+    // What a deposed leader had confirmed before the stop was committed may still be sent.
+    const isStopped = stopOf(state) !== undefined && (leads || !isConfirmed);
+    const broken = isStopped ? `a delete is sent during a ${state.stop}` : undefined;
+    if ((verdict ?? denial) === undefined)
+      emit('sendDelete', `${leader} sends the delete`, becomes('sent'), broken);
   }
 
   const { step } = purger;
   const proof = step === 'empty' || step === 'younger' || step === 'answered' ? step : 'none';
-  if (leads && may.proposeMarkPurged({ seen, proof }, rules) === undefined) {
+  if (leads && stop === undefined && may.proposeMarkPurged({ seen, proof }, rules) === undefined) {
     const next: State = { ...withPurger(state, leader, IDLE), life1: 'PURGED' };
     emit('markPurged', `${leader} commits that life 1 is PURGED`, next);
   }

@@ -29,6 +29,11 @@ export const RULES = {
   metadataLook: 'P12: nothing is deleted below a chosen prefix where the metadata is of a new life',
   metadataLookAgain: 'P12: the metadata is looked at again after the quorum round trip',
   recurringKeys: 'P12: a key that a new life writes again is deleted only if it still is what was listed',
+  holdStopsDrain: 'P13: a held stream does not pass the point of no return',
+  holdStopsDeletes: 'P13: no delete is sent for a held stream',
+  pauseStopsDeletes: 'P13: no delete is sent while purges are paused',
+  helperAsksGate: 'P13: no node is asked to forget a stream that is held or paused',
+  lostSuccessor: 'P13: after a restore, nothing newer than the grace period is deleted below a chosen prefix',
   storeExpiry:
     'P11: the store refuses a delete request that has expired, so reusable_after can lie beyond it',
 } as const;

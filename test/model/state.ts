@@ -2,7 +2,8 @@
  * A state of the model, and its small bounds: one name with two lives, of which the first may be purged; one
  * session of one ingest node; two uploads at a time; two leaders, A and then B, where A may continue without knowing
  * that it is deposed; one request in the hand of each, and one more on its way; one undelete; at most one write by a node that
- * has no session, and at most one new life that such a node begins; a node that is asked to forget takes the stream up again once.
+ * has no session, and at most one new life that such a node begins; a node that is asked to forget takes the stream up again once;
+ * one hold or pause; one restore.
  *
  * Each life has one object, the key that every upload writes: the worst case, and Parseable's `.stream/.stream.json`.
  * Where a prefix is reused both lives have the same key. Nothing counts up, so the space is finite, and
@@ -10,7 +11,7 @@
  */
 import { assert } from '../../src/shared/assert.js';
 import type { LifeState } from '../../src/catalog/lifecycle.js';
-import type { UploadOutcome } from './guards.js';
+import type { Stop, UploadOutcome } from './guards.js';
 import type { Config } from './step.js';
 
 export type Life = 1 | 2;
@@ -90,6 +91,10 @@ export interface State {
   /** The life that a node has begun behind the catalog: metadata first, then an object under the key that recurs. */
   readonly reborn: 'none' | 'metadata' | 'data';
 
+  /** `over`: the one hold or pause has ended. */
+  readonly stop: 'never' | 'hold' | 'pause' | 'over';
+  readonly isRestored: boolean;
+
   readonly object1: boolean;
   readonly object2: boolean;
 }
@@ -122,6 +127,8 @@ const INITIAL: State = {
   helper: 'idle',
   takeUps: 0,
   reborn: 'none',
+  stop: 'never',
+  isRestored: false,
   object1: false,
   object2: false,
 };
@@ -133,6 +140,10 @@ export function initialState({ withStray, withForgettingNode }: Config): State {
 
 export const UPLOADS_MAX = 2;
 export const LIVES: readonly Life[] = [1, 2];
+
+export function stopOf({ stop }: State): Stop {
+  return stop === 'hold' || stop === 'pause' ? stop : undefined;
+}
 
 export function lifeOf(state: State, life: Life): LifeState {
   return life === 1 ? state.life1 : state.life2;
@@ -170,6 +181,8 @@ export function copyOf(state: State): { -readonly [Field in keyof State]: State[
     helper: state.helper,
     takeUps: state.takeUps,
     reborn: state.reborn,
+    stop: state.stop,
+    isRestored: state.isRestored,
     object1: state.object1,
     object2: state.object2,
   };
@@ -200,7 +213,8 @@ export function encode(state: State): string {
     (b.isFenced ? 64 : 0) +
     (state.sweepFenced ? 128 : 0) +
     (state.isHeld ? 256 : 0) +
-    (state.hasForgotten ? 512 : 0);
+    (state.hasForgotten ? 512 : 0) +
+    (state.isRestored ? 1024 : 0);
   let uploadsText = '';
   for (const upload of uploads) uploadsText += codeOf(upload);
   // One character for each field: a long text that was joined from parts is slow as a key.
@@ -225,6 +239,7 @@ export function encode(state: State): string {
     numberOf(state.late),
     numberOf(state.helper),
     numberOf(state.reborn),
+    numberOf(state.stop),
     numberOf(a.step),
     numberOf(b.step),
     numberOf(uploadsText),

@@ -20,6 +20,10 @@ export interface Config {
    * while a delete is on its way that was sent, which is what a short expiry is for where the store knows no conditions.
    */
   readonly withReborn: 'never' | 'anytime' | 'betweenRequests';
+  /** Once, at any time, a person holds life 1 or pauses purges, and later ends that. */
+  readonly withStop: 'never' | 'hold' | 'pause';
+  /** Once, the catalog is restored from a backup that does not contain life 2. */
+  readonly withRestore: boolean;
 }
 
 export interface Step {
