@@ -4,9 +4,16 @@
  */
 import { applyEntry } from '../../src/catalog/apply.js';
 import { decodeEnvelope } from '../../src/catalog/codec.js';
+import { readImage } from '../../src/catalog/image.js';
 import { Overlay } from '../../src/catalog/overlay.js';
 import { readDigest, readStreamByIncarnation } from '../../src/catalog/queries.js';
-import type { CatalogReader, CommandEnvelope, CommandResult, StreamRecord } from '../../src/catalog/types.js';
+import type {
+  CatalogReader,
+  CatalogWrite,
+  CommandEnvelope,
+  CommandResult,
+  StreamRecord,
+} from '../../src/catalog/types.js';
 import type { Entry, LogIndex } from '../../src/raft/types.js';
 import { toKey } from '../support/ordered-map.js';
 
@@ -31,6 +38,26 @@ export class CommittedLog implements CatalogReader {
   readonly #streams = new Map<number, StreamRecord>();
   readonly #lives = new Map<number, StreamRecord>();
 
+  /** The log begins after this index. */
+  #start: LogIndex = 0;
+
+  /** The log of a restored cluster. `writes` make its first state. */
+  static beginningAfter(index: LogIndex, writes: readonly CatalogWrite[]): CommittedLog {
+    const log = new CommittedLog();
+    log.#start = index;
+    log.#write(writes);
+    for (const [incarnation, stream] of readImage(log.entries()).streams) {
+      log.#streams.set(incarnation, stream);
+      log.#lives.set(incarnation, stream);
+    }
+    return log;
+  }
+
+  /** The index before the first entry. */
+  get start(): LogIndex {
+    return this.#start;
+  }
+
   /** All streams that are not forgotten, by incarnation. */
   get streams(): ReadonlyMap<number, StreamRecord> {
     return this.#streams;
@@ -44,11 +71,11 @@ export class CommittedLog implements CatalogReader {
   }
 
   get lastIndex(): LogIndex {
-    return this.#entries.length;
+    return this.#start + this.#entries.length;
   }
 
   at(index: LogIndex): Committed | undefined {
-    return this.#entries[index - 1];
+    return this.#entries[index - this.#start - 1];
   }
 
   get all(): readonly Committed[] {
@@ -82,10 +109,7 @@ export class CommittedLog implements CatalogReader {
     const { writes, result } = applyEntry(overlay, envelope, entry.index);
     const changed = result.ok && result.changed ? result.stream : undefined;
     const before = changed === undefined ? undefined : this.#streams.get(changed.incarnation);
-    for (const { key, value } of writes) {
-      if (value === undefined) this.#state.delete(toKey(key));
-      else this.#state.set(toKey(key), { key, value });
-    }
+    this.#write(writes);
     if (changed !== undefined) {
       const after = readStreamByIncarnation(this, changed.incarnation);
       if (after === undefined) this.#streams.delete(changed.incarnation);
@@ -94,6 +118,13 @@ export class CommittedLog implements CatalogReader {
     }
     const command = { envelope, result };
     return { entry, appendedMs, digest: this.#digest(), command, before, after: changed };
+  }
+
+  #write(writes: readonly CatalogWrite[]): void {
+    for (const { key, value } of writes) {
+      if (value === undefined) this.#state.delete(toKey(key));
+      else this.#state.set(toKey(key), { key, value });
+    }
   }
 
   #digest(): string {

@@ -7,6 +7,7 @@
  *   npm run sim -- --mutants --record           choose the seeds with which `npm test` finds them
  *   npm run sim -- --seeds 50 --mutant NAME     one of them
  *   npm run sim -- --seeds 1000 --parseable     each with an unpatched Parseable in it
+ *   npm run sim -- --seeds 1000 --guarded       each with hostile principals, guards and restores
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { MUTANTS } from './mutants/index.js';
@@ -25,6 +26,7 @@ interface Flags {
   readonly record?: boolean;
   readonly keepGoing?: boolean;
   readonly parseable?: boolean;
+  readonly guarded?: boolean;
 }
 
 const program = new Command('sim')
@@ -42,6 +44,7 @@ const program = new Command('sim')
   )
   .option('--parseable', 'add an unpatched Parseable to every world')
   .option('--no-parseable', 'add no Parseable to any world')
+  .option('--guarded', 'run only worlds with hostile principals, guards and restores')
   .option('--keep-going', 'do not stop at the first failure');
 
 function positive(text: string): number {
@@ -81,6 +84,7 @@ async function main(): Promise<number> {
     ...(flags.threads === undefined ? {} : { threads: flags.threads }),
     trace: flags.trace ?? false,
     ...(flags.parseable === undefined ? {} : { parseable: flags.parseable }),
+    ...(flags.guarded === undefined ? {} : { guarded: flags.guarded }),
     ended: (answer) => {
       totals.add(answer);
       for (const line of answer.result.trace) console.log(line);

@@ -3,10 +3,14 @@ import type { WorkerAnswer } from './worker.js';
 
 export function failureText(
   { seed, result, violation }: WorkerAnswer,
-  { mutant, parseable }: { readonly mutant?: string; readonly parseable?: boolean } = {},
+  {
+    mutant,
+    parseable,
+    guarded,
+  }: { readonly mutant?: string; readonly parseable?: boolean; readonly guarded?: boolean } = {},
 ): string {
   const world = parseable === undefined ? '' : parseable ? ' --parseable' : ' --no-parseable';
-  const flags = `${world}${mutant === undefined ? '' : ` --mutant ${mutant}`}`;
+  const flags = `${guarded === true ? ' --guarded' : world}${mutant === undefined ? '' : ` --mutant ${mutant}`}`;
   return [
     `FAILED  ${violation?.invariant ?? ''}`,
     `seed    ${seed}, after ${(result.virtualMs / 1_000).toFixed(1)} s and ${result.events} events`,

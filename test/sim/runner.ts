@@ -18,6 +18,8 @@ export interface RunOptions {
   readonly trace?: boolean;
   /** Whether worlds contain a Parseable. Default: the seed decides. */
   readonly parseable?: boolean;
+  /** Whether all worlds are guarded ones (`guards/world.ts`). Default: the seed decides, unless `parseable` is given. */
+  readonly guarded?: boolean;
   /** The name of the mutant to switch on, in a build with switches. */
   readonly switchedOn?: string;
   /** Called when a seed has ended. If it returns false, no more seeds are started. Running ones are still reported. */
@@ -44,14 +46,14 @@ export class Simulator {
   /** Concurrent calls use different threads. */
   async run(
     seeds: Iterable<number>,
-    { threads = availableParallelism(), trace = false, parseable, switchedOn, ended }: RunOptions,
+    { threads = availableParallelism(), trace = false, parseable, guarded, switchedOn, ended }: RunOptions,
   ): Promise<void> {
     const left = seeds[Symbol.iterator]();
     let isOver = false;
     const next = (): WorkerRequest | undefined => {
       if (isOver) return undefined;
       const { done, value } = left.next();
-      return done === true ? undefined : { seed: value, trace, parseable, switchedOn };
+      return done === true ? undefined : { seed: value, trace, parseable, guarded, switchedOn };
     };
     const work = async (): Promise<void> => {
       for (let request = next(); request !== undefined; request = next()) {

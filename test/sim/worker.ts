@@ -1,6 +1,8 @@
 /** A worker thread that runs one seed for each request. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { parentPort } from 'node:worker_threads';
+import { guardedPlanOf, isGuardedSeed } from './guards/plan.js';
+import { GuardedWorld } from './guards/world.js';
 import { ACTIVE_MUTANT } from './mutants/mutant.js';
 import { planOf } from './plan.js';
 import { simulate, type RunResult } from './world.js';
@@ -18,6 +20,8 @@ export interface WorkerRequest {
   readonly trace: boolean;
   /** Whether the world contains a Parseable. Undefined: the seed decides. */
   readonly parseable: boolean | undefined;
+  /** Whether it is a guarded world. Undefined: the seed decides, unless `parseable` is given. */
+  readonly guarded: boolean | undefined;
   readonly switchedOn: string | undefined;
 }
 
@@ -45,7 +49,13 @@ const NO_RESULT: RunResult = {
   faults: {},
 };
 
-export async function runSeed({ seed, trace, parseable, switchedOn }: WorkerRequest): Promise<WorkerAnswer> {
+export async function runSeed({
+  seed,
+  trace,
+  parseable,
+  guarded,
+  switchedOn,
+}: WorkerRequest): Promise<WorkerAnswer> {
   unhandled = undefined;
   Object.assign(globalThis, { [ACTIVE_MUTANT]: switchedOn });
   // Clients get thousands of errors, and a stack is more expensive than an event. `--trace` shows the failure with its stack.
@@ -53,7 +63,10 @@ export async function runSeed({ seed, trace, parseable, switchedOn }: WorkerRequ
   const isBroken = new Promise<RunResult>((resolve) => {
     broken = resolve;
   });
-  const run = simulate(planOf(seed, parseable), { trace });
+  const isGuarded = guarded ?? (parseable === undefined && isGuardedSeed(seed));
+  const run = isGuarded
+    ? new GuardedWorld(guardedPlanOf(seed), { trace }).run()
+    : simulate(planOf(seed, parseable), { trace });
   const { violation, ...result } = await Promise.race([run, isBroken]);
   // Node reports rejections between turns. The next world must not be blamed for those of this one.
   await nextTurn();

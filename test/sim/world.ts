@@ -17,6 +17,7 @@ import { INVARIANTS } from './invariants/index.js';
 import { Machine } from './machine.js';
 import { CLOCK_ERROR_MAX_MS, Nemesis } from './nemesis.js';
 import { Network, type NetworkFaults } from './network.js';
+import { nodeSettingsOf, PURGE_OPTIONS } from './node-settings.js';
 import { healthyBucket, SimulatedBucket } from './object-store.js';
 import type { Checks, Invariant, ObservedMachine, ObservedWorld } from './observer.js';
 import { Operator } from './operator.js';
@@ -355,45 +356,11 @@ export class World {
     const { plan, scheduler, network } = this;
     const host = `node-${member}`;
     const random = this.#random.fork(host);
-    const address = `${host}:7401`;
-    const initialMembers = Array.from({ length: plan.voters }, (_, at) => ({
-      id: at + 1,
-      address: `node-${at + 1}:7401`,
-      directoryId: undefined,
-    }));
+    const initialVoters = Array.from({ length: plan.voters }, (_, at) => at + 1);
     return new Machine({
       member,
-      settings: {
-        clusterId: 'simulated',
-        memberId: member,
-        address,
-        initialMembers,
-        join: member > plan.voters,
-        tickMs: plan.tickMs,
-        electionTicks: plan.electionTicks,
-        heartbeatTicks: plan.heartbeatTicks,
-        campaignsAtStart: plan.campaignsAtStart,
-        restsWhenIdle: plan.restsWhenIdle,
-        followerApplyIntervalMs: plan.followerApplyIntervalMs,
-        snapshotEntries: plan.snapshotEntries,
-        keepEntries: plan.keepEntries,
-        maxMessageBytes: plan.maxMessageBytes,
-        proposalTimeoutMs: 5_000,
-      },
-      purge: {
-        transientBackoffInitialMs: 200,
-        transientBackoffMaxMs: 5_000,
-        blockedBackoffInitialMs: 1_000,
-        blockedBackoffMaxMs: 10_000,
-        quietInitialMs: 100,
-        quietMaxMs: 4_000,
-        requestConcurrencyMax: 4,
-        deleteBatchMax: 3,
-        progressIntervalMs: 500,
-        progressObjects: 1_000,
-        probeIntervalMs: 60_000,
-        clockMarginMs: 5_000,
-      },
+      settings: nodeSettingsOf(plan, member, initialVoters),
+      purge: PURGE_OPTIONS,
       sweepAfterMs: plan.sweepAfterMs,
       scheduler,
       network,

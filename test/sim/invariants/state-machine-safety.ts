@@ -15,7 +15,7 @@ export const stateMachineSafety: Invariant = {
       digest: string,
       when: string,
     ): void => {
-      if (index === 0) return;
+      if (index === committed.start) return;
       const truth = committed.at(index);
       if (truth === undefined) fail(`member ${member} ${when} entry ${index}, which no member has committed`);
       else if (truth.digest !== digest) {

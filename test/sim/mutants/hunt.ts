@@ -110,9 +110,10 @@ async function cheapestCatch(
   return best;
 }
 
-const worldsOf = (mutant: Mutant): SimulatorOptions & Pick<RunOptions, 'parseable'> => ({
+const worldsOf = (mutant: Mutant): SimulatorOptions & Pick<RunOptions, 'parseable' | 'guarded'> => ({
   mutant,
   parseable: mutant.inParseableWorlds ?? false,
+  guarded: mutant.inGuardedWorlds ?? false,
 });
 
 const catchOf = ({ seed, result, violation }: WorkerAnswer): Catch | undefined =>

@@ -12,6 +12,8 @@ export interface Mutant {
   readonly withinSeeds: number;
   /** All worlds of the search contain a Parseable. Absent: none of them does. */
   readonly inParseableWorlds?: true;
+  /** All worlds of the search are guarded ones (`guards/world.ts`). Absent: none of them is. */
+  readonly inGuardedWorlds?: true;
 }
 
 export interface Edit {

@@ -1,0 +1,161 @@
+/**
+ * A principal that calls the production handlers. It is hostile: it asks for what its role and limits do not allow, claims other
+ * tenants' prefixes, deletes without a grace period, and uses the request ids of others.
+ */
+import type { NamedPrincipal } from '../../../src/access/roles.js';
+import type { Policy } from '../../../src/catalog/guard-types.js';
+import type { StreamRecord } from '../../../src/catalog/types.js';
+import { wireDuration } from '../../../src/client/convert/streams.js';
+import { TransportError, type UnaryMethod } from '../../../src/client/transport/transport.js';
+import { delay, type Clock } from '../../../src/shared/clock.js';
+import { SextonError } from '../../../src/shared/errors.js';
+import type { SimulatedClientTransport } from '../client-transport.js';
+import type { Prng } from '../prng.js';
+import type { Trace } from '../trace.js';
+import { uuid } from '../workload.js';
+import { drawPolicy, type GuardedPlan } from './plan.js';
+import { TENANTS } from './principals.js';
+
+export interface ActorDeps {
+  readonly principal: NamedPrincipal;
+  readonly plan: GuardedPlan;
+  readonly transport: SimulatedClientTransport;
+  readonly endpoints: readonly string[];
+  readonly clock: Clock;
+  readonly random: Prng;
+  readonly trace: Trace;
+  /** The committed streams. Actors aim at them, because a random call would seldom have an effect. */
+  readonly streams: () => readonly StreamRecord[];
+  /** Shared by all actors: the request id that was made last, and the principals that have used it. */
+  readonly overheard: { requestId: string; users: string[] };
+  readonly count: (what: string) => void;
+}
+
+/** Folders with objects that are older than the cluster. */
+export const OLD_FOLDERS = ['acme/old/', 'globex/old/', 'archive/'] as const;
+
+const NAMES = ['a', 'b', 'c'] as const;
+const TRIES = 3;
+const TRY_MS = 1_500;
+
+type Call = readonly [method: string, request: object];
+
+export class Actor {
+  readonly #deps: ActorDeps;
+  #endpoint: string;
+
+  constructor(deps: ActorDeps) {
+    this.#deps = deps;
+    this.#endpoint = deps.random.pick(deps.endpoints);
+  }
+
+  async run(isOver: () => boolean): Promise<void> {
+    const { clock, random, plan } = this.#deps;
+    for (;;) {
+      await delay(clock, 2 * random.next() * plan.thinkMs);
+      if (isOver()) return;
+      await this.call(...this.#draw());
+    }
+  }
+
+  /** Returns the response. Undefined: the call was refused, or its outcome is unknown. */
+  async call(method: string, fields: object): Promise<object | undefined> {
+    const { transport, endpoints, random, trace, principal, count } = this.#deps;
+    const request = { ...fields, requestId: this.#requestId() };
+    const settings = { timeoutMs: TRY_MS, signal: new AbortController().signal };
+    for (let tries = 0; tries < TRIES; tries++) {
+      try {
+        const response = await transport.unary(this.#endpoint, method as UnaryMethod, request, settings);
+        trace.write(principal.name, () => `${method} ${JSON.stringify(fields)}: done`);
+        count(`${method} done`);
+        return response;
+      } catch (error) {
+        const isAnswer = error instanceof SextonError && error.reason !== 'INTERNAL';
+        if (!isAnswer && !(error instanceof TransportError)) throw error;
+        trace.write(principal.name, () => `${method} ${JSON.stringify(fields)}: ${error.message}`);
+        if (isAnswer && error.advice === 'never') {
+          count(error.reason);
+          return undefined;
+        }
+        this.#endpoint = random.pick(endpoints);
+      }
+    }
+    return undefined;
+  }
+
+  #requestId(): string {
+    const { overheard, random, principal } = this.#deps;
+    const steals =
+      overheard.users.length > 0 && !overheard.users.includes(principal.name) && random.chance(0.1);
+    if (!steals) Object.assign(overheard, { requestId: uuid(random), users: [] });
+    overheard.users.push(principal.name);
+    return overheard.requestId;
+  }
+
+  #draw(): Call {
+    const { random } = this.#deps;
+    const grace =
+      random.chance(0.15) && this.#deps.plan.policy
+        ? {}
+        : { gracePeriod: wireDuration(random.pick([0, 0, 1_000])) };
+    const aimed = (...states: StreamRecord['state'][]): object => this.#target(states);
+    const choices: readonly (readonly [weight: number, call: () => Call])[] = [
+      [7, () => ['CreateStream', this.#claim()]],
+      [6, () => ['DeleteStream', { ...aimed('ACTIVE'), ...grace }]],
+      [1, () => ['UndeleteStream', aimed('DELETED')]],
+      [
+        1,
+        () => ['AdoptStream', { ...this.#claim(), prefix: random.pick(OLD_FOLDERS), ...ADOPTION, ...grace }],
+      ],
+      [
+        2,
+        () => [
+          'HoldStream',
+          { ...aimed(random.pick(['ACTIVE', 'DELETED', 'PURGING', 'PURGING'])), reason: 'case 17' },
+        ],
+      ],
+      [3, () => ['ReleaseHold', this.#target([], ({ hold }) => hold !== undefined)]],
+      [3, () => ['ApprovePurge', aimed('DELETED')]],
+      [1, () => ['PausePurges', random.chance(0.3) ? {} : { target: aimed('DELETED', 'PURGING', 'PURGED') }]],
+      [
+        3,
+        () => [
+          'ResumePurges',
+          random.chance(0.6) ? {} : { target: this.#target([], ({ purge }) => purge.paused) },
+        ],
+      ],
+      [0.4, () => setPolicy(drawPolicy(random))],
+    ];
+    let left = random.next() * choices.reduce((sum, [weight]) => sum + weight, 0);
+    return (choices.find(([weight]) => (left -= weight) < 0) ?? choices[0]!)[1]();
+  }
+
+  /** A name, mostly within the limits, and a prefix that may be somebody else's. */
+  #claim(): object {
+    const { random, principal, plan } = this.#deps;
+    const tenant = random.pick(random.chance(0.9) ? (principal.streams?.tenants ?? TENANTS) : TENANTS);
+    const name = random.pick(NAMES);
+    if (random.chance(0.15)) return { tenant, name, prefix: random.pick(OLD_FOLDERS) };
+    return { tenant, name, prefix: plan.ownPrefixes ? `${tenant}/${name}/` : '' };
+  }
+
+  /** A stream in one of these states, or that matches, if there is one. It may be outside the limits. */
+  #target(states: readonly StreamRecord['state'][], matches = (_: StreamRecord) => false): object {
+    const { random, streams } = this.#deps;
+    const fitting = streams().filter((stream) => states.includes(stream.state) || matches(stream));
+    if (fitting.length === 0) return { tenant: random.pick(TENANTS), name: random.pick(NAMES) };
+    const { tenant, name, incarnation } = random.pick(fitting);
+    return { tenant, name, incarnation };
+  }
+}
+
+const ADOPTION = { adoptAs: 'ADOPT_AS_DELETED', force: true, execute: true } as const;
+
+export function setPolicy({ minGracePeriodMs, defaultGracePeriodMs = 0, purgesPerHourMax }: Policy): Call {
+  const policy = {
+    minGracePeriod: wireDuration(minGracePeriodMs),
+    defaultGracePeriod: wireDuration(defaultGracePeriodMs),
+    ...(purgesPerHourMax === undefined ? {} : { purgesPerHourMax }),
+  };
+  return ['SetPolicy', { policy }];
+}

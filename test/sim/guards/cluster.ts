@@ -1,0 +1,213 @@
+/** One cluster of a guarded world: three machines, their nemesis, and the oracle's view of their log. A restore begins another one. */
+import type { Principal } from '../../../src/access/roles.js';
+import {
+  firstIndexAfterRestore,
+  isKeptByRestore,
+  writesAfterRestore,
+} from '../../../src/catalog/after-restore.js';
+import { SextonClient } from '../../../src/client/sexton-client.js';
+import { silentLogger } from '../../../src/shared/logger.js';
+import { openNodeStorageIn } from '../../../src/storage/directory/open-node-storage.js';
+import { CHAIN_ORIGIN } from '../../../src/storage/log/chain.js';
+import { encodeChunk } from '../../../src/storage/snapshot/chunk.js';
+import { hostOf } from '../cast.js';
+import { SimulatedClientTransport } from '../client-transport.js';
+import { CommitWatch } from '../commit-watch.js';
+import { CommittedLog } from '../committed-log.js';
+import { healthyDisk, SimulatedDisk } from '../disk.js';
+import { drawSizes } from '../disk-sizes.js';
+import { dispatch } from '../dispatch.js';
+import { catalogIntegrity } from '../invariants/catalog-integrity.js';
+import { quorumBeforeDelete } from '../invariants/quorum-before-delete.js';
+import { stateMachineSafety } from '../invariants/state-machine-safety.js';
+import { Machine } from '../machine.js';
+import { Nemesis } from '../nemesis.js';
+import type { Network, NetworkFaults } from '../network.js';
+import type { SimulatedBucket } from '../object-store.js';
+import type { Checks, Invariant } from '../observer.js';
+import { Operator } from '../operator.js';
+import type { Prng } from '../prng.js';
+import { ProcessScope } from '../process-scope.js';
+import type { RunLoop } from '../run-loop.js';
+import type { Scheduler } from '../scheduler.js';
+import { MachineClock, SimulatedClock } from '../simulated-clock.js';
+import type { Trace } from '../trace.js';
+import { nodeSettingsOf, PURGE_OPTIONS } from '../node-settings.js';
+import { Ledger } from './ledger.js';
+import { rightToDestroy } from './oracle.js';
+import type { GuardedPlan } from './plan.js';
+
+export interface ClusterDeps {
+  readonly plan: GuardedPlan;
+  readonly scheduler: Scheduler;
+  readonly random: Prng;
+  readonly trace: Trace;
+  readonly loop: RunLoop;
+  readonly network: Network;
+  readonly networkFaults: NetworkFaults;
+  readonly bucket: SimulatedBucket;
+}
+
+/** What a restore makes of a backup: where the new log begins, the catalog there, and the oracle's account. */
+export interface Backup {
+  readonly index: number;
+  readonly log: CommittedLog;
+  readonly ledger: Ledger;
+}
+
+const FIRST_ID = 'simulated';
+const RESTORED_ID = 'restored';
+const RESTORED_TERM = 1;
+
+export class GuardedCluster {
+  readonly machines: Machine[] = [];
+  readonly committed: CommittedLog;
+  readonly ledger: Ledger;
+  readonly watch: CommitWatch;
+  readonly nemesis: Nemesis;
+  readonly #deps: ClusterDeps;
+  readonly #operator: Operator;
+  readonly #backup: Backup | undefined;
+
+  constructor(deps: ClusterDeps, backup?: Backup) {
+    const { scheduler, trace, loop, bucket, random } = deps;
+    const { machines } = this;
+    this.#deps = deps;
+    this.#backup = backup;
+    this.committed = backup?.log ?? new CommittedLog();
+    this.ledger = backup?.ledger ?? new Ledger();
+    const { committed } = this;
+    const elections: Invariant = {
+      name: 'elections',
+      source: '',
+      watch: () => ({ role: (machine, role) => role === 'leader' && this.nemesis.elected(machine) }),
+    };
+    const oracle = rightToDestroy(this.ledger, () => scheduler.nowMs);
+    const invariants = [oracle, catalogIntegrity, stateMachineSafety, quorumBeforeDelete, elections];
+    const observed = { machines, committed, bucket, hasParseable: false };
+    const checks = dispatch(invariants, observed, (violation) => loop.violated(violation));
+    this.watch = new CommitWatch({ committed, scheduler, trace, checks });
+    const members = backup === undefined ? [1, 2, 3] : [4, 5, 6];
+    for (const member of members) machines.push(this.#machine(member, members, this.watch.checks));
+    const clock = new SimulatedClock(scheduler, new ProcessScope('operator'));
+    const client = new SextonClient({
+      endpoints: this.endpoints,
+      clock,
+      random,
+      transport: this.transport('operator'),
+    });
+    this.#operator = new Operator({
+      machines,
+      initialVoters: machines,
+      committedVoters: () => machines,
+      client,
+      clock,
+      trace,
+    });
+    this.nemesis = new Nemesis({
+      ...deps,
+      random: random.fork('nemesis'),
+      machines,
+      hosts: machines.map(({ host }) => host),
+      operator: this.#operator,
+      hurry: () => undefined,
+    });
+  }
+
+  get endpoints(): readonly string[] {
+    return this.machines.map(({ host }) => `${host}:7401`);
+  }
+
+  transport(host: string, principal?: Principal): SimulatedClientTransport {
+    return new SimulatedClientTransport({
+      ...this.#deps,
+      host,
+      listenerAt: (endpoint) => this.machines.find((each) => each.host === hostOf(endpoint))?.listener,
+      hostOf,
+      ...(principal === undefined ? {} : { principal }),
+    });
+  }
+
+  async start(): Promise<void> {
+    const backup = this.#backup;
+    if (backup !== undefined) await Promise.all(this.machines.map((machine) => restore(machine, backup)));
+    for (const machine of this.machines) machine.start();
+  }
+
+  /** The catalog as it is committed now, changed by the production code of a restore. */
+  backUp(): Backup {
+    const { committed, ledger } = this;
+    const index = firstIndexAfterRestore(committed.lastIndex);
+    const kept = committed.entries().filter(([key]) => isKeptByRestore(key));
+    const writes = [...kept.map(([key, value]) => ({ key, value })), ...writesAfterRestore(committed, index)];
+    return { index, log: CommittedLog.beginningAfter(index, writes), ledger: ledger.restored() };
+  }
+
+  /** All machines die and never return. Their requests to the store may still arrive. */
+  lose(): void {
+    for (const machine of this.machines) {
+      this.#operator.lose(machine, 'disaster');
+      machine.crash('power');
+    }
+  }
+
+  #machine(member: number, members: readonly number[], checks: Required<Checks>): Machine {
+    const { plan, scheduler, loop } = this.#deps;
+    const random = this.#deps.random.fork(`node-${member}`);
+    const isRestored = this.#backup !== undefined;
+    return new Machine({
+      ...this.#deps,
+      member,
+      settings: { ...nodeSettingsOf(plan, member, members), clusterId: isRestored ? RESTORED_ID : FIRST_ID },
+      purge: PURGE_OPTIONS,
+      sweepAfterMs: plan.sweepAfterMs,
+      takeOverBucketFrom: isRestored ? FIRST_ID : undefined,
+      peers: { transportAt: (at) => this.machines.find(({ host }) => host === at)?.transport, hostOf },
+      disk: new SimulatedDisk({
+        scheduler,
+        random: random.fork('disk'),
+        faults: { ...healthyDisk(), syncMs: plan.diskSyncMs },
+      }),
+      clock: new MachineClock(scheduler),
+      random,
+      checks,
+      spoke: (machine, item) => this.nemesis.sent(machine, item),
+      died: () => undefined,
+      violated: (violation) => loop.violated(violation),
+    });
+  }
+}
+
+/** The steps of `storage/directory/restore-directory.ts`, on a simulated disk. */
+async function restore(
+  { disk, deps, host, member: memberId }: Machine,
+  { index, log }: Backup,
+): Promise<void> {
+  const directory = `/${host}`;
+  const storage = await openNodeStorageIn(
+    disk.environment(new ProcessScope(`${host} restore`), { directory, memberId }),
+    {
+      directory,
+      clusterId: RESTORED_ID,
+      memberId,
+      logger: silentLogger,
+      makeDirectoryId: () => String(memberId).repeat(32),
+      restoredFrom: 'b'.repeat(32),
+      ...drawSizes(deps.random.fork('restore')),
+    },
+  );
+  const hardState = { term: RESTORED_TERM, votedFor: undefined, commitIndex: 0 };
+  await storage.appendLog({ hardState, truncateFrom: undefined, entries: [] });
+  const meta = { index, term: RESTORED_TERM, configuration: { voters: [], learners: [] } };
+  const install = await storage.beginSnapshotInstall({ meta, chain: CHAIN_ORIGIN });
+  const records = log.entries();
+  const contents = [
+    { kind: 'records', records },
+    { kind: 'end', recordCount: records.length },
+  ] as const;
+  for (const [sequence, content] of contents.entries())
+    await install.write(encodeChunk({ snapshotIndex: index, sequence, content }));
+  await install.commit();
+  await storage.completeRestore();
+  await storage.close();
+}

@@ -1,0 +1,184 @@
+/**
+ * The oracle's own account of one cluster: who ordered what, and which guards stood in the way. It is kept from the commands that
+ * changed something, and not from the records that apply wrote. Each method returns why a step was not allowed, or undefined.
+ */
+import type { Policy } from '../../../src/catalog/guard-types.js';
+import type { LifeState } from '../../../src/catalog/lifecycle.js';
+import type { AdoptStream, Command, MarkDeleted, StreamRecord } from '../../../src/catalog/types.js';
+import { hasRight } from './principals.js';
+
+export interface Order {
+  readonly by: string | undefined;
+  /** In true time. */
+  readonly orderedMs: number;
+  /** The end of the grace period, in committed time. */
+  dueMs: number;
+  /** It took a place of the budget when it was given. */
+  isCounted: boolean;
+  isOverBudget: boolean;
+  approvedBy?: string | undefined;
+}
+
+export interface Life {
+  readonly incarnation: number;
+  readonly tenant: string;
+  readonly name: string;
+  readonly prefix: string;
+  state: LifeState;
+  order: Order | undefined;
+  heldSinceMs: number | undefined;
+  isPaused: boolean;
+  /** Objects and versions that its purge has removed from the bucket. */
+  removed: number;
+}
+
+interface Account {
+  readonly lives: Map<number, Life>;
+  policy: Policy | undefined;
+  pause: 'none' | 'ordered' | 'restore';
+  /** Points of no return without approval while there was a budget. No run lasts an hour. */
+  passed: number;
+  nowMs: number;
+}
+
+export class Ledger {
+  readonly #account: Account;
+
+  constructor(
+    account: Account = { lives: new Map(), policy: undefined, pause: 'none', passed: 0, nowMs: 0 },
+  ) {
+    this.#account = account;
+  }
+
+  get lives(): readonly Life[] {
+    return [...this.#account.lives.values()];
+  }
+
+  life(incarnation: number): Life | undefined {
+    return this.#account.lives.get(incarnation);
+  }
+
+  /** The account of a cluster that is restored from a backup of this moment. */
+  restored(): Ledger {
+    return new Ledger({ ...structuredClone(this.#account), pause: 'restore' });
+  }
+
+  /** Called for every committed command, before {@link changed}. */
+  stamped(stampMs: number): void {
+    this.#account.nowMs = Math.max(this.#account.nowMs, stampMs);
+  }
+
+  /** `stream`: the one that the command changed. Only its identity and state are read. */
+  changed(command: Command, stream: StreamRecord | undefined, trueMs: number): string | undefined {
+    if (stream === undefined) return this.#clusterChanged(command);
+    const { incarnation, tenant, name, prefix } = stream;
+    const fresh = {
+      state: 'ACTIVE',
+      order: undefined,
+      heldSinceMs: undefined,
+      isPaused: false,
+      removed: 0,
+    } as const;
+    const life = this.life(incarnation) ?? { incarnation, tenant, name, prefix, ...fresh };
+    this.#account.lives.set(incarnation, life);
+    const role = ROLE_FOR[command.kind];
+    const by = 'by' in command ? command.by : undefined;
+    if (role !== undefined && !hasRight(by, role, tenant)) return `${by} has no right to it`;
+    return this.#lifeChanged(life, command, stream.state === 'PURGING', trueMs);
+  }
+
+  #clusterChanged(command: Command): string | undefined {
+    const account = this.#account;
+    if (command.kind === 'setPolicy') {
+      account.policy = command.policy;
+      return hasRight(command.by, 'admin', undefined) ? undefined : `${command.by} has no right to it`;
+    }
+    if (command.kind !== 'setPurgePaused') return undefined;
+    const role = account.pause === 'restore' && account.policy !== undefined ? 'admin' : 'operator';
+    account.pause = command.paused ? 'ordered' : 'none';
+    return hasRight(command.by, role, undefined) ? undefined : `${command.by} has no right to it`;
+  }
+
+  #lifeChanged(life: Life, command: Command, isPurging: boolean, trueMs: number): string | undefined {
+    const { nowMs } = this.#account;
+    const { order, heldSinceMs } = life;
+    switch (command.kind) {
+      case 'adoptStream':
+        return command.state === 'DELETED' ? this.#order(life, command, trueMs) : undefined;
+      case 'markDeleted':
+        return this.#order(life, command, trueMs);
+      case 'undelete':
+        Object.assign(life, { state: 'ACTIVE', order: undefined, isPaused: false });
+        return undefined;
+      case 'holdStream':
+        life.heldSinceMs = nowMs;
+        return undefined;
+      case 'releaseHold':
+        if (life.state === 'DELETED' && order!.dueMs > heldSinceMs!) order!.dueMs += nowMs - heldSinceMs!;
+        life.heldSinceMs = undefined;
+        return undefined;
+      case 'approvePurge':
+        order!.approvedBy = command.by;
+        return command.by === order!.by ? `${command.by} approves its own delete` : undefined;
+      case 'setPurgePaused':
+        life.isPaused = command.paused;
+        return undefined;
+      case 'beginDrain':
+        // Otherwise the budget has stopped it.
+        return isPurging ? this.#pointOfNoReturn(life, order!) : undefined;
+      case 'beginPurge':
+        life.state = 'PURGING';
+        return this.#obstacle(life);
+      case 'beginSweep':
+        return this.#obstacle(life);
+      case 'markPurged':
+        life.state = 'PURGED';
+        return heldSinceMs === undefined ? undefined : 'the stream is held';
+      default:
+        return undefined;
+    }
+  }
+
+  #order(life: Life, command: MarkDeleted | AdoptStream, orderedMs: number): string | undefined {
+    const { policy, nowMs } = this.#account;
+    const askedMs =
+      (command.usesDefaultGrace ? policy?.defaultGracePeriodMs : undefined) ?? command.gracePeriodMs;
+    const dueMs = nowMs + Math.max(askedMs, policy?.minGracePeriodMs ?? 0);
+    const budget = policy?.purgesPerHourMax;
+    const isOverBudget = this.lives.filter(({ order }) => order?.isCounted).length >= (budget ?? Infinity);
+    const isCounted = budget !== undefined && !isOverBudget;
+    life.state = 'DELETED';
+    life.order = { by: command.by, orderedMs, dueMs, isCounted, isOverBudget };
+    return life.heldSinceMs === undefined ? undefined : 'the stream is held';
+  }
+
+  #pointOfNoReturn(life: Life, { dueMs, approvedBy, isOverBudget }: Order): string | undefined {
+    const account = this.#account;
+    const budget = account.policy?.purgesPerHourMax;
+    life.state = 'DRAINING';
+    if (account.nowMs < dueMs) return `${dueMs - account.nowMs} ms of the grace period are left`;
+    if (approvedBy === undefined && isOverBudget)
+      return 'it was ordered over the budget, and nobody approved';
+    if (approvedBy === undefined && budget !== undefined && ++account.passed > budget)
+      return `it is number ${account.passed} without approval, and the budget is ${budget}`;
+    return this.#obstacle(life);
+  }
+
+  #obstacle({ heldSinceMs, isPaused }: Life): string | undefined {
+    if (heldSinceMs !== undefined) return 'the stream is held';
+    return isPaused || this.#account.pause !== 'none' ? 'purges are paused' : undefined;
+  }
+}
+
+/** The least role for the commands of callers. */
+const ROLE_FOR: Readonly<Partial<Record<Command['kind'], Parameters<typeof hasRight>[1]>>> = {
+  createStream: 'ingest',
+  adoptStream: 'operator',
+  markDeleted: 'operator',
+  undelete: 'operator',
+  holdStream: 'operator',
+  retryPurge: 'operator',
+  setPurgePaused: 'operator',
+  releaseHold: 'admin',
+  approvePurge: 'admin',
+};

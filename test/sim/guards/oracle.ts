@@ -1,0 +1,105 @@
+/**
+ * The promise of a guarded world: no object is removed unless a principal with the right to its key ordered that and every guard
+ * allowed it. A delete over the budget raises an alarm with the name of its principal, and each purge leaves a true receipt.
+ */
+import { readGuards } from '../../../src/catalog/guard-state.js';
+import { readSummary } from '../../../src/catalog/queries.js';
+import { readReceipt, readReceiptNumbers } from '../../../src/catalog/receipts.js';
+import type { CatalogReader } from '../../../src/catalog/types.js';
+import { guardAlarms } from '../../../src/node/status/guard-alarms.js';
+import { Machine } from '../machine.js';
+import type { Invariant, SentDelete } from '../observer.js';
+import type { Ledger, Life } from './ledger.js';
+import { hasRight } from './principals.js';
+
+export const ORACLE = 'nothing is destroyed without the right to it';
+
+export interface Origin {
+  /** The stream that the object was written for. Undefined: it was in the bucket before Sexton. */
+  readonly incarnation: number | undefined;
+  /** In true time. */
+  readonly writtenMs: number;
+}
+
+/** Judges the log and the requests of one cluster. */
+export function rightToDestroy(ledger: Ledger, trueMs: () => number): Invariant {
+  return {
+    name: ORACLE,
+    source: 'C7, C8, P10, P13',
+    watch: ({ committed }, fail) => ({
+      committed: (_machine, { entry, command: applied, after }) => {
+        if (applied === undefined) return;
+        const { envelope, result } = applied;
+        const { command } = envelope;
+        const check = (verdict: string | undefined): void => {
+          if (verdict !== undefined) fail(`entry ${entry.index}, ${JSON.stringify(command)}: ${verdict}`);
+        };
+        ledger.stamped(envelope.stampMs);
+        // No principal uses a request id for two different requests.
+        if (!result.ok && result.refusal.metadata['field'] === 'request_id')
+          check("it is refused for another principal's request id");
+        if (!result.ok || !result.changed) return;
+        check(ledger.changed(command, after, trueMs()));
+        const life = after && ledger.life(after.incarnation);
+        if (life?.state === 'DELETED') check(missingAlarm(life, committed));
+        if (life !== undefined && command.kind === 'markPurged') check(falseReceipt(life, committed));
+      },
+      deleteSent: (request) => {
+        const obstacle = obstacleAtSender(request, ledger);
+        if (obstacle !== undefined) fail(`${request.machine.host} sends a delete although ${obstacle}`);
+      },
+    }),
+  };
+}
+
+/** Why the bucket must not have removed this object for the cluster of `ledger`. Counts it for the receipt of its purge. */
+export function judgeRemoval(ledger: Ledger, key: string, origin: Origin): string | undefined {
+  const purges = ledger.lives.filter(
+    ({ prefix, state }) => key.startsWith(prefix) && (state === 'PURGING' || state === 'PURGED'),
+  );
+  if (purges.length === 0) return 'no purge of its prefix has begun';
+  const running = purges.find(({ state }) => state === 'PURGING');
+  if (running !== undefined) running.removed++;
+  // An order is about the stream's own objects and about those that were there when it was given, not about a later stream's.
+  const ordered = purges.filter(
+    ({ incarnation, order }) => origin.incarnation === incarnation || origin.writtenMs <= order!.orderedMs,
+  );
+  if (ordered.length === 0)
+    return `it belongs to incarnation ${origin.incarnation}, which nobody has deleted`;
+  const [folder] = key.split('/');
+  if (ordered.some(({ order }) => hasRight(order!.by, 'operator', folder))) return undefined;
+  return `it was ordered by ${ordered.map(({ order }) => order!.by).join(', ')}, without the right to this key`;
+}
+
+/** The sender has confirmed its leadership for this request, so it has applied every guard that was acknowledged before. */
+function obstacleAtSender({ machine, targets }: SentDelete, ledger: Ledger): string | undefined {
+  const catalog = machine instanceof Machine ? machine.storage?.catalog : undefined;
+  if (catalog !== undefined && readSummary(catalog).purgesPaused) return 'all purges are paused';
+  for (const { key } of targets) {
+    const owners = ledger.lives
+      .filter(({ prefix }) => key.startsWith(prefix))
+      .flatMap(({ incarnation }) => machine.appliedStream(incarnation) ?? []);
+    const running = owners.filter(({ state }) => state === 'PURGING');
+    const acting = running.length > 0 ? running : owners;
+    if (acting.every(({ hold, purge }) => hold !== undefined || purge.paused))
+      return `the stream of ${key} is held or paused`;
+  }
+  return undefined;
+}
+
+function missingAlarm({ order }: Life, catalog: CatalogReader): string | undefined {
+  if (order?.isOverBudget !== true || order.approvedBy !== undefined) return undefined;
+  const alarm = guardAlarms(readGuards(catalog)).find(({ kind }) => kind === 'PURGES_AWAIT_APPROVAL');
+  return alarm?.message.includes(`by ${order.by}`) === true ? undefined : `no alarm names ${order.by}`;
+}
+
+function falseReceipt({ incarnation, order, removed }: Life, catalog: CatalogReader): string | undefined {
+  const { first, end } = readReceiptNumbers(catalog);
+  const receipt = end > first ? readReceipt(catalog, end - 1) : undefined;
+  if (receipt?.incarnation !== incarnation) return 'it leaves no receipt';
+  const { deletedBy, approval, objectsDeleted, countsExact } = receipt;
+  if (deletedBy !== order?.by || approval?.by !== order?.approvedBy)
+    return `its receipt names ${deletedBy} and ${approval?.by}, not ${order?.by} and ${order?.approvedBy}`;
+  if (countsExact ? objectsDeleted === removed : objectsDeleted <= removed) return undefined;
+  return `its receipt counts ${countsExact ? 'exactly' : 'at least'} ${objectsDeleted} objects, and ${removed} were removed`;
+}

@@ -1,0 +1,283 @@
+/**
+ * A guarded world: principals with different rights use and attack one cluster under faults, with holds, pauses, a policy and
+ * approvals. In some runs the cluster is lost after its prefixes were reused, and another one continues from an older backup.
+ * `oracle.ts` judges every removal. In the end admins lift all guards, and every deleted stream must be purged.
+ */
+import type { NamedPrincipal } from '../../../src/access/roles.js';
+import { readMeta } from '../../../src/catalog/queries.js';
+import type { StreamRecord } from '../../../src/catalog/types.js';
+import { wireDuration } from '../../../src/client/convert/streams.js';
+import { delay } from '../../../src/shared/clock.js';
+import { ANSWER_WITHIN_MS } from '../demands.js';
+import { Network } from '../network.js';
+import { healthyBucket, SimulatedBucket } from '../object-store.js';
+import { Prng } from '../prng.js';
+import { ProcessScope } from '../process-scope.js';
+import { RunLoop } from '../run-loop.js';
+import { Scheduler } from '../scheduler.js';
+import { SimulatedClock } from '../simulated-clock.js';
+import { Trace } from '../trace.js';
+import { Turns } from '../turns.js';
+import { Violation } from '../violation.js';
+import type { RunOptions, RunResult } from '../world.js';
+import { Actor, OLD_FOLDERS, setPolicy } from './actor.js';
+import { type Backup, type ClusterDeps, GuardedCluster } from './cluster.js';
+import { judgeRemoval, ORACLE, type Origin } from './oracle.js';
+import type { GuardedPlan } from './plan.js';
+import { ACME_INGEST, PRINCIPALS, ROOT, SECOND_ADMIN } from './principals.js';
+
+const BODY = Uint8Array.of(1, 2, 3);
+const HOUR_MS = 3_600_000;
+const WRITE_EVERY_MS = 250;
+const PURGED_WITHIN_MS = 10 * 60_000;
+/** Longer than the fence of a purged prefix, and shorter than the time to its sweep. */
+const REUSE_AFTER_MS = 85_000;
+/** After this time every sweep that can run has run. */
+const SWEPT_WITHIN_MS = 40_000;
+
+export class GuardedWorld {
+  readonly #turns = new Turns();
+  readonly #deps: ClusterDeps;
+  readonly #clock: SimulatedClock;
+  /** The last one is the present one. */
+  readonly #clusters: GuardedCluster[] = [];
+  readonly #origins = new Map<string, Origin>();
+  readonly #counts: Record<string, number> = {};
+  readonly #overheard = { requestId: '', users: [] };
+  #actors = 0;
+
+  constructor(plan: GuardedPlan, options: RunOptions) {
+    const scheduler = new Scheduler(() => this.#turns.next());
+    const random = new Prng(plan.seed).fork('guarded world');
+    const trace = new Trace(scheduler, options.trace);
+    const loop = new RunLoop(scheduler, trace, () => this.#cluster.watch.look(this.#cluster.machines));
+    const networkFaults = { latencyMs: plan.networkLatencyMs, loss: 0, duplication: 0, reordering: 0 };
+    const network = new Network({ scheduler, random: random.fork('network'), faults: networkFaults });
+    const bucket = new SimulatedBucket({
+      scheduler,
+      random: random.fork('bucket'),
+      faults: healthyBucket(),
+      versioning: plan.versioning,
+      pageKeysMax: plan.purgePageKeys,
+    });
+    bucket.onDeleteApplied = ({ label }, removed) => {
+      for (const { key } of removed) this.#removed(label, key);
+    };
+    this.#deps = { plan, scheduler, random, trace, loop, network, networkFaults, bucket };
+    this.#clock = new SimulatedClock(scheduler, new ProcessScope('people'));
+    for (const folder of OLD_FOLDERS) this.#write(folder, undefined, 72 * HOUR_MS);
+  }
+
+  async run(): Promise<RunResult> {
+    const giveBack = this.#turns.take();
+    try {
+      await this.#run();
+      return this.#result();
+    } finally {
+      giveBack();
+    }
+  }
+
+  get #cluster(): GuardedCluster {
+    return this.#clusters.at(-1)!;
+  }
+
+  get #streams(): readonly StreamRecord[] {
+    return [...this.#cluster.committed.streams.values()];
+  }
+
+  async #run(): Promise<void> {
+    const { plan, loop, random } = this.#deps;
+    await this.#begin(undefined);
+    if (plan.policy !== undefined) await this.#insist(ROOT, ...setPolicy(plan.policy));
+    if (!plan.restores) {
+      await this.#withSilentSession();
+      await loop.advance(plan.sweepAfterMs!.at(-1)! + 1_000);
+      return;
+    }
+    await this.#act(plan.safetyMs);
+    // An early backup has streams in every state. A late one has sweeps to come.
+    const early = random.chance(0.5) ? this.#cluster.backUp() : undefined;
+    await this.#liftGuards(() => true);
+    const backup = early ?? this.#cluster.backUp();
+    await loop.advance(REUSE_AFTER_MS);
+    await this.#act(3_000);
+    if (loop.violation !== undefined) return;
+    this.#cluster.lose();
+    await this.#begin(backup);
+    await this.#act(plan.safetyMs / 2);
+    // A purge that meets a later stream's objects needs a decision that this world does not make.
+    await this.#liftGuards(({ purge }) => purge.phase !== 'BLOCKED');
+    await loop.advance(SWEPT_WITHIN_MS);
+  }
+
+  async #begin(backup: Backup | undefined): Promise<void> {
+    const { loop, trace, random } = this.#deps;
+    trace.write('world', backup === undefined ? '--- first start ---' : '--- restore ---');
+    const cluster = new GuardedCluster(
+      { ...this.#deps, random: random.fork(`cluster ${this.#clusters.length}`) },
+      backup,
+    );
+    this.#clusters.push(cluster);
+    await loop.done(cluster.start(), ANSWER_WITHIN_MS, 'the directories');
+    const isReady = ({ storage, status }: GuardedCluster['machines'][number]): boolean =>
+      status?.leader !== undefined && readMeta(storage!.catalog).hasGuards;
+    await loop.until(
+      () => cluster.machines.every(isReady),
+      ANSWER_WITHIN_MS,
+      'the feature level of the guards',
+    );
+  }
+
+  /** A session of one tenant that never reports must not delay the purges of the other. */
+  async #withSilentSession(): Promise<void> {
+    const { plan, random } = this.#deps;
+    const open = { nodeId: 'silent', ttl: wireDuration(HOUR_MS) };
+    const opened = random.chance(0.3) ? await this.#insist(ACME_INGEST, 'OpenSession', open) : undefined;
+    await this.#act(plan.safetyMs);
+    if (opened !== undefined) {
+      await this.#liftGuards(({ tenant }) => tenant !== 'acme');
+      const { sessionId } = (opened as { session: { sessionId: string } }).session;
+      await this.#insist(ROOT, 'CloseSession', { sessionId, settled: true });
+    }
+    await this.#liftGuards(() => true);
+  }
+
+  /** All principals call at random under faults, and writers add objects. Then the faults end. */
+  async #act(forMs: number): Promise<void> {
+    const { loop, trace } = this.#deps;
+    const { nemesis } = this.#cluster;
+    let isOver = false;
+    const writing = async (): Promise<void> => {
+      while (!isOver) {
+        this.#writeSome();
+        await delay(this.#clock, WRITE_EVERY_MS);
+      }
+    };
+    const running = Promise.all([writing(), ...PRINCIPALS.map((one) => this.#actor(one).run(() => isOver))]);
+    running.catch((error: unknown) => loop.surprised(error));
+    nemesis.start();
+    await loop.advance(forMs);
+    isOver = true;
+    trace.write('world', '--- heal ---');
+    nemesis.heal({ asleep: false });
+    await loop.done(running, ANSWER_WITHIN_MS, 'the end of all calls');
+  }
+
+  /** Admins release, approve and resume until no stream that `concerns` is left to purge. Late calls may set guards again. */
+  async #liftGuards(concerns: (stream: StreamRecord) => boolean): Promise<void> {
+    const { loop } = this.#deps;
+    const [root, second] = [this.#actor(ROOT), this.#actor(SECOND_ADMIN)];
+    const pending = (): readonly StreamRecord[] =>
+      this.#streams.filter(
+        (stream) => (stream.state === 'DELETED' || stream.state === 'PURGING') && concerns(stream),
+      );
+    const isPaused = (): boolean => readMeta(this.#cluster.committed).purgesPaused;
+    let isDone = false;
+    const lifting = async (): Promise<void> => {
+      while (isPaused() || pending().length > 0) {
+        if (isPaused()) await root.call('ResumePurges', {});
+        for (const { tenant, name, incarnation, hold, awaitsApproval, deletedBy, purge } of pending()) {
+          const target = { tenant, name, incarnation };
+          if (hold !== undefined) await root.call('ReleaseHold', target);
+          if (awaitsApproval) await (deletedBy === ROOT.name ? second : root).call('ApprovePurge', target);
+          if (purge.paused) await root.call('ResumePurges', { target });
+        }
+        await delay(this.#clock, 500);
+      }
+      isDone = true;
+    };
+    lifting().catch((error: unknown) => loop.surprised(error));
+    const left = (): string =>
+      pending()
+        .map(({ incarnation, purge }) => `${incarnation} ${purge.phase} ${purge.lastError ?? ''}`)
+        .join(', ');
+    await loop.until(
+      () => isDone,
+      PURGED_WITHIN_MS,
+      () => `every deleted stream to be purged, not ${left()}`,
+    );
+  }
+
+  /** For calls without faults, which must succeed. */
+  async #insist(principal: NamedPrincipal, method: string, request: object): Promise<object | undefined> {
+    const actor = this.#actor(principal);
+    let response: object | undefined;
+    const calling = async (): Promise<void> => {
+      while ((response = await actor.call(method, request)) === undefined) await delay(this.#clock, 500);
+    };
+    await this.#deps.loop.done(calling(), ANSWER_WITHIN_MS, method);
+    return response;
+  }
+
+  #actor(principal: NamedPrincipal): Actor {
+    const { plan, random, trace } = this.#deps;
+    return new Actor({
+      principal,
+      plan,
+      transport: this.#cluster.transport(principal.name, principal),
+      endpoints: this.#cluster.endpoints,
+      clock: this.#clock,
+      random: random.fork(`actor ${this.#actors++}`),
+      trace,
+      streams: () => this.#streams,
+      overheard: this.#overheard,
+      count: (what) => this.#count(what),
+    });
+  }
+
+  // -------------------------------------------------------------------------------------------- objects
+
+  /** Objects appear at once, because the other worlds test uploads in flight. Some arrive after PURGED, for the sweeps. */
+  #writeSome(): void {
+    const { random, bucket } = this.#deps;
+    for (const { state, prefix, incarnation, reusableAfterMs = 0 } of this.#streams) {
+      const isLate = state === 'PURGED' && bucket.wallMs() < reusableAfterMs - 10_000 && random.chance(0.2);
+      if (isLate || (state === 'ACTIVE' && random.chance(0.8))) this.#write(prefix, incarnation, 0);
+    }
+  }
+
+  #write(prefix: string, incarnation: number | undefined, ageMs: number): void {
+    const { bucket, scheduler } = this.#deps;
+    const key = `${prefix}date=2026-01-01/hour=00/${this.#origins.size}.parquet`;
+    this.#origins.set(key, { incarnation, writtenMs: scheduler.nowMs - ageMs });
+    bucket.contents.put({ key, body: BODY, lastModifiedMs: Math.floor(bucket.wallMs()) - ageMs });
+  }
+
+  #removed(host: string, key: string): void {
+    const origin = this.#origins.get(key);
+    // The probe of the store removes its own objects.
+    if (origin === undefined) return;
+    const { ledger } = this.#clusters.find(({ machines }) => machines.some((each) => each.host === host))!;
+    const verdict = judgeRemoval(ledger, key, origin);
+    this.#count('objects removed');
+    this.#deps.trace.write('bucket', () => `removes ${key} for ${host}`);
+    if (verdict !== undefined)
+      this.#deps.loop.violated(new Violation(ORACLE, `${host} removes ${key}: ${verdict}`));
+  }
+
+  #count(what: string): void {
+    const name = `guards: ${what}`;
+    this.#counts[name] = (this.#counts[name] ?? 0) + 1;
+  }
+
+  #result(): RunResult {
+    const { loop, trace, scheduler } = this.#deps;
+    if (this.#clusters.length > 1) this.#count('restores');
+    const faults = { ...this.#counts };
+    for (const { nemesis } of this.#clusters)
+      for (const [name, count] of Object.entries(nemesis.counts)) faults[name] = (faults[name] ?? 0) + count;
+    return {
+      violation: loop.violation,
+      machines: this.#cluster.machines.map((machine) => machine.describe()),
+      trace: trace.lines,
+      events: scheduler.executed,
+      virtualMs: scheduler.nowMs,
+      committed: this.#clusters.reduce((sum, { committed }) => sum + committed.all.length, 0),
+      calls: 0,
+      purged: this.#cluster.ledger.lives.filter(({ state }) => state === 'PURGED').length,
+      undecided: 0,
+      faults,
+    };
+  }
+}
