@@ -49,6 +49,7 @@ import {
   type CatalogMeta,
 } from './record-codec.js';
 import { forgottenSince, invalidArgumentRefusal } from './refusals.js';
+import { sessionCountWrites } from './session-share.js';
 import { sweepTimeOf } from './sweep-commands.js';
 import {
   type AppliedEntry,
@@ -226,7 +227,7 @@ function effectsOf(context: ExecutionContext, meta: CatalogMeta, outcome: Outcom
         result,
         meta: countSession({ ...meta, revision: index }, outcome.before, outcome.after),
         event: undefined,
-        writes: [writeSession(outcome.before, outcome.after)],
+        writes: writeSession(context.reader, outcome.before, outcome.after),
       };
     case 'changed':
       return {
@@ -273,10 +274,17 @@ function write(
   return { event, writes };
 }
 
-function writeSession(before: SessionRecord | undefined, after: SessionRecord | undefined): CatalogWrite {
+function writeSession(
+  reader: CatalogReader,
+  before: SessionRecord | undefined,
+  after: SessionRecord | undefined,
+): readonly CatalogWrite[] {
   const session = after ?? before;
   assert(session !== undefined, 'a change is about a session');
-  return { key: sessionKey(session.id), value: after === undefined ? undefined : encodeSession(after) };
+  return [
+    { key: sessionKey(session.id), value: after === undefined ? undefined : encodeSession(after) },
+    ...sessionCountWrites(reader, session, Number(after !== undefined) - Number(before !== undefined)),
+  ];
 }
 
 /** The indexes that order streams by time. `timeOf` returns undefined for a stream that is not in the queue. */

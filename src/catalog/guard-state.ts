@@ -88,7 +88,7 @@ export function hasUnapprovedShortGrace({ state, gracePeriodRaised, approval }: 
 }
 
 function budgetAfter(
-  { ordered, passed }: Guards,
+  { policy, ordered, passed }: Guards,
   before: StreamRecord | undefined,
   after: StreamRecord | undefined,
   nowMs: number,
@@ -97,7 +97,12 @@ function budgetAfter(
     return after?.state === 'DELETED' && !after.awaitsApproval
       ? { ordered: addToWindow(ordered, nowMs) }
       : {};
-  if (after?.state === 'ACTIVE' && !before.awaitsApproval && before.approval === undefined)
+  // A delete under an earlier policy may not have been counted.
+  const wasCounted =
+    (before.tombstoneRevision ?? 0) > (policy?.revision ?? 0) &&
+    !before.awaitsApproval &&
+    before.approval === undefined;
+  if (after?.state === 'ACTIVE' && wasCounted)
     return { ordered: removeFromWindow(ordered, tombstoneOf(before).deleteTimeMs) };
   if (after?.state === 'PURGING' && after.approval === undefined)
     return { passed: addToWindow(passed, nowMs) };

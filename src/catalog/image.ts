@@ -13,6 +13,7 @@ import {
   decodeCurrentKey,
   decodePrefixKey,
   decodePurgeQueueKey,
+  decodeSessionCountKey,
   decodeStreamListKey,
   decodeSweepQueueKey,
   KEY_SPACE,
@@ -29,6 +30,7 @@ import {
   type CatalogMeta,
   type PrefixNode,
 } from './record-codec.js';
+import { decodeSessionCount } from './session-share.js';
 import type { Incarnation, SessionId, SessionRecord, StreamEvent, StreamRecord } from './types.js';
 
 /** A key space, decoded. */
@@ -45,6 +47,8 @@ export interface CatalogImage {
   /** Incarnation to the times at which the leader must handle it. All times are kept, so that a stale entry is found. */
   readonly sweeps: Map<Incarnation, number[]>;
   readonly sessions: Map<SessionId, SessionRecord>;
+  /** By principal: its sessions that have a scope. */
+  readonly sessionCounts: Map<string, number>;
   /** By the bytes of the id, as text. */
   readonly requests: Set<string>;
   readonly requestQueue: Map<number, QueuedRequest>;
@@ -70,6 +74,7 @@ export function readImage(entries: Entries): CatalogImage {
     queued: new Map(),
     sweeps: new Map(),
     sessions: new Map(),
+    sessionCounts: new Map(),
     requests: new Set(),
     requestQueue: new Map(),
     events: new Map(),
@@ -134,6 +139,9 @@ function readEntry(image: CatalogImage, key: Uint8Array, value: Uint8Array): voi
       return;
     case KEY_SPACE.FEATURE_LEVEL:
       image.featureLevel = decodeFeatureLevel(value);
+      return;
+    case KEY_SPACE.SESSION_COUNT:
+      image.sessionCounts.set(decodeSessionCountKey(key), decodeSessionCount(value));
       return;
     case KEY_SPACE.GUARDS:
       image.guards = decodeGuards(value);

@@ -18,7 +18,8 @@
  *   0f                                     the policy, and the counters of the guards
  *   10                                     the numbers of the first and the next receipt
  *   11 number:u64                          receipt of a purge
- *   12 to 1f                               free
+ *   12 principal                           the number of its sessions that have a scope
+ *   13 to 1f                               free
  *
  * Texts are UTF-8 and contain no 00 (C6), so that no key is accidentally a prefix of another.
  * Decoders throw DecodeError on any key that this file did not create. They also decode page tokens, which are such keys.
@@ -45,6 +46,7 @@ export const KEY_SPACE = {
   GUARDS: 0x0f,
   RECEIPT_NUMBERS: 0x10,
   RECEIPT: 0x11,
+  SESSION_COUNT: 0x12,
 } as const;
 
 /** Keys in unsigned byte order; gte inclusive, lt exclusive. Never gte > lt. */
@@ -123,6 +125,10 @@ export function eventKey(revision: Revision): Uint8Array {
 
 export function sessionKey(id: SessionId): Uint8Array {
   return numberKey(KEY_SPACE.SESSION, id);
+}
+
+export function sessionCountKey(principal: string): Uint8Array {
+  return textKey(KEY_SPACE.SESSION_COUNT, principal);
 }
 
 export function receiptKey(number: number): Uint8Array {
@@ -254,6 +260,10 @@ export function decodeSweepQueueKey(key: Uint8Array): { timeMs: number; incarnat
   const decoded = { timeMs: reader.u64(), incarnation: reader.u64() };
   reader.end();
   return decoded;
+}
+
+export function decodeSessionCountKey(key: Uint8Array): string {
+  return utf8(readerOf(key, KEY_SPACE.SESSION_COUNT).rest());
 }
 
 export function decodePrefixKey(key: Uint8Array): string {

@@ -84,6 +84,11 @@ export function tooManySessions(max: number): Refusal {
   return { reason: 'TOO_MANY_REQUESTS', message, metadata: { sessions_max: String(max) } };
 }
 
+export function sessionShareUsed(held: number, free: number): Refusal {
+  const message = `a principal with limits may open a session only while it has fewer than are free; it has ${held}, and ${free} are free`;
+  return { reason: 'TOO_MANY_REQUESTS', message, metadata: { sessions_held: String(held) } };
+}
+
 export function sessionOfAnother({ id, nodeId, by = '' }: SessionRecord, principal: string): Refusal {
   return {
     reason: 'PERMISSION_DENIED',

@@ -6,21 +6,26 @@
  *                      +------------------ closed settled ------------+-----------------------------------> gone
  *
  * A purge waits for every existing session that was opened before the drain began, or that covers earlier drains, unless the
- * stream is outside the session's scope. Therefore a session may be deleted only when nothing of it can reach the store any more. Either its holder reports this, or its lease is over
- * and the deadline of every upload that it may have started has passed too. The leader decides by its monotonic clock when a lease
- * is over. The deadline is in committed time (C3, C5), so that a failover does not shorten it.
+ * stream is outside the session's scope. Therefore a session may be deleted only when nothing of it can reach the store any more.
+ * Either its holder reports this, or its lease is over and the deadline of every upload that it may have started has passed too.
+ * The leader decides by its monotonic clock when a lease is over. The deadline is in committed time (C3, C5), so that a failover
+ * does not shorten it.
  */
 import { asSessionId } from '../shared/ids.js';
 import { SESSIONS_MAX } from './limits.js';
 import { SESSION_LIFECYCLE, type SessionEnding } from './lifecycle.js';
 import { refused, type ExecutionContext, type Outcome } from './outcome.js';
 import { readMeta, readSession } from './queries.js';
-import { sessionOfAnother, tooManySessions } from './refusals.js';
+import { sessionOfAnother, sessionShareUsed, tooManySessions } from './refusals.js';
+import { heldSessions } from './session-share.js';
 import type { CloseSession, ExpireSession, OpenSession, Refusal, SessionId, SessionRecord } from './types.js';
 
 export function openSession({ reader, index, nowMs }: ExecutionContext, command: OpenSession): Outcome {
   const { sessions } = readMeta(reader);
-  if (sessions.OPEN + sessions.EXPIRED >= SESSIONS_MAX) return refused(tooManySessions(SESSIONS_MAX));
+  const free = SESSIONS_MAX - sessions.OPEN - sessions.EXPIRED;
+  if (free <= 0) return refused(tooManySessions(SESSIONS_MAX));
+  const held = heldSessions(reader, command);
+  if (held >= free) return refused(sessionShareUsed(held, free));
   const after: SessionRecord = {
     id: asSessionId(index),
     nodeId: command.nodeId,

@@ -24,6 +24,8 @@ export interface Life {
   readonly tenant: string;
   readonly name: string;
   readonly prefix: string;
+  /** Who gave it the prefix. */
+  readonly createdBy: string | undefined;
   state: LifeState;
   order: Order | undefined;
   heldSinceMs: number | undefined;
@@ -72,6 +74,7 @@ export class Ledger {
   changed(command: Command, stream: StreamRecord | undefined, trueMs: number): string | undefined {
     if (stream === undefined) return this.#clusterChanged(command);
     const { incarnation, tenant, name, prefix } = stream;
+    const by = 'by' in command ? command.by : undefined;
     const fresh = {
       state: 'ACTIVE',
       order: undefined,
@@ -79,10 +82,9 @@ export class Ledger {
       isPaused: false,
       removed: 0,
     } as const;
-    const life = this.life(incarnation) ?? { incarnation, tenant, name, prefix, ...fresh };
+    const life = this.life(incarnation) ?? { incarnation, tenant, name, prefix, createdBy: by, ...fresh };
     this.#account.lives.set(incarnation, life);
     const role = ROLE_FOR[command.kind];
-    const by = 'by' in command ? command.by : undefined;
     if (role !== undefined && !hasRight(by, role, tenant)) return `${by} has no right to it`;
     return this.#lifeChanged(life, command, stream.state === 'PURGING', trueMs);
   }

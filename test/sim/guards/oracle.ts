@@ -67,7 +67,10 @@ export function judgeRemoval(ledger: Ledger, key: string, origin: Origin): strin
   if (ordered.length === 0)
     return `it belongs to incarnation ${origin.incarnation}, which nobody has deleted`;
   const [folder] = key.split('/');
-  if (ordered.some(({ order }) => hasRight(order!.by, 'operator', folder))) return undefined;
+  // A principal with the right to a prefix passes it on by giving the prefix to a stream that others may delete.
+  const hasKey = ({ order, createdBy }: Life): boolean =>
+    [order!.by, createdBy].some((by) => hasRight(by, 'ingest', folder));
+  if (ordered.some(hasKey)) return undefined;
   return `it was ordered by ${ordered.map(({ order }) => order!.by).join(', ')}, without the right to this key`;
 }
 

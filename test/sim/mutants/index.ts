@@ -1,6 +1,7 @@
 /** All known bugs that the simulator must find. */
 import { CATALOG_MUTANTS } from './catalog-mutants.js';
 import { CLIENT_MUTANTS } from './client-mutants.js';
+import { GUARD_MUTANTS } from './guard-mutants.js';
 import type { Mutant } from './mutant.js';
 import { NODE_MUTANTS } from './node-mutants.js';
 import { PARSEABLE_MUTANTS } from './parseable-mutants.js';
@@ -14,6 +15,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...NODE_MUTANTS,
   ...STORAGE_MUTANTS,
   ...CATALOG_MUTANTS,
+  ...GUARD_MUTANTS,
   ...PURGE_MUTANTS,
   ...SESSION_MUTANTS,
   ...CLIENT_MUTANTS,

@@ -196,7 +196,7 @@ function checkSweeps({ streams, sweeps }: CatalogImage): string[] {
 }
 
 /** P3: purges wait for sessions. With a wrong session record they would wait too long or not at all. */
-function checkSessions({ meta, sessions }: CatalogImage): string[] {
+function checkSessions({ meta, sessions, sessionCounts }: CatalogImage): string[] {
   const violations: string[] = [];
   for (const [key, session] of sessions) {
     const expect = (holds: boolean, what: string): void => {
@@ -220,6 +220,12 @@ function checkSessions({ meta, sessions }: CatalogImage): string[] {
     const isSettling = session.state === 'EXPIRED';
     const soonestMs = session.openTimeMs + session.uploadDeadlineMs;
     expect(!isSettling || isInOrder(soonestMs, session.settledAfterMs), `settles before ${soonestMs}`);
+  }
+  const owners = [...sessions.values()].flatMap(({ by, scope }) => (scope && by) ?? []);
+  for (const principal of new Set([...owners, ...sessionCounts.keys()])) {
+    const counted = owners.filter((by) => by === principal).length;
+    if (sessionCounts.get(principal) !== counted)
+      violations.push(`counter: ${sessionCounts.get(principal)} sessions of ${principal}, not ${counted}`);
   }
   if (sessions.size > SESSIONS_MAX) violations.push(`P3: ${sessions.size} sessions`);
   return violations;

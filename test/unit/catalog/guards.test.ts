@@ -183,6 +183,15 @@ describe('the budget', () => {
     expect(waits([...streams, deleted(catalog, 'e')])).toEqual([false, true, true, false]);
   });
 
+  it('gets no room from the undelete of a stream that it never counted', () => {
+    const catalog = TestCatalog.guarded();
+    deleted(catalog, 'before');
+    catalog.apply(setPolicy({ purgesPerHourMax: 1 }));
+    deleted(catalog, 'a');
+    catalog.stream(undelete('before'));
+    expect(deleted(catalog, 'b').awaitsApproval).toBe(true);
+  });
+
   it('stops deletes of different hours that become due together, and does not count approved ones', () => {
     const catalog = TestCatalog.guarded({ purgesPerHourMax: 1 });
     const streams = ['a', 'b', 'c'].map((name, at) => {

@@ -50,9 +50,10 @@ export class ModelCatalog {
   #paused = false;
   #activations = 0;
   #policy: Policy | undefined;
-  /** The lives that the budget has counted at their deletes, and at their points of no return. No log lasts an hour. */
-  readonly #ordered = new Set<Life>();
-  readonly #passed = new Set<Life>();
+  #policyIndex = 0;
+  /** The tombstones that the budget has counted when they were set, and at their points of no return. No log lasts an hour. */
+  readonly #ordered = new Set<number>();
+  readonly #passed = new Set<number>();
   readonly #requests = new Map<string, { command: string; answer: ModelAnswer }>();
 
   apply({ command, requestId, stampMs }: CommandEnvelope, index: number): ModelAnswer {
@@ -106,6 +107,7 @@ export class ModelCatalog {
     if (command.kind === 'setPolicy') {
       const changed = JSON.stringify(command.policy) !== JSON.stringify(this.#policy);
       this.#policy = command.policy;
+      if (changed) this.#policyIndex = index;
       return { changed, life: undefined };
     }
     if (command.kind === 'bindBucket') {
@@ -216,11 +218,11 @@ export class ModelCatalog {
   }
 
   /** False: the life has to wait for approval. */
-  #charge(counted: Set<Life>, life: Life): boolean {
+  #charge(counted: Set<number>, life: Life): boolean {
     const max = this.#policy?.purgesPerHourMax;
     if (max === undefined || life.approval === 'given') return true;
     if (counted.size >= max) life.approval = 'awaited';
-    else counted.add(life);
+    else counted.add(life.tombstone);
     return life.approval !== 'awaited';
   }
 
@@ -251,7 +253,8 @@ export class ModelCatalog {
         if (this.#current(life.tenant, life.name)?.state === 'ACTIVE') return 'STREAM_EXISTS';
         life.activation = ++this.#activations;
         life.paused = false;
-        if (life.approval === 'not needed') this.#ordered.delete(life);
+        if (life.approval === 'not needed' && life.tombstone > this.#policyIndex)
+          this.#ordered.delete(life.tombstone);
         return moveTo('ACTIVE');
       }
       case 'beginDrain':

@@ -1,0 +1,125 @@
+/** Bugs in the guards and in the limits of principals. The oracle of the guarded worlds finds them. */
+import type { Mutant } from './mutant.js';
+
+function mutant(name: string, about: string, withinSeeds: number, ...edits: Mutant['edits']): Mutant {
+  return { name, about, edits, withinSeeds, inGuardedWorlds: true };
+}
+
+const GUARDS = 'src/catalog/guards.ts';
+const GUARD_COMMANDS = 'src/catalog/guard-commands.ts';
+const STREAM_COMMANDS = 'src/catalog/stream-commands.ts';
+
+export const GUARD_MUTANTS: readonly Mutant[] = [
+  mutant(
+    'limits-check-only-the-name',
+    "A limited principal gives its stream another tenant's prefix, and has it purged.",
+    50,
+    {
+      file: 'src/server/admission/principal-limits.ts',
+      find: 'if (isExtra(streams, prefix) || isInFolders(streams, tenant, prefix)) return;',
+      replace: 'if (prefix !== undefined) return;',
+    },
+  ),
+  mutant(
+    'limited-principal-resumes-anything',
+    "A limited principal pauses and resumes other tenants' purges.",
+    50,
+    {
+      file: 'src/server/admission/authorize.ts',
+      find: 'if (target) requireStream(principal, target);',
+      replace: 'if (target) return;',
+    },
+  ),
+  mutant('held-stream-deleted', 'A hold does not refuse a delete (C7).', 50, {
+    file: STREAM_COMMANDS,
+    find: 'refusedWhileHeld(before) ?? ',
+    replace: '',
+  }),
+  mutant(
+    'hold-ignored-by-purges',
+    'A held stream passes the point of no return (C7).',
+    50,
+    { file: GUARDS, find: "  if (hold !== undefined) return 'held';\n", replace: '' },
+    {
+      file: GUARDS,
+      find: 'stream.hold === undefined ? undefined',
+      replace: "stream.hold === undefined || stream.state !== 'ACTIVE' ? undefined",
+    },
+  ),
+  mutant('grace-period-runs-during-a-hold', 'A stream is purged as soon as its hold is released (C7).', 100, {
+    file: GUARD_COMMANDS,
+    find: 'graceLeftMs > 0 ?',
+    replace: 'graceLeftMs < 0 && graceLeftMs > 0 ?',
+  }),
+  mutant('minimum-grace-period-ignored', 'A delete gets the grace period that it asks for (C7).', 50, {
+    file: GUARDS,
+    find: 'Math.max(wantedMs, minMs)',
+    replace: 'wantedMs',
+  }),
+  mutant(
+    'adoption-passes-the-guards',
+    'An adoption as DELETED gets no minimum grace period and needs no budget (C7).',
+    50,
+    {
+      file: STREAM_COMMANDS,
+      find: "{ state: 'DELETED', ...newTombstone(context, command) }",
+      replace:
+        "{ state: 'DELETED', ...newTombstone({ ...context, reader: { get: () => undefined } }, command) }",
+    },
+  ),
+  mutant(
+    'budget-not-checked-at-the-delete',
+    'No alarm names a principal until the grace periods of its deletes end (C7).',
+    50,
+    {
+      file: GUARDS,
+      find: 'isSpent(policy, ordered, nowMs)',
+      replace: 'isSpent(undefined, ordered, nowMs)',
+    },
+  ),
+  mutant(
+    'budget-not-checked-at-the-point-of-no-return',
+    'Deletes that become due together exceed the budget (C7).',
+    200,
+    {
+      file: GUARDS,
+      find: 'isSpent(policy, passed, nowMs)',
+      replace: 'isSpent(undefined, passed, nowMs)',
+    },
+  ),
+  mutant('own-delete-approved', 'An admin approves the purge that it has ordered (C7).', 50, {
+    file: GUARD_COMMANDS,
+    find: 'by === stream.deletedBy',
+    replace: 'by === stream.tenant',
+  }),
+  mutant(
+    'approval-outlasts-an-undelete',
+    'An approval also covers the next delete of the stream (C7).',
+    100,
+    {
+      file: STREAM_COMMANDS,
+      find: '      approval: undefined,\n',
+      replace: '',
+    },
+  ),
+  mutant(
+    'request-id-of-another-principal',
+    "A principal's request is refused because another one has used its id.",
+    50,
+    {
+      file: 'src/catalog/apply.ts',
+      find: 'findRequest(context.reader, requestId, by)',
+      replace: 'findRequest(context.reader, requestId, undefined)',
+    },
+  ),
+  mutant('session-delays-other-tenants', "One tenant's silent session stops all purges.", 50, {
+    file: 'src/node/leader/session-group.ts',
+    find: 'return isInScope(this.#scope, purge);',
+    replace: 'return isInScope(undefined, purge);',
+  }),
+  mutant('purge-without-a-receipt', 'A purge leaves no receipt (C8).', 50, {
+    file: 'src/catalog/purge-commands.ts',
+    find: 'if (!readMeta(reader).hasGuards) return outcome;',
+    replace: 'if (readMeta(reader).hasGuards) return outcome;',
+  }),
+];
