@@ -54,6 +54,8 @@ export interface MachineDeps {
   readonly purge: PurgeOptions;
   /** Undefined: the default of the product. */
   readonly sweepAfterMs: readonly number[] | undefined;
+  /** The cluster whose bucket a restored one takes over. */
+  readonly takeOverBucketFrom?: string | undefined;
   readonly scheduler: Scheduler;
   readonly network: Network;
   readonly peers: PeerDirectory;
@@ -315,6 +317,7 @@ export class Machine implements ObservedMachine {
           random,
           logger,
           options: deps.purge,
+          takeOverBucketFrom: deps.takeOverBucketFrom,
           ...(deps.sweepAfterMs === undefined ? {} : { sweepAfterMs: deps.sweepAfterMs }),
           signal,
         });
