@@ -96,6 +96,17 @@ describe('a run that keeps the rules', () => {
     expect(run.verdicts).toEqual([]);
   });
 
+  it('a drain over the budget only marks the stream', () => {
+    const run = new ReplayedRun();
+    const web = run.create('web');
+    run.delete(web);
+    run.guards(0, 0);
+    run.wait(HOUR_MS);
+    run.drainBegins(web);
+    run.undelete(web);
+    expect(run.verdicts).toEqual([]);
+  });
+
   it('refusals and repetitions are no steps', () => {
     const run = new ReplayedRun();
     const web = run.create('web');
@@ -138,6 +149,23 @@ describe('a catalog that breaks a rule', () => {
     run.drainBegins(web);
     run.forge({ kind: 'move', life: web, command: 'undelete', to: 'ACTIVE' });
     expect(run.verdicts).toEqual(['the life is DRAINING']);
+  });
+
+  it('P13: a drain begins during a hold, or before the grace period that the policy and the hold have lengthened', () => {
+    const run = new ReplayedRun();
+    run.guards(HOUR_MS);
+    const web = run.create('web');
+    const drain = { kind: 'move', life: web, command: 'beginDrain', to: 'DRAINING' } as const;
+    run.delete(web);
+    run.hold(web);
+    run.wait(2 * HOUR_MS);
+    run.forge(drain);
+    run.release(web);
+    run.wait(HOUR_MS / 2);
+    run.forge(drain);
+    run.wait(HOUR_MS);
+    run.purgeBegins(web);
+    expect(run.verdicts).toEqual(['the life is held', 'its grace period is not over']);
   });
 
   it('C5: a drain begins before its deadline', () => {

@@ -6,6 +6,7 @@
  * Where a run shows less than the model knows, the step is taken for allowed: leases, deadlines and outcomes of
  * uploads are known to their holders alone, and are asked about where their effect is seen.
  */
+import type { Policy } from '../../src/catalog/guard-types.js';
 import { lifeStateOf, type LifeState } from '../../src/catalog/lifecycle.js';
 import type {
   AdoptStream,
@@ -15,6 +16,7 @@ import type {
   CommandResult,
   CreateStream,
   Incarnation,
+  MarkDeleted,
   Revision,
   SessionId,
   StreamRecord,
@@ -62,6 +64,14 @@ export interface SeenUpload {
   readonly viewRevision: Revision;
 }
 
+/** P13. */
+const STOPPED_BY_HOLD: ReadonlySet<Command['kind']> = new Set([
+  'markDeleted',
+  'beginDrain',
+  'beginPurge',
+  'markPurged',
+]);
+
 export class Replay {
   readonly #lives = new ReplayedLives();
   readonly #sessions = new ReplayedSessions();
@@ -70,6 +80,7 @@ export class Replay {
   /** By key: the lives for which a delete of it was sent. */
   readonly #sent = new Map<string, Set<Incarnation>>();
   #nowMs = 0;
+  #policy: Policy | undefined;
 
   // -------------------------------------------------------------------------------- the log
 
@@ -77,6 +88,7 @@ export class Replay {
     this.#nowMs = Math.max(this.#nowMs, stampMs); // C3
     if (!result.ok || !result.changed) return undefined;
     if (this.#sessions.takes(command)) return this.#sessions.committed(index, this.#nowMs, command);
+    if (command.kind === 'setPolicy') this.#policy = command.policy;
     const { stream } = result;
     if (stream === undefined) return undefined;
     return this.#step(index, command, stream) ?? this.#differs(command, stream);
@@ -88,16 +100,23 @@ export class Replay {
     const life = this.#lives.get(stream.incarnation);
     if (life === undefined) return `incarnation ${stream.incarnation} was never created`;
     const { state } = life;
+    const isHeld = life.heldSinceMs !== undefined;
+    const stopped = may.advance({ stop: isHeld ? 'hold' : undefined }, ALL_RULES);
+    if (stopped !== undefined && STOPPED_BY_HOLD.has(command.kind)) return stopped;
     switch (command.kind) {
+      case 'holdStream':
+        return took(undefined, () => (life.heldSinceMs = this.#nowMs));
+      case 'releaseHold':
+        return took(undefined, () => life.released(this.#nowMs));
       case 'markDeleted':
-        return took(may.markDeleted({ state }), () =>
-          life.tombstoned(index, this.#nowMs + command.gracePeriodMs),
-        );
+        return took(may.markDeleted({ state }), () => life.tombstoned(index, this.#purgeAfterMs(command)));
       case 'undelete': {
         const nameIsActive = this.#lives.activeOf(life) !== undefined;
         return took(may.undelete({ state, nameIsActive }, ALL_RULES), () => life.becomes('ACTIVE', index));
       }
       case 'beginDrain': {
+        // Over the budget, the entry only marks the stream.
+        if (stream.state === 'DELETED' && stream.awaitsApproval) return undefined;
         const graceOver = this.#nowMs >= life.purgeAfterMs;
         return took(may.beginDrain({ state, graceOver }, ALL_RULES), () => life.draining(index));
       }
@@ -121,6 +140,11 @@ export class Replay {
     }
   }
 
+  #purgeAfterMs({ gracePeriodMs, usesDefaultGrace }: MarkDeleted | AdoptStream): number {
+    const wantedMs = (usesDefaultGrace && this.#policy?.defaultGracePeriodMs) ?? gracePeriodMs;
+    return this.#nowMs + Math.max(wantedMs, this.#policy?.minGracePeriodMs ?? 0);
+  }
+
   #create(index: number, command: CreateStream | AdoptStream, { prefix }: StreamRecord): may.Verdict {
     const life = new ReplayedLife(index, command, prefix);
     const nameIsActive = this.#lives.activeOf(life) !== undefined;
@@ -128,7 +152,7 @@ export class Replay {
     return took(verdict, () => {
       this.#lives.add(life);
       if (command.kind === 'createStream' || command.state === 'ACTIVE') life.becomes('ACTIVE', index);
-      else life.tombstoned(index, this.#nowMs + command.gracePeriodMs);
+      else life.tombstoned(index, this.#purgeAfterMs(command));
     });
   }
 

@@ -18,6 +18,8 @@ export class ReplayedLife {
   tombstone: Revision = 0;
   drain: Revision = 0;
   reusableAfterMs = 0;
+  /** Undefined: not held. */
+  heldSinceMs: number | undefined;
   readonly #history: { readonly state: LifeState; readonly from: Revision }[] = [];
 
   /** `prefix`: as the catalog gave it; `born.prefix`: as it was asked for. */
@@ -50,6 +52,13 @@ export class ReplayedLife {
     this.tombstone = revision;
     this.purgeAfterMs = purgeAfterMs;
     this.becomes('DELETED', revision);
+  }
+
+  /** The clock of the grace period stood still during the hold. */
+  released(nowMs: number): void {
+    const leftMs = this.purgeAfterMs - (this.heldSinceMs ?? nowMs);
+    if (this.state === 'DELETED' && leftMs > 0) this.purgeAfterMs = nowMs + leftMs;
+    this.heldSinceMs = undefined;
   }
 
   draining(revision: Revision): void {

@@ -2,6 +2,7 @@
  * A run written by hand, step by step, for the tests of the replay: the log is applied by the production catalog, and
  * what the replay has to say about each step is kept. `forge` plays a catalog that answers what it should not.
  */
+import { NEWEST_LEVEL } from '../../src/catalog/features.js';
 import { lifeStateOf, type LifeState } from '../../src/catalog/lifecycle.js';
 import { readStreamByIncarnation } from '../../src/catalog/queries.js';
 import type { Command, CommandResult, StreamRecord } from '../../src/catalog/types.js';
@@ -93,6 +94,31 @@ export class ReplayedRun {
   adopted(name: string, prefix: string): number {
     const result = this.#commit(adopt(name, { prefix }));
     return result.ok ? (result.stream?.incarnation ?? 0) : 0;
+  }
+
+  /** Enables the guards, and sets a policy. */
+  guards(minGracePeriodMs: number, purgesPerHourMax?: number): void {
+    this.#commit({ kind: 'raiseFeatureLevel', level: NEWEST_LEVEL, programVersion: '0.0.0' });
+    const rest = { defaultGracePeriodMs: undefined, receiptRetentionMs: 86_400_000 };
+    this.#commit({
+      kind: 'setPolicy',
+      policy: { minGracePeriodMs, purgesPerHourMax, ...rest },
+      ifRevision: undefined,
+    });
+  }
+
+  hold(life: number): void {
+    this.#commit({
+      kind: 'holdStream',
+      tenant: '',
+      name: this.#record(life).name,
+      incarnation: life,
+      reason: 'r',
+    });
+  }
+
+  release(life: number): void {
+    this.#commit({ kind: 'releaseHold', tenant: '', name: this.#record(life).name, incarnation: life });
   }
 
   forgotten(life: number): void {

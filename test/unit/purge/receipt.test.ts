@@ -68,6 +68,13 @@ describe('what may remain', () => {
     expect(await receipt()).toMatchObject({ mayRemain });
   });
 
+  it('is unknown if the store does not answer, and the purge ends nevertheless', async () => {
+    const { world, receipt } = deletedStream(1);
+    const retainedCopies = () => new Promise<never>(() => undefined);
+    world.lead({}, { store: { ...world.store.as('leader-1'), retainedCopies } });
+    expect(await receipt()).toMatchObject({ mayRemain: expect.arrayContaining(['REPLICAS_NOT_CHECKED']) });
+  });
+
   it.each(['has them', 'does not say'])(
     "includes Parseable's field statistics if the bucket %s",
     async (how) => {
