@@ -15,7 +15,7 @@ import { assertDefined } from '../shared/assert.js';
 import type { Clock } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
 import { SextonError } from '../shared/errors.js';
-import { parseJson } from '../shared/json-file.js';
+import { lineOf, parseJson } from '../shared/json-file.js';
 import type { Logger } from '../shared/logger.js';
 import { decodeText, FileProblem } from '../shared/user-file.js';
 import { WatchedFiles } from '../shared/watched-files.js';
@@ -24,6 +24,7 @@ import { RemoteKeySet } from './remote-key-set.js';
 
 /** Only signatures with a public key: a shared key would let every reader of the access file sign. */
 const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA'];
+const KEY_TYPES = ['RSA', 'EC', 'OKP'];
 const CLOCK_TOLERANCE_S = 30;
 const REMEMBERED_MAX = 10_000;
 /** As large as the metadata of a call may be. */
@@ -196,12 +197,20 @@ function hasSameSource(a: Issuer, b: Issuer): boolean {
 }
 
 function parseKeySet(bytes: Buffer): JWTVerifyGetKey {
+  const set = parseJson(decodeText(bytes)) as JSONWebKeySet;
+  let keys: JWTVerifyGetKey;
   try {
-    return createLocalJWKSet(parseJson(decodeText(bytes)) as JSONWebKeySet);
+    keys = createLocalJWKSet(set);
   } catch (error) {
     if (!(error instanceof errors.JWKSInvalid)) throw error;
     throw new FileProblem('is not a JSON Web Key Set: it must be an object with a list of objects in "keys"');
   }
+  // Keys of unknown types are ignored (RFC 7517). If all are, that is a typing error. An empty set withdraws all keys.
+  const [first] = set.keys;
+  if (first === undefined || set.keys.some(({ kty = '' }) => KEY_TYPES.includes(kty))) return keys;
+  throw new FileProblem(
+    `has no usable key: "kty" must be one of ${KEY_TYPES.join(', ')} (line ${lineOf(first, 'kty')})`,
+  );
 }
 
 function refused(description: string): SextonError {

@@ -79,11 +79,14 @@ describe('the access file', () => {
     writeFileSync(jwksFile, '\ufeff{"keys": []}');
     await authenticator?.refresh();
     expect(alarms()).toEqual([]);
-    writeFileSync(jwksFile, '[]');
-    await authenticator?.refresh();
-    expect(alarms()).toEqual([
-      { kind: 'FILE_REFUSED', message: expect.stringContaining('not a JSON Web Key Set') as string },
-    ]);
+    for (const [text, cause] of [
+      ['[]', /not a JSON Web Key Set/],
+      ['{"keys": [\n{"kty": "ec"}]}', /no usable key.*line 2/],
+    ] as const) {
+      writeFileSync(jwksFile, text);
+      await authenticator?.refresh();
+      expect(alarms().map(({ message }) => message)).toEqual([expect.stringMatching(cause)]);
+    }
   });
 });
 
