@@ -43,8 +43,6 @@ x-environment: &environment
   SEXTON_CLUSTER_ID: compose
   SEXTON_MEMBERS: 1=sexton-1:7401,2=sexton-2:7401,3=sexton-3:7401
   SEXTON_OBJECT_STORE: s3://sexton?endpoint=http://s3:7070&region=us-east-1&path-style=true
-  # One minute instead of the default of 24 hours, so that a purge can be observed.
-  SEXTON_DEFAULT_GRACE_PERIOD: 1m
   # Clients and members must have a certificate of this authority, or a token of the access file.
   SEXTON_TLS_CLIENT_CA_FILE: /etc/sexton/ca.crt
   SEXTON_ACCESS_FILE: /etc/sexton/access.json
@@ -87,6 +85,29 @@ services:
       SEXTON_TLS_KEY_FILE: /etc/sexton/sexton-3.key
     ports: ['127.0.0.1:7403:7401', '127.0.0.1:7413:7411']
     volumes: ['sexton-3:/var/lib/sexton', 'secrets:/etc/sexton:ro']
+
+  # Sets the policy at each start. The grace periods are short, so that a purge can be observed. It then stays, because
+  # `up --wait` fails if a service ends that no other one depends on.
+  set-policy:
+    <<: *image
+    init: true
+    cap_drop: [ALL]
+    depends_on:
+      sexton-1:
+        condition: service_healthy
+    environment: *environment
+    volumes: ['secrets:/etc/sexton:ro']
+    entrypoint: [/bin/sh, -euc]
+    command:
+      - |
+        until sexton policy set --default-grace-period 1m --min-grace-period 30s --max-purges-per-hour 20; do sleep 30; done
+        touch /tmp/policy-is-set
+        exec sleep infinity
+    healthcheck:
+      test: [CMD, test, -f, /tmp/policy-is-set]
+      interval: 2s
+      start_period: 60s
+    restart: 'no'
 
   # Runs once and exits. It creates what must not be in this file: certificates, the token of the user `admin`, and the
   # credentials of the S3 server. Each later start renews the certificates and keeps the rest.

@@ -8,7 +8,6 @@ metadata:
 data:
   SEXTON_CLUSTER_ID: logs-eu-1
   SEXTON_OBJECT_STORE: s3://parseable-logs?endpoint=https://s3.example.internal&region=eu-central-1&path-style=true
-  SEXTON_DEFAULT_GRACE_PERIOD: 24h
   # Plain text: network-policy.yaml decides who reaches the port. To remove this, mount certificates and set the
   # SEXTON_TLS_* settings (docs/security.md).
   SEXTON_INSECURE: 'true'

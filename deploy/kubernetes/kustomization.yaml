@@ -2,6 +2,11 @@
 #
 # Before that, build and push the image and name it below, edit config.yaml, and create the credentials
 # (secret.example.yaml shows how). StatefulSet start ordinals need Kubernetes 1.31 or newer.
+#
+# When the pods are ready, set the policy once. It is a part of the replicated state, and not of these manifests:
+#
+#   kubectl -n sexton exec sexton-1 -- \
+#     sexton policy set --default-grace-period 7d --min-grace-period 1d --max-purges-per-hour 20
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: sexton

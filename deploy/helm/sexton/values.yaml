@@ -17,7 +17,6 @@ settings:
   SEXTON_CLUSTER_ID: ''
   # Required.
   SEXTON_OBJECT_STORE: ''
-  SEXTON_DEFAULT_GRACE_PERIOD: 24h
   SEXTON_LOG_LEVEL: info
 
 # An existing Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Empty: no Secret, for example with a web identity.
@@ -37,6 +36,18 @@ tls:
 # that `sexton` works in the pods. Empty: everybody who reaches the port may do everything, which also needs
 # settings.SEXTON_INSECURE: 'true'.
 accessSecret: ''
+
+# The policy of a new cluster. A Job sets it after `helm install`, which waits for that. Later, change it with
+# `sexton policy set`: `helm upgrade` leaves it alone. Use strings.
+initialPolicy:
+  enabled: true
+  defaultGracePeriod: 7d
+  # No delete gets less.
+  minGracePeriod: 1d
+  # Further purges wait for an admin's approval.
+  maxPurgesPerHour: '20'
+  # An existing Secret whose key `token` has the token of an admin. Empty: the Job shows the certificate in tls.secret.
+  tokenSecret: ''
 
 # The ids of members that replaced a lost one, by the number of the pod: {'2': 4} means that pod 2 now runs member 4. The
 # first three pods start as members 1 to 3.

@@ -83,6 +83,13 @@ it.runIf(hasOpenssl)(
       };
       expect(await runProgram(['stream', 'create', 'web'], user)).toMatchObject({ code: 0, stderr: '' });
 
+      const [, setPolicy = ''] = /until sexton (.*?);/.exec(services['set-policy']!.command[0]!) ?? [];
+      expect(await runProgram(setPolicy.split(' '), user)).toMatchObject({ code: 0, stderr: '' });
+      const { stdout } = await runProgram(['policy', 'get', '-o', 'json'], user);
+      expect(JSON.parse(stdout)).toMatchObject({
+        policy: { defaultGracePeriodMs: 60_000, purgesPerHourMax: 20 },
+      });
+
       const [, , , ...health] = services['sexton-1']!.healthcheck.test;
       const check = health.map((argument) => argument.replace('127.0.0.1:7401', cluster.endpoints[0]!));
       expect(await runProgram(check, env)).toMatchObject({ code: 0 });

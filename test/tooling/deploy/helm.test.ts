@@ -10,12 +10,20 @@ import { describe, expect, it } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
 import { readText, readYaml, root } from './deploy-files.js';
+import { refusedCommands } from './documented-commands.js';
 
 interface Manifest {
   readonly kind: string;
   readonly metadata: { readonly name: string };
   readonly spec?: unknown;
   readonly data?: Readonly<Record<string, string>>;
+}
+
+interface JobSpec {
+  readonly template: {
+    readonly metadata: { readonly labels: object };
+    readonly spec: { readonly containers: [{ args: string[]; volumeMounts: { mountPath: string }[] }] };
+  };
 }
 
 const chart = 'deploy/helm/sexton';
@@ -40,6 +48,7 @@ const ALL_OPTIONS = {
   settings: secureSettings,
   tls: { secret: 'sexton-tls', issuerRef: { name: 'logs-ca', kind: 'ClusterIssuer' } },
   accessSecret: 'sexton-access',
+  initialPolicy: { tokenSecret: 'sexton-admin' },
   serviceAccountName: 'sexton',
   imagePullSecrets: [{ name: 'registry' }],
   nodeSelector: { disk: 'fast' },
@@ -90,7 +99,25 @@ describe('helm', () => {
   it('renders the manifests in deploy/kubernetes', () => {
     const { version } = JSON.parse(readText('package.json')) as { version: string };
     const withImage = JSON.stringify(plain).replace('"image":"sexton"', `"image":"sexton:${version}"`);
-    expect(rendered({})).toEqual(byKey(JSON.parse(withImage) as Manifest[]));
+    expect(rendered({ initialPolicy: { enabled: false } })).toEqual(
+      byKey(JSON.parse(withImage) as Manifest[]),
+    );
+  });
+
+  it('sets the policy of the manifests after the installation, as a client of the service', async () => {
+    const job = rendered(ALL_OPTIONS)['Job/sexton-policy'];
+    expect(job?.metadata).toMatchObject({ annotations: { 'helm.sh/hook': 'post-install' } });
+    const { metadata, spec } = (job!.spec as JobSpec).template;
+    // With the label of the members, the services would send calls to this pod.
+    expect(metadata.labels).toEqual({ 'sexton.io/client': 'true' });
+    const [{ args, volumeMounts }] = spec.containers;
+    const command = `sexton ${args.join(' ').replaceAll('=', ' ')}`;
+    expect(await refusedCommands(`\`${command}\``)).toEqual([]);
+    expect(command).toContain(
+      /sexton policy set .*/.exec(readText('deploy/kubernetes/kustomization.yaml'))?.[0],
+    );
+    const folders = args.flatMap((argument) => /=(\/.*)\//.exec(argument)?.[1] ?? []);
+    expect([...new Set(folders)]).toEqual(volumeMounts.map(({ mountPath }) => mountPath));
   });
 
   it('gives a pod that replaced a member its new id, and changes nothing else', () => {
@@ -205,7 +232,8 @@ describe('the schemas of Kubernetes', () => {
       const file = path.join(directory, 'rendered.yaml');
       writeFileSync(file, render(ALL_OPTIONS).stdout);
       // The schemas do not include those of the Prometheus Operator and cert-manager.
-      expect(passed(file)).toBe(plain.length);
+      const policyJobs = 1;
+      expect(passed(file)).toBe(plain.length + policyJobs);
     } finally {
       rmSync(directory, { recursive: true });
     }

@@ -1,0 +1,91 @@
+{{- if (.Values.initialPolicy).enabled }}
+# Sets the policy once. It is a part of the replicated state, so an upgrade of the release must not overwrite what an admin has set.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ .Release.Name }}-policy
+  annotations:
+    helm.sh/hook: post-install
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  # The members may still be starting.
+  backoffLimit: 10
+  template:
+    metadata:
+      labels:
+        sexton.io/client: 'true'
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        {{- toYaml .Values.podSecurityContext | nindent 8 }}
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.nodeSelector }}
+      nodeSelector:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.tolerations }}
+      tolerations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      containers:
+        - name: policy
+          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - policy
+            - set
+            - --default-grace-period={{ .Values.initialPolicy.defaultGracePeriod }}
+            - --min-grace-period={{ .Values.initialPolicy.minGracePeriod }}
+            - --max-purges-per-hour={{ .Values.initialPolicy.maxPurgesPerHour }}
+            - --endpoints={{ .Release.Name }}.{{ .Release.Namespace }}.svc:7401
+            - --timeout=1m
+            {{- if .Values.tls.secret }}
+            - --tls-ca-file=/etc/sexton/tls/ca.crt
+            - --tls-cert-file=/etc/sexton/tls/tls.crt
+            - --tls-key-file=/etc/sexton/tls/tls.key
+            {{- end }}
+            {{- if .Values.initialPolicy.tokenSecret }}
+            - --token-file=/etc/sexton/token/token
+            {{- end }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          resources:
+            requests:
+              cpu: 100m
+              memory: 128Mi
+            limits:
+              memory: 256Mi
+          {{- if or .Values.tls.secret .Values.initialPolicy.tokenSecret }}
+          volumeMounts:
+            {{- if .Values.tls.secret }}
+            - name: tls
+              mountPath: /etc/sexton/tls
+              readOnly: true
+            {{- end }}
+            {{- if .Values.initialPolicy.tokenSecret }}
+            - name: token
+              mountPath: /etc/sexton/token
+              readOnly: true
+            {{- end }}
+      volumes:
+        {{- with .Values.tls.secret }}
+        - name: tls
+          secret:
+            secretName: {{ . }}
+        {{- end }}
+        {{- with .Values.initialPolicy.tokenSecret }}
+        - name: token
+          secret:
+            secretName: {{ . }}
+        {{- end }}
+          {{- end }}
+{{- end }}
