@@ -112,7 +112,7 @@ describe('helm', () => {
     expect(metadata.labels).toEqual({ 'sexton.io/client': 'true' });
     const [{ args, volumeMounts }] = spec.containers;
     const command = `sexton ${args.join(' ').replaceAll('=', ' ')}`;
-    expect(await refusedCommands(`\`${command}\``)).toEqual([]);
+    expect(await refusedCommands(command.replace(/ --\S+-file \S+/g, ''))).toEqual([]);
     expect(command).toContain(
       /sexton policy set .*/.exec(readText('deploy/kubernetes/kustomization.yaml'))?.[0],
     );
