@@ -18,6 +18,7 @@ import type { Clock } from '../../shared/clock.js';
 import { requestFullCollection } from '../../shared/full-collection.js';
 import type { Logger } from '../../shared/logger.js';
 import type { ConnectedCall, MemberGate } from '../../transport/member-gate.js';
+import { AcceptedSockets } from '../admission/accepted-sockets.js';
 import { FORWARDED_KEY } from '../admission/call-access.js';
 import { CallAdmission } from '../admission/call-admission.js';
 import { CallMemory } from '../admission/call-memory.js';
@@ -65,6 +66,7 @@ export class GrpcConnections {
   readonly #admission: CallAdmission<ServerHttp2Session>;
   readonly #expelled = new WeakSet<ServerHttp2Session>();
   readonly #gate: MemberGate;
+  readonly sockets = new AcceptedSockets();
 
   constructor(
     clock: Clock,
@@ -108,6 +110,7 @@ export class GrpcConnections {
   watch(server: Server): void {
     for (const listener of listenersOf(server)) {
       this.#handshakes.watch(listener);
+      this.sockets.watch(listener);
       const handle = takeCallHandler(listener);
       listener.on('session', (session) => this.#opened(session, handle));
     }

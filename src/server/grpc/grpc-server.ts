@@ -85,6 +85,8 @@ export interface GrpcServer {
   stop(graceMs: number): Promise<void>;
 }
 
+/** After the grace period: time for the last frames to leave. */
+const CLOSE_MS_MAX = 1_000;
 const DAY_MS = 24 * 3600 * 1000;
 
 export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
@@ -185,7 +187,11 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
         health.stop();
         stopping.abort(new SextonError('NODE_STOPPING', 'this node is stopping; use another node'));
         connections.closeHandshakes();
-        await shutDown(server, clock, graceMs);
+        await connections.sockets.destroyUnless(
+          shutDown(server, clock, graceMs),
+          clock,
+          graceMs + CLOSE_MS_MAX,
+        );
         stopChecks();
         connections.stop();
         leader.close();

@@ -22,6 +22,7 @@ import { type Reason, SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import { FatalError } from '../../shared/fatal.js';
 import { MemberGate } from '../../transport/member-gate.js';
+import { AcceptedSockets } from '../admission/accepted-sockets.js';
 import { type AccessLog, isRefusal } from '../admission/access-log.js';
 import { bindError } from '../process/bind-error.js';
 import { CallAccess } from '../admission/call-access.js';
@@ -63,6 +64,9 @@ interface Answer {
 
 const TEXT = { 'content-type': 'text/plain; charset=utf-8' };
 const JSON_TEXT = { 'content-type': 'application/json', 'cache-control': 'no-store' };
+
+/** Requests in flight may take this long after the stop. */
+const STOP_MS_MAX = 3_000;
 
 export function createHttpServer(options: HttpServerOptions): HttpServer {
   const { node, metrics, logger, clock = systemClock } = options;
@@ -180,6 +184,8 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
   });
   const handshakes = new TlsHandshakes(limit);
   handshakes.watch(server);
+  const sockets = new AcceptedSockets();
+  sockets.watch(server);
   function secureServer(): Server {
     const options = {
       ...bounds,
@@ -201,16 +207,16 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
         server.once('error', (error) => reject(bindError('HTTP', '--http-listen', address, error)));
         server.listen(target, () => resolve((server.address() as AddressInfo).port));
       }),
-    stop: () =>
-      new Promise((resolve) => {
-        isStopping = true;
-        limit.stop();
-        page.stop();
-        // Idle keep-alive connections would keep the process running.
-        server.close(() => resolve());
-        server.closeIdleConnections();
-        handshakes.closeAll();
-      }),
+    stop: () => {
+      isStopping = true;
+      limit.stop();
+      page.stop();
+      const closed = new Promise<void>((resolve) => server.close(() => resolve()));
+      // Idle keep-alive connections would keep the process running.
+      server.closeIdleConnections();
+      handshakes.closeAll();
+      return sockets.destroyUnless(closed, clock, STOP_MS_MAX);
+    },
   };
 }
 
