@@ -1,7 +1,7 @@
 /**
  * The HTTP calls to a Parseable node, and the meaning of its answers. Nothing here waits or repeats.
  *
- *   GET    /api/v1/about                      identifies the node: mode and deployment
+ *   GET    /api/v1/about                      identifies the node: mode, deployment, and whether it has tenants
  *   DELETE /api/v1/logstream/NAME/sync        an ingest node drops staging, memory and statistics of a stream. The bucket is
  *                                             not touched, but the next event for the name makes everything invisible that
  *                                             the node has uploaded
@@ -11,12 +11,27 @@
  *   GET    /api/v1/logstream/NAME/info        200: the node holds the stream, or has loaded it from the bucket
  *   GET    /api/v1/cluster/info               a query node lists all nodes
  *
- * - 404 counts as an acknowledgement: the node does not hold the stream. Every web server answers 404 to an unknown
- *   path. An answer therefore counts only from a node that has just identified itself, with these credentials, as a
- *   Parseable node of the right kind.
+ * - An answer counts only from a node that has just identified itself, with these credentials, as a Parseable node of
+ *   the right kind. A 404 counts only with Parseable's own text.
+ * - A Parseable with tenants takes the tenant from the credentials, whatever the request says. A request about a stream
+ *   of any other tenant would reach the stream of the same name in that tenant, and is therefore never sent.
  * - Credentials are sent only to the configured node. No text made here contains them.
  */
+import { assert } from '../shared/assert.js';
+import type { Clearance } from '../shared/destruction-gate.js';
+import { prefixOfParseableStream } from '../shared/parseable-prefix.js';
 import { HttpFailure, type HttpAnswer, type HttpPort } from './http-call.js';
+import {
+  hasTenants,
+  isObject,
+  isStreamNotFound,
+  parseJson,
+  parseObject,
+  streamEntryOf,
+  TENANT_PROBE_HEADERS,
+  textOf,
+  type StreamEntry,
+} from './node-answers.js';
 
 /**
  * Decides how a node forgets a stream: ingest nodes by `/sync`, the others by the delete that also empties the prefix.
@@ -40,6 +55,8 @@ export interface NodeSettings {
   readonly callTimeoutMs: number;
   /** Only nodes of this deployment; undefined: any. */
   readonly deploymentId: string | undefined;
+  /** In a deployment with tenants: the tenant of the credentials, '' for the default one. Undefined: not known. */
+  readonly tenant?: string | undefined;
 }
 
 /** The whole node is unusable now: it is down, refuses the credentials, or is of another kind or deployment. */
@@ -93,6 +110,8 @@ export class ParseableNode {
   readonly kind: NodeKind;
   readonly #settings: NodeSettings;
   readonly #http: HttpPort;
+  /** Undefined: the node has not identified itself yet. */
+  #hasTenants: boolean | undefined;
 
   constructor(url: string, kind: NodeKind, settings: NodeSettings, port: HttpPort) {
     this.url = url;
@@ -108,7 +127,7 @@ export class ParseableNode {
 
   /** Throws {@link NodeProblem} unless the node has this kind and belongs to the deployment. */
   async identify(signal: AbortSignal): Promise<NodeIdentity> {
-    const answer = await this.#call('GET', '/api/v1/about', '', ANSWER_BYTES_MAX, signal);
+    const answer = await this.#call('GET', '/api/v1/about', {}, ANSWER_BYTES_MAX, signal);
     if (answer.status !== 200) throw new NodeProblem(`answered ${this.#said(answer)} to GET /api/v1/about`);
     const about = parseObject(answer.body);
     const identity: NodeIdentity = {
@@ -131,36 +150,58 @@ export class ParseableNode {
     if (deploymentId !== undefined && identity.deploymentId !== deploymentId) {
       throw new NodeProblem(`belongs to deployment ${excerpt(identity.deploymentId)}, not ${deploymentId}`);
     }
+    const probe = await this.#call('GET', '/api/v1/about', TENANT_PROBE_HEADERS, ANSWER_BYTES_MAX, signal);
+    const found = hasTenants(probe);
+    if (found === undefined) throw new NodeProblem(`answered ${this.#said(probe)} to the check for tenants`);
+    this.#hasTenants = found;
     return identity;
+  }
+
+  /** Whether requests to this node reach the streams of this tenant. False before {@link identify} has succeeded. */
+  servesTenant(tenant: string): boolean {
+    if (this.#hasTenants === undefined) return false;
+    return tenant === (this.#hasTenants ? this.#settings.tenant : '');
   }
 
   /**
    * Resolves to whether the node held the stream until now. Idempotent: after a lost answer, the caller can simply ask
    * again.
    */
-  async forget(stream: StreamName, signal: AbortSignal): Promise<boolean> {
+  async forget(clearance: Clearance<'forget'>, stream: StreamName, signal: AbortSignal): Promise<boolean> {
+    const { tenant, name } = stream;
+    assert(clearance.scope === prefixOfParseableStream(tenant, name), 'the clearance is for another stream');
     const suffix = this.kind === 'ingest' ? '/sync' : '';
-    const path = `/api/v1/logstream/${encodeURIComponent(stream.name)}${suffix}`;
-    const answer = await this.#call('DELETE', path, stream.tenant, ANSWER_BYTES_MAX, signal);
+    const path = `/api/v1/logstream/${encodeURIComponent(name)}${suffix}`;
+    const answer = await this.#call('DELETE', path, tenantHeaders(tenant), ANSWER_BYTES_MAX, signal);
     if (answer.status >= 200 && answer.status < 300) return true;
-    if (answer.status === 404) return false;
+    if (isStreamNotFound(answer, name)) return false;
     throw new StreamProblem(`answered ${this.#said(answer)}`);
   }
 
   /**
-   * Whether the node holds the stream now. A query node first loads the stream from the bucket. Nothing else changes.
+   * Undefined: the node does not hold the stream. A query node first loads the stream from the bucket. Nothing else
+   * changes.
    */
-  async holds(stream: StreamName, signal: AbortSignal): Promise<boolean> {
-    const path = `/api/v1/logstream/${encodeURIComponent(stream.name)}/info`;
-    const answer = await this.#call('GET', path, stream.tenant, ANSWER_BYTES_MAX, signal);
-    if (answer.status === 200) return true;
-    if (answer.status === 404) return false;
+  async entryOf({ tenant, name }: StreamName, signal: AbortSignal): Promise<StreamEntry | undefined> {
+    if (this.#hasTenants === false && tenant !== '') return undefined;
+    if (!this.servesTenant(tenant)) throw new StreamProblem(this.#otherTenant());
+    const path = `/api/v1/logstream/${encodeURIComponent(name)}/info`;
+    const answer = await this.#call('GET', path, tenantHeaders(tenant), ANSWER_BYTES_MAX, signal);
+    if (answer.status === 200) return streamEntryOf(answer.body);
+    if (isStreamNotFound(answer, name)) return undefined;
     throw new StreamProblem(`answered ${this.#said(answer)} when asked for its info`);
   }
 
   /** The names of the streams that have metadata in the bucket. Ingest nodes cannot list them. */
   async listStreams(tenant: string, signal: AbortSignal): Promise<readonly string[]> {
-    const answer = await this.#call('GET', '/api/v1/logstream', tenant, LIST_BYTES_MAX, signal);
+    if (!this.servesTenant(tenant)) throw new NodeProblem(this.#otherTenant());
+    const answer = await this.#call(
+      'GET',
+      '/api/v1/logstream',
+      tenantHeaders(tenant),
+      LIST_BYTES_MAX,
+      signal,
+    );
     if (answer.status !== 200)
       throw new NodeProblem(`answered ${this.#said(answer)} to the request for its streams`);
     const rows = parseJson(answer.body);
@@ -174,7 +215,7 @@ export class ParseableNode {
 
   /** Every node of the deployment that this query node knows. */
   async listNodes(signal: AbortSignal): Promise<readonly ListedNode[]> {
-    const answer = await this.#call('GET', '/api/v1/cluster/info', '', LIST_BYTES_MAX, signal);
+    const answer = await this.#call('GET', '/api/v1/cluster/info', {}, LIST_BYTES_MAX, signal);
     if (answer.status !== 200)
       throw new NodeProblem(`answered ${this.#said(answer)} to the request for its nodes`);
     const rows = parseJson(answer.body);
@@ -189,18 +230,22 @@ export class ParseableNode {
     this.#http.close();
   }
 
+  #otherTenant(): string {
+    const { tenant } = this.#settings;
+    if (this.#hasTenants !== true) return 'has no tenants';
+    return tenant === undefined
+      ? 'has tenants, and the tenant of the credentials is not known; name it in --tenant'
+      : `has tenants, and the credentials reach only the streams of --tenant '${tenant}'`;
+  }
+
   async #call(
     method: 'GET' | 'DELETE',
     path: string,
-    tenant: string,
+    moreHeaders: Readonly<Record<string, string>>,
     bodyBytesMax: number,
     signal: AbortSignal,
   ): Promise<HttpAnswer> {
-    const headers: Record<string, string> = {
-      authorization: this.#authorization,
-      accept: 'application/json',
-    };
-    if (tenant !== '') headers['x-p-tenant'] = tenant;
+    const headers = { authorization: this.#authorization, accept: 'application/json', ...moreHeaders };
     const { callTimeoutMs: timeoutMs } = this.#settings;
     const request = { method, url: `${this.url}${path}`, headers, timeoutMs, bodyBytesMax };
     let answer: HttpAnswer;
@@ -229,30 +274,12 @@ export class ParseableNode {
   }
 }
 
+function tenantHeaders(tenant: string): Readonly<Record<string, string>> {
+  return tenant === '' ? {} : { 'x-p-tenant': tenant };
+}
+
 /** One short line of a node's answer, for people. */
 export function excerpt(text: string): string {
   const line = text.replace(/\s+/g, ' ').trim();
   return line.length <= EXCERPT_CHARS_MAX ? line : `${line.slice(0, EXCERPT_CHARS_MAX)}…`;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function parseObject(text: string): Readonly<Record<string, unknown>> | undefined {
-  const value = parseJson(text);
-  return isObject(value) ? value : undefined;
-}
-
-function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : '';
 }

@@ -116,7 +116,6 @@ export class SessionKeeper {
   #confirmedRevision = 0;
   #awaitedRevision = 0;
   #held: HeldSession | undefined;
-  #heldSinceMs = Infinity;
 
   constructor(deps: SessionKeeperDeps) {
     this.#deps = deps;
@@ -136,17 +135,6 @@ export class SessionKeeper {
       },
     };
   }
-
-  /**
-   * Whether a stream that was draining at `sinceMs` (monotonic) must still be draining. This holds if its purge waits
-   * for this session: the lease cannot have expired since, and the session had not reported beyond that drain when it
-   * was resumed.
-   */
-  readonly holdsBack = (drainRevision: number, sinceMs: number): boolean => {
-    const held = this.#held;
-    if (held === undefined || held.leaseRemainingMs() <= 0) return false;
-    return this.#heldSinceMs <= sinceMs && drainRevision > held.initialDrainWatermark;
-  };
 
   status(): SessionStatus {
     return {
@@ -181,7 +169,6 @@ export class SessionKeeper {
         const session = await this.#open(signal);
         if (session === undefined) return;
         this.#held = session;
-        this.#heldSinceMs = clock.monotonicMs();
         if (signal.aborted) session.leave();
         const end = await this.#hold(session);
         this.#held = undefined;

@@ -23,7 +23,8 @@ Watches the catalog, and makes every node of a Parseable deployment forget delet
 API. It does nothing during the grace period: an undelete finds all data. After the grace period it makes each ingest node
 forget the stream. An object is deleted only after the node has not held the stream for one --upload-deadline. While
 clients continue to send to the stream, its purge waits ('sexton purge list' shows this). A node that is down delays purges
-until it is back. Give up a node that will never come back with 'sexton parseable release URL'.
+until it is back. No node forgets a stream that is held or whose purge is paused.
+Give up a node that will never come back with 'sexton parseable release URL'.
 
 At every --compare-every interval it compares the catalog with the streams that a query node or a standalone node lists.
 It adopts streams that were created only in Parseable. Streams that were deleted through Parseable's own API are shown as
@@ -45,6 +46,7 @@ interface SyncFlags extends ClientFlags {
   readonly standaloneNode: readonly string[];
   readonly discover: string;
   readonly deploymentId: string;
+  readonly tenant?: string;
   readonly credentialsFile?: string;
   readonly caFile?: string;
   readonly sessionTtl: number;
@@ -83,6 +85,10 @@ export function addParseable(program: Command, io: CliIo, exit: (status: number)
       '',
     )
     .option('--deployment-id <id>', "accept only nodes of this deployment (see /api/v1/about); '' = any", '')
+    .option(
+      '--tenant <name>',
+      "in a deployment with tenants: the tenant of the credentials, '' for the default one; no other tenant's stream is touched",
+    )
     .option(
       '--credentials-file <path>',
       'file with lines P_USERNAME=... and P_PASSWORD=...; default: the environment',
@@ -186,6 +192,7 @@ async function sync(io: CliIo, flags: SyncFlags): Promise<number> {
         discover: unlessEmpty(flags.discover),
         credentials,
         deploymentId: unlessEmpty(flags.deploymentId),
+        tenant: flags.tenant,
         sessionTtlMs: flags.sessionTtl,
         uploadDeadlineMs: flags.uploadDeadline,
         callTimeoutMs: flags.callTimeout,

@@ -145,6 +145,9 @@ export class CatalogComparison {
       return;
     }
     for (const tenant of tenants) {
+      // The default tenant is always on the list, also for a helper whose credentials belong to another one.
+      if (tenant === '' && !lister.servesTenant('') && tenants.some((each) => lister.servesTenant(each)))
+        continue;
       try {
         diff.listed(tenant, await lister.listStreams(tenant, signal), this.#now());
       } catch (error) {

@@ -13,6 +13,7 @@
 import { assertDefined } from '../../shared/assert.js';
 import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
 import type { Random } from '../../shared/random.js';
+import { isListable } from '../node-answers.js';
 import { isSameLife, type Owner, type StreamId } from './owned-streams.js';
 
 export interface MissingStreamsOptions {
@@ -59,8 +60,6 @@ export interface Times {
 const ASK_MISSING_EVERY_MS = 3_600_000;
 /** Lives that were deleted in the catalog and may return by an undelete. */
 const FOLLOWED_MAX = 10_000;
-/** Names that appear in a key without encoding. */
-const PLAIN = /^[\w-]+$/;
 
 export class MissingStreams {
   readonly #options: MissingStreamsOptions;
@@ -75,7 +74,7 @@ export class MissingStreams {
   }
 
   static isCompared({ isActive, name }: Owner): boolean {
-    return isActive && PLAIN.test(name);
+    return isActive && isListable(name);
   }
 
   /** A listing of the tenant contains this ACTIVE stream, or does not. */

@@ -10,6 +10,7 @@
  */
 import type { AuditFinding, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
+import { clearOrder, orderDelete } from '../order-delete.js';
 import type { MissingStream } from './missing-streams.js';
 import type { NewStream } from './new-streams.js';
 import type { StreamId } from './owned-streams.js';
@@ -98,7 +99,9 @@ export async function deleteMissing(
         const hours = ageMs / 3_600_000;
         return `an audit does not confirm it: the stream has metadata in the bucket, or is younger than ${hours} h${notesOf(findings)}`;
       }
-      await client.deleteStream({ tenant, name, incarnation, etag: latest.etag }, { signal });
+      const clearance = clearOrder(latest, prefix);
+      if (typeof clearance === 'string') return `the stream may not be deleted: ${clearance}`;
+      await orderDelete(clearance, client, latest, { etag: latest.etag }, signal);
       return undefined;
     },
   );
@@ -117,7 +120,7 @@ export async function obstacleOf(
   for (const node of nodes.toSorted((a, b) => Number(a.kind === 'query') - Number(b.kind === 'query'))) {
     try {
       await node.identify(signal);
-      if (await node.holds(stream, signal)) return `${node.url} holds it`;
+      if ((await node.entryOf(stream, signal)) !== undefined) return `${node.url} holds it`;
     } catch (error) {
       if (!(error instanceof NodeProblem || error instanceof StreamProblem)) throw error;
       return `${node.url} ${error.message}`;

@@ -6,6 +6,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import { HttpFailure, type HttpAnswer, type HttpPort } from '../http-call.js';
+import { hasTenants, isStreamNotFound, TENANT_PROBE_HEADERS } from '../node-answers.js';
 import { nameOf } from './decide.js';
 import type { Refusal } from './refusal.js';
 import type { StreamKey } from './route.js';
@@ -16,8 +17,8 @@ const CREDENTIALS = ['authorization', 'cookie', 'x-api-key', 'x-p-tenant'];
 
 /**
  * Parseable has no call that returns a caller's permissions. The gateway therefore deletes a name that no stream can
- * have: 404 means that the caller may delete streams, 401 or 403 that it may not. The permission covers all streams or
- * none, and the roles that have it are the roles that may create streams.
+ * have. Parseable's own 404 means that the caller may delete streams, 401 or 403 that it may not. The permission
+ * covers all streams or none, and the roles that have it are the roles that may create streams.
  */
 const IMPOSSIBLE_NAME = 'sexton.permission.probe';
 const ANSWER_BYTES_MAX = 65_536;
@@ -26,7 +27,7 @@ export type Allowed =
   | { readonly kind: 'allowed' }
   /** `answer`: Parseable's refusal, to be passed on. */
   | { readonly kind: 'denied'; readonly answer: HttpAnswer }
-  | { readonly kind: 'failed'; readonly refusal: Refusal };
+  | { readonly kind: 'refused'; readonly refusal: Refusal };
 
 export interface CallerDeps {
   readonly http: HttpPort;
@@ -43,13 +44,35 @@ export class Caller {
     this.#deps = deps;
   }
 
-  /** Whether this client may delete and create streams. */
-  async mayChangeStreams(headers: IncomingHttpHeaders, signal: AbortSignal): Promise<Allowed> {
+  /** Whether this client may delete and create streams, and the request is for this stream. */
+  async mayChangeStreams(
+    stream: StreamKey,
+    headers: IncomingHttpHeaders,
+    signal: AbortSignal,
+  ): Promise<Allowed> {
+    const tenant = await this.checkTenant(stream, headers, signal);
+    if (tenant.kind !== 'allowed') return tenant;
     const answer = await this.#call('DELETE', `/api/v1/logstream/${IMPOSSIBLE_NAME}`, headers, signal);
-    if ('reason' in answer) return { kind: 'failed', refusal: answer };
-    if (answer.status === 404) return { kind: 'allowed' };
-    if (answer.status === 401 || answer.status === 403) return { kind: 'denied', answer };
-    return { kind: 'failed', refusal: unusable('whether the caller may change streams', answer) };
+    if ('reason' in answer) return { kind: 'refused', refusal: answer };
+    if (isStreamNotFound(answer, IMPOSSIBLE_NAME)) return { kind: 'allowed' };
+    return notAllowed('whether the caller may change streams', answer);
+  }
+
+  /**
+   * Whether Parseable would apply a request of this client to this stream. With tenants, a request that names none
+   * goes to the tenant of the credentials, which the gateway cannot learn. decide.ts has refused a tenant that is named
+   * and not trusted. A client without valid credentials is denied.
+   */
+  async checkTenant(stream: StreamKey, headers: IncomingHttpHeaders, signal: AbortSignal): Promise<Allowed> {
+    const answer = await this.#call('GET', '/api/v1/about', { ...headers, ...TENANT_PROBE_HEADERS }, signal);
+    if ('reason' in answer) return { kind: 'refused', refusal: answer };
+    const found = hasTenants(answer);
+    if (found === undefined) return notAllowed('whether it has tenants', answer);
+    if (found === (stream.tenant !== '')) return { kind: 'allowed' };
+    const error = found
+      ? 'Parseable has tenants, and the request names none; have a proxy that knows the tenant set X-P-Tenant, and start the gateway with --trust-tenant-header'
+      : 'the request names a tenant, but Parseable has no tenants; remove the header X-P-Tenant';
+    return { kind: 'refused', refusal: { status: 400, reason: 'TENANT_UNPROVED', error, stream } };
   }
 
   /** Whether Parseable has the stream. */
@@ -62,7 +85,7 @@ export class Caller {
     const answer = await this.#call('GET', path, headers, signal);
     if ('reason' in answer) return answer;
     if (answer.status === 200) return true;
-    if (answer.status === 404) return false;
+    if (isStreamNotFound(answer, stream.name)) return false;
     return unusable(`whether there is a stream ${nameOf(stream)}`, answer);
   }
 
@@ -92,6 +115,11 @@ export class Caller {
       return { status: 502, reason: 'NODE_UNREACHABLE', error: text, retryAfterMs: 1_000 };
     }
   }
+}
+
+function notAllowed(what: string, answer: HttpAnswer): Allowed {
+  const isDenied = answer.status === 401 || answer.status === 403;
+  return isDenied ? { kind: 'denied', answer } : { kind: 'refused', refusal: unusable(what, answer) };
 }
 
 function unusable(what: string, { status }: HttpAnswer): Refusal {

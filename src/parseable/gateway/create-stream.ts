@@ -4,15 +4,13 @@
  * objects behind.
  *
  * - Nothing is created for a caller that Parseable does not permit to create streams.
- * - Objects that already lie below the prefix are adopted. A new life begins only over an empty prefix. Taking it
- *   back can therefore remove nothing that was there before.
- * - If Parseable answers with an error and has no such stream, the life that this request created is deleted again
- *   at once. In any other case it stays, and a repetition of the request finds it and continues.
+ * - Objects that already lie below the prefix are adopted.
+ * - If Parseable refuses the create, the stream stays ACTIVE in the catalog, and a corrected request continues. A delete
+ *   could hit the stream of a concurrent request, also through another gateway, and would block the name for the grace
+ *   period.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Stream, StreamAnswer, Timed } from '../../client/index.js';
-import type { Logger } from '../../shared/logger.js';
-import { SextonError } from '../../shared/errors.js';
 import type { HttpAnswer } from '../http-call.js';
 import type { Caller } from './caller.js';
 import { adopt, catalogRefusal, currentLife, prefixOf, type CatalogClient } from './catalog-calls.js';
@@ -24,12 +22,11 @@ export interface CreateStreamDeps {
   readonly client: CatalogClient;
   readonly caller: Caller;
   readonly adoptTimeoutMs: number;
-  readonly logger: Logger;
 }
 
 export type CreateOutcome =
-  /** The request can be forwarded. `createdHere`: this request created the life, over an empty prefix. */
-  | { readonly kind: 'ready'; readonly stream: Stream; readonly createdHere: boolean }
+  /** The request can be forwarded. */
+  | { readonly kind: 'ready'; readonly stream: Stream }
   | { readonly kind: 'denied'; readonly answer: HttpAnswer }
   | { readonly kind: 'refused'; readonly refusal: Refusal };
 
@@ -41,51 +38,19 @@ export async function createStream(
 ): Promise<CreateOutcome> {
   const { client, caller, adoptTimeoutMs } = deps;
   try {
+    const allowed = await caller.mayChangeStreams(stream, headers, signal);
+    if (allowed.kind !== 'allowed') return allowed;
     const current = await currentLife(client, stream, signal);
-    if (current?.stream.state === 'ACTIVE')
-      return { kind: 'ready', stream: current.stream, createdHere: false };
+    if (current?.stream.state === 'ACTIVE') return { kind: 'ready', stream: current.stream };
     const refusal = current === undefined ? undefined : notReusable(stream, current);
     if (refusal !== undefined) return { kind: 'refused', refusal };
-    const allowed = await caller.mayChangeStreams(headers, signal);
-    if (allowed.kind === 'denied') return allowed;
-    if (allowed.kind === 'failed') return { kind: 'refused', refusal: allowed.refusal };
     const adopted = await adopt(client, stream, signal, adoptTimeoutMs);
-    if (adopted !== undefined) return { kind: 'ready', stream: adopted, createdHere: false };
+    if (adopted !== undefined) return { kind: 'ready', stream: adopted };
     const created = await client.createStream({ ...stream, prefix: prefixOf(stream) }, { signal });
-    return { kind: 'ready', stream: created, createdHere: true };
+    return { kind: 'ready', stream: created };
   } catch (error) {
     const refusal = catalogRefusal(error, stream, `stream ${nameOf(stream)} is not created`);
     return { kind: 'refused', refusal };
-  }
-}
-
-/**
- * Returns the state of the stream in the catalog afterwards. Errors of the cluster and the nodes never reject it.
- */
-export async function takeBack(
-  { client, caller, logger }: CreateStreamDeps,
-  stream: StreamKey,
-  { incarnation }: Stream,
-  headers: IncomingHttpHeaders,
-  signal: AbortSignal,
-): Promise<string> {
-  const exists = await caller.hasStream(stream, headers, signal);
-  if (exists !== false) {
-    const why = exists === true ? 'Parseable has the stream' : exists.error;
-    logger.warn(
-      { stream: nameOf(stream), incarnation, why },
-      'stream stays in the catalog although Parseable refused it',
-    );
-    return 'ACTIVE';
-  }
-  try {
-    const deleted = await client.deleteStream({ ...stream, incarnation, gracePeriodMs: 0 }, { signal });
-    return deleted?.state ?? 'DELETED';
-  } catch (error) {
-    if (!(error instanceof SextonError)) throw error;
-    const fields = { stream: nameOf(stream), incarnation, err: error.message };
-    logger.warn(fields, 'cannot delete the stream again that Parseable refused; it stays in the catalog');
-    return 'ACTIVE';
   }
 }
 

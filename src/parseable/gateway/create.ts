@@ -72,7 +72,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
     pools,
     link,
     deletes: { ...shared, gracePeriodMs },
-    creates: { ...shared, logger },
+    creates: shared,
     metrics,
     clock,
     logger,

@@ -139,6 +139,12 @@ export function deadRefusal(
   };
 }
 
+/** The reason of the hold is left out: Parseable's users need not have access to the catalog. */
+export function heldRefusal(stream: StreamKey, consequence: string): Refusal {
+  const error = `stream ${nameOf(stream)} is held and ${consequence}; only an admin of Sexton can release the hold`;
+  return { status: 409, reason: 'STREAM_HELD', error, stream };
+}
+
 export function fencedRefusal(
   stream: StreamKey,
   { reusableAfterMs }: Pick<NameState, 'reusableAfterMs'>,
@@ -168,7 +174,7 @@ function unproved(stream: StreamKey, { trustsTenantHeader }: Rules): Decision | 
     status: 400,
     reason: 'TENANT_UNPROVED',
     error:
-      'the header X-P-Tenant proves nothing about the caller; remove it, or have a proxy that knows the tenant set it and start the gateway with --trust-tenant-header',
+      'the header X-P-Tenant proves nothing about the caller; if Parseable has tenants, have a proxy that knows the tenant set it and start the gateway with --trust-tenant-header',
     stream,
   });
 }

@@ -5,14 +5,17 @@
  * - Nothing happens for a caller that Parseable does not permit to delete streams.
  * - A stream that only Parseable knows is adopted first, and then deleted like any other. If Parseable does not know
  *   the stream, it is not touched, whatever lies below the prefix.
+ * - A held stream is not deleted.
  * - A repetition changes nothing: for a stream that is DELETED or PURGING the request succeeds.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Stream } from '../../client/index.js';
+import type { Denial } from '../../shared/destruction-gate.js';
 import type { HttpAnswer } from '../http-call.js';
+import { clearOrder, orderDelete } from '../order-delete.js';
 import type { Caller } from './caller.js';
 import { adopt, catalogRefusal, currentLife, prefixOf, type CatalogClient } from './catalog-calls.js';
-import { nameOf } from './decide.js';
+import { heldRefusal, nameOf } from './decide.js';
 import type { Refusal } from './refusal.js';
 import type { StreamKey } from './route.js';
 
@@ -35,17 +38,18 @@ export async function deleteStream(
   headers: IncomingHttpHeaders,
   signal: AbortSignal,
 ): Promise<DeleteOutcome> {
-  const allowed = await deps.caller.mayChangeStreams(headers, signal);
-  if (allowed.kind === 'denied') return allowed;
-  if (allowed.kind === 'failed') return { kind: 'refused', refusal: allowed.refusal };
+  const allowed = await deps.caller.mayChangeStreams(stream, headers, signal);
+  if (allowed.kind !== 'allowed') return allowed;
   try {
     const life = await lifeToDelete(deps, stream, headers, signal);
     if ('reason' in life) return { kind: 'refused', refusal: life };
     if (life.state === 'DELETED' || life.state === 'PURGING')
       return { kind: 'deleted', stream: life, isNew: false };
-    const { incarnation } = life;
+    const clearance = clearOrder(life, prefixOf(stream));
+    if (typeof clearance === 'string')
+      return { kind: 'refused', refusal: notCleared(stream, life, clearance) };
     const { gracePeriodMs } = deps;
-    const deleted = await deps.client.deleteStream({ ...stream, incarnation, gracePeriodMs }, { signal });
+    const deleted = await orderDelete(clearance, deps.client, life, { gracePeriodMs }, signal);
     return { kind: 'deleted', stream: deleted ?? life, isNew: true };
   } catch (error) {
     const refusal = catalogRefusal(error, stream, `stream ${nameOf(stream)} is not deleted`);
@@ -81,6 +85,12 @@ async function lifeToDelete(
       stream,
     }
   );
+}
+
+function notCleared(stream: StreamKey, { state }: Stream, denial: Denial): Refusal {
+  if (denial === 'held') return heldRefusal(stream, 'cannot be deleted');
+  const error = `stream ${nameOf(stream)} may not be deleted: ${denial}`;
+  return { status: 409, reason: 'CONFLICT', error, stream, state };
 }
 
 function otherPrefix(stream: StreamKey, { prefix, state, incarnation }: Stream): Refusal {

@@ -20,7 +20,7 @@ import { FatalError } from '../../shared/fatal.js';
 import type { Logger } from '../../shared/logger.js';
 import { Answers } from './answers.js';
 import type { CatalogLink } from './catalog-link.js';
-import { createStream, takeBack, type CreateStreamDeps } from './create-stream.js';
+import { createStream, type CreateStreamDeps } from './create-stream.js';
 import { decide, nameOf, type Decision, type Knowledge, type Rules } from './decide.js';
 import { deletedBody, deleteStream, type DeleteStreamDeps } from './delete-stream.js';
 import { Forwarder, type Forwarded } from './forward.js';
@@ -316,15 +316,8 @@ export class GatewayServer {
       const kept = { facts: { catalog_state: 'ACTIVE' } };
       const error = `${result.refusal.error}. The stream is ACTIVE in the catalog; repeat the request to create it in Parseable too`;
       this.#refuse(exchange, { ...result.refusal, ...kept, error, stream });
-    } else if (result?.kind === 'whole') {
-      // Parseable answers 500 for client errors, too. The cleanup continues when the client disconnects.
-      const mustTakeBack = outcome.createdHere && result.status >= 400;
-      const lasting = new AbortController().signal;
-      const state = mustTakeBack
-        ? await takeBack(creates, stream, outcome.stream, req.headers, lasting)
-        : 'ACTIVE';
-      this.#answers.pass(exchange.res, result, { 'x-sexton-stream-state': state });
-    }
+    } else if (result?.kind === 'whole')
+      this.#answers.pass(res, result, { 'x-sexton-stream-state': 'ACTIVE' });
   }
 
   async #list(exchange: Exchange): Promise<void> {

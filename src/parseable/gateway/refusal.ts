@@ -8,6 +8,7 @@ export type RefusalReason =
   | 'STREAM_DELETED'
   | 'STREAM_PURGING'
   | 'STREAM_FENCED'
+  | 'STREAM_HELD'
   | 'STREAM_UNKNOWN'
   | 'STREAM_NOT_FOUND'
   | 'STATE_UNKNOWN'

@@ -21,6 +21,7 @@ import {
   type NodeState,
   type ParseableNode,
 } from '../parseable-node.js';
+import type { Permission } from './request-check.js';
 import type { NodeStatus } from './status.js';
 import type { Tombstone } from '../catalog-step.js';
 import { WakeUp } from '../../shared/wake-up.js';
@@ -34,16 +35,13 @@ export interface NodeWorkerOptions {
   readonly tombstonesMax: number;
 }
 
-/** `over`: the node need not forget the stream any more. `late`: it should, but it is no longer safe to ask. */
-export type Permission = 'yes' | 'over' | 'late';
-
 export interface NodeWorkerDeps {
   readonly node: ParseableNode;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Called right before each request. Throws {@link StreamProblem} when the answer is unknown. */
-  readonly mayAsk: (request: ForgetRequest, node: ParseableNode, signal: AbortSignal) => Promise<Permission>;
+  /** Called right before each request. Throws {@link StreamProblem} when the request must wait. */
+  readonly check: (request: ForgetRequest, signal: AbortSignal) => Promise<Permission>;
   /** Called when the node has answered or a stream may have drained. */
   readonly onChange: () => void;
 }
@@ -185,19 +183,25 @@ export class NodeWorker {
   }
 
   async #send(request: ForgetRequest, signal: AbortSignal): Promise<void> {
-    const { clock, node, logger, mayAsk } = this.#deps;
+    const { clock, node, logger, check } = this.#deps;
     const { tombstone } = request;
     const { prefix, incarnation } = tombstone;
-    const permission = await mayAsk(request, node, signal);
-    if (permission === 'over') this.#plan.release(prefix, incarnation);
+    const askedMs = clock.monotonicMs();
+    const permission = await check(request, signal);
+    if (permission === 'over') {
+      this.#plan.release(prefix, incarnation);
+      return;
+    }
     // The answer may have taken long, and the watch may have shown another life meanwhile.
     if (permission === 'late' || !this.#plan.isWanted(request, clock.monotonicMs())) {
       this.#plan.missed(request, clock.monotonicMs());
       return;
     }
-    const askedMs = clock.monotonicMs();
-    this.#plan.sent(request);
-    const held = await node.forget(tombstone, signal);
+    let held = false;
+    if (permission !== 'absent') {
+      this.#plan.sent(request);
+      held = await node.forget(permission, tombstone, signal);
+    }
     this.#plan.acknowledged(request, held, {
       askedMs,
       answeredMs: clock.monotonicMs(),

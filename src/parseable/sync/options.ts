@@ -15,6 +15,8 @@ export interface ParseableSyncSettings {
   readonly discover: string | undefined;
   readonly credentials: Credentials;
   readonly deploymentId: string | undefined;
+  /** In a deployment with tenants: the tenant of the credentials, '' for the default one. Undefined: not known. */
+  readonly tenant?: string | undefined;
   /**
    * How long purges wait for a helper that is down: the time to notice and restart it. 5 s to 1 h. A running helper
    * renews its leases, and a long TTL therefore costs nothing.

@@ -34,7 +34,7 @@ import { stepOf, type CatalogStep } from '../catalog-step.js';
 import { onAbort } from '../../shared/abort.js';
 
 export interface ParseableSyncDeps {
-  readonly client: Pick<SextonClient, 'watchStreams' | 'getStream'> & ComparisonClient;
+  readonly client: Pick<SextonClient, 'watchStreams' | 'listPurgesPage'> & ComparisonClient;
   readonly sessions: SessionPort;
   /** Called once for each node. */
   readonly openHttp: () => HttpPort;
@@ -58,7 +58,6 @@ export class ParseableSync {
   readonly #settings: ParseableSyncSettings;
   readonly #deps: ParseableSyncDeps;
   readonly #members = new Map<string, Member>();
-  readonly #permission: RequestCheck;
   readonly #follower: CatalogFollower;
   readonly #discovery: Discovery | undefined;
   readonly #comparison: CatalogComparison | undefined;
@@ -78,13 +77,7 @@ export class ParseableSync {
           [...this.#members.values()].some(({ isListed, worker }) => !isListed || worker.wantsListing),
       },
     );
-    const { discover, ingestNodes, queryNodes, standaloneNodes, callTimeoutMs, comparison } = this.#settings;
-    this.#permission = new RequestCheck({
-      client,
-      clock,
-      callTimeoutMs,
-      queryNodeBeside: (node) => this.#queryNodeBeside(node),
-    });
+    const { discover, ingestNodes, queryNodes, standaloneNodes, comparison } = this.#settings;
     if (comparison !== undefined) {
       const workers = () => Array.from(this.#members.values(), ({ worker }) => worker);
       const catalogError = () => this.#follower.error;
@@ -148,19 +141,22 @@ export class ParseableSync {
   }
 
   #add(url: string, kind: NodeKind): void {
-    const { clock, random, logger, sessions, openHttp } = this.#deps;
+    const { client, clock, random, logger, sessions, openHttp } = this.#deps;
     if (this.#members.has(url)) return;
     if (this.#members.size >= NODES_MAX) {
       throw new SextonError('INVALID_ARGUMENT', `the deployment has more than ${NODES_MAX} nodes`);
     }
-    const { uploadDeadlineMs } = this.#settings;
+    const { uploadDeadlineMs, callTimeoutMs } = this.#settings;
+    const node = new ParseableNode(url, kind, this.#settings, openHttp());
+    const queryNode = (): ParseableNode | undefined => this.#queryNodeBeside(node);
+    const requestCheck = new RequestCheck({ node, client, clock, callTimeoutMs, queryNode });
     const worker: NodeWorker = new NodeWorker(
       {
-        node: new ParseableNode(url, kind, this.#settings, openHttp()),
+        node,
         clock,
         random,
         logger,
-        mayAsk: (request, node, signal) => this.#permission.mayAsk(request, node, keeper?.holdsBack, signal),
+        check: (request, signal) => requestCheck.check(request, signal),
         onChange: () => keeper?.notify(),
       },
       { uploadDeadlineMs, backoff: BACKOFF, tombstonesMax: TOMBSTONES_MAX },

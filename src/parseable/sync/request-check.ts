@@ -1,133 +1,157 @@
 /**
- * Decides right before each request whether a node may be asked to forget a stream. The watch may lag behind the
- * catalog, and a node that forgets a living stream loses events.
+ * Collects the facts for the gate (P13) right before each request that makes a node forget a stream. An ingest node
+ * then drops the events that it has staged. Other nodes also empty the prefix in the bucket.
  *
- * - While a stream drains, one linearizable read is enough for all nodes, if it was made after the node's session
- *   was opened: the point of no return cannot be undone, and the purge waits for the session. The read is repeated for
- *   a node whose lease may have expired, and for a stream that its session has reported as drained before.
- * - When the request also empties the prefix in the bucket, the catalog is read each time.
- * - query-window.ts has the rules for query nodes.
+ * - The node is asked first whether it holds the stream. A node that does not hold it receives no delete.
+ * - The stream and the pause of the cluster are read last, linearizably, and for every request. The watch may lag, and
+ *   it reports neither holds nor pauses.
+ * - Parseable knows a stream only by its name. While a stream drains, the time of creation shows whether the node holds
+ *   the deleted incarnation or a later one (P12). A restored catalog, for example, still drains a stream that was
+ *   purged and created again after the backup.
+ * - After PURGED a node's memory may be stale, and only the bucket shows a later incarnation. query-window.ts has the
+ *   rules for query nodes.
  */
-import type { SextonClient, StreamAnswer, Timed } from '../../client/index.js';
+import { lifeOfMetadata } from '../../bucket-layout/life-of-metadata.js';
+import type { SextonClient, Stream, StreamAnswer, Timed } from '../../client/index.js';
 import type { Clock } from '../../shared/clock.js';
+import { clearStream, type Clearance, type Occupant } from '../../shared/destruction-gate.js';
 import { SextonError } from '../../shared/errors.js';
-import type { ForgetRequest } from './forget-plan.js';
-import type { Permission } from './node-worker.js';
-import { NodeProblem, StreamProblem, type ParseableNode } from '../parseable-node.js';
-import { queryWindowEndMs } from './query-window.js';
 import type { Tombstone } from '../catalog-step.js';
+import { isListable, type StreamEntry } from '../node-answers.js';
+import { NodeProblem, StreamProblem, type ParseableNode } from '../parseable-node.js';
+import type { ForgetRequest } from './forget-plan.js';
+import { queryWindowEndMs } from './query-window.js';
+
+/**
+ * A clearance: the delete may be sent now. `absent`: the node does not hold this incarnation. `over`: the node need not
+ * forget the stream any more. `late`: it should, but the window for the request has closed.
+ */
+export type Permission = Clearance<'forget'> | 'absent' | 'over' | 'late';
 
 export interface RequestCheckDeps {
-  readonly client: Pick<SextonClient, 'getStream'>;
+  readonly node: ParseableNode;
+  readonly client: Pick<SextonClient, 'getStream' | 'listPurgesPage' | 'auditStorage'>;
   readonly clock: Clock;
   readonly callTimeoutMs: number;
-  /** A query node that answers and belongs to the same deployment as the given node. Undefined: none is known. */
-  readonly queryNodeBeside: (node: ParseableNode) => ParseableNode | undefined;
+  /** A query node that answers and belongs to the same deployment. Undefined: none is known. */
+  readonly queryNode: () => ParseableNode | undefined;
 }
 
-/** See {@link SessionKeeper.holdsBack}. Absent for a node that no purge waits for. */
-export type HoldsBack = (drainRevision: number, sinceMs: number) => boolean;
-
-interface DrainRead {
-  readonly sentMs: number;
-  readonly isDraining: Promise<boolean>;
+interface CatalogFacts {
+  /** The latest incarnation of the name. Undefined: the catalog has none. */
+  readonly stream: Stream | undefined;
+  readonly clusterTimeMs: number | undefined;
+  readonly isClusterPaused: boolean;
 }
 
+/** One for each node. */
 export class RequestCheck {
   readonly #deps: RequestCheckDeps;
-  /** Shared between nodes, because all nodes are asked about one stream at about the same time. */
-  readonly #drainReads = new WeakMap<Tombstone, DrainRead>();
+  /**
+   * Streams that this standalone node has been sent a delete for. The delete removes the metadata, and the next event
+   * creates the stream again with a new time. Such events were sent to the draining stream, and are dropped like those
+   * on an ingest node. A pause or a hold ends this rule, because the name may be in real use by the time it is lifted.
+   */
+  readonly #emptied = new WeakSet<Tombstone>();
 
   constructor(deps: RequestCheckDeps) {
     this.#deps = deps;
   }
 
   /**
-   * Rejects with {@link StreamProblem} when this cannot be determined, and with {@link NodeProblem} when the node
-   * fails.
+   * Rejects with {@link StreamProblem} when the request must wait or the facts are unknown, and with {@link NodeProblem}
+   * when the node fails.
    */
-  mayAsk(
-    request: ForgetRequest,
-    node: ParseableNode,
-    holdsBack: HoldsBack | undefined,
-    signal: AbortSignal,
-  ): Promise<Permission> {
-    switch (request.kind) {
-      case 'drain':
-        return this.#mayDrain(request.tombstone, node, holdsBack, signal);
-      case 'window':
-        return this.#mayAskInWindow(request.tombstone, node, signal);
-      case 'stale':
-        return this.#mayAskStale(request.tombstone, node, signal);
+  async check({ tombstone, kind }: ForgetRequest, signal: AbortSignal): Promise<Permission> {
+    const entry = await this.#deps.node.entryOf(tombstone, signal);
+    if (entry === undefined) return kind === 'drain' ? 'absent' : 'over';
+    try {
+      return kind === 'drain'
+        ? await this.#checkDraining(tombstone, entry, signal)
+        : await this.#checkPurged(tombstone, kind, signal);
+    } catch (error) {
+      if (signal.aborted || !(error instanceof SextonError)) throw error;
+      const text = `the cluster cannot confirm that the stream is still deleted: ${error.message}`;
+      throw new StreamProblem(text, { cause: error });
     }
   }
 
-  async #mayDrain(
+  async #checkDraining(tombstone: Tombstone, entry: StreamEntry, signal: AbortSignal): Promise<Permission> {
+    const facts = await this.#readCatalog(tombstone, signal);
+    if (facts.stream?.state !== 'PURGING') return 'over';
+    const isDiscarded = facts.stream.purge?.discardNewWrites === true || this.#emptied.has(tombstone);
+    const occupant = isDiscarded ? 'none' : occupantOf(entry, facts);
+    // The purge spares a later incarnation too, and adopts it.
+    if (occupant === 'other') return 'absent';
+    const permission = this.#passGate(tombstone, facts, occupant);
+    if (this.#deps.node.kind === 'standalone') this.#emptied.add(tombstone);
+    return permission;
+  }
+
+  /**
+   * The age of the cluster's time is measured by both clocks of this machine, because the monotonic clock stands still
+   * while a machine sleeps.
+   */
+  async #checkPurged(
     tombstone: Tombstone,
-    { kind }: ParseableNode,
-    holdsBack: HoldsBack | undefined,
+    kind: 'window' | 'stale',
     signal: AbortSignal,
   ): Promise<Permission> {
-    const before = kind === 'ingest' ? this.#drainReads.get(tombstone) : undefined;
-    const isEnough = before !== undefined && holdsBack?.(tombstone.drainRevision, before.sentMs) === true;
-    const read = isEnough ? before : this.#readDrain(tombstone, signal);
-    return (await read.isDraining) ? 'yes' : 'over';
-  }
-
-  #readDrain(tombstone: Tombstone, signal: AbortSignal): DrainRead {
-    const isDraining = this.#latest(tombstone, signal).then(
-      (latest) =>
-        latest?.stream.incarnation === tombstone.incarnation &&
-        latest.stream.state === 'PURGING' &&
-        latest.stream.purge?.beginTimeMs === undefined,
-    );
-    const read = { sentMs: this.#deps.clock.monotonicMs(), isDraining };
-    this.#drainReads.set(tombstone, read);
-    isDraining.catch(() => {
-      if (this.#drainReads.get(tombstone) === read) this.#drainReads.delete(tombstone);
-    });
-    return read;
-  }
-
-  /**
-   * A linearizable read returns the latest life of the name and the cluster's time. The age of that time is
-   * measured by both clocks of this machine, because the monotonic clock stands still while a machine sleeps. The listing comes
-   * first: a client may create the stream again behind the catalog within the window, too.
-   */
-  async #mayAskInWindow(tombstone: Tombstone, node: ParseableNode, signal: AbortSignal): Promise<Permission> {
     const { clock, callTimeoutMs } = this.#deps;
-    if (!(await node.holds(tombstone, signal))) return 'over';
-    if ((await node.listStreams(tombstone.tenant, signal)).includes(tombstone.name)) return 'over';
-    const [askedMs, askedWallMs] = [clock.monotonicMs(), clock.wallMs()];
-    const { stream, clusterTimeMs } = (await this.#latest(tombstone, signal)) ?? {};
-    if (stream?.incarnation !== tombstone.incarnation || stream.state !== 'PURGED') return 'over';
+    // Most old names that a node holds are in use again, and this read costs less than a listing of the bucket.
+    if (
+      kind === 'stale' &&
+      (await this.#latest(tombstone, signal))?.stream.incarnation !== tombstone.incarnation
+    )
+      return 'over';
+    if (await this.#isInUse(tombstone, kind, signal)) return 'over';
+    const [readMs, readWallMs] = [clock.monotonicMs(), clock.wallMs()];
+    const facts = await this.#readCatalog(tombstone, signal);
+    const permission = this.#passGate(tombstone, facts, 'none');
+    if (permission === 'over' || kind === 'stale') return permission;
+    const { clusterTimeMs, stream } = facts;
     const nowMs = clock.monotonicMs();
-    const reportAgeMs = Math.max(nowMs - askedMs, clock.wallMs() - askedWallMs);
-    const reusableAfterMs = stream.reusableAfterMs ?? 0;
+    const reportAgeMs = Math.max(nowMs - readMs, clock.wallMs() - readWallMs);
+    const reusableAfterMs = stream?.reusableAfterMs ?? 0;
     const endMs = queryWindowEndMs({ nowMs, clusterTimeMs, reportAgeMs, reusableAfterMs, callTimeoutMs });
-    return endMs > nowMs ? 'yes' : 'late';
+    return endMs > nowMs ? permission : 'late';
   }
 
-  /**
-   * An entry is stale only if the bucket has no metadata of the stream. A name that the bucket lists lives again,
-   * with or without the catalog's knowledge, and a node that forgets it would lose events of that life. The listing
-   * comes last. If no node can list the bucket, no node is asked to forget the stream.
-   */
-  async #mayAskStale(tombstone: Tombstone, node: ParseableNode, signal: AbortSignal): Promise<Permission> {
-    const { tenant, name, incarnation } = tombstone;
-    // This check comes first: most nodes hold nothing, and the other two cost more. A query node loads what the bucket
-    // has.
-    if (!(await node.holds(tombstone, signal))) return 'over';
-    const latest = await this.#latest(tombstone, signal);
-    if (latest?.stream.incarnation !== incarnation || latest.stream.state !== 'PURGED') return 'over';
-    const lister = node.kind === 'ingest' ? this.#deps.queryNodeBeside(node) : node;
+  #passGate(tombstone: Tombstone, facts: CatalogFacts, occupant: Occupant): Clearance<'forget'> | 'over' {
+    const { stream, isClusterPaused } = facts;
+    const ownsPrefix = this.#deps.node.servesTenant(tombstone.tenant);
+    const verdict = clearStream('forget', {
+      target: tombstone,
+      stream,
+      isClusterPaused,
+      ownsPrefix,
+      occupant,
+    });
+    if (typeof verdict !== 'string') return verdict;
+    if (verdict === 'not-committed' || verdict === 'not-owned') return 'over';
+    this.#emptied.delete(tombstone);
+    throw new StreamProblem(WAITS[verdict]);
+  }
+
+  /** Whether the prefix of a purged stream contains something that the request must not harm. */
+  async #isInUse(tombstone: Tombstone, kind: 'window' | 'stale', signal: AbortSignal): Promise<boolean> {
+    if (!isListable(tombstone.name)) return this.#hasObjects(tombstone, signal);
+    if (await this.#isListed(tombstone, signal)) return true;
+    // After the window, the catalog may have given the prefix, or a part of it, to a stream with another name.
+    const empties = this.#deps.node.kind !== 'ingest';
+    return empties && kind === 'stale' && this.#hasObjects(tombstone, signal);
+  }
+
+  /** A node lists a name exactly if the bucket has metadata of it. */
+  async #isListed({ tenant, name }: Tombstone, signal: AbortSignal): Promise<boolean> {
+    const { node, queryNode } = this.#deps;
+    const lister = node.kind === 'ingest' ? queryNode() : node;
     if (lister === undefined)
       throw new StreamProblem(
         'no query node answers, and only a query node can check whether the stream lives again',
       );
     try {
-      const names = await lister.listStreams(tenant, signal);
-      return names.includes(name) ? 'over' : 'yes';
+      return (await lister.listStreams(tenant, signal)).includes(name);
     } catch (error) {
       // The failure is the lister's. It does not mean that the node itself is down.
       if (!(error instanceof NodeProblem) || lister === node) throw error;
@@ -135,19 +159,56 @@ export class RequestCheck {
     }
   }
 
+  /** If the objects are only residue, a sweep removes them, and its event starts another check. */
+  async #hasObjects({ prefix }: Tombstone, signal: AbortSignal): Promise<boolean> {
+    for await (const item of this.#deps.client.auditStorage({ prefix, includeUsage: true }, { signal })) {
+      if (item.kind === 'header') continue;
+      if ((item.kind === 'finding' ? item.objectCount : item.objectsListed) > 0) return true;
+      if (item.kind === 'summary' && !item.complete)
+        throw new StreamProblem(`the audit of the prefix is not complete: ${item.incompleteReason}`);
+    }
+    return false;
+  }
+
+  async #readCatalog(tombstone: Tombstone, signal: AbortSignal): Promise<CatalogFacts> {
+    const [latest, { summary }] = await Promise.all([
+      this.#latest(tombstone, signal),
+      this.#deps.client.listPurgesPage({ tenant: tombstone.tenant, pageSize: 1 }, { signal }),
+    ]);
+    return {
+      stream: latest?.stream,
+      clusterTimeMs: latest?.clusterTimeMs,
+      isClusterPaused: summary.clusterPaused,
+    };
+  }
+
   /** Undefined: the catalog has no stream of this name. */
   async #latest({ tenant, name }: Tombstone, signal: AbortSignal): Promise<Timed<StreamAnswer> | undefined> {
     try {
       return await this.#deps.client.getStream({ tenant, name }, { signal });
     } catch (error) {
-      if (signal.aborted || !(error instanceof SextonError)) throw error;
-      if (error.reason === 'STREAM_NOT_FOUND') return undefined;
-      throw new StreamProblem(
-        `the cluster cannot confirm that the stream is still deleted: ${error.message}`,
-        {
-          cause: error,
-        },
-      );
+      if (error instanceof SextonError && error.reason === 'STREAM_NOT_FOUND') return undefined;
+      throw error;
     }
   }
+}
+
+/** Refusals of the gate that end by themselves or by an operator's command. The request is repeated until then. */
+const WAITS = {
+  held: 'the stream is held, and no node may forget it',
+  paused: 'the purge is paused, and no node may forget the stream',
+  occupied:
+    "the node's time of creation does not show whether it holds the deleted stream or a later one; if this lasts, " +
+    "'sexton purge retry NAME --discard-new-writes' gives up whatever it holds",
+} as const;
+
+/** The request would be the first step that removes anything. The purge therefore counts as beginning now. */
+function occupantOf({ hasMetadata, createdMs }: StreamEntry, facts: CatalogFacts): Occupant {
+  if (!hasMetadata) return 'none';
+  const deletedMs = facts.stream?.deleteTimeMs;
+  if (createdMs === undefined || deletedMs === undefined) return 'unknown';
+  const file = { key: 'info', metadata: { createdMs, firstEventMs: undefined } };
+  const life = lifeOfMetadata([file], { deletedMs, purgeBeganMs: facts.clusterTimeMs, purgedMs: undefined });
+  if (life.kind === 'reborn') return 'other';
+  return life.kind === 'dead' ? 'none' : 'unknown';
 }

@@ -36,14 +36,14 @@ export class SimulatedHttp {
   /** The helper's HTTP interface to the nodes. */
   port(caller: HttpCaller): HttpPort {
     return {
-      call: ({ method, url, timeoutMs }: HttpRequest, signal) => {
+      call: ({ method, url, headers, timeoutMs }: HttpRequest, signal) => {
         const { hostname, pathname: path } = new URL(url);
         const { name = '', what } = streamCall({ method, path }) ?? {};
         const lookedMs = method === 'DELETE' ? this.#looks.take(hostname, name) : undefined;
         return this.call(
           caller,
           url,
-          { method, path, lookedMs },
+          { method, path, lookedMs, namesTenant: 'x-p-tenant' in headers },
           timeoutMs,
           signal,
           ({ status }, heardMs) => {

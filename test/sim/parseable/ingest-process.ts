@@ -25,7 +25,7 @@ import {
   forever,
   LIST_PATH,
   listStreams,
-  NOT_FOUND,
+  notFound,
   ok,
   streamCall,
   type NodeAnswer,
@@ -46,6 +46,8 @@ export interface IngestProcessDeps extends ProcessDeps {
 export interface Entry {
   /** Undefined: the stream has no metadata of this node, and its events never become visible. */
   readonly life: Life | undefined;
+  /** Without a life: the time of the node's clock at which it loaded the stream. It reports this as the time of creation. */
+  readonly loadedMs?: number;
 }
 
 export class IngestProcess implements NodeProcess {
@@ -95,18 +97,27 @@ export class IngestProcess implements NodeProcess {
     if (!this.#isServing) return { status: 503, body: 'starting' };
     const { method, path, stream } = request;
     if (method === 'GET' && path === '/api/v1/about')
-      return about(standalone ? 'Standalone' : 'Distributed (Ingest)');
+      return about(standalone ? 'Standalone' : 'Distributed (Ingest)', request);
     try {
       if (method === 'POST' && stream !== undefined) return await this.#ingest(stream);
       if (standalone && method === 'GET' && path === LIST_PATH) return await listStreams(this.#deps.bucket);
       const { name = '', what } = streamCall(request) ?? {};
-      if (what === 'GET info') return this.#memory.has(name) ? ok('{}') : NOT_FOUND;
+      if (what === 'GET info') return this.#info(name);
       if (what === 'DELETE sync' && !standalone) return this.#forget(name, request.lookedMs);
-      return what === 'DELETE' && standalone ? await this.#delete(name, request.lookedMs) : NOT_FOUND;
+      return what === 'DELETE' && standalone ? await this.#delete(name, request.lookedMs) : notFound(name);
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
       return FAILED;
     }
+  }
+
+  #info(name: string): NodeAnswer {
+    const { host, lives, nowMs } = this.#deps;
+    const entry = this.#memory.get(name);
+    if (entry !== undefined)
+      return ok(JSON.stringify({ createdAt: entry.life?.createdAt ?? new Date(entry.loadedMs ?? 0) }));
+    lives.notified(name, host, nowMs());
+    return notFound(name);
   }
 
   async #ingest(name: string): Promise<NodeAnswer> {
@@ -165,7 +176,7 @@ export class IngestProcess implements NodeProcess {
   async #copy(name: string, from: string | undefined): Promise<Entry> {
     const { bucket, lives, note } = this.#deps;
     const body = from === undefined ? undefined : await bucket.get(from);
-    if (body === undefined) return { life: undefined };
+    if (body === undefined) return { life: undefined, loadedMs: this.#deps.clock.wallMs() };
     const { createdAt } = decodeStreamJson(body);
     const life = lives.lifeOf(name, createdAt);
     note(() => `loads ${name}, life ${createdAt}`);
@@ -184,7 +195,7 @@ export class IngestProcess implements NodeProcess {
     const { host, staging, lives, nowMs, note } = this.#deps;
     lives.notified(name, host, nowMs());
     const entry = this.#memory.get(name);
-    if (entry === undefined) return NOT_FOUND;
+    if (entry === undefined) return notFound(name);
     this.#memory.delete(name);
     note(() => `forgets ${name}`);
     lives.dropped(entry.life, staging.removeAll(name), nowMs(), lookedMs);

@@ -15,6 +15,8 @@ export interface NodeRequest {
   readonly path: string;
   /** For POST: the stream of the event. */
   readonly stream?: string;
+  /** The request has the header X-P-Tenant. */
+  readonly namesTenant?: boolean;
   /**
    * For DELETE: the true time of the caller's last check of the bucket. Only the oracle uses it, and not the node. Absent:
    * there was no check.
@@ -51,7 +53,8 @@ export const DEPLOYMENT_ID = '01SIMULATEDDEPLOYMENT00000';
 export const LIST_PATH = '/api/v1/logstream';
 const STREAM_PATH = /^\/api\/v1\/logstream\/([^/]+)(?:\/(sync|info))?$/;
 
-export function about(mode: string): NodeAnswer {
+export function about(mode: string, { namesTenant }: NodeRequest): NodeAnswer {
+  if (namesTenant === true) return { status: 400, body: 'Unexpected header found- x-p-tenant' };
   return ok(JSON.stringify({ version: 'v2.9.5', mode, deploymentId: DEPLOYMENT_ID }));
 }
 
@@ -59,7 +62,10 @@ export function ok(body = ''): NodeAnswer {
   return { status: 200, body };
 }
 
-export const NOT_FOUND: NodeAnswer = { status: 404, body: 'Stream not found' };
+export function notFound(name: string): NodeAnswer {
+  return { status: 404, body: `Stream not found: ${name}` };
+}
+
 export const FAILED: NodeAnswer = { status: 500, body: 'object store error' };
 
 /**

@@ -20,7 +20,7 @@ import {
   FAILED,
   LIST_PATH,
   listStreams,
-  NOT_FOUND,
+  notFound,
   ok,
   streamCall,
   type NodeAnswer,
@@ -54,14 +54,14 @@ export class QueryProcess implements NodeProcess {
   async handle(request: NodeRequest): Promise<NodeAnswer> {
     const { method, path, stream } = request;
     if (!this.#isServing) return { status: 503, body: 'starting' };
-    if (method === 'GET' && path === '/api/v1/about') return about('Distributed (Query)');
+    if (method === 'GET' && path === '/api/v1/about') return about('Distributed (Query)', request);
     if (method === 'GET' && path === '/api/v1/cluster/info') return this.#nodes();
     try {
       if (method === 'POST' && stream !== undefined) return await this.#query(stream);
       if (method === 'GET' && path === LIST_PATH) return await listStreams(this.#deps.bucket);
       const { name = '', what } = streamCall(request) ?? {};
-      if (what === 'GET info') return (await this.#holds(name)) ? ok('{}') : NOT_FOUND;
-      return what === 'DELETE' ? await this.#delete(name, request.lookedMs) : NOT_FOUND;
+      if (what === 'GET info') return (await this.#holds(name)) ? ok('{}') : notFound(name);
+      return what === 'DELETE' ? await this.#delete(name, request.lookedMs) : notFound(name);
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
       return FAILED;
@@ -75,7 +75,7 @@ export class QueryProcess implements NodeProcess {
 
   async #query(name: string): Promise<NodeAnswer> {
     const { bucket } = this.#deps;
-    if (!this.#memory.has(name)) return (await this.#load(name)) ? ok() : NOT_FOUND;
+    if (!this.#memory.has(name)) return (await this.#load(name)) ? ok() : notFound(name);
     await bucket.put(schemaKey(name, undefined), SCHEMA_BODY);
     return ok();
   }
@@ -100,7 +100,7 @@ export class QueryProcess implements NodeProcess {
 
   async #delete(name: string, lookedMs: number | undefined): Promise<NodeAnswer> {
     const { host, lives, bucket, call, ingestUrls, note } = this.#deps;
-    if (!(await this.#holds(name))) return NOT_FOUND;
+    if (!(await this.#holds(name))) return notFound(name);
     lives.deletes(name, host, lookedMs);
     note(() => `deletes ${name}`);
     const keys = await bucket.list(prefixOf(name));

@@ -8,6 +8,7 @@ import type {
   AuditInput,
   AuditItem,
   DeleteStreamInput,
+  PurgePage,
   SessionLeaseEnd,
   Stream,
   StreamEventType,
@@ -33,6 +34,8 @@ export class FakeCatalog {
   revision = 100;
   /** The cluster's time, whatever the clock of its client says. */
   timeMs: () => number | undefined = () => Date.now();
+  /** Purges of the whole cluster. */
+  isPaused = false;
   listings = 0;
   /** Linearizable reads. */
   reads = 0;
@@ -57,6 +60,7 @@ export class FakeCatalog {
       if (stream === undefined) throw new SextonError('STREAM_NOT_FOUND', name);
       return { stream, revision: this.revision, clusterTimeMs };
     },
+    listPurgesPage: async () => ({ summary: { clusterPaused: this.isPaused } }) as PurgePage,
     adoptStream: async (input) => {
       this.adoptions.push(input);
       const { tenant = '', name, prefix = '' } = input;
@@ -94,7 +98,7 @@ export class FakeCatalog {
       kind: 'summary',
       complete: this.auditProblem === '',
       incompleteReason: this.auditProblem,
-      objectsListed: 1,
+      objectsListed: finding?.objectCount ?? 0,
       bytesListed: 1,
       findingCount: finding === undefined ? 0 : 1,
       leftoverObjects: 0,
@@ -117,7 +121,14 @@ export class FakeCatalog {
   drain(name: string, fields: Partial<Stream> = {}): number {
     const purge = purgeOf({ phase: 'DRAINING', drainTimeMs: VIRTUAL_EPOCH_MS });
     const drainRevision = this.revision + 1;
-    return this.change('PURGE_STARTED', { name, state: 'PURGING', drainRevision, purge, ...fields });
+    return this.change('PURGE_STARTED', {
+      name,
+      state: 'PURGING',
+      drainRevision,
+      deleteTimeMs: VIRTUAL_EPOCH_MS,
+      purge,
+      ...fields,
+    });
   }
 
   /** Everybody has forgotten the stream: objects are deleted from here on. */

@@ -57,6 +57,10 @@ export class FakeParseable {
   /** Deletes of these names alone are answered with 500. */
   readonly poisoned = new Set<string>();
   clusterInfo: unknown = [];
+  /** The tenant of the credentials, which every call gets whatever it names. Undefined: the deployment has no tenants. */
+  tenant: string | undefined;
+  /** By stream: the time of creation that the node reports. Default: long ago. */
+  readonly createdAt = new Map<string, string>();
   #server: http.Server | undefined;
   #port = 0;
 
@@ -76,6 +80,11 @@ export class FakeParseable {
 
   get deletes(): readonly string[] {
     return this.requests.filter(({ method }) => method === 'DELETE').map(({ path }) => path);
+  }
+
+  /** How often the node was asked whether it holds a stream. */
+  get infoRequests(): number {
+    return this.requests.filter(({ path }) => path.endsWith('/info') && path.includes('/logstream/')).length;
   }
 
   /** On the same port as before, when there was one. */
@@ -195,7 +204,10 @@ export class FakeParseable {
     return authorization === expected ? this.#answer(method, path, tenant) : { status: 401, body: '' };
   }
 
-  #answer(method: string, path: string, tenant: string): { readonly status: number; readonly body: string } {
+  #answer(method: string, path: string, claimed: string): { readonly status: number; readonly body: string } {
+    if (this.tenant === undefined && claimed !== '')
+      return { status: 400, body: 'Unexpected header found- x-p-tenant' };
+    const tenant = this.tenant ?? '';
     if (method === 'GET' && path === '/api/v1/about') {
       const about = {
         version: 'v2.9.5',
@@ -214,7 +226,10 @@ export class FakeParseable {
     if (method === 'GET' && info !== undefined) {
       const named = streamOf(tenant, decodeURIComponent(info));
       if (this.mode === 'Distributed (Query)' && this.#isInBucket(named)) this.streams.add(named);
-      return this.streams.has(named) ? { status: 200, body: '{}' } : { status: 404, body: 'not found' };
+      const createdAt = this.createdAt.get(named) ?? '2020-01-01T00:00:00.123456789+00:00';
+      return this.streams.has(named)
+        ? { status: 200, body: JSON.stringify({ createdAt }) }
+        : { status: 404, body: `Stream not found: ${decodeURIComponent(info)}` };
     }
     const form = isIngest ? /^\/api\/v1\/logstream\/([^/]+)\/sync$/ : /^\/api\/v1\/logstream\/([^/]+)$/;
     const name = decodeURIComponent(form.exec(path)?.[1] ?? '');
@@ -230,7 +245,7 @@ export class FakeParseable {
     }
     return isKnown
       ? { status: 200, body: `log stream ${name} deleted` }
-      : { status: 404, body: `Stream ${name} not found` };
+      : { status: 404, body: `Stream not found: ${name}` };
   }
 
   /** The streams of a tenant that have metadata in the bucket, whatever the node holds in memory. */
@@ -239,7 +254,9 @@ export class FakeParseable {
     for (const key of this.bucket.keys()) {
       const parts = key.split('/');
       const name = tenant === '' ? parts[0] : parts[0] === tenant ? parts[1] : undefined;
-      if (name !== undefined && isMetadataOf(streamOf(tenant, name), key)) names.add(name);
+      // Parseable never lists a name that it encodes in its keys.
+      if (name !== undefined && /^[\w-]+$/.test(name) && isMetadataOf(streamOf(tenant, name), key))
+        names.add(name);
     }
     return { status: 200, body: JSON.stringify(Array.from(names, (name) => ({ name }))) };
   }

@@ -24,6 +24,7 @@ export class FakeUpstream {
   readonly events: { readonly stream: string; readonly body: string }[] = [];
   readonly seen: SeenRequest[] = [];
   readonly sockets = new Set<Socket>();
+  hasTenants = false;
   /** True: it has answered. */
   handler: Handler = () => false;
   onUpgrade: (socket: Socket, head: Buffer) => void = (socket) => socket.destroy();
@@ -90,6 +91,12 @@ export class FakeUpstream {
     const changesStreams =
       /^\/api\/v1\/logstream\/[^/]+$/.test(pathname) && ['PUT', 'DELETE'].includes(method);
     if (headers.authorization === undefined) return said(401, 'Unauthorized');
+    if (pathname === '/api/v1/about' && headers['x-p-tenant'] !== undefined)
+      return this.hasTenants
+        ? said(200, '{"version":"v2.9.5"}')
+        : said(400, 'Unexpected header found- x-p-tenant');
+    if (!this.hasTenants && changesStreams && headers['x-p-tenant'] !== undefined)
+      return said(400, 'Unexpected header found- x-p-tenant');
     if (changesStreams && headers.authorization !== EDITOR) return said(403, 'You do not have permission');
     if (method === 'POST' && (pathname === '/api/v1/ingest' || pathname.startsWith('/v1/'))) {
       const stream = String(headers['x-p-stream']);
@@ -110,7 +117,7 @@ export class FakeUpstream {
       this.streams.add(name);
       return said(200, 'Log stream created');
     }
-    if (!this.streams.has(name)) return said(404, `Stream ${name} not found`);
+    if (!this.streams.has(name)) return said(404, `Stream not found: ${name}`);
     if (method === 'POST' && below === undefined) {
       this.events.push({ stream: name, body });
       return said(200, '');

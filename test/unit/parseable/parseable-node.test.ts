@@ -8,6 +8,8 @@ import {
   type NodeKind,
 } from '../../../src/parseable/parseable-node.js';
 import { systemClock } from '../../../src/shared/clock.js';
+import { clearStream } from '../../../src/shared/destruction-gate.js';
+import { streamOf } from '../../support/parseable/fixtures.js';
 import { FakeParseable, USER, type Fault, type Mode } from '../../support/parseable/fake-parseable.js';
 
 const never = new AbortController().signal;
@@ -30,43 +32,68 @@ function nodeOf(fake: FakeParseable, kind: NodeKind = 'ingest', settings = {}): 
   return node;
 }
 
+async function identified(
+  fake: FakeParseable,
+  kind: NodeKind = 'ingest',
+  settings = {},
+): Promise<ParseableNode> {
+  const node = nodeOf(fake, kind, settings);
+  await node.identify(never);
+  return node;
+}
+
+function cleared(name: string) {
+  const stream = streamOf({ name, state: 'PURGED' });
+  const facts = {
+    target: stream,
+    stream,
+    isClusterPaused: false,
+    ownsPrefix: true,
+    occupant: 'none',
+  } as const;
+  const clearance = clearStream('forget', facts);
+  if (typeof clearance === 'string') throw new Error(clearance);
+  return [clearance, stream] as const;
+}
+
 describe('forgetting', () => {
   it('is acknowledged by 200, and by 404 when the node does not hold the stream', async () => {
     const fake = await start();
     const node = nodeOf(fake);
-    fake.streams.add('web').add('acme/web');
-    expect(await node.forget({ tenant: '', name: 'web' }, never)).toBe(true);
-    expect(await node.forget({ tenant: '', name: 'web' }, never)).toBe(false);
-    expect(await node.forget({ tenant: 'acme', name: 'web' }, never)).toBe(true);
-    expect(fake.requests.at(-1)).toMatchObject({ method: 'DELETE', tenant: 'acme' });
-    expect(fake.deletes).toEqual(Array(3).fill('/api/v1/logstream/web/sync'));
+    fake.streams.add('web');
+    expect(await node.forget(...cleared('web'), never)).toBe(true);
+    expect(await node.forget(...cleared('web'), never)).toBe(false);
+    expect(fake.deletes).toEqual(Array(2).fill('/api/v1/logstream/web/sync'));
   });
 
   it('on a query node is the delete that its users call', async () => {
     const fake = await start('Distributed (Query)');
     fake.streams.add('größe_1');
-    expect(await nodeOf(fake, 'query').forget({ tenant: '', name: 'größe_1' }, never)).toBe(true);
+    expect(await nodeOf(fake, 'query').forget(...cleared('größe_1'), never)).toBe(true);
     expect(fake.deletes).toEqual(['/api/v1/logstream/gr%C3%B6%C3%9Fe_1']);
   });
 
   it('of one stream may fail without a failure of the whole node', async () => {
     const fake = await start();
     fake.poisoned.add('web');
-    const forgetting = nodeOf(fake).forget({ tenant: '', name: 'web' }, never);
+    const forgetting = nodeOf(fake).forget(...cleared('web'), never);
     await expect(forgetting).rejects.toThrow(new StreamProblem('answered 500: cannot remove web'));
   });
 
-  it.each([400, 405, 409, 410, 418, 500, 502, 504])('is not acknowledged by status %d', async (status) => {
-    const fake = await start();
-    fake.fault = { kind: 'status', status, body: '<html>no</html>' };
-    const forgetting = nodeOf(fake).forget({ tenant: '', name: 'web' }, never);
-    await expect(forgetting).rejects.toThrow(new StreamProblem(`answered ${status}: <html>no</html>`));
-  });
+  it.each([400, 404, 405, 409, 410, 418, 500, 502, 504])(
+    'is not acknowledged by status %d',
+    async (status) => {
+      const fake = await start();
+      fake.fault = { kind: 'status', status, body: '<html>no</html>' };
+      const forgetting = nodeOf(fake).forget(...cleared('web'), never);
+      await expect(forgetting).rejects.toThrow(new StreamProblem(`answered ${status}: <html>no</html>`));
+    },
+  );
 
   it.each([301, 302, 303, 307, 308])('follows no redirect (%d), even to a working server', async (status) => {
     const [fake, elsewhere] = [await start(), await start()];
     fake.fault = { kind: 'status', status, location: `${elsewhere.url}/api/v1/logstream/web/sync` };
-    await expect(nodeOf(fake).forget({ tenant: '', name: 'web' }, never)).rejects.toThrow(NodeProblem);
+    await expect(nodeOf(fake).forget(...cleared('web'), never)).rejects.toThrow(NodeProblem);
     expect(elsewhere.requests).toEqual([]);
   });
 
@@ -90,9 +117,7 @@ describe('forgetting', () => {
     const node = nodeOf(fake);
     fake.streams.add('web');
     fake.fault = fault;
-    const error: unknown = await node
-      .forget({ tenant: '', name: 'web' }, never)
-      .catch((reason: unknown) => reason);
+    const error: unknown = await node.forget(...cleared('web'), never).catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(NodeProblem);
     expect((error as Error).message).toMatch(message);
   });
@@ -102,23 +127,23 @@ describe('forgetting', () => {
     const node = nodeOf(fake);
     fake.streams.add('web');
     fake.fault = { kind: 'reset-after-effect' };
-    await expect(node.forget({ tenant: '', name: 'web' }, never)).rejects.toThrow(NodeProblem);
+    await expect(node.forget(...cleared('web'), never)).rejects.toThrow(NodeProblem);
     fake.fault = { kind: 'none' };
-    expect(await node.forget({ tenant: '', name: 'web' }, never)).toBe(false);
+    expect(await node.forget(...cleared('web'), never)).toBe(false);
   });
 
   it('waits no longer than the timeout', async () => {
     const fake = await start();
     fake.fault = { kind: 'hang' };
     const node = nodeOf(fake, 'ingest', { callTimeoutMs: 50 });
-    await expect(node.forget({ tenant: '', name: 'web' }, never)).rejects.toThrow('no answer in 50 ms');
+    await expect(node.forget(...cleared('web'), never)).rejects.toThrow('no answer in 50 ms');
   });
 
   it('ends with its signal', async () => {
     const fake = await start();
     fake.fault = { kind: 'hang' };
     const stop = new AbortController();
-    const forgetting = nodeOf(fake).forget({ tenant: '', name: 'web' }, stop.signal);
+    const forgetting = nodeOf(fake).forget(...cleared('web'), stop.signal);
     stop.abort(new Error('enough'));
     await expect(forgetting).rejects.toThrow('enough');
   });
@@ -126,9 +151,7 @@ describe('forgetting', () => {
   it('sends the credentials nowhere else', async () => {
     const [fake, other] = [await start(), await start()];
     fake.fault = { kind: 'status', status: 307, location: `${other.url}/api/v1/logstream/web/sync` };
-    await expect(nodeOf(fake).forget({ tenant: '', name: 'web' }, never)).rejects.toThrow(
-      /redirects to http/,
-    );
+    await expect(nodeOf(fake).forget(...cleared('web'), never)).rejects.toThrow(/redirects to http/);
     expect(other.requests).toEqual([]);
   });
 
@@ -137,7 +160,7 @@ describe('forgetting', () => {
     const token = Buffer.from(`${USER.username}:${USER.password}`).toString('base64');
     fake.fault = { kind: 'status', status: 500, body: `you said Basic ${token} (${USER.password})` };
     const error: unknown = await nodeOf(fake)
-      .forget({ tenant: '', name: 'web' }, never)
+      .forget(...cleared('web'), never)
       .catch((reason: unknown) => reason);
     expect((error as Error).message).toBe('answered 500: you said Basic *** (***)');
   });
@@ -150,19 +173,23 @@ describe('the streams of a node', () => {
     for (const fake of [ingest, query]) fake.bucket.set('app/.stream/.stream.json', '0');
     const web = { tenant: '', name: 'web' };
     const app = { tenant: '', name: 'app' };
-    expect(await nodeOf(ingest).holds(web, never)).toBe(true);
-    expect(await nodeOf(ingest).holds(app, never)).toBe(false);
-    expect(await nodeOf(query, 'query').holds(app, never)).toBe(true);
-    expect(await nodeOf(query, 'query').holds(web, never)).toBe(false);
+    const [ingestNode, queryNode] = [await identified(ingest), await identified(query, 'query')];
+    const entry = { hasMetadata: true, createdMs: Date.parse('2020-01-01T00:00:00.123Z') };
+    expect(await ingestNode.entryOf(web, never)).toEqual(entry);
+    expect(await ingestNode.entryOf(app, never)).toBeUndefined();
+    expect(await queryNode.entryOf(app, never)).toEqual(entry);
+    expect(await queryNode.entryOf(web, never)).toBeUndefined();
+    query.aboutFault = { kind: 'status', status: 404, body: 'default backend - 404' };
+    await expect(queryNode.entryOf(web, never)).rejects.toThrow(StreamProblem);
     query.aboutFault = { kind: 'status', status: 500, body: 'no' };
-    await expect(nodeOf(query, 'query').holds(app, never)).rejects.toThrow(
+    await expect(queryNode.entryOf(app, never)).rejects.toThrow(
       new StreamProblem('answered 500: no when asked for its info'),
     );
   });
 
-  it('in the bucket are listed by a query node, for each tenant', async () => {
+  it('in the bucket are listed by a query node, only for the tenant of the credentials', async () => {
     const fake = await start('Distributed (Query)');
-    const node = nodeOf(fake, 'query');
+    const node = await identified(fake, 'query');
     fake.streams.add('stale');
     for (const key of [
       'web/.stream/.ingestor.1.stream.json',
@@ -171,7 +198,11 @@ describe('the streams of a node', () => {
     ])
       fake.bucket.set(key, '0');
     expect(await node.listStreams('', never)).toEqual(['web']);
-    expect(await node.listStreams('acme', never)).toEqual(['app']);
+    await expect(node.listStreams('acme', never)).rejects.toThrow('has no tenants');
+    fake.tenant = 'acme';
+    const ofAcme = await identified(fake, 'query', { tenant: 'acme' });
+    expect(await ofAcme.listStreams('acme', never)).toEqual(['app']);
+    await expect(ofAcme.listStreams('', never)).rejects.toThrow("only the streams of --tenant 'acme'");
   });
 
   it.each<readonly [string, Fault]>([
@@ -180,8 +211,9 @@ describe('the streams of a node', () => {
     ['nothing', { kind: 'status', status: 404 }],
   ])('are unknown after a list of %s', async (_what, fault) => {
     const fake = await start('Distributed (Query)');
+    const node = await identified(fake, 'query');
     fake.aboutFault = fault;
-    await expect(nodeOf(fake, 'query').listStreams('', never)).rejects.toThrow(NodeProblem);
+    await expect(node.listStreams('', never)).rejects.toThrow(NodeProblem);
   });
 });
 

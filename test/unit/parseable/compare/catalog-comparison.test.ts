@@ -60,21 +60,30 @@ async function deployment(...names: readonly string[]) {
 describe('a stream that Parseable has created itself', () => {
   it('is adopted after two comparisons have found it, under the prefix that Parseable uses', async () => {
     const { query, start } = await deployment('web');
-    catalog.change('CREATED', { tenant: 'acme', name: 'api' });
-    put(query, 'app', 'acme/api', 'acme/app');
+    put(query, 'app');
     const sync = start();
     await clock.advance(MINUTE_MS + 1_000);
     expect(catalog.adoptions).toEqual([]);
     await clock.advance(MINUTE_MS);
     expect(catalog.adoptions).toEqual([
       { tenant: '', name: 'app', prefix: 'app/', as: 'ACTIVE', execute: true },
-      { tenant: 'acme', name: 'app', prefix: 'acme/app/', as: 'ACTIVE', execute: true },
     ]);
     await clock.advance(10 * MINUTE_MS);
-    expect(comparison(sync)).toMatchObject({ adoptedTotal: 2, newCount: 0, missingCount: 0, problem: '' });
-    expect(catalog.adoptions).toHaveLength(2);
+    expect(comparison(sync)).toMatchObject({ adoptedTotal: 1, newCount: 0, missingCount: 0, problem: '' });
+    expect(catalog.adoptions).toHaveLength(1);
     // No audit: nothing of the name was ever purged.
     expect(catalog.audits).toEqual([]);
+  });
+
+  it('is adopted only for the tenant of the credentials, whose list every request returns', async () => {
+    const query = await node('Distributed (Query)');
+    query.tenant = 'acme';
+    for (const tenant of ['acme', 'globex']) catalog.change('CREATED', { tenant, name: 'api' });
+    put(query, 'acme/api', 'acme/app', 'globex/api');
+    const sync = run({ queryNodes: [query.url], comparison: SETTINGS, tenant: 'acme' });
+    await clock.advance(10 * MINUTE_MS);
+    expect(catalog.adoptions.map(({ prefix }) => prefix)).toEqual(['acme/app/']);
+    expect(comparison(sync).problem).toContain('the streams of the tenant globex cannot be listed');
   });
 
   it('is shown and not adopted when the option is off', async () => {

@@ -94,7 +94,7 @@ export async function assembleGateway(
     pools,
     link,
     deletes: { ...shared, gracePeriodMs: all.gracePeriodMs },
-    creates: { ...shared, logger: silentLogger },
+    creates: shared,
     metrics: new GatewayMetrics(() => ({
       requestsInFlight: server.requestsInFlight,
       writesInFlight: link.writesInFlight,

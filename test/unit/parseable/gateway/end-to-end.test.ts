@@ -126,7 +126,7 @@ describe('sexton parseable gateway', () => {
     await expect(client.getStream({ name: 'nothing' })).rejects.toMatchObject({ reason: 'STREAM_NOT_FOUND' });
   });
 
-  it('deletes a stream again that Parseable refused, and keeps objects that existed before', async () => {
+  it('keeps a stream that Parseable refused, and a corrected request continues', async () => {
     const { port } = await start();
     node.handler = (request, response) => {
       if (request.method !== 'PUT') return false;
@@ -134,11 +134,13 @@ describe('sexton parseable gateway', () => {
       return true;
     };
     expect(await change(port, 'PUT', 'new')).toMatchObject({ status: 400, body: 'no' });
-    expect(await stateOf('new')).not.toBe('ACTIVE');
+    expect(await stateOf('new')).toBe('ACTIVE');
     store.put('foreign/backup.tar');
     expect(await change(port, 'PUT', 'foreign')).toMatchObject({ status: 400 });
     expect(await stateOf('foreign')).toBe('ACTIVE');
     expect(store.keys('foreign/')).toEqual(['foreign/backup.tar']);
+    node.handler = () => false;
+    expect(await change(port, 'PUT', 'new')).toMatchObject({ status: 200 });
   });
 
   it('delays a purge until a forwarded write has ended', async () => {

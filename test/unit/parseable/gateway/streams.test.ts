@@ -18,6 +18,7 @@ import {
 useGatewayWorld();
 
 const PROBE = 'DELETE /api/v1/logstream/sexton.permission.probe';
+const TENANT_PROBE = 'GET /api/v1/about';
 const ACTIVE = streamOf({ name: 'web', incarnation: 7, revision: 100 });
 const DELETED = streamOf({ ...ACTIVE, state: 'DELETED', purgeAfterMs: 2_000_000_000_000 });
 
@@ -59,7 +60,7 @@ describe('DELETE /api/v1/logstream/NAME', () => {
     });
     expect(await change(at, 'DELETE')).toMatchObject({ status: 200, body: 'log stream web deleted' });
     expect(asked).toEqual([{ tenant: '', name: 'web', incarnation: 7, gracePeriodMs: 3_600_000 }]);
-    expect(node.calls()).toEqual([PROBE]);
+    expect(node.calls()).toEqual([TENANT_PROBE, PROBE]);
     expect(node.streams.has('web')).toBe(true);
   });
 
@@ -77,6 +78,34 @@ describe('DELETE /api/v1/logstream/NAME', () => {
     };
     const odd = await change(at, 'DELETE');
     expect([odd.status, reasonOf(odd)]).toEqual([502, 'NODE_ANSWER_UNUSABLE']);
+  });
+
+  it.each([
+    '',
+    'default backend - 404',
+    'Cannot DELETE /api/v1/logstream/sexton.permission.probe: stream not found',
+  ])('does not take the 404 of another server for a permission: %j', async (body) => {
+    const { node, world: at } = await world();
+    node.handler = (request, response) => {
+      if (request.method === 'GET') return false; // The endpoints disappear between two requests.
+      response.writeHead(404).end(body);
+      return true;
+    };
+    for (const method of ['DELETE', 'PUT'] as const) {
+      const answer = await change(at, method);
+      expect([answer.status, reasonOf(answer)]).toEqual([502, 'NODE_ANSWER_UNUSABLE']);
+    }
+  });
+
+  it('refuses a request without a tenant if Parseable has tenants, and the reverse', async () => {
+    const { node, world: at } = await world({ trustsTenantHeader: true });
+    for (const method of ['DELETE', 'PUT'] as const) {
+      for (const hasTenants of [true, false]) {
+        node.hasTenants = hasTenants;
+        const answer = await change(at, method, hasTenants ? {} : { 'x-p-tenant': 'acme' });
+        expect([answer.status, reasonOf(answer)]).toEqual([400, 'TENANT_UNPROVED']);
+      }
+    }
   });
 
   it('changes nothing when it is repeated', async () => {
@@ -153,7 +182,8 @@ describe('DELETE /api/v1/logstream/NAME', () => {
     const refused = await change(at, 'DELETE', { 'x-p-tenant': 'other' });
     expect([refused.status, reasonOf(refused)]).toEqual([400, 'TENANT_UNPROVED']);
     expect(node.calls()).toEqual([]);
-    const { world: trusting } = await world({ trustsTenantHeader: true });
+    const { node: withTenants, world: trusting } = await world({ trustsTenantHeader: true });
+    withTenants.hasTenants = true;
     const asked: DeleteStreamInput[] = [];
     Object.assign(trusting.calls, {
       getStream: () => answerOf({ ...ACTIVE, tenant: 'acme', prefix: 'acme/web/' }),
@@ -187,8 +217,8 @@ describe('PUT /api/v1/logstream/NAME', () => {
       headers: { 'x-sexton-stream-state': 'ACTIVE' },
     });
     expect(created).toEqual([{ tenant: '', name: 'web', prefix: 'web/' }]);
-    expect(node.calls()).toEqual([PROBE, 'PUT /api/v1/logstream/web']);
-    expect(node.seen[1]?.headers['x-p-log-source']).toBe('json');
+    expect(node.calls()).toEqual([TENANT_PROBE, PROBE, 'PUT /api/v1/logstream/web']);
+    expect(node.seen[2]?.headers['x-p-log-source']).toBe('json');
   });
 
   it('only forwards updates, and creates of ACTIVE streams', async () => {
@@ -196,7 +226,7 @@ describe('PUT /api/v1/logstream/NAME', () => {
     Object.assign(at.calls, { getStream: () => answerOf(ACTIVE) });
     expect((await change(at, 'PUT')).status).toBe(200);
     expect(await change(at, 'PUT', { 'x-p-update-stream': 'true' })).toMatchObject({ status: 400 });
-    expect(node.calls()).toEqual(['PUT /api/v1/logstream/web', 'PUT /api/v1/logstream/web']);
+    expect(node.calls('PUT')).toEqual(['PUT /api/v1/logstream/web', 'PUT /api/v1/logstream/web']);
   });
 
   it('adopts a stream that already exists, and never deletes it again', async () => {
@@ -208,37 +238,16 @@ describe('PUT /api/v1/logstream/NAME', () => {
     expect(answer.headers['x-sexton-stream-state']).toBe('ACTIVE');
   });
 
-  it('deletes the new life again when Parseable refuses the create', async () => {
+  it('deletes nothing when Parseable refuses the create: another request may have created the stream', async () => {
     const { world: at } = await world();
-    const deleted: DeleteStreamInput[] = [];
     Object.assign(at.calls, {
       getStream: notFound,
       adoptStream: refuses('PREFIX_EMPTY'),
       createStream: () => Promise.resolve(ACTIVE),
-      deleteStream: (input: DeleteStreamInput) => {
-        deleted.push(input);
-        return Promise.resolve(DELETED);
-      },
     });
     const answer = await change(at, 'PUT', { 'x-p-custom-partition': 'bad' });
     expect(answer).toMatchObject({ status: 400, body: 'invalid partition' });
-    expect(answer.headers['x-sexton-stream-state']).toBe('DELETED');
-    expect(deleted).toEqual([{ tenant: '', name: 'web', incarnation: 7, gracePeriodMs: 0 }]);
-  });
-
-  it('keeps the new life when Parseable has the stream after all', async () => {
-    const { node, world: at } = await world();
-    Object.assign(at.calls, {
-      getStream: notFound,
-      adoptStream: refuses('PREFIX_EMPTY'),
-      // An event creates it in between.
-      createStream: () => {
-        node.streams.add('web');
-        return Promise.resolve(ACTIVE);
-      },
-    });
-    const answer = await change(at, 'PUT');
-    expect([answer.status, answer.headers['x-sexton-stream-state']]).toEqual([400, 'ACTIVE']);
+    expect(answer.headers['x-sexton-stream-state']).toBe('ACTIVE');
   });
 
   it('keeps the stream in the catalog when the connection to Parseable breaks, and reports it', async () => {

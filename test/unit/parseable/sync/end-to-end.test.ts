@@ -235,9 +235,9 @@ describe('sexton parseable sync', () => {
     const [before] = await sessionsOf(ingest);
     await first.stop();
     expect(await sessionsOf(ingest)).toMatchObject([{ state: 'OPEN', sessionId: before?.sessionId }]);
-    const asked = ingest.deletes.length;
+    const asked = ingest.infoRequests;
     const { sync } = help([ingest, down]);
-    await until(() => (ingest.deletes.length > asked ? true : undefined));
+    await until(() => (ingest.infoRequests > asked ? true : undefined));
     await until(() => (sync.status().nodes[0]?.session === 'OPEN' ? true : undefined));
     expect(await sessionsOf(ingest)).toMatchObject([{ state: 'OPEN', sessionId: before?.sessionId }]);
     await down.listen();

@@ -74,7 +74,7 @@ describe('an ingest node', () => {
     expect(clock.monotonicMs() - letGoMs).toBeLessThan(DEADLINE_MS + 1_000);
     expect(sessions.holdsUp(ingest.url, revision)).toBe(false);
     // Each half minute, and none of them but the first found anything.
-    expect(ingest.deletes).toEqual(Array(11).fill('/api/v1/logstream/web/sync'));
+    expect([ingest.infoRequests, ingest.deletes]).toEqual([11, ['/api/v1/logstream/web/sync']]);
     expect(statusOf(sync, ingest)).toMatchObject({
       state: 'UP',
       session: 'OPEN',
@@ -87,22 +87,23 @@ describe('an ingest node', () => {
     });
     expect(catalog.reads).toBe(1);
     await clock.advance(DAY_MS);
-    expect(ingest.deletes).toHaveLength(11);
+    expect(ingest.infoRequests).toBe(11);
   });
 
   it('forgets a stream whose name is not ASCII', async () => {
     const ingest = await node();
-    ingest.streams.add('Größe').add('acme/日志');
+    ingest.streams.add('Größe').add('日志');
     const sync = run({ ingestNodes: [ingest.url] });
     await clock.runUntil(() => sync.status().revision !== undefined);
     catalog.drain('Größe', { prefix: 'Gr%C3%B6%C3%9Fe/' });
-    catalog.drain('日志', { tenant: 'acme', prefix: 'acme/%E6%97%A5%E5%BF%97/' });
+    catalog.drain('日志', { prefix: '%E6%97%A5%E5%BF%97/' });
     await clock.runUntil(() => statusOf(sync, ingest).settling === 2);
     expect([...ingest.streams]).toEqual([]);
   });
 
   it('is asked about streams that began to drain before the helper started, and about no others', async () => {
     const ingest = await node();
+    for (const name of ['web', 'app', 'old', 'live', 'grace', 'other']) ingest.streams.add(name);
     catalog.drain('web');
     catalog.drain('app');
     catalog.beginPurge('app');
@@ -143,6 +144,7 @@ describe('an ingest node', () => {
 
   it('that fails for one stream alone is asked about the others', async () => {
     const ingest = await node();
+    ingest.streams.add('bad');
     ingest.poisoned.add('bad');
     const sync = run({ ingestNodes: [ingest.url] });
     await clock.runUntil(() => sync.status().revision !== undefined);
@@ -173,7 +175,7 @@ describe('an ingest node', () => {
     expect(statusOf(sync, ingest)).toMatchObject({ pending: 1, acknowledgedTotal: 0 });
     ingest.fault = NONE;
     await clock.runUntil(() => statusOf(sync, ingest).settling === 1);
-    expect(ingest.deletes.length).toBeGreaterThan(1);
+    expect([ingest.infoRequests, ingest.deletes.length]).toEqual([2, 1]);
   });
 
   it('is not believed when it says 404 and is no Parseable node', async () => {
@@ -241,26 +243,9 @@ describe('an ingest node', () => {
     expect([...ingest.streams]).toEqual(['web']);
   });
 
-  it('needs only one read of the catalog per stream while its session lasts, and another one with the next session', async () => {
-    const nodes = [await node(), await node(), await node()];
-    const sync = run({ ingestNodes: nodes.map(({ url }) => url) });
-    await clock.runUntil(() => sync.status().revision !== undefined && sessions.opened.length === 3);
-    catalog.drain('web');
-    await clock.runUntil(() => nodes.every((each) => statusOf(sync, each).settling === 1));
-    await clock.advance(2 * MINUTE_MS);
-    expect(catalog.reads).toBe(1);
-    const [first] = nodes;
-    sessions.leaseRemainingMs = 0;
-    sessions.end(first!.url);
-    await clock.runUntil(() => sessions.holders.has(first!.url));
-    sessions.leaseRemainingMs = 3_600_000;
-    await clock.advance(2 * MINUTE_MS);
-    // Once more for all, or once for each lease that had run out meanwhile.
-    expect(catalog.reads).toBe(2);
-  });
-
   it('waits while the cluster cannot confirm that the stream is still draining', async () => {
     const ingest = await node();
+    ingest.streams.add('web');
     const sync = run({ ingestNodes: [ingest.url] });
     await clock.runUntil(() => sync.status().revision !== undefined);
     catalog.readProblem = new SextonError('NO_LEADER', 'nobody leads');
@@ -380,7 +365,7 @@ describe('the catalog', () => {
     await clock.advance(10_000);
     expect(catalog.listings).toBe(2);
     expect(statusOf(sync, ingest).settling).toBe(3);
-    expect(ingest.deletes).toHaveLength(3);
+    expect(ingest.infoRequests).toBe(3);
   });
 
   it('ends the helper when it refuses the watch permanently', async () => {

@@ -92,7 +92,7 @@ describe('a query node', () => {
     await clock.runUntil(() => statusOf(sync, query).pending === 0);
     expect(query.deletes).toEqual(['/api/v1/logstream/stale']);
     // A node that holds nothing costs neither a read of the catalog nor a listing.
-    expect(catalog.reads).toBe(2);
+    expect(catalog.reads).toBe(3);
     expect(query.requests.filter(({ path }) => path === '/api/v1/logstream')).toHaveLength(2);
   });
 

@@ -1,0 +1,184 @@
+/** The complete helper at the gate: pauses, holds, later incarnations, names that are never listed, and tenants. */
+import { describe, expect, it } from 'vitest';
+import type { Stream } from '../../../../src/client/index.js';
+import type { FakeParseable, Mode } from '../../../support/parseable/fake-parseable.js';
+import { findingOf, purgeOf } from '../../../support/parseable/fixtures.js';
+import { VIRTUAL_EPOCH_MS } from '../../../support/virtual-clock.js';
+import {
+  catalog,
+  clock,
+  DEADLINE_MS,
+  MINUTE_MS,
+  node,
+  run,
+  sessions,
+  statusOf,
+  useSyncWorld,
+} from './sync-world.js';
+
+useSyncWorld();
+
+const FLAGS = {
+  'Distributed (Ingest)': 'ingestNodes',
+  'Distributed (Query)': 'queryNodes',
+  Standalone: 'standaloneNodes',
+} as const;
+
+async function holding(mode: Mode, name = 'web'): Promise<FakeParseable> {
+  const fake = await node(mode);
+  fake.streams.add(name);
+  return fake;
+}
+
+const help = (fake: FakeParseable, more = {}) => run({ [FLAGS[fake.mode]]: [fake.url], ...more });
+const afterTombstone = (ms: number) => new Date(VIRTUAL_EPOCH_MS + ms).toISOString();
+
+/** Holds and pauses make no event. */
+function setSilently(fields: Partial<Stream>): void {
+  catalog.streams.set('/web', { ...catalog.streams.get('/web')!, ...fields });
+}
+
+const GUARDS: Record<string, (isOn: boolean) => void> = {
+  'a pause of the cluster': (isOn) => (catalog.isPaused = isOn),
+  'a pause of the stream': (isOn) => setSilently({ purge: purgeOf({ pauseTimeMs: isOn ? 1 : undefined }) }),
+};
+
+describe.each(Object.entries(GUARDS))('%s', (_name, guard) => {
+  it.each(Object.keys(FLAGS) as Mode[])(
+    'keeps every delete from a node in mode %s until it ends',
+    async (mode) => {
+      const fake = await holding(mode);
+      if (mode === 'Distributed (Query)') catalog.purged('web', clock.wallMs() + MINUTE_MS);
+      else catalog.drain('web');
+      guard(true);
+      const sync = help(fake);
+      await clock.advance(2 * DEADLINE_MS);
+      expect(fake.deletes).toEqual([]);
+      expect(statusOf(sync, fake).lastError).toMatch(/(paused|held), and no node may forget/);
+      guard(false);
+      await clock.advance(MINUTE_MS + 1_000);
+      expect(fake.deletes).toHaveLength(1);
+    },
+  );
+
+  it('that begins during the drain stops the next delete', async () => {
+    const fake = await holding('Distributed (Ingest)');
+    const revision = catalog.drain('web');
+    help(fake);
+    await clock.runUntil(() => fake.deletes.length === 1);
+    guard(true);
+    fake.post('web');
+    await clock.advance(2 * DEADLINE_MS);
+    expect(fake.staged.get('web')).toBe(1);
+    expect(sessions.holdsUp(fake.url, revision)).toBe(true);
+  });
+});
+
+describe('a later incarnation of a draining stream', () => {
+  it.each<Mode>(['Standalone', 'Distributed (Ingest)'])(
+    'is left alone in mode %s, and delays no purge',
+    async (mode) => {
+      const fake = await holding(mode);
+      fake.createdAt.set('web', afterTombstone(MINUTE_MS));
+      const revision = catalog.drain('web');
+      help(fake);
+      await clock.advance(DEADLINE_MS + 1_000);
+      expect(fake.deletes).toEqual([]);
+      expect(sessions.holdsUp(fake.url, revision)).toBe(false);
+    },
+  );
+
+  it("is dropped if it came from the helper's own delete on a standalone node, unless a pause lay between", async () => {
+    const fake = await holding('Standalone');
+    catalog.drain('web');
+    help(fake);
+    await clock.runUntil(() => fake.deletes.length === 1);
+    fake.createdAt.set('web', afterTombstone(MINUTE_MS));
+    fake.post('web');
+    await clock.advance(MINUTE_MS);
+    expect(fake.deletes).toHaveLength(2);
+    catalog.isPaused = true;
+    fake.post('web');
+    await clock.advance(MINUTE_MS);
+    catalog.isPaused = false;
+    await clock.advance(2 * DEADLINE_MS);
+    expect(fake.deletes).toHaveLength(2);
+  });
+
+  it.each([afterTombstone(2_000), 'unreadable'])(
+    'may have the time %s: the purge waits for an operator',
+    async (time) => {
+      const fake = await holding('Standalone');
+      fake.createdAt.set('web', time);
+      const revision = catalog.drain('web');
+      const sync = help(fake);
+      await clock.advance(2 * DEADLINE_MS);
+      expect([fake.deletes, sessions.holdsUp(fake.url, revision)]).toEqual([[], true]);
+      expect(statusOf(sync, fake).lastError).toContain('--discard-new-writes');
+      setSilently({ purge: purgeOf({ phase: 'DRAINING', discardNewWrites: true }) });
+      await clock.advance(MINUTE_MS + 1_000);
+      expect(fake.deletes).toHaveLength(1);
+    },
+  );
+
+  it.each([afterTombstone(-100), ''])('is not assumed for the time %j', async (time) => {
+    const fake = await holding('Standalone');
+    fake.createdAt.set('web', time);
+    catalog.drain('web');
+    help(fake);
+    await clock.advance(MINUTE_MS);
+    expect(fake.deletes).toHaveLength(1);
+  });
+});
+
+describe('a purged stream that no node lists', () => {
+  it.each([
+    ['Größe', 'Gr%C3%B6%C3%9Fe/', MINUTE_MS],
+    ['Größe', 'Gr%C3%B6%C3%9Fe/', -MINUTE_MS],
+    ['web', 'web/', -MINUTE_MS],
+  ])('%s is deleted on a query node only if an audit finds %s empty', async (name, prefix, reusableInMs) => {
+    const fake = await holding('Distributed (Query)', name);
+    catalog.findings.set(prefix, findingOf('UNKNOWN_STREAM', name, { prefix, objectCount: 1 }));
+    catalog.purged(name, clock.wallMs() + reusableInMs);
+    help(fake);
+    await clock.advance(DEADLINE_MS);
+    expect(fake.deletes).toEqual([]);
+    catalog.findings.clear();
+    catalog.auditProblem = 'a listing failed';
+    catalog.swept(name);
+    await clock.advance(DEADLINE_MS);
+    expect(fake.deletes).toEqual([]);
+    catalog.auditProblem = '';
+    await clock.advance(MINUTE_MS + 1_000);
+    expect(fake.deletes).toHaveLength(1);
+  });
+});
+
+describe('tenants', () => {
+  it.each([
+    { declared: undefined, deleted: 'acme', isForgotten: false },
+    { declared: undefined, deleted: '', isForgotten: false },
+    { declared: 'acme', deleted: 'globex', isForgotten: false },
+    { declared: 'acme', deleted: '', isForgotten: false },
+    { declared: 'acme', deleted: 'acme', isForgotten: true },
+  ])(
+    'with --tenant $declared, a delete in $deleted reaches acme: $isForgotten',
+    async ({ declared, deleted, isForgotten }) => {
+      const fake = await holding('Standalone', 'acme/web');
+      fake.tenant = 'acme';
+      const revision = catalog.drain('web', { tenant: deleted });
+      help(fake, { tenant: declared });
+      await clock.advance(2 * DEADLINE_MS);
+      expect(fake.streams.has('acme/web')).toBe(!isForgotten);
+      expect(sessions.holdsUp(fake.url, revision)).toBe(!isForgotten);
+    },
+  );
+
+  it('of the catalog are not the concern of a Parseable without tenants', async () => {
+    const fake = await holding('Standalone');
+    const revision = catalog.drain('web', { tenant: 'acme' });
+    help(fake);
+    await clock.advance(2 * DEADLINE_MS);
+    expect([fake.deletes, sessions.holdsUp(fake.url, revision)]).toEqual([[], false]);
+  });
+});
