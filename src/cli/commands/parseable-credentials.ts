@@ -4,9 +4,9 @@
  */
 import type { Credentials } from '../../parseable/parseable-node.js';
 import { systemClock } from '../../shared/clock.js';
-import { invalidArgument, SextonError } from '../../shared/errors.js';
-import { errorText } from '../../shared/error-text.js';
+import { invalidArgument } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
+import { decodeText, requireUnicode } from '../../shared/user-file.js';
 import { WatchedFiles } from '../../shared/watched-files.js';
 
 type Variables = Readonly<Record<string, string | undefined>>;
@@ -21,24 +21,16 @@ export class ParseableCredentials implements Credentials {
       this.#current = credentialsOf(env, 'in the environment');
       return;
     }
-    try {
-      this.#file = new WatchedFiles({
-        name: 'the credentials file',
-        subject: 'secret',
-        paths: [path],
-        clock: systemClock,
-        logger,
-        accept: ([content]) => {
-          this.#current = credentialsOf(parseLines(String(content)), `in ${path}`);
-        },
-      });
-    } catch (error) {
-      if (error instanceof SextonError) throw error;
-      throw invalidArgument(
-        '--credentials-file',
-        `cannot read the file: ${errorText(error)}; correct the path or its permissions`,
-      );
-    }
+    this.#file = new WatchedFiles({
+      name: 'the credentials file',
+      subject: 'secret',
+      paths: [{ field: '--credentials-file', path }],
+      clock: systemClock,
+      logger,
+      accept: ([content = Buffer.alloc(0)]) => {
+        this.#current = credentialsOf(parseLines(decodeText(content)), `in ${path}`);
+      },
+    });
   }
 
   get username(): string {
@@ -69,12 +61,17 @@ function credentialsOf(from: Variables, where: string): Credentials {
   return { username: take('P_USERNAME'), password: take('P_PASSWORD') };
 }
 
-/** Parses `NAME=value` lines, as in environment files. Ignores all other lines. */
+/**
+ * Parses the two variables from `NAME=value` lines, and ignores all other lines. As for a shell, systemd and Compose, a
+ * line may begin with `export`, and one pair of quotes around the value is not a part of it.
+ */
 function parseLines(text: string): Variables {
   const found: Record<string, string> = {};
-  for (const line of text.split(/\r?\n/)) {
-    const match = /^\s*(P_[A-Z]+)=(.*)$/.exec(line);
-    if (match !== null) found[match[1] ?? ''] = match[2] ?? '';
+  for (const [at, line] of text.split('\n').entries()) {
+    const [, name, value = ''] = /^\s*(?:export\s+)?(P_USERNAME|P_PASSWORD)=(.*)$/.exec(line) ?? [];
+    if (name === undefined) continue;
+    requireUnicode(value, at + 1);
+    found[name] = value.replace(/^(["'])(.*)\1\s*$/, '$2');
   }
   return found;
 }

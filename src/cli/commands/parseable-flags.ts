@@ -1,8 +1,6 @@
 /** Code that the commands of `sexton parseable` share: flags, the files that flags name, and the log. */
-import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { errorText } from '../../shared/error-text.js';
-import { invalidArgument } from '../../shared/errors.js';
+import { parseCertificates } from '../../shared/pem-file.js';
+import { readUserFile } from '../../shared/user-file.js';
 import type { ClientFlags } from '../client-options.js';
 import type { CliIo } from '../io.js';
 
@@ -24,29 +22,9 @@ export function logger(io: CliIo, flags: ClientFlags) {
   };
 }
 
-export function readText(path: string, flag: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    throw invalidArgument(
-      flag,
-      `cannot read the file: ${errorText(error)}; correct the path or its permissions`,
-    );
-  }
-}
-
 /**
  * Node's TLS ignores text that it cannot parse. Without this check, every https node would then appear to be untrusted.
  */
 export function readCertificates(path: string): string {
-  const text = readText(path, '--ca-file');
-  const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
-  if (blocks.length === 0)
-    throw invalidArgument('--ca-file', 'the file has no certificate; it must hold one or more in PEM format');
-  try {
-    for (const block of blocks) new X509Certificate(block);
-  } catch (error) {
-    throw invalidArgument('--ca-file', `the file has a damaged certificate: ${errorText(error)}; replace it`);
-  }
-  return text;
+  return readUserFile({ field: '--ca-file', path }, parseCertificates).pem;
 }

@@ -55,13 +55,13 @@ describe('sexton parseable sync', () => {
       'a file that is not there',
       [...NODE, '--credentials-file', '/nowhere'],
       {},
-      /--credentials-file: cannot read the file/,
+      /--credentials-file: \/nowhere cannot be read/,
     ],
     [
       'certificates that are not valid, which TLS would silently ignore',
       [...NODE, '--ca-file', fileURLToPath(import.meta.url)],
       USER_ENV,
-      /--ca-file: the file has no certificate/,
+      /--ca-file: .* has no certificate/,
     ],
     ['a lease that is too long', [...NODE, '--session-ttl', '2h'], USER_ENV, /between 5s and 1h/],
   ])('refuses %s', async (_what, args, env, message) => {
@@ -75,7 +75,7 @@ describe('sexton parseable sync', () => {
     ends.push(() => node.stop());
     const path = await file(
       'credentials',
-      '# of the deployment\nP_USERNAME=admin\nP_PASSWORD=correct horse\n',
+      '\ufeffP_USERNAME=admin\r\n# of the deployment\r\nexport P_PASSWORD="correct horse"\r\n',
     );
     const interrupt = new AbortController();
     let printed = '';
