@@ -1,12 +1,13 @@
 /**
- * Follows the catalog for the helper and for the gateway: first everything that exists, then every change. The client's
- * watch continues through broken connections and failovers. The follower lists everything again when the changes in
- * between are no longer kept (REVISION_COMPACTED), when the watch itself fails, or when the handler requests it.
+ * Follows the catalog for the helper and for the gateway, with the loop of the client library: first everything that
+ * exists, then every change. Unlike a view, these programs outlast almost every error and show it in their status, and
+ * they can request another listing.
  */
-import type { SextonClient, WatchItem, Timed } from '../client/index.js';
-import { backoffMs, type BackoffOptions } from '../shared/backoff.js';
-import { type Clock, sleep } from '../shared/clock.js';
-import { SextonError } from '../shared/errors.js';
+import type { SextonClient, Timed, WatchItem, WatchOptions } from '../client/index.js';
+import { followStreams } from '../client/streams/follow.js';
+import type { BackoffOptions } from '../shared/backoff.js';
+import type { Clock } from '../shared/clock.js';
+import type { SextonError } from '../shared/errors.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
 
@@ -52,38 +53,38 @@ export class CatalogFollower {
 
   /** Runs until `signal` aborts. Rejects with errors that no retry can cure. */
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, random, logger, backoff } = this.#deps;
-    for (let failures = 0; !signal.aborted;) {
-      try {
-        await this.#follow(signal, () => (failures = 0));
-      } catch (error) {
-        if (signal.aborted) return;
-        if (!(error instanceof SextonError) || FATAL.has(error.reason)) throw error;
-        failures += 1;
-        this.#error = error.message;
-        logger.warn({ event: 'parseable.catalog_lost', err: error.message }, 'cannot follow the catalog');
-        await sleep(clock, backoffMs(backoff, failures, random), signal);
-      }
+    const failure = await followStreams(
+      {
+        ...this.#deps,
+        signal,
+        watch: (options) => this.#watch(options),
+        onError: (error) => this.#onError(error),
+      },
+      (item) => this.#handler.onItem(item),
+    );
+    if (failure !== undefined) throw failure;
+  }
+
+  async *#watch(options: WatchOptions): AsyncGenerator<Timed<WatchItem>, void, undefined> {
+    const { client, logger } = this.#deps;
+    const onDisconnect = (error: Error): void => {
+      this.#error = error.message;
+      logger.debug({ err: error.message }, 'watch continues on another node');
+    };
+    for await (const item of client.watchStreams({ ...options, onCompacted: 'relist', onDisconnect })) {
+      this.#error = undefined;
+      yield item;
+      if (item.kind !== 'snapshot' && this.#handler.wantsListing()) return;
     }
   }
 
-  async #follow(signal: AbortSignal, onItem: () => void): Promise<void> {
-    const { client, logger, progressIntervalMs } = this.#deps;
-    const watch = client.watchStreams({
-      from: 'list',
-      onCompacted: 'relist',
-      ...(progressIntervalMs === undefined ? {} : { progressIntervalMs }),
-      signal,
-      onDisconnect: (error) => {
-        this.#error = error.message;
-        logger.debug({ err: error.message }, 'watch continues on another node');
-      },
-    });
-    for await (const item of watch) {
-      this.#error = undefined;
-      onItem();
-      this.#handler.onItem(item);
-      if (item.kind !== 'snapshot' && this.#handler.wantsListing()) return;
-    }
+  #onError(error: SextonError): 'retry' | 'end' {
+    if (FATAL.has(error.reason)) return 'end';
+    this.#error = error.message;
+    this.#deps.logger.warn(
+      { event: 'parseable.catalog_lost', err: error.message },
+      'cannot follow the catalog',
+    );
+    return 'retry';
   }
 }

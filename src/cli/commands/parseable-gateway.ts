@@ -12,6 +12,7 @@ const HELP = `
 A reverse proxy in front of a Parseable deployment, for its console, its API and its clients. It sends events to the ingest
 nodes, and everything else to the query node. A delete through the gateway is a delete in the catalog: the stream can be
 undeleted during the grace period and receives no more events. Its objects are removed after every node has forgotten it.
+A held stream can neither be deleted nor get a retention.
 Run 'sexton parseable sync' as well, and make sure that clients can reach the nodes only through the gateway.
 
 Several gateways can run at the same time, each with its own session.
@@ -57,7 +58,7 @@ export function addGateway(parseable: Command, io: CliIo, exit: (status: number)
     .addOption(
       durationOption(
         '--grace-period <duration>',
-        'how long a stream can be undeleted',
+        "how long a stream can be undeleted; without this flag, a default of the cluster's policy comes first",
         '24h',
         0,
         3_650 * 86_400_000,
@@ -79,7 +80,7 @@ export function addGateway(parseable: Command, io: CliIo, exit: (status: number)
     )
     .option(
       '--trust-tenant-header',
-      'trust the X-P-Tenant header of creates and deletes; only if a proxy that knows the tenant sets it',
+      'trust the X-P-Tenant header of creates, deletes and retentions; only if a proxy that knows the tenant sets it',
       false,
     )
     .option('--node-id <id>', "name of the session; '' = host name and --listen", '')
@@ -130,16 +131,17 @@ export function addGateway(parseable: Command, io: CliIo, exit: (status: number)
       ),
     )
     .addHelpText('after', HELP)
-    .action(async (flags: GatewayFlags) => {
+    .action(async (flags: GatewayFlags, command: Command) => {
+      const isGraceChosen = command.getOptionValueSource('gracePeriod') !== 'default';
       try {
-        exit(await gateway(io, flags));
+        exit(await gateway(io, flags, isGraceChosen ? flags.gracePeriod : undefined));
       } catch (error) {
         exit(reportError(io, error, flags.output));
       }
     });
 }
 
-async function gateway(io: CliIo, flags: GatewayFlags): Promise<number> {
+async function gateway(io: CliIo, flags: GatewayFlags, gracePeriodMs: number | undefined): Promise<number> {
   // Loaded here, so that help and other commands load neither the client nor the proxy.
   const [{ SextonClient }, { createParseableGateway }] = await Promise.all([
     import('../../client/index.js'),
@@ -155,7 +157,7 @@ async function gateway(io: CliIo, flags: GatewayFlags): Promise<number> {
         ingest: flags.ingest,
         query: unlessEmpty(flags.query),
         node: unlessEmpty(flags.node),
-        gracePeriodMs: flags.gracePeriod,
+        gracePeriodMs,
         staleAfterMs: flags.staleAfter,
         unknownStreams: flags.unknownStreams,
         trustsTenantHeader: flags.trustTenantHeader,

@@ -100,6 +100,7 @@ export async function deleteMissing(
         return `an audit does not confirm it: the stream has metadata in the bucket, or is younger than ${hours} h${notesOf(findings)}`;
       }
       const clearance = clearOrder(latest, prefix);
+      if (clearance === 'held') return 'the stream is held';
       if (typeof clearance === 'string') return `the stream may not be deleted: ${clearance}`;
       await orderDelete(clearance, client, latest, { etag: latest.etag }, signal);
       return undefined;

@@ -50,7 +50,7 @@ export class Caller {
     headers: IncomingHttpHeaders,
     signal: AbortSignal,
   ): Promise<Allowed> {
-    const tenant = await this.checkTenant(stream, headers, signal);
+    const tenant = await this.#checkTenant(stream, headers, signal);
     if (tenant.kind !== 'allowed') return tenant;
     const answer = await this.#call('DELETE', `/api/v1/logstream/${IMPOSSIBLE_NAME}`, headers, signal);
     if ('reason' in answer) return { kind: 'refused', refusal: answer };
@@ -58,12 +58,21 @@ export class Caller {
     return notAllowed('whether the caller may change streams', answer);
   }
 
+  /** Whether Parseable accepts the credentials of this client, and the request is for this stream. */
+  async isUser(stream: StreamKey, headers: IncomingHttpHeaders, signal: AbortSignal): Promise<Allowed> {
+    const tenant = await this.#checkTenant(stream, headers, signal);
+    if (tenant.kind !== 'allowed') return tenant;
+    const answer = await this.#call('GET', '/api/v1/about', headers, signal);
+    if ('reason' in answer) return { kind: 'refused', refusal: answer };
+    return answer.status === 200 ? { kind: 'allowed' } : notAllowed('whether it knows the caller', answer);
+  }
+
   /**
    * Whether Parseable would apply a request of this client to this stream. With tenants, a request that names none
    * goes to the tenant of the credentials, which the gateway cannot learn. decide.ts has refused a tenant that is named
-   * and not trusted. A client without valid credentials is denied.
+   * and not trusted.
    */
-  async checkTenant(stream: StreamKey, headers: IncomingHttpHeaders, signal: AbortSignal): Promise<Allowed> {
+  async #checkTenant(stream: StreamKey, headers: IncomingHttpHeaders, signal: AbortSignal): Promise<Allowed> {
     const answer = await this.#call('GET', '/api/v1/about', { ...headers, ...TENANT_PROBE_HEADERS }, signal);
     if ('reason' in answer) return { kind: 'refused', refusal: answer };
     const found = hasTenants(answer);

@@ -1,12 +1,17 @@
-/** Shared by deletes and creates: the stream's prefix, its current life, adoption, and errors as answers. */
+/** Shared by deletes, creates and retentions: the stream's prefix, its current life, adoption, and errors as answers. */
 import type { SextonClient, Stream, StreamAnswer, Timed } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { prefixOfParseableStream } from '../../shared/parseable-prefix.js';
-import { nameOf, STATE_UNKNOWN_RETRY_MS } from './decide.js';
+import { heldRefusal, nameOf, STATE_UNKNOWN_RETRY_MS } from './decide.js';
 import type { Refusal } from './refusal.js';
 import type { StreamKey } from './route.js';
 
-export type CatalogClient = Pick<SextonClient, 'getStream' | 'createStream' | 'deleteStream' | 'adoptStream'>;
+export type CatalogClient = Pick<
+  SextonClient,
+  'getStream' | 'createStream' | 'deleteStream' | 'adoptStream' | 'listStreams'
+> & {
+  readonly guards: Pick<SextonClient['guards'], 'getPolicy'>;
+};
 
 /** Refusals of the catalog that a client can act on. Their message explains how. */
 const CONFLICTS = new Set([
@@ -63,6 +68,7 @@ export function catalogRefusal(error: unknown, stream: StreamKey, what: string):
   const base = { stream, facts: { catalog_reason: reason } };
   if (reason === 'INVALID_ARGUMENT')
     return { ...base, status: 400, reason: 'INVALID_ARGUMENT', error: `${what}: ${rawMessage}` };
+  if (reason === 'STREAM_HELD') return { ...heldRefusal(stream, 'cannot be deleted'), ...base };
   if (reason === 'STREAM_NOT_FOUND')
     return {
       ...base,

@@ -18,6 +18,8 @@ export type Decision =
   | { readonly kind: 'forward'; readonly to: 'ingest' | 'query'; readonly counts: readonly StreamKey[] }
   | { readonly kind: 'create'; readonly stream: StreamKey }
   | { readonly kind: 'delete'; readonly stream: StreamKey }
+  /** Forwarded unless the stream is held. */
+  | { readonly kind: 'retention'; readonly stream: StreamKey }
   /** Forwarded. Dead streams are removed from the answer. */
   | { readonly kind: 'list' }
   | { readonly kind: 'own'; readonly path: string };
@@ -33,7 +35,7 @@ export interface Knowledge {
 
 export interface Rules {
   readonly unknownStreams: 'pass' | 'refuse';
-  /** Trust `X-P-Tenant` in creates and deletes. */
+  /** Trust `X-P-Tenant` in creates, deletes and changes of a retention. */
   readonly trustsTenantHeader: boolean;
 }
 
@@ -58,6 +60,7 @@ export function decide(route: Route, knowledge: Knowledge, rules: Rules): Decisi
     case 'events':
       return events(route.streams, knowledge, rules);
     case 'detail':
+      if (route.setsRetention) return retention(route.stream, knowledge, rules);
       return route.writes ? change(route.stream, knowledge) : detail(route.stream, knowledge);
     case 'create':
       if (route.isUpdate) return change(route.stream, knowledge);
@@ -84,6 +87,11 @@ function events(streams: readonly StreamKey[], knowledge: Knowledge, rules: Rule
 function change(stream: StreamKey, knowledge: Knowledge): Decision {
   const refused = unknown(stream, knowledge) ?? unwritable(stream, knowledge);
   return refused ?? { kind: 'forward', to: 'query', counts: [stream] };
+}
+
+function retention(stream: StreamKey, knowledge: Knowledge, rules: Rules): Decision {
+  const refused = unproved(stream, rules) ?? unknown(stream, knowledge) ?? unwritable(stream, knowledge);
+  return refused ?? { kind: 'retention', stream };
 }
 
 function detail(stream: StreamKey, knowledge: Knowledge): Decision {

@@ -9,20 +9,23 @@
  * - A repetition changes nothing: for a stream that is DELETED or PURGING the request succeeds.
  */
 import type { IncomingHttpHeaders } from 'node:http';
-import type { Stream } from '../../client/index.js';
+import type { DeleteStreamInput, Stream } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
 import type { Denial } from '../../shared/destruction-gate.js';
 import type { HttpAnswer } from '../http-call.js';
 import { clearOrder, orderDelete } from '../order-delete.js';
 import type { Caller } from './caller.js';
 import { adopt, catalogRefusal, currentLife, prefixOf, type CatalogClient } from './catalog-calls.js';
 import { heldRefusal, nameOf } from './decide.js';
+import { GRACE_PERIOD_MS } from './options.js';
 import type { Refusal } from './refusal.js';
 import type { StreamKey } from './route.js';
 
 export interface DeleteStreamDeps {
   readonly client: CatalogClient;
   readonly caller: Caller;
-  readonly gracePeriodMs: number;
+  /** Undefined: see {@link graceOf}. */
+  readonly gracePeriodMs: number | undefined;
   readonly adoptTimeoutMs: number;
 }
 
@@ -48,8 +51,8 @@ export async function deleteStream(
     const clearance = clearOrder(life, prefixOf(stream));
     if (typeof clearance === 'string')
       return { kind: 'refused', refusal: notCleared(stream, life, clearance) };
-    const { gracePeriodMs } = deps;
-    const deleted = await orderDelete(clearance, deps.client, life, { gracePeriodMs }, signal);
+    const grace = await graceOf(deps, signal);
+    const deleted = await orderDelete(clearance, deps.client, life, grace, signal);
     return { kind: 'deleted', stream: deleted ?? life, isNew: true };
   } catch (error) {
     const refusal = catalogRefusal(error, stream, `stream ${nameOf(stream)} is not deleted`);
@@ -60,6 +63,27 @@ export async function deleteStream(
 /** The same text as Parseable's own answer. */
 export function deletedBody({ name }: StreamKey): string {
   return `log stream ${name} deleted`;
+}
+
+/**
+ * Without a setting, the default of the policy applies, and otherwise the gateway's own. The catalog raises every period
+ * to the minimum of the policy, with an alarm. That alarm is meant for a period that somebody has chosen.
+ */
+async function graceOf(
+  { client, gracePeriodMs }: DeleteStreamDeps,
+  signal: AbortSignal,
+): Promise<Pick<DeleteStreamInput, 'gracePeriodMs'>> {
+  if (gracePeriodMs !== undefined) return { gracePeriodMs };
+  try {
+    const { policy } = await client.guards.getPolicy({ signal });
+    if (policy?.defaultGracePeriodMs !== undefined) return {};
+    return { gracePeriodMs: Math.max(GRACE_PERIOD_MS, policy?.minGracePeriodMs ?? 0) };
+  } catch (error) {
+    // A cluster of an older version has no policy.
+    if (error instanceof SextonError && error.reason === 'UNIMPLEMENTED')
+      return { gracePeriodMs: GRACE_PERIOD_MS };
+    throw error;
+  }
 }
 
 async function lifeToDelete(

@@ -36,6 +36,7 @@ import {
 } from './options.js';
 import { ownPages, type OwnPages } from './own-pages.js';
 import type { Refusal } from './refusal.js';
+import { maySetRetention } from './retention.js';
 import { routeOf, type Route, type StreamKey } from './route.js';
 import { isWebSocket, upgradeOf } from './upgrade.js';
 
@@ -203,6 +204,7 @@ export class GatewayServer {
     else if (decision.kind === 'forward') await this.#forward(exchange, decision);
     else if (decision.kind === 'list') await this.#list(exchange);
     else if (decision.kind === 'delete') await this.#delete(exchange, decision.stream);
+    else if (decision.kind === 'retention') await this.#retention(exchange, decision.stream);
     else await this.#create(exchange, decision.stream);
   }
 
@@ -281,6 +283,19 @@ export class GatewayServer {
         logger.info({ stream: nameOf(stream), incarnation, purgeAfterMs }, 'stream deleted in the catalog');
       await link.reached(revision, OWN_CHANGE_WAIT_MS);
       exchange.res.writeHead(200, { 'content-type': 'text/plain; charset=utf-8' }).end(deletedBody(stream));
+    }
+  }
+
+  async #retention(exchange: Exchange, stream: StreamKey): Promise<void> {
+    const { req, res } = exchange;
+    const allowed = await maySetRetention(this.#deps.deletes, stream, req.headers, goneSignal(res));
+    if (allowed.kind === 'denied') this.#answers.deny(res, allowed.answer);
+    else if (allowed.kind === 'refused') this.#refuse(exchange, allowed.refusal);
+    else {
+      // Meanwhile the stream may have been deleted, or the catalog may not be followed any more.
+      const change = this.#decide({ kind: 'detail', stream, writes: true });
+      if (change.kind === 'refuse') this.#refuse(exchange, change.refusal);
+      else await this.#forward(exchange, { kind: 'forward', to: 'query', counts: [stream] });
     }
   }
 

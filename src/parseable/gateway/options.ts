@@ -6,6 +6,8 @@ import { UpstreamPool } from './upstreams.js';
 
 const HOUR_MS = 3_600_000;
 
+export const GRACE_PERIOD_MS = 24 * HOUR_MS;
+
 export interface GatewaySettings {
   /** `host:port`; port 0 = any free one. */
   readonly listen: string;
@@ -15,8 +17,8 @@ export interface GatewaySettings {
   readonly query: string | undefined;
   /** URL of a standalone node; undefined: use `ingest` and `query`. */
   readonly node: string | undefined;
-  /** How long a deleted stream can be undeleted. 0 to 10 years. */
-  readonly gracePeriodMs: number;
+  /** How long a deleted stream can be undeleted. 0 to 10 years. Undefined: as the policy says, or {@link GRACE_PERIOD_MS}. */
+  readonly gracePeriodMs: number | undefined;
   /** Writes are refused when the catalog watch has been silent for this long. 1 s to 10 minutes. */
   readonly staleAfterMs: number;
   readonly unknownStreams: 'pass' | 'refuse';

@@ -29,7 +29,12 @@ export type Route =
   /** The names of all streams. */
   | { readonly kind: 'list' }
   /** Schema, statistics, retention and so on of one stream. */
-  | { readonly kind: 'detail'; readonly stream: StreamKey; readonly writes: boolean }
+  | {
+      readonly kind: 'detail';
+      readonly stream: StreamKey;
+      readonly writes: boolean;
+      readonly setsRetention?: true;
+    }
   /** The gateway's own pages: the path below `/sexton`, '' for that itself. */
   | { readonly kind: 'own'; readonly path: string }
   | { readonly kind: 'ambiguous'; readonly why: string }
@@ -47,6 +52,8 @@ export interface RequestHead {
 const FIREHOSE_HEADER = 'x-amz-firehose-common-attributes';
 const OTEL_SIGNALS = new Set(['logs', 'metrics', 'traces']);
 const READS = new Set(['GET', 'HEAD', 'OPTIONS']);
+/** `[]` with some white space. The shortest rule, `[["","delete","1d"]]`, has 20 bytes. */
+const EMPTY_RETENTION_BYTES_MAX = 8;
 /** Each round of decoding removes at least two characters. No honest client encodes three times. */
 const DECODINGS_MAX = 5;
 
@@ -121,7 +128,18 @@ function detailRoute(
   if (!below.every((segment) => segment !== undefined && isPlain(segment)))
     return ambiguous('the path below the stream can be read in more than one way');
   if (below[0]?.toLowerCase() === 'sync') return { kind: 'internal' };
-  return { kind: 'detail', stream: { tenant: tenantOf(head), name }, writes: !READS.has(head.method) };
+  const writes = !READS.has(head.method);
+  const route = { kind: 'detail', stream: { tenant: tenantOf(head), name }, writes } as const;
+  const isRetention = below[0]?.trim().toLowerCase() === 'retention';
+  return writes && isRetention && !(below.length === 1 && isTiny(head))
+    ? { ...route, setsRetention: true }
+    : route;
+}
+
+/** A retention is removed by the body `[]`. The length shows this without a read of the body: no rule is that short. */
+function isTiny({ headers }: RequestHead): boolean {
+  const isPlainBody = headers['content-encoding'] === undefined && headers['transfer-encoding'] === undefined;
+  return isPlainBody && Number(headers['content-length']) <= EMPTY_RETENTION_BYTES_MAX;
 }
 
 function eventsByHeader(head: RequestHead): Route {

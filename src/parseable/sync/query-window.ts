@@ -12,8 +12,8 @@
  *   time decides this, because the catalog compares `reusable_after` with that time: a helper whose own clock was hours
  *   behind would ask too late. Right before each request a linearizable read returns the time, and whether this life is
  *   still the latest one of the name.
- * - After the window, a query node that still holds the stream is asked only if an audit finds the prefix
- *   empty. Otherwise a stale entry and hot-tier files would stay
+ * - After the window, a query node that still holds the stream is asked only if the bucket has no metadata of the
+ *   stream, and no other stream owns a part of the prefix. Otherwise a stale entry and hot-tier files would stay
  *   until the node restarts. First the catalog must confirm that this life is the latest one and still PURGED.
  *
  * No rule covers a stream that a client creates again in Parseable between that check and the request.

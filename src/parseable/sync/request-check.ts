@@ -18,6 +18,7 @@ import { clearStream, type Clearance, type Occupant } from '../../shared/destruc
 import { SextonError } from '../../shared/errors.js';
 import type { Tombstone } from '../catalog-step.js';
 import { isListable, type StreamEntry } from '../node-answers.js';
+import { ownsPartOf } from '../prefix-owners.js';
 import { NodeProblem, StreamProblem, type ParseableNode } from '../parseable-node.js';
 import type { ForgetRequest } from './forget-plan.js';
 import { queryWindowEndMs } from './query-window.js';
@@ -30,7 +31,7 @@ export type Permission = Clearance<'forget'> | 'absent' | 'over' | 'late';
 
 export interface RequestCheckDeps {
   readonly node: ParseableNode;
-  readonly client: Pick<SextonClient, 'getStream' | 'listPurgesPage' | 'auditStorage'>;
+  readonly client: Pick<SextonClient, 'getStream' | 'listStreams' | 'listPurgesPage' | 'auditStorage'>;
   readonly clock: Clock;
   readonly callTimeoutMs: number;
   /** A query node that answers and belongs to the same deployment. Undefined: none is known. */
@@ -43,6 +44,8 @@ interface CatalogFacts {
   readonly clusterTimeMs: number | undefined;
   readonly isClusterPaused: boolean;
 }
+
+const OWNING = ['ACTIVE', 'DELETED', 'PURGING'] as const;
 
 /** One for each node. */
 export class RequestCheck {
@@ -97,14 +100,23 @@ export class RequestCheck {
     kind: 'window' | 'stale',
     signal: AbortSignal,
   ): Promise<Permission> {
-    const { clock, callTimeoutMs } = this.#deps;
-    // Most old names that a node holds are in use again, and this read costs less than a listing of the bucket.
+    const { client, clock, callTimeoutMs } = this.#deps;
+    // Most old names that a node holds are in use again, and this read costs less than the listings below.
     if (
       kind === 'stale' &&
       (await this.#latest(tombstone, signal))?.stream.incarnation !== tombstone.incarnation
     )
       return 'over';
-    if (await this.#isInUse(tombstone, kind, signal)) return 'over';
+    // After the window, the catalog may have given the prefix, or a part of it, to a stream with another name.
+    if (
+      kind === 'stale' &&
+      (await ownsPartOf(client.listStreams({ states: OWNING }, { signal }), tombstone.prefix))
+    )
+      return 'over';
+    const lives = isListable(tombstone.name)
+      ? this.#isListed(tombstone, signal)
+      : this.#isFoundByAudit(tombstone, signal);
+    if (await lives) return 'over';
     const [readMs, readWallMs] = [clock.monotonicMs(), clock.wallMs()];
     const facts = await this.#readCatalog(tombstone, signal);
     const permission = this.#passGate(tombstone, facts, 'none');
@@ -133,15 +145,6 @@ export class RequestCheck {
     throw new StreamProblem(WAITS[verdict]);
   }
 
-  /** Whether the prefix of a purged stream contains something that the request must not harm. */
-  async #isInUse(tombstone: Tombstone, kind: 'window' | 'stale', signal: AbortSignal): Promise<boolean> {
-    if (!isListable(tombstone.name)) return this.#hasObjects(tombstone, signal);
-    if (await this.#isListed(tombstone, signal)) return true;
-    // After the window, the catalog may have given the prefix, or a part of it, to a stream with another name.
-    const empties = this.#deps.node.kind !== 'ingest';
-    return empties && kind === 'stale' && this.#hasObjects(tombstone, signal);
-  }
-
   /** A node lists a name exactly if the bucket has metadata of it. */
   async #isListed({ tenant, name }: Tombstone, signal: AbortSignal): Promise<boolean> {
     const { node, queryNode } = this.#deps;
@@ -159,11 +162,10 @@ export class RequestCheck {
     }
   }
 
-  /** If the objects are only residue, a sweep removes them, and its event starts another check. */
-  async #hasObjects({ prefix }: Tombstone, signal: AbortSignal): Promise<boolean> {
-    for await (const item of this.#deps.client.auditStorage({ prefix, includeUsage: true }, { signal })) {
-      if (item.kind === 'header') continue;
-      if ((item.kind === 'finding' ? item.objectCount : item.objectsListed) > 0) return true;
+  /** Whether the prefix contains anything but residue of the purged stream. */
+  async #isFoundByAudit({ prefix }: Tombstone, signal: AbortSignal): Promise<boolean> {
+    for await (const item of this.#deps.client.auditStorage({ prefix }, { signal })) {
+      if (item.kind === 'finding' && !item.leftover) return true;
       if (item.kind === 'summary' && !item.complete)
         throw new StreamProblem(`the audit of the prefix is not complete: ${item.incompleteReason}`);
     }

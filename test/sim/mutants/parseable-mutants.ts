@@ -1,5 +1,7 @@
 import type { Mutant } from './mutant.js';
 
+const CHECK = 'src/parseable/sync/request-check.ts';
+
 /** Bugs that harm an unpatched Parseable. */
 export const PARSEABLE_MUTANTS: readonly Mutant[] = [
   {
@@ -12,10 +14,12 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
         find: "    case 'ACTIVE':\n    case 'DELETED':\n",
         replace: "    case 'DELETED':\n      return { kind: 'draining', tombstone };\n    case 'ACTIVE':\n",
       },
+      { file: CHECK, find: "    if (facts.stream?.state !== 'PURGING') return 'over';\n", replace: '' },
       {
-        file: 'src/parseable/sync/request-check.ts',
-        find: "        latest.stream.state === 'PURGING' &&\n",
-        replace: '',
+        file: CHECK,
+        find: '    const { stream, isClusterPaused } = facts;',
+        replace:
+          "    const { isClusterPaused } = facts;\n    const stream = facts.stream && { ...facts.stream, state: 'PURGING' as const };",
       },
     ],
     withinSeeds: 20,
@@ -59,6 +63,57 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
       },
     ],
     withinSeeds: 20,
+    inParseableWorlds: true,
+  },
+  {
+    name: 'helper-ignores-the-cluster-pause',
+    about:
+      'The helper makes nodes forget and empty a stream while all purges are paused, as they are after a restore (P13).',
+    edits: [
+      { file: CHECK, find: 'isClusterPaused: summary.clusterPaused,', replace: 'isClusterPaused: false,' },
+    ],
+    withinSeeds: 60,
+    inParseableWorlds: true,
+  },
+  {
+    name: 'helper-ignores-the-stream-pause',
+    about: 'The helper makes nodes forget and empty a stream whose purge is paused (P13).',
+    edits: [
+      {
+        file: CHECK,
+        find: 'stream: latest?.stream,',
+        replace:
+          'stream: latest && { ...latest.stream, purge: latest.stream.purge && { ...latest.stream.purge, pauseTimeMs: undefined } },',
+      },
+    ],
+    withinSeeds: 60,
+    inParseableWorlds: true,
+  },
+  {
+    name: 'helper-ignores-holds',
+    about: 'The helper makes nodes forget and empty a held stream (P13).',
+    edits: [
+      {
+        file: CHECK,
+        find: 'stream: latest?.stream,',
+        replace: 'stream: latest && { ...latest.stream, hold: undefined },',
+      },
+    ],
+    withinSeeds: 60,
+    inParseableWorlds: true,
+  },
+  {
+    name: 'helper-forgets-a-later-incarnation',
+    about:
+      'A restored catalog still drains a name that is in use again, and the helper makes nodes forget it (P13).',
+    edits: [
+      {
+        file: CHECK,
+        find: "if (life.kind === 'reborn') return 'other';",
+        replace: "if (life.kind === 'reborn') return 'none';",
+      },
+    ],
+    withinSeeds: 60,
     inParseableWorlds: true,
   },
 ];

@@ -3,7 +3,7 @@
  * found metadata of an unknown owner. The operator discards data that was written after a tombstone, removes metadata of
  * deleted lives, and adopts living streams. Real operators know which streams are in use. The simulated one asks the oracle.
  */
-import { lifeOfMetadata } from '../../../src/bucket-layout/life-of-metadata.js';
+import { lifeOfMetadata, SKEW_MS } from '../../../src/bucket-layout/life-of-metadata.js';
 import { parseStreamMetadata } from '../../../src/bucket-layout/stream-metadata.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import type { SextonClient } from '../../../src/client/sexton-client.js';
@@ -15,6 +15,7 @@ import { ProcessScope } from '../process-scope.js';
 import type { Scheduler } from '../scheduler.js';
 import { SimulatedClock } from '../simulated-clock.js';
 import type { Trace } from '../trace.js';
+import { isDraining } from './guard-faults.js';
 import { nameOf } from './layout.js';
 
 export interface CaretakerDeps {
@@ -25,6 +26,10 @@ export interface CaretakerDeps {
     readonly living: readonly string[];
     readonly dead: readonly string[];
   };
+  /** The times of creation that the nodes report for a stream in their memory. */
+  readonly heldCreatedMs: (name: string) => readonly number[];
+  /** The faults have ended: no hold or pause is wanted any more. */
+  readonly isHealed: () => boolean;
   /** Called before an adoption is requested. */
   readonly adopting: (name: string) => void;
   readonly bucket: SimulatedBucket;
@@ -67,7 +72,7 @@ export class Caretaker {
       await delay(this.#clock, this.#everyMs);
       for (const stream of this.#deps.streams()) {
         try {
-          await this.#compare(stream);
+          await this.#attend(stream);
         } catch (error) {
           // The stream is checked again later.
           if (!(error instanceof SextonError || error instanceof ObjectStoreError)) throw error;
@@ -76,15 +81,28 @@ export class Caretaker {
     }
   }
 
-  async #compare(stream: StreamRecord): Promise<void> {
+  async #attend(stream: StreamRecord): Promise<void> {
     const { client, trace } = this.#deps;
     const { name, incarnation, state, purge } = stream;
-    if (state === 'PURGING' && FOR_OPERATORS.has(purge.blockedReason) && !purge.discardNewWrites) {
+    if (this.#deps.isHealed()) {
+      if (stream.hold !== undefined) await client.guards.release({ name, incarnation });
+      if (purge.paused) await client.resumePurges({ name, incarnation });
+    }
+    const isStuck = FOR_OPERATORS.has(purge.blockedReason) || this.#stopsHelper(stream);
+    if (state === 'PURGING' && isStuck && !purge.discardNewWrites) {
       trace.write(CARETAKER, () => `gives up new writes of ${name}#${incarnation}: ${purge.blockedReason}`);
       await client.retryPurge({ name, incarnation, discardNewWrites: true });
       this.#done['operator: new writes discarded'] += 1;
     }
     if (state === 'PURGED' && this.#isUnclear(stream)) await this.#decide(stream);
+  }
+
+  /** A node holds a stream that was created so soon after the tombstone that the helper does not decide. */
+  #stopsHelper(stream: StreamRecord): boolean {
+    const { name, deleteTimeMs = Infinity } = stream;
+    const isUnclear = (createdMs: number): boolean =>
+      createdMs > deleteTimeMs && createdMs <= deleteTimeMs + SKEW_MS;
+    return isDraining(stream) && this.#deps.heldCreatedMs(name).some(isUnclear);
   }
 
   /** The condition for the alarm about a sweep. */

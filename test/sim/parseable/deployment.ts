@@ -6,6 +6,7 @@ import type { StreamRecord } from '../../../src/catalog/types.js';
 import type { SextonClient } from '../../../src/client/sexton-client.js';
 import { HttpFailure } from '../../../src/parseable/http-call.js';
 import type { SimulatedClientTransport } from '../client-transport.js';
+import type { Committed } from '../committed-log.js';
 import type { Network } from '../network.js';
 import type { SimulatedBucket } from '../object-store.js';
 import type { Prng } from '../prng.js';
@@ -15,8 +16,11 @@ import type { Trace } from '../trace.js';
 import type { Violation } from '../violation.js';
 import { Caretaker, CARETAKER } from './caretaker.js';
 import { EventClient } from './event-client.js';
+import { ForgetOracle } from './forget-oracle.js';
+import { GuardFaults } from './guard-faults.js';
 import { Helper, HELPER_HOST } from './helper.js';
 import { SimulatedHttp } from './http.js';
+import { createdMsOf } from './ingest-process.js';
 import { Lives } from './lives.js';
 import { ParseableNode, urlOf, type ParseableKind } from './node.js';
 import { ParseableOracle } from './oracle.js';
@@ -59,7 +63,9 @@ export class Deployment {
   readonly #faults: Partial<Record<ParseableFault, number>> = {};
   readonly #caretaker: Caretaker;
   readonly oracle: ParseableOracle;
-  readonly quietNodes: QuietNodes;
+  readonly #quietNodes: QuietNodes;
+  readonly #forgets: ForgetOracle;
+  readonly #guardFaults: GuardFaults;
   readonly #clients: EventClient[] = [];
   readonly #stubborn: EventClient[] = [];
   #running: readonly Promise<void>[] = [];
@@ -72,9 +78,11 @@ export class Deployment {
       scheduler,
       network,
       nodeAt: (host) => this.#nodes.find((node) => node.host === host),
-      heldUntilAsked: (host, name) => this.quietNodes.heldUntilAsked(host, name),
+      heldUntilAsked: (host, name) => this.#quietNodes.heldUntilAsked(host, name),
+      deleteSent: (...args) => this.#forgets.deleteSent(...args),
     });
-    this.quietNodes = new QuietNodes({
+    this.#forgets = new ForgetOracle({ nowMs: () => scheduler.nowMs, violated: deps.violated });
+    this.#quietNodes = new QuietNodes({
       uploadDeadlineMs: plan.times.uploadDeadlineMs,
       nowMs: () => scheduler.nowMs,
       violated: deps.violated,
@@ -115,6 +123,8 @@ export class Deployment {
       client: deps.client,
       streams: deps.streams,
       metadataBelow: (prefix) => this.oracle.metadataBelow(prefix),
+      heldCreatedMs: (name) => this.#nodes.flatMap((each) => each.entryOf(name) ?? []).map(createdMsOf),
+      isHealed: () => !this.#active,
       adopting: deps.adopting,
       bucket,
       scheduler,
@@ -134,6 +144,21 @@ export class Deployment {
       clockErrorMs,
       surprised: deps.surprised,
     });
+    this.#guardFaults = new GuardFaults({
+      ...deps,
+      kinds: plan.guardFaults,
+      random: random.fork('guards'),
+      isClusterPaused: () => this.#forgets.isClusterPaused,
+      nodes: this.#nodes,
+      helper: this.#helper,
+    });
+  }
+
+  /** Called for each committed entry. `isClusterPaused`: after it. */
+  committed(made: Committed, isClusterPaused: boolean): void {
+    this.#quietNodes.committed(made);
+    this.#forgets.committed(made, isClusterPaused);
+    if (made.after !== undefined) this.oracle.committed(made.after);
   }
 
   /** All hosts of the deployment on the network. */
@@ -154,6 +179,7 @@ export class Deployment {
     this.#helper.start();
     if (plan.caretakerEveryMs > 0) this.#caretaker.start(plan.caretakerEveryMs);
     this.#nextFault();
+    this.#guardFaults.run(() => this.#active).catch(surprised);
     this.#clients.length = 0;
     this.#stubborn.length = 0;
     for (let at = 0; at < plan.eventClients; at++) {
@@ -206,6 +232,7 @@ export class Deployment {
     const { asked, deleted } = this.#lives.exposures;
     return {
       ...this.#faults,
+      ...this.#guardFaults.counts,
       ...this.#caretaker.counts,
       'events acknowledged': this.#lives.events.length,
       'exposed: began since the helper looked': asked,

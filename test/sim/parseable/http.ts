@@ -8,6 +8,7 @@ import {
 import type { Network } from '../network.js';
 import type { ProcessScope } from '../process-scope.js';
 import type { Scheduler } from '../scheduler.js';
+import type { Sent } from './forget-oracle.js';
 import { HelpersLooks } from './helpers-looks.js';
 import { LIST_PATH, streamCall, type NodeAnswer, type NodeRequest } from './node-process.js';
 import type { ParseableNode } from './node.js';
@@ -18,6 +19,8 @@ export interface HttpDeps {
   readonly nodeAt: (host: string) => ParseableNode | undefined;
   /** Called when the helper learns that a node had held a stream until the request to forget it. */
   readonly heldUntilAsked: (host: string, name: string) => void;
+  /** Called when a delete leaves the helper. */
+  readonly deleteSent: (node: ParseableNode, name: string, sent: Sent) => void;
 }
 
 export interface HttpCaller {
@@ -33,13 +36,20 @@ export class SimulatedHttp {
     this.#deps = deps;
   }
 
-  /** The helper's HTTP interface to the nodes. */
+  /** The helper's HTTP interface to one node. */
   port(caller: HttpCaller): HttpPort {
+    const deleted = new Set<number>();
+    let previousMs = -Infinity;
     return {
       call: ({ method, url, headers, timeoutMs }: HttpRequest, signal) => {
         const { hostname, pathname: path } = new URL(url);
         const { name = '', what } = streamCall({ method, path }) ?? {};
         const lookedMs = method === 'DELETE' ? this.#looks.take(hostname, name) : undefined;
+        const node = this.#deps.nodeAt(hostname);
+        if (method === 'DELETE' && node !== undefined)
+          this.#deps.deleteSent(node, name, { previousMs, deleted });
+        // Other workers list the bucket through this port, at any time.
+        if (path !== LIST_PATH) previousMs = this.#deps.scheduler.nowMs;
         return this.call(
           caller,
           url,

@@ -48,6 +48,13 @@ export interface Entry {
   readonly life: Life | undefined;
   /** Without a life: the time of the node's clock at which it loaded the stream. It reports this as the time of creation. */
   readonly loadedMs?: number;
+  /** The true time at which it entered the memory. */
+  readonly sinceMs?: number;
+}
+
+/** The time of creation that the node reports. */
+export function createdMsOf({ life, loadedMs = 0 }: Entry): number {
+  return life === undefined ? loadedMs : Date.parse(life.createdAt);
 }
 
 export class IngestProcess implements NodeProcess {
@@ -74,7 +81,8 @@ export class IngestProcess implements NodeProcess {
   async start(): Promise<void> {
     const { bucket, clock, times, staging } = this.#deps;
     const names = new Set((await bucket.list('')).filter(isStreamJson).map(nameOf));
-    for (const name of names) this.#memory.set(name, await this.#load(name));
+    for (const name of names)
+      this.#memory.set(name, { ...(await this.#load(name)), sinceMs: this.#deps.nowMs() });
     this.#isServing = true;
     void forever(
       clock,
@@ -111,11 +119,14 @@ export class IngestProcess implements NodeProcess {
     }
   }
 
+  entryOf(name: string): Entry | undefined {
+    return this.#memory.get(name);
+  }
+
   #info(name: string): NodeAnswer {
     const { host, lives, nowMs } = this.#deps;
     const entry = this.#memory.get(name);
-    if (entry !== undefined)
-      return ok(JSON.stringify({ createdAt: entry.life?.createdAt ?? new Date(entry.loadedMs ?? 0) }));
+    if (entry !== undefined) return ok(JSON.stringify({ createdAt: new Date(createdMsOf(entry)) }));
     lives.notified(name, host, nowMs());
     return notFound(name);
   }
@@ -137,7 +148,7 @@ export class IngestProcess implements NodeProcess {
     if (underWay !== undefined) return underWay;
     const taken = this.#loadOrCreate(name)
       .then((entry) => {
-        this.#memory.set(name, entry);
+        this.#memory.set(name, { ...entry, sinceMs: this.#deps.nowMs() });
         return entry;
       })
       .finally(() => this.#takingUp.delete(name));

@@ -7,7 +7,7 @@ import type { Scheduler } from '../scheduler.js';
 import { MachineClock, SimulatedClock } from '../simulated-clock.js';
 import type { Trace } from '../trace.js';
 import { BucketAccess } from './bucket-access.js';
-import { IngestProcess } from './ingest-process.js';
+import { IngestProcess, type Entry } from './ingest-process.js';
 import type { Lives } from './lives.js';
 import type { NodeAnswer, NodeProcess, NodeRequest, ProcessDeps } from './node-process.js';
 import type { ParseableTimes } from './plan.js';
@@ -67,6 +67,12 @@ export class ParseableNode {
 
   get isUp(): boolean {
     return this.#running !== undefined && !this.#running.scope.isPaused;
+  }
+
+  /** The stream in the memory of a node that accepts events. */
+  entryOf(name: string): Entry | undefined {
+    const process = this.#running?.process;
+    return process instanceof IngestProcess ? process.entryOf(name) : undefined;
   }
 
   start(): void {

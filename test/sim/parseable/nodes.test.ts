@@ -40,6 +40,7 @@ class Nodes {
       network,
       nodeAt: (host) => this.#nodes.find((node) => node.host === host),
       heldUntilAsked: () => undefined,
+      deleteSent: () => undefined,
     });
     const hostOf = (kind: ParseableKind, at: number): string => `${kind}-${at + 1}`;
     const ingestUrls = kinds

@@ -7,6 +7,10 @@ import type { Prng } from '../prng.js';
 export const PARSEABLE_FAULTS = ['crash', 'pause', 'cut off', 'helper crash', 'helper pause'] as const;
 export type ParseableFault = (typeof PARSEABLE_FAULTS)[number];
 
+/** They hit streams that drain. */
+const GUARD_FAULTS = ['cluster pause', 'stream pause', 'hold', 'restore'] as const;
+export type GuardFault = (typeof GUARD_FAULTS)[number];
+
 export interface ParseableTimes {
   /** Interval at which staged events are written to a parquet file. Parseable: 60 s. */
   readonly flushMs: number;
@@ -36,6 +40,7 @@ export interface ParseablePlan {
   readonly faultEveryMs: number;
   /** Interval at which an operator checks for waiting purges. 0: only after the heal. */
   readonly caretakerEveryMs: number;
+  readonly guardFaults: readonly GuardFault[];
 }
 
 export function parseablePlanOf(random: Prng): ParseablePlan {
@@ -58,5 +63,6 @@ export function parseablePlanOf(random: Prng): ParseablePlan {
     faults: random.shuffle(PARSEABLE_FAULTS).slice(0, random.between(0, 3)),
     faultEveryMs: random.pick([500, 1_500, 4_000]),
     caretakerEveryMs: random.pick([0, 500, 2_000]),
+    guardFaults: random.shuffle(GUARD_FAULTS).slice(0, random.between(0, 2)),
   };
 }

@@ -60,6 +60,7 @@ export class FakeCatalog {
       if (stream === undefined) throw new SextonError('STREAM_NOT_FOUND', name);
       return { stream, revision: this.revision, clusterTimeMs };
     },
+    listStreams: (input) => this.#list(input?.states ?? ['ACTIVE']),
     listPurgesPage: async () => ({ summary: { clusterPaused: this.isPaused } }) as PurgePage,
     adoptStream: async (input) => {
       this.adoptions.push(input);
@@ -89,6 +90,10 @@ export class FakeCatalog {
   auditProblem = '';
   readonly audits: AuditInput[] = [];
 
+  async *#list(states: readonly string[]): AsyncGenerator<Stream, void, undefined> {
+    yield* [...this.streams.values()].filter(({ state }) => states.includes(state));
+  }
+
   async *#audit(input: AuditInput): AsyncGenerator<AuditItem, void, undefined> {
     const { prefix = '' } = input;
     this.audits.push(input);
@@ -98,7 +103,7 @@ export class FakeCatalog {
       kind: 'summary',
       complete: this.auditProblem === '',
       incompleteReason: this.auditProblem,
-      objectsListed: finding?.objectCount ?? 0,
+      objectsListed: 1,
       bytesListed: 1,
       findingCount: finding === undefined ? 0 : 1,
       leftoverObjects: 0,

@@ -58,6 +58,10 @@ export async function assembleGateway(
     getStream: (...args) => (calls.getStream ?? absent('getStream'))(...args),
     createStream: (...args) => (calls.createStream ?? absent('createStream'))(...args),
     deleteStream: (...args) => (calls.deleteStream ?? absent('deleteStream'))(...args),
+    listStreams: () => {
+      throw new Error('listStreams was not expected');
+    },
+    guards: { getPolicy: (...args) => (calls.guards?.getPolicy ?? absent('getPolicy'))(...args) },
     adoptStream: (...args) => (calls.adoptStream ?? absent('adoptStream'))(...args),
   };
   const pools = poolsOf(all);

@@ -96,7 +96,72 @@ function fill(name = 'web'): void {
   store.put(`${name}/date=2026-01-01/1.parquet`);
 }
 
+/** A new cluster enables the guards shortly after its first election. */
+const untilGuarded = () =>
+  cluster.until(() =>
+    client.guards.setPolicy({}).then(
+      () => true,
+      (error: unknown) => void expect(error).toMatchObject({ reason: 'FEATURE_NOT_ENABLED' }),
+    ),
+  );
+
 describe('sexton parseable gateway', () => {
+  it('refuses deletes and retentions of a held stream in every spelling, also under another name', async () => {
+    const { port } = await start();
+    await untilGuarded();
+    const rule = '[{"description":"","action":"delete","duration":"1d"}]';
+    const put = (target: string, body = rule, more = {}) =>
+      call(port, 'PUT', target, { headers: { ...headers, ...more }, body });
+    for (const [name, prefix] of [
+      ['web', 'web/'],
+      ['evidence', 'app/'],
+    ] as const) {
+      fill(prefix.slice(0, -1));
+      await client.adoptStream({ name, prefix, as: 'ACTIVE', execute: true });
+      await client.guards.hold({ name, reason: 'audit' });
+    }
+    for (const name of ['web', '%77eb', 'app']) {
+      expect((await change(port, 'DELETE', name)).status).toBe(409);
+      for (const below of ['retention', '%72etention?a=b', 'Retention', 'retention/cleanup'])
+        expect((await put(`/api/v1/logstream/${name}/${below}`)).body).toContain('STREAM_HELD');
+    }
+    const target = '/api/v1/logstream/web/retention';
+    expect((await put('/api/prism/v1/logstream/web/retention')).status).toBe(409);
+    expect((await put(target, rule, { 'transfer-encoding': 'chunked' })).status).toBe(409);
+    expect((await put(target, '[]', { 'content-encoding': 'br' })).status).toBe(409);
+    for (const odd of [`${target}/`, `/${target}`, `${target};a`, '/api/v1/logstream/web/x/../retention'])
+      expect((await put(odd)).status).toBe(400);
+    expect((await put(target, rule, { 'x-p-tenant': 'acme' })).status).toBe(400);
+    expect((await call(port, 'PUT', target, { body: rule })).status).toBe(401);
+    expect(node.calls('PUT')).toEqual([]);
+    expect([await stateOf(), await stateOf('evidence')]).toEqual(['ACTIVE', 'ACTIVE']);
+
+    expect((await put(target, '[]')).status).toBe(200);
+    fill('free');
+    expect((await put('/api/v1/logstream/free/retention')).status).toBe(200);
+    await client.guards.release({ name: 'web' });
+    expect((await put(target)).status).toBe(200);
+    expect(node.seen.at(-1)?.body).toBe(rule);
+  });
+
+  it('deletes with the grace periods of the policy', async () => {
+    const HOUR_MS = 3_600_000;
+    const [unset, chosen] = [await start({ gracePeriodMs: undefined }), await start({ nodeId: 'gateway-2' })];
+    await untilGuarded();
+    const graceOf = async ({ port }: Running, name: string) => {
+      await change(port, 'PUT', name);
+      await change(port, 'DELETE', name);
+      const { purgeAfterMs, deleteTimeMs, purge } = (await client.getStream({ name })).stream;
+      return [(purgeAfterMs! - deleteTimeMs!) / HOUR_MS, purge?.gracePeriodRaised];
+    };
+    expect(await graceOf(unset, 'a')).toEqual([24, false]);
+    await client.guards.setPolicy({ defaultGracePeriodMs: 72 * HOUR_MS, minGracePeriodMs: HOUR_MS });
+    expect(await graceOf(unset, 'b')).toEqual([72, false]);
+    expect(await graceOf(chosen, 'c')).toEqual([1, true]);
+    await client.guards.setPolicy({ minGracePeriodMs: 48 * HOUR_MS });
+    expect(await graceOf(unset, 'd')).toEqual([48, false]);
+  });
+
   it('creates, deletes and undeletes in the catalog, and sees its own changes at once', async () => {
     const { port } = await start({ gracePeriodMs: 3_600_000 });
     expect(await change(port, 'PUT')).toMatchObject({ status: 200 });

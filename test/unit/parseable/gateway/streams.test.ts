@@ -108,6 +108,30 @@ describe('DELETE /api/v1/logstream/NAME', () => {
     }
   });
 
+  it('orders no delete of a held stream', async () => {
+    const { world: at } = await world();
+    const hold = { reason: 'a secret', heldBy: 'alice', holdTimeMs: 1 };
+    Object.assign(at.calls, { getStream: () => answerOf({ ...ACTIVE, hold }) });
+    const answer = await change(at, 'DELETE');
+    expect([answer.status, reasonOf(answer)]).toEqual([409, 'STREAM_HELD']);
+    expect(answer.body).not.toContain('secret');
+    // The hold comes after the read.
+    Object.assign(at.calls, { getStream: () => answerOf(ACTIVE), deleteStream: refuses('STREAM_HELD') });
+    expect(reasonOf(await change(at, 'DELETE'))).toBe('STREAM_HELD');
+  });
+
+  it('keeps its default of a day beside a cluster that knows no policy', async () => {
+    const { world: at } = await world({ gracePeriodMs: undefined });
+    const asked: DeleteStreamInput[] = [];
+    Object.assign(at.calls, {
+      getStream: () => answerOf(ACTIVE),
+      guards: { getPolicy: refuses('UNIMPLEMENTED') },
+      deleteStream: async (input: DeleteStreamInput) => void asked.push(input),
+    });
+    expect((await change(at, 'DELETE')).status).toBe(200);
+    expect(asked).toMatchObject([{ gracePeriodMs: 86_400_000 }]);
+  });
+
   it('changes nothing when it is repeated', async () => {
     const { world: at } = await world();
     for (const state of ['DELETED', 'PURGING'] as const) {

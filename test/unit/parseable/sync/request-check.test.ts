@@ -39,6 +39,8 @@ function setSilently(fields: Partial<Stream>): void {
 }
 
 const GUARDS: Record<string, (isOn: boolean) => void> = {
+  'a hold': (isOn) =>
+    setSilently({ hold: isOn ? { reason: 'audit', heldBy: '', holdTimeMs: 1 } : undefined }),
   'a pause of the cluster': (isOn) => (catalog.isPaused = isOn),
   'a pause of the stream': (isOn) => setSilently({ purge: purgeOf({ pauseTimeMs: isOn ? 1 : undefined }) }),
 };
@@ -135,22 +137,38 @@ describe('a purged stream that no node lists', () => {
   it.each([
     ['Größe', 'Gr%C3%B6%C3%9Fe/', MINUTE_MS],
     ['Größe', 'Gr%C3%B6%C3%9Fe/', -MINUTE_MS],
-    ['web', 'web/', -MINUTE_MS],
-  ])('%s is deleted on a query node only if an audit finds %s empty', async (name, prefix, reusableInMs) => {
-    const fake = await holding('Distributed (Query)', name);
-    catalog.findings.set(prefix, findingOf('UNKNOWN_STREAM', name, { prefix, objectCount: 1 }));
-    catalog.purged(name, clock.wallMs() + reusableInMs);
+  ])(
+    '%s is deleted on a query node only if an audit finds only residue in %s',
+    async (name, prefix, reusableInMs) => {
+      const fake = await holding('Distributed (Query)', name);
+      catalog.findings.set(prefix, findingOf('UNKNOWN_STREAM', name, { prefix, objectCount: 1 }));
+      catalog.purged(name, clock.wallMs() + reusableInMs);
+      help(fake);
+      await clock.advance(DEADLINE_MS);
+      expect(fake.deletes).toEqual([]);
+      catalog.findings.set(
+        prefix,
+        findingOf('PURGED_PREFIX', name, { prefix, objectCount: 1, leftover: true }),
+      );
+      catalog.auditProblem = 'a listing failed';
+      catalog.swept(name);
+      await clock.advance(DEADLINE_MS);
+      expect(fake.deletes).toEqual([]);
+      catalog.auditProblem = '';
+      await clock.advance(MINUTE_MS + 1_000);
+      expect(fake.deletes).toHaveLength(1);
+    },
+  );
+});
+
+describe('a purged stream whose prefix has a new owner with another name', () => {
+  it.each(['web/', 'web/app/12/'])('is not deleted on a query node: %s', async (prefix) => {
+    const fake = await holding('Distributed (Query)');
+    catalog.change('DELETED', { name: 'evidence', state: 'DELETED', prefix });
+    catalog.purged('web', clock.wallMs() - MINUTE_MS);
     help(fake);
     await clock.advance(DEADLINE_MS);
-    expect(fake.deletes).toEqual([]);
-    catalog.findings.clear();
-    catalog.auditProblem = 'a listing failed';
-    catalog.swept(name);
-    await clock.advance(DEADLINE_MS);
-    expect(fake.deletes).toEqual([]);
-    catalog.auditProblem = '';
-    await clock.advance(MINUTE_MS + 1_000);
-    expect(fake.deletes).toHaveLength(1);
+    expect([fake.infoRequests, fake.deletes]).toEqual([1, []]);
   });
 });
 

@@ -1,0 +1,38 @@
+/**
+ * A change below `/api/v1/logstream/NAME/retention`. A retention makes Parseable delete old days by itself, and is
+ * therefore refused for a held stream. A hold makes no event, so each such request reads the catalog.
+ *
+ * A hold does not stop a retention that was set before it. A request that removes the retention always passes: route.ts
+ * does not send it here.
+ */
+import type { IncomingHttpHeaders } from 'node:http';
+import { ownsPartOf } from '../prefix-owners.js';
+import type { Allowed, Caller } from './caller.js';
+import { catalogRefusal, currentLife, prefixOf, type CatalogClient } from './catalog-calls.js';
+import { heldRefusal, nameOf } from './decide.js';
+import type { StreamKey } from './route.js';
+
+export async function maySetRetention(
+  { client, caller }: { readonly client: CatalogClient; readonly caller: Caller },
+  stream: StreamKey,
+  headers: IncomingHttpHeaders,
+  signal: AbortSignal,
+): Promise<Allowed> {
+  const allowed = await caller.isUser(stream, headers, signal);
+  if (allowed.kind !== 'allowed') return allowed;
+  try {
+    if (!(await isHeld(client, stream, signal))) return allowed;
+    return { kind: 'refused', refusal: heldRefusal(stream, 'cannot get a retention') };
+  } catch (error) {
+    const refusal = catalogRefusal(error, stream, `the retention of stream ${nameOf(stream)} is not set`);
+    return { kind: 'refused', refusal };
+  }
+}
+
+/** The hold protects the objects, and the catalog may have them under another name than Parseable. */
+async function isHeld(client: CatalogClient, stream: StreamKey, signal: AbortSignal): Promise<boolean> {
+  const prefix = prefixOf(stream);
+  const named = (await currentLife(client, stream, signal))?.stream;
+  if (named?.prefix === prefix && named.state !== 'PURGED') return named.hold !== undefined;
+  return ownsPartOf(client.listStreams({ held: true }, { signal }), prefix);
+}

@@ -1,0 +1,90 @@
+/**
+ * The gate (P13) for the helper: it sends a node no delete for a stream that is held, whose purge is paused, or of which the node
+ * holds a later incarnation.
+ *
+ * The helper cannot know what changes after its last read. Its previous request to the same node came before that read. The oracle
+ * therefore counts only what has been true since that request.
+ */
+import { SKEW_MS } from '../../../src/bucket-layout/life-of-metadata.js';
+import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { Committed } from '../committed-log.js';
+import { Violation } from '../violation.js';
+import type { ParseableNode } from './node.js';
+
+export interface ForgetOracleDeps {
+  readonly nowMs: () => number;
+  readonly violated: (violation: Violation) => void;
+}
+
+/** What the current process of the helper has sent to one node. */
+export interface Sent {
+  /** The time of the previous request. */
+  readonly previousMs: number;
+  /** Incarnations for which it has sent a delete. */
+  readonly deleted: Set<number>;
+}
+
+interface Watched {
+  readonly record: StreamRecord;
+  /** Undefined: the guard is not in force. */
+  readonly heldSinceMs: number | undefined;
+  readonly pausedSinceMs: number | undefined;
+}
+
+export class ForgetOracle {
+  readonly #deps: ForgetOracleDeps;
+  /** By name: the latest incarnation. */
+  readonly #streams = new Map<string, Watched>();
+  #clusterPausedSinceMs: number | undefined;
+
+  constructor(deps: ForgetOracleDeps) {
+    this.#deps = deps;
+  }
+
+  get isClusterPaused(): boolean {
+    return this.#clusterPausedSinceMs !== undefined;
+  }
+
+  /** `isClusterPaused`: after the entry. */
+  committed({ after }: Committed, isClusterPaused: boolean): void {
+    const since = (isOn: boolean, beforeMs: number | undefined): number | undefined =>
+      isOn ? (beforeMs ?? this.#deps.nowMs()) : undefined;
+    this.#clusterPausedSinceMs = since(isClusterPaused, this.#clusterPausedSinceMs);
+    if (after === undefined) return;
+    const before = this.#streams.get(after.name);
+    if (before !== undefined && before.record.incarnation > after.incarnation) return;
+    this.#streams.set(after.name, {
+      record: after,
+      heldSinceMs: since(after.hold !== undefined, before?.heldSinceMs),
+      pausedSinceMs: since(after.purge.paused, before?.pausedSinceMs),
+    });
+  }
+
+  /** Called when a delete leaves the helper. */
+  deleteSent(node: ParseableNode, name: string, sent: Sent): void {
+    const stream = this.#streams.get(name);
+    if (stream === undefined) return;
+    const obstacle = this.#guardOf(stream, sent) ?? laterIncarnation(node, stream.record, sent);
+    sent.deleted.add(stream.record.incarnation);
+    if (obstacle === undefined) return;
+    const facts = `the helper asks ${node.host} to forget ${name}#${stream.record.incarnation}, although ${obstacle}`;
+    this.#deps.violated(new Violation('the helper passes the gate', facts));
+  }
+
+  #guardOf({ heldSinceMs, pausedSinceMs }: Watched, { previousMs }: Sent): string | undefined {
+    if ((heldSinceMs ?? Infinity) < previousMs) return 'it is held';
+    if ((pausedSinceMs ?? Infinity) < previousMs) return 'its purge is paused';
+    return (this.#clusterPausedSinceMs ?? Infinity) < previousMs ? 'all purges are paused' : undefined;
+  }
+}
+
+/** A standalone node creates the stream again after the helper's own delete, and the helper may drop that. */
+function laterIncarnation(node: ParseableNode, record: StreamRecord, sent: Sent): string | undefined {
+  const { name, incarnation, state, purge, deleteTimeMs = Infinity } = record;
+  if (state !== 'PURGING' || purge.discardNewWrites) return undefined;
+  if (node.kind === 'standalone' && sent.deleted.has(incarnation)) return undefined;
+  const { life, sinceMs = Infinity } = node.entryOf(name) ?? {};
+  if (life === undefined || sinceMs >= sent.previousMs) return undefined;
+  const isLater = Date.parse(life.createdAt) > deleteTimeMs + SKEW_MS;
+  return isLater ? `the node holds a later incarnation, created at ${life.createdAt}` : undefined;
+}
