@@ -52,6 +52,7 @@ export class Caller {
   ): Promise<Allowed> {
     const tenant = await this.#checkTenant(stream, headers, signal);
     if (tenant.kind !== 'allowed') return tenant;
+    // oxlint-disable-next-line sexton/destruction-fence -- no stream can have this name.
     const answer = await this.#call('DELETE', `/api/v1/logstream/${IMPOSSIBLE_NAME}`, headers, signal);
     if ('reason' in answer) return { kind: 'refused', refusal: answer };
     if (isStreamNotFound(answer, IMPOSSIBLE_NAME)) return { kind: 'allowed' };

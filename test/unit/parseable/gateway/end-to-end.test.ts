@@ -101,7 +101,10 @@ const untilGuarded = () =>
   cluster.until(() =>
     client.guards.setPolicy({}).then(
       () => true,
-      (error: unknown) => void expect(error).toMatchObject({ reason: 'FEATURE_NOT_ENABLED' }),
+      (error: unknown) => {
+        expect(error).toMatchObject({ reason: 'FEATURE_NOT_ENABLED' });
+        return undefined;
+      },
     ),
   );
 
