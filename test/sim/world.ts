@@ -4,6 +4,7 @@
  * cluster must now answer, agree, and purge until nothing is left. Some runs repeat both phases after the prefixes of the
  * first phase can be reused.
  */
+import { readSummary } from '../../src/catalog/queries.js';
 import type { DeleteTarget } from '../../src/objectstore/object-store.js';
 import type { StreamCall } from '../support/linearizability/index.js';
 import { Adoptions } from './adoptions.js';
@@ -290,8 +291,7 @@ export class World {
     watch: () => ({
       committed: (_machine, made) => {
         this.#adoptions.committed(made);
-        this.#deployment?.quietNodes.committed(made);
-        if (made.after !== undefined) this.#deployment?.oracle.committed(made.after);
+        this.#deployment?.committed(made, readSummary(this.committed).purgesPaused);
       },
       uploadApplied: (key) => this.#deployment?.oracle.uploadApplied(key),
       deleteSent: ({ targets, lookedMs }) => this.#deployment?.oracle.deleteSent(targets, lookedMs),

@@ -152,7 +152,7 @@ export const LAYERS = {
   },
   // A program of its own that happens to ship with the command line: what it knows of Sexton is the client.
   parseable: {
-    values: ['client', 'shared'],
+    values: ['client', 'shared', 'bucket-layout'],
     types: [],
     packages: ['httpxy', 'prom-client'],
     builtins: true,
