@@ -8,13 +8,15 @@
  *   every pause of the cluster, by `setPurgePaused`.
  * - Revisions continue far above those of the backup, because the old cluster has assigned more of them after it. Otherwise a new
  *   stream could get the incarnation, and with it the prefix, of a stream that the backup does not contain.
+ * - An operator's decision to discard new writes is taken back. It was about the objects of that time, and a later stream may have
+ *   written below the prefix since.
  * - To clients that knew the old cluster, the restored one is a different cluster. The old uid is removed here, and the members
  *   agree on a new one in their first start.
  */
 import { BinaryReader, BinaryWriter, readVersion } from '../shared/binary.js';
 import { CLUSTER_UID_KEY, KEY_SPACE, LOST_REVISIONS_KEY, META_KEY } from './keys.js';
 import { readMeta } from './queries.js';
-import { encodeMeta, encodeMetaBody } from './record-codec.js';
+import { decodeStream, encodeMeta, encodeMetaBody, encodeStream } from './record-codec.js';
 import type { CatalogReader, CatalogWrite, Revision } from './types.js';
 import { asRevision, type LogIndex } from '../shared/ids.js';
 
@@ -62,6 +64,16 @@ export function writesAfterRestore(restored: CatalogReader, index: LogIndex): re
 /** Nobody can watch the old cluster's events, and the history would not be trimmed across the gap of revisions. */
 export function isKeptByRestore(key: Uint8Array): boolean {
   return key[0] !== KEY_SPACE.EVENT;
+}
+
+/** The value that a kept record has in the restored cluster. `backup`: needs only the meta record. */
+export function valueAfterRestore(backup: CatalogReader, key: Uint8Array, value: Uint8Array): Uint8Array {
+  if (key[0] !== KEY_SPACE.STREAM) return value;
+  const stream = decodeStream(value);
+  // Programs without the feature `guards` can restore an older backup too, and all members must begin with the same bytes.
+  if (stream.state !== 'PURGING' || !stream.purge.discardNewWrites || !readMeta(backup).hasGuards)
+    return value;
+  return encodeStream({ ...stream, purge: { ...stream.purge, discardNewWrites: false } });
 }
 
 /** Ascending. Empty: the cluster was never restored from a backup. */

@@ -89,7 +89,7 @@ export class Departure {
   async wasSetBack(engine: Engine, by: string, message: string): Promise<void> {
     const what = `${by} remembers: ${message}`;
     const error = setBackError(what, this.#deps.owner());
-    // It must promise nothing more, not even for a moment.
+    // It must not vote or acknowledge any more, not even for a moment.
     this.#deps.transport.setPeers([]);
     await this.#halt(engine, { as: 'DISK_SET_BACK', what, error, farewellMs: 0 });
   }

@@ -26,7 +26,7 @@ export function peerItemHandler(
     switch (item.kind) {
       case 'message':
         if (item.message.kind === 'heartbeatRequest') ticker.beforeHeartbeat();
-        membership.promises.heard(from, item.message);
+        membership.acknowledgements.heard(from, item.message);
         driver.feed({ kind: 'message', message: item.message });
         return;
       case 'proposal':

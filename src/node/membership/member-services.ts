@@ -16,7 +16,7 @@ import { MemberDiscovery } from './discovery.js';
 import { wasRemoved, type MemberKnowledge } from './identity.js';
 import { tooOldError } from './refusals.js';
 import { MembershipWatch } from './removal-watch.js';
-import { brokenPromise, Promises } from '../monitoring/promises.js';
+import { missingOnDisk, PeerAcknowledgements } from '../monitoring/peer-acknowledgements.js';
 import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
 import type { Reads } from '../driver/reads.js';
 import type { StaleAddresses } from './stale-addresses.js';
@@ -51,7 +51,7 @@ export interface MemberServicesDeps {
 export class MemberServices {
   readonly #deps: MemberServicesDeps;
   readonly changes: MemberChanges;
-  readonly promises: Promises;
+  readonly acknowledgements: PeerAcknowledgements;
   readonly #binding: DirectoryBinding;
   readonly #watch: MembershipWatch;
   readonly #discovery: MemberDiscovery;
@@ -66,7 +66,7 @@ export class MemberServices {
     this.#deps = deps;
     const { options, core, driver, reads, transport, clock, logger, appliedIndex, staleAddresses } = deps;
     const { memberId } = options;
-    this.promises = new Promises((id) => this.#links.has(id));
+    this.acknowledgements = new PeerAcknowledgements((id) => this.#links.has(id));
     for (const member of options.initialMembers) this.#learned.set(member.id, member);
     const info = (to: MemberId | undefined): HandshakeInfo => this.handshakeInfo(to);
     this.changes = new MemberChanges({
@@ -170,7 +170,7 @@ export class MemberServices {
   handshakeInfo(to: MemberId | undefined): HandshakeInfo {
     const { storage, options } = this.#deps;
     const info = handshakeInfo(storage, to, this.#addressed(this.#committed));
-    const remembered = to === undefined ? undefined : this.promises.of(to);
+    const remembered = to === undefined ? undefined : this.acknowledgements.of(to);
     return {
       ...info,
       addresses: new Map(info.addresses).set(options.memberId, options.address),
@@ -214,7 +214,7 @@ export class MemberServices {
     // A member that is still unknown will send again.
     this.#strangers.clear();
     const peers = new Set(links.keys());
-    this.promises.retain(peers);
+    this.acknowledgements.retain(peers);
     this.#deps.staleAddresses.retain(peers);
     this.#deps.transport.setPeers([...links.values()]);
   }
@@ -235,7 +235,7 @@ export class MemberServices {
   }
 
   #reminded(by: string, remembered: HandshakeInfo['remembered']): void {
-    const broken = remembered && brokenPromise(this.#deps.storage, remembered);
+    const broken = remembered && missingOnDisk(this.#deps.storage, remembered);
     if (broken !== undefined) this.#deps.setBack(by, broken);
   }
 

@@ -7,7 +7,7 @@
  * - DIRECTORY_MISMATCH: its id belongs to another disk.
  * - PROGRAM_TOO_OLD: the cluster uses features that this program does not know.
  *
- * The answers also contain the promises of this member that the peers remember (`node/monitoring/promises.ts`).
+ * The answers also contain the acknowledgements of this member that the peers remember (`node/monitoring/peer-acknowledgements.ts`).
  *
  * A leader that removed itself finds the removal in its own applied log and does not need to ask.
  */
@@ -41,7 +41,7 @@ export interface MembershipWatchDeps {
   readonly tooOld: (by: string, message: string) => void;
   /** Called with every outcome, also when a peer did not answer. */
   readonly answered: (peer: Member, outcome: HandshakeOutcome) => void;
-  /** Called with the promises of this node that a peer remembers. */
+  /** Called with the acknowledgements of this node that a peer remembers. */
   readonly reminded: (by: string, remembered: HandshakeInfo['remembered']) => void;
 }
 
@@ -49,7 +49,7 @@ export class MembershipWatch {
   readonly #deps: MembershipWatchDeps;
   #askAtMs: number;
   #asking = false;
-  /** The first round runs even if there is a leader: a node whose disk was set back must learn it before it promises more. */
+  /** The first round runs even if there is a leader: a node whose disk is an older copy must learn it before it acknowledges more. */
   #isFirst = true;
   #over = false;
   #judged: Configuration | undefined;

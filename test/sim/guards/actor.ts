@@ -124,6 +124,7 @@ export class Actor {
           random.chance(0.6) ? {} : { target: this.#target([], ({ purge }) => purge.paused) },
         ],
       ],
+      [1, () => ['RetryPurge', { ...aimed('PURGING'), discardNewWrites: true }]],
       [0.4, () => setPolicy(drawPolicy(random))],
     ];
     let left = random.next() * choices.reduce((sum, [weight]) => sum + weight, 0);

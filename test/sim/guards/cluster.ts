@@ -3,6 +3,7 @@ import type { Principal } from '../../../src/access/roles.js';
 import {
   firstIndexAfterRestore,
   isKeptByRestore,
+  valueAfterRestore,
   writesAfterRestore,
 } from '../../../src/catalog/after-restore.js';
 import { SextonClient } from '../../../src/client/sexton-client.js';
@@ -139,7 +140,10 @@ export class GuardedCluster {
     const { committed, ledger } = this;
     const index = firstIndexAfterRestore(committed.lastIndex);
     const kept = committed.entries().filter(([key]) => isKeptByRestore(key));
-    const writes = [...kept.map(([key, value]) => ({ key, value })), ...writesAfterRestore(committed, index)];
+    const writes = [
+      ...kept.map(([key, value]) => ({ key, value: valueAfterRestore(committed, key, value) })),
+      ...writesAfterRestore(committed, index),
+    ];
     return { index, log: CommittedLog.beginningAfter(index, writes), ledger: ledger.restored() };
   }
 

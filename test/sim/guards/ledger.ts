@@ -9,8 +9,8 @@ import { hasRight } from './principals.js';
 
 export interface Order {
   readonly by: string | undefined;
-  /** In true time. */
-  readonly orderedMs: number;
+  /** In true time. A decision to discard new writes renews it. */
+  orderedMs: number;
   /** The end of the grace period, in committed time. */
   dueMs: number;
   /** It took a place of the budget when it was given. */
@@ -125,6 +125,12 @@ export class Ledger {
       case 'setPurgePaused':
         life.isPaused = command.paused;
         return undefined;
+      case 'retryPurge': {
+        if (!command.discardNewWrites) return undefined;
+        order!.orderedMs = trueMs;
+        const isAllowed = this.#account.policy === undefined || hasRight(command.by, 'admin', life.tenant);
+        return isAllowed ? undefined : `${command.by} discards new writes although there is a policy`;
+      }
       case 'beginDrain':
         // Otherwise the budget has stopped it.
         return isPurging ? this.#pointOfNoReturn(life, order!) : undefined;

@@ -1,6 +1,9 @@
 /** What is remembered of a member, and when its disk breaks it. */
 import { describe, expect, it } from 'vitest';
-import { brokenPromise, Promises } from '../../../../src/node/monitoring/promises.js';
+import {
+  missingOnDisk,
+  PeerAcknowledgements,
+} from '../../../../src/node/monitoring/peer-acknowledgements.js';
 import type { Message } from '../../../../src/raft/types.js';
 import {
   accepted,
@@ -14,10 +17,10 @@ import {
   voteResponse,
 } from '../../raft/messages.js';
 
-const remembered = (...messages: readonly Message[]): ReturnType<Promises['of']> => {
-  const promises = new Promises((id) => id === 2);
-  for (const message of messages) promises.heard(message.from, message);
-  return promises.of(2);
+const remembered = (...messages: readonly Message[]): ReturnType<PeerAcknowledgements['of']> => {
+  const acknowledgements = new PeerAcknowledgements((id) => id === 2);
+  for (const message of messages) acknowledgements.heard(message.from, message);
+  return acknowledgements.of(2);
 };
 
 describe('what is remembered', () => {
@@ -54,36 +57,36 @@ describe('what is remembered', () => {
   });
 
   it('nothing of a member that was removed', () => {
-    const promises = new Promises(() => true);
-    promises.heard(2, voteResponse({ term: 7 }));
-    promises.retain(new Set([3]));
-    expect(promises.of(2)).toBeUndefined();
+    const acknowledgements = new PeerAcknowledgements(() => true);
+    acknowledgements.heard(2, voteResponse({ term: 7 }));
+    acknowledgements.retain(new Set([3]));
+    expect(acknowledgements.of(2)).toBeUndefined();
   });
 });
 
 describe('a disk', () => {
-  const disk = (term: number, lastIndex: number): Parameters<typeof brokenPromise>[0] => ({
+  const disk = (term: number, lastIndex: number): Parameters<typeof missingOnDisk>[0] => ({
     hardState: { term, votedFor: undefined, commitIndex: 0 },
     log: { start: { index: 0, term: 0 }, lastIndex, termAt: () => undefined, entries: () => [] },
   });
-  const PROMISE = { term: 5, ackTerm: 5, ackIndex: 20 };
+  const ACKNOWLEDGED = { term: 5, ackTerm: 5, ackIndex: 20 };
 
   it.each([
-    ['has what was promised', 5, 20],
+    ['has what it acknowledged', 5, 20],
     ['has more', 5, 21],
     ['is in a later term, whose leader may have cut the log off', 6, 3],
   ])('that %s is sound', (_name, term, lastIndex) => {
-    expect(brokenPromise(disk(term, lastIndex), PROMISE)).toBeUndefined();
+    expect(missingOnDisk(disk(term, lastIndex), ACKNOWLEDGED)).toBeUndefined();
   });
 
   it.each([
     ['knows only an earlier term', 4, 99, /acted in term 5, but the latest term on its disk is 4/],
     ['ends before what it acknowledged', 5, 19, /acknowledged entry 20 in term 5, .* ends at entry 19/],
   ])('that %s was set back', (_name, term, lastIndex, words) => {
-    expect(brokenPromise(disk(term, lastIndex), PROMISE)).toMatch(words);
+    expect(missingOnDisk(disk(term, lastIndex), ACKNOWLEDGED)).toMatch(words);
   });
 
   it('is not judged by an acknowledgement of a term that it has left', () => {
-    expect(brokenPromise(disk(6, 3), { ...PROMISE, term: 6 })).toBeUndefined();
+    expect(missingOnDisk(disk(6, 3), { ...ACKNOWLEDGED, term: 6 })).toBeUndefined();
   });
 });

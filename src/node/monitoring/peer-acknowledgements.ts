@@ -1,9 +1,10 @@
 /**
- * Detects that a member's disk was set back to an earlier state, for example by restoring a copy of the directory. The copy
+ * Detects that a member's disk was restored from an older copy of the directory. The copy
  * itself is intact. But the member could vote twice in one term, or elect a leader that lacks entries which it acknowledged.
  *
- * While its process runs, each node remembers what the other members have promised. A handshake reports to a member what the
- * sender remembers of it, and the member compares that with its own disk. A promise is sent only after it is durable.
+ * While its process runs, each node remembers the terms and entries that the other members have acknowledged. A handshake
+ * reports to a member what the sender remembers of it, and the member compares that with its own disk. A member acknowledges
+ * only what is durable.
  * Therefore nobody remembers more than an intact disk contains. If the member is in a later term than its acknowledgement,
  * a shorter log is not an error: the leader of a later term may have cut off entries.
  *
@@ -15,11 +16,11 @@ import type { RememberedPromise } from '../../transport/transport.js';
 
 const NOTHING: RememberedPromise = { term: 0, ackTerm: 0, ackIndex: 0 };
 
-export class Promises {
+export class PeerAcknowledgements {
   readonly #isMember: (id: MemberId) => boolean;
   readonly #of = new Map<MemberId, RememberedPromise>();
 
-  /** Only the promises of members are kept, so that the number of members bounds the memory. */
+  /** Only the acknowledgements of members are kept, so that the number of members bounds the memory. */
   constructor(isMember: (id: MemberId) => boolean) {
     this.#isMember = isMember;
   }
@@ -59,7 +60,7 @@ function isAfterWrite(message: Message): boolean {
       return message.granted;
     case 'appendResponse':
       return !message.rejected;
-    // They carry the requested term, or promise nothing.
+    // They carry the requested term, or acknowledge nothing.
     case 'preVoteRequest':
     case 'preVoteResponse':
     case 'heartbeatResponse':
@@ -70,8 +71,8 @@ function isAfterWrite(message: Message): boolean {
   }
 }
 
-/** Which part of the promise is missing on this node's disk, as a clause. Undefined: nothing is missing. */
-export function brokenPromise(
+/** Which part of what it acknowledged is missing on this node's disk, as a clause. Undefined: nothing is missing. */
+export function missingOnDisk(
   { hardState, log }: Pick<NodeStorage, 'hardState' | 'log'>,
   { term, ackTerm, ackIndex }: RememberedPromise,
 ): string | undefined {
