@@ -44,10 +44,13 @@ function holdStream(context: ExecutionContext, stream: StreamRecord, command: Ho
 
 function releaseHold({ nowMs }: ExecutionContext, stream: StreamRecord): Outcome {
   if (stream.hold === undefined) return unchanged(stream);
-  const graceLeftMs = stream.state === 'DELETED' ? tombstoneOf(stream).purgeAfterMs - stream.hold.timeMs : 0;
+  const heldMs = nowMs - stream.hold.timeMs;
+  const hadGraceLeft = stream.state === 'DELETED' && tombstoneOf(stream).purgeAfterMs > stream.hold.timeMs;
+  if (!hadGraceLeft || heldMs === 0) return annotated(stream, { hold: undefined });
   return annotated(stream, {
     hold: undefined,
-    ...(graceLeftMs > 0 ? { purgeAfterMs: nowMs + graceLeftMs } : {}),
+    purgeAfterMs: tombstoneOf(stream).purgeAfterMs + heldMs,
+    postponedMs: (stream.postponedMs ?? 0) + heldMs,
   });
 }
 

@@ -5,10 +5,15 @@ import { readOptional, readSignature, writeOptional, writeSignature } from './fi
 import type { StreamRecord } from './types.js';
 
 export function hasGuardFields(stream: StreamRecord): boolean {
-  const { hold, awaitsApproval, approval, gracePeriodRaised, receiptNumber, purge } = stream;
+  const { hold, awaitsApproval, approval, gracePeriodRaised, postponedMs, receiptNumber, purge } = stream;
   return (
-    (hold ?? awaitsApproval ?? approval ?? gracePeriodRaised ?? receiptNumber ?? purge.versionsDeleted) !==
-    undefined
+    (hold ??
+      awaitsApproval ??
+      approval ??
+      gracePeriodRaised ??
+      postponedMs ??
+      receiptNumber ??
+      purge.versionsDeleted) !== undefined
   );
 }
 
@@ -22,6 +27,7 @@ export function writeGuardFields(writer: BinaryWriter, stream: StreamRecord): vo
   writer
     .bool(stream.awaitsApproval ?? false)
     .bool(stream.gracePeriodRaised ?? false)
+    .varint(stream.postponedMs ?? 0)
     .varint(stream.receiptNumber ?? 0)
     .varint(stream.purge.versionsDeleted ?? 0);
 }
@@ -32,6 +38,7 @@ export function readGuardFields(reader: BinaryReader, stream: StreamRecord): Str
   const approval = readOptional(reader, () => readSignature(reader));
   const awaitsApproval = reader.bool();
   const gracePeriodRaised = reader.bool();
+  const postponedMs = unlessZero(reader.varint());
   const receiptNumber = unlessZero(reader.varint());
   const versionsDeleted = unlessZero(reader.varint());
   return {
@@ -40,6 +47,7 @@ export function readGuardFields(reader: BinaryReader, stream: StreamRecord): Str
     ...(approval === undefined ? {} : { approval }),
     ...(awaitsApproval ? { awaitsApproval } : {}),
     ...(gracePeriodRaised ? { gracePeriodRaised } : {}),
+    ...(postponedMs === undefined ? {} : { postponedMs }),
     ...(receiptNumber === undefined ? {} : { receiptNumber }),
     ...(versionsDeleted === undefined ? {} : { purge: { ...stream.purge, versionsDeleted } }),
   };

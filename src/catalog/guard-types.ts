@@ -23,6 +23,8 @@ export interface GuardFields {
   readonly approval?: Signature | undefined;
   /** The caller asked for a grace period below the policy's minimum, and got the minimum. */
   readonly gracePeriodRaised?: true | undefined;
+  /** By how much holds have moved `purgeAfterMs`. Undelete clears it. */
+  readonly postponedMs?: number | undefined;
   /** PURGED: the receipt that sweeps update. Absent: purged before the cluster kept receipts. */
   readonly receiptNumber?: number | undefined;
 }

@@ -11,6 +11,14 @@ export function tombstoneOf({ deleteTimeMs, purgeAfterMs }: StreamRecord): {
   return { deleteTimeMs, purgeAfterMs };
 }
 
+/**
+ * For a stream that is not ACTIVE: the end of its grace period before any hold moved it. No cluster has begun its purge earlier,
+ * not even the one that a restore has replaced, which may have released the hold at another time.
+ */
+export function firstDeadlineOf(stream: StreamRecord): number {
+  return tombstoneOf(stream).purgeAfterMs - (stream.postponedMs ?? 0);
+}
+
 /** For a stream that is DRAINING. */
 export function drainRevisionOf({ drainRevision }: StreamRecord): Revision {
   return assertDefined(drainRevision, 'the stream has not begun to drain');

@@ -125,6 +125,7 @@ export function undelete(context: ExecutionContext, command: Undelete): Outcome 
       awaitsApproval: undefined,
       approval: undefined,
       gracePeriodRaised: undefined,
+      postponedMs: undefined,
     },
     { current: before.incarnation },
   );

@@ -48,8 +48,8 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   ),
   mutant('grace-period-runs-during-a-hold', 'A stream is purged as soon as its hold is released (C7).', 100, {
     file: GUARD_COMMANDS,
-    find: 'graceLeftMs > 0 ?',
-    replace: 'graceLeftMs < 0 && graceLeftMs > 0 ?',
+    find: '!hadGraceLeft || heldMs === 0',
+    replace: '!hadGraceLeft || heldMs >= 0',
   }),
   mutant('minimum-grace-period-ignored', 'A delete gets the grace period that it asks for (C7).', 50, {
     file: GUARDS,

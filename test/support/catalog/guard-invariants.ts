@@ -7,13 +7,17 @@ import type { StreamRecord } from '../../../src/catalog/types.js';
 export function checkGuards({ guards, streams }: CatalogImage): string[] {
   const violations: string[] = [];
   const all = [...streams.values()];
-  for (const { incarnation, state, hold, awaitsApproval, approval, gracePeriodRaised, deletedBy } of all) {
+  for (const stream of all) {
+    const { incarnation, state, hold, awaitsApproval, approval, gracePeriodRaised, deletedBy } = stream;
     const expect = (holds: boolean, what: string): void => {
       if (!holds) violations.push(`C7: ${incarnation} (${state}) ${what}`);
     };
     expect(hold === undefined || state !== 'PURGED', 'is held');
     expect(!awaitsApproval || (state === 'DELETED' && approval === undefined), 'awaits approval');
-    expect(state !== 'ACTIVE' || (approval ?? gracePeriodRaised) === undefined, 'keeps a part of a delete');
+    expect(
+      state !== 'ACTIVE' || (approval ?? gracePeriodRaised ?? stream.postponedMs) === undefined,
+      'keeps a part of a delete',
+    );
     expect(approval?.by === undefined || approval.by !== deletedBy, 'was approved by its deleter');
   }
   const held = all.filter(({ hold }) => hold !== undefined).length;

@@ -124,6 +124,7 @@ const guardedStreams = fc
         approval: fc.record({ by: fc.constant('root'), timeMs: count }),
         awaitsApproval: fc.constant(true as const),
         gracePeriodRaised: fc.constant(true as const),
+        postponedMs: fc.integer({ min: 1 }),
         receiptNumber: fc.integer({ min: 1 }),
         deletedBy: fc.constant('ci'),
       },

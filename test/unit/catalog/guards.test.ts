@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { readGuards } from '../../../src/catalog/guard-state.js';
 import { purgeObstacleOf } from '../../../src/catalog/guards.js';
 import { COUNTED_PRINCIPALS_MAX } from '../../../src/catalog/limits.js';
+import { firstDeadlineOf } from '../../../src/catalog/milestones.js';
 import type { Command, StreamRecord } from '../../../src/catalog/types.js';
 import {
   adopt,
@@ -83,11 +84,13 @@ describe('a hold', () => {
 
   it('stops the clock of the grace period', () => {
     const catalog = TestCatalog.guarded();
-    const { incarnation } = deleted(catalog, 'app', { gracePeriodMs: HOUR_MS });
+    const { incarnation, purgeAfterMs } = deleted(catalog, 'app', { gracePeriodMs: HOUR_MS });
     catalog.nowMs += 20 * MINUTE_MS;
     catalog.stream(hold('app'));
     catalog.nowMs += 100 * HOUR_MS;
-    expect(catalog.stream(release('app')).purgeAfterMs).toBe(catalog.nowMs + 40 * MINUTE_MS);
+    const released = catalog.stream(release('app'));
+    expect(released.purgeAfterMs).toBe(catalog.nowMs + 40 * MINUTE_MS);
+    expect(firstDeadlineOf(released)).toBe(purgeAfterMs);
     expect(catalog.refusal(beginDrain(incarnation)).reason).toBe('PURGE_PENDING');
   });
 
