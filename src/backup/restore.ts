@@ -3,10 +3,15 @@
  * and undamaged before anything is written. `catalog/after-restore.ts` explains what differs from the backup.
  */
 import { createHash } from 'node:crypto';
-import { firstIndexAfterRestore, isKeptByRestore, writesAfterRestore } from '../catalog/after-restore.js';
+import {
+  firstIndexAfterRestore,
+  isKeptByRestore,
+  valueAfterRestore,
+  writesAfterRestore,
+} from '../catalog/after-restore.js';
 import { assertKnownLevel } from '../catalog/feature-level.js';
 import { readImage } from '../catalog/image.js';
-import type { CatalogWrite } from '../catalog/types.js';
+import type { CatalogReader, CatalogWrite } from '../catalog/types.js';
 import type { MemberId } from '../raft/types.js';
 import { invalidArgument } from '../shared/errors.js';
 import { FatalError } from '../shared/fatal.js';
@@ -69,7 +74,7 @@ export async function restoreBackup(settings: RestoreSettings): Promise<Restored
     { directory, clusterId, memberId, logger, restoredFrom: origin },
     {
       header: { meta, chain: CHAIN_ORIGIN },
-      chunks: chunksOf(index, changed(readAgain(file, backup, onProgress), writes)),
+      chunks: chunksOf(index, changed(readAgain(file, backup, onProgress), check.catalog, writes)),
     },
   );
   return { backup, revision: index };
@@ -113,6 +118,7 @@ async function* readAgain(
 /** The records in order, with those in `writes` replaced, added or left out. */
 async function* changed(
   source: AsyncIterable<readonly CatalogRecord[]>,
+  backup: CatalogReader,
   writes: readonly CatalogWrite[],
 ): AsyncGenerator<readonly CatalogRecord[]> {
   const waiting = [...writes].sort((a, b) => Buffer.compare(a.key, b.key));
@@ -129,10 +135,10 @@ async function* changed(
     writes.some((write) => Buffer.compare(write.key, key) === 0);
   for await (const records of source) {
     const kept: CatalogRecord[] = [];
-    for (const record of records) {
-      const [key] = record;
+    for (const [key, value] of records) {
       if (waiting.length > 0) kept.push(...upTo(key));
-      if (isKeptByRestore(key) && !(key.length === 1 && isReplaced(key))) kept.push(record);
+      if (isKeptByRestore(key) && !(key.length === 1 && isReplaced(key)))
+        kept.push([key, valueAfterRestore(backup, key, value)]);
     }
     if (kept.length > 0) yield kept;
   }

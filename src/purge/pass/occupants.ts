@@ -13,7 +13,7 @@
 import { endsInIncarnation, foreignSignOf, isInDotFolder } from '../../bucket-layout/foreign-data.js';
 import { SKEW_MS } from '../../bucket-layout/life-of-metadata.js';
 import { mayHaveLostSuccessor } from '../../catalog/deleted-before-restore.js';
-import { tombstoneOf } from '../../catalog/milestones.js';
+import { firstDeadlineOf } from '../../catalog/milestones.js';
 import { dotSegmentViolations } from '../../catalog/names.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
@@ -66,11 +66,8 @@ export class Occupants {
       foreignSignOf(relative) ?? (isInherited ? 'in a dot folder that is older than the stream' : undefined);
     if (isCurrent && sign !== undefined) this.sawForeign(key, sign);
     // A successor begins after the fence of the prefix, which ends more than SKEW_MS after the grace period (P11).
-    else if (this.mayHaveSuccessor && timeMs > tombstoneOf(stream).purgeAfterMs + SKEW_MS)
-      this.#found = new PossibleSuccessor(
-        tombstoneOf(stream).purgeAfterMs + 2 * SKEW_MS + this.#offsetMs,
-        key,
-      );
+    else if (this.mayHaveSuccessor && timeMs > firstDeadlineOf(stream) + SKEW_MS)
+      this.#found = new PossibleSuccessor(firstDeadlineOf(stream) + 2 * SKEW_MS + this.#offsetMs, key);
   }
 
   sawForeign(key: string, sign: string): void {
