@@ -178,7 +178,7 @@ export class Replay {
       reports === undefined
         ? undefined
         : may.proposeBeginPurge(
-            { seen: 'DRAINING', sessions: this.#sessions.waitedFor(drain, reports) },
+            { seen: 'DRAINING', sessions: this.#sessions.waitedFor(life, reports) },
             ALL_RULES,
           ),
     );

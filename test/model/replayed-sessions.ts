@@ -6,6 +6,8 @@ import * as may from './guards.js';
 export interface SeenReports {
   /** Of every session that it knows: what the session has reported as drained, 0 for nothing. */
   readonly drained: ReadonlyMap<SessionId, Revision>;
+  /** The reports cover every stream that was deleted by then, except those of a session that covers earlier ones. */
+  readonly countDeletes?: boolean;
   /** A session names the life as taken up again, and no operator has said to discard what its node writes. */
   readonly isTakenUp: boolean;
 }
@@ -70,9 +72,15 @@ export class ReplayedSessions {
    * Whom a purge that drains since then waits for. One that opened after the drain began, and covers it, counts if the
    * proposer knew it: what opens later cannot stop a proposal that is on its way.
    */
-  waitedFor(drain: Revision, { drained, isTakenUp }: SeenReports): readonly may.WaitedFor[] {
+  waitedFor(
+    { drain, tombstone }: { readonly drain: Revision; readonly tombstone: Revision },
+    { drained, countDeletes = false, isTakenUp }: SeenReports,
+  ): readonly may.WaitedFor[] {
     return [...this.#sessions]
       .filter(([id, { openedRevision }]) => openedRevision < drain && (id < drain || drained.has(id)))
-      .map(([id, { state }]) => ({ state, isDrained: (drained.get(id) ?? 0) >= drain, isTakenUp }));
+      .map(([id, { state, openedRevision }]) => {
+        const needed = countDeletes && openedRevision > 0 ? tombstone : drain;
+        return { state, isDrained: (drained.get(id) ?? 0) >= needed, isTakenUp };
+      });
   }
 }

@@ -86,6 +86,8 @@ function reportsAt(machine: ObservedMachine, incarnation: Incarnation): SeenRepo
   const stream = incarnation === 0 ? undefined : machine.appliedStream(incarnation);
   return {
     drained: new Map(sessions.list().map(({ record, drainedRevision = 0 }) => [record.id, drainedRevision])),
+    // Simulated sessions use the client library, which sets this unless a session covers earlier ones.
+    countDeletes: true,
     isTakenUp: stream !== undefined && sessions.waitingFor(stream).takenUp.length > 0,
   };
 }
