@@ -1,6 +1,6 @@
 /** What people do to streams, and what their entries do when they are committed. */
 import * as may from './guards.js';
-import { lifeOf, LIVES, type Life, type State } from './state.js';
+import { lifeOf, LIVES, newBarrier, type Life, type State } from './state.js';
 import type { Actions, Config } from './step.js';
 
 export const catalogActions: Actions = (state, config, emit) => {
@@ -20,7 +20,7 @@ export const catalogActions: Actions = (state, config, emit) => {
   for (const life of LIVES) {
     const isHeld = life === 1 && state.stop === 'hold';
     if (!isHeld && may.markDeleted({ state: lifeOf(state, life) }) === undefined) {
-      emit('markDeleted', `life ${life} gets its tombstone`, tombstoned(state, life));
+      emit('markDeleted', `life ${life} gets its tombstone`, tombstoned(state, life, config));
     }
   }
 
@@ -52,10 +52,11 @@ function prefixOfLife2({ life1, fencePassed }: State, { layout }: Config): may.P
   return fencePassed ? 'free' : 'fenced';
 }
 
-function tombstoned(state: State, life: Life): State {
+function tombstoned(state: State, life: Life, { drainedAt }: Config): State {
   const pending = `${state.pending}D${life}`;
   if (life === 2) return { ...state, life2: 'DELETED', pending };
-  return { ...state, life1: 'DELETED', graceOver: false, pending };
+  const barrier = drainedAt === 'tombstone' ? newBarrier(state) : state.barrier;
+  return { ...state, life1: 'DELETED', graceOver: false, pending, barrier };
 }
 
 function undeleted(state: State): State {

@@ -35,6 +35,7 @@ const WORST = {
   withReborn: 'never',
   withStop: 'never',
   withRestore: false,
+  drainedAt: 'drain',
 } as const;
 const OWN: Space = { layout: 'own', ...WORST };
 const REUSED: Space = { layout: 'reused', ...WORST };
@@ -129,6 +130,10 @@ describe('with every rule', () => {
 
   it('one prefix for both lives, and a node without a session: its write is swept, and no sweep hits life 2', () => {
     expect(explore({ ...STRAY, rules: ALL_RULES })).toMatchObject(HOLDS);
+  });
+
+  it('a session that reports at the tombstone: the same, also across an undelete', () => {
+    expect(explore({ ...OWN, drainedAt: 'tombstone', rules: ALL_RULES })).toMatchObject(HOLDS);
   });
 
   it('a node that forgets streams: it loses nothing of a stream that comes back, and leaves nothing behind', () => {

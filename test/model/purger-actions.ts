@@ -1,6 +1,6 @@
 /** What leaders do, the deposed one included, and what becomes of their proposals. */
 import * as may from './guards.js';
-import { IDLE, stopOf, withPurger, type Leader, type State } from './state.js';
+import { IDLE, newBarrier, stopOf, withPurger, type Leader, type State } from './state.js';
 import type { Actions, Config, Emit } from './step.js';
 import type { LifeState } from '../../src/catalog/lifecycle.js';
 
@@ -69,9 +69,9 @@ const proposals: Actions = (state, config, emit) => {
     if (may.advance({ stop: stopOf(from) }, rules) !== undefined) return;
     const when = graceOver ? stopOf(from) && 'although it is held' : 'before its deadline';
     const broken = when && `a stream is past the point of no return ${when}`;
-    const isAwaited = from.session === 'OPEN' || from.session === 'EXPIRED';
+    const awaited = config.drainedAt === 'drain' ? newBarrier(from) : from.barrier;
     const after: State = { ...from, life1: 'DRAINING', graceOver: false, pending: `${from.pending}P1` };
-    emit('beginDrain', description, { ...after, barrier: isAwaited ? 'owed' : 'free' }, broken);
+    emit('beginDrain', description, { ...after, barrier: awaited }, broken);
   }
 
   function begin(from: State, description: string): void {

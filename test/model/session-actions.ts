@@ -111,12 +111,17 @@ function delivered(state: State): State {
   return withUploads({ ...after, sees: state.sees === life ? 0 : state.sees }, uploads);
 }
 
-function reportsDrained(state: State, { rules }: Config): boolean {
+function reportsDrained(state: State, { rules, drainedAt }: Config): boolean {
   if (state.barrier !== 'owed') return false;
   const uploads = state.uploads.flatMap(({ life, client }) =>
     life === 1 && client !== 'stray' ? [client] : [],
   );
-  return may.drained({ drainSeen: !state.pending.includes('P1'), uploads }, rules) === undefined;
+  return (
+    may.drained(
+      { drainSeen: !state.pending.includes(drainedAt === 'drain' ? 'P1' : 'D1'), uploads },
+      rules,
+    ) === undefined
+  );
 }
 
 function hasSettled({ client }: Upload, { rules }: Config): boolean {

@@ -141,6 +141,11 @@ export function initialState({ withStray, withForgettingNode }: Config): State {
 export const UPLOADS_MAX = 2;
 export const LIVES: readonly Life[] = [1, 2];
 
+/** A purge waits for the session that exists at this moment. */
+export function newBarrier({ session }: State): State['barrier'] {
+  return session === 'OPEN' || session === 'EXPIRED' ? 'owed' : 'free';
+}
+
 export function stopOf({ stop }: State): Stop {
   return stop === 'hold' || stop === 'pause' ? stop : undefined;
 }

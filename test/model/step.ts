@@ -22,6 +22,8 @@ export interface Config {
   readonly withReborn: 'never' | 'anytime' | 'betweenRequests';
   /** Once, at any time, a person holds life 1 or pauses purges, and later ends that. */
   readonly withStop: 'never' | 'hold' | 'pause';
+  /** What a session must have seen before it reports life 1 as drained. Sessions of the client library report the tombstone. */
+  readonly drainedAt: 'drain' | 'tombstone';
   /** Once, the catalog is restored from a backup that does not contain life 2. */
   readonly withRestore: boolean;
 }

@@ -170,4 +170,77 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     ],
     withinSeeds: 20,
   },
+  {
+    name: 'purge-ignores-a-hold',
+    about: 'A running purge continues although its stream is held (P13).',
+    edits: [
+      {
+        file: 'src/purge/pass/prefix-deletion.ts',
+        find: '      stream: record,',
+        replace: '      stream: record && { ...record, hold: undefined },',
+      },
+      {
+        file: 'src/purge/streams/scheduler.ts',
+        find: 'if (purgeObstacleOf(stream) !== undefined) attempt',
+        replace: "if (purgeObstacleOf(stream) === 'paused') attempt",
+      },
+    ],
+    withinSeeds: 200,
+    inGuardedWorlds: true,
+  },
+  {
+    name: 'purge-ignores-a-pause',
+    about: 'A running purge continues although it is paused (P13).',
+    edits: [
+      {
+        file: 'src/purge/pass/prefix-deletion.ts',
+        find: '      stream: record,',
+        replace:
+          '      stream: record && { ...record, purge: { ...record.purge, paused: false, pauseTimeMs: undefined } },',
+      },
+      {
+        file: 'src/purge/pass/prefix-deletion.ts',
+        find: 'isClusterPaused: cluster.summary().purgesPaused,',
+        replace: 'isClusterPaused: false,',
+      },
+      {
+        file: 'src/purge/streams/scheduler.ts',
+        find: 'if (purgeObstacleOf(stream) !== undefined) attempt',
+        replace: "if (purgeObstacleOf(stream) === 'held') attempt",
+      },
+      {
+        file: 'src/purge/streams/scheduler.ts',
+        find: 'if (this.#env.cluster.summary().purgesPaused) this.#stopAll();',
+        replace: 'if (this.#slots.size < 0) this.#stopAll();',
+      },
+    ],
+    withinSeeds: 200,
+    inGuardedWorlds: true,
+  },
+  {
+    name: 'purge-of-a-lost-incarnation',
+    about: 'After a restore, a purge deletes an incarnation that the backup does not contain (P13).',
+    edits: [
+      {
+        file: 'src/purge/pass/prefix-deletion.ts',
+        find: 'occupant: this.occupants.found === undefined ?',
+        replace: "occupant: this.occupants.found === undefined || this.#policy.kind === 'purge' ?",
+      },
+    ],
+    withinSeeds: 100,
+    inGuardedWorlds: true,
+  },
+  {
+    name: 'sweep-of-a-lost-incarnation',
+    about: 'After a restore, a sweep deletes an incarnation that the backup does not contain (P13).',
+    edits: [
+      {
+        file: 'src/purge/pass/prefix-deletion.ts',
+        find: 'occupant: this.occupants.found === undefined ?',
+        replace: "occupant: this.occupants.found === undefined || this.#policy.kind === 'sweep' ?",
+      },
+    ],
+    withinSeeds: 100,
+    inGuardedWorlds: true,
+  },
 ];

@@ -165,6 +165,23 @@ describe('after a restore', () => {
     await world.assertClean();
   });
 
+  it('a hold from the backup, which moves the grace period, does not hide a later incarnation', async () => {
+    const world = new PurgeWorld();
+    world.catalog.enableGuards();
+    const stream = plainStream(world, 'web', 'web/');
+    world.catalog.markDeleted('web', MINUTE_MS);
+    world.catalog.hold('web');
+    await world.clock.advance(5 * MINUTE_MS);
+    world.store.put('web/second.log');
+    world.catalog.restored();
+    world.catalog.pause(undefined, false);
+    world.catalog.release('web');
+    world.lead();
+    await world.until(stream, 'PURGED');
+    expect(world.store.keys('web/')).toEqual(['web/second.log']);
+    await world.assertClean();
+  });
+
   it('old objects beside newer ones wait for an operator, wherever the newer ones are listed', async () => {
     const { world, stream } = await restored('web/', ({ store }) => store.put('web/z.log'));
     await world.untilPhase(stream, 'BLOCKED');
