@@ -37,7 +37,7 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
     beginDrain: move('PURGING', 'PURGE_STARTED'),`,
       },
       {
-        file: 'src/purge/streams/dueness.ts',
+        file: 'src/purge/streams/due-time.ts',
         find: "    case 'ACTIVE':\n    case 'PURGED':\n      return NEVER;",
         replace: "    case 'PURGED':\n      return NEVER;\n    case 'ACTIVE':",
       },
