@@ -16,12 +16,12 @@ export interface CompressedMessage {
   done(result: Buffer | 'tooLarge' | 'damaged'): void;
 }
 
-/** 32 MiB a second: about a tenth of a core. */
-const BYTES_PER_MS = 32 * 1024;
+/** About 8 MB a second. Decoding the result costs more than expanding it. */
+const BYTES_PER_MS = 8 * 1024;
 /** What a quiet node expands at once. */
 const BURST_BYTES = 1024 * 1024;
 /** What a message counts at least, for setting zlib up. */
-const MESSAGE_BYTES_MIN = 2_048;
+const MESSAGE_BYTES_MIN = 1_024;
 
 export class Inflater<Connection> {
   readonly #clock: Clock;

@@ -36,6 +36,8 @@ const FIELD_BYTES = 32;
 const USUAL_METADATA_BYTES = 4_096;
 /** Metadata beyond the usual counts this many times. It is cheap to send, and the garbage collector lets several copies pile up. */
 const UNUSUAL_METADATA_WEIGHT = 16;
+/** A call that is open for longer makes no garbage, and counts with its real size: a watch with a large JWT, for example. */
+const UNUSUAL_METADATA_MS = 1_000;
 const WARN_EVERY_MS = 300_000;
 /** While connections are closed under a flood. V8 alone let their calls pile up to 430 MiB. */
 const COLLECT_EVERY_MS = 1_000;
@@ -66,6 +68,7 @@ export class GrpcConnections {
   readonly #admission: CallAdmission<ServerHttp2Session>;
   readonly #expelled = new WeakSet<ServerHttp2Session>();
   readonly #gate: MemberGate;
+  readonly #clock: Clock;
   readonly sockets = new AcceptedSockets();
 
   constructor(
@@ -78,6 +81,7 @@ export class GrpcConnections {
     this.#inflater = new Inflater(clock, requestBytesMax);
     this.interceptor = decompression(this.#expanders, requestBytesMax);
     this.#gate = gate;
+    this.#clock = clock;
     this.#limit = new ConnectionLimit({
       connectionsMax,
       clock,
@@ -196,17 +200,24 @@ export class GrpcConnections {
       this.#expel(session);
       return;
     }
-    const usualBytes = Math.min(metadataBytes, USUAL_METADATA_BYTES);
-    hold(Math.max(CALL_BYTES_MIN, usualBytes) + (metadataBytes - usualBytes) * UNUSUAL_METADATA_WEIGHT);
+    const garbageBytes = Math.max(0, metadataBytes - USUAL_METADATA_BYTES) * (UNUSUAL_METADATA_WEIGHT - 1);
+    hold(Math.max(CALL_BYTES_MIN, metadataBytes) + garbageBytes);
+    if (garbageBytes === 0) return;
+    const timer = this.#clock.setTimer(UNUSUAL_METADATA_MS, () => hold(-garbageBytes));
+    stream.once('close', () => timer.cancel());
   }
 
-  /** Expanded messages count as memory of the call. */
+  /** A message counts as memory of the call while it waits, and again when it is expanded. */
   #expectCompressed(
     session: ServerHttp2Session,
     stream: ServerHttp2Stream,
     headers: IncomingHttpHeaders,
   ): void {
     let heldBytes = 0;
+    const hold = (bytes: number): void => {
+      heldBytes += bytes;
+      this.#memory.hold(session, bytes);
+    };
     const release = (): void => {
       this.#memory.release(session, heldBytes);
       heldBytes = 0;
@@ -214,17 +225,16 @@ export class GrpcConnections {
     stream.once('close', release);
     // gRPC reads on when the handler has taken every message.
     if (PIPELINES.has(headers[':path'])) stream.on('resume', release);
-    this.#expanders.set(stream, (message) =>
+    this.#expanders.set(stream, (message) => {
+      hold(message.bytes.length);
       this.#inflater.add(session, {
         ...message,
         done: (result) => {
-          const bytes = typeof result === 'string' ? 0 : result.length;
-          heldBytes += bytes;
-          this.#memory.hold(session, bytes);
+          if (typeof result !== 'string') hold(result.length);
           message.done(result);
         },
-      }),
-    );
+      });
+    });
   }
 }
 

@@ -1,10 +1,12 @@
 /** Calls that never end must not fill the memory of a node. */
+import { Metadata } from '@grpc/grpc-js';
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { expect, it, onTestFinished } from 'vitest';
 import { CallMemory } from '../../../src/server/admission/call-memory.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { startGrpc, unary } from '../../support/grpc-fixture.js';
+import { ManualClock } from '../../support/manual-clock.js';
 
 const LIMIT_BYTES = 32 * 1024;
 /** The beginning of a message of one mebibyte. */
@@ -54,6 +56,19 @@ it.each([
     await expect(
       unary(grpc.cluster, grpc.cluster.GetNodeStatus.bind(grpc.cluster), {}),
     ).resolves.toBeDefined();
+});
+
+it('counts large metadata with its real size once a call has lasted', async () => {
+  const clock = new ManualClock();
+  const grpc = await startGrpc(new FakeNode(), { clock, limits: { openCallBytesMax: 400_000 } });
+  onTestFinished(() => grpc.close());
+  const metadata = new Metadata();
+  metadata.set('authorization', 'y'.repeat(20_000));
+  for (let count = 0; count < 4; count++) {
+    const watch = grpc.streams.WatchStreams({}, metadata).on('error', () => undefined);
+    expect(await once(watch, 'data')).toMatchObject([{ content: 'header' }]);
+    clock.advance(1_000);
+  }
 });
 
 it('does not add up the messages of a pipeline', async () => {

@@ -107,7 +107,8 @@ function orderText({ deletedBy, approvedBy }) {
 /** @param {ReceiptRow} row */
 function removedText({ countsExact, objectsDeleted, bytesDeleted, lateObjects }) {
   const late = lateObjects > 0 ? `, and ${count(lateObjects)} late` : '';
-  return `${countsExact ? '' : 'at least '}${counted(objectsDeleted, 'object')}, ${bytes(bytesDeleted)}${late}`;
+  const size = bytes(bytesDeleted).replace(' ', '\u00a0');
+  return `${countsExact ? '' : 'at least '}${counted(objectsDeleted, 'object')}, ${size}${late}`;
 }
 
 /** @param {{ tenant: string, name: string, incarnation: number, prefix: string }} row */
