@@ -27,6 +27,7 @@ import {
 } from './scenarios/catalog-and-parseable.js';
 import { firstLook } from './scenarios/first-look.js';
 import { gateway, gatewayAtRest } from './scenarios/gateway.js';
+import { gatewayHold, guardScenarios } from './scenarios/guards.js';
 import { healthyDelete } from './scenarios/healthy-delete.js';
 import { ingestDown, ingestKilled, queryKilled } from './scenarios/node-outage.js';
 import { helperKilled, leaderKilled } from './scenarios/process-deaths.js';
@@ -55,14 +56,17 @@ const SCENARIOS: readonly Scenario[] = [
   defaultPrefix,
   createdAgain,
   gateway,
+  gatewayHold,
   gatewayAtRest,
   ingestKilled,
   ingestDown,
   queryKilled,
   helperKilled,
   leaderKilled,
+  ...guardScenarios('distributed'),
   standalone,
   standaloneHelperAway,
+  ...guardScenarios('standalone'),
 ];
 
 type Verdict = 'PASS' | 'FAIL' | 'SKIP';

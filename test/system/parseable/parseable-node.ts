@@ -60,6 +60,15 @@ export class ParseableNode {
     return (await this.#call('DELETE', pathOf(stream))).status;
   }
 
+  /** The answer's status. */
+  async setRetention(stream: string, rules: readonly object[]): Promise<number> {
+    return (await this.#call('PUT', `${pathOf(stream)}/retention`, rules)).status;
+  }
+
+  async retention(stream: string): Promise<readonly object[]> {
+    return JSON.parse((await this.#call('GET', `${pathOf(stream)}/retention`)).text) as readonly object[];
+  }
+
   /** Makes an ingest node drop what it holds of a stream, and leaves the bucket alone. The answer's status. */
   async forget(stream: string): Promise<number> {
     return (await this.#call('DELETE', `${pathOf(stream)}/sync`)).status;

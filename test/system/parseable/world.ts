@@ -18,12 +18,16 @@ import type { Ran } from '../../support/run-process.js';
 const HOST = '127.0.0.1';
 /** The same for each run: the marker that a run which was cut off left on the bucket is then no foreign one. */
 const CLUSTER_ID = 'sexton-parseable-test';
+const RESTORED_CLUSTER_ID = `${CLUSTER_ID}-restored`;
 const MARKER_PREFIX = '.sexton/';
+const BACKUP_FILE = 'sexton.backup';
 const START_WITHIN_MS = 60_000;
 /** Of deletes through the gateway, which cannot say it themselves. */
 const GATEWAY_GRACE = '30s';
 /** The shortest that the helper takes. */
 const MISSING_AFTER = '60s';
+
+type Parts = Pick<World, 'cluster' | 'helper' | 'gateway'>;
 
 export class World {
   readonly settings: Settings;
@@ -31,20 +35,16 @@ export class World {
   readonly query: ParseableNode;
   readonly ingest: readonly ParseableNode[];
   readonly bucket: ParseableBucket;
-  readonly cluster: LocalCluster;
-  readonly client: SextonClient;
-  readonly helper: Background;
+  /** A restore replaces the cluster, and with it the client, the helper and the gateway. */
+  cluster: LocalCluster;
+  client: SextonClient;
+  helper: Background;
   /** Undefined: the deployment is a standalone one. */
-  readonly gateway: { readonly process: Background; readonly node: ParseableNode } | undefined;
+  gateway: { readonly process: Background; readonly node: ParseableNode } | undefined;
   readonly #directory: string;
   readonly #streams = new Set<string>();
 
-  private constructor(
-    settings: Settings,
-    deployment: Deployment,
-    parts: Pick<World, 'cluster' | 'helper' | 'gateway'>,
-    directory: string,
-  ) {
+  private constructor(settings: Settings, deployment: Deployment, parts: Parts, directory: string) {
     const { credentials } = deployment;
     this.settings = settings;
     this.deployment = deployment;
@@ -52,7 +52,7 @@ export class World {
     this.ingest = deployment.ingestUrls.map((url) => new ParseableNode(url, credentials));
     this.bucket = new ParseableBucket(deployment.store);
     this.cluster = parts.cluster;
-    this.client = new SextonClient({ endpoints: parts.cluster.endpoints, requestTimeoutMs: 60_000 });
+    this.client = clientOf(parts.cluster);
     this.helper = parts.helper;
     this.gateway = parts.gateway;
     this.#directory = directory;
@@ -61,20 +61,7 @@ export class World {
   /** With a leader, a helper that has its sessions and, where there is one, a gateway that lets writes through. */
   static async open(settings: Settings, deployment: Deployment): Promise<World> {
     const directory = await mkdtemp(join(tmpdir(), `sexton-parseable-${deployment.kind}-`));
-    const cluster = await LocalCluster.create({
-      clusterId: CLUSTER_ID,
-      directory,
-      members: 3,
-      basePort: 0,
-      objectStore: storeUrl(deployment),
-      serveArguments: [`--sweep-after=${settings.sweepAfter}`],
-      program: join(import.meta.dirname, '../../../dist/cli/main.js'),
-      env: process.env,
-    });
-    const endpoints = cluster.endpoints.join();
-    const helper = helperOf(settings, deployment, endpoints, directory);
-    const gateway = await gatewayOf(deployment, endpoints, directory);
-    const world = new World(settings, deployment, { cluster, helper, gateway }, directory);
+    const world = new World(settings, deployment, await partsOf(settings, deployment, directory), directory);
     try {
       await world.#start();
     } catch (error) {
@@ -92,6 +79,33 @@ export class World {
   /** Runs the command line against this cluster. */
   program(...args: readonly string[]): Promise<Ran> {
     return runProgram([...args, `--endpoints=${this.cluster.endpoints.join()}`], process.env);
+  }
+
+  async saveBackup(): Promise<void> {
+    mustSucceed('backup save', await this.program('backup', 'save', join(this.#directory, BACKUP_FILE)));
+  }
+
+  /** Ends all of Sexton, loses its data directories, and starts it again from the saved backup. */
+  async restoreBackup(): Promise<void> {
+    await this.gateway?.process.stop();
+    await this.helper.stop();
+    this.client.close();
+    await this.cluster.stop();
+    const parts = await partsOf(this.settings, this.deployment, this.#directory, { isRestored: true });
+    ({ cluster: this.cluster, helper: this.helper, gateway: this.gateway } = parts);
+    const members = this.cluster.members.map(({ id, endpoint }) => `${id}=${endpoint}`).join();
+    for (const { id, options } of this.cluster.members) {
+      await rm(options.dataDirectory, { recursive: true });
+      const member = [
+        `--cluster-id=${RESTORED_CLUSTER_ID}`,
+        `--member-id=${id}`,
+        `--data-dir=${options.dataDirectory}`,
+      ];
+      const args = ['restore', join(this.#directory, BACKUP_FILE), ...member, `--members=${members}`];
+      mustSucceed('restore', await runProgram(args, process.env));
+    }
+    this.client = clientOf(this.cluster);
+    await this.#start();
   }
 
   /** Removed from Parseable and from the bucket when the world is closed. */
@@ -171,6 +185,37 @@ export class World {
       await Promise.all(this.ingest.map((node) => node.forget(stream)));
     await this.bucket.empty(`${encodeURIComponent(stream)}/`);
   }
+}
+
+/** Nothing is started yet. */
+async function partsOf(
+  settings: Settings,
+  deployment: Deployment,
+  directory: string,
+  { isRestored = false } = {},
+): Promise<Parts> {
+  const takeOver = isRestored ? [`--take-over-bucket-from=${CLUSTER_ID}`] : [];
+  const cluster = await LocalCluster.create({
+    clusterId: isRestored ? RESTORED_CLUSTER_ID : CLUSTER_ID,
+    directory,
+    members: 3,
+    basePort: 0,
+    objectStore: storeUrl(deployment),
+    serveArguments: [`--sweep-after=${settings.sweepAfter}`, ...takeOver],
+    program: join(import.meta.dirname, '../../../dist/cli/main.js'),
+    env: process.env,
+  });
+  const endpoints = cluster.endpoints.join();
+  const helper = helperOf(settings, deployment, endpoints, directory);
+  return { cluster, helper, gateway: await gatewayOf(deployment, endpoints, directory) };
+}
+
+function clientOf({ endpoints }: LocalCluster): SextonClient {
+  return new SextonClient({ endpoints, requestTimeoutMs: 60_000 });
+}
+
+function mustSucceed(command: string, { code, stderr }: Ran): void {
+  if (code !== 0) throw new Error(`${command} ended with ${code}: ${stderr.trim()}`);
 }
 
 /** By the gateway's own page: what is below `/api` it passes on before that. */

@@ -1,0 +1,140 @@
+/** Holds, pauses and a restore: Parseable empties nothing on Sexton's request while one of them protects a stream. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Scenario, Stage } from '../stage.js';
+import type { TestStream } from '../test-stream.js';
+import { untilTrue } from '../waiting.js';
+
+const EVENTS = 100;
+const LATER_EVENTS = 30;
+/** A helper that has just started sends its first request within seconds. */
+const WATCH_MS = 45_000;
+const CONFLICT = 409;
+const RETENTION = [{ description: 'one day', action: 'delete', duration: '1d' }];
+
+/** Runs `act` when the stream is past its point of no return, and before the helper has asked any node. */
+async function whileDraining(stage: Stage, stream: TestStream, act: () => Promise<unknown>): Promise<void> {
+  const { helper } = stage.world;
+  await helper.stop();
+  try {
+    await stream.delete();
+    await stage.untilDraining(stream);
+    await act();
+  } finally {
+    helper.start();
+  }
+}
+
+/** The objects stay, every node still holds the stream, and SQL counts all events. */
+async function mustBeKept(
+  stage: Stage,
+  stream: TestStream,
+  events: number,
+  untilMs: number,
+  when: string,
+): Promise<void> {
+  const before = await stream.dataKeys();
+  await stream.mustCountUntil(untilMs, events, when);
+  await stream.mustStillHold(before, when);
+  const holders = await stream.holders();
+  stage.must(
+    holders.length === stage.world.nodes.length,
+    `only ${holders.join()} know ${stream.name} ${when}`,
+  );
+  stage.note(`${events} of ${events} events ${when}`);
+}
+
+async function guarded(stage: Stage, guard: 'hold' | 'pause'): Promise<void> {
+  const { client, ingest } = stage.world;
+  const stream = await stage.filledStream(EVENTS);
+  const { name } = stream;
+  await whileDraining(stage, stream, () =>
+    guard === 'hold' ? client.guards.hold({ name, reason: 'test' }) : client.pausePurges('cluster'),
+  );
+  try {
+    await mustBeKept(stage, stream, EVENTS * ingest.length, Date.now() + WATCH_MS, `during the ${guard}`);
+  } finally {
+    await (guard === 'hold' ? client.guards.release({ name }) : client.resumePurges('cluster'));
+  }
+  await stream.untilPurged();
+  await stream.mustBePurged();
+  stage.note('then PURGED, 0 objects');
+}
+
+async function restore(stage: Stage): Promise<void> {
+  const { world } = stage;
+  const stream = await stage.filledStream(EVENTS);
+  await whileDraining(stage, stream, () => world.saveBackup());
+  const { incarnation, reusableAfterMs = 0 } = await stream.untilPurged();
+  await stream.mustBePurged();
+  await sleep(Math.max(0, reusableAfterMs - Date.now()));
+  const events = LATER_EVENTS * world.ingest.length;
+  await stream.sendToEach(LATER_EVENTS);
+  await stream.untilCount(events, 'in its second incarnation');
+
+  await world.restoreBackup();
+  const restored = await stream.inCatalog();
+  stage.must(
+    restored?.incarnation === incarnation && restored.state === 'PURGING',
+    `the restored catalog must drain the first incarnation; it has ${restored?.state ?? 'nothing'}`,
+  );
+  await mustBeKept(stage, stream, events, Date.now() + WATCH_MS, 'after the restore');
+  const before = await stream.dataKeys();
+  await world.client.resumePurges('cluster');
+  await untilTrue(
+    'the restored purge has ended, and the second incarnation is adopted',
+    2 * stream.purgedWithinMs,
+    async () => {
+      await stream.mustStillHold(before, 'after the resume');
+      return stream.isAdopted();
+    },
+  );
+  await mustBeKept(stage, stream, events, Date.now(), 'after the resume');
+}
+
+async function heldAtGateway(stage: Stage): Promise<void> {
+  const { gateway, client, query } = stage.world;
+  stage.must(gateway !== undefined, 'the scenario needs a gateway');
+  const { name } = stage.stream();
+  const expect = async (what: string, status: number, call: Promise<number>): Promise<void> => {
+    const answered = await call;
+    stage.must(answered === status, `${what} must be answered with ${status}, not ${answered}`);
+  };
+  await expect('the create', 200, gateway.node.create(name));
+  await expect('a retention before the hold', 200, gateway.node.setRetention(name, RETENTION));
+  await client.guards.hold({ name, reason: 'test' });
+  await expect('the delete of a held stream', CONFLICT, gateway.node.remove(name));
+  await expect('the removal of its retention', 200, gateway.node.setRetention(name, []));
+  await expect('a new retention', CONFLICT, gateway.node.setRetention(name, RETENTION));
+  stage.must(
+    (await query.retention(name)).length === 0,
+    'Parseable must have no retention for the held stream',
+  );
+  await client.guards.release({ name });
+  await expect('the delete after the release', 200, gateway.node.remove(name));
+  stage.note('409 for delete and retention during the hold, 200 after it');
+}
+
+export const gatewayHold: Scenario = {
+  name: 'gateway-hold',
+  about: 'through the gateway a held stream can neither be deleted nor get a retention',
+  kind: 'distributed',
+  turn: 'beside others',
+  run: heldAtGateway,
+};
+
+export function guardScenarios(kind: Scenario['kind']): readonly Scenario[] {
+  const scenario = (name: string, about: string, run: Scenario['run']): Scenario => ({
+    name: kind === 'standalone' ? `standalone-${name}` : name,
+    about,
+    kind,
+    turn: 'alone',
+    run,
+  });
+  return [
+    scenario('hold', 'no node forgets a draining stream while it is held', (stage) => guarded(stage, 'hold')),
+    scenario('pause', 'no node forgets a draining stream while purges are paused', (stage) =>
+      guarded(stage, 'pause'),
+    ),
+    scenario('restore', 'a restored catalog still drains a name that is in use again', restore),
+  ];
+}
