@@ -15,7 +15,7 @@
 name: sexton
 
 x-image: &image
-  image: sexton:0.1.0
+  image: sexton:0.3.0
   build:
     context: ..
     dockerfile: deploy/Dockerfile

@@ -41,7 +41,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # The upgrade starts from the tag of the last release.
+          # The upgrade starts from each released commit.
           fetch-depth: 0
       - uses: actions/setup-node@v5
         with:

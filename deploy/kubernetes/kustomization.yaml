@@ -22,4 +22,4 @@ resources:
   - network-policy.yaml
 images:
   - name: sexton
-    newTag: 0.1.0
+    newTag: 0.3.0

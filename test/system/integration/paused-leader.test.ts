@@ -53,7 +53,7 @@ async function until(what: string, condition: () => boolean | Promise<boolean>):
 
 const isWanted = process.env['SEXTON_TEST_SIGSTOP'] === '1';
 if (!isWanted) {
-  it.skip('SKIPPED: waits for two minutes; set SEXTON_TEST_SIGSTOP=1 to run it', () => undefined);
+  it.skip('SKIPPED: waits for two minutes; `npm run test:paused-leader` runs it', () => undefined);
 }
 
 it.runIf(isWanted)(

@@ -67,7 +67,6 @@ describe('a bucket', () => {
     const { status, stdout, stderr } = await examine(s3.storeUrl('logs'), s3.environment);
     expect([status, stderr]).toEqual([0, '']);
     expect(stdout.match(/^\S+/gm)).toEqual(Array.from({ length: 8 }, () => 'OK'));
-    expect(stdout).toContain('no policy is set');
     expect(s3.buckets.get('logs')?.objects.size).toBe(0);
   });
 

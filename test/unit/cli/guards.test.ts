@@ -173,3 +173,9 @@ describe('a time', () => {
     },
   );
 });
+
+it('doctor mentions a missing policy, and does not take it for a problem', async () => {
+  expect((await sexton('doctor')).stdout).toMatch(/^OK +no policy is set/m);
+  await sexton('policy set --min-grace-period 1d');
+  expect((await sexton('doctor')).stdout).toMatch(/^OK +a policy is set/m);
+});
