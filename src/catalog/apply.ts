@@ -20,6 +20,7 @@ import {
   evictRequests,
   findRequest,
   rememberRequest,
+  requesterOf,
   type RequestOutcome,
 } from './idempotency.js';
 import {
@@ -85,7 +86,7 @@ export function applyEntry(
   const nowMs = Math.max(Math.min(envelope.stampMs, TIME_MS_MAX), before.committedTimeMs);
   const context: ExecutionContext = { reader, index: asRevision(index), nowMs };
 
-  const by = before.hasGuards && 'by' in envelope.command ? envelope.command.by : undefined;
+  const by = before.hasGuards ? requesterOf(envelope.command) : undefined;
   const decision = decide(context, envelope, by);
   const effects = effectsOf(context, before, decision.outcome);
   const writes = [...effects.writes];

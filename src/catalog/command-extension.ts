@@ -18,6 +18,7 @@ import type { Command, CommandKind } from './types.js';
 interface Extension extends PurgeFindings {
   readonly usesDefaultGrace?: true | undefined;
   readonly scope?: StreamScope | undefined;
+  readonly operator?: string | undefined;
 }
 
 type Field = keyof Extension;
@@ -27,6 +28,7 @@ const FIELDS: Readonly<Partial<Record<CommandKind, readonly Field[]>>> = {
   markDeleted: ['usesDefaultGrace'],
   adoptStream: ['usesDefaultGrace'],
   openSession: ['scope'],
+  closeSession: ['operator'],
   recordPurgeProgress: ['versionsDeleted'],
   markPurged: ['versionsDeleted', 'countsExact', 'mayRemain'],
   recordSweep: ['countsExact'],
@@ -43,6 +45,7 @@ const CODECS: {
   // Its presence is its value.
   usesDefaultGrace: { write: () => undefined, read: () => true },
   scope: { write: writeScope, read: readScope },
+  operator: { write: (writer, name) => writer.string(name), read: (reader) => reader.string() },
   versionsDeleted: { write: (writer, count) => writer.varint(count), read: (reader) => reader.varint() },
   countsExact: { write: (writer, isExact) => writer.bool(isExact), read: (reader) => reader.bool() },
   mayRemain: { write: writeRemainders, read: readRemainders },

@@ -70,6 +70,12 @@ export function readRequest(reader: CatalogReader, requestId: string): Remembere
   return bytes === undefined ? undefined : decodeRequest(bytes);
 }
 
+/** The principal that the command's request id belongs to. */
+export function requesterOf(command: Command): string | undefined {
+  if (command.kind === 'closeSession') return command.by ?? command.operator;
+  return 'by' in command ? command.by : undefined;
+}
+
 /**
  * The id under which a principal's request is remembered, or is to be remembered, and what is stored there. `known` belongs to
  * another principal only if that one chose the derived id on purpose.

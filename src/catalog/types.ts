@@ -346,6 +346,8 @@ export interface CloseSession {
   readonly settled: boolean;
   /** The principal may close only sessions that it opened itself. Absent: all. */
   readonly by?: string;
+  /** In place of `by`, for a principal that may close all sessions. The request id belongs to it. */
+  readonly operator?: string | undefined;
 }
 /** Only by the leader. If the lease of an OPEN session is over: EXPIRED. If the deadline of an EXPIRED one's uploads has passed: gone. */
 export interface ExpireSession {

@@ -152,6 +152,7 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
         ...scopeViolations(command.scope ?? {}),
       ];
     case 'closeSession':
+      return [...sessionIdViolations(command.sessionId), ...principalViolations(command.operator)];
     case 'expireSession':
       return sessionIdViolations(command.sessionId);
     case 'assignClusterUid':

@@ -14,6 +14,20 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     withinSeeds: 20,
   },
   {
+    name: 'tombstone-taken-for-the-drain',
+    about:
+      'A purge begins when a helper has seen the tombstone, although its node still holds the stream (P3).',
+    edits: [
+      {
+        file: 'src/node/leader/session-group.ts',
+        find: 'this.#countsDeletes ? purge.tombstoneRevision : purge.drainRevision',
+        replace: 'purge.tombstoneRevision',
+      },
+    ],
+    withinSeeds: 50,
+    inParseableWorlds: true,
+  },
+  {
     name: 'expired-session-forgotten-at-once',
     about:
       'Uploads that a session allowed before it expired are not waited for (P3; thesis §6.3 has no such uploads).',

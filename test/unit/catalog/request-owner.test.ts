@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { findRequest } from '../../../src/catalog/idempotency.js';
 import { REQUEST_RETENTION_MS } from '../../../src/catalog/limits.js';
-import { create, RAISE_LEVEL, TestCatalog, uuid } from './support/memory-catalog.js';
+import { closeSession, create, RAISE_LEVEL, TestCatalog, uuid } from './support/memory-catalog.js';
 
 const ID = uuid(1);
 const REPEATED = { ok: true, changed: false };
@@ -15,6 +15,13 @@ describe('the same request id', () => {
         expect(catalog.apply(create(by, { by }), ID)).toMatchObject({ changed, stream: { name: by } });
     }
     expect(catalog.refusal(create('other', { by: 'b' }), ID).metadata).toEqual({ field: 'request_id' });
+  });
+
+  it('belongs to an operator too, which closes sessions without being their owner', () => {
+    const catalog = TestCatalog.guarded();
+    catalog.apply({ kind: 'closeSession', sessionId: 7, settled: true, operator: 'root' }, ID);
+    expect(catalog.apply(create('app', { by: 'a' }), ID)).toMatchObject({ changed: true });
+    expect(catalog.apply(closeSession(7, true), ID)).toMatchObject(REPEATED);
   });
 
   it("never answers with another principal's result", () => {

@@ -28,6 +28,7 @@ export function anyCommands(): fc.Arbitrary<Command> {
       mayRemain: fc.subarray([...REMAINDERS]),
     },
     recordSweep: { countsExact: fc.boolean() },
+    closeSession: { by, operator: text },
     undelete: { by },
     retryPurge: { by },
     setPurgePaused: { by },
