@@ -106,10 +106,11 @@ async function closeSession(
 ): Promise<CloseSessionResponse> {
   const { settled } = request;
   const by = sessionOwner(context.principal);
+  const caller = by === undefined ? { operator: context.principal.name } : { by };
   const sessionId = sessionIdOf(request.sessionId, cluster.clusterUid());
   if (sessionId === undefined) return { session: null };
   const write = finish(
-    { kind: 'closeSession', sessionId, settled, ...(by === undefined ? {} : { by }) } as const,
+    { kind: 'closeSession', sessionId, settled, ...caller } as const,
     request.requestId,
     false,
     new Checks(),
