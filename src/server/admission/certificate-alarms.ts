@@ -6,14 +6,14 @@ import type { CertificateFiles } from '../../rpc/certificate-files.js';
 const DAY_MS = 86_400_000;
 
 /** The earliest end of each kind. A kind without a certificate is absent. */
-export type CertificateExpiries = {
+export interface CertificateExpiries {
   /** The node's own. */
   readonly certificate?: number;
   /** The authorities in its chain. */
   readonly authority?: number;
   /** Those in `--tls-client-ca-file` that are not in its chain and have not expired. Clients may depend on them. */
   readonly other_authority?: number;
-};
+}
 
 /**
  * The problems of the certificate in use. Clients may know a node by another name and trust other authorities, so name and chain

@@ -81,13 +81,13 @@ export function createMetrics(options: MetricsOptions): Metrics {
 
   new Gauge({
     name: 'sexton_certificate_expiry_timestamp_seconds',
-    help: 'When the TLS certificate in use expires, the first authority in its chain, and the first other authority of clients.',
+    help: 'When the TLS certificate in use expires, the first authority in its chain, and the first other trusted authority; NaN = none.',
     labelNames: ['kind'],
     registers: [registry],
     collect() {
-      this.reset();
-      for (const [kind, endMs] of Object.entries(options.certificateExpiries?.() ?? {}))
-        this.set({ kind }, endMs / 1000);
+      const ends = options.certificateExpiries?.() ?? {};
+      for (const kind of ['certificate', 'authority', 'other_authority'] as const)
+        this.set({ kind }, (ends[kind] ?? NaN) / 1000);
     },
   });
 

@@ -40,11 +40,7 @@ const PEER: PeerStatus = {
 };
 
 export async function exportedSeries(): Promise<Series[]> {
-  const metrics = createMetrics({
-    version: '0.1.0',
-    droppedLogLines: () => 0,
-    certificateExpiries: () => ({ certificate: 1, authority: 1, other_authority: 1 }),
-  });
+  const metrics = createMetrics({ version: '0.1.0', droppedLogLines: () => 0 });
   const { node, purge, audit, backups, requests } = metrics;
   backups.saved(1, 1);
   backups.failed();
