@@ -134,9 +134,9 @@ describe.each(['never', 'enabled'] as const)("somebody else's data, with version
 describe('after a restore', () => {
   /** `web` is DELETED in the backup. Five minutes later, the old cluster's time, `write` happens. */
   async function restored(prefix: string | undefined, write: (world: PurgeWorld, prefix: string) => void) {
-    const world = new PurgeWorld({ pageKeys: 2 });
+    const world = new PurgeWorld({ pageKeys: 2, latencyMs: 20 });
     const stream = plainStream(world, 'web', prefix);
-    for (const name of ['a', 'b', 'c']) world.store.put(`${stream.prefix}${name}.log`);
+    for (let at = 0; at < 60; at++) world.store.put(`${stream.prefix}${at}.log`);
     world.catalog.markDeleted('web');
     await world.clock.advance(5 * MINUTE_MS);
     write(world, stream.prefix);
