@@ -21,6 +21,7 @@ const PURGES_PER_HOUR_MAX = 1_000_000;
 
 const SET_HELP = `
 A rule that is not named stays as it is. The policy applies to later deletes.
+SEXTON_DEFAULT_GRACE_PERIOD is the setting of a node, and is ignored here.
 
 Example:
   sexton policy set --default-grace-period 7d --min-grace-period 1d --max-purges-per-hour 20`;
@@ -80,7 +81,12 @@ export function addPolicy(program: Command, io: CliIo, exit: (status: number) =>
       ),
     )
     .addHelpText('after', SET_HELP)
-    .action((flags: SetFlags) => showAfter(flags, (client) => set(flags, client)));
+    .action(({ defaultGracePeriod, ...flags }: SetFlags, command: Command) => {
+      // The variable of this flag is also the setting of a node, whose environment must not change the policy.
+      const isGiven =
+        defaultGracePeriod !== undefined && command.getOptionValueSource('defaultGracePeriod') === 'cli';
+      return showAfter(flags, (client) => set(isGiven ? { ...flags, defaultGracePeriod } : flags, client));
+    });
 
   addClientOptions(policy.command('remove').description('remove the policy; for admins')).action(
     (flags: ClientFlags) => showAfter(flags, (client) => client.guards.removePolicy()),

@@ -88,6 +88,8 @@ it('policy set changes only the rules that it names', async () => {
     minGracePeriodMs: 86_400_000,
     purgesPerHourMax: 5,
   });
+  await sexton('policy set --min-grace-period 1d', { env: { SEXTON_DEFAULT_GRACE_PERIOD: '2d' } });
+  expect(await policy('policy')).toMatchObject({ defaultGracePeriodMs: 604_800_000 });
   expect(await policy('policy set --max-purges-per-hour off')).not.toHaveProperty('purgesPerHourMax');
   expect(await sexton('policy set')).toMatchObject({ status: 3 });
   expect(await policy('policy remove')).toBeNull();
