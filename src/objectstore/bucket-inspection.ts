@@ -1,96 +1,76 @@
-/** What the credentials of this process may do in a bucket, who owns it, and whether it would remove the ownership marker by itself. */
-import { randomUUID } from 'node:crypto';
-import { errorText } from '../shared/error-text.js';
-import type { CallOptions, ExpiryRule, ObjectStore } from './object-store.js';
+/**
+ * What `doctor` finds out about a bucket: the result of the probe that the nodes run, who owns the bucket, whether it would remove the
+ * ownership marker by itself, and where deletes do not reach. It uses only the port, and works for every store.
+ */
+import {
+  ObjectStoreError,
+  type BucketSetting,
+  type CallOptions,
+  type Capabilities,
+  type ExpiryRule,
+  type ObjectStore,
+  type VendorCommand,
+} from './object-store.js';
 import { parseOwnerMarker } from './owner-marker.js';
-import { OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX } from './reserved-keys.js';
-
-export interface PermissionCheck {
-  readonly permission: 'list' | 'put' | 'get' | 'delete';
-  /** Undefined: allowed. */
-  readonly problem: string | undefined;
-}
+import { OWNERSHIP_MARKER_KEY } from './reserved-keys.js';
+import type { RetainedCopies } from './retained-copies.js';
 
 export interface BucketInspection {
   readonly description: string;
-  readonly permissions: readonly PermissionCheck[];
-  /** The cluster that the marker names. Undefined: there is no marker, or it cannot be read. */
-  readonly ownerClusterId: string | undefined;
-  /** Lifecycle rules that will remove the marker. */
-  readonly markerExpiresBy: readonly ExpiryRule[];
-  /** Why the lifecycle rules are not known; undefined: they are. */
-  readonly lifecycleProblem: string | undefined;
+  readonly probe: Capabilities | ObjectStoreError;
+  /** The errors of reading the marker and the keys that the caller named. */
+  readonly readErrors: readonly ObjectStoreError[];
+  /** Undefined: no marker was found. `clusterId` undefined: the marker is not valid. */
+  readonly marker: { readonly clusterId: string | undefined } | undefined;
+  /** The lifecycle rules that will remove the marker. */
+  readonly markerExpiresBy: readonly ExpiryRule[] | ObjectStoreError;
+  /** Undefined: the store keeps no copies, or did not answer. */
+  readonly copies: RetainedCopies | undefined;
+  readonly commandToShow: (setting: BucketSetting) => VendorCommand | undefined;
 }
 
-/** Four permissions, the marker and the lifecycle rules. */
-const REQUESTS = 6;
-
+/** `keys`: objects that the nodes must be allowed to read. They need not exist. */
 export async function inspectBucket(
   store: ObjectStore,
+  keys: readonly string[],
   call: CallOptions,
-  onRequestsLeft: (count: number) => void,
+  onStepsLeft: (count: number) => void,
 ): Promise<BucketInspection> {
-  const key = `${SCRATCH_PREFIX}${randomUUID()}/doctor`;
-  const body = Buffer.from('doctor\n');
-  const permissions: PermissionCheck[] = [];
-  const check = async (
-    permission: PermissionCheck['permission'],
-    act: () => Promise<unknown>,
-  ): Promise<void> => {
-    onRequestsLeft(REQUESTS - permissions.length);
-    let problem: string | undefined;
+  // The probe, the marker, the lifecycle rules and the copies.
+  let stepsLeft = keys.length + 4;
+  const step = async <T>(request: () => Promise<T>): Promise<T | ObjectStoreError> => {
+    onStepsLeft(stepsLeft--);
     try {
-      await act();
+      return await request();
     } catch (error) {
-      call.signal.throwIfAborted();
-      problem = errorText(error);
+      if (error instanceof ObjectStoreError) return error;
+      throw error;
     }
-    permissions.push({ permission, problem });
   };
-  await check('list', () => store.listObjects({ prefix: SCRATCH_PREFIX, maxKeys: 1 }, call));
-  await check('put', () => store.putObject(key, body, {}, call));
-  await check('get', async () => {
-    const found = await store.getObject(key, call);
-    // Without the permission to write there is nothing to read: an answer is enough.
-    const wasWritten = permissions.some(
-      ({ permission, problem }) => permission === 'put' && problem === undefined,
-    );
-    if (wasWritten && !body.equals(found ?? Buffer.of()))
-      throw new Error('an object that was just written does not come back as it was');
-  });
-  await check('delete', () => store.deleteObject(key, call));
-  onRequestsLeft(2);
-  const ownerClusterId = await ownerOf(store, call);
-  onRequestsLeft(1);
-  return {
+  const probe = await step(() => store.probe(call));
+  const known = {
     description: store.description,
-    permissions,
-    ownerClusterId,
-    ...(await expiryOfMarker(store, call)),
+    probe,
+    commandToShow: (setting: BucketSetting) => store.commandToShow?.(setting),
   };
-}
-
-async function ownerOf(store: ObjectStore, call: CallOptions): Promise<string | undefined> {
-  try {
-    const bytes = await store.getObject(OWNERSHIP_MARKER_KEY, call);
-    return bytes === undefined ? undefined : parseOwnerMarker(bytes)?.clusterId;
-  } catch {
-    // A refusal is already in `permissions`. The purger reports a marker that it cannot read.
-    return undefined;
-  }
-}
-
-async function expiryOfMarker(
-  store: ObjectStore,
-  call: CallOptions,
-): Promise<Pick<BucketInspection, 'markerExpiresBy' | 'lifecycleProblem'>> {
-  if (store.expiryRules === undefined) return { markerExpiresBy: [], lifecycleProblem: undefined };
-  try {
-    const rules = await store.expiryRules(call);
-    const markerExpiresBy = rules.filter(({ prefix }) => OWNERSHIP_MARKER_KEY.startsWith(prefix));
-    return { markerExpiresBy, lifecycleProblem: undefined };
-  } catch (error) {
-    call.signal.throwIfAborted();
-    return { markerExpiresBy: [], lifecycleProblem: errorText(error) };
-  }
+  // Every other request would fail in the same way.
+  if (
+    probe instanceof ObjectStoreError &&
+    ['TRANSIENT', 'BAD_CREDENTIALS', 'NO_SUCH_BUCKET'].includes(probe.kind)
+  )
+    return { ...known, readErrors: [], marker: undefined, markerExpiresBy: [], copies: undefined };
+  const reads = [];
+  for (const key of [OWNERSHIP_MARKER_KEY, ...keys]) reads.push(await step(() => store.getObject(key, call)));
+  const [marker] = reads;
+  const markerExpiresBy = await step(async () =>
+    ((await store.expiryRules?.(call)) ?? []).filter(({ prefix }) => OWNERSHIP_MARKER_KEY.startsWith(prefix)),
+  );
+  const copies = await step(async () => store.retainedCopies?.(call));
+  return {
+    ...known,
+    readErrors: reads.filter((read) => read instanceof ObjectStoreError),
+    marker: marker instanceof Uint8Array ? { clusterId: parseOwnerMarker(marker)?.clusterId } : undefined,
+    markerExpiresBy,
+    copies: copies instanceof ObjectStoreError ? undefined : copies,
+  };
 }

@@ -27,8 +27,10 @@ export interface VersionInfo extends ObjectInfo {
 export interface UploadInfo {
   readonly key: string;
   readonly uploadId: string;
-  /** See {@link ObjectInfo.lastModifiedMs}. */
+  /** See {@link ObjectInfo.lastModifiedMs}. If the age is unknown: the time of the listing, which is the latest possible one. */
   readonly initiatedMs: number;
+  /** The listing has no time for this upload. It may have any age. */
+  readonly isAgeUnknown?: true;
 }
 
 /** One page. `next` is undefined only when the listing is complete. An empty page may be followed by more. */
@@ -117,7 +119,15 @@ export interface Capabilities {
   readonly clockOffsetMs: number | undefined;
   /** The possible error of the offset: half of the round trip, plus half of the possible lag of the header. Absent: no error. */
   readonly clockErrorMs?: number;
+  /** What the probe could not check, or what a purge cannot reach in this store: one sentence each, for status and `doctor`. */
+  readonly limits?: readonly string[];
 }
+
+/** The settings of a bucket that `doctor` may ask an operator to look at. */
+export type BucketSetting = 'lifecycle' | 'replication' | 'softDelete';
+
+/** A line for the vendor's command-line tool. */
+export type VendorCommand = `${'aws' | 'az' | 'gcloud'} ${string}`;
 
 export interface ExpiryRule {
   /** '' = the rule has no name. */
@@ -158,6 +168,13 @@ export interface ObjectStore {
   expiryRules?(call: CallOptions): Promise<readonly ExpiryRule[]>;
   /** For the receipt of a purge. Absent: a delete leaves no copy that the store knows of. */
   retainedCopies?(call: CallOptions): Promise<RetainedCopies>;
+  /**
+   * Whether an object, a version or a delete marker that is named like `prefix` without its last slash hides the keys below
+   * `prefix` from listings. An empty listing then proves nothing. Absent: no object hides another one in this store.
+   */
+  isHiddenByObject?(prefix: string, call: CallOptions): Promise<boolean>;
+  /** The command that shows a setting of this bucket. Absent or undefined: there is no such command. */
+  commandToShow?(setting: BucketSetting): VendorCommand | undefined;
   close(): Promise<void>;
 }
 
@@ -190,9 +207,21 @@ export class ObjectStoreError extends Error {
   readonly kind: StoreErrorKind;
   /** The store's own code, for example `SlowDown`. Undefined if the store sent none. For messages and metrics. */
   readonly code: string | undefined;
+  /** The message without the remedy. */
+  readonly problem: string;
+  /** What an operator can do, in the vendor's terms: for example, the permission to allow. The message ends with it. */
+  readonly remedy: string | undefined;
 
-  constructor(kind: StoreErrorKind, code: string | undefined, message: string, options?: ErrorOptions) {
-    super(message, options);
+  constructor(
+    kind: StoreErrorKind,
+    code: string | undefined,
+    problem: string,
+    options?: ErrorOptions & { readonly remedy?: string | undefined },
+  ) {
+    const remedy = options?.remedy;
+    super(remedy === undefined ? problem : `${problem}; ${remedy}`, options);
+    this.problem = problem;
+    this.remedy = remedy;
     this.kind = kind;
     this.code = code;
   }

@@ -95,6 +95,11 @@ export class TracedStore implements ObjectStore {
     return this.#traced('deleteObject', () => this.#store.deleteObject(key, call));
   }
 
+  async isHiddenByObject(prefix: string, call: CallOptions): Promise<boolean> {
+    const ask = this.#store.isHiddenByObject?.bind(this.#store);
+    return ask !== undefined && this.#traced('isHiddenByObject', () => ask(prefix, call));
+  }
+
   close(): Promise<void> {
     return this.#store.close();
   }

@@ -6,10 +6,12 @@ import { addClientOptions, type ClientFlags, withClient } from '../client-option
 import { examineBucket, judgeBucket } from '../doctor/bucket.js';
 import { judgeDeployment } from '../doctor/deployment.js';
 import type { TlsPaths } from '../doctor/examine.js';
-import { type Finding, ok, type Severity, worstFirst } from '../doctor/finding.js';
+import { type Finding, ok, type Severity, warning, worstFirst } from '../doctor/finding.js';
 import { examinePolicy } from '../doctor/policy.js';
+import { PURGES } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { paintFor, type Paint } from '../render/style.js';
+import { retryingText } from '../render/verdict.js';
 import { printable } from '../../shared/printable.js';
 import { type ReportStep, withStepProgress } from '../progress/steps.js';
 
@@ -26,8 +28,8 @@ const STATUS_OF: Readonly<Record<Severity, number>> = {
 const HELP = `
 The exit status is that of the worst finding: 0 = nothing is wrong, 1 = a warning, 2 = an error.
 
---object-store also checks the bucket: it lists, writes, reads and deletes one object below .sexton/probe/, which belongs to no
-stream. It uses the credentials in this environment; give it those of the nodes.
+--object-store also checks the bucket: it runs the probe of the nodes, which writes and deletes a few objects below
+.sexton/probe/. It uses the credentials in this environment; give it those of the nodes.
 
 Examples:
   sexton doctor --endpoints sexton-1:7401,sexton-2:7401,sexton-3:7401
@@ -74,7 +76,11 @@ async function examine(
   const certificates = await examineCertificates(look, tls, report);
   const findings = [...judgeDeployment(look), ...certificates];
   if (tls.usesTls && certificates.length === 0) findings.push(ok('the certificates are valid'));
-  if (!(look.leader instanceof Error)) findings.push(await examinePolicy(client));
+  if (!(look.leader instanceof Error)) {
+    findings.push(await examinePolicy(client));
+    const retrying = retryingText(look.leader.purges);
+    if (retrying !== undefined) findings.push(warning(retrying, 'remove the cause if it lasts', PURGES));
+  }
   if (objectStore !== undefined) {
     const bucket = await examineBucket(objectStore, io.env, io.interrupt, (remaining) =>
       report({ name: 'checking the bucket', remaining }),

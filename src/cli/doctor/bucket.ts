@@ -1,16 +1,13 @@
-/** Checks what the credentials in this environment may do in the bucket, and whether the bucket keeps the ownership marker. */
+/** Checks the bucket as the nodes do, with the credentials in this environment, and reports where deletes do not reach. */
 import type { BucketInspection } from '../../objectstore/bucket-inspection.js';
+import type { Capabilities, ObjectStoreError } from '../../objectstore/object-store.js';
 import { systemClock } from '../../shared/clock.js';
 import { silentLogger } from '../../shared/logger.js';
 import { DOCTOR, type NextCommand, quoted } from '../error-advice.js';
 import { type Finding, error, ok, warning } from './finding.js';
 
-const S3_PERMISSION = {
-  list: 's3:ListBucket',
-  put: 's3:PutObject for .sexton/*',
-  get: 's3:GetObject',
-  delete: 's3:DeleteObject',
-} as const;
+/** Parseable's deployment file, and the metadata of a stream that need not exist. */
+const READ_KEYS = ['.parseable/.parseable.json', 'sexton-doctor/.stream/.stream.json'];
 
 /** Throws INVALID_ARGUMENT if `url` is not valid. */
 export async function examineBucket(
@@ -28,62 +25,105 @@ export async function examineBucket(
   const config = resolveObjectStoreConfig(parseObjectStoreUrl(url), env);
   const store = await openObjectStore(config, { clock: systemClock, logger: silentLogger });
   try {
-    return await inspectBucket(store, { signal }, onRequestsLeft);
+    return await inspectBucket(store, READ_KEYS, { signal }, onRequestsLeft);
   } finally {
     await store.close();
   }
 }
 
-function showLifecycle(url: string): NextCommand {
-  const { hostname, searchParams } = new URL(url);
-  const endpoint = searchParams.get('endpoint');
-  const where = endpoint === null ? '' : ` --endpoint-url ${quoted(endpoint)}`;
-  return `aws s3api get-bucket-lifecycle-configuration --bucket ${hostname === '' ? 'BUCKET' : quoted(hostname)}${where}`;
-}
-
 /**
  * The store has accepted `url`, which therefore contains no credentials. `clusterId`: the cluster that was examined; undefined = not
- * known.
+ * known. Only what an operator can change is a warning.
  */
 export function judgeBucket(
   url: string,
   bucket: BucketInspection,
   clusterId: string | undefined,
 ): readonly Finding[] {
-  const { description, permissions, ownerClusterId, markerExpiresBy, lifecycleProblem } = bucket;
-  const refused = permissions.filter(({ problem }) => problem !== undefined);
-  const found = refused.map(({ permission, problem }) =>
+  const { description, probe, readErrors } = bucket;
+  const again: NextCommand = `${DOCTOR} --object-store ${quoted(url)}`;
+  const failed = ({ problem, remedy }: ObjectStoreError): Finding =>
     error(
-      `${description}: ${permission} fails: ${problem}`,
-      description.startsWith('s3:')
-        ? `check the credentials, and allow ${S3_PERMISSION[permission]} to them`
-        : 'check that the directory exists, and that this user may read and write it',
-      `${DOCTOR} --object-store ${quoted(url)}`,
-    ),
-  );
-  if (refused.length === 0) found.push(ok(`${description}: list, put, get and delete are allowed`));
-  if (ownerClusterId !== undefined && clusterId !== undefined && ownerClusterId !== clusterId)
-    found.push(
+      `${description}: ${problem}`,
+      remedy ?? 'check the store, its address and the credentials: the nodes send the same request',
+      again,
+    );
+  return [
+    ...(probe instanceof Error ? [failed(probe)] : judgeCapabilities(description, probe)),
+    ...readErrors.map(failed),
+    ...judgeOwner(bucket, clusterId),
+    ...judgeLifecycle(bucket, again),
+    ...judgeCopies(bucket, again),
+  ];
+}
+
+function judgeCapabilities(description: string, { limits = [] }: Capabilities): readonly Finding[] {
+  return [`${description} passes the probe of the nodes`, ...limits].map(ok);
+}
+
+function judgeOwner(
+  { description, marker }: BucketInspection,
+  clusterId: string | undefined,
+): readonly Finding[] {
+  if (marker === undefined) return [];
+  const owner = marker.clusterId;
+  if (owner === undefined)
+    return [
       error(
-        `${description} belongs to the cluster ${ownerClusterId}, and this one is ${clusterId}`,
-        'give each cluster its own bucket, and check which one the nodes use',
+        `the ownership marker of ${description} is not valid`,
+        'purges stop until the marker is restored or replaced',
         'sexton status',
       ),
-    );
-  for (const { id, prefix } of markerExpiresBy)
-    found.push(
+    ];
+  if (clusterId === undefined || owner === clusterId) return [];
+  return [
+    error(
+      `${description} belongs to the cluster ${owner}, and this one is ${clusterId}`,
+      'give each cluster its own bucket, and check which one the nodes use',
+      'sexton status',
+    ),
+  ];
+}
+
+function judgeLifecycle(
+  { markerExpiresBy, commandToShow }: BucketInspection,
+  again: NextCommand,
+): readonly Finding[] {
+  const show = commandToShow('lifecycle') ?? again;
+  if (!(markerExpiresBy instanceof Error))
+    return markerExpiresBy.map(({ id, prefix }) =>
       error(
         `the lifecycle rule '${id}' removes everything below '${prefix}', also the ownership marker`,
         'limit the rule to other prefixes: without the marker, another cluster can take the bucket',
-        showLifecycle(url),
+        show,
       ),
     );
-  if (lifecycleProblem !== undefined)
+  const { kind, problem, remedy } = markerExpiresBy;
+  if (kind === 'UNSUPPORTED' || kind === 'INVALID') return [ok('the store does not show lifecycle rules')];
+  const advice = `check that no rule removes objects below .sexton/${remedy === undefined ? '' : `, and ${remedy}`}`;
+  return [warning(`the lifecycle rules are not known: ${problem}`, advice, show)];
+}
+
+function judgeCopies({ copies, commandToShow }: BucketInspection, again: NextCommand): readonly Finding[] {
+  if (copies === undefined) return [];
+  const { replicatedPrefixes, softDelete } = copies;
+  const found: Finding[] = [];
+  if (replicatedPrefixes === undefined)
+    found.push(ok('the store does not show whether the bucket is replicated; receipts say so'));
+  else if (replicatedPrefixes.length > 0)
     found.push(
       warning(
-        `the lifecycle rules are not known: ${lifecycleProblem}`,
-        'check that no rule removes objects below .sexton/',
-        showLifecycle(url),
+        `the objects below ${replicatedPrefixes.map((prefix) => `'${prefix}'`).join(', ')} are replicated, and purges do not reach the replicas`,
+        'delete the streams in the replicas too, or remove the replication rules',
+        commandToShow('replication') ?? again,
+      ),
+    );
+  if (softDelete === 'default')
+    found.push(
+      warning(
+        'soft delete keeps purged objects for a while, unless it has been switched off for this bucket',
+        'switch it off if a purge must be final, and then add soft-delete=false to the URL of the bucket',
+        commandToShow('softDelete') ?? again,
       ),
     );
   return found;

@@ -2,6 +2,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Purge, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
+import { printable } from '../../shared/printable.js';
 import { formatDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
 import { count, qualifiedName, time } from '../render/cluster.js';
@@ -26,10 +27,18 @@ export async function waitForPurge(
   const { tenant, name, incarnation } = deleted;
   const progress = new ProgressLine(io, nowMs);
   let stream = deleted;
+  let shownCause = 'NONE';
   try {
     while (stream.state !== 'PURGED') {
       if (stream.state === 'ACTIVE')
         throw new SextonError('STREAM_NOT_DELETED', `${qualifiedName(stream)} was undeleted in the meantime`);
+      // The wait continues, because Sexton retries. The line is also for a log, which has no line of progress.
+      const { phase, blockedReason = 'UNKNOWN', lastError = '' } = stream.purge ?? {};
+      if (phase === 'BLOCKED' && blockedReason !== shownCause) {
+        progress.clear();
+        io.stderr(`the purge of ${qualifiedName(stream)} is BLOCKED: ${printable(lastError)}\n`);
+        shownCause = blockedReason;
+      }
       const leftMs = limitMs - progress.elapsedMs;
       const graceMs =
         stream.state === 'DELETED' && stream.purgeAfterMs !== undefined

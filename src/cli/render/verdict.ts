@@ -1,12 +1,27 @@
 /** The first line of `sexton status`: whether all is well, and if not, what to do first. */
-import type { Alarm } from '../../client/index.js';
+import type { Alarm, PurgeSummary } from '../../client/index.js';
 import type { SextonError } from '../../shared/errors.js';
 import { adviceFor, worstFirst } from '../alarm-advice.js';
 import { plain, type Paint } from './style.js';
 import { printable } from '../../shared/printable.js';
 
-export function verdictLine(alarms: readonly Alarm[], paint: Paint = plain): string {
+type Failing = Pick<PurgeSummary, 'retrying' | 'sweepsRetrying'>;
+
+/** No alarm is raised for failures that Sexton retries, but they may last. Undefined: there are none. */
+export function retryingText({ retrying, sweepsRetrying }: Failing): string | undefined {
+  const failing = retrying + sweepsRetrying;
+  if (failing === 0) return undefined;
+  const what = retrying === 0 ? 'sweep' : sweepsRetrying === 0 ? 'purge' : 'purge or sweep';
+  return failing === 1
+    ? `1 ${what} has failed and is retried`
+    : `${failing} ${what.replace(' or', 's or')}s have failed and are retried`;
+}
+
+export function verdictLine(alarms: readonly Alarm[], paint: Paint = plain, purges?: Failing): string {
   const [worst] = worstFirst(alarms);
+  const retrying = purges && retryingText(purges);
+  if (worst === undefined && retrying !== undefined)
+    return `${paint('WARNING')}  ${retrying}; see 'sexton purge list'\n`;
   if (worst === undefined) return `${paint('OK')}  all is well\n`;
   const more = alarms.length === 1 ? '' : ` (${alarms.length - 1} more below)`;
   const name = worst.kind === 'UNKNOWN' ? '' : `${worst.kind}${more}: `;

@@ -6,6 +6,7 @@
  */
 import { ObjectStoreError, type DeleteOutcome, type DeleteTarget } from '../object-store.js';
 import { isGone, readErrorElement, s3Error } from './errors.js';
+import { permissionToDelete } from './permissions.js';
 import { childText, parseXml, XmlError, type XmlElement } from './xml.js';
 
 interface Entry {
@@ -26,6 +27,7 @@ export function parseDeleteAnswer(
 ): readonly DeleteOutcome[] {
   if (body.trim() === '') return asked.map(() => ({ kind: 'unaccounted' }));
   const entries: Entry[] = [];
+  const permission = permissionToDelete(asked);
   for (const element of parseRoot(body, doing, where).children) {
     if (element.name !== 'Deleted' && element.name !== 'Error') continue;
     const key = childText(element, 'Key');
@@ -33,7 +35,7 @@ export function parseDeleteAnswer(
     entries.push({
       key,
       versionId: childText(element, 'VersionId'),
-      outcome: outcomeOf(element, key, where),
+      outcome: outcomeOf(element, key, where, permission),
     });
   }
   const isInOrder = entries.every(
@@ -62,11 +64,14 @@ function matched(entries: readonly Entry[], asked: readonly DeleteTarget[]): rea
   });
 }
 
-function outcomeOf(element: XmlElement, key: string, where: string): DeleteOutcome {
+function outcomeOf(element: XmlElement, key: string, where: string, permission: string): DeleteOutcome {
   if (element.name === 'Deleted') return { kind: 'deleted' };
   const said = readErrorElement(element);
   if (isGone(said.code)) return { kind: 'deleted' };
-  return { kind: 'failed', error: s3Error({ status: 0, ...said }, `deleting ${JSON.stringify(key)}`, where) };
+  return {
+    kind: 'failed',
+    error: s3Error({ status: 0, ...said, permission }, `deleting ${JSON.stringify(key)}`, where),
+  };
 }
 
 function parseRoot(body: string, doing: string, where: string): XmlElement {

@@ -20,6 +20,7 @@ import { ObjectStoreError } from '../object-store.js';
 import type { CallOptions, DeleteOutcome, DeleteTarget, PreparedDelete } from '../object-store.js';
 import { parseDeleteAnswer } from './delete-answer.js';
 import { isGone, s3Error, type S3Failure } from './errors.js';
+import { permissionToDelete } from './permissions.js';
 import { textOf, type S3Response, type S3Transport } from './transport.js';
 import { escapeXml, isXmlText } from './xml.js';
 import { mapParallel } from '../../shared/parallel.js';
@@ -166,7 +167,7 @@ export async function prepareDelete(
         'TRANSIENT',
       );
     }
-    return s3Error(failure, doing, transport.where);
+    return s3Error({ ...failure, permission: permissionToDelete(targets) }, doing, transport.where);
   };
 
   return { targets, expiresAtMs, send };

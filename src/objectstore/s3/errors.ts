@@ -81,7 +81,30 @@ const WRONG_DATE_HINT =
 const OLD_CREDENTIALS_HINT =
   'a credentials file is read again automatically; variables are read only at start: restart the node with the new ones';
 
-const HINTS: Readonly<Record<string, string>> = {
+/** Alibaba OSS and Tencent COS refuse a bucket in the path with a 403. */
+const PATH_STYLE_REFUSED = /SecondLevelDomainForbidden|PathStyleDomainForbidden|virtual[ -]hosted style/i;
+
+export const MFA_REMEDY =
+  'the bucket has MFA Delete, and a program cannot delete versions there: the root user of the account must disable it';
+
+/** Refusals that no permission of S3 resolves, by the code and the message of the server. */
+const REMEDY_BY_TEXT: readonly (readonly [RegExp, string])[] = [
+  [
+    PATH_STYLE_REFUSED,
+    'the store needs the bucket in the host name: add path-style=false to the URL of the bucket',
+  ],
+  [/\bMFA\b/i, MFA_REMEDY],
+  [
+    /\bkms[:.]/i,
+    "allow kms:Decrypt and kms:GenerateDataKey on the bucket's key to Sexton's identity, and check that the key is enabled",
+  ],
+  [
+    /stored using a form of Server Side Encryption/i,
+    'the object is encrypted with a key of the customer: set P_S3_SSEC_ENCRYPTION_KEY as for Parseable',
+  ],
+];
+
+const REMEDY_BY_CODE: Readonly<Record<string, string>> = {
   InvalidAccessKeyId: OLD_CREDENTIALS_HINT,
   ExpiredToken: OLD_CREDENTIALS_HINT,
   InvalidToken: OLD_CREDENTIALS_HINT,
@@ -96,6 +119,7 @@ const HINTS: Readonly<Record<string, string>> = {
 export function classifyS3Error(status: number, code: string, message: string): StoreErrorKind {
   if (LOCK_CODES.has(code) && (status === 0 || status >= 400) && LOCK_MESSAGE.test(message))
     return 'OBJECT_LOCKED';
+  if (PATH_STYLE_REFUSED.test(`${code} ${message}`)) return 'NO_SUCH_BUCKET';
   const kind = KIND_BY_CODE[code];
   if (kind !== undefined) return kind;
   if ([401, 403, 404].includes(status) && UNKNOWN_KEY_CODE.test(code)) return 'BAD_CREDENTIALS';
@@ -146,6 +170,8 @@ export interface S3Failure {
   readonly code: string;
   readonly message: string;
   readonly requestId: string;
+  /** What the request needs. */
+  readonly permission?: string | undefined;
 }
 
 /** `doing` and `where` form the message, for example: "listing "a/" at http://host/bucket: SlowDown: …". */
@@ -153,17 +179,26 @@ export function s3Error(
   failure: S3Failure,
   doing: string,
   where: string,
-  kind?: StoreErrorKind,
+  kind: StoreErrorKind = classifyS3Error(failure.status, failure.code, failure.message),
 ): ObjectStoreError {
   const { status, code, message, requestId } = failure;
   const facts = [status > 0 ? `HTTP ${status}` : '', requestId === '' ? '' : `request ${requestId}`].filter(
     (fact) => fact !== '',
   );
   const said = [code, message].filter((part) => part !== '').join(': ') || 'no error code';
-  const advice = isWrongDate(code) ? WRONG_DATE_HINT : HINTS[code];
-  const hint = advice === undefined ? '' : `; ${advice}`;
-  const text = `${doing} at ${where}: ${said}${facts.length > 0 ? ` (${facts.join(', ')})` : ''}${hint}`;
-  return new ObjectStoreError(kind ?? classifyS3Error(status, code, message), unlessEmpty(code), text);
+  const text = `${doing} at ${where}: ${said}${facts.length > 0 ? ` (${facts.join(', ')})` : ''}`;
+  return new ObjectStoreError(kind, unlessEmpty(code), text, { remedy: remedyFor(failure, kind) });
+}
+
+function remedyFor({ code, message, permission }: S3Failure, kind: StoreErrorKind): string | undefined {
+  if (isWrongDate(code)) return WRONG_DATE_HINT;
+  const known = REMEDY_BY_TEXT.find(([text]) => text.test(`${code} ${message}`))?.[1] ?? REMEDY_BY_CODE[code];
+  if (known !== undefined || kind !== 'ACCESS_DENIED' || permission === undefined) return known;
+  const encryption =
+    permission === 's3:PutObject'
+      ? ', or set the parameter sse if the bucket demands encryption headers'
+      : '';
+  return `allow ${permission} to Sexton's identity${encryption}`;
 }
 
 /** The contents of an `<Error>` element. */

@@ -71,7 +71,7 @@ export class S3LargeObjects {
       signal?.throwIfAborted();
       // The SDK wraps it, and its caller needs the original.
       if (failure instanceof Error) throw failure;
-      throw this.#failure(error, `writing ${key}`);
+      throw this.#failure(error, `writing ${key}`, 's3:PutObject');
     } finally {
       forget?.();
       // Otherwise a source that was not read to its end stays open, and with it a snapshot of the database.
@@ -94,7 +94,7 @@ export class S3LargeObjects {
       // On Node the SDK returns its own kind of Readable.
       yield* Body as Readable;
     } catch (error) {
-      throw this.#failure(error, doing);
+      throw this.#failure(error, doing, 's3:GetObject');
     }
   }
 
@@ -105,7 +105,7 @@ export class S3LargeObjects {
       for await (const { Contents = [] } of pages)
         for (const { Key } of Contents) if (Key !== undefined) yield Key;
     } catch (error) {
-      throw this.#failure(error, `listing ${prefix}`);
+      throw this.#failure(error, `listing ${prefix}`, 's3:ListBucket');
     }
   }
 
@@ -114,7 +114,7 @@ export class S3LargeObjects {
     try {
       await this.#client.send(new DeleteObjectCommand({ Bucket: this.#bucket, Key: key }));
     } catch (error) {
-      throw this.#failure(error, `deleting ${key}`);
+      throw this.#failure(error, `deleting ${key}`, 's3:DeleteObject');
     }
   }
 
@@ -122,7 +122,7 @@ export class S3LargeObjects {
     this.#client.destroy();
   }
 
-  #failure(error: unknown, doing: string): ObjectStoreError {
+  #failure(error: unknown, doing: string, permission: string): ObjectStoreError {
     if (error instanceof ObjectStoreError) return error;
     const {
       name = '',
@@ -136,7 +136,7 @@ export class S3LargeObjects {
     const status = $metadata?.httpStatusCode ?? 0;
     if (status === 0) return networkError(error, doing, this.#where);
     return s3Error(
-      { status, code: name, message, requestId: $metadata?.requestId ?? '' },
+      { status, code: name, message, requestId: $metadata?.requestId ?? '', permission },
       doing,
       this.#where,
     );

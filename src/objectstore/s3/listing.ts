@@ -1,12 +1,8 @@
 /**
  * Pages of the three listings that a purge needs: current objects, versions with delete markers, and unfinished uploads.
- *
- * A listing decides what is deleted and what counts as gone. Therefore a response is accepted only if it is complete (P4): it
- * has the expected root element, `IsTruncated`, a position to continue from if there is more, and no key outside the requested
- * prefix. If a server ignored `prefix`, we would otherwise delete live objects. Keys are percent-encoded
- * (`encoding-type=url`), because XML cannot carry all of them. Keys of uploads are not.
+ * `listing-answer.ts` checks the responses. Keys are percent-encoded (`encoding-type=url`), because XML cannot carry all of them.
+ * Keys of uploads are not.
  */
-import { unlessEmpty } from '../../shared/absent.js';
 import { mapParallel } from '../../shared/parallel.js';
 import { sortByKey } from '../key-order.js';
 import { pageKeys } from '../limits.js';
@@ -20,12 +16,10 @@ import type {
   UploadInfo,
   VersionPage,
 } from '../object-store.js';
-import { storeTimeMs } from '../store-numbers.js';
-import { textOf, type S3Response, type S3Transport } from './transport.js';
-import { childText, parseXml, XmlError, type XmlElement } from './xml.js';
+import { requestPage } from './listing-answer.js';
+import type { S3Transport } from './transport.js';
+import { childText } from './xml.js';
 
-/** About 200 keys. Such a page does not wait for a turn: the check for a new life (P12) should be fresh when its delete is sent. */
-const SHORT_PAGE_BYTES = 64 * 1024;
 /** Limit on parallel listings of the uploads of single keys. */
 const KEYS_AT_ONCE = 4;
 
@@ -48,7 +42,7 @@ export async function listObjects(
       ? { 'start-after': options.startAfter }
       : {}),
   };
-  const answer = await ask(transport, query, 'ListBucketResult', doing, options.prefix, call);
+  const answer = await requestPage(transport, query, 'ListBucketResult', doing, call);
   const items: ObjectInfo[] = [];
   const commonPrefixes: string[] = [];
   for (const element of answer.root.children) {
@@ -79,7 +73,7 @@ export async function listVersions(
     ...(options.delimiter === undefined ? {} : { delimiter: options.delimiter }),
     ...(page === undefined && startAfter === undefined ? {} : versionMarkers(key, id)),
   };
-  const answer = await ask(transport, query, 'ListVersionsResult', doing, options.prefix, call);
+  const answer = await requestPage(transport, query, 'ListVersionsResult', doing, call);
   const items = answer.root.children
     .filter((element) => element.name === 'Version' || element.name === 'DeleteMarker')
     .map((element) => ({
@@ -116,15 +110,30 @@ export async function listUploads(
     prefix: options.prefix,
     ...(options.page === undefined ? {} : { 'key-marker': key, 'upload-id-marker': id }),
   };
-  const answer = await ask(transport, query, 'ListMultipartUploadsResult', doing, options.prefix, call);
+  let answer;
+  try {
+    answer = await requestPage(transport, query, 'ListMultipartUploadsResult', doing, call);
+  } catch (error) {
+    // The answer of `rclone serve s3` for a bucket that never had an upload.
+    if (error instanceof ObjectStoreError && error.code === 'NoSuchUpload')
+      return { items: [], next: undefined };
+    throw error;
+  }
   const items = answer.root.children
     .filter((element) => element.name === 'Upload')
-    .map((element) => ({
-      key: answer.key(element, 'Key'),
-      uploadId: answer.text(element, 'UploadId'),
-      initiatedMs: answer.time(element, 'Initiated'),
-    }));
-  return { items, next: answer.next(options.page, answer.token('NextKeyMarker', 'NextUploadIdMarker')) };
+    .map((element): UploadInfo => {
+      const upload = { key: answer.key(element, 'Key'), uploadId: answer.text(element, 'UploadId') };
+      // SeaweedFS 4.18 omits the time.
+      const hasTime = (childText(element, 'Initiated') ?? '') !== '';
+      if (hasTime) return { ...upload, initiatedMs: answer.time(element, 'Initiated') };
+      return { ...upload, initiatedMs: Math.floor(transport.time.nowMs()), isAgeUnknown: true };
+    });
+  // `rclone serve s3` omits `IsTruncated` if it is false. A purge lists again until a page is empty.
+  const isEnd = (childText(answer.root, 'NextKeyMarker') ?? '') === '';
+  return {
+    items,
+    next: answer.next(options.page, answer.token('NextKeyMarker', 'NextUploadIdMarker'), isEnd),
+  };
 }
 
 /** How this server lists unfinished uploads. The probe determines it. */
@@ -157,110 +166,4 @@ function splitToken(page: string | undefined): { key: string; id: string } {
   const at = page?.indexOf('\n') ?? -1;
   if (page === undefined || at < 0) return { key: '', id: '' };
   return { key: page.slice(at + 1), id: page.slice(0, at) };
-}
-
-async function ask(
-  transport: S3Transport,
-  query: Readonly<Record<string, string>>,
-  rootName: string,
-  doing: string,
-  prefix: string,
-  call: CallOptions,
-): Promise<Answer> {
-  const response = await transport.call({ method: 'GET', query }, doing, call);
-  if (response.body.length > SHORT_PAGE_BYTES) await transport.turns.take();
-  const malformed = (what: string): ObjectStoreError =>
-    new ObjectStoreError('TRANSIENT', 'MalformedAnswer', `${doing} at ${transport.where}: ${what}`);
-  return new Answer(parseAnswer(response, rootName, malformed), prefix, malformed);
-}
-
-function parseAnswer(
-  response: S3Response,
-  rootName: string,
-  malformed: (what: string) => ObjectStoreError,
-): XmlElement {
-  try {
-    const root = parseXml(textOf(response));
-    if (root.name !== rootName) throw malformed(`the response is a <${root.name}>, not a <${rootName}>`);
-    return root;
-  } catch (error) {
-    if (error instanceof XmlError) throw malformed(`the response is not complete XML: ${error.message}`);
-    throw error;
-  }
-}
-
-class Answer {
-  readonly root: XmlElement;
-  readonly #prefix: string;
-  readonly #malformed: (what: string) => ObjectStoreError;
-  readonly #encoded: boolean;
-  readonly #truncated: boolean;
-
-  constructor(root: XmlElement, prefix: string, malformed: (what: string) => ObjectStoreError) {
-    this.root = root;
-    this.#prefix = prefix;
-    this.#malformed = malformed;
-    this.#encoded = childText(root, 'EncodingType')?.toLowerCase() === 'url';
-    const truncated = childText(root, 'IsTruncated')?.trim().toLowerCase();
-    if (truncated !== 'true' && truncated !== 'false')
-      throw malformed('the response does not say whether there are more pages');
-    this.#truncated = truncated === 'true';
-  }
-
-  text(element: XmlElement, name: string): string {
-    const text = childText(element, name);
-    if (text === undefined) throw this.#malformed(`a <${element.name}> without its <${name}>`);
-    return text;
-  }
-
-  key(element: XmlElement, name: string): string {
-    const key = this.#decode(this.text(element, name));
-    if (key.startsWith(this.#prefix)) return key;
-    throw this.#malformed(
-      `the response contains ${JSON.stringify(key)}, which is outside the requested prefix`,
-    );
-  }
-
-  time(element: XmlElement, name: string): number {
-    const ms = Date.parse(this.text(element, name));
-    if (Number.isNaN(ms)) throw this.#malformed(`<${name}> of a <${element.name}> is not a time`);
-    return storeTimeMs(ms, element.name);
-  }
-
-  object(element: XmlElement): ObjectInfo {
-    const sizeBytes = Number(childText(element, 'Size') ?? 0);
-    if (!Number.isSafeInteger(sizeBytes) || sizeBytes < 0)
-      throw this.#malformed(`<Size> of a <${element.name}> is not a size`);
-    return {
-      key: this.key(element, 'Key'),
-      sizeBytes,
-      lastModifiedMs: this.time(element, 'LastModified'),
-      etag: unlessEmpty(childText(element, 'ETag')),
-    };
-  }
-
-  token(keyName: string, idName: string): string | undefined {
-    const key = childText(this.root, keyName);
-    if (key === undefined) return undefined;
-    return `${childText(this.root, idName) ?? ''}\n${this.#decode(key)}`;
-  }
-
-  /** The position to continue from. A server that reports more without a new position would cause an endless loop. */
-  next(page: string | undefined, token: string | undefined): string | undefined {
-    if (!this.#truncated) return undefined;
-    if (token === undefined || token === '')
-      throw this.#malformed('the response announces more pages but has no position to continue from');
-    if (token === page) throw this.#malformed('the listing does not advance');
-    return token;
-  }
-
-  #decode(text: string): string {
-    if (!this.#encoded || !/[%+]/.test(text)) return text;
-    try {
-      // AWS writes a space as a plus sign, and a plus sign as %2B.
-      return decodeURIComponent(text.includes('+') ? text.replaceAll('+', ' ') : text);
-    } catch {
-      throw this.#malformed(`${JSON.stringify(text)} is not percent-encoded UTF-8`);
-    }
-  }
 }

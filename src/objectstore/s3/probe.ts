@@ -97,8 +97,8 @@ async function permitted<T>(permission: string, run: () => Promise<T>): Promise<
     return await run();
   } catch (error) {
     if (!(error instanceof ObjectStoreError) || error.kind !== 'ACCESS_DENIED') throw error;
-    const message = `${error.message}; allow ${permission} to Sexton's identity`;
-    throw new ObjectStoreError(error.kind, error.code, message, { cause: error });
+    const remedy = `allow ${permission} to Sexton's identity`;
+    throw new ObjectStoreError(error.kind, error.code, error.problem, { cause: error, remedy });
   }
 }
 

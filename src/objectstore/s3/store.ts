@@ -8,6 +8,7 @@ import type { Logger } from '../../shared/logger.js';
 import { checkKey, checkObjectSize, deleteExpiryMs } from '../limits.js';
 import { ObjectStoreError } from '../object-store.js';
 import type {
+  BucketSetting,
   CallOptions,
   PrepareDeleteOptions,
   Capabilities,
@@ -19,12 +20,14 @@ import type {
   Page,
   PreparedDelete,
   UploadInfo,
+  VendorCommand,
   VersionPage,
 } from '../object-store.js';
 import type { RetainedCopies } from '../retained-copies.js';
 import { S3Calls } from './client.js';
 import type { S3Config } from './config.js';
 import { prepareDelete, type DeleteDialect } from './delete.js';
+import { HiddenPrefixes } from './hidden-prefix.js';
 import {
   listObjects,
   listUploads,
@@ -34,7 +37,9 @@ import {
 } from './listing.js';
 import { probe } from './probe.js';
 import { retainedCopies } from './retained-copies.js';
+import { Scratch } from './scratch.js';
 import { S3Transport } from './transport.js';
+import { commandToShow } from './vendor-commands.js';
 
 export interface S3StoreDeps {
   readonly clock: Clock;
@@ -53,6 +58,7 @@ export class S3Store implements ObjectStore {
   readonly #deps: S3StoreDeps;
   readonly #transport: S3Transport;
   readonly #calls: S3Calls;
+  readonly #hiddenPrefixes: HiddenPrefixes;
   readonly #dialect: DeleteDialect;
   readonly #uploads: UploadDialect = { byPrefix: true };
 
@@ -61,6 +67,7 @@ export class S3Store implements ObjectStore {
     this.#deps = deps;
     this.#transport = new S3Transport(config, deps);
     this.#calls = new S3Calls(config, this.#transport);
+    this.#hiddenPrefixes = new HiddenPrefixes(this.#transport, () => this.#newScratch());
     this.#dialect = {
       checksum: config.checksum === 'md5' ? 'md5' : 'crc32',
       batches: true,
@@ -152,6 +159,18 @@ export class S3Store implements ObjectStore {
 
   retainedCopies(call: CallOptions): Promise<RetainedCopies> {
     return retainedCopies(this.#transport, this.#config.endpoint, this.#uploads, call);
+  }
+
+  isHiddenByObject(prefix: string, call: CallOptions): Promise<boolean> {
+    return this.#hiddenPrefixes.isHidden(prefix, call);
+  }
+
+  commandToShow(setting: BucketSetting): VendorCommand {
+    return commandToShow(this.#config, setting);
+  }
+
+  #newScratch(): Scratch {
+    return new Scratch(this.#transport, this.#calls, this.#deps.logger);
   }
 
   close(): Promise<void> {

@@ -37,6 +37,7 @@ import {
   type S3Failure,
 } from './errors.js';
 import { KeptConnections } from './kept-connections.js';
+import { permissionFor } from './permissions.js';
 import { StoreTime } from './store-time.js';
 import { onAbort } from '../../shared/abort.js';
 
@@ -69,6 +70,15 @@ export interface S3Response {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
+  /** What the request needs, for the message of a refusal. */
+  readonly permission: string;
+}
+
+export interface ListingDialect {
+  /** Google Cloud Storage lists versions in its own format unless a header asks for that of S3. */
+  needsInteropHeader: boolean;
+  /** What a plus sign in an encoded key stands for. Undefined: none was seen since the last probe. */
+  plusMeans: ' ' | '+' | undefined;
 }
 
 export interface S3TransportDeps {
@@ -88,6 +98,8 @@ export class S3Transport {
   readonly time: StoreTime;
   /** For all steps that take milliseconds of processor time. */
   readonly turns: LoopTurns;
+  /** How this server deviates in listings. `listing.ts` learns it from the responses. */
+  readonly listings: ListingDialect = { needsInteropHeader: false, plusMeans: undefined };
   readonly #clock: Clock;
   readonly #deadlineMs: number;
   readonly #userAgent: string;
@@ -202,7 +214,12 @@ export class S3Transport {
       );
       this.time.answered(headers['date'], sentMs);
       const body = await readAnswer(response.body as Readable, controller.signal);
-      return { status: response.statusCode, headers, body };
+      return {
+        status: response.statusCode,
+        headers,
+        body,
+        permission: permissionFor(request.method, request.query),
+      };
     } catch (error) {
       call.signal.throwIfAborted();
       if (error instanceof ObjectStoreError) throw error;
@@ -237,12 +254,12 @@ export class S3Transport {
 
   /** The failure of a response: an error status, or an `<Error>` inside a 200, which is how SlowDown can arrive. */
   failureOf(response: S3Response): S3Failure | undefined {
-    const { status, headers } = response;
+    const { status, headers, permission } = response;
     const element =
       status >= 300 || beginsWithError(response) ? findErrorElement(textOf(response)) : undefined;
     if (status < 300 && element === undefined) return undefined;
     const said = element === undefined ? { code: '', message: '', requestId: '' } : readErrorElement(element);
-    return { status, ...said, requestId: said.requestId || headers['x-amz-request-id'] || '' };
+    return { status, ...said, permission, requestId: said.requestId || headers['x-amz-request-id'] || '' };
   }
 
   throwIfFailed(response: S3Response, doing: string): void {

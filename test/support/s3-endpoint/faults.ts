@@ -41,6 +41,16 @@ export interface Quirks {
   emptyBatchAnswer?: 'deletes' | 'ignores';
   /** Listing versions is refused, as with a narrow policy. */
   denyListVersions?: boolean;
+  /** An object or a delete marker hides the folder of its name from listings that begin in it or above it (MinIO). */
+  objectsHideFolders?: boolean;
+  /** A listing of uploads has no `Initiated` (SeaweedFS 4.18). */
+  omitUploadTimes?: boolean;
+  /** A listing of uploads has no `IsTruncated` if it is false, and is an error while the bucket has no upload (rclone). */
+  terseUploadListing?: boolean;
+  /** Encoded keys keep their plus signs, and have %20 for a space. */
+  rawPlus?: boolean;
+  /** Versions are listed as a `ListBucketResult` unless a header asks for the format of S3 (Google Cloud Storage). */
+  nativeVersionListing?: boolean;
   /** No `Date` header. */
   omitDate?: boolean;
 }

@@ -21,8 +21,9 @@ function readParameters({ request, quirks, bucket }: Context, maxName = 'max-key
   if (!Number.isInteger(max) || max < 0)
     throw new S3Error(400, 'InvalidArgument', `${maxName} is not a number`);
   const url = query.get('encoding-type') === 'url';
+  const plus = quirks.rawPlus === true ? '%2B' : '%20';
   const encode = url
-    ? (key: string): string => encodeURIComponent(key).replaceAll('%20', '+').replaceAll('%2F', '/')
+    ? (key: string): string => encodeURIComponent(key).replaceAll(plus, '+').replaceAll('%2F', '/')
     : (key: string): string => key;
   const delimiter = query.get('delimiter') ?? '';
   const common = fields([
@@ -61,8 +62,15 @@ interface Listed {
   readonly truncated: boolean;
 }
 
+function isHidden({ bucket, quirks }: Context, key: string, prefix: string): boolean {
+  if (quirks.objectsHideFolders !== true) return false;
+  for (let at = key.indexOf('/', prefix.lastIndexOf('/')); at >= 0; at = key.indexOf('/', at + 1))
+    if (bucket.objects.get(key.slice(0, at)) !== undefined) return true;
+  return false;
+}
+
 function listCurrent(
-  { bucket }: Context,
+  context: Context,
   { prefix, delimiter, max }: Parameters,
   marker: Marker | undefined,
 ): Listed {
@@ -71,10 +79,10 @@ function listCurrent(
   let last: Marker | undefined;
   let from = marker;
   outer: for (;;) {
-    for (const [key, versions] of bucket.objects.from(isBefore(from, prefix))) {
+    for (const [key, versions] of context.bucket.objects.from(isBefore(from, prefix))) {
       if (!key.startsWith(prefix)) break outer;
       const version = versions[0] as StoredVersion;
-      if (version.isDeleteMarker) continue;
+      if (version.isDeleteMarker || isHidden(context, key, prefix)) continue;
       if (rows.length + prefixes.length === max) return { rows, prefixes, last, truncated: true };
       const cut = delimiter === '' ? -1 : key.indexOf(delimiter, prefix.length);
       if (cut >= 0) {
@@ -181,6 +189,7 @@ export function listObjectVersions(context: Context): Answer {
   if (!truncated) {
     outer: for (const [key, versions] of bucket.objects.from(before)) {
       if (!key.startsWith(parameters.prefix)) break;
+      if (isHidden(context, key, parameters.prefix)) continue;
       let skip = key === keyMarker && versions.some((version) => version.versionId === versionMarker);
       for (const [index, version] of versions.entries()) {
         if (skip) {
@@ -222,11 +231,16 @@ export function listObjectVersions(context: Context): Answer {
         ),
       )
       .join('');
-  return { status: 200, body: document('ListVersionsResult', body) };
+  const isNative =
+    context.quirks.nativeVersionListing === true &&
+    request.headers['x-amz-interop-list-objects-format'] !== 'enabled';
+  return { status: 200, body: document(isNative ? 'ListBucketResult' : 'ListVersionsResult', body) };
 }
 
 export function listMultipartUploads(context: Context): Answer {
   const { bucket, quirks, request } = context;
+  const isTerse = quirks.terseUploadListing === true;
+  if (isTerse && bucket.uploads.size === 0) throw new S3Error(404, 'NoSuchUpload', 'NoSuchUpload');
   const parameters = readParameters(context, 'max-uploads');
   const keyMarker = request.query.get('key-marker');
   const idMarker = request.query.get('upload-id-marker') ?? '';
@@ -250,7 +264,7 @@ export function listMultipartUploads(context: Context): Answer {
       ['EncodingType', quirks.hideUploadEncoding === true ? undefined : request.query.get('encoding-type')],
       ['Prefix', parameters.encode(parameters.prefix)],
       ['MaxUploads', parameters.max],
-      ['IsTruncated', truncated],
+      ['IsTruncated', isTerse && !truncated ? undefined : truncated],
       ['NextKeyMarker', truncated ? parameters.encode(last?.key ?? '') : undefined],
       ['NextUploadIdMarker', truncated ? last?.uploadId : undefined],
     ]) +
@@ -261,7 +275,10 @@ export function listMultipartUploads(context: Context): Answer {
           fields([
             ['Key', parameters.encode(upload.key)],
             ['UploadId', upload.uploadId],
-            ['Initiated', new Date(upload.initiatedMs).toISOString()],
+            [
+              'Initiated',
+              quirks.omitUploadTimes === true ? undefined : new Date(upload.initiatedMs).toISOString(),
+            ],
           ]),
         ),
       )

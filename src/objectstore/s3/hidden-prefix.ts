@@ -1,0 +1,66 @@
+/**
+ * Finds objects that hide a folder. MinIO stores the object `web` in the directory that also contains `web/…`, and does not list
+ * below a directory that is an object or a delete marker. The hidden objects can still be read.
+ */
+import { ObjectStoreError, type CallOptions, type ListOptions, type Page } from '../object-store.js';
+import { listObjects, listVersions } from './listing.js';
+import type { Scratch } from './scratch.js';
+import type { S3Transport } from './transport.js';
+
+type List = (
+  transport: S3Transport,
+  options: ListOptions,
+  call: CallOptions,
+) => Promise<Page<{ readonly key: string }>>;
+
+export class HiddenPrefixes {
+  readonly #transport: S3Transport;
+  readonly #newScratch: () => Scratch;
+  /** Undefined: not tried, because no object with the name of a prefix was found so far. */
+  #doObjectsHide: boolean | undefined;
+  #hasVersions = true;
+
+  constructor(transport: S3Transport, newScratch: () => Scratch) {
+    this.#transport = transport;
+    this.#newScratch = newScratch;
+  }
+
+  /** One short listing in the usual case. */
+  async isHidden(prefix: string, call: CallOptions): Promise<boolean> {
+    if (this.#doObjectsHide === false || !(await this.#exists(prefix.slice(0, -1), call))) return false;
+    this.#doObjectsHide ??= await this.#tryToHide(call);
+    return this.#doObjectsHide;
+  }
+
+  async #exists(key: string, call: CallOptions): Promise<boolean> {
+    try {
+      if (this.#hasVersions) return (await this.#firstKey(listVersions, key, call)) === key;
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError) || error.kind !== 'UNSUPPORTED') throw error;
+      this.#hasVersions = false;
+    }
+    return (await this.#firstKey(listObjects, key, call)) === key;
+  }
+
+  async #firstKey(list: List, prefix: string, call: CallOptions): Promise<string | undefined> {
+    let position: { readonly page?: string } = {};
+    for (;;) {
+      const { items, next } = await list(this.#transport, { prefix, maxKeys: 1, ...position }, call);
+      if (items[0] !== undefined || next === undefined) return items[0]?.key;
+      position = { page: next };
+    }
+  }
+
+  async #tryToHide(call: CallOptions): Promise<boolean> {
+    const scratch = this.#newScratch();
+    try {
+      const folder = `${await scratch.put('outer', call)}/`;
+      await scratch.put('outer/inner', call);
+      return (await this.#firstKey(listObjects, folder, call)) === undefined;
+    } finally {
+      // The second removal finds what the first one has uncovered.
+      await scratch.remove(call);
+      await scratch.remove(call);
+    }
+  }
+}
