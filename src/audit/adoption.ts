@@ -8,6 +8,7 @@
  * `force` also permits a complete stream and objects that are not log data. It never makes a young prefix old, and
  * never permits a part of a stream that a Parseable node can list, or a dot folder.
  */
+import { hiddenPrefixText } from '../objectstore/hidden-prefix.js';
 import { clearStream } from '../shared/destruction-gate.js';
 import { SextonError } from '../shared/errors.js';
 import { agesAt, openLister, type AuditDeps } from './audit.js';
@@ -51,6 +52,7 @@ export async function inspectForAdoption(
     for (let looks = 1; looks <= LOOKS_MAX; looks++) {
       const before = await deps.catalog.lookUp(prefix, signal);
       await refuseInsideStream(lister, prefix);
+      if (await lister.isHidden(prefix)) throw notReady(description, hiddenPrefixText(prefix));
       const contents = new Contents(prefix);
       await contents.addAll(lister);
       const newestUploadMs = await newestUpload(lister, prefix);

@@ -22,6 +22,7 @@ import {
   type Finding,
   type FindingKind,
 } from './findings.js';
+import { HiddenPrefixes } from './hidden-prefixes.js';
 import type { Ages } from './judgement.js';
 import { isHidden } from './layout.js';
 import { Lister, ListingFailed } from './lister.js';
@@ -104,6 +105,7 @@ class AuditRun {
   readonly #after: string | undefined;
   readonly #signal: AbortSignal;
   readonly #lister: Lister;
+  readonly #hiddenPrefixes: HiddenPrefixes;
   readonly #capabilities: Capabilities;
   readonly #facts: BucketFacts;
   readonly #startedMs: number;
@@ -141,6 +143,7 @@ class AuditRun {
     this.#after = after;
     this.#signal = signal;
     this.#lister = lister;
+    this.#hiddenPrefixes = new HiddenPrefixes(lister, deps.catalog, signal);
     this.#capabilities = capabilities;
     this.#facts = facts;
     this.#startedMs = deps.clock.monotonicMs();
@@ -196,6 +199,9 @@ class AuditRun {
     const startAfter = this.#after === undefined ? undefined : `${this.#after.slice(0, -1)}0`;
     try {
       for await (const children of this.#lister.children('', prefix, startAfter)) {
+        for (const child of children)
+          if (child.kind === 'object')
+            await this.#hiddenPrefixes.check(child.object.key, (reason) => this.#incomplete(reason));
         yield children.flatMap((child) =>
           child.kind === 'folder' && !isHidden(child.prefix) && isBehind(child.prefix, this.#after)
             ? [child.prefix]
@@ -218,6 +224,7 @@ class AuditRun {
     const { prefix, includeUsage, minimumAgeMs } = this.#request;
     const shared = {
       lister: this.#lister,
+      hiddenPrefixes: this.#hiddenPrefixes,
       catalog,
       ages: () => agesAt(clock, this.#capabilities, minimumAgeMs),
       put,

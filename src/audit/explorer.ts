@@ -37,6 +37,7 @@ import { incarnationOf, isDateFolder, isHidden, lastSegment, nameOfPrefix, strea
 import type { Life } from '../bucket-layout/life-of-metadata.js';
 import { METADATA_FOLDER, TENANT_MARKER } from '../bucket-layout/stream-metadata.js';
 import { goneNodes } from './gone-nodes.js';
+import type { HiddenPrefixes } from './hidden-prefixes.js';
 import { lifeBelow } from './life-below.js';
 import { ListingFailed, type Child, type Lister } from './lister.js';
 import { Tally } from './tally.js';
@@ -49,6 +50,7 @@ const DEPTH_MAX = 16;
 
 export interface ExplorerDeps {
   readonly lister: Lister;
+  readonly hiddenPrefixes: HiddenPrefixes;
   readonly catalog: AuditCatalog;
   readonly facts: BucketFacts;
   readonly includeUsage: boolean;
@@ -93,8 +95,19 @@ export class PrefixExplorer {
 
   /** Explores one folder directly below the root. Throws only bugs and the signal's reason. */
   async exploreTop(prefix: string): Promise<void> {
+    const { lister, narrow, incomplete } = this.#deps;
     const foreign = await this.#explore(prefix, { depth: 0, inTenant: false });
-    if (foreign.isEmpty) return;
+    try {
+      // An audit of one prefix has not listed the folder above it, where the object that hides it would be.
+      const only = narrow('') ?? '';
+      if (only.endsWith('/')) await this.#deps.hiddenPrefixes.check(only.slice(0, -1), incomplete);
+      // Some stores go on listing a folder after its last object is gone.
+      if (foreign.isEmpty || (await lister.peek(prefix, 1)).length === 0) return;
+    } catch (error) {
+      if (!(error instanceof ListingFailed)) throw error;
+      incomplete(error.message);
+      return;
+    }
     const note = 'not listed in full';
     await this.#deps.put(
       finding('FOREIGN', prefix, foreign.uncounted(), this.#deps.ages(), { obstacle: 'nothing known', note }),
@@ -223,6 +236,7 @@ export class PrefixExplorer {
     await forEachParallel(children, widthAt(place.depth), async (child: Child) => {
       if (child.kind === 'object') {
         if (child.object.key !== prefix + TENANT_MARKER || !place.inTenant) contents.add(child.object);
+        await this.#deps.hiddenPrefixes.check(child.object.key, this.#deps.incomplete);
         return;
       }
       const relative = child.prefix.slice(prefix.length);

@@ -91,6 +91,16 @@ export class Lister {
     return this.#deps.capabilities.versioning !== 'never';
   }
 
+  get mayHidePrefixes(): boolean {
+    return this.#deps.store.isHiddenByObject !== undefined;
+  }
+
+  /** See `ObjectStore.isHiddenByObject`. */
+  async isHidden(prefix: string): Promise<boolean> {
+    const ask = this.#deps.store.isHiddenByObject?.bind(this.#deps.store);
+    return ask !== undefined && this.#request(prefix, (signal) => ask(prefix, { signal }));
+  }
+
   /** Every object below a prefix, page by page. */
   async *objects(prefix: string): AsyncGenerator<readonly Listed[], void, undefined> {
     for await (const { items } of this.#listing(prefix, {})) yield items;

@@ -8,7 +8,8 @@ import { exitStatusOf } from './exit-status.js';
 import type { CliIo } from './io.js';
 
 /** A line that an operator can run. Words in capital letters stand for values. A sentence of advice does not have this type. */
-export type NextCommand = `${'sexton' | 'aws' | 'df' | 'ls' | 'openssl' | 'timedatectl'} ${string}`;
+export type NextCommand =
+  `${'sexton' | 'aws' | 'az' | 'df' | 'gcloud' | 'ls' | 'openssl' | 'timedatectl'} ${string}`;
 
 const STREAMS = 'sexton stream list --all';
 export const PURGES = 'sexton purge list';

@@ -93,15 +93,15 @@ export function isBlocking(error: ObjectStoreError): boolean {
   return isBlockingKind(error.kind);
 }
 
-/** What the request did, and the permission that it needs. */
-export const STORE_ACTIONS = {
-  listObjects: { text: 'listing objects', permission: 's3:ListBucket' },
-  listVersions: { text: 'listing versions', permission: 's3:ListBucketVersions' },
-  listUploads: { text: 'listing unfinished uploads', permission: 's3:ListBucketMultipartUploads' },
-  deleteObjects: { text: 'deleting objects', permission: 's3:DeleteObject and s3:DeleteObjectVersion' },
-  abortUpload: { text: 'aborting an unfinished upload', permission: 's3:AbortMultipartUpload' },
-  listMetadata: { text: 'listing the metadata of a stream', permission: 's3:ListBucket' },
-  readMetadata: { text: 'reading the metadata of a stream', permission: 's3:GetObject' },
+/** What the request did. */
+const STORE_ACTIONS = {
+  listObjects: 'listing objects',
+  listVersions: 'listing versions',
+  listUploads: 'listing unfinished uploads',
+  deleteObjects: 'deleting objects',
+  abortUpload: 'aborting an unfinished upload',
+  listMetadata: 'listing the metadata of a stream',
+  readMetadata: 'reading the metadata of a stream',
 } as const;
 export type StoreAction = keyof typeof STORE_ACTIONS;
 
@@ -112,24 +112,26 @@ export function failureOf(
   subject: string,
   store: string,
 ): PurgeFailure {
-  const { text } = STORE_ACTIONS[action];
   const code = error.code ?? error.kind;
-  const what = `${text} in ${store} (${subject}): ${code}: ${error.message}`;
+  const what = `${STORE_ACTIONS[action]} in ${store} (${subject}): ${code}`;
   const { kind } = error;
-  if (!isBlockingKind(kind)) return new PurgeFailure('retrying', what, { cause: error });
+  if (!isBlockingKind(kind))
+    return new PurgeFailure('retrying', `${what}: ${error.message}`, { cause: error });
   const storeWide = kind === 'NO_SUCH_BUCKET' || kind === 'BAD_CREDENTIALS';
-  return new PurgeFailure(REASON_OF_KIND[kind], `${wayOut(kind, action)} [${what}]`, {
+  // The remedy for a refusal comes first. Other remedies add to the usual advice.
+  const said = kind === 'ACCESS_DENIED' ? error.problem : error.message;
+  return new PurgeFailure(REASON_OF_KIND[kind], `${wayOut(kind, error.remedy)} [${what}: ${said}]`, {
     cause: error,
     storeWide,
   });
 }
 
 /** What the operator can do. It comes first in the text, because the end of a long text is cut. */
-function wayOut(kind: BlockingKind, action: StoreAction): string {
+function wayOut(kind: BlockingKind, remedy: string | undefined): string {
   const again = 'Sexton retries within minutes; to retry at once, run `sexton purge retry NAME`';
   switch (kind) {
     case 'ACCESS_DENIED':
-      return `access denied: allow ${STORE_ACTIONS[action].permission} to Sexton's identity; ${again}`;
+      return `access denied: ${remedy ?? "allow this request to Sexton's identity"}; ${again}`;
     case 'BAD_CREDENTIALS':
       return `the store rejects the credentials: renew them in the settings of every node; ${again}`;
     case 'OBJECT_LOCKED':

@@ -171,14 +171,17 @@ async function read(flags: ListFlags, client: SextonClient): Promise<Listed> {
 }
 
 async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<void> {
-  await printPages(io, flags.output, purgesOf(pages(flags, client)), {
+  let stopMessage = '';
+  async function* purges(): AsyncGenerator<readonly Purge[]> {
+    for await (const page of pages(flags, client)) {
+      ({ stopMessage } = page.summary);
+      yield page.purges;
+    }
+  }
+  await printPages(io, flags.output, purges(), {
     columns: PURGE_COLUMNS,
-    row: (purge) => purgeRow(purge, Date.now()),
+    row: (purge) => purgeRow(purge, Date.now(), stopMessage),
   });
-}
-
-async function* purgesOf(listed: AsyncIterable<PurgePage>): AsyncGenerator<readonly Purge[]> {
-  for await (const { purges } of listed) yield purges;
 }
 
 /** Redraws the whole table on a terminal. Elsewhere prints one JSON document for each purge that changed. */

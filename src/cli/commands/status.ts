@@ -134,7 +134,7 @@ function queryEachNode(client: SextonClient, timeoutMs: number): Promise<readonl
 function firstLine(io: CliIo, reading: Reading): string {
   return reading.leader === undefined
     ? noLeaderLine(reading.error, paintFor(io))
-    : verdictLine(reading.leader.alarms, paintFor(io));
+    : verdictLine(reading.leader.alarms, paintFor(io), reading.leader.purges);
 }
 
 function asText(io: CliIo, reading: Reading): string {

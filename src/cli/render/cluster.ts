@@ -182,6 +182,7 @@ export function leaderStatusText(status: LeaderStatus, nowMs: number, look: Tabl
     ['deleted', `${counted(purges.objectsDeletedTotal, 'object')}, ${bytes(purges.bytesDeletedTotal)}`],
     ['object store', storeText(objectStore)],
   ];
+  for (const limit of objectStore.limits ?? []) fields.push(['store limit', limit]);
   if (status.featureLevel > 0) fields.push(['feature level', featureLevelText(status)]);
   if (purges.lateObjectsTotal > 0) {
     const late = `${count(purges.lateObjectsTotal)} objects were written after the purge of their stream, and then deleted`;
@@ -208,7 +209,7 @@ export function leaderStatusText(status: LeaderStatus, nowMs: number, look: Tabl
       return `${paint('ALARM')}  ${named}${printable(message)}\n`;
     })
     .join('');
-  return `${verdictLine(status.alarms, paint)}\n${renderFields(fields)}\n${renderTable(MEMBER_COLUMNS, members, look)}${matrix}${alarms === '' ? '' : `\n${alarms}`}`;
+  return `${verdictLine(status.alarms, paint, purges)}\n${renderFields(fields)}\n${renderTable(MEMBER_COLUMNS, members, look)}${matrix}${alarms === '' ? '' : `\n${alarms}`}`;
 }
 
 function featureLevelText({ featureLevel, featureLevelMax, featureLevelWaitsFor }: LeaderStatus): string {

@@ -33,7 +33,8 @@ export function purgeHeader({ summary, storeLoad }: Pick<PurgePage, 'summary' | 
   return `purges: ${printable(summaryText(summary))}\n${load}\n`;
 }
 
-export function purgeRow(purge: Purge, nowMs: number): string[] {
+/** `stopMessage`: why all purges are stopped, for a purge that has no other reason. */
+export function purgeRow(purge: Purge, nowMs: number, stopMessage = ''): string[] {
   const { stream, objectsPerSecond } = purge;
   const { purge: status } = stream;
   const nextMs = status?.phase === 'WAITING' ? stream.purgeAfterMs : status?.nextAttemptTimeMs;
@@ -47,7 +48,7 @@ export function purgeRow(purge: Purge, nowMs: number): string[] {
     left(purge),
     String(status?.attempts ?? 0),
     nextMs === undefined || nextMs <= nowMs ? '-' : `in ${formatDuration(nextMs - nowMs)}`,
-    reason(purge),
+    reason(purge) || (status?.phase === 'HELD' ? stopMessage : ''),
   ];
 }
 

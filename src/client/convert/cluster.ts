@@ -76,6 +76,7 @@ function toObjectStore(wire: ObjectStoreStatus__Output | null): ObjectStoreStatu
     enforcesExpiry: wire?.enforcesExpiry ?? false,
     conditionalDelete: wire?.conditionalDelete ?? false,
     deleteBatchLimit: wire?.deleteBatchLimit ?? 0,
+    limits: wire?.limits ?? [],
     clock: wire ? toClock(wire) : undefined,
     load: toStoreLoad(wire?.load),
     probeTimeMs: timeMs(wire?.probeTime),

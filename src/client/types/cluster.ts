@@ -108,6 +108,8 @@ export interface ObjectStoreStatus {
   readonly enforcesExpiry: boolean;
   readonly conditionalDelete: boolean;
   readonly deleteBatchLimit: number;
+  /** What the probe could not check, or what a purge cannot reach in this store: one sentence each. */
+  readonly limits?: readonly string[];
   /** The store's clock compared with the leader's; undefined = it has none, or is not measured yet. */
   readonly clock: ClockMeasurement | undefined;
   readonly load: StoreLoad;

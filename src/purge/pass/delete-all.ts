@@ -9,6 +9,7 @@ import { ObjectStoreError } from '../../objectstore/object-store.js';
 import { abortUploads } from './abort-uploads.js';
 import { deletePart } from './delete-part.js';
 import { PurgeFailure } from '../failure.js';
+import { assertNotHidden } from './hidden-prefix.js';
 import { firstObjectLeft, firstVersionLeft } from './listing.js';
 import type { ListingPlan } from './pass-listing.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
@@ -20,6 +21,7 @@ const PROOF_ROUNDS_MAX = 3;
 /** Returns when a listing has proved the prefix empty. Throws PurgeFailure, PurgeStopped. */
 export async function deleteAll(deletion: PrefixDeletion): Promise<void> {
   deletion.assertMayProceed(); // P1
+  await assertNotHidden(deletion); // P7: the metadata may be listed although the data is not.
   await survey(deletion);
   let versions = deletion.env.capabilities().versioning !== 'never';
   for (let round = 1; ; round++) {
@@ -78,7 +80,9 @@ export async function findLeft(
 ): Promise<{ readonly kind: 'object' | 'version'; readonly key: string } | undefined> {
   const [object, version] = await bothOrFirstError(firstObjectLeft(deletion), versionLeft(deletion));
   if (object !== undefined) return { kind: 'object', key: object };
-  return version === undefined ? undefined : { kind: 'version', key: version };
+  if (version !== undefined) return { kind: 'version', key: version };
+  await assertNotHidden(deletion);
+  return undefined;
 }
 
 /** A store without versions may answer UNSUPPORTED, if the probe found the same. */

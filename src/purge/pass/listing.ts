@@ -123,7 +123,9 @@ export async function olderLeft(deletion: PrefixDeletion, beforeMs: number): Pro
   const { multipartUploads, versioning } = deletion.env.capabilities();
   if (multipartUploads) {
     for await (const uploads of listUploads(deletion)) {
-      const older = uploads.find(({ initiatedMs }) => initiatedMs < beforeMs);
+      const older = uploads.find(
+        ({ initiatedMs, isAgeUnknown = false }) => isAgeUnknown || initiatedMs < beforeMs,
+      );
       if (older !== undefined) return older.key;
     }
   }

@@ -108,6 +108,7 @@ function toObjectStore({ objectStore, purge }: LeaderView): ObjectStoreStatus {
     enforcesExpiry: requestExpiry,
     conditionalDelete,
     deleteBatchLimit: deleteBatchMax,
+    limits: [...(store.capabilities.limits ?? [])],
     ...toClock(clockOffsetMs === undefined ? undefined : { offsetMs: clockOffsetMs, errorMs: clockErrorMs }),
     probeTime: toTimestamp(store.probedMs),
   };

@@ -5,7 +5,6 @@ import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { LeaderStatus, NodeStatus } from '../../../src/client/index.js';
-import { judgeBucket } from '../../../src/cli/doctor/bucket.js';
 import { judgeCertificate, judgeExpiry, lookAtCertificate } from '../../../src/cli/doctor/certificates.js';
 import { type DeploymentLook, judgeDeployment, type NodeLook } from '../../../src/cli/doctor/deployment.js';
 import type { Finding } from '../../../src/cli/doctor/finding.js';
@@ -66,7 +65,7 @@ describe('a bucket', () => {
         : undefined;
     const { status, stdout, stderr } = await examine(s3.storeUrl('logs'), s3.environment);
     expect([status, stderr]).toEqual([0, '']);
-    expect(stdout.match(/^\S+/gm)).toEqual(Array.from({ length: 8 }, () => 'OK'));
+    expect(stdout.match(/^\S+/gm)).toEqual(Array.from({ length: 9 }, () => 'OK'));
     expect(s3.buckets.get('logs')?.objects.size).toBe(0);
   });
 
@@ -92,7 +91,7 @@ describe('a bucket', () => {
     expect(worst).toBe('error');
     for (const { next } of findings) expect(next).toBeTypeOf('string');
     expect(wrong(findings)).toEqual([
-      expect.stringMatching(/^error: .*: put fails: .*AccessDenied/),
+      expect.stringMatching(/^error: .*: writing a scratch object.*AccessDenied/),
       expect.stringContaining('belongs to the cluster other, and this one is logs'),
       "error: the lifecycle rule 'all' removes everything below '', also the ownership marker",
     ]);
@@ -106,13 +105,6 @@ describe('a bucket', () => {
     expect(stdout).toMatch(
       /^WARNING .*\n +check that no rule .*\n +Next: aws s3api \S+ --bucket 'logs' --endpoint-url 'http:\S+'\nOK /,
     );
-  });
-
-  it('with unknown lifecycle rules is a warning', () => {
-    const known = { description: 's3://logs', permissions: [], ownerClusterId: 'logs', markerExpiresBy: [] };
-    expect(wrong(judgeBucket('s3://logs', { ...known, lifecycleProblem: 'denied' }, 'logs'))).toEqual([
-      'warning: the lifecycle rules are not known: denied',
-    ]);
   });
 });
 

@@ -391,7 +391,7 @@ describe('looks and the throttle', () => {
     await world.untilPhase(dead, 'BLOCKED');
     const { purge } = recordOf(scene);
     expect(purge.blockedReason).toBe('ACCESS_DENIED');
-    expect(purge.lastError).toMatch(/^access denied: allow s3:GetObject/);
+    expect(purge.lastError).toMatch(/^access denied: allow .*reading the metadata/);
     await world.assertClean();
   });
 });

@@ -1,6 +1,6 @@
 /** P5 and P6: how a purge handles a store that throttles, refuses, omits keys, fails and recovers. */
 import { describe, expect, it } from 'vitest';
-import type { StoreErrorKind } from '../../../src/objectstore/object-store.js';
+import { ObjectStoreError, type StoreErrorKind } from '../../../src/objectstore/object-store.js';
 import { storeError } from '../../support/memory-object-store.js';
 import { PurgeWorld } from './purge-world.js';
 
@@ -215,7 +215,13 @@ describe('P5: one stream never delays another', () => {
       const stream = world.stream('app', 10);
       world.catalog.markDeleted('app');
       world.onRequest = (request) =>
-        request.kind === kind ? { error: storeError('ACCESS_DENIED') } : undefined;
+        request.kind === kind
+          ? {
+              error: new ObjectStoreError('ACCESS_DENIED', undefined, 'refused', {
+                remedy: `allow ${permission} to it`,
+              }),
+            }
+          : undefined;
       world.lead();
       await world.untilPhase(stream, 'BLOCKED');
       expect(world.catalog.stream(stream.incarnation)?.purge.lastError).toContain(`allow ${permission} `);

@@ -56,6 +56,11 @@ export interface ObjectStoreStatus {
    * The requests that purging sends to the store, and their limits.
    */
   'load'?: (_sexton_v1_StoreLoad | null);
+  /**
+   * What the probe could not check, or what a purge cannot reach in this store. One English
+   * sentence each.
+   */
+  'limits'?: (string)[];
 }
 
 /**
@@ -110,4 +115,9 @@ export interface ObjectStoreStatus__Output {
    * The requests that purging sends to the store, and their limits.
    */
   'load': (_sexton_v1_StoreLoad__Output | null);
+  /**
+   * What the probe could not check, or what a purge cannot reach in this store. One English
+   * sentence each.
+   */
+  'limits': (string)[];
 }

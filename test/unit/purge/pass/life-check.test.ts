@@ -194,7 +194,7 @@ describe('a look at the metadata', () => {
       kind === 'get' ? { error: storeError('ACCESS_DENIED', 'AccessDenied') } : undefined;
     const failure = (await scene.look()) as PurgeFailure;
     expect(failure).toMatchObject({ blockedReason: 'ACCESS_DENIED' });
-    expect(failure.message).toMatch(/allow s3:GetObject to Sexton's identity.*reading the metadata/);
+    expect(failure.message).toMatch(/allow this request to Sexton's identity.*reading the metadata/);
     expect(scene.finished).toEqual(['look ok', 'look ACCESS_DENIED']);
   });
 
