@@ -1,5 +1,5 @@
 /**
- * The rules of the guards. Every way to DELETED takes its tombstone from {@link newTombstone}, and every way from DELETED to
+ * C7: the rules of the guards. Every way to DELETED takes its tombstone from {@link newTombstone}, and every way from DELETED to
  * PURGING asks {@link stoppedByBudget}.
  *
  * The budget is checked twice. The check at the delete raises the alarm at once, while the whole grace period is still ahead. The

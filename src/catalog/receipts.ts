@@ -1,5 +1,5 @@
 /**
- * Receipts: one record for each purge, written with PURGED and updated by its sweeps. They are numbered in the order of their
+ * C8: one receipt for each purge, written with PURGED and updated by its sweeps. They are numbered in the order of their
  * purges, which is also the order of their times. Each new receipt removes a bounded number of the oldest ones that are past the
  * retention or beyond the count. Readers skip expired receipts that are still stored.
  */
