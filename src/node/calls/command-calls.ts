@@ -19,7 +19,7 @@ import type { Reads } from '../driver/reads.js';
 import { refusalError } from '../driver/refusals.js';
 import type { FeatureLevels } from '../monitoring/feature-levels.js';
 import type { CatalogReads } from './catalog-reads.js';
-import type { WatchHub } from '../queries/watch-hub.js';
+import type { WatchHub } from './watch-hub.js';
 
 /** How long a command waits for a feature level that this member has accepted. A new cluster agrees on it within about a second. */
 const LEVEL_WAIT_MS = 3_000;

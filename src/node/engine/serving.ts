@@ -7,7 +7,7 @@ import { Reads } from '../driver/reads.js';
 import { MemberServices } from '../membership/member-services.js';
 import { StaleAddresses } from '../membership/stale-addresses.js';
 import { CatalogReads } from '../calls/catalog-reads.js';
-import { WatchHub } from '../queries/watch-hub.js';
+import { WatchHub } from '../calls/watch-hub.js';
 import type { ClusterClock } from '../time/cluster-clock.js';
 import type { Consensus } from './consensus.js';
 import type { EngineDeps } from './deps.js';

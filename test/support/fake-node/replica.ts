@@ -4,7 +4,7 @@ import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import type { CatalogReader, Command } from '../../../src/catalog/types.js';
 import type { ProposeResult } from '../../../src/node/api/calls.js';
 import { CatalogReads } from '../../../src/node/calls/catalog-reads.js';
-import { WatchHub } from '../../../src/node/queries/watch-hub.js';
+import { WatchHub } from '../../../src/node/calls/watch-hub.js';
 import type { MemberId } from '../../../src/raft/types.js';
 import { type Clock, systemClock } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';

@@ -1,0 +1,209 @@
+/**
+ * Watches pull: each watch keeps a cursor and reads the events after it, from memory while it keeps up and from the
+ * catalog's history when it does not. A slow watch therefore costs no queue, and no watch loses an event or sees one
+ * twice (etcd #17529, #15220: events lost on starvation, progress reported too early).
+ *
+ * A node that no longer keeps up with the cluster ends its watches, and their clients continue on another node.
+ */
+import type { Revision, StreamEvent, StreamRecord } from '../../catalog/types.js';
+import { SextonError } from '../../shared/errors.js';
+import type { PurgeProgressed, WatchItem, WatchOptions } from '../api/streams-api.js';
+import { Condition } from '../../shared/condition.js';
+import { Freshness, type FreshnessDeps } from './freshness.js';
+
+/** Latest events kept decoded in memory for watches that keep up. */
+const RECENT_EVENTS = 4_096;
+/** The same while no watch is open. Events that are dropped this early cost the garbage collector nothing. */
+const UNWATCHED_EVENTS = 256;
+/** Latest progress of purges, enough for a watch that keeps up. Progress is not stored anywhere else. */
+const RECENT_PROGRESS = 1_024;
+/** Events read from the history in one step, for a watch that does not keep up. */
+const HISTORY_PAGE = 500;
+const DEFAULT_PROGRESS_INTERVAL_MS = 10_000;
+
+export interface WatchHubDeps extends FreshnessDeps {
+  readonly maxWatches: number;
+  readonly appliedIndex: () => number;
+  /** Oldest revision that a watch may start after. */
+  readonly eventFloor: () => number;
+  readonly readHistory: (afterRevision: Revision, limit: number) => Promise<readonly StreamEvent[]>;
+}
+
+export class WatchHub {
+  readonly #deps: WatchHubDeps;
+  #recent: StreamEvent[] = [];
+  #progressed: PurgeProgressed[] = [];
+  /** Every event after this revision is in `#recent`. */
+  #recentFloor: number;
+  readonly #applied = new Condition();
+  #open = 0;
+  /** Exists while a watch is open. */
+  #freshness: Freshness | undefined;
+  #stopped = false;
+
+  constructor(deps: WatchHubDeps) {
+    this.#deps = deps;
+    this.#recentFloor = deps.appliedIndex();
+  }
+
+  get openCount(): number {
+    return this.#open;
+  }
+
+  publish(events: readonly StreamEvent[], progressed: readonly PurgeProgressed[] = []): void {
+    for (const event of events) this.#recent.push(event);
+    for (const progress of progressed) this.#progressed.push(progress);
+    if (this.#progressed.length > 2 * RECENT_PROGRESS)
+      this.#progressed.splice(0, this.#progressed.length - RECENT_PROGRESS);
+    const kept = this.#open > 0 ? RECENT_EVENTS : UNWATCHED_EVENTS;
+    if (this.#recent.length > 2 * kept) {
+      const dropped = this.#recent.splice(0, this.#recent.length - kept);
+      this.#recentFloor = dropped[dropped.length - 1]?.revision ?? this.#recentFloor;
+    }
+  }
+
+  /** The applied index moved, after its events were published. */
+  applied(): void {
+    this.#applied.notify();
+  }
+
+  /** A snapshot replaced the catalog: the events in memory are no longer complete. */
+  reset(): void {
+    this.#recent = [];
+    this.#progressed = [];
+    this.#recentFloor = this.#deps.appliedIndex();
+    this.applied();
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#freshness?.stop();
+    this.applied();
+  }
+
+  async *watch(options: WatchOptions): AsyncGenerator<WatchItem, void, undefined> {
+    if (this.#open >= this.#deps.maxWatches) {
+      throw new SextonError('TOO_MANY_REQUESTS', `${this.#open} watches are open on this node`, {
+        retryAfterMs: 1_000,
+      });
+    }
+    this.#open++;
+    const freshness = (this.#freshness ??= new Freshness(this.#deps, () => this.#applied.notify()));
+    try {
+      yield* this.#follow(options, freshness);
+    } finally {
+      if (--this.#open === 0) {
+        freshness.stop();
+        this.#freshness = undefined;
+      }
+    }
+  }
+
+  async *#follow(options: WatchOptions, freshness: Freshness): AsyncGenerator<WatchItem, void, undefined> {
+    const firstCheck = freshness.check;
+    const progressMs = options.progressIntervalMs ?? DEFAULT_PROGRESS_INTERVAL_MS;
+    let cursor = options.startRevision ?? this.#deps.appliedIndex();
+    if (cursor > this.#deps.appliedIndex()) {
+      // Either this node is behind, or the revision comes from another cluster and would never be reached.
+      const confirmed = await this.#deps.confirmedIndex();
+      if (cursor > confirmed) throw neverReached(cursor, confirmed);
+    }
+    yield { kind: 'header', revision: cursor, oldestRevision: this.#deps.eventFloor() };
+    let lastSentMs = this.#deps.clock.monotonicMs();
+    while (!options.signal.aborted) {
+      if (this.#stopped) throw new SextonError('NODE_STOPPING', 'this node is stopping; resume on another');
+      if (freshness.isStaleSince(firstCheck)) throw freshness.refusal();
+      // Read before the events: what is applied afterwards belongs to the next round.
+      const upTo = this.#deps.appliedIndex();
+      const news = upTo > cursor ? await this.#newsAfter(cursor, options) : [];
+      for (const { revision, stream, item } of news) {
+        cursor = revision;
+        if (!matches(stream, options)) continue;
+        yield item;
+        lastSentMs = this.#deps.clock.monotonicMs();
+      }
+      if (news.length > 0) continue;
+      cursor = Math.max(cursor, upTo);
+      // Progress makes a client forget which nodes have failed. It could then alternate between two stale nodes for ever.
+      const { isFresh } = freshness;
+      if (isFresh && this.#deps.clock.monotonicMs() - lastSentMs >= progressMs) {
+        yield { kind: 'progress', revision: cursor };
+        lastSentMs = this.#deps.clock.monotonicMs();
+      }
+      const hasWork = (): boolean =>
+        this.#stopped ||
+        this.#deps.appliedIndex() > cursor ||
+        freshness.isFresh !== isFresh ||
+        freshness.isStaleSince(firstCheck);
+      await this.#applied.until(hasWork, {
+        clock: this.#deps.clock,
+        maxMs: isFresh ? Math.max(1, lastSentMs + progressMs - this.#deps.clock.monotonicMs()) : Infinity,
+        signal: options.signal,
+      });
+    }
+  }
+
+  /** In ascending revision. Progress exists only in memory: a watch that still reads the history gets only events. */
+  async #newsAfter(revision: Revision, options: WatchOptions): Promise<readonly News[]> {
+    const keepsUp = revision >= this.#recentFloor;
+    const news = (await this.#eventsAfter(revision)).map((event): News => {
+      return { revision: event.revision, stream: event.stream, item: { kind: 'event', event } };
+    });
+    if (!keepsUp || options.includePurgeProgress !== true) return news;
+    for (const progress of after(this.#progressed, revision))
+      news.push({ ...progress, item: { kind: 'purgeProgress', progress } });
+    // One entry makes an event or progress, never both.
+    return news.sort((a, b) => a.revision - b.revision);
+  }
+
+  async #eventsAfter(revision: Revision): Promise<readonly StreamEvent[]> {
+    if (revision >= this.#recentFloor) {
+      return after(this.#recent, revision);
+    }
+    const events = await this.#deps.readHistory(revision, HISTORY_PAGE);
+    // After the read: trimming never removes what was read, but may have removed what was before it.
+    const floor = this.#deps.eventFloor();
+    if (revision < floor) {
+      throw new SextonError(
+        'REVISION_COMPACTED',
+        `events up to revision ${floor} are no longer kept; list again`,
+        {
+          metadata: { oldest_revision: String(floor) },
+        },
+      );
+    }
+    return events;
+  }
+}
+
+/** Searches from the end, because most watches lack only the last few items. */
+function after<Item extends { readonly revision: Revision }>(
+  items: readonly Item[],
+  revision: Revision,
+): Item[] {
+  return items.slice(items.findLastIndex((item) => item.revision <= revision) + 1);
+}
+
+function neverReached(startRevision: Revision, confirmed: number): SextonError {
+  const description =
+    `is ${startRevision}, but the latest revision of the cluster is ${confirmed}: ` +
+    'the revision is from another cluster, or this cluster was created again; list the streams again';
+  return new SextonError('INVALID_ARGUMENT', `start_revision: ${description}`, {
+    violations: [{ field: 'start_revision', description }],
+    metadata: { confirmed_revision: String(confirmed) },
+  });
+}
+
+interface News {
+  readonly revision: Revision;
+  readonly stream: StreamRecord;
+  readonly item: WatchItem;
+}
+
+function matches(stream: StreamRecord, options: WatchOptions): boolean {
+  return (
+    (options.tenant === undefined || stream.tenant === options.tenant) &&
+    stream.name.startsWith(options.namePrefix) &&
+    (options.isVisible?.(stream) ?? true)
+  );
+}
