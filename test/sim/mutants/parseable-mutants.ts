@@ -44,8 +44,8 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/node/leader/session-barrier.ts',
-        find: 'return this.#isDrained(drainRevision) && (discardNewWrites || !this.#takenUp.has(incarnation));',
-        replace: 'return this.#isDrained(drainRevision);',
+        find: 'return this.#isDrained(purge) && this.#naming(incarnation, purge).length === 0;',
+        replace: 'return this.#isDrained(purge);',
       },
     ],
     withinSeeds: 20,
