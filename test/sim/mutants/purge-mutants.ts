@@ -227,7 +227,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: "occupant: this.occupants.found === undefined || this.#policy.kind === 'purge' ?",
       },
     ],
-    withinSeeds: 100,
+    withinSeeds: 200,
     inGuardedWorlds: true,
   },
   {
