@@ -1,4 +1,4 @@
-/** The table of Parseable's windows names a test for each row. Every named test must exist under that title. */
+/** The purger's page names a test for each window and incident. Every named test must exist under that title. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -22,9 +22,9 @@ describe('docs/internals/purge.md', () => {
   const lines = readFileSync(`${ROOT}docs/internals/purge.md`, 'utf8').split('\n');
   const all = lines.filter((line) => line.startsWith('|')).flatMap(claims);
 
-  it('names a test for every window', () => {
-    const rows = lines.filter((line) => line.startsWith('| ')).slice(1);
-    expect(rows).toHaveLength(11);
+  it('names a test for every window and every incident', () => {
+    const rows = lines.filter((line) => line.startsWith('| ') && !line.endsWith('| test |'));
+    expect(rows).toHaveLength(28);
     expect(rows.filter((row) => claims(row).length === 0)).toEqual([]);
   });
 
