@@ -38,6 +38,8 @@ const USUAL_METADATA_BYTES = 4_096;
 const UNUSUAL_METADATA_WEIGHT = 16;
 /** A call that is open for longer makes no garbage, and counts with its real size: a watch with a large JWT, for example. */
 const UNUSUAL_METADATA_MS = 1_000;
+/** A compressed message counts this many times. While it waits, it keeps its call and the buffers of both alive. */
+const COMPRESSED_WEIGHT = 8;
 const WARN_EVERY_MS = 300_000;
 /** While connections are closed under a flood. V8 alone let their calls pile up to 430 MiB. */
 const COLLECT_EVERY_MS = 1_000;
@@ -226,7 +228,7 @@ export class GrpcConnections {
     // gRPC reads on when the handler has taken every message.
     if (PIPELINES.has(headers[':path'])) stream.on('resume', release);
     this.#expanders.set(stream, (message) => {
-      hold(message.bytes.length);
+      hold(Math.max(CALL_BYTES_MIN, message.bytes.length) * COMPRESSED_WEIGHT);
       this.#inflater.add(session, {
         ...message,
         done: (result) => {

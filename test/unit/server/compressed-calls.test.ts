@@ -58,7 +58,7 @@ describe('a compressed call', () => {
   it.each(['gzip', 'deflate'] as const)('works with %s, alone and as a long pipeline', async (name) => {
     // The frames together exceed this limit, unless each one returns its share.
     const client = compressing(
-      (await start({ openCallBytesMax: 32 * 1024 })).address,
+      (await start({ openCallBytesMax: 48 * 1024 })).address,
       compressionAlgorithms[name],
     );
     expect((await unary(client, client.CreateStream, { name: 'web' })).stream?.name).toBe('web');
