@@ -71,7 +71,7 @@ export class CatalogComparison {
   #adopted = 0;
   #followed = 0;
   #clusterProblem: string | undefined;
-  #saidProblem: string | undefined;
+  #loggedProblem: string | undefined;
 
   constructor(settings: ComparisonSettings, deps: CatalogComparisonDeps) {
     this.#settings = settings;
@@ -232,8 +232,8 @@ export class CatalogComparison {
 
   #logProblem(): void {
     const { problem } = this.status();
-    if (problem !== undefined && problem !== this.#saidProblem)
+    if (problem !== '' && problem !== this.#loggedProblem)
       this.#deps.logger.warn({ problem }, 'cannot compare the catalog with Parseable');
-    this.#saidProblem = problem;
+    this.#loggedProblem = problem;
   }
 }

@@ -100,19 +100,8 @@ export class RequestCheck {
     kind: 'window' | 'stale',
     signal: AbortSignal,
   ): Promise<Permission> {
-    const { client, clock, callTimeoutMs } = this.#deps;
-    // Most old names that a node holds are in use again, and this read costs less than the listings below.
-    if (
-      kind === 'stale' &&
-      (await this.#latest(tombstone, signal))?.stream.incarnation !== tombstone.incarnation
-    )
-      return 'over';
-    // After the window, the catalog may have given the prefix, or a part of it, to a stream with another name.
-    if (
-      kind === 'stale' &&
-      (await ownsPartOf(client.listStreams({ states: OWNING }, { signal }), tombstone.prefix))
-    )
-      return 'over';
+    const { clock, callTimeoutMs } = this.#deps;
+    if (kind === 'stale' && (await this.#hasNewOwner(tombstone, signal))) return 'over';
     const lives = isListable(tombstone.name)
       ? this.#isListed(tombstone, signal)
       : this.#isFoundByAudit(tombstone, signal);
@@ -143,6 +132,13 @@ export class RequestCheck {
     if (verdict === 'not-committed' || verdict === 'not-owned') return 'over';
     this.#emptied.delete(tombstone);
     throw new StreamProblem(WAITS[verdict]);
+  }
+
+  /** After the window, the catalog may have given the prefix, or a part of it, to a stream of any name. */
+  async #hasNewOwner(tombstone: Tombstone, signal: AbortSignal): Promise<boolean> {
+    // The same name is the usual case, and this read costs less than a listing.
+    if ((await this.#latest(tombstone, signal))?.stream.incarnation !== tombstone.incarnation) return true;
+    return ownsPartOf(this.#deps.client.listStreams({ states: OWNING }, { signal }), tombstone.prefix);
   }
 
   /** A node lists a name exactly if the bucket has metadata of it. */

@@ -79,6 +79,7 @@ async function restore(stage: Stage): Promise<void> {
   );
   await mustBeKept(stage, stream, events, Date.now() + WATCH_MS, 'after the restore');
   const before = await stream.dataKeys();
+  // The purge also waits until the session of the earlier gateway has expired, which takes over six minutes.
   await world.client.resumePurges('cluster');
   await untilTrue(
     'the restored purge has ended, and the second incarnation is adopted',
