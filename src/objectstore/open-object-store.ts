@@ -15,6 +15,8 @@ export interface ObjectStoreDeps {
   readonly userAgent?: string;
   /** Whether callers wait for writes on this node. The work on large requests then gives way to them. Default: never. */
   readonly areWritesWaiting?: () => boolean;
+  /** Whether the cluster has left the feature level of the last release, so that no member can go back to it. Default: no. */
+  readonly isUpgradeFinal?: () => boolean;
 }
 
 /** Accesses neither disk nor network; `probe` does. */
@@ -22,7 +24,7 @@ export async function openObjectStore(
   config: ObjectStoreConfig,
   deps: ObjectStoreDeps,
 ): Promise<ObjectStore> {
-  if (config.kind === 'local') return new LocalStore({ directory: config.directory, clock: deps.clock });
+  if (config.kind === 'local') return new LocalStore({ directory: config.directory, ...deps });
   const { S3Store } = await import('./s3/store.js');
   return new S3Store(config, deps);
 }

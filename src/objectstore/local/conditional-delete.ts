@@ -25,7 +25,8 @@ import { randomUUID } from 'node:crypto';
 import type { Stats } from 'node:fs';
 import { lstat, mkdir, readdir, readFile, rename, rmdir, unlink, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { errnoOf, isAbsent } from './errors.js';
+import { errnoOf, ignoreAbsent, isAbsent } from './errors.js';
+import { removeEmptyDirectory } from './home.js';
 import { ObjectStoreError } from '../object-store.js';
 
 const FOLDER_SUFFIX = '.deletes';
@@ -151,6 +152,14 @@ export class ConditionalDeletes {
     return found;
   }
 
+  /** Completes all deletes, and removes the temporary directory. A process that still uses it fails its request and loses no file. */
+  async vacate(): Promise<void> {
+    const { temporary } = this.#deps;
+    for (const name of await namesIn(temporary)) await this.removeStale(name);
+    await unlink(join(temporary, RESERVE_NAME)).catch(ignoreAbsent);
+    await removeEmptyDirectory(temporary);
+  }
+
   /** Completes a delete in the temporary directory that is so old that its process is considered dead. */
   async removeStale(name: string): Promise<void> {
     const path = join(this.#deps.temporary, name);
@@ -266,9 +275,4 @@ async function removeFolder(folder: string): Promise<void> {
   }
   await unlink(join(folder, 'record')).catch(ignoreAbsent);
   await rmdir(folder).catch(ignoreAbsent);
-}
-
-function ignoreAbsent(error: unknown): undefined {
-  if (!isAbsent(error)) throw error;
-  return undefined;
 }

@@ -26,6 +26,12 @@ export function isAbsent(error: unknown): boolean {
   return code === 'ENOENT' || code === 'ENOTDIR';
 }
 
+/** For `catch`: undefined if the object does not exist. */
+export function ignoreAbsent(error: unknown): undefined {
+  if (!isAbsent(error)) throw error;
+  return undefined;
+}
+
 /** Wraps errors of the operating system. Returns all others unchanged, for example bugs and aborts. */
 export function localError(error: unknown, doing: string): unknown {
   const code = errnoOf(error);

@@ -18,7 +18,6 @@ import {
   readdir,
   realpath,
   rename,
-  rmdir,
   stat,
   unlink,
   writeFile,
@@ -27,8 +26,16 @@ import type { Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { checkObjectSize } from '../limits.js';
 import { ConditionalDeletes } from './conditional-delete.js';
-import { errnoOf, isAbsent } from './errors.js';
-import { TEMPORARY_NAME } from './paths.js';
+import { errnoOf, ignoreAbsent, isAbsent } from './errors.js';
+import {
+  findHome,
+  moveMarker,
+  OWN_FOLDER,
+  PARSEABLE_FOLDER,
+  removeEmptyDirectory,
+  removeEmptyTree,
+} from './home.js';
+import { keyToNames, pathOf, TEMPORARY_NAME } from './paths.js';
 import { ObjectStoreError } from '../object-store.js';
 
 /** Limit on the attempts of a writer whose directory is repeatedly removed by concurrent deletes. */
@@ -36,49 +43,94 @@ const WRITE_ATTEMPTS = 100;
 /** Age at which a file in the temporary directory is considered left over from a dead process. */
 const STALE_TEMPORARY_MS = 60 * 60 * 1000;
 
+interface LocalFilesOptions {
+  readonly durable: boolean;
+  /** See {@link findHome}. */
+  readonly mayMove: () => boolean;
+}
+
 export class LocalFiles {
   /** With every symbolic link resolved. */
   readonly root: string;
-  readonly conditionalDeletes: ConditionalDeletes;
-  readonly #temporary: string;
   readonly #durable: boolean;
+  readonly #mayMove: () => boolean;
   readonly #device: number;
   readonly #inode: number;
   readonly #instance = randomUUID();
+  /** For both possible homes (`home.ts`): another process may have used the other one. */
+  readonly #deletesAtRoot: ConditionalDeletes;
+  readonly #deletesInside: ConditionalDeletes;
+  #home: string | undefined;
   #temporaryCount = 0;
 
-  private constructor(root: string, identity: Stats, durable: boolean) {
+  private constructor(root: string, identity: Stats, { durable, mayMove }: LocalFilesOptions) {
     this.root = root;
-    this.#temporary = join(root, TEMPORARY_NAME);
     this.#durable = durable;
+    this.#mayMove = mayMove;
     this.#device = identity.dev;
     this.#inode = identity.ino;
-    this.conditionalDeletes = new ConditionalDeletes({
-      root,
-      temporary: this.#temporary,
-      durable,
-      giveBack: async (moved, path) => {
-        await this.#place(moved, path, true);
-        if (durable) await syncDirectory(dirname(path)).catch(ignoreAbsent);
-      },
-    });
+    const deletesIn = (home: string): ConditionalDeletes =>
+      new ConditionalDeletes({
+        root,
+        temporary: join(home, TEMPORARY_NAME),
+        durable,
+        giveBack: async (moved, path) => {
+          await this.#place(moved, path, true);
+          if (durable) await syncDirectory(dirname(path)).catch(ignoreAbsent);
+        },
+      });
+    this.#deletesAtRoot = deletesIn(root);
+    this.#deletesInside = deletesIn(join(root, PARSEABLE_FOLDER));
   }
 
   /** Creates the directory if it is missing, and removes the incomplete files of killed processes. */
-  static async open(directory: string, durable: boolean, nowMs: number): Promise<LocalFiles> {
+  static async open(directory: string, options: LocalFilesOptions, nowMs: number): Promise<LocalFiles> {
     await mkdir(directory, { recursive: true });
     const root = await realpath(directory);
-    const files = new LocalFiles(root, await stat(root), durable);
-    await mkdir(files.#temporary, { recursive: true });
-    for (const name of await readdir(files.#temporary)) {
-      const age = await lstat(join(files.#temporary, name)).then(
+    const files = new LocalFiles(root, await stat(root), options);
+    const home = await files.home();
+    const temporary = join(home, TEMPORARY_NAME);
+    for (const name of await readdir(temporary)) {
+      const age = await lstat(join(temporary, name)).then(
         (stats) => nowMs - stats.mtimeMs,
         () => 0,
       );
-      if (age > STALE_TEMPORARY_MS) await files.conditionalDeletes.removeStale(name);
+      if (age > STALE_TEMPORARY_MS) await files.deletesIn(home).removeStale(name);
     }
-    await files.conditionalDeletes.keepReserve();
     return files;
+  }
+
+  /** The directory that holds the store's own folders now. If that is not the root, it moves them out of the root. */
+  async home(): Promise<string> {
+    const { root } = this;
+    const home = await findHome(root, this.#mayMove());
+    if (home !== this.#home) {
+      await this.checkRoot();
+      await mkdir(join(home, TEMPORARY_NAME), { recursive: true });
+      await this.deletesIn(home).keepReserve();
+      this.#home = home;
+    }
+    if (home === root) return home;
+    if ((await moveMarker(root, home)) && this.#durable)
+      for (const directory of [join(home, OWN_FOLDER), home]) await syncDirectory(directory);
+    await removeEmptyTree(join(root, OWN_FOLDER));
+    await this.#deletesAtRoot.vacate();
+    return home;
+  }
+
+  /** The file of an object. */
+  async pathOf(key: string): Promise<string> {
+    return pathOf(key.startsWith(`${OWN_FOLDER}/`) ? await this.home() : this.root, keyToNames(key));
+  }
+
+  deletesIn(home: string): ConditionalDeletes {
+    return home === this.root ? this.#deletesAtRoot : this.#deletesInside;
+  }
+
+  /** See {@link ConditionalDeletes.finishInterrupted}. */
+  async finishInterrupted(): Promise<boolean> {
+    const atRoot = await this.#deletesAtRoot.finishInterrupted();
+    return (await this.#deletesInside.finishInterrupted()) || atRoot;
   }
 
   /**
@@ -117,7 +169,7 @@ export class LocalFiles {
 
   /** Replaces the file of that name. With `createOnly`, throws PRECONDITION_FAILED if there is one. */
   async write(path: string, body: Uint8Array, createOnly: boolean): Promise<void> {
-    const temporary = this.#temporaryPath();
+    const temporary = join(await this.home(), TEMPORARY_NAME, `${this.#instance}-${this.#temporaryCount++}`);
     try {
       await writeFile(temporary, body, { flag: 'wx', flush: this.#durable });
       await this.#place(temporary, path, createOnly);
@@ -143,7 +195,7 @@ export class LocalFiles {
           throw new ObjectStoreError('PRECONDITION_FAILED', 'PreconditionFailed', `${path} exists already`);
         }
         // A delete has emptied the directory, and removed it between our two calls or left it empty in our way.
-        const retry = code === 'ENOENT' || (isDirectory && (await this.#removeEmptyDirectory(path)));
+        const retry = code === 'ENOENT' || (isDirectory && (await removeEmptyDirectory(path)));
         if (retry && attempt < WRITE_ATTEMPTS) continue;
         if (!isDirectory) throw error;
         throw new ObjectStoreError(
@@ -219,25 +271,8 @@ export class LocalFiles {
   /** Removes the directory and its parents as long as they are empty. Syncs the first one that stays. */
   async removeEmptied(directory: string): Promise<void> {
     let at = directory;
-    while (at !== this.root && (await this.#removeEmptyDirectory(at))) at = dirname(at);
+    while (at !== this.root && (await removeEmptyDirectory(at))) at = dirname(at);
     if (this.#durable) await syncDirectory(at).catch(ignoreAbsent);
-  }
-
-  /** True when the directory is gone. */
-  async #removeEmptyDirectory(directory: string): Promise<boolean> {
-    try {
-      await rmdir(directory);
-      return true;
-    } catch (error) {
-      if (isAbsent(error)) return true;
-      // Not empty, a mount point, or without permission: it stays. An empty directory is not an object.
-      if (['ENOTEMPTY', 'EEXIST', 'EBUSY', 'EACCES', 'EPERM'].includes(errnoOf(error))) return false;
-      throw error;
-    }
-  }
-
-  #temporaryPath(): string {
-    return join(this.#temporary, `${this.#instance}-${this.#temporaryCount++}`);
   }
 }
 
@@ -256,8 +291,4 @@ async function syncDirectory(directory: string): Promise<void> {
   } finally {
     await handle.close();
   }
-}
-
-function ignoreAbsent(error: unknown): void {
-  if (!isAbsent(error)) throw error;
 }

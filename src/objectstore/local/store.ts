@@ -23,7 +23,8 @@ import {
 import { etagOf, type ConditionalDelete, type DeleteIfMatch } from './conditional-delete.js';
 import { isAbsent, localError } from './errors.js';
 import { LocalFiles } from './files.js';
-import { directoryToNames, keyToNames, pathOf } from './paths.js';
+import { isOfParseable, removeEmptyTree } from './home.js';
+import { directoryToNames, pathOf } from './paths.js';
 import { LocalWalk } from './walk.js';
 import { storeSizeBytes, storeTimeMs } from '../store-numbers.js';
 import { ObjectStoreError } from '../object-store.js';
@@ -50,6 +51,8 @@ export interface LocalStoreOptions {
   readonly clock: Clock;
   /** Sync every write and delete to disk. Default true. The demo sets false, because its objects are not real data. */
   readonly durable?: boolean;
+  /** Whether no older version will use the directory again (`home.ts`). Default: one may. */
+  readonly isUpgradeFinal?: (() => boolean) | undefined;
 }
 
 /** Parallel file system calls. They share libuv's few threads with the writes of the log, so the queue must be short. */
@@ -62,6 +65,7 @@ export class LocalStore implements ObjectStore {
   readonly #directory: string;
   readonly #clock: Clock;
   readonly #durable: boolean;
+  readonly #isUpgradeFinal: () => boolean;
   /** By prefix, delimiter and page token; oldest first. */
   readonly #walks = new Map<string, LocalWalk>();
   #files: Promise<LocalFiles> | undefined;
@@ -70,13 +74,14 @@ export class LocalStore implements ObjectStore {
     this.#directory = resolve(options.directory);
     this.#clock = options.clock;
     this.#durable = options.durable ?? true;
+    this.#isUpgradeFinal = options.isUpgradeFinal ?? (() => false);
     this.description = `local directory ${this.#directory}`;
   }
 
   probe(call: CallOptions): Promise<Capabilities> {
     return this.#run('probing', call, async (files) => {
       const key = `${SCRATCH_PREFIX}${randomUUID()}`;
-      const path = pathOf(files.root, keyToNames(key));
+      const path = await files.pathOf(key);
       await files.write(path, Buffer.from('probe'), false);
       await files.remove(path);
       await files.removeEmptied(dirname(path));
@@ -96,19 +101,18 @@ export class LocalStore implements ObjectStore {
   listObjects(options: ListOptions, call: CallOptions): Promise<ObjectPage> {
     return this.#run(`listing ${JSON.stringify(options.prefix)}`, call, async (files) => {
       const max = pageKeys(options.maxKeys);
-      const { conditionalDeletes } = files;
-      if (options.page === undefined) await conditionalDeletes.finishInterrupted();
+      if (options.page === undefined) await files.finishInterrupted();
       let walk = await this.#walkFor(options, files);
       let { hits, more } = await walk.take(max, call.signal);
       // Files that another process moved aside during the walk may be the only ones left (P4).
-      while (hits.length === 0 && (await conditionalDeletes.finishInterrupted())) {
+      while (hits.length === 0 && (await files.finishInterrupted())) {
         walk = await this.#walkFor(options, files);
         ({ hits, more } = await walk.take(max, call.signal));
       }
       const found = await mapParallel(hits, FILE_CALLS, async (hit) =>
         hit.kind === 'object' ? statObject(hit.key, hit.path) : undefined,
       );
-      if (hits.length === 0) await files.checkRoot();
+      if (hits.length === 0) await afterEmptyListing(files, options);
       const last = hits.at(-1);
       const next =
         more && last !== undefined ? `${last.kind === 'prefix' ? 'p' : 'k'}${last.key}` : undefined;
@@ -189,7 +193,7 @@ export class LocalStore implements ObjectStore {
     expiresAtMs: number,
     call: CallOptions,
   ): Promise<DeleteOutcome[]> {
-    const paths = targets.map((target) => pathOf(files.root, keyToNames(target.key)));
+    const paths = await Promise.all(targets.map(({ key }) => files.pathOf(key)));
     const parents = [...new Set(paths.map((path) => dirname(path)))];
     const exists = new Map<string, Promise<boolean>>();
     await mapParallel(parents, FILE_CALLS, async (parent) => {
@@ -225,7 +229,7 @@ export class LocalStore implements ObjectStore {
     const conditional = conditions.filter((condition) => condition !== undefined);
     const outcomes = await (conditional.length === 0
       ? deleteAll(undefined)
-      : files.conditionalDeletes.runBatch(conditional, deleteAll));
+      : files.deletesIn(await files.home()).runBatch(conditional, deleteAll));
     await mapParallel(parents, FILE_CALLS, async (parent) => {
       if (await exists.get(parent)?.catch(() => false)) await files.removeEmptied(parent);
     });
@@ -243,18 +247,18 @@ export class LocalStore implements ObjectStore {
     options: { readonly ifNoneMatch?: boolean },
     call: CallOptions,
   ): Promise<void> {
-    return this.#run(`writing ${JSON.stringify(key)}`, call, (files) => {
+    return this.#run(`writing ${JSON.stringify(key)}`, call, async (files) => {
       checkKey(key);
       checkObjectSize(body.length, key);
-      return files.write(pathOf(files.root, keyToNames(key)), body, options.ifNoneMatch ?? false);
+      return files.write(await files.pathOf(key), body, options.ifNoneMatch ?? false);
     });
   }
 
   getObject(key: string, call: CallOptions): Promise<Uint8Array | undefined> {
     return this.#run(`reading ${JSON.stringify(key)}`, call, async (files) => {
       checkKey(key);
-      await files.conditionalDeletes.finishInterrupted();
-      const body = await files.read(pathOf(files.root, keyToNames(key)));
+      await files.finishInterrupted();
+      const body = await files.read(await files.pathOf(key));
       if (body === undefined) await files.checkRoot();
       return body;
     });
@@ -274,7 +278,11 @@ export class LocalStore implements ObjectStore {
   async #run<T>(doing: string, call: CallOptions, run: (files: LocalFiles) => Promise<T>): Promise<T> {
     call.signal.throwIfAborted();
     try {
-      this.#files ??= LocalFiles.open(this.#directory, this.#durable, this.#clock.wallMs());
+      this.#files ??= LocalFiles.open(
+        this.#directory,
+        { durable: this.#durable, mayMove: this.#isUpgradeFinal },
+        this.#clock.wallMs(),
+      );
       return await run(
         await this.#files.catch((error: unknown) => {
           this.#files = undefined; // The next call tries again: the directory may exist by then.
@@ -285,6 +293,20 @@ export class LocalStore implements ObjectStore {
       throw localError(error, doing);
     }
   }
+}
+
+/**
+ * Deletes remove only the directories that they empty. One that was empty before keeps the stream's folder alive, and Parseable fails
+ * on a top-level folder without metadata. Every purge ends with an empty listing of that folder, also after a crash.
+ */
+async function afterEmptyListing(
+  files: LocalFiles,
+  { prefix, page, startAfter }: ListOptions,
+): Promise<void> {
+  await files.checkRoot();
+  const isWholeStream = /^[^./][^/]*\/$/.test(prefix) && page === undefined && startAfter === undefined;
+  if (isWholeStream && (await isOfParseable(files.root)))
+    await removeEmptyTree(pathOf(files.root, directoryToNames(prefix)));
 }
 
 function walkKey(options: ListOptions, page: string): string {

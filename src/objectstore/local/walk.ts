@@ -9,6 +9,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { compareKeys, sortByKey } from '../key-order.js';
 import { isAbsent, localError } from './errors.js';
+import { PARSEABLE_FOLDER } from './home.js';
 import { decodeName, directoryToNames, pathOf } from './paths.js';
 import { ObjectStoreError } from '../object-store.js';
 
@@ -109,13 +110,13 @@ export class LocalWalk {
   }
 
   async #enter(base: string, path: string): Promise<void> {
-    const entries = await readEntries(path, '', base === '');
+    const entries = await readEntries(path, '', base === '' || base === `${PARSEABLE_FOLDER}/`);
     if (entries.length > 0)
       this.#stack.push({ base, entries: sortByKey(entries, (entry) => entry.piece), at: 0 });
   }
 }
 
-async function readEntries(directory: string, continued: string, isRoot: boolean): Promise<Entry[]> {
+async function readEntries(directory: string, continued: string, isHome: boolean): Promise<Entry[]> {
   let found;
   try {
     found = await readdir(directory, { withFileTypes: true });
@@ -134,7 +135,7 @@ async function readEntries(directory: string, continued: string, isRoot: boolean
     } else if (name.kind === 'continued' && isDirectory) {
       // Segments of more than 255 bytes are rare. Their names are sorted together with the names beside them.
       entries.push(...(await readEntries(path, name.body, false)));
-    } else if (name.kind !== 'temporary' || !isRoot || continued !== '') {
+    } else if (name.kind !== 'temporary' || !isHome || continued !== '') {
       // Skipping it would report a prefix as empty that is not (P4).
       throw new ObjectStoreError(
         'UNSUPPORTED',

@@ -1,0 +1,68 @@
+/**
+ * Decides where the store keeps its own two folders, `.sexton` and `%~~tmp`. Their home is the root, except in a directory of
+ * Parseable's `local-store`. Parseable takes every other top-level folder for a stream, and fails if one has no stream metadata. It
+ * ignores folders inside `.parseable`, which is therefore the home there. Keys below `.sexton/` follow the home; a listing shows
+ * the files under their real names.
+ *
+ * Older versions know only the root. Folders that exist there stay until no such version can share the directory. An older version
+ * that comes back later finds no ownership marker, and purges nothing.
+ */
+import { lstat, mkdir, readdir, rename, rmdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { OWNERSHIP_MARKER_KEY } from '../reserved-keys.js';
+import { errnoOf, ignoreAbsent } from './errors.js';
+import { TEMPORARY_NAME } from './paths.js';
+
+export const PARSEABLE_FOLDER = '.parseable';
+export const OWN_FOLDER = dirname(OWNERSHIP_MARKER_KEY);
+
+export async function isOfParseable(root: string): Promise<boolean> {
+  return (await lstat(join(root, PARSEABLE_FOLDER)).catch(ignoreAbsent))?.isDirectory() === true;
+}
+
+/** `mayMove`: no older version will use this directory again. */
+export async function findHome(root: string, mayMove: boolean): Promise<string> {
+  if (!(await isOfParseable(root))) return root;
+  const inner = join(root, PARSEABLE_FOLDER);
+  if (mayMove) return inner;
+  // In this order, because another process may move the marker between the two calls.
+  const isRootUsed =
+    (await exists(join(root, OWNERSHIP_MARKER_KEY))) || (await exists(join(root, TEMPORARY_NAME)));
+  return isRootUsed && !(await exists(join(inner, OWNERSHIP_MARKER_KEY))) ? root : inner;
+}
+
+/**
+ * Moves the ownership marker from the root to `home` in one step, and returns whether there was one. It replaces a marker in
+ * `home`: an older version wrote it after the last move, and its cluster is bound to it.
+ */
+export async function moveMarker(root: string, home: string): Promise<boolean> {
+  const from = join(root, OWNERSHIP_MARKER_KEY);
+  if (!(await exists(from))) return false;
+  await mkdir(join(home, OWN_FOLDER), { recursive: true });
+  await rename(from, join(home, OWNERSHIP_MARKER_KEY)).catch(ignoreAbsent);
+  return true;
+}
+
+/** Removes the directory if it holds nothing but empty directories. Returns whether it is gone. Never follows a link. */
+export async function removeEmptyTree(directory: string): Promise<boolean> {
+  if ((await lstat(directory).catch(ignoreAbsent))?.isDirectory() !== true) return false;
+  const entries = (await readdir(directory, { withFileTypes: true }).catch(ignoreAbsent)) ?? [];
+  for (const entry of entries) await removeEmptyTree(join(directory, entry.name));
+  return removeEmptyDirectory(directory);
+}
+
+/** True when the directory is gone. */
+export async function removeEmptyDirectory(directory: string): Promise<boolean> {
+  try {
+    await rmdir(directory).catch(ignoreAbsent);
+    return true;
+  } catch (error) {
+    // Not empty, a mount point, or without permission: it stays. An empty directory is not an object.
+    if (['ENOTEMPTY', 'EEXIST', 'EBUSY', 'EACCES', 'EPERM'].includes(errnoOf(error))) return false;
+    throw error;
+  }
+}
+
+async function exists(path: string): Promise<boolean> {
+  return (await lstat(path).catch(ignoreAbsent)) !== undefined;
+}
