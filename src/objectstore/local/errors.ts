@@ -36,7 +36,7 @@ export function ignoreAbsent(error: unknown): undefined {
 export function localError(error: unknown, doing: string): unknown {
   const code = errnoOf(error);
   if (error instanceof ObjectStoreError || !/^E[A-Z0-9]+$/.test(code)) return error;
-  return new ObjectStoreError(KIND_BY_CODE[code] ?? 'TRANSIENT', code, `${doing}: ${errorText(error)}`, {
-    cause: error,
-  });
+  const kind = KIND_BY_CODE[code] ?? 'TRANSIENT';
+  const remedy = kind === 'ACCESS_DENIED' ? "allow Sexton's user to read and write the directory" : undefined;
+  return new ObjectStoreError(kind, code, `${doing}: ${errorText(error)}`, { cause: error, remedy });
 }
