@@ -4,6 +4,7 @@
  */
 import { statfs } from 'node:fs/promises';
 import { readFeatureLevel } from '../catalog/feature-level.js';
+import { levelOf } from '../catalog/features.js';
 import { ClusterClock } from '../node/time/cluster-clock.js';
 import { SextonNode } from '../node/node.js';
 import { resolveNodeOptions, type NodeSettings } from '../node/api/options.js';
@@ -121,6 +122,7 @@ export async function runServe(settings: ServeSettings, hooks: ServeHooks): Prom
       clock: clusterClock,
       logger,
       areWritesWaiting: () => running.areWritesWaiting,
+      isUpgradeFinal: () => running.isUpgradeFinal,
     });
     return await running.run(store, hooks);
   } catch (error) {
@@ -162,6 +164,12 @@ class RunningNode {
     this.#logger = logger;
     this.#clusterClock = clusterClock;
     this.#whileLeading = whileLeading;
+  }
+
+  /** The mirrored journal is the first feature after the last release. */
+  get isUpgradeFinal(): boolean {
+    const agreed = this.#storage && readFeatureLevel(this.#storage.catalog);
+    return (agreed?.level ?? 0) >= levelOf('mirroredJournal');
   }
 
   get areWritesWaiting(): boolean {
