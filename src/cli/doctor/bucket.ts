@@ -118,6 +118,14 @@ function judgeCopies({ copies, commandToShow }: BucketInspection, again: NextCom
         commandToShow('replication') ?? again,
       ),
     );
+  if (softDelete === 'enabled')
+    found.push(
+      warning(
+        'soft delete keeps purged objects for a while',
+        'switch it off if a purge must be final',
+        commandToShow('softDelete') ?? again,
+      ),
+    );
   if (softDelete === 'default')
     found.push(
       warning(

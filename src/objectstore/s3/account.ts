@@ -17,12 +17,27 @@ export interface S3Account {
 }
 
 /** The settings that select the server. Endpoints in files and variables that only the SDK reads have no effect. */
-export function addressOf({ endpoint, region, pathStyle }: S3Config): S3ClientConfig {
+export function addressOf(config: S3Config): S3ClientConfig {
+  const { endpoint, region, pathStyle } = config;
+  const { UseFIPS, UseDualStack } = variantOf(config);
   return {
+    useFipsEndpoint: UseFIPS,
+    useDualstackEndpoint: UseDualStack,
     region,
     forcePathStyle: pathStyle,
     ignoreConfiguredEndpointUrls: true,
     ...(endpoint === undefined ? {} : { endpoint }),
+  };
+}
+
+/** The SDK refuses a variant beside an endpoint. */
+function variantOf({ endpoint, usesFips = false, usesDualStack = false }: S3Config): {
+  readonly UseFIPS: boolean;
+  readonly UseDualStack: boolean;
+} {
+  return {
+    UseFIPS: usesFips && endpoint === undefined,
+    UseDualStack: usesDualStack && endpoint === undefined,
   };
 }
 
@@ -33,6 +48,7 @@ export function openS3Account(config: S3Config): S3Account {
     Region: region,
     Bucket: bucket,
     ForcePathStyle: pathStyle,
+    ...variantOf(config),
     ...(endpoint === undefined ? {} : { Endpoint: endpoint }),
   });
   client.destroy();

@@ -12,6 +12,7 @@ import {
   DeleteObjectCommand,
   GetBucketLifecycleConfigurationCommand,
   GetBucketVersioningCommand,
+  type GetBucketVersioningOutput,
   GetObjectCommand,
   type LifecycleRule,
   PutObjectCommand,
@@ -22,9 +23,10 @@ import { HttpResponse, type HttpRequest } from '@smithy/protocol-http';
 import { checkObjectSize } from '../limits.js';
 import { ObjectStoreError, type CallOptions, type ExpiryRule, type UploadInfo } from '../object-store.js';
 import { addressOf } from './account.js';
-import type { S3Config } from './config.js';
+import type { Encryption, S3Config } from './config.js';
 import { isGone } from './errors.js';
 import type { S3Transport } from './transport.js';
+import { addChecksums, customerKeyInput, encryptionInput } from './write-headers.js';
 
 /** Markers are smaller. */
 const SMALL_BYTES = 1_024;
@@ -40,11 +42,16 @@ interface Exchange extends SendOptions {
 }
 
 export class S3Calls {
+  /** How objects are written. The probe may find that the bucket demands an encryption that the settings do not name. */
+  sse: Encryption | undefined;
+  readonly #config: S3Config;
   readonly #transport: S3Transport;
   readonly #bucket: string;
   readonly #client: S3Client;
 
   constructor(config: S3Config, transport: S3Transport) {
+    this.sse = config.sse;
+    this.#config = config;
     this.#transport = transport;
     this.#bucket = config.bucket;
     this.#client = new S3Client({
@@ -68,28 +75,48 @@ export class S3Calls {
       priority: 'high',
       override: true,
     });
+    addChecksums(this.#client);
   }
 
   /** `createOnly`: throws PRECONDITION_FAILED if the object exists and the server honours the condition. */
   async put(
     key: string,
     body: Uint8Array,
-    options: { readonly createOnly: boolean },
+    options: { readonly createOnly: boolean; readonly sse?: Encryption | undefined },
     exchange: Exchange,
   ): Promise<void> {
     const condition = options.createOnly ? { IfNoneMatch: '*' } : {};
-    const input = { Bucket: this.#bucket, Key: key, Body: body, ...condition };
+    const input = {
+      Bucket: this.#bucket,
+      Key: key,
+      Body: body,
+      ...condition,
+      ...encryptionInput(this.#config, options.sse ?? this.sse),
+    };
     await this.#client.send(new PutObjectCommand(input), exchange);
   }
 
   /** Undefined: no such object. Throws INVALID if it is larger than a marker may be. */
   async get(key: string, exchange: Exchange): Promise<Uint8Array | undefined> {
     try {
-      const command = new GetObjectCommand({ Bucket: this.#bucket, Key: key });
+      return await this.#get({ Key: key, ...customerKeyInput(this.#config) }, exchange);
+    } catch (error) {
+      const isInvalid = error instanceof ObjectStoreError && error.kind === 'INVALID';
+      if (!isInvalid || this.#config.customerKey === undefined) throw error;
+      // The server refuses a key for an object that was written without one. If the object needs a key, ours is the problem.
+      return this.#get({ Key: key }, exchange).catch((second: unknown) => {
+        throw second instanceof ObjectStoreError && second.kind === 'INVALID' ? error : second;
+      });
+    }
+  }
+
+  async #get(input: { readonly Key: string }, exchange: Exchange): Promise<Uint8Array | undefined> {
+    try {
+      const command = new GetObjectCommand({ Bucket: this.#bucket, ...input });
       const options: Exchange = { ...exchange, readsObject: true };
       const { Body } = await this.#client.send(command, options);
       const body = (await Body?.transformToByteArray()) ?? new Uint8Array();
-      checkObjectSize(body.length, key);
+      checkObjectSize(body.length, input.Key);
       return body;
     } catch (error) {
       if (error instanceof ObjectStoreError && error.code === 'NoSuchKey') return undefined;
@@ -106,7 +133,11 @@ export class S3Calls {
 
   /** Returns the id of the upload. */
   async beginUpload(key: string, exchange: Exchange): Promise<string> {
-    const command = new CreateMultipartUploadCommand({ Bucket: this.#bucket, Key: key });
+    const command = new CreateMultipartUploadCommand({
+      Bucket: this.#bucket,
+      Key: key,
+      ...encryptionInput(this.#config, this.sse),
+    });
     const { UploadId } = await this.#client.send(command, exchange);
     if (UploadId !== undefined) return UploadId;
     const message = `${exchange.doing} at ${this.#transport.where}: the response has no upload id`;
@@ -122,10 +153,10 @@ export class S3Calls {
     await unlessGone(this.#client.send(new AbortMultipartUploadCommand(input), exchange));
   }
 
-  /** Undefined: versioning was never enabled. */
-  async versioning(exchange: Exchange): Promise<'Enabled' | 'Suspended' | undefined> {
+  /** `Status` is undefined if versioning was never enabled. */
+  versioning(exchange: Exchange): Promise<Pick<GetBucketVersioningOutput, 'Status' | 'MFADelete'>> {
     const command = new GetBucketVersioningCommand({ Bucket: this.#bucket });
-    return (await this.#client.send(command, exchange)).Status;
+    return this.#client.send(command, exchange);
   }
 
   async expiryRules(exchange: Exchange): Promise<readonly ExpiryRule[]> {

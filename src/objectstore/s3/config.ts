@@ -5,8 +5,10 @@
  * Credentials come only from the environment or the SDK's default chain, never from a URL. No message here contains one.
  */
 import { SextonError } from '../../shared/errors.js';
+import { parseCertificates } from '../../shared/pem-file.js';
+import { readUserFile } from '../../shared/user-file.js';
 
-/** The settings from `--object-store`. Every field except the bucket is optional and also has an environment variable. */
+/** The settings from `--object-store`. Every field is optional, and many also have an environment variable. */
 export interface S3Options {
   readonly bucket?: string | undefined;
   /** `http://host:port` or `https://…`. Absent: AWS. */
@@ -16,7 +18,15 @@ export interface S3Options {
   readonly tlsSkipVerify?: boolean | undefined;
   readonly checksum?: DeleteChecksum | undefined;
   readonly deleteBatchMax?: number | undefined;
+  readonly sse?: Encryption | undefined;
+  readonly kmsKeyId?: string | undefined;
+  readonly softDelete?: boolean | undefined;
+  readonly proxy?: string | undefined;
 }
+
+/** The values of the header `x-amz-server-side-encryption`, and `customer` for the key in `P_S3_SSEC_ENCRYPTION_KEY`. */
+export const ENCRYPTIONS = ['AES256', 'aws:kms', 'aws:kms:dsse', 'customer'] as const;
+export type Encryption = (typeof ENCRYPTIONS)[number];
 
 /** The integrity header of a batch delete. `auto` starts with CRC32 and changes to MD5 if the server requires it. */
 export type DeleteChecksum = 'auto' | 'md5';
@@ -40,6 +50,20 @@ export interface S3Config {
   readonly deleteBatchMax: number;
   /** Undefined: the SDK's default chain (profiles, web identity, container and instance roles). */
   readonly credentials: StaticCredentials | undefined;
+  /** How Sexton's own objects are encrypted. Undefined: as the bucket decides. */
+  readonly sse?: Encryption | undefined;
+  readonly kmsKeyId?: string | undefined;
+  /** The key of SSE-C, in base64. A secret. */
+  readonly customerKey?: string | undefined;
+  /** The operator's statement on whether the store keeps deleted objects. The S3 API cannot ask for it. */
+  readonly softDelete?: boolean | undefined;
+  /** The URL of an HTTP proxy. It may contain a password. */
+  readonly proxy?: string | undefined;
+  /** In PEM. Undefined: the certificate authorities that Node trusts. */
+  readonly caBundle?: string | undefined;
+  /** These two select one of the endpoints of AWS. They have no effect beside `endpoint`. */
+  readonly usesFips?: boolean | undefined;
+  readonly usesDualStack?: boolean | undefined;
 }
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -64,18 +88,73 @@ export function resolveS3Config(options: S3Options, env: Environment): S3Config 
       `${JSON.stringify(bucket)} is not a bucket name (letters, digits, '.', '-', '_'; at least 2)`,
     );
   }
-  const endpoint = readEndpoint(options, env);
+  const endpoint = withoutBucket(readEndpoint(options, env), bucket, options, env);
+  const usesFips = readBoolean(env, 'AWS_USE_FIPS_ENDPOINT');
+  // The FIPS endpoints of AWS need the bucket in the host name.
+  const isPathStyleUsual = endpoint !== undefined || usesFips !== true;
+  const caPath = variable(env, 'AWS_CA_BUNDLE')?.value;
   return {
     kind: 's3',
     bucket,
     endpoint,
     region: readRegion(options, env, endpoint),
-    pathStyle: options.pathStyle ?? readBoolean(env, 'P_S3_PATH_STYLE') ?? true,
+    pathStyle: options.pathStyle ?? readBoolean(env, 'P_S3_PATH_STYLE') ?? isPathStyleUsual,
     tlsSkipVerify: options.tlsSkipVerify ?? readBoolean(env, 'P_S3_TLS_SKIP_VERIFY') ?? false,
     checksum: options.checksum ?? 'auto',
     deleteBatchMax: options.deleteBatchMax ?? 1000,
     credentials: readCredentials(env),
+    ...readEncryption(options, env),
+    softDelete: options.softDelete,
+    proxy: readProxy(options, env),
+    caBundle: caPath && readUserFile({ field: 'AWS_CA_BUNDLE', path: caPath }, parseCertificates).pem,
+    usesFips,
+    usesDualStack: readBoolean(env, 'AWS_USE_DUALSTACK_ENDPOINT'),
   };
+}
+
+/** With `P_S3_PATH_STYLE=false`, Parseable uses `P_S3_URL` as it is. The host name then begins with Parseable's bucket. */
+function withoutBucket(
+  endpoint: string | undefined,
+  bucket: string,
+  options: S3Options,
+  env: Environment,
+): string | undefined {
+  const isOfParseable = options.endpoint === undefined && variable(env, 'P_S3_URL') !== undefined;
+  if (!isOfParseable || readBoolean(env, 'P_S3_PATH_STYLE') !== false) return endpoint;
+  return endpoint?.replace(`://${variable(env, 'P_S3_BUCKET')?.value ?? bucket}.`, '://');
+}
+
+function readEncryption(
+  { sse, kmsKeyId }: S3Options,
+  env: Environment,
+): Pick<S3Config, 'sse' | 'kmsKeyId' | 'customerKey'> {
+  const name = 'P_S3_SSEC_ENCRYPTION_KEY';
+  const found = variable(env, name);
+  const customerKey = found && /^SSE-C:AES256:([A-Za-z0-9+/]{43}=)$/.exec(signable(found))?.[1];
+  if (found !== undefined && customerKey === undefined)
+    throw configError(name, 'must be SSE-C:AES256: and a key of 32 bytes in base64');
+  if (sse === 'customer' && customerKey === undefined)
+    throw configError(name, 'is not set, but sse=customer needs it');
+  if (kmsKeyId === undefined) return { sse, customerKey };
+  if (sse?.startsWith('aws:kms') === false)
+    throw configError('sse-kms-key-id', `does not go with sse=${sse}`);
+  if (!/^[!-~]+$/.test(kmsKeyId))
+    throw configError('sse-kms-key-id', 'must be the id, the alias or the ARN of a key');
+  return { sse: sse ?? 'aws:kms', kmsKeyId, customerKey };
+}
+
+function readProxy(options: S3Options, env: Environment): string | undefined {
+  const found =
+    options.proxy === undefined
+      ? variable(env, 'S3_PROXY_URL')
+      : { name: '--object-store proxy', value: options.proxy };
+  if (found === undefined) return undefined;
+  const url = URL.canParse(found.value) ? new URL(found.value) : undefined;
+  if (url?.protocol !== 'http:')
+    throw configError(found.name, 'must be the URL of a proxy, as in http://HOST:PORT');
+  if (options.proxy !== undefined && (url.username !== '' || url.password !== ''))
+    throw configError(found.name, 'contains credentials; set S3_PROXY_URL instead');
+  return url.href;
 }
 
 function readEndpoint(options: S3Options, env: Environment): string | undefined {

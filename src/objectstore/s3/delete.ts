@@ -5,14 +5,12 @@
  * Invariants:
  * - Nothing is prepared before the server has reported its time, which is used for signing (P11).
  * - Nothing is sent after `expiresAtMs`, neither by our wall clock nor by the monotonic one (a wall clock may be set back).
- * - Every request carries an expiry that the server enforces.
+ * - Every request carries an expiry that the server enforces, unless the server forbids presigned requests.
  * - Each key gets an outcome. A key that the response does not mention is `unaccounted`, never `deleted`.
  *
  * A batch is one DeleteObjects request. Keys that XML cannot carry, and every key on a server without DeleteObjects, are sent
  * as single DeleteObject requests under the same rules.
  */
-import { createHash } from 'node:crypto';
-import { crc32 } from 'node:zlib';
 import { assert } from '../../shared/assert.js';
 import type { Clock } from '../../shared/clock.js';
 import { checkDeleteTargets, DELETE_EXPIRY_MS, PAGE_KEYS_MAX } from '../limits.js';
@@ -21,7 +19,8 @@ import type { CallOptions, DeleteOutcome, DeleteTarget, PreparedDelete } from '.
 import { parseDeleteAnswer } from './delete-answer.js';
 import { isGone, s3Error, type S3Failure } from './errors.js';
 import { permissionToDelete } from './permissions.js';
-import { textOf, type S3Response, type S3Transport } from './transport.js';
+import { textOf, type S3Request, type S3Response, type S3Transport } from './transport.js';
+import { checksumHeader } from './write-headers.js';
 import { escapeXml, isXmlText } from './xml.js';
 import { mapParallel } from '../../shared/parallel.js';
 
@@ -37,6 +36,8 @@ export interface DeleteDialect {
   batches: boolean;
   /** False: the server ignores etags in a batch, so a conditional delete is sent alone (seen: versitygw 1.8). */
   batchConditions: boolean;
+  /** False: the server or a policy forbids signatures in the query string. Requests then have no expiry of their own. */
+  presigned: boolean;
 }
 
 type SignedRequest = Parameters<S3Transport['send']>[0];
@@ -174,7 +175,7 @@ export async function prepareDelete(
 }
 
 /** Learns from a refusal what the server does not support. True: another attempt will use a different form. */
-export function adaptDialect(failure: S3Failure, dialect: DeleteDialect): boolean {
+function adaptDialect(failure: S3Failure, dialect: DeleteDialect): boolean {
   const { status, code, message } = failure;
   const wantsMd5 =
     code === 'MissingContentMD5' ||
@@ -205,15 +206,14 @@ async function signParts(
     (fits ? batch : single).push(index);
   });
   const parts: Part[] = [];
-  const expiresInS = expiryMs / 1000;
+  const sign = (request: S3Request): Promise<SignedRequest> =>
+    dialect.presigned
+      ? transport.presign(request, signedAtMs, expiryMs / 1000)
+      : transport.sign(request, signedAtMs);
   if (batch.length > 0) {
     const body = Buffer.from(deleteBody(batch.map((index) => targets[index] as DeleteTarget)));
     const headers = { 'content-type': 'application/xml', ...checksumHeader(body, dialect.checksum) };
-    const request = await transport.presign(
-      { method: 'POST', query: { delete: '' }, headers, body },
-      signedAtMs,
-      expiresInS,
-    );
+    const request = await sign({ method: 'POST', query: { delete: '' }, headers, body });
     parts.push({ indexes: batch, request, isBatch: true });
   }
   for (const [nth, index] of single.entries()) {
@@ -221,21 +221,10 @@ async function signParts(
     const { key, versionId, ifMatch } = targets[index] as DeleteTarget;
     const query = versionId === undefined ? {} : { versionId };
     const headers = ifMatch === undefined ? {} : { 'if-match': ifMatch };
-    const request = await transport.presign(
-      { method: 'DELETE', key, query, headers },
-      signedAtMs,
-      expiresInS,
-    );
+    const request = await sign({ method: 'DELETE', key, query, headers });
     parts.push({ indexes: [index], request, isBatch: false });
   }
   return parts;
-}
-
-function checksumHeader(body: Uint8Array, checksum: DeleteDialect['checksum']): Record<string, string> {
-  if (checksum === 'md5') return { 'content-md5': createHash('md5').update(body).digest('base64') };
-  const sum = Buffer.alloc(4);
-  sum.writeUInt32BE(crc32(body));
-  return { 'x-amz-checksum-crc32': sum.toString('base64') };
 }
 
 /** Not in quiet mode, because a quiet response leaves every key unaccounted (P6). */

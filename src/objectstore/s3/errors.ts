@@ -99,7 +99,7 @@ const REMEDY_BY_TEXT: readonly (readonly [RegExp, string])[] = [
     "allow kms:Decrypt and kms:GenerateDataKey on the bucket's key to Sexton's identity, and check that the key is enabled",
   ],
   [
-    /stored using a form of Server Side Encryption/i,
+    /stored using a form of Server Side Encryption|must provide the correct secret key/i,
     'the object is encrypted with a key of the customer: set P_S3_SSEC_ENCRYPTION_KEY as for Parseable',
   ],
 ];
@@ -154,6 +154,13 @@ export function classifyS3Error(status: number, code: string, message: string): 
     default:
       return status >= 500 ? 'TRANSIENT' : 'INVALID';
   }
+}
+
+/** The server has answered, and would give the same answer again. */
+export function isRefusal(
+  error: unknown,
+): error is ObjectStoreError & { readonly kind: Exclude<StoreErrorKind, 'TRANSIENT' | 'THROTTLED'> } {
+  return error instanceof ObjectStoreError && error.kind !== 'TRANSIENT' && error.kind !== 'THROTTLED';
 }
 
 export function isWrongDate(code: string): boolean {
@@ -226,7 +233,7 @@ export function networkError(error: unknown, doing: string, where: string): Obje
   const code = (error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined) ?? '';
   const tls = /CERT|SELF_SIGNED|LEAF_SIGNATURE|ERR_TLS|ERR_SSL/.test(code);
   const hint = tls
-    ? '; trust its certificate with NODE_EXTRA_CA_CERTS, or set P_S3_TLS_SKIP_VERIFY=true'
+    ? '; trust its certificate with AWS_CA_BUNDLE or NODE_EXTRA_CA_CERTS, or set P_S3_TLS_SKIP_VERIFY=true'
     : '';
   return new ObjectStoreError(
     'TRANSIENT',

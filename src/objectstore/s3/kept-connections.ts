@@ -4,9 +4,13 @@
  * request is then written to a connection that nobody reads.
  */
 import { Agent as HttpAgent, type ClientRequest } from 'node:http';
-import { Agent as HttpsAgent, type AgentOptions } from 'node:https';
+import { Agent as HttpsAgent } from 'node:https';
 import type { Duplex } from 'node:stream';
+import type { S3Config } from './config.js';
+import { tunnelThrough } from './proxy.js';
 
+/** More than the parallel requests that a purge may have, and never a reason to wait: a request that waits for a socket loses lifetime. */
+const SOCKETS_MAX = 512;
 /** Of a request that is written to a connection which the other side has closed. */
 const CLOSED: ReadonlySet<string> = new Set(['ECONNRESET', 'EPIPE']);
 
@@ -15,9 +19,15 @@ export class KeptConnections {
   readonly https: HttpsAgent;
   readonly #closed = new WeakSet<Error>();
 
-  constructor(options: AgentOptions) {
+  constructor({ tlsSkipVerify, caBundle, proxy }: S3Config) {
+    const options = { keepAlive: true, maxSockets: SOCKETS_MAX };
     this.http = this.#watched(new HttpAgent(options));
-    this.https = this.#watched(new HttpsAgent(options));
+    this.https = this.#watched(
+      new HttpsAgent({ ...options, rejectUnauthorized: !tlsSkipVerify, ca: caBundle }),
+    );
+    if (proxy === undefined) return;
+    tunnelThrough(proxy, this.http, false);
+    tunnelThrough(proxy, this.https, true);
   }
 
   /**

@@ -14,6 +14,8 @@ import { addressOf } from './account.js';
 import type { S3Config } from './config.js';
 import { provideHome } from './credentials.js';
 import { networkError, s3Error } from './errors.js';
+import { KeptConnections } from './kept-connections.js';
+import { addChecksums, customerKeyInput, encryptionInput } from './write-headers.js';
 
 /** S3 allows 10,000 parts, so an object may have 156 GiB. */
 const PART_BYTES = 16 * 1024 * 1024;
@@ -23,13 +25,16 @@ const CONNECT_MS_MAX = 10_000;
 const SILENCE_MS_MAX = 60_000;
 
 export class S3LargeObjects {
+  readonly #config: S3Config;
   readonly #bucket: string;
   readonly #client: S3Client;
   readonly #where: string;
 
   constructor(config: S3Config) {
-    const { bucket, endpoint, credentials, tlsSkipVerify } = config;
+    const { bucket, endpoint, credentials } = config;
+    const { http: httpAgent, https: httpsAgent } = new KeptConnections(config);
     provideHome();
+    this.#config = config;
     this.#bucket = bucket;
     this.#where = endpoint === undefined ? `bucket ${bucket}` : `${endpoint}/${bucket}`;
     this.#client = new S3Client({
@@ -40,10 +45,12 @@ export class S3LargeObjects {
       requestHandler: {
         connectionTimeout: CONNECT_MS_MAX,
         socketTimeout: SILENCE_MS_MAX,
-        httpsAgent: { rejectUnauthorized: !tlsSkipVerify },
+        httpAgent,
+        httpsAgent,
       },
       ...(credentials === undefined ? {} : { credentials }),
     });
+    addChecksums(this.#client);
   }
 
   /** The object exists only when this resolves: if `content` throws or the signal fires, an existing object stays as it is. */
@@ -60,7 +67,12 @@ export class S3LargeObjects {
     const body = Readable.from(watched(), { objectMode: false });
     const upload = new Upload({
       client: this.#client,
-      params: { Bucket: this.#bucket, Key: key, Body: body },
+      params: {
+        Bucket: this.#bucket,
+        Key: key,
+        Body: body,
+        ...encryptionInput(this.#config, this.#config.sse),
+      },
       partSize: PART_BYTES,
       queueSize: PARTS_AT_ONCE,
     });
@@ -86,9 +98,10 @@ export class S3LargeObjects {
   /** Throws an ObjectStoreError with the code NoSuchKey if the object does not exist. */
   async *read(key: string, onSize?: (bytes: number) => void): AsyncGenerator<Buffer, void, undefined> {
     const doing = `reading ${key}`;
+    const customerKey = this.#config.sse === 'customer' ? customerKeyInput(this.#config) : {};
     try {
       const { Body, ContentLength } = await this.#client.send(
-        new GetObjectCommand({ Bucket: this.#bucket, Key: key }),
+        new GetObjectCommand({ Bucket: this.#bucket, Key: key, ...customerKey }),
       );
       if (ContentLength !== undefined) onSize?.(ContentLength);
       // On Node the SDK returns its own kind of Readable.

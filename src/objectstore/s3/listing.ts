@@ -140,6 +140,8 @@ export async function listUploads(
 export interface UploadDialect {
   /** False: only {@link listUploadsOfBucket} finds them (seen: MinIO). */
   byPrefix: boolean;
+  /** False: the listing may omit uploads, or the probe could not check it. */
+  isComplete: boolean;
 }
 
 /**

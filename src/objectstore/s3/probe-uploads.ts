@@ -3,9 +3,10 @@
  * empty list. A purge would take that as proof that no upload is left (P4).
  */
 import { clearScratch } from '../../shared/destruction-gate.js';
-import { ObjectStoreError, type CallOptions } from '../object-store.js';
+import { ObjectStoreError, type CallOptions, type UploadInfo } from '../object-store.js';
 import { SCRATCH_PREFIX } from '../reserved-keys.js';
 import type { S3Calls } from './client.js';
+import { isRefusal } from './errors.js';
 import { listUploads, listUploadsOfBucket, type UploadDialect } from './listing.js';
 import type { S3Transport } from './transport.js';
 
@@ -15,13 +16,42 @@ interface UploadProbeOptions {
   readonly uploads: UploadDialect;
 }
 
-/** Begins an upload of `key` and aborts it. Also aborts scratch uploads from before `staleMs`, which killed probes have left. */
+/**
+ * Begins an upload of `key` and aborts it. Also aborts scratch uploads from before `staleMs`, which killed probes have left. Returns the
+ * limits that it found. A refusal is one of them: purges need no permission to abort as long as they find no upload.
+ */
 export async function findUploadDialect(
+  options: UploadProbeOptions,
+  key: string,
+  staleMs: number,
+  call: CallOptions,
+): Promise<string[]> {
+  const { uploads } = options;
+  uploads.isComplete = false;
+  try {
+    const listed = await listOwnUpload(options, key, staleMs, call);
+    // MinIO, the one known server that does not list by prefix, omits the uploads from before its last restart.
+    uploads.isComplete = listed !== undefined && uploads.byPrefix;
+    return [
+      ...(uploads.isComplete
+        ? []
+        : ['the store may not list every unfinished upload, and purges leave those']),
+      ...(listed?.isAgeUnknown === true
+        ? ['the store does not show the age of unfinished uploads, and audits count them as new']
+        : []),
+    ];
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+    return [`unfinished uploads could not be checked: ${error.message}`];
+  }
+}
+
+async function listOwnUpload(
   { transport, calls, uploads }: UploadProbeOptions,
   key: string,
   staleMs: number,
   call: CallOptions,
-): Promise<void> {
+): Promise<UploadInfo | undefined> {
   const aborting = { doing: 'aborting a scratch upload', call };
   // An identity that may not abort would otherwise leave an upload at each start. Servers refuse an unknown id in many ways.
   await calls.abortUpload({ key, uploadId: 'absent' }, aborting).catch((error: unknown) => {
@@ -37,8 +67,9 @@ export async function findUploadDialect(
         const isScratch = typeof clearScratch(upload.key, SCRATCH_PREFIX) !== 'string'; // P13
         if (isScratch && upload.initiatedMs < staleMs) await calls.abortUpload(upload, aborting);
       }
-      return;
+      return items[0];
     }
+    return undefined;
   } finally {
     await calls.abortUpload({ key, uploadId }, aborting);
   }

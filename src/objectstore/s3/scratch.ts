@@ -15,6 +15,7 @@ import {
 } from '../object-store.js';
 import { SCRATCH_PREFIX } from '../reserved-keys.js';
 import type { S3Calls } from './client.js';
+import type { Encryption } from './config.js';
 import { listObjects, listVersions } from './listing.js';
 import type { S3Transport } from './transport.js';
 
@@ -55,10 +56,10 @@ export class Scratch {
   }
 
   /** Returns the key. */
-  async put(name: string, call: CallOptions): Promise<string> {
+  async put(name: string, call: CallOptions, sse?: Encryption): Promise<string> {
     const key = this.prefix + name;
     const doing = `writing a scratch object below ${SCRATCH_PREFIX}`;
-    await this.#calls.put(key, Buffer.from('probe\n'), { createOnly: false }, { doing, call });
+    await this.#calls.put(key, Buffer.from('probe\n'), { createOnly: false, sse }, { doing, call });
     return key;
   }
 

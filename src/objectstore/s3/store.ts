@@ -35,11 +35,14 @@ import {
   listVersions,
   type UploadDialect,
 } from './listing.js';
-import { probe } from './probe.js';
+import { checkAccess, probe, type ProbeOptions } from './probe.js';
 import { retainedCopies } from './retained-copies.js';
 import { Scratch } from './scratch.js';
 import { S3Transport } from './transport.js';
 import { commandToShow } from './vendor-commands.js';
+
+const LOCKED_BUCKET =
+  'Object Lock retains new objects, and a purge is BLOCKED until the retention of its last object has ended';
 
 export interface S3StoreDeps {
   readonly clock: Clock;
@@ -60,7 +63,11 @@ export class S3Store implements ObjectStore {
   readonly #calls: S3Calls;
   readonly #hiddenPrefixes: HiddenPrefixes;
   readonly #dialect: DeleteDialect;
-  readonly #uploads: UploadDialect = { byPrefix: true };
+  readonly #uploads: UploadDialect = { byPrefix: true, isComplete: true };
+  /** The purger computes its fences from one probe, and an audit runs another one. Requests must not lose their expiry in between (P11). */
+  #isSigningDecided = false;
+  /** Object Lock keeps every scratch object. Later probes therefore write none. */
+  #foundInLockedBucket: Capabilities | undefined;
 
   constructor(config: S3Config, deps: S3StoreDeps) {
     this.#config = config;
@@ -72,25 +79,50 @@ export class S3Store implements ObjectStore {
       checksum: config.checksum === 'md5' ? 'md5' : 'crc32',
       batches: true,
       batchConditions: true,
+      presigned: true,
     };
     this.description = `s3://${config.bucket} at ${config.endpoint ?? `AWS ${config.region}`}`;
   }
 
-  probe(call: CallOptions): Promise<Capabilities> {
-    const { clock, logger } = this.#deps;
-    const { deleteBatchMax } = this.#config;
-    return probe(
-      {
-        transport: this.#transport,
-        calls: this.#calls,
-        clock,
-        logger,
-        dialect: this.#dialect,
-        uploads: this.#uploads,
-        deleteBatchMax,
-      },
-      call,
-    );
+  /** Purges run meanwhile. The probe therefore works on a copy of the dialects, which replaces them only when it is complete. */
+  async probe(call: CallOptions): Promise<Capabilities> {
+    const transport = this.#transport;
+    const scratch = this.#newScratch();
+    const options: ProbeOptions = {
+      config: this.#config,
+      transport,
+      calls: this.#calls,
+      clock: this.#deps.clock,
+      scratch,
+      dialect: { ...this.#dialect, batches: true, batchConditions: true },
+      uploads: { ...this.#uploads },
+      mayChangeSigning: !this.#isSigningDecided,
+    };
+    transport.listings.plusMeans = undefined;
+    const known = this.#foundInLockedBucket;
+    let found: Capabilities;
+    try {
+      if (known !== undefined) {
+        await checkAccess(options, call);
+        return { ...known, clockOffsetMs: transport.time.offsetMs, clockErrorMs: transport.time.errorMs };
+      }
+      found = await probe(options, call);
+    } finally {
+      await scratch.remove(call);
+    }
+    // Another probe has ended meanwhile, and its caller may rely on the expiry of requests.
+    if (this.#isSigningDecided && options.dialect.presigned !== this.#dialect.presigned)
+      throw new ObjectStoreError(
+        'TRANSIENT',
+        undefined,
+        `${transport.where} accepts presigned requests only at times`,
+      );
+    this.#isSigningDecided = true;
+    Object.assign(this.#dialect, options.dialect);
+    Object.assign(this.#uploads, options.uploads);
+    if (!scratch.isLocked) return found;
+    this.#foundInLockedBucket = { ...found, limits: [...(found.limits ?? []), LOCKED_BUCKET] };
+    return this.#foundInLockedBucket;
   }
 
   listObjects(options: ListOptions, call: CallOptions): Promise<ObjectPage> {
@@ -158,14 +190,14 @@ export class S3Store implements ObjectStore {
   }
 
   retainedCopies(call: CallOptions): Promise<RetainedCopies> {
-    return retainedCopies(this.#transport, this.#config.endpoint, this.#uploads, call);
+    return retainedCopies(this.#transport, this.#config, this.#uploads, call);
   }
 
   isHiddenByObject(prefix: string, call: CallOptions): Promise<boolean> {
     return this.#hiddenPrefixes.isHidden(prefix, call);
   }
 
-  commandToShow(setting: BucketSetting): VendorCommand {
+  commandToShow(setting: BucketSetting): VendorCommand | undefined {
     return commandToShow(this.#config, setting);
   }
 

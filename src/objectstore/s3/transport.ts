@@ -41,8 +41,6 @@ import { permissionFor } from './permissions.js';
 import { StoreTime } from './store-time.js';
 import { onAbort } from '../../shared/abort.js';
 
-/** More than the parallel requests that a purge may have, and never a reason to wait: a request that waits for a socket loses lifetime. */
-const SOCKETS_MAX = 512;
 const CONNECT_TIMEOUT_MS = 10_000;
 /**
  * After the server has closed a kept connection, the request is sent again only within this time. The purger has confirmed just before
@@ -116,11 +114,7 @@ export class S3Transport {
     this.#deadlineMs = deps.deadlineMs ?? DEADLINE_MS;
     this.#userAgent = deps.userAgent ?? 'sexton';
     this.where = `${config.endpoint ?? `AWS ${config.region}`}, bucket ${config.bucket}`;
-    this.#connections = new KeptConnections({
-      keepAlive: true,
-      maxSockets: SOCKETS_MAX,
-      rejectUnauthorized: !config.tlsSkipVerify,
-    });
+    this.#connections = new KeptConnections(config);
     this.#handler = new NodeHttpHandler({
       connectionTimeout: CONNECT_TIMEOUT_MS,
       httpAgent: this.#connections.http,
@@ -153,7 +147,7 @@ export class S3Transport {
     const body = (request.body ?? '') as Uint8Array | string;
     const unsigned = HttpRequest.clone(request);
     unsigned.headers['user-agent'] = this.#userAgent;
-    unsigned.headers['x-amz-content-sha256'] = createHash('sha256').update(body).digest('hex');
+    unsigned.headers['x-amz-content-sha256'] = sha256(body);
     let signedWith = 0;
     const sendSigned = async (): Promise<S3Response> => {
       const signed = await this.#signer.sign(unsigned, { signingDate: new Date(this.time.nowMs()) });
@@ -194,6 +188,15 @@ export class S3Transport {
       unhoistableHeaders: new Set(Object.keys(request.headers ?? {})),
     });
     return new HttpRequest(signed);
+  }
+
+  /** Like {@link presign}, with a header. The server then accepts the request for as long as it tolerates a wrong clock. */
+  async sign(request: S3Request, signedAtMs: number): Promise<HttpRequest> {
+    const unsigned = this.#build({
+      ...request,
+      headers: { ...request.headers, 'x-amz-content-sha256': sha256(request.body ?? '') },
+    });
+    return new HttpRequest(await this.#signer.sign(unsigned, { signingDate: new Date(signedAtMs) }));
   }
 
   /** Sends the request unchanged. Throws TRANSIENT on network errors and at the deadline, and the signal's reason on abort. */
@@ -290,6 +293,10 @@ export class S3Transport {
       ...(request.body === undefined ? {} : { body: request.body }),
     });
   }
+}
+
+function sha256(body: Uint8Array | string): string {
+  return createHash('sha256').update(body).digest('hex');
 }
 
 /** RFC 3986, with slashes kept. This is SigV4's canonical path, and nothing more is escaped. */

@@ -184,3 +184,40 @@ describe('the address of the bucket', () => {
     await store.close();
   });
 });
+
+describe('the address and the connection', () => {
+  const config = (url: string, env: Environment) => resolve(url, env) as S3Config;
+  const virtual = { ...PARSEABLE, P_S3_PATH_STYLE: 'false', P_S3_URL: 'https://logs.s3.example' };
+
+  it.each([
+    ['s3://logs', virtual, 'https://logs.s3.example'],
+    ['s3://backups', virtual, 'https://backups.s3.example'],
+    ['s3://logs', { ...virtual, P_S3_URL: 'https://s3.example' }, 'https://logs.s3.example'],
+    [
+      's3://logs?region=us-east-2',
+      { AWS_USE_FIPS_ENDPOINT: 'true' },
+      'https://logs.s3-fips.us-east-2.amazonaws.com',
+    ],
+    ['s3://logs?endpoint=https://s3.example', { AWS_USE_FIPS_ENDPOINT: 'true' }, 'https://s3.example/logs'],
+  ])('of %s with %j is %s', (url, env, expected) => {
+    expect(openS3Account(config(url, env)).bucketUrl).toBe(expected);
+  });
+
+  it.each([
+    [
+      '',
+      { P_S3_SSEC_ENCRYPTION_KEY: 'SSE-C:AES256:hunter2' },
+      /P_S3_SSEC_ENCRYPTION_KEY: must be SSE-C:AES256: and a key of 32 bytes/,
+    ],
+    ['?sse=customer', {}, /P_S3_SSEC_ENCRYPTION_KEY: is not set/],
+    ['?sse=AES256&sse-kms-key-id=a', {}, /does not go with sse=AES256/],
+    ['?sse=kms', {}, /must be AES256, aws:kms, aws:kms:dsse or customer/],
+    ['?proxy=http://me:hunter2@proxy', {}, /set S3_PROXY_URL instead/],
+    ['', { S3_PROXY_URL: 'me:hunter2@proxy:3128' }, /S3_PROXY_URL: must be the URL of a proxy/],
+    ['', { AWS_CA_BUNDLE: '/no/such.pem' }, /AWS_CA_BUNDLE.*such.pem/],
+  ])('refuses %j with %j', (query, env, message) => {
+    const attempt = () => config(`s3://logs${query}`, { ...PARSEABLE, ...env });
+    expect(attempt).toThrow(message);
+    expect(attempt).not.toThrow('hunter2');
+  });
+});

@@ -83,7 +83,6 @@ describe('the S3 probe', () => {
       '',
       { deleteBatchMax: 1, conditionalBatches: false },
     ],
-    ['no permission to list versions', { denyListVersions: true }, '', {}],
     ['no multipart uploads', { refuseMultipart: true }, '', { multipartUploads: false }],
     ['no Date header', { omitDate: true }, '', { clockOffsetMs: undefined, requestExpiry: false }],
   ])('finds %s', async (_name, quirks, versioning, expected) => {
@@ -116,6 +115,16 @@ describe('the S3 probe', () => {
       expect([...bucket.uploads.keys()]).toEqual(['web/a', 'web2/a']);
     },
   );
+
+  it('states that it could not check uploads if its own is not listed', async () => {
+    const body = '<ListMultipartUploadsResult><IsTruncated>false</IsTruncated></ListMultipartUploadsResult>';
+    endpoint.onRequest = ({ operation }) =>
+      operation === 'ListMultipartUploads' ? { kind: 'answer', status: 200, body } : undefined;
+    expect((await probe({})).limits).toEqual([
+      expect.stringContaining('may not list every unfinished upload'),
+    ]);
+    expect(await store.retainedCopies(call)).toMatchObject({ hidesUploads: true });
+  });
 
   it('succeeds, and begins no upload, if it may not abort one', async () => {
     endpoint.onRequest = ({ operation }) =>
@@ -154,7 +163,7 @@ describe('the S3 probe', () => {
     });
     await expect(store.probe(call)).rejects.toMatchObject({
       kind: 'ACCESS_DENIED',
-      message: expect.stringContaining('allow s3:ListBucketVersions and s3:GetBucketVersioning') as string,
+      message: expect.stringContaining('allow s3:ListBucketVersions') as string,
     });
     expect(bucket.keys()).toEqual([]);
   });
@@ -162,7 +171,8 @@ describe('the S3 probe', () => {
   it.each([
     ['ListObjectsV2', 's3:ListBucket'],
     ['PutObject', 's3:PutObject'],
-    ['DeleteObjects', 's3:DeleteObject'],
+    ['DeleteObject', 's3:DeleteObject'],
+    ['ListObjectVersions', 's3:ListBucketVersions'],
     ['ListMultipartUploads', 's3:ListBucketMultipartUploads'],
   ])('names the permission for %s', async (operation, permission) => {
     endpoint.createBucket('probe');

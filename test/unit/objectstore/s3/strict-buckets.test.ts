@@ -1,0 +1,223 @@
+/** Buckets whose policies and settings refuse some requests, as the vendors document them. */
+import { createHash } from 'node:crypto';
+import { createServer } from 'node:http';
+import { connect, type AddressInfo, type Socket } from 'node:net';
+import { Readable } from 'node:stream';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { S3LargeObjects } from '../../../../src/objectstore/s3/large-objects.js';
+import { S3Store } from '../../../../src/objectstore/s3/store.js';
+import { systemClock } from '../../../../src/shared/clock.js';
+import { silentLogger } from '../../../../src/shared/logger.js';
+import type { Bucket } from '../../../support/s3-endpoint/bucket.js';
+import { S3Endpoint } from '../../../support/s3-endpoint/endpoint.js';
+import type { EndpointRequest } from '../../../support/s3-endpoint/exchange.js';
+import { s3Config } from '../s3-subject.js';
+
+const call = { signal: new AbortController().signal };
+const KEY = Buffer.alloc(32, 7).toString('base64');
+const WITH_KEY = { P_S3_SSEC_ENCRYPTION_KEY: `SSE-C:AES256:${KEY}` };
+const ends: (() => unknown)[] = [];
+let endpoint: S3Endpoint;
+let bucket: Bucket;
+
+beforeEach(async () => {
+  endpoint = await S3Endpoint.start();
+  bucket = endpoint.createBucket('logs');
+});
+afterEach(async () => {
+  for (const end of ends.splice(0)) await end();
+  await endpoint.stop();
+});
+
+const configOf = (query: string, env = {}) =>
+  s3Config(`${endpoint.storeUrl('logs')}&delete-batch-max=2${query}`, { ...endpoint.environment, ...env });
+
+function open(query = '', env = {}): S3Store {
+  const store = new S3Store(configOf(query, env), { clock: systemClock, logger: silentLogger });
+  ends.push(() => store.close());
+  return store;
+}
+
+async function saveBackup(query = '', env = {}): Promise<void> {
+  const objects = new S3LargeObjects(configOf(query, env));
+  ends.push(() => objects.close());
+  await objects.put('backup', Readable.from([Buffer.from('x')]));
+}
+
+function refuse(
+  isRefused: (request: EndpointRequest) => boolean,
+  status = 403,
+  code = 'AccessDenied',
+  message = code,
+): void {
+  endpoint.onRequest = (request) =>
+    isRefused(request) ? { kind: 'error', status, code, message } : undefined;
+}
+
+async function expectDeletes(store: S3Store): Promise<void> {
+  bucket.put('web/a', Buffer.from('x'));
+  expect(await (await store.prepareDelete([{ key: 'web/a' }], call)).send(call)).toEqual([
+    { kind: 'deleted' },
+  ]);
+  expect(bucket.keys()).toEqual([]);
+}
+
+describe('presigned requests', () => {
+  const isPresigned = ({ expiresAtMs }: EndpointRequest) => expiresAtMs !== undefined;
+
+  it.each(['AccessDenied', 'SignatureDoesNotMatch'])(
+    'keep their expiry if only batches get %s',
+    async (code) => {
+      refuse((request) => isPresigned(request) && request.method === 'POST', 403, code);
+      const store = open();
+      expect(await store.probe(call)).toMatchObject({ requestExpiry: true, deleteBatchMax: 1, limits: [] });
+      await expectDeletes(store);
+    },
+  );
+
+  it('are replaced where they are forbidden, and the weaker fence is stated', async () => {
+    refuse(isPresigned);
+    const store = open();
+    const limits = [expect.stringMatching(/presigned requests are forbidden; only its condition/)];
+    expect(await store.probe(call)).toMatchObject({ requestExpiry: false, deleteBatchMax: 2, limits });
+    await expectDeletes(store);
+  });
+
+  it('are never given up after a probe has promised their expiry', async () => {
+    const store = open();
+    await store.probe(call);
+    refuse(isPresigned);
+    await expect(store.probe(call)).rejects.toThrow('restart the nodes');
+    await expect(expectDeletes(store)).rejects.toMatchObject({ kind: 'ACCESS_DENIED' });
+  });
+});
+
+describe('permissions', () => {
+  it('that exclude log data from reads end conditions', async () => {
+    refuse(({ operation, key }) => operation === 'GetObject' && !key.startsWith('.sexton/'));
+    const limits = [expect.stringContaining('s3:GetObject')];
+    expect(await open().probe(call)).toMatchObject({
+      conditionalDelete: false,
+      conditionalBatches: false,
+      limits,
+    });
+  });
+
+  it('without deletes of versions fail the probe before it writes', async () => {
+    bucket.versioning = 'Enabled';
+    refuse(({ query }) => query.has('versionId'));
+    await expect(open().probe(call)).rejects.toThrow('allow s3:DeleteObjectVersion');
+    expect(bucket.objects.size).toBe(0);
+  });
+
+  it('cannot help with MFA Delete', async () => {
+    const body =
+      '<VersioningConfiguration><Status>Enabled</Status><MfaDelete>Enabled</MfaDelete></VersioningConfiguration>';
+    endpoint.onRequest = ({ query }) =>
+      query.has('versioning') ? { kind: 'answer', status: 200, body } : undefined;
+    await expect(open().probe(call)).rejects.toThrow(/MFA Delete.*must disable it/);
+  });
+
+  it.each([
+    ['SecondLevelDomainForbidden', 'Forbidden', 'path-style=false'],
+    ['AccessDenied', 'User is not authorized to perform: kms:GenerateDataKey', 'allow kms:Decrypt'],
+  ])('of S3 are not the advice for %s: %s', async (code, message, remedy) => {
+    refuse(() => true, 403, code, message);
+    await expect(open().probe(call)).rejects.toMatchObject({
+      remedy: expect.stringContaining(remedy) as string,
+    });
+  });
+});
+
+describe('encryption', () => {
+  const sendsKey = ({ headers }: EndpointRequest) =>
+    headers['x-amz-server-side-encryption-customer-key'] === KEY;
+  const isWrite = ({ operation }: EndpointRequest) =>
+    ['PutObject', 'CreateMultipartUpload'].includes(operation);
+
+  it("with Parseable's key reads its objects and ours, which have none", async () => {
+    for (const key of ['theirs', 'ours']) bucket.put(key, Buffer.from(key));
+    const message = 'The object was stored using a form of Server Side Encryption.';
+    refuse((request) => sendsKey(request) !== (request.key === 'theirs'), 400, 'InvalidRequest', message);
+    const store = open('', WITH_KEY);
+    for (const key of ['theirs', 'ours'])
+      expect(Buffer.from((await store.getObject(key, call))!).toString()).toBe(key);
+    await store.putObject('ours', Buffer.from('x'), {}, call);
+    await expect(open().getObject('theirs', call)).rejects.toThrow('set P_S3_SSEC_ENCRYPTION_KEY');
+  });
+
+  it.each(['AES256', 'aws:kms', 'customer'])(
+    '%s is found if the bucket demands it, and can be set for backups',
+    async (sse) => {
+      const isEncrypted = (request: EndpointRequest) =>
+        (sendsKey(request) ? 'customer' : request.headers['x-amz-server-side-encryption']) === sse;
+      refuse((request) => isWrite(request) && !isEncrypted(request));
+      const store = open('', WITH_KEY);
+      expect(await store.probe(call)).toMatchObject({ limits: [] });
+      await store.putObject('marker', Buffer.from('x'), {}, call);
+      await expect(saveBackup()).rejects.toThrow('set the parameter sse');
+      await saveBackup(`&sse=${sse}`, WITH_KEY);
+    },
+  );
+});
+
+describe('writes', () => {
+  it('have the checksum that Object Lock demands', async () => {
+    const isRight = ({ headers, body }: EndpointRequest) =>
+      headers['content-md5'] === createHash('md5').update(body).digest('base64');
+    refuse((request) => request.method === 'PUT' && !isRight(request), 400, 'InvalidRequest');
+    await open().putObject('marker', Buffer.from('x'), {}, call);
+    await saveBackup();
+    expect(bucket.keys()).toEqual(['backup', 'marker']);
+  });
+
+  it('of probes end when Object Lock has kept the first ones', async () => {
+    bucket.versioning = 'Enabled';
+    const isLocked = ({ key, query }: EndpointRequest) =>
+      bucket.version(key, query.get('versionId') ?? '')?.isDeleteMarker === false;
+    refuse(isLocked, 403, 'AccessDenied', 'Access Denied because object protected by object lock.');
+    const store = open();
+    const { limits } = await store.probe(call);
+    expect(limits).toEqual([expect.stringContaining('Object Lock')]);
+    const kept = bucket.keys();
+    expect(await store.probe(call)).toMatchObject({ requestExpiry: true, limits });
+    expect(bucket.keys()).toEqual(kept);
+  });
+
+  it('of a probe succeed where a key may be written once a second', async () => {
+    const writtenMs = new Map<string, number>();
+    const isTooSoon = ({ method, key, receivedMs }: EndpointRequest) => {
+      if (method !== 'PUT') return false;
+      if (receivedMs - (writtenMs.get(key) ?? 0) < 1_000) return true;
+      writtenMs.set(key, receivedMs);
+      return false;
+    };
+    refuse(isTooSoon, 429, 'TooManyRequests');
+    endpoint.quirks = { ignoreBatchConditions: true };
+    expect(await open().probe(call)).toMatchObject({ conditionalCreate: true, conditionalDelete: true });
+  });
+});
+
+it('reaches the store and the backups through a proxy', async () => {
+  const targets = new Set<string | undefined>();
+  const proxy = createServer().on('connect', ({ url, headers }, socket: Socket) => {
+    if (headers['proxy-authorization'] !== `Basic ${btoa('me:p@ss')}`) {
+      socket.end('HTTP/1.1 407 Proxy Authentication Required\r\n\r\n');
+      return;
+    }
+    targets.add(url);
+    const upstream = connect(endpoint.port, '127.0.0.1', () => socket.write('HTTP/1.1 200 OK\r\n\r\n'));
+    for (const each of [socket, upstream]) each.on('error', () => each.destroy());
+    socket.pipe(upstream).pipe(socket);
+  });
+  await new Promise<void>((resolve) => void proxy.listen(0, '127.0.0.1', resolve));
+  ends.push(() => proxy.close());
+  const address = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  const env = { S3_PROXY_URL: `http://me:p%40ss@${address}` };
+  await saveBackup('', env);
+  expect([...targets]).toEqual([`127.0.0.1:${endpoint.port}`]);
+  expect(await open('', env).getObject('backup', call)).toHaveLength(1);
+  await expect(open(`&proxy=http://${address}`).getObject('backup', call)).rejects.toThrow(
+    /the proxy .* HTTP 407/,
+  );
+});
