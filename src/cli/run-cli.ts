@@ -11,6 +11,7 @@ import { addDoctor } from './commands/doctor.js';
 import { addLocal } from './commands/local.js';
 import { addMember } from './commands/member.js';
 import { addParseable } from './commands/parseable.js';
+import { addPermissions } from './commands/permissions.js';
 import { addPolicy } from './commands/policy.js';
 import { addPurge } from './commands/purge.js';
 import { addRestore } from './commands/restore.js';
@@ -65,6 +66,7 @@ export async function runCli(args: readonly string[], outer: CliIo): Promise<num
   addLocal(program, io, exit);
   addStatus(program, io, exit);
   addDoctor(program, io, exit);
+  addPermissions(program, io);
   addCluster(program, io, exit);
   addMember(program, io, exit);
   addStream(program, io, exit);

@@ -2,8 +2,9 @@
  * Parses `--object-store` and its variable, one string that names the location of the objects, and combines it with the
  * environment into a complete configuration.
  */
-import { configError, parseBoolean, resolveS3Config } from './s3/config.js';
-import type { DeleteChecksum, Environment, S3Config, S3Options } from './s3/config.js';
+import { configError, resolveS3Config } from './s3/config.js';
+import type { Environment, S3Config, S3Options } from './s3/config.js';
+import { readS3Parameters } from './s3/parameters.js';
 
 export interface LocalConfig {
   readonly kind: 'local';
@@ -17,7 +18,7 @@ export type ObjectStoreLocation = LocalConfig | ({ readonly kind: 's3' } & S3Opt
 const FORMS = 's3://BUCKET?endpoint=URL&region=NAME, local:DIRECTORY, or a path that begins with / or .';
 
 /**
- * `s3://bucket?endpoint=…&region=…&path-style=true&tls-skip-verify=false&checksum=auto|md5&delete-batch-max=1000`,
+ * `s3://bucket?endpoint=…` with the parameters of `s3/parameters.ts`,
  * `local:/path`, `/path` or `./path`. Throws INVALID_ARGUMENT for `flag`, the setting that the text comes from.
  */
 export function parseObjectStoreUrl(text: string, flag = '--object-store'): ObjectStoreLocation {
@@ -48,7 +49,7 @@ export function parseObjectStoreUrl(text: string, flag = '--object-store'): Obje
   return {
     kind: 's3',
     ...(url.host === '' ? {} : { bucket: url.host }),
-    ...readParameters(url.searchParams, flag),
+    ...readS3Parameters(url.searchParams, flag),
   };
 }
 
@@ -56,48 +57,6 @@ function local(directory: string): LocalConfig {
   if (directory === '')
     throw configError('--object-store', 'local: needs a directory, as in local:/var/lib/sexton/objects');
   return { kind: 'local', directory };
-}
-
-function readParameters(parameters: URLSearchParams, flag: string): S3Options {
-  const options: { -readonly [field in keyof S3Options]: S3Options[field] } = {};
-  for (const [name, value] of parameters) {
-    const field = `${flag} ${name}`;
-    switch (name) {
-      case 'endpoint':
-        options.endpoint = value;
-        break;
-      case 'region':
-        options.region = value;
-        break;
-      case 'path-style':
-        options.pathStyle = parseBoolean(field, value);
-        break;
-      case 'tls-skip-verify':
-        options.tlsSkipVerify = parseBoolean(field, value);
-        break;
-      case 'checksum':
-        if (!isChecksum(value)) throw configError(field, `${JSON.stringify(value)} must be auto or md5`);
-        options.checksum = value;
-        break;
-      case 'delete-batch-max':
-        options.deleteBatchMax = Number(value);
-        if (!/^\d+$/.test(value) || options.deleteBatchMax < 1 || options.deleteBatchMax > 1000) {
-          throw configError(field, `${JSON.stringify(value)} must be a whole number from 1 to 1000`);
-        }
-        break;
-      default:
-        // The value may be a secret in the wrong place, so the message does not repeat it.
-        throw configError(
-          flag,
-          `has the unknown parameter ${JSON.stringify(name)}; it takes endpoint, region, path-style, tls-skip-verify, checksum, delete-batch-max (credentials come from the environment)`,
-        );
-    }
-  }
-  return options;
-}
-
-function isChecksum(value: string): value is DeleteChecksum {
-  return value === 'auto' || value === 'md5';
 }
 
 /**

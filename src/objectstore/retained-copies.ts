@@ -2,8 +2,8 @@
 export interface RetainedCopies {
   /** The prefixes of the enabled replication rules; '' is the whole bucket. Undefined: the store does not say. */
   readonly replicatedPrefixes: readonly string[] | undefined;
-  /** The S3 API cannot ask for it. `default`: this provider enables it for new buckets. `never`: it has no such feature. */
-  readonly softDelete: 'never' | 'default' | 'unknown';
+  /** `default`: this provider enables it for new buckets, and the store cannot be asked. `never`: it is off, or does not exist. */
+  readonly softDelete: 'never' | 'enabled' | 'default' | 'unknown';
   /** The store's listing may omit unfinished uploads. */
   readonly hidesUploads: boolean;
 }

@@ -1,22 +1,22 @@
 /** Finds out what an S3 server may keep of deleted objects. It needs `s3:GetReplicationConfiguration`, and works without it. */
 import { ObjectStoreError, type CallOptions } from '../object-store.js';
 import type { RetainedCopies } from '../retained-copies.js';
+import type { S3Config } from './config.js';
 import type { UploadDialect } from './listing.js';
 import type { S3Transport } from './transport.js';
 import { childText, parseXml, XmlError, type XmlElement } from './xml.js';
 
-/** `endpoint`: undefined for AWS. A failure of the store is an answer here: only an abort rejects. */
+/** A failure of the store is an answer here: only an abort rejects. */
 export async function retainedCopies(
   transport: S3Transport,
-  endpoint: string | undefined,
+  { endpoint, softDelete }: S3Config,
   uploads: UploadDialect,
   call: CallOptions,
 ): Promise<RetainedCopies> {
   return {
     replicatedPrefixes: await replicatedPrefixes(transport, call),
-    softDelete: softDeleteAt(endpoint),
-    // MinIO, the one known server of this dialect, omits the uploads from before its last restart.
-    hidesUploads: !uploads.byPrefix,
+    softDelete: softDelete === undefined ? softDeleteAt(endpoint) : softDelete ? 'enabled' : 'never',
+    hidesUploads: !uploads.isComplete,
   };
 }
 

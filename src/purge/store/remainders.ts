@@ -89,7 +89,7 @@ function remaindersOf(
   if (replicatedPrefixes === undefined) found.push('REPLICAS_NOT_CHECKED');
   else if (replicatedPrefixes.some((rule) => prefix.startsWith(rule) || rule.startsWith(prefix)))
     found.push('REPLICAS');
-  if (softDelete === 'default') found.push('SOFT_DELETED_COPIES');
+  if (softDelete === 'enabled' || softDelete === 'default') found.push('SOFT_DELETED_COPIES');
   if (softDelete === 'unknown') found.push('SOFT_DELETE_NOT_CHECKED');
   if (hidesUploads || !multipartUploads) found.push('UNLISTED_UPLOADS');
   return found;
