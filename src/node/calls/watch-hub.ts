@@ -19,10 +19,13 @@ const UNWATCHED_EVENTS = 256;
 const RECENT_PROGRESS = 1_024;
 /** Events read from the history in one step, for a watch that does not keep up. */
 const HISTORY_PAGE = 500;
+/** Watches that continue in one turn of the event loop. Thousands at once would delay heartbeats beyond an election timeout. */
+const WATCHES_PER_TURN = 200;
 const DEFAULT_PROGRESS_INTERVAL_MS = 10_000;
 
 export interface WatchHubDeps extends FreshnessDeps {
   readonly maxWatches: number;
+  readonly defer: (callback: () => void) => void;
   readonly appliedIndex: () => number;
   /** Oldest revision that a watch may start after. */
   readonly eventFloor: () => number;
@@ -35,7 +38,11 @@ export class WatchHub {
   #progressed: PurgeProgressed[] = [];
   /** Every event after this revision is in `#recent`. */
   #recentFloor: number;
-  readonly #applied = new Condition();
+  /** A watch at or beyond this revision has nothing to read. Entries without an event, such as those of sessions, wake no watch. */
+  #newestItem: number;
+  #notifiedItem = 0;
+  readonly #changed = new Condition();
+  readonly #waitingForTurn: (() => void)[] = [];
   #open = 0;
   /** Exists while a watch is open. */
   #freshness: Freshness | undefined;
@@ -44,6 +51,7 @@ export class WatchHub {
   constructor(deps: WatchHubDeps) {
     this.#deps = deps;
     this.#recentFloor = deps.appliedIndex();
+    this.#newestItem = this.#recentFloor;
   }
 
   get openCount(): number {
@@ -53,6 +61,11 @@ export class WatchHub {
   publish(events: readonly StreamEvent[], progressed: readonly PurgeProgressed[] = []): void {
     for (const event of events) this.#recent.push(event);
     for (const progress of progressed) this.#progressed.push(progress);
+    this.#newestItem = Math.max(
+      this.#newestItem,
+      events.at(-1)?.revision ?? 0,
+      progressed.at(-1)?.revision ?? 0,
+    );
     if (this.#progressed.length > 2 * RECENT_PROGRESS)
       this.#progressed.splice(0, this.#progressed.length - RECENT_PROGRESS);
     const kept = this.#open > 0 ? RECENT_EVENTS : UNWATCHED_EVENTS;
@@ -64,7 +77,9 @@ export class WatchHub {
 
   /** The applied index moved, after its events were published. */
   applied(): void {
-    this.#applied.notify();
+    if (this.#notifiedItem === this.#newestItem) return;
+    this.#notifiedItem = this.#newestItem;
+    this.#changed.notify();
   }
 
   /** A snapshot replaced the catalog: the events in memory are no longer complete. */
@@ -72,13 +87,14 @@ export class WatchHub {
     this.#recent = [];
     this.#progressed = [];
     this.#recentFloor = this.#deps.appliedIndex();
+    this.#newestItem = this.#recentFloor;
     this.applied();
   }
 
   stop(): void {
     this.#stopped = true;
     this.#freshness?.stop();
-    this.applied();
+    this.#changed.notify();
   }
 
   async *watch(options: WatchOptions): AsyncGenerator<WatchItem, void, undefined> {
@@ -88,7 +104,7 @@ export class WatchHub {
       });
     }
     this.#open++;
-    const freshness = (this.#freshness ??= new Freshness(this.#deps, () => this.#applied.notify()));
+    const freshness = (this.#freshness ??= new Freshness(this.#deps, () => this.#changed.notify()));
     try {
       yield* this.#follow(options, freshness);
     } finally {
@@ -132,15 +148,26 @@ export class WatchHub {
       }
       const hasWork = (): boolean =>
         this.#stopped ||
-        this.#deps.appliedIndex() > cursor ||
+        Math.min(this.#newestItem, this.#deps.appliedIndex()) > cursor ||
         freshness.isFresh !== isFresh ||
         freshness.isStaleSince(firstCheck);
-      await this.#applied.until(hasWork, {
+      await this.#changed.until(hasWork, {
         clock: this.#deps.clock,
         maxMs: isFresh ? Math.max(1, lastSentMs + progressMs - this.#deps.clock.monotonicMs()) : Infinity,
         signal: options.signal,
       });
+      if (this.#open > WATCHES_PER_TURN) await this.#turn();
     }
+  }
+
+  #turn(): Promise<void> {
+    const release = (): void => {
+      for (const resume of this.#waitingForTurn.splice(0, WATCHES_PER_TURN)) resume();
+      if (this.#waitingForTurn.length > 0) this.#deps.defer(release);
+    };
+    return new Promise((resolve) => {
+      if (this.#waitingForTurn.push(resolve) === 1) this.#deps.defer(release);
+    });
   }
 
   /** In ascending revision. Progress exists only in memory: a watch that still reads the history gets only events. */

@@ -75,6 +75,7 @@ export function openServing(
   const catalogReads = new CatalogReads(storage);
   const watches = new WatchHub({
     clock,
+    defer: deps.defer,
     electionTimeoutMs: electionTimeoutMs(options),
     maxWatches: options.maxWatches,
     appliedIndex,

@@ -47,6 +47,7 @@ export class FakeReplica {
     });
     this.watches = new WatchHub({
       clock: this.clock,
+      defer: (callback) => void setImmediate(callback),
       electionTimeoutMs: 1_000,
       maxWatches: options.maxWatches ?? 100,
       appliedIndex: () => this.#index,

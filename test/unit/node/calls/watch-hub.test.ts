@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { StreamEvent } from '../../../../src/catalog/types.js';
 import type { WatchItem, WatchOptions } from '../../../../src/node/api/streams-api.js';
 import { WatchHub } from '../../../../src/node/calls/watch-hub.js';
@@ -14,7 +14,7 @@ function eventAt(revision: number, name = 'web'): StreamEvent {
   } as StreamEvent;
 }
 
-function setUp(history: StreamEvent[] = [], floor = 0) {
+function setUp(history: StreamEvent[] = [], floor = 0, maxWatches = 2) {
   const clock = new ManualClock();
   const node = {
     applied: history.at(-1)?.revision ?? 0,
@@ -24,7 +24,8 @@ function setUp(history: StreamEvent[] = [], floor = 0) {
   const hub = new WatchHub({
     clock,
     electionTimeoutMs: 1_000,
-    maxWatches: 2,
+    maxWatches,
+    defer: (callback) => void setImmediate(callback),
     appliedIndex: () => node.applied,
     confirmedIndex: () => node.confirmed(),
     eventFloor: () => node.floor,
@@ -60,7 +61,29 @@ async function take(watch: AsyncGenerator<WatchItem, void, undefined>, count: nu
   return seen;
 }
 
+const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
+
 describe('WatchHub', () => {
+  it('wakes many watches over several turns of the event loop, and none for an entry without an event', async () => {
+    const { clock, hub, node, publish, watch } = setUp([], 0, 500);
+    const watches = Array.from({ length: 500 }, () => watch());
+    await Promise.all(watches.map((each) => take(each, 1)));
+    let served = 0;
+    for (const each of watches) void take(each, 1).then(() => served++);
+    await nextTurn();
+
+    const setTimer = vi.spyOn(clock, 'setTimer');
+    node.applied = 1;
+    hub.applied();
+    for (let turn = 0; turn < 3; turn++) await nextTurn();
+    expect(setTimer).not.toHaveBeenCalled();
+
+    publish(eventAt(2));
+    const counts = new Set<number>();
+    while (served < 500) counts.add(await nextTurn().then(() => served));
+    expect([...counts].filter((count) => count > 0)).toEqual([200, 400, 500]);
+  });
+
   it('refuses to wait for a revision that no majority has committed', async () => {
     const { watch } = setUp([eventAt(1)]);
     await expect(watch({ startRevision: 2 }).next()).rejects.toMatchObject({
