@@ -120,14 +120,14 @@ export function failureOf(
   const storeWide = kind === 'NO_SUCH_BUCKET' || kind === 'BAD_CREDENTIALS';
   // The remedy for a refusal comes first. Other remedies add to the usual advice.
   const said = kind === 'ACCESS_DENIED' ? error.problem : error.message;
-  return new PurgeFailure(REASON_OF_KIND[kind], `${wayOut(kind, error.remedy)} [${what}: ${said}]`, {
+  return new PurgeFailure(REASON_OF_KIND[kind], `${remedyFor(kind, error.remedy)} [${what}: ${said}]`, {
     cause: error,
     storeWide,
   });
 }
 
 /** What the operator can do. It comes first in the text, because the end of a long text is cut. */
-function wayOut(kind: BlockingKind, remedy: string | undefined): string {
+function remedyFor(kind: BlockingKind, remedy: string | undefined): string {
   const again = 'Sexton retries within minutes; to retry at once, run `sexton purge retry NAME`';
   switch (kind) {
     case 'ACCESS_DENIED':

@@ -38,7 +38,8 @@ export async function transferLeadership(
   if (target === self) return { leaderId: self, term };
   const outcome = driver.feed({ kind: 'transferLeadership', target });
   if (outcome.kind !== 'done') {
-    throw new SextonError('TRANSFER_FAILED', `not started: ${JSON.stringify(outcome)}`, {
+    const cause = outcome.kind === 'refused' ? outcome.cause : 'this node no longer leads';
+    throw new SextonError('TRANSFER_FAILED', `not started: ${cause}`, {
       retryAfterMs: RETRY_MS,
     });
   }

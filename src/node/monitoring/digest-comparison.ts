@@ -32,7 +32,7 @@ export interface DigestDifference {
   readonly agreeing: number;
   readonly voters: number;
   /** This is the first difference of the member, or the verdict has changed. */
-  readonly isNews: boolean;
+  readonly isNewVerdict: boolean;
 }
 
 export type DigestAnswer = { readonly kind: 'equal' } | { readonly kind: 'notComparable' } | DigestDifference;
@@ -115,8 +115,8 @@ export class DigestComparison {
     const found = agreeing >= majority ? 'member' : against >= majority ? 'leader' : 'undecided';
     // A decision at one index stays valid. At another index there may only be fewer reports so far.
     const verdict = found === 'undecided' ? (differing.verdict ?? found) : found;
-    const isNews = differing.verdict !== verdict;
+    const isNewVerdict = differing.verdict !== verdict;
     differing.verdict = verdict;
-    return { kind: 'different', mismatch, verdict, agreeing, voters: voters.length, isNews };
+    return { kind: 'different', mismatch, verdict, agreeing, voters: voters.length, isNewVerdict };
   }
 }

@@ -170,10 +170,10 @@ export class DigestMonitor {
   }
 
   #differs(difference: DigestDifference): void {
-    const { mismatch, verdict, agreeing, voters, isNews } = difference;
+    const { mismatch, verdict, agreeing, voters, isNewVerdict } = difference;
     const { logger, clock, send, leadership } = this.#deps;
     const { member, index, theirs, ours } = mismatch;
-    if (isNews) {
+    if (isNewVerdict) {
       logger.error(
         { event: 'state.differs', member, index, digest: theirs, leaderDigest: ours, verdict },
         'the state of a member differs',

@@ -87,7 +87,7 @@ export class LifeCheck {
         throw new PurgeFailure(
           'METADATA_UNCLEAR',
           `nothing more is deleted below ${JSON.stringify(this.#stream.prefix)} in ${store.description}: ${life.why}. ` +
-            wayOut(this.#stream),
+            remedyFor(this.#stream),
         );
     }
   }
@@ -166,7 +166,7 @@ export class LifeCheck {
   }
 }
 
-function wayOut({ state }: StreamRecord): string {
+function remedyFor({ state }: StreamRecord): string {
   const dead = 'If everything there belongs to the deleted stream, remove that object';
   return state === 'PURGED'
     ? `${dead}. If it is a new life, adopt it with \`sexton adopt NAME --prefix PREFIX\``

@@ -172,7 +172,7 @@ export class BucketOwnership {
 
   #obstacleOf(marker: Marker): string | undefined {
     const { clusterId } = this.#deps;
-    const wayOut =
+    const remedy =
       `If that cluster no longer exists, start every node of this one with --take-over-bucket-from NAME; ` +
       `otherwise give this cluster its own bucket`;
     switch (marker.kind) {
@@ -181,7 +181,7 @@ export class BucketOwnership {
         return (
           `the bucket belongs to the Sexton cluster ${JSON.stringify(marker.clusterId)}${marker.sinceText}, ` +
           `and this is ${JSON.stringify(clusterId)}: nothing is purged here. ` +
-          wayOut.replace('NAME', marker.clusterId)
+          remedy.replace('NAME', marker.clusterId)
         );
       case 'unreadable':
         return (

@@ -49,7 +49,8 @@ export const BlockedReason = {
   BLOCKED_REASON_STREAM_REBORN: 'BLOCKED_REASON_STREAM_REBORN',
   /**
    * The writer's metadata below the prefix cannot be read, or does not show whether it belongs to
-   * the deleted life or to a later one.
+   * the deleted life or to a later one. Or the prefix holds data that is not the stream's: a tenant,
+   * other streams, backups, or what may be a later incarnation after a restore.
    */
   BLOCKED_REASON_METADATA_UNCLEAR: 'BLOCKED_REASON_METADATA_UNCLEAR',
 } as const;
@@ -113,7 +114,8 @@ export type BlockedReason =
   | 9
   /**
    * The writer's metadata below the prefix cannot be read, or does not show whether it belongs to
-   * the deleted life or to a later one.
+   * the deleted life or to a later one. Or the prefix holds data that is not the stream's: a tenant,
+   * other streams, backups, or what may be a later incarnation after a restore.
    */
   | 'BLOCKED_REASON_METADATA_UNCLEAR'
   | 10

@@ -66,11 +66,11 @@ describe('DigestComparison', () => {
   it('decides against a member only when a majority holds the leader’s state at that index', () => {
     const comparison = new DigestComparison(1, history(10));
     const first = comparison.compare(3, report(8, 'bad'), VOTERS);
-    expect(first).toMatchObject({ verdict: 'undecided', agreeing: 1, voters: 3, isNews: true });
+    expect(first).toMatchObject({ verdict: 'undecided', agreeing: 1, voters: 3, isNewVerdict: true });
     comparison.compare(2, report(7), VOTERS);
     expect(comparison.compare(3, report(8, 'bad'), VOTERS)).toMatchObject({
       verdict: 'undecided',
-      isNews: false,
+      isNewVerdict: false,
     });
     comparison.compare(2, report(9), VOTERS);
     expect(comparison.compare(3, report(8, 'bad'), VOTERS)).toMatchObject({
@@ -78,13 +78,13 @@ describe('DigestComparison', () => {
       mismatch: { member: 3, index: 8, theirs: digest('8bad'), ours: digest('8') },
       verdict: 'member',
       agreeing: 2,
-      isNews: true,
+      isNewVerdict: true,
     });
     // Of a later index less is known; that takes nothing back.
     expect(comparison.compare(3, report(10, 'bad'), VOTERS)).toMatchObject({
       verdict: 'member',
       agreeing: 1,
-      isNews: false,
+      isNewVerdict: false,
     });
   });
 
