@@ -2,6 +2,12 @@
  * Parses `--object-store` and its variable, one string that names the location of the objects, and combines it with the
  * environment into a complete configuration.
  */
+import {
+  readAzureParameters,
+  resolveAzureConfig,
+  type AzureConfig,
+  type AzureOptions,
+} from './azure/config.js';
 import { configError, resolveS3Config } from './s3/config.js';
 import type { Environment, S3Config, S3Options } from './s3/config.js';
 import { readS3Parameters } from './s3/parameters.js';
@@ -11,20 +17,26 @@ export interface LocalConfig {
   readonly directory: string;
 }
 
-export type ObjectStoreConfig = S3Config | LocalConfig;
+export type BucketConfig = S3Config | AzureConfig;
+export type ObjectStoreConfig = BucketConfig | LocalConfig;
 
-export type ObjectStoreLocation = LocalConfig | ({ readonly kind: 's3' } & S3Options);
+export type ObjectStoreLocation =
+  | LocalConfig
+  | ({ readonly kind: 's3' } & S3Options)
+  | ({ readonly kind: 'azure' } & AzureOptions);
 
-const FORMS = 's3://BUCKET?endpoint=URL&region=NAME, local:DIRECTORY, or a path that begins with / or .';
+const FORMS =
+  's3://BUCKET?endpoint=URL&region=NAME, azure://CONTAINER?account=NAME, local:DIRECTORY, or a path that begins with / or .';
 
 /**
  * `s3://bucket?endpoint=…` with the parameters of `s3/parameters.ts`,
- * `local:/path`, `/path` or `./path`. Throws INVALID_ARGUMENT for `flag`, the setting that the text comes from.
+ * `azure://container?account=…&endpoint=…`, `local:/path`, `/path` or `./path`. Throws INVALID_ARGUMENT for `flag`, the setting that the text comes from.
  */
 export function parseObjectStoreUrl(text: string, flag = '--object-store'): ObjectStoreLocation {
   if (text.startsWith('local:')) return local(text.slice('local:'.length));
   if (/^\.{0,2}\//.test(text)) return local(text);
-  if (!text.startsWith('s3://')) {
+  const isAzure = text.startsWith('azure://');
+  if (!isAzure && !text.startsWith('s3://')) {
     const scheme = /^[A-Za-z][A-Za-z0-9+.-]*:/.exec(text)?.[0];
     throw configError(
       flag,
@@ -38,7 +50,8 @@ export function parseObjectStoreUrl(text: string, flag = '--object-store'): Obje
     throw configError(flag, `is not a URL; it must be ${FORMS}`);
   }
   if (url.username !== '' || url.password !== '') {
-    throw configError(flag, 'contains credentials; use AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead');
+    const variables = isAzure ? 'P_AZR_ACCESS_KEY' : 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY';
+    throw configError(flag, `contains credentials; use ${variables} instead`);
   }
   if (url.pathname !== '' && url.pathname !== '/') {
     throw configError(
@@ -46,6 +59,12 @@ export function parseObjectStoreUrl(text: string, flag = '--object-store'): Obje
       `names ${url.pathname} inside the bucket; the prefixes of streams begin at the root of the bucket`,
     );
   }
+  if (isAzure)
+    return {
+      kind: 'azure',
+      container: url.host || undefined,
+      ...readAzureParameters(url.searchParams, flag),
+    };
   return {
     kind: 's3',
     ...(url.host === '' ? {} : { bucket: url.host }),
@@ -60,8 +79,8 @@ function local(directory: string): LocalConfig {
 }
 
 /**
- * Returns the complete configuration. Without a location, `P_S3_BUCKET` or `P_S3_URL` in the environment selects S3, so that
- * the environment of a Parseable node works unchanged. Undefined: no store is named, use the embedded default.
+ * Returns the complete configuration. Without a location, `P_S3_BUCKET` or `P_S3_URL` in the environment selects S3, and
+ * `P_AZR_CONTAINER` selects Azure, so that the environment of a Parseable node works unchanged. Undefined: no store is named.
  */
 export function resolveObjectStoreConfig(location: ObjectStoreLocation, env: Environment): ObjectStoreConfig;
 export function resolveObjectStoreConfig(
@@ -73,6 +92,8 @@ export function resolveObjectStoreConfig(
   env: Environment,
 ): ObjectStoreConfig | undefined {
   if (location?.kind === 'local') return location;
-  if (location === undefined && !env['P_S3_BUCKET'] && !env['P_S3_URL']) return undefined;
-  return resolveS3Config(location ?? {}, env);
+  if (location?.kind === 'azure') return resolveAzureConfig(location, env);
+  if (location !== undefined || env['P_S3_BUCKET'] || env['P_S3_URL'])
+    return resolveS3Config(location ?? {}, env);
+  return env['P_AZR_CONTAINER'] ? resolveAzureConfig({}, env) : undefined;
 }

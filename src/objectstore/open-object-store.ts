@@ -1,12 +1,13 @@
 /**
- * Opens the configured store. The S3 code is loaded only if S3 is configured, so that a node with a local directory does not
- * pay for it in memory or start time.
+ * Opens the configured store. The code of a vendor is loaded only if it is configured, so that other nodes do not pay for it in
+ * memory or start time.
  */
 import type { Clock } from '../shared/clock.js';
 import type { Logger } from '../shared/logger.js';
+import type { LargeObjects } from './large-objects.js';
 import { LocalStore } from './local/store.js';
 import type { ObjectStore } from './object-store.js';
-import type { ObjectStoreConfig } from './object-store-url.js';
+import type { BucketConfig, ObjectStoreConfig } from './object-store-url.js';
 
 export interface ObjectStoreDeps {
   readonly clock: Clock;
@@ -25,6 +26,20 @@ export async function openObjectStore(
   deps: ObjectStoreDeps,
 ): Promise<ObjectStore> {
   if (config.kind === 'local') return new LocalStore({ directory: config.directory, ...deps });
+  if (config.kind === 'azure') {
+    const { AzureStore } = await import('./azure/store.js');
+    return AzureStore.open(config, deps);
+  }
   const { S3Store } = await import('./s3/store.js');
   return new S3Store(config, deps);
+}
+
+/** For backups. Accesses no network. */
+export async function openLargeObjects(config: BucketConfig): Promise<LargeObjects> {
+  if (config.kind === 'azure') {
+    const { AzureLargeObjects } = await import('./azure/large-objects.js');
+    return AzureLargeObjects.open(config);
+  }
+  const { S3LargeObjects } = await import('./s3/large-objects.js');
+  return new S3LargeObjects(config);
 }

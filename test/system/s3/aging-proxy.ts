@@ -9,8 +9,8 @@ import { createServer, request as httpRequest, type IncomingMessage, type Server
 import { request as httpsRequest } from 'node:https';
 import type { AddressInfo } from 'node:net';
 
-const ITEMS = /<(Contents|Version|DeleteMarker|Upload)>.*?<\/\1>/gs;
-const TIMES = /(<(?:LastModified|Initiated)>)([^<]+)(<)/g;
+const ITEMS = /<(Contents|Version|DeleteMarker|Upload|Blob)>.*?<\/\1>/gs;
+const TIMES = /(<(?:LastModified|Last-Modified|Initiated)>)([^<]+)(<)/g;
 
 export class AgingProxy {
   readonly url: string;
@@ -30,7 +30,7 @@ export class AgingProxy {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as AddressInfo;
     const proxy = new AgingProxy(
-      `http://127.0.0.1:${port}`,
+      `http://127.0.0.1:${port}${new URL(endpoint).pathname.replace(/\/$/, '')}`,
       () =>
         new Promise((resolve) => {
           server.close(() => resolve());
@@ -72,13 +72,12 @@ export class AgingProxy {
 
   #aged(xml: string): string {
     return xml.replace(ITEMS, (item) => {
-      const key = decodeURIComponent(/<Key>([^<]*)</.exec(item)?.[1] ?? '');
+      const key = decodeURIComponent(/<(?:Key|Name)>([^<]*)</.exec(item)?.[1] ?? '');
       if (this.exceptPrefix !== '' && key.startsWith(this.exceptPrefix)) return item;
-      return item.replace(
-        TIMES,
-        (_, open: string, time: string, close: string) =>
-          `${open}${new Date(Date.parse(time) - this.agedMs).toISOString()}${close}`,
-      );
+      return item.replace(TIMES, (_, open: string, time: string, close: string) => {
+        const aged = new Date(Date.parse(time) - this.agedMs);
+        return `${open}${time.endsWith('GMT') ? aged.toUTCString() : aged.toISOString()}${close}`;
+      });
     });
   }
 }

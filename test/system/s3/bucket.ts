@@ -11,6 +11,7 @@ import {
   ListObjectVersionsCommand,
   type MultipartUpload,
   NoSuchKey,
+  type ObjectIdentifier,
   paginateListObjectsV2,
   PutBucketVersioningCommand,
   PutObjectCommand,
@@ -24,18 +25,29 @@ export interface Counted {
   readonly uploads: number;
 }
 
+type Listing = Partial<Record<'Contents' | 'Versions' | 'DeleteMarkers', readonly ObjectIdentifier[]>>;
+
 export function countText({ versions, markers, uploads }: Counted): string {
   return `${versions} versions, ${markers} delete markers, ${uploads} unfinished uploads`;
 }
 
+export type Bucket = Pick<ScratchBucket, keyof ScratchBucket>;
+
 export class ScratchBucket {
   readonly name: string;
   readonly #client: S3Client;
+  readonly #region: string;
   #isVersioned = false;
 
-  constructor(name: string, endpoint: string, region: string) {
+  constructor(name: string, endpoint: string, region: string, maxAttempts = 5) {
     this.name = name;
-    this.#client = new S3Client({ endpoint, region, forcePathStyle: true, maxAttempts: 5 });
+    this.#region = region;
+    this.#client = new S3Client({ endpoint, region, forcePathStyle: true, maxAttempts });
+  }
+
+  /** The value of `--object-store` for a node that reaches the server at `endpoint`. */
+  urlAt(endpoint: string): string {
+    return `s3://${this.name}?endpoint=${encodeURIComponent(endpoint)}&region=${this.#region}&path-style=true`;
   }
 
   async create(): Promise<void> {
@@ -43,14 +55,17 @@ export class ScratchBucket {
   }
 
   async enableVersioning(): Promise<void> {
-    this.#isVersioned = true;
     await this.#client.send(
       new PutBucketVersioningCommand({ Bucket: this.name, VersioningConfiguration: { Status: 'Enabled' } }),
     );
+    this.#isVersioned = true;
   }
 
-  async put(key: string, body: string): Promise<void> {
-    await this.#client.send(new PutObjectCommand({ Bucket: this.name, Key: key, Body: body }));
+  async put(key: string, body: string, signal?: AbortSignal): Promise<void> {
+    await this.#client.send(
+      new PutObjectCommand({ Bucket: this.name, Key: key, Body: body }),
+      signal && { abortSignal: signal },
+    );
   }
 
   /** Undefined: no such object. */
@@ -71,6 +86,7 @@ export class ScratchBucket {
 
   /** Every version and marker of one key. */
   async deleteAll(key: string): Promise<void> {
+    if (!this.#isVersioned) return this.delete(key);
     for await (const page of this.#versionPages(key)) {
       const objects = [...(page.Versions ?? []), ...(page.DeleteMarkers ?? [])];
       for (const { Key, VersionId } of objects.filter((object) => object.Key === key))
@@ -78,14 +94,15 @@ export class ScratchBucket {
     }
   }
 
-  /** Starts an upload, sends one part, and never completes it. */
-  async leaveUpload(key: string): Promise<void> {
+  /** Starts an upload, sends one part, and never completes it. False: the store has no uploads that a purge could find. */
+  async leaveUpload(key: string): Promise<boolean> {
     const { UploadId } = await this.#client.send(
       new CreateMultipartUploadCommand({ Bucket: this.name, Key: key }),
     );
     await this.#client.send(
       new UploadPartCommand({ Bucket: this.name, Key: key, UploadId, PartNumber: 1, Body: 'a part' }),
     );
+    return true;
   }
 
   /** A plain bucket has a version of each object; its objects are listed, which every server does right. */
@@ -146,11 +163,16 @@ export class ScratchBucket {
   /** False when there was nothing to delete. */
   async #empty(): Promise<boolean> {
     let found = false;
-    for await (const page of this.#versionPages('')) {
-      const objects = [...(page.Versions ?? []), ...(page.DeleteMarkers ?? [])].map(({ Key, VersionId }) => ({
-        Key,
-        ...(VersionId === undefined ? {} : { VersionId }),
-      }));
+    const pages = this.#isVersioned
+      ? this.#versionPages('')
+      : paginateListObjectsV2({ client: this.#client }, { Bucket: this.name });
+    for await (const page of pages as AsyncIterable<Listing>) {
+      const objects = [...(page.Contents ?? []), ...(page.Versions ?? []), ...(page.DeleteMarkers ?? [])].map(
+        ({ Key, VersionId }) => ({
+          Key,
+          ...(VersionId === undefined ? {} : { VersionId }),
+        }),
+      );
       if (objects.length === 0) continue;
       found = true;
       await this.#client.send(new DeleteObjectsCommand({ Bucket: this.name, Delete: { Objects: objects } }));

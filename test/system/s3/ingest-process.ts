@@ -48,10 +48,10 @@ export class IngestProcess {
     { cluster }: StageCluster,
     session: Pick<IngestNodeSettings, 'nodeId' | 'ttlMs' | 'uploadDeadlineMs'>,
   ): Promise<IngestProcess> {
-    const { endpoint, region } = stage.settings;
+    const { api, endpoint, region } = stage.settings;
     const process = new IngestProcess({
       ...session,
-      ...{ endpoints: cluster.endpoints, s3Endpoint: endpoint, region, bucket: stage.bucket.name },
+      ...{ endpoints: cluster.endpoints, server: { api, endpoint, region }, bucket: stage.bucket.name },
     });
     stage.defer(() => process.kill());
     await within('its session is open', process.#ready.promise);

@@ -4,6 +4,7 @@
  * Makes and removes buckets of its own.
  *
  *   SEXTON_TEST_S3_ENDPOINT=http://127.0.0.1:9000 AWS_ACCESS_KEY_ID=… AWS_SECRET_ACCESS_KEY=… npm run test:s3
+ *   SEXTON_TEST_S3_API=azure                    Azure Blob Storage, with P_AZR_ACCOUNT and P_AZR_ACCESS_KEY
  *   SEXTON_TEST_S3_CASES=plain,versioned        kinds of bucket; each scenario is played on each
  *   SEXTON_TEST_S3_SCENARIOS=sessions,reuse     only these
  *   SEXTON_TEST_S3_OBJECTS=100000               objects of `leader-killed`, over all streams (default)

@@ -2,9 +2,13 @@
 
 export type BucketKind = 'plain' | 'versioned';
 
-export interface Settings {
+export interface Server {
+  readonly api: 's3' | 'azure';
   readonly endpoint: string;
   readonly region: string;
+}
+
+export interface Settings extends Server {
   /** Over all streams of the one scenario that is about many objects. */
   readonly objects: number;
   readonly kinds: readonly BucketKind[];
@@ -20,7 +24,11 @@ const KINDS: readonly string[] = ['plain', 'versioned'] satisfies BucketKind[];
 export function readSettings(env: NodeJS.ProcessEnv, scenarioNames: readonly string[]): Settings | undefined {
   const endpoint = env['SEXTON_TEST_S3_ENDPOINT'] ?? '';
   if (endpoint === '') return undefined;
+  const api = env['SEXTON_TEST_S3_API'] ?? 's3';
+  if (api !== 's3' && api !== 'azure')
+    throw new Error(`SEXTON_TEST_S3_API says '${api}'; it knows s3, azure`);
   return {
+    api,
     endpoint,
     region: env['AWS_REGION'] ?? 'us-east-1',
     objects: wholeNumber(env, 'SEXTON_TEST_S3_OBJECTS', 100_000, 1_000),

@@ -10,7 +10,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { SextonClient, SextonError, type Stream } from '../../../src/client/index.js';
 import { LocalCluster } from '../../../src/demo/local-cluster.js';
 import { parseableObjects } from '../../../src/demo/parseable-layout.js';
-import { countText, ScratchBucket, type Counted } from './bucket.js';
+import { countText, type Bucket, type Counted } from './bucket.js';
+import { openBucket } from './open-bucket.js';
 import type { BucketKind, Settings } from './settings.js';
 import { type Ran, runProcess } from '../../support/run-process.js';
 
@@ -54,7 +55,7 @@ export interface StageCluster {
 
 export class Stage {
   readonly settings: Settings;
-  readonly bucket: ScratchBucket;
+  readonly bucket: Bucket;
   readonly isVersioned: boolean;
   readonly #title: string;
   readonly #directory: string;
@@ -67,7 +68,7 @@ export class Stage {
     this.#title = `${kind} ${scenario}`;
     this.#directory = directory;
     const name = `sexton-${scenario}-${process.pid}-${kind.charAt(0)}`;
-    this.bucket = new ScratchBucket(name, settings.endpoint, settings.region);
+    this.bucket = openBucket(settings, name);
   }
 
   /** Throws Skipped for versions on a server without them. */
@@ -89,14 +90,12 @@ export class Stage {
 
   /** Started, and with a leader. */
   async cluster(options: ClusterOptions = {}): Promise<StageCluster> {
-    const { endpoint, region } = this.settings;
-    const at = encodeURIComponent(options.endpoint ?? endpoint);
     const cluster = await LocalCluster.create({
       clusterId: options.clusterId ?? `s3-scenario-${process.pid}`,
       directory: join(this.#directory, `cluster-${++this.#clusters}`),
       members: options.members ?? 3,
       basePort: 0,
-      objectStore: `s3://${this.bucket.name}?endpoint=${at}&region=${region}&path-style=true`,
+      objectStore: this.bucket.urlAt(options.endpoint ?? this.settings.endpoint),
       serveArguments: options.serveArguments ?? [],
       program: PROGRAM,
       env: options.env ?? process.env,

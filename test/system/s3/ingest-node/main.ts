@@ -2,9 +2,10 @@
  * An ingest node as a process of its own: one session, uploads under its `guard`, controlled by its parent. Its
  * settings are the one argument, as JSON. Sends 'ready' to its parent when uploads may begin.
  */
-import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { SextonClient, SextonError, type IngestSession } from '../../../../src/client/index.js';
 import { deferred, type Deferred } from '../../../../src/shared/deferred.js';
+import type { Bucket } from '../bucket.js';
+import { openBucket } from '../open-bucket.js';
 import type { IngestAnswer, IngestNodeSettings, IngestRequest } from './messages.js';
 
 interface Held {
@@ -17,18 +18,13 @@ const NOTHING: IngestAnswer = { reason: '', uploaded: 0, leaseRemainingMs: 0, se
 
 class IngestNode {
   readonly #session: IngestSession;
-  readonly #put: (key: string, body: string, signal?: AbortSignal) => Promise<unknown>;
+  readonly #bucket: Bucket;
   #held: Held | undefined;
 
-  constructor(session: IngestSession, { s3Endpoint, region, bucket }: IngestNodeSettings) {
+  constructor(session: IngestSession, { server, bucket }: IngestNodeSettings) {
     this.#session = session;
     // One guard, one try.
-    const s3 = new S3Client({ endpoint: s3Endpoint, region, forcePathStyle: true, maxAttempts: 1 });
-    this.#put = (key, body, signal) =>
-      s3.send(
-        new PutObjectCommand({ Bucket: bucket, Key: key, Body: body }),
-        signal === undefined ? {} : { abortSignal: signal },
-      );
+    this.#bucket = openBucket(server, bucket, 1);
   }
 
   async answer(request: IngestRequest): Promise<IngestAnswer> {
@@ -55,7 +51,9 @@ class IngestNode {
       for (const key of keys) {
         const stream = this.#session.stream({ name });
         if (stream === undefined) return { ...NOTHING, uploaded, reason: 'STREAM_NOT_FOUND' };
-        await this.#session.guard(stream, (signal) => this.#put(`${stream.prefix}${key}`, key, signal));
+        await this.#session.guard(stream, (signal) =>
+          this.#bucket.put(`${stream.prefix}${key}`, key, signal),
+        );
         uploaded++;
       }
       return { ...NOTHING, uploaded };
@@ -73,7 +71,7 @@ class IngestNode {
       .guard(stream, async (signal) => {
         signal.addEventListener('abort', () => aborted.resolve(reasonOf(signal.reason)), { once: true });
         await release.promise;
-        await this.#put(`${stream.prefix}${key}`, key);
+        await this.#bucket.put(`${stream.prefix}${key}`, key);
       })
       .then(() => '', reasonOf);
     this.#held = { aborted: aborted.promise, release, ended };

@@ -1,9 +1,9 @@
 /** What the script and its ingest node say to each other; every request has one answer. */
+import type { Server } from '../settings.js';
 
 export interface IngestNodeSettings {
   readonly endpoints: readonly string[];
-  readonly s3Endpoint: string;
-  readonly region: string;
+  readonly server: Server;
   readonly bucket: string;
   readonly nodeId: string;
   readonly ttlMs: number;

@@ -70,15 +70,17 @@ async function plant(stage: Stage, client: SextonClient): Promise<Planted> {
       await bucket.deleteAll(`residue-${nth}/.stream/${file}`);
     residue.push(`residue-${nth}/`);
     findings.push(`RESIDUE residue-${nth}/`);
-    await bucket.leaveUpload(dataKey(`parts-${nth}/`));
-    residue.push(`parts-${nth}/`);
-    findings.push(`UNFINISHED_UPLOAD parts-${nth}/`);
+    if (await bucket.leaveUpload(dataKey(`parts-${nth}/`))) {
+      residue.push(`parts-${nth}/`);
+      findings.push(`UNFINISHED_UPLOAD parts-${nth}/`);
+    }
 
     const live = await client.createStream({ name: `live-${nth}`, prefix: `live-${nth}/` });
     await stage.fill(live.prefix, OBJECTS);
     await bucket.put(`${live.prefix}.stream/.ingestor.${GONE_NODE}.stream.json`, '{}');
-    await bucket.leaveUpload(dataKey(live.prefix, '03'));
-    findings.push(`GONE_NODE_METADATA ${live.prefix}`, `UNFINISHED_UPLOAD ${live.prefix}`);
+    findings.push(`GONE_NODE_METADATA ${live.prefix}`);
+    if (await bucket.leaveUpload(dataKey(live.prefix, '03')))
+      findings.push(`UNFINISHED_UPLOAD ${live.prefix}`);
     await stage.fill(`unknown-${nth}/`, OBJECTS);
     findings.push(`UNKNOWN_STREAM unknown-${nth}/`);
     await bucket.put(`foreign-${nth}/cat.jpg`, 'cat');

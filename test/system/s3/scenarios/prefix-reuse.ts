@@ -32,8 +32,7 @@ interface Sleeper {
 type SleepTime = { readonly wallMs: number; readonly monotonicMs: number };
 
 async function fallAsleep(stage: Stage): Promise<Sleeper> {
-  const { endpoint, region } = stage.settings;
-  const url = `s3://${stage.bucket.name}?endpoint=${encodeURIComponent(endpoint)}&region=${region}&path-style=true`;
+  const url = stage.bucket.urlAt(stage.settings.endpoint);
   const call = { signal: new AbortController().signal };
   let asleep: SleepTime | undefined = undefined as SleepTime | undefined;
   const clock = {

@@ -1,0 +1,115 @@
+/** The SDK's clients for one container, and what every request of the store shares: a deadline, the store's time, and errors. */
+import {
+  BlobServiceClient,
+  StorageSharedKeyCredential,
+  type BlockBlobClient,
+  type ContainerClient,
+  type StoragePipelineOptions,
+} from '@azure/storage-blob';
+import type { TokenCredential } from '@azure/identity';
+import { abortable, onAbort } from '../../shared/abort.js';
+import type { Clock } from '../../shared/clock.js';
+import { checkKey } from '../limits.js';
+import { ObjectStoreError, type CallOptions } from '../object-store.js';
+import { StoreTime } from '../s3/store-time.js';
+import type { AzureConfig } from './config.js';
+import { azureError } from './errors.js';
+
+const DEADLINE_MS = 60_000;
+
+/** No request of the store is repeated by the SDK: the purger paces and retries. */
+export const ONE_TRY: StoragePipelineOptions = { retryOptions: { maxTries: 1 } };
+
+interface RawResponse {
+  readonly headers: { get(name: string): string | undefined };
+}
+
+/** Sends nothing. A token is fetched with the first request. */
+export async function openService(
+  config: AzureConfig,
+  options: StoragePipelineOptions,
+): Promise<BlobServiceClient> {
+  const { endpoint, account, credentials } = config;
+  if (credentials.kind === 'sas')
+    return new BlobServiceClient(`${endpoint}?${credentials.token}`, undefined, options);
+  if (credentials.kind === 'key')
+    return new BlobServiceClient(endpoint, new StorageSharedKeyCredential(account, credentials.key), options);
+  const { ClientSecretCredential, DefaultAzureCredential } = await import('@azure/identity');
+  const identity: TokenCredential =
+    credentials.kind === 'client'
+      ? new ClientSecretCredential(credentials.tenantId, credentials.clientId, credentials.secret)
+      : new DefaultAzureCredential();
+  return new BlobServiceClient(endpoint, identity, options);
+}
+
+/** Throws INVALID for a key that a URL cannot carry: `a/../b` would address the blob `b`, and `a\b` the blob `a/b`. */
+export function blobOf(container: ContainerClient, key: string): BlockBlobClient {
+  checkKey(key);
+  if (/(^|\/)\.\.?(\/|$)|\\/.test(key))
+    throw new ObjectStoreError(
+      'INVALID',
+      undefined,
+      `the name ${JSON.stringify(key)} has a backslash, or a segment . or ..`,
+    );
+  return container.getBlockBlobClient(key);
+}
+
+export function describe({ container, endpoint }: AzureConfig): string {
+  return `azure://${container} at ${endpoint}`;
+}
+
+export class AzureAccount {
+  readonly config: AzureConfig;
+  readonly service: BlobServiceClient;
+  readonly container: ContainerClient;
+  readonly clock: Clock;
+  readonly time: StoreTime;
+
+  constructor(config: AzureConfig, service: BlobServiceClient, clock: Clock) {
+    this.config = config;
+    this.service = service;
+    this.container = service.getContainerClient(config.container);
+    this.clock = clock;
+    this.time = new StoreTime(clock);
+  }
+
+  /** For messages. */
+  what(doing: string): string {
+    return `${doing} at ${this.config.endpoint}/${this.config.container}`;
+  }
+
+  /** Runs one request of the SDK. Rejects with the reason of the caller's signal, or with an ObjectStoreError. */
+  async request<T extends { readonly _response: RawResponse }>(
+    doing: string,
+    { signal }: CallOptions,
+    send: (options: { readonly abortSignal: AbortSignal }) => Promise<T>,
+  ): Promise<T> {
+    signal.throwIfAborted();
+    const stop = new AbortController();
+    const forget = onAbort(signal, () => stop.abort(signal.reason));
+    const timer = this.clock.setTimer(DEADLINE_MS, () =>
+      stop.abort(
+        new ObjectStoreError(
+          'TRANSIENT',
+          'Timeout',
+          `${this.what(doing)}: no answer within ${DEADLINE_MS} ms`,
+        ),
+      ),
+    );
+    const sentMs = this.clock.monotonicMs();
+    try {
+      const result = await abortable(send({ abortSignal: stop.signal }), stop.signal);
+      const { _response: response } = result;
+      this.time.answered(response.headers.get('date'), sentMs);
+      return result;
+    } catch (error) {
+      stop.signal.throwIfAborted();
+      const { response } = error as { readonly response?: RawResponse };
+      if (response !== undefined) this.time.answered(response.headers.get('date'), sentMs);
+      throw azureError(error, this.what(doing));
+    } finally {
+      timer.cancel();
+      forget();
+    }
+  }
+}

@@ -1,0 +1,131 @@
+/** Blobs of any size, as streams. These requests have no condition and no fence, so the SDK sends them with its own retries. */
+import { once } from 'node:events';
+import { Readable } from 'node:stream';
+import type { ContainerClient } from '@azure/storage-blob';
+import { abortable, onAbort } from '../../shared/abort.js';
+import type { LargeObjects } from '../large-objects.js';
+import { ObjectStoreError } from '../object-store.js';
+import { blobOf, describe, openService } from './account.js';
+import type { AzureConfig } from './config.js';
+import { azureError, isBlobAbsent } from './errors.js';
+
+/** A blob has at most 50,000 blocks, and therefore 390 GiB. */
+const BLOCK_BYTES = 8 * 1024 * 1024;
+/** Blocks in memory. */
+const BLOCKS_AT_ONCE = 2;
+/** The SDK has no limit on the time of a request. This one is for a block in either direction, with its retries. */
+const SILENCE_MS_MAX = 300_000;
+
+export class AzureLargeObjects implements LargeObjects {
+  readonly #container: ContainerClient;
+  readonly #where: string;
+
+  private constructor(container: ContainerClient, where: string) {
+    this.#container = container;
+    this.#where = where;
+  }
+
+  static async open(config: AzureConfig): Promise<AzureLargeObjects> {
+    const service = await openService(config, { retryOptions: { maxTries: 3, retryDelayInMs: 500 } });
+    return new AzureLargeObjects(service.getContainerClient(config.container), describe(config));
+  }
+
+  /** Blocks become a blob only when the last request commits their list. */
+  async put(key: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
+    const watch = new Watchdog();
+    let failure: unknown;
+    async function* watched(): AsyncGenerator<Uint8Array> {
+      try {
+        for await (const bytes of content) {
+          watch.progress();
+          yield bytes;
+        }
+      } catch (error) {
+        failure = error;
+        throw error;
+      }
+    }
+    const body = Readable.from(watched(), { objectMode: false });
+    const forget = signal && onAbort(signal, () => watch.abort());
+    try {
+      const options = { abortSignal: watch.signal };
+      await abortable(
+        blobOf(this.#container, key).uploadStream(body, BLOCK_BYTES, BLOCKS_AT_ONCE, options),
+        watch.signal,
+      );
+    } catch (error) {
+      signal?.throwIfAborted();
+      if (failure instanceof Error) throw failure;
+      throw azureError(error, `writing ${key} to ${this.#where}`);
+    } finally {
+      forget?.();
+      watch.abort();
+      // Otherwise a source that was not read to its end stays open, and with it a snapshot of the database.
+      if (!body.closed) {
+        const closed = once(body, 'close');
+        body.destroy();
+        await closed;
+      }
+    }
+  }
+
+  async *read(key: string, onSize?: (bytes: number) => void): AsyncGenerator<Buffer, void, undefined> {
+    const watch = new Watchdog();
+    try {
+      const download = await blobOf(this.#container, key).download(0, undefined, {
+        abortSignal: watch.signal,
+      });
+      if (download.contentLength !== undefined) onSize?.(download.contentLength);
+      for await (const bytes of download.readableStreamBody as Readable) {
+        watch.progress();
+        yield bytes as Buffer;
+      }
+    } catch (cause) {
+      const error = azureError(cause, `reading ${key} from ${this.#where}`);
+      throw isBlobAbsent(error) ? new ObjectStoreError('INVALID', 'NoSuchKey', error.problem) : error;
+    } finally {
+      watch.abort();
+    }
+  }
+
+  async *list(prefix: string): AsyncGenerator<string, void, undefined> {
+    try {
+      const abortSignal = AbortSignal.timeout(SILENCE_MS_MAX);
+      for await (const { name } of this.#container.listBlobsFlat({ prefix, abortSignal })) yield name;
+    } catch (error) {
+      throw azureError(error, `listing ${prefix} in ${this.#where}`);
+    }
+  }
+
+  async delete(key: string): Promise<void> {
+    try {
+      const abortSignal = AbortSignal.timeout(SILENCE_MS_MAX);
+      await blobOf(this.#container, key).deleteIfExists({ deleteSnapshots: 'include', abortSignal });
+    } catch (error) {
+      throw azureError(error, `deleting ${key} from ${this.#where}`);
+    }
+  }
+
+  close(): void {
+    // The SDK shares its connections in the process.
+  }
+}
+
+/** Aborts a transfer that makes no progress. */
+class Watchdog {
+  readonly #stop = new AbortController();
+  readonly signal = this.#stop.signal;
+  readonly #timer = setTimeout(
+    () => this.#stop.abort(new Error(`no progress for ${SILENCE_MS_MAX} ms`)),
+    SILENCE_MS_MAX,
+  ).unref();
+
+  progress(): void {
+    this.#timer.refresh();
+  }
+
+  abort(): void {
+    clearTimeout(this.#timer);
+    this.#stop.abort();
+  }
+}

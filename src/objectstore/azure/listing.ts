@@ -1,0 +1,130 @@
+/**
+ * Lists blobs, and their versions and snapshots. Azure has no delete markers: a deleted blob only has no current version.
+ * Soft-deleted blobs are not listed; the receipt of a purge says that they may exist.
+ */
+import type { BlobItem, BlobPrefix, ContainerListBlobsOptions } from '@azure/storage-blob';
+import { compareKeys, sortByKey } from '../key-order.js';
+import { pageKeys } from '../limits.js';
+import {
+  ObjectStoreError,
+  type CallOptions,
+  type ListOptions,
+  type VersionInfo,
+  type VersionPage,
+} from '../object-store.js';
+import { storeSizeBytes, storeTimeMs } from '../store-numbers.js';
+import type { AzureAccount } from './account.js';
+
+/** What a `versionId` of the port stands for. It is `null` for a blob without versions. */
+export interface BlobVersion {
+  readonly snapshot?: string;
+  readonly version?: string;
+  /** Only of the current version, which can be deleted only through its blob. */
+  readonly etag?: string;
+}
+
+export function parseVersionId(versionId: string | undefined): BlobVersion {
+  return versionId === undefined || versionId === 'null'
+    ? {}
+    : Object.fromEntries(new URLSearchParams(versionId));
+}
+
+function versionIdOf({
+  snapshot,
+  versionId: version,
+  isCurrentVersion,
+  properties: { etag },
+}: BlobItem): string {
+  if (snapshot) return new URLSearchParams({ snapshot }).toString();
+  if (!version) return 'null';
+  return new URLSearchParams(isCurrentVersion === true ? { version, etag } : { version }).toString();
+}
+
+/** The marker of the service, and `startAfter`, which a server may ignore and which is therefore applied to every page. */
+type Position = readonly [marker: string, after: string];
+
+export async function listBlobs(
+  account: AzureAccount,
+  options: ListOptions,
+  withVersions: boolean,
+  call: CallOptions,
+): Promise<Required<VersionPage>> {
+  const { prefix, delimiter, page, startAfter = '' } = options;
+  const [marker, after] = page === undefined ? ['', startAfter] : positionOf(page);
+  const paging = {
+    maxPageSize: pageKeys(options.maxKeys),
+    ...(marker === '' ? {} : { continuationToken: marker }),
+  };
+  const query: ContainerListBlobsOptions = {
+    prefix,
+    includeVersions: withVersions,
+    includeSnapshots: withVersions,
+    // With a delimiter, the service supports only one level in `startFrom`.
+    ...(marker === '' && delimiter === undefined && after.startsWith(prefix) && after !== ''
+      ? { startFrom: after }
+      : {}),
+  };
+  const { container } = account;
+  const { segment, continuationToken = '' } = await account.request(
+    `listing ${JSON.stringify(prefix)}`,
+    call,
+    async (abort) => {
+      const listing =
+        delimiter === undefined
+          ? container.listBlobsFlat({ ...query, ...abort })
+          : container.listBlobsByHierarchy(delimiter, { ...query, ...abort });
+      const answer = await firstOf<ListingAnswer>(listing.byPage(paging));
+      // An empty listing proves a purge. The page of a proxy must not pass for one.
+      if (answer.containerName !== account.config.container)
+        throw new Error('the answer is not a listing of this container');
+      return answer;
+    },
+  );
+  const items = segment.blobItems.filter(({ name }) => compareKeys(name, after) > 0).map(infoOf);
+  const folders = (segment.blobPrefixes ?? []).map(({ name }) => name);
+  return {
+    items: sortByKey(items, ({ key }) => key),
+    commonPrefixes: sortByKey(
+      folders.filter((name) => after.startsWith(name) || compareKeys(name, after) > 0),
+      (name) => name,
+    ),
+    next:
+      continuationToken === '' ? undefined : JSON.stringify([continuationToken, after] satisfies Position),
+  };
+}
+
+interface ListingAnswer {
+  readonly _response: { readonly headers: { get(name: string): string | undefined } };
+  readonly containerName: string;
+  readonly continuationToken?: string;
+  readonly segment: {
+    readonly blobItems: readonly BlobItem[];
+    readonly blobPrefixes?: readonly BlobPrefix[];
+  };
+}
+
+async function firstOf<T>(pages: AsyncIterable<T>): Promise<T> {
+  for await (const page of pages) return page;
+  throw new Error('the listing has no page');
+}
+
+function infoOf(blob: BlobItem): VersionInfo {
+  const { name: key, snapshot, versionId, isCurrentVersion, properties } = blob;
+  return {
+    key,
+    sizeBytes: storeSizeBytes(properties.contentLength ?? 0, key),
+    lastModifiedMs: storeTimeMs(Number(properties.lastModified), key),
+    etag: properties.etag,
+    versionId: versionIdOf(blob),
+    isDeleteMarker: false,
+    isLatest: !snapshot && (!versionId || isCurrentVersion === true),
+  };
+}
+
+function positionOf(page: string): Position {
+  try {
+    return JSON.parse(page) as Position;
+  } catch {
+    throw new ObjectStoreError('INVALID', undefined, 'page is not a token of this store');
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * Signs the short SAS that gives a delete request its expiry (P11). It is signed with the account key, or with a user delegation key
+ * that an identity gets from the service. A SAS from the settings cannot sign another one.
+ */
+import {
+  ContainerClient,
+  ContainerSASPermissions,
+  generateBlobSASQueryParameters,
+  StorageSharedKeyCredential,
+  type UserDelegationKey,
+} from '@azure/storage-blob';
+import { ObjectStoreError, type CallOptions } from '../object-store.js';
+import { ONE_TRY, type AzureAccount } from './account.js';
+
+/** Fixes the form of the signature, so that a newer SDK does not change it. */
+const SAS_VERSION = '2020-12-06';
+/** Delete blobs, delete versions, and write, which the batch request around them needs. */
+const PERMISSIONS = 'wdx';
+const KEY_LIFE_MS = 3_600_000;
+/** Longer than any delete lives. */
+const KEY_MARGIN_MS = 300_000;
+
+/** Returns a client whose requests the service refuses from `diesAtMs` on, by its own clock. */
+export type Sign = (diesAtMs: number) => ContainerClient;
+
+export class Signer {
+  readonly #account: AzureAccount;
+  #delegation: { readonly key: UserDelegationKey | undefined; readonly renewAtMs: number } | undefined;
+
+  constructor(account: AzureAccount) {
+    this.#account = account;
+  }
+
+  /**
+   * Undefined: these credentials cannot sign. Only the probe may find that out (`isProbe`): the purger relies on the expiry that the
+   * last probe reported, so a later refusal is an error.
+   */
+  async ready(call: CallOptions, isProbe = false): Promise<Sign | undefined> {
+    const { config, service } = this.#account;
+    if (config.credentials.kind === 'sas') return undefined;
+    const { credential } = service;
+    const key =
+      credential instanceof StorageSharedKeyCredential
+        ? credential
+        : await this.#delegationKey(call, isProbe);
+    if (key === undefined) return undefined;
+    return (diesAtMs) => {
+      const values = {
+        containerName: config.container,
+        permissions: ContainerSASPermissions.parse(PERMISSIONS),
+        expiresOn: new Date(diesAtMs),
+        version: SAS_VERSION,
+      };
+      const sas =
+        key instanceof StorageSharedKeyCredential
+          ? generateBlobSASQueryParameters(values, key)
+          : generateBlobSASQueryParameters(values, key, config.account);
+      return new ContainerClient(
+        `${config.endpoint}/${config.container}?${sas.toString()}`,
+        undefined,
+        ONE_TRY,
+      );
+    };
+  }
+
+  async #delegationKey(call: CallOptions, isProbe: boolean): Promise<UserDelegationKey | undefined> {
+    const { service, time } = this.#account;
+    const nowMs = time.nowMs();
+    if (!isProbe && this.#delegation !== undefined && nowMs < this.#delegation.renewAtMs)
+      return this.#delegation.key;
+    try {
+      const key = await this.#account.request('getting a user delegation key', call, (abort) =>
+        service.getUserDelegationKey(new Date(nowMs - KEY_MARGIN_MS), new Date(nowMs + KEY_LIFE_MS), abort),
+      );
+      this.#delegation = { key, renewAtMs: nowMs + KEY_LIFE_MS - KEY_MARGIN_MS };
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError) || error.kind !== 'ACCESS_DENIED') throw error;
+      const remedy = "give Sexton's identity the role Storage Blob Delegator on the account";
+      if (!isProbe) throw new ObjectStoreError(error.kind, error.code, error.problem, { remedy });
+      this.#delegation = { key: undefined, renewAtMs: Infinity };
+    }
+    return this.#delegation.key;
+  }
+}

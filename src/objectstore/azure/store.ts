@@ -1,0 +1,170 @@
+/**
+ * A container of Azure Blob Storage as a bucket. This file implements the port with the files beside it: `account.ts` (requests),
+ * `listing.ts`, `delete.ts` and `signer.ts` (what a purge repeats), `probe.ts`, `errors.ts`.
+ */
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import type { Clock } from '../../shared/clock.js';
+import { checkObjectSize, deleteExpiryMs, OBJECT_BYTES_MAX } from '../limits.js';
+import { ObjectStoreError } from '../object-store.js';
+import type {
+  BucketSetting,
+  CallOptions,
+  Capabilities,
+  DeleteTarget,
+  ListOptions,
+  ObjectPage,
+  ObjectStore,
+  Page,
+  PreparedDelete,
+  PrepareDeleteOptions,
+  UploadInfo,
+  VendorCommand,
+  VersionPage,
+} from '../object-store.js';
+import type { RetainedCopies } from '../retained-copies.js';
+import { AzureAccount, blobOf, describe, ONE_TRY, openService } from './account.js';
+import type { AzureConfig } from './config.js';
+import { prepareDelete } from './delete.js';
+import { isBlobAbsent } from './errors.js';
+import { listBlobs } from './listing.js';
+import { probe } from './probe.js';
+import { Signer } from './signer.js';
+
+const SHOW_SETTING: Readonly<Record<BucketSetting, string>> = {
+  lifecycle: 'management-policy show',
+  replication: 'or-policy list',
+  softDelete: 'blob-service-properties show',
+};
+
+export class AzureStore implements ObjectStore {
+  readonly description: string;
+  readonly #account: AzureAccount;
+  readonly #signer: Signer;
+  #batches = true;
+
+  private constructor(account: AzureAccount) {
+    this.description = describe(account.config);
+    this.#account = account;
+    this.#signer = new Signer(account);
+  }
+
+  static async open(
+    config: AzureConfig,
+    deps: { readonly clock: Clock; readonly userAgent?: string },
+  ): Promise<AzureStore> {
+    const userAgentOptions = { userAgentPrefix: deps.userAgent ?? 'sexton' };
+    const service = await openService(config, { ...ONE_TRY, userAgentOptions });
+    return new AzureStore(new AzureAccount(config, service, deps.clock));
+  }
+
+  async probe(call: CallOptions): Promise<Capabilities> {
+    const { capabilities, batches } = await probe(this.#account, this.#signer, call);
+    this.#batches = batches;
+    return capabilities;
+  }
+
+  async listObjects(options: ListOptions, call: CallOptions): Promise<ObjectPage> {
+    const { items, ...page } = await listBlobs(this.#account, options, false, call);
+    return {
+      ...page,
+      items: items.map(({ key, sizeBytes, lastModifiedMs, etag }) => ({
+        key,
+        sizeBytes,
+        lastModifiedMs,
+        etag,
+      })),
+    };
+  }
+
+  listVersions(options: ListOptions, call: CallOptions): Promise<VersionPage> {
+    return listBlobs(this.#account, options, true, call);
+  }
+
+  /** Uncommitted blocks have no id. Only a delete of their name removes them, and it could hit a blob that was committed since. */
+  listUploads(): Promise<Page<UploadInfo>> {
+    return Promise.resolve({ items: [], next: undefined });
+  }
+
+  abortUpload(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  async prepareDelete(targets: readonly DeleteTarget[], call: PrepareDeleteOptions): Promise<PreparedDelete> {
+    call.signal.throwIfAborted();
+    const expiryMs = deleteExpiryMs(call.expiryMs);
+    const sign = await this.#signer.ready(call);
+    return prepareDelete(targets, { account: this.#account, sign, batches: this.#batches, expiryMs });
+  }
+
+  async putObject(
+    key: string,
+    body: Uint8Array,
+    options: { readonly ifNoneMatch?: boolean },
+    call: CallOptions,
+  ): Promise<void> {
+    const blob = blobOf(this.#account.container, key);
+    checkObjectSize(body.length, key);
+    const conditions = options.ifNoneMatch === true ? { ifNoneMatch: '*' } : {};
+    await this.#account.request(`writing ${JSON.stringify(key)}`, call, (abort) =>
+      blob.upload(Buffer.from(body), body.length, { conditions, ...abort }),
+    );
+  }
+
+  async getObject(key: string, call: CallOptions): Promise<Uint8Array | undefined> {
+    const blob = blobOf(this.#account.container, key);
+    const found = await this.#account
+      .request(`reading ${JSON.stringify(key)}`, call, async (abort) => {
+        const download = await blob.download(0, undefined, { maxRetryRequests: 0, ...abort });
+        const { _response, contentLength = 0, readableStreamBody: stream } = download;
+        if (stream === undefined) throw new Error('the answer has no body');
+        if (contentLength > OBJECT_BYTES_MAX && stream instanceof Readable) stream.destroy();
+        checkObjectSize(contentLength, key);
+        return { _response, body: await buffer(stream) };
+      })
+      .catch(ignoreAbsent);
+    return found?.body;
+  }
+
+  async deleteObject(key: string, call: CallOptions): Promise<void> {
+    const blob = blobOf(this.#account.container, key);
+    await this.#account
+      .request(`deleting ${JSON.stringify(key)}`, call, (abort) =>
+        blob.delete({ deleteSnapshots: 'include', ...abort }),
+      )
+      .catch(ignoreAbsent);
+  }
+
+  /** Replication policies are visible only to Azure Resource Manager. */
+  async retainedCopies(call: CallOptions): Promise<RetainedCopies> {
+    return { replicatedPrefixes: undefined, softDelete: await this.#softDelete(call), hidesUploads: true };
+  }
+
+  async #softDelete(call: CallOptions): Promise<RetainedCopies['softDelete']> {
+    try {
+      const { deleteRetentionPolicy } = await this.#account.request(
+        'reading the properties of the service',
+        call,
+        (abort) => this.#account.service.getProperties(abort),
+      );
+      return deleteRetentionPolicy?.enabled === true ? 'enabled' : 'never';
+    } catch (error) {
+      if (error instanceof ObjectStoreError) return 'unknown';
+      throw error;
+    }
+  }
+
+  commandToShow(setting: BucketSetting): VendorCommand {
+    return `az storage account ${SHOW_SETTING[setting]} --account-name ${this.#account.config.account}`;
+  }
+
+  /** The SDK shares its connections in the process, and idle ones do not keep it alive. */
+  close(): Promise<void> {
+    return Promise.resolve();
+  }
+}
+
+function ignoreAbsent(error: unknown): undefined {
+  if (!isBlobAbsent(error)) throw error;
+  return undefined;
+}

@@ -1,0 +1,164 @@
+/**
+ * `npm run test:stores [-- NAME…]` starts each object store that it finds on the PATH, plays the scenarios of `test:s3` on it, and
+ * prints a table. On Azurite it also runs the contract of `ObjectStore`. A missing server is reported as SKIPPED. The variables
+ * `SEXTON_TEST_S3_…` of `test:s3` apply.
+ *
+ * Ceph needs a cluster, which this script does not build. SEXTON_TEST_CEPH_ENDPOINT names a running radosgw, with `AWS_*` credentials.
+ */
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, open, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { freePorts } from '../../../src/demo/local-cluster.js';
+import { errorText } from '../../../src/shared/error-text.js';
+import { startProcess } from '../../support/run-process.js';
+import { openBucket } from '../s3/open-bucket.js';
+import type { Server } from '../s3/settings.js';
+import { CREDENTIALS, SERVERS, type ServerRecipe } from './servers.js';
+
+const ROOT = join(import.meta.dirname, '../../..');
+const SCENARIOS = ['--import', 'tsx', join(ROOT, 'test/system/s3/main.ts')];
+const AZURE_CONTRACT = ['run', '-s', 't', '--', 'test/unit/objectstore/azure/contract.test.ts'];
+const START_MS_MAX = 120_000;
+const PORTS = 8;
+
+interface Row {
+  readonly name: string;
+  readonly version: string;
+  readonly result: string;
+  readonly isFailure?: boolean;
+}
+
+/** Without the settings of the user's own stores, so that no request can go there. */
+const BASE_ENV = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^(AWS_|AZURE_|P_|MINIO_|RCLONE_)/.test(name)),
+  ),
+  ...CREDENTIALS,
+  AWS_EC2_METADATA_DISABLED: 'true',
+};
+
+/** Shows the output while the command runs. */
+async function run(command: string, args: readonly string[], env: NodeJS.ProcessEnv) {
+  const { child, ran } = startProcess(command, args, undefined, env);
+  child.stdout?.pipe(process.stdout, { end: false });
+  child.stderr?.pipe(process.stderr, { end: false });
+  return ran;
+}
+
+async function play(
+  { api, endpoint }: Server,
+  base: NodeJS.ProcessEnv,
+): Promise<Pick<Row, 'result' | 'isFailure'>> {
+  const env = {
+    ...base,
+    SEXTON_TEST_S3_API: api,
+    SEXTON_TEST_S3_ENDPOINT: endpoint,
+    SEXTON_TEST_AZURE_URL: endpoint,
+  };
+  const { code, stdout } = await run(process.execPath, SCENARIOS, env);
+  const failed = [...stdout.matchAll(/\] (\w+ [\w-]+): failed after/g)].map(([, name]) => name);
+  const results = [/^\d+ passed.*$/m.exec(stdout)?.[0] ?? 'FAILED: the scenarios did not end'];
+  if (failed.length > 0) results.push(`FAILED: ${failed.join(', ')}`);
+  const breaksContract = api === 'azure' && (await run('npm', AZURE_CONTRACT, env)).code !== 0;
+  if (api === 'azure') results.push(breaksContract ? 'FAILED: the contract' : 'contract passed');
+  return { result: results.join('; '), isFailure: code !== 0 || breaksContract };
+}
+
+/** Repeats `attempt` until it succeeds, the server has ended, or the time is over. */
+async function untilReady(isRunning: () => boolean, attempt: () => Promise<unknown>): Promise<void> {
+  const endMs = performance.now() + START_MS_MAX;
+  for (;;) {
+    try {
+      await attempt();
+      return;
+    } catch (error) {
+      if (!isRunning() || performance.now() > endMs) throw error;
+    }
+    await sleep(500);
+  }
+}
+
+async function startAndPlay(
+  recipe: ServerRecipe,
+  directory: string,
+): Promise<Pick<Row, 'result' | 'isFailure'>> {
+  const [port = 0, ...ports] = await freePorts('127.0.0.1', PORTS);
+  const launch = await recipe.launch({ directory, port, morePort: () => ports.pop() ?? 0 });
+  const options = { cwd: directory, env: { ...BASE_ENV, HOME: directory, ...launch.env } };
+  const log = await open(join(directory, 'server.log'), 'w');
+  const child = spawn(recipe.program, launch.args, { ...options, stdio: ['ignore', log.fd, log.fd] });
+  const ended = once(child, 'exit');
+  const isRunning = (): boolean => child.exitCode === null && child.signalCode === null;
+  try {
+    const server = {
+      api: recipe.api,
+      endpoint: `http://127.0.0.1:${port}${recipe.path ?? ''}`,
+      region: 'us-east-1',
+    };
+    await untilReady(isRunning, async () => (await fetch(server.endpoint)).arrayBuffer());
+    await launch.setUp?.(
+      async (...args) => (await promisify(execFile)(recipe.program, args, options)).stdout,
+    );
+    let attempts = 0;
+    await untilReady(isRunning, async () => {
+      const bucket = openBucket(server, `ready-${++attempts}`);
+      await bucket.create();
+      await bucket.put('ready', 'ready');
+    });
+    return await play(server, BASE_ENV);
+  } finally {
+    child.kill('SIGKILL');
+    await ended;
+    await log.close();
+  }
+}
+
+async function testServer(recipe: ServerRecipe): Promise<Row> {
+  const { name, program, versionArgs } = recipe;
+  let version = '';
+  let directory: string | undefined;
+  try {
+    const { stdout } = await promisify(execFile)(program, versionArgs, { env: BASE_ENV });
+    version = /RELEASE\.\S+|v?\d+\.\d+[\w.-]*|git:\S+/.exec(stdout)?.[0] ?? 'unknown';
+    process.stdout.write(`\n== ${name} ${version}\n`);
+    directory = await mkdtemp(join(tmpdir(), `sexton-${name}-`));
+    const { result, isFailure = false } = await startAndPlay(recipe, directory);
+    if (isFailure) process.stdout.write(`the log of ${name} is kept in ${directory}\n`);
+    else await rm(directory, { recursive: true, force: true });
+    return { name, version, result, isFailure };
+  } catch (error) {
+    if (version === '' && (error as NodeJS.ErrnoException).code === 'ENOENT')
+      return { name, version, result: `SKIPPED: ${program} is not on the PATH` };
+    const where = directory === undefined ? '' : ` (see ${directory})`;
+    return { name, version, result: `FAILED to start: ${errorText(error)}${where}`, isFailure: true };
+  }
+}
+
+async function testCeph(env: NodeJS.ProcessEnv): Promise<Row> {
+  const endpoint = env['SEXTON_TEST_CEPH_ENDPOINT'] ?? '';
+  const row = { name: 'ceph', version: '' };
+  if (endpoint === '') return { ...row, result: 'SKIPPED: SEXTON_TEST_CEPH_ENDPOINT is not set' };
+  return { ...row, ...(await play({ api: 's3', endpoint, region: 'us-east-1' }, env)) };
+}
+
+const userEnv = { ...process.env };
+// The clients of this process read their credentials there.
+process.env = BASE_ENV;
+const tests = new Map(SERVERS.map((recipe) => [recipe.name, () => testServer(recipe)]));
+tests.set('ceph', () => testCeph(userEnv));
+const names = process.argv.length > 2 ? process.argv.slice(2) : [...tests.keys()];
+const chosen = names.map((name) => {
+  const test = tests.get(name);
+  if (test === undefined)
+    throw new Error(`unknown server '${name}'; there are ${[...tests.keys()].join(', ')}`);
+  return test;
+});
+const rows: Row[] = [];
+for (const test of chosen) rows.push(await test());
+process.stdout.write('\n| server | version | scenarios |\n|---|---|---|\n');
+for (const { name, version, result } of rows) process.stdout.write(`| ${name} | ${version} | ${result} |\n`);
+process.exitCode = rows.some(({ isFailure }) => isFailure === true) ? 1 : 0;

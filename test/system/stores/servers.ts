@@ -1,0 +1,175 @@
+/** How to start each object store on loopback, without update checks or telemetry. */
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+/** Garage accepts only credentials of this form. */
+const ACCESS_KEY = `GK${'1'.repeat(24)}`;
+const SECRET_KEY = '2'.repeat(64);
+const AZURE_ACCOUNT = 'sexton';
+const AZURE_KEY = Buffer.from(SECRET_KEY).toString('base64');
+
+export const CREDENTIALS = {
+  AWS_ACCESS_KEY_ID: ACCESS_KEY,
+  AWS_SECRET_ACCESS_KEY: SECRET_KEY,
+  P_AZR_ACCOUNT: AZURE_ACCOUNT,
+  P_AZR_ACCESS_KEY: AZURE_KEY,
+};
+
+export interface Place {
+  /** Empty, and the working directory of the server. */
+  readonly directory: string;
+  /** The port of the API. */
+  readonly port: number;
+  /** Another free port on each call. */
+  readonly morePort: () => number;
+}
+
+export interface Launch {
+  readonly args: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  /** Runs once the port answers. `run` calls the server's program with other arguments, and returns its output. */
+  readonly setUp?: (run: (...args: string[]) => Promise<string>) => Promise<void>;
+}
+
+export interface ServerRecipe {
+  readonly name: string;
+  readonly program: string;
+  readonly versionArgs: readonly string[];
+  readonly api: 's3' | 'azure';
+  /** Of the endpoint. */
+  readonly path?: string;
+  readonly launch: (place: Place) => Promise<Launch> | Launch;
+}
+
+const at = (port: number): string => `127.0.0.1:${port}`;
+
+async function folder(directory: string, name: string): Promise<string> {
+  await mkdir(join(directory, name));
+  return join(directory, name);
+}
+
+export const SERVERS: readonly ServerRecipe[] = [
+  {
+    name: 'minio',
+    program: 'minio',
+    versionArgs: ['--version'],
+    api: 's3',
+    launch: ({ port }) => ({
+      args: ['server', 'objects', '--address', at(port)],
+      env: {
+        MINIO_ROOT_USER: ACCESS_KEY,
+        MINIO_ROOT_PASSWORD: SECRET_KEY,
+        MINIO_UPDATE: 'off',
+        MINIO_BROWSER: 'off',
+        MINIO_CALLHOME_ENABLE: 'off',
+      },
+    }),
+  },
+  {
+    name: 'seaweedfs',
+    program: 'weed',
+    versionArgs: ['version'],
+    api: 's3',
+    async launch({ directory, port, morePort }) {
+      const credentials = [{ accessKey: ACCESS_KEY, secretKey: SECRET_KEY }];
+      const identities = [{ name: 'sexton', credentials, actions: ['Admin', 'Read', 'Write', 'List'] }];
+      await writeFile(join(directory, 's3.json'), JSON.stringify({ identities }));
+      const ports = ['master', 'volume', 'filer'].flatMap((part) => [
+        `-${part}.port=${morePort()}`,
+        `-${part}.port.grpc=${morePort()}`,
+      ]);
+      // Each bucket takes several volumes.
+      const flags =
+        '-ip=127.0.0.1 -master.telemetry=false -master.volumeSizeLimitMB=64 -volume.max=500 -filer -s3 -s3.config=s3.json';
+      const s3 = [`-s3.port=${port}`, `-s3.port.grpc=${morePort()}`, '-s3.port.iceberg=0'];
+      const sockets = ['filer', 's3'].map(
+        (part) => `-${part}.localSocket=${join(directory, `${part}.sock`)}`,
+      );
+      return { args: ['server', `-dir=${directory}`, ...flags.split(' '), ...ports, ...s3, ...sockets] };
+    },
+  },
+  {
+    name: 'garage',
+    program: 'garage',
+    versionArgs: ['--version'],
+    api: 's3',
+    async launch({ directory, port, morePort }) {
+      const rpc = at(morePort());
+      const config = `metadata_dir = "meta"
+data_dir = "data"
+replication_factor = 1
+rpc_bind_addr = "${rpc}"
+rpc_public_addr = "${rpc}"
+rpc_secret = "${SECRET_KEY}"
+[s3_api]
+s3_region = "us-east-1"
+api_bind_addr = "${at(port)}"
+`;
+      await writeFile(join(directory, 'garage.toml'), config);
+      return {
+        args: ['server'],
+        env: { GARAGE_CONFIG_FILE: join(directory, 'garage.toml') },
+        async setUp(run) {
+          const [node = ''] = (await run('node', 'id', '--quiet')).split('@');
+          await run('layout', 'assign', '--zone=one', '--capacity=10G', node);
+          await run('layout', 'apply', '--version=1');
+          await run('key', 'import', '--yes', ACCESS_KEY, SECRET_KEY);
+          await run('key', 'allow', '--create-bucket', ACCESS_KEY);
+        },
+      };
+    },
+  },
+  {
+    name: 'rclone',
+    program: 'rclone',
+    versionArgs: ['version'],
+    api: 's3',
+    launch: async ({ directory, port }) => ({
+      args: [
+        'serve',
+        's3',
+        await folder(directory, 'objects'),
+        '--addr',
+        at(port),
+        '--auth-key',
+        `${ACCESS_KEY},${SECRET_KEY}`,
+      ],
+    }),
+  },
+  {
+    name: 'versitygw',
+    program: 'versitygw',
+    versionArgs: ['--version'],
+    api: 's3',
+    async launch({ directory, port }) {
+      const posix = [
+        'posix',
+        '--versioning-dir',
+        await folder(directory, 'versions'),
+        await folder(directory, 'objects'),
+      ];
+      return { args: ['-p', at(port), '-a', ACCESS_KEY, '-s', SECRET_KEY, '--keep-alive', '-q', ...posix] };
+    },
+  },
+  {
+    name: 'azurite',
+    program: 'azurite-blob',
+    versionArgs: ['--version'],
+    api: 'azure',
+    path: `/${AZURE_ACCOUNT}`,
+    launch: ({ port }) => ({
+      // The SDK asks for a newer version of the API than Azurite knows.
+      args: [
+        '--blobHost',
+        '127.0.0.1',
+        '--blobPort',
+        String(port),
+        '--inMemoryPersistence',
+        '--silent',
+        '--disableTelemetry',
+        '--skipApiVersionCheck',
+      ],
+      env: { AZURITE_ACCOUNTS: `${AZURE_ACCOUNT}:${AZURE_KEY}` },
+    }),
+  },
+];

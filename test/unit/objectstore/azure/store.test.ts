@@ -1,0 +1,135 @@
+/** The Azure store on an imitation of the service: versions, expiry, refusals. `contract.test.ts` needs Azurite. */
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { resolveAzureConfig } from '../../../../src/objectstore/azure/config.js';
+import { AzureStore } from '../../../../src/objectstore/azure/store.js';
+import type { DeleteTarget } from '../../../../src/objectstore/object-store.js';
+import { systemClock } from '../../../../src/shared/clock.js';
+import { AzureEndpoint, refusal } from '../../../support/azure-endpoint.js';
+
+const call = { signal: new AbortController().signal };
+let endpoint: AzureEndpoint;
+let env: Record<string, string>;
+let store: AzureStore;
+const open = (more = {}) =>
+  AzureStore.open(resolveAzureConfig({}, { ...env, ...more }), { clock: systemClock });
+
+beforeEach(async () => {
+  endpoint = new AzureEndpoint();
+  env = await endpoint.start();
+  store = await open();
+});
+afterEach(() => endpoint.close());
+
+const versions = async (prefix: string) => (await store.listVersions({ prefix }, call)).items;
+async function remove(targets: readonly DeleteTarget[]) {
+  const outcomes = await (await store.prepareDelete(targets, call)).send(call);
+  return outcomes.map((outcome) => (outcome.kind === 'failed' ? outcome.error.kind : outcome.kind));
+}
+
+it('deletes current versions, previous ones and snapshots in one go, but no later version', async () => {
+  endpoint.isVersioned = true;
+  expect(await store.probe(call)).toMatchObject({
+    versioning: 'enabled',
+    requestExpiry: true,
+    conditionalDelete: true,
+  });
+  expect(endpoint.blobs).toEqual([]);
+  endpoint.put('web/a');
+  const current = endpoint.put('web/a');
+  endpoint.blobs.push({ ...current, isCurrent: false, version: undefined, snapshot: '2026-01-02T00:00:00Z' });
+  endpoint.put('web/b');
+  const listed = await versions('web/');
+  expect(listed.map(({ isLatest }) => isLatest)).toEqual([false, true, false, true]);
+  const later = endpoint.put('web/b', 'the next incarnation');
+  expect(await remove(listed)).toEqual(['deleted', 'deleted', 'deleted', 'deleted']);
+  expect(endpoint.blobs).toEqual([later]);
+  endpoint.isVersioned = false;
+  expect(await store.probe(call)).toMatchObject({ versioning: 'suspended' });
+});
+
+it("signs by the store's clock, and reports the store's refusal of a late request as its expiry", async () => {
+  endpoint.aheadMs = -600_000;
+  await store.probe(call);
+  endpoint.put('web/a');
+  const late = await store.prepareDelete([{ key: 'web/a' }], call);
+  endpoint.aheadMs += 61_000;
+  await expect(late.send(call)).rejects.toMatchObject({ kind: 'EXPIRED' });
+  expect(await versions('web/')).toHaveLength(1);
+});
+
+it('claims no expiry with a SAS from the settings, and does without batches if they are refused', async () => {
+  store = await open({ P_AZR_ACCESS_KEY: '', AZURE_STORAGE_SAS_TOKEN: '?sv=2020-12-06&sig=hidden' });
+  endpoint.intercept = (method) =>
+    method === 'POST' ? refusal(403, 'AuthorizationPermissionMismatch') : undefined;
+  const capabilities = await store.probe(call);
+  expect(capabilities).toMatchObject({ requestExpiry: false, conditionalDelete: true });
+  expect(capabilities.limits?.join()).toMatch(/no expiry.*refuses batches/);
+  expect(store.description).not.toContain('hidden');
+  const { etag } = endpoint.put('web/a');
+  endpoint.put('web/b');
+  const targets = ['web/a', 'web/b'].map((key) => ({ key, ifMatch: etag }));
+  expect(await remove(targets)).toEqual(['deleted', 'PRECONDITION_FAILED']);
+});
+
+it.each([
+  [409, 'BlobImmutableDueToPolicy', 'OBJECT_LOCKED'],
+  [412, 'LeaseIdMissing', 'OBJECT_LOCKED'],
+  [403, 'AuthorizationPermissionMismatch', 'ACCESS_DENIED'],
+  [404, 'ContainerNotFound', 'NO_SUCH_BUCKET'],
+  [503, 'ServerBusy', 'THROTTLED'],
+  [500, 'OperationTimedOut', 'TRANSIENT'],
+])('reports %i %s of a current version as %s, and deletes its neighbour', async (status, code, kind) => {
+  endpoint.isVersioned = true;
+  for (const key of ['web/a', 'web/b']) endpoint.put(key);
+  endpoint.intercept = (_, url) =>
+    url.pathname.endsWith('/a') && !url.searchParams.has('versionid') ? refusal(status, code) : undefined;
+  expect(await remove(await versions('web/'))).toEqual([kind, 'deleted']);
+});
+
+it('names the role when deletes are refused', async () => {
+  endpoint.intercept = (method) =>
+    method === 'DELETE' ? refusal(403, 'AuthorizationPermissionMismatch') : undefined;
+  await expect(store.probe(call)).rejects.toMatchObject({
+    kind: 'ACCESS_DENIED',
+    remedy: expect.stringContaining('Data Contributor'),
+  });
+});
+
+it('refuses a hierarchical account, also if it may not ask for the kind of the account', async () => {
+  endpoint.isHierarchical = true;
+  await expect(store.probe(call)).rejects.toMatchObject({
+    kind: 'UNSUPPORTED',
+    code: 'HierarchicalNamespace',
+  });
+  expect(endpoint.blobs).toEqual([]);
+  endpoint.intercept = (_, url) =>
+    url.search.includes('restype=account') ? refusal(403, 'AuthorizationFailure') : undefined;
+  endpoint.put('.sexton/probe', '');
+  await expect(store.probe(call)).rejects.toMatchObject({ code: 'HierarchicalNamespace' });
+});
+
+it('never takes a missing container or a foreign page for an empty prefix', async () => {
+  const missing = await open({ P_AZR_CONTAINER: 'other' });
+  await expect(missing.getObject('a', call)).rejects.toMatchObject({ kind: 'NO_SUCH_BUCKET' });
+  await expect(missing.listObjects({ prefix: '' }, call)).rejects.toMatchObject({ kind: 'NO_SUCH_BUCKET' });
+  for (const body of ['', '<html><Blobs/></html>', '<EnumerationResults ContainerName="logs"><Blobs>']) {
+    endpoint.intercept = () => ({ status: 200, headers: { 'content-type': 'application/xml' }, body });
+    await expect(store.listObjects({ prefix: '' }, call), body).rejects.toMatchObject({ kind: 'TRANSIENT' });
+  }
+});
+
+it('refuses a key that a URL would turn into another one', async () => {
+  endpoint.put('other/a');
+  await versions('');
+  for (const key of ['web/../other/a', 'other\\a'])
+    await expect(remove([{ key }])).rejects.toMatchObject({ kind: 'INVALID' });
+  expect(endpoint.blobs).toHaveLength(1);
+});
+
+it('says whether soft delete is on, or that it may not ask', async () => {
+  expect(await store.retainedCopies(call)).toMatchObject({ softDelete: 'never' });
+  endpoint.hasSoftDelete = true;
+  expect(await store.retainedCopies(call)).toMatchObject({ softDelete: 'enabled' });
+  endpoint.intercept = () => refusal(403, 'AuthorizationPermissionMismatch');
+  expect(await store.retainedCopies(call)).toMatchObject({ softDelete: 'unknown' });
+});
