@@ -11,6 +11,7 @@ import { abortable, onAbort } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
 import { checkKey } from '../limits.js';
 import { ObjectStoreError, type CallOptions } from '../object-store.js';
+import { LoopTurns } from '../pacing/loop-turns.js';
 import { StoreTime } from '../s3/store-time.js';
 import type { AzureConfig } from './config.js';
 import { azureError } from './errors.js';
@@ -64,13 +65,20 @@ export class AzureAccount {
   readonly container: ContainerClient;
   readonly clock: Clock;
   readonly time: StoreTime;
+  readonly turns: LoopTurns;
 
-  constructor(config: AzureConfig, service: BlobServiceClient, clock: Clock) {
+  constructor(
+    config: AzureConfig,
+    service: BlobServiceClient,
+    clock: Clock,
+    areWritesWaiting?: () => boolean,
+  ) {
     this.config = config;
     this.service = service;
     this.container = service.getContainerClient(config.container);
     this.clock = clock;
     this.time = new StoreTime(clock);
+    this.turns = new LoopTurns(clock, areWritesWaiting);
   }
 
   /** For messages. */

@@ -25,6 +25,8 @@ import type { Sign } from './signer.js';
 export const BATCH_KEYS_MAX = 256;
 /** Limit on parallel single deletes of one batch. */
 const SINGLE_DELETES = 16;
+/** The SDK builds the requests for so many keys in about 10 ms. */
+const KEYS_PER_TURN = 32;
 /** The store's time is known in whole seconds, so a refusal this close to the expiry is taken for it. */
 const EXPIRY_ERROR_MS = 2_000;
 
@@ -68,7 +70,7 @@ export async function prepareDelete(
   const steps: Step[] = [];
   for (const operations of operationsOf(targets, container))
     if (operations.length > 0)
-      steps.push({ operations, batch: plan.batches ? await batchOf(operations) : undefined });
+      steps.push({ operations, batch: plan.batches ? await batchOf(operations, account) : undefined });
 
   const doing = `deleting ${targets.length} keys`;
   const expired = (): ObjectStoreError =>
@@ -135,9 +137,12 @@ function operationsOf(
   return [blobs, versions];
 }
 
-async function batchOf(operations: readonly Operation[]): Promise<BlobBatch> {
+async function batchOf(operations: readonly Operation[], { turns }: AzureAccount): Promise<BlobBatch> {
   const batch = new BlobBatch();
-  for (const { blob, options } of operations) await batch.deleteBlob(blob, options);
+  for (const [nth, { blob, options }] of operations.entries()) {
+    if (nth > 0 && nth % KEYS_PER_TURN === 0) await turns.takeNext();
+    await batch.deleteBlob(blob, options);
+  }
   return batch;
 }
 

@@ -15,6 +15,9 @@ import {
 import { storeSizeBytes, storeTimeMs } from '../store-numbers.js';
 import type { AzureAccount } from './account.js';
 
+/** The SDK reads a page in one step, which takes about 60 ms at this size. Heartbeats wait meanwhile. */
+const PAGE_BLOBS_MAX = 256;
+
 /** What a `versionId` of the port stands for. It is `null` for a blob without versions. */
 export interface BlobVersion {
   readonly snapshot?: string;
@@ -52,7 +55,7 @@ export async function listBlobs(
   const { prefix, delimiter, page, startAfter = '' } = options;
   const [marker, after] = page === undefined ? ['', startAfter] : positionOf(page);
   const paging = {
-    maxPageSize: pageKeys(options.maxKeys),
+    maxPageSize: Math.min(pageKeys(options.maxKeys), PAGE_BLOBS_MAX),
     ...(marker === '' ? {} : { continuationToken: marker }),
   };
   const query: ContainerListBlobsOptions = {

@@ -4,7 +4,9 @@
  */
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
+import { abortable } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
+import { Semaphore } from '../../shared/semaphore.js';
 import { checkObjectSize, deleteExpiryMs, OBJECT_BYTES_MAX } from '../limits.js';
 import { ObjectStoreError } from '../object-store.js';
 import type {
@@ -37,10 +39,24 @@ const SHOW_SETTING: Readonly<Record<BucketSetting, string>> = {
   softDelete: 'blob-service-properties show',
 };
 
+/** Their answers may arrive together, and are then read without a pause. */
+const LISTINGS_AT_ONCE = 4;
+
+interface AzureStoreDeps {
+  readonly clock: Clock;
+  readonly userAgent?: string;
+  /** Whether callers wait for writes on this node. The work on large requests then gives way to them. */
+  readonly areWritesWaiting?: () => boolean;
+}
+
 export class AzureStore implements ObjectStore {
   readonly description: string;
   readonly #account: AzureAccount;
   readonly #signer: Signer;
+  // The throttles of the callers limit both queues.
+  readonly #listings = new Semaphore({ atOnceMax: LISTINGS_AT_ONCE, waitingMax: Infinity });
+  /** One at a time: a request gets its expiry when its turn comes, so that the wait does not shorten its life. */
+  readonly #preparations = new Semaphore({ atOnceMax: 1, waitingMax: Infinity });
   #batches = true;
 
   private constructor(account: AzureAccount) {
@@ -49,13 +65,10 @@ export class AzureStore implements ObjectStore {
     this.#signer = new Signer(account);
   }
 
-  static async open(
-    config: AzureConfig,
-    deps: { readonly clock: Clock; readonly userAgent?: string },
-  ): Promise<AzureStore> {
+  static async open(config: AzureConfig, deps: AzureStoreDeps): Promise<AzureStore> {
     const userAgentOptions = { userAgentPrefix: deps.userAgent ?? 'sexton' };
     const service = await openService(config, { ...ONE_TRY, userAgentOptions });
-    return new AzureStore(new AzureAccount(config, service, deps.clock));
+    return new AzureStore(new AzureAccount(config, service, deps.clock, deps.areWritesWaiting));
   }
 
   async probe(call: CallOptions): Promise<Capabilities> {
@@ -65,7 +78,7 @@ export class AzureStore implements ObjectStore {
   }
 
   async listObjects(options: ListOptions, call: CallOptions): Promise<ObjectPage> {
-    const { items, ...page } = await listBlobs(this.#account, options, false, call);
+    const { items, ...page } = await this.#list(options, false, call);
     return {
       ...page,
       items: items.map(({ key, sizeBytes, lastModifiedMs, etag }) => ({
@@ -78,7 +91,20 @@ export class AzureStore implements ObjectStore {
   }
 
   listVersions(options: ListOptions, call: CallOptions): Promise<VersionPage> {
-    return listBlobs(this.#account, options, true, call);
+    return this.#list(options, true, call);
+  }
+
+  #list(options: ListOptions, withVersions: boolean, call: CallOptions): Promise<Required<VersionPage>> {
+    return this.#inTurn(this.#listings, call, () => listBlobs(this.#account, options, withVersions, call));
+  }
+
+  #inTurn<T>(queue: Semaphore, { signal }: CallOptions, work: () => Promise<T>): Promise<T> {
+    const done = queue.run('requests', async () => {
+      await this.#account.turns.take();
+      signal.throwIfAborted();
+      return work();
+    });
+    return abortable(done, signal);
   }
 
   /** Uncommitted blocks have no id. Only a delete of their name removes them, and it could hit a blob that was committed since. */
@@ -94,7 +120,8 @@ export class AzureStore implements ObjectStore {
     call.signal.throwIfAborted();
     const expiryMs = deleteExpiryMs(call.expiryMs);
     const sign = await this.#signer.ready(call);
-    return prepareDelete(targets, { account: this.#account, sign, batches: this.#batches, expiryMs });
+    const plan = { account: this.#account, sign, batches: this.#batches, expiryMs };
+    return this.#inTurn(this.#preparations, call, () => prepareDelete(targets, plan));
   }
 
   async putObject(
