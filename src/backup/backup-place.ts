@@ -5,9 +5,14 @@
 import { createReadStream } from 'node:fs';
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { parseObjectStoreUrl } from '../objectstore/object-store-url.js';
-import { resolveS3Config, type Environment, type S3Config } from '../objectstore/s3/config.js';
-import type { S3LargeObjects } from '../objectstore/s3/large-objects.js';
+import type { LargeObjects } from '../objectstore/large-objects.js';
+import {
+  parseObjectStoreUrl,
+  resolveObjectStoreConfig,
+  type BucketConfig,
+} from '../objectstore/object-store-url.js';
+import { openLargeObjects } from '../objectstore/open-object-store.js';
+import type { Environment } from '../objectstore/s3/config.js';
 import { assert } from '../shared/assert.js';
 import type { Clearance } from '../shared/destruction-gate.js';
 import { invalidArgument } from '../shared/errors.js';
@@ -48,8 +53,8 @@ export async function openBackupPlace(
 ): Promise<BackupPlace> {
   const bucket = bucketPath(location, env, field);
   if (bucket === undefined) return new BackupDirectory(resolve(location));
-  const { config, path } = bucket;
-  return openPrefix(config, path === '' || path.endsWith('/') ? path : `${path}/`);
+  const { path } = bucket;
+  return openPrefix(bucket, path === '' || path.endsWith('/') ? path : `${path}/`);
 }
 
 /** Opens `s3://BUCKET/KEY?endpoint=…`, or the path of a file, while `use` runs. Throws INVALID_ARGUMENT. */
@@ -66,7 +71,7 @@ export async function withBackupFile<T>(
   const place =
     bucket === undefined
       ? new BackupDirectory(dirname(path))
-      : await openPrefix(bucket.config, path.slice(0, -name.length));
+      : await openPrefix(bucket, path.slice(0, -name.length));
   try {
     return await use({ place, name, location });
   } finally {
@@ -74,27 +79,32 @@ export async function withBackupFile<T>(
   }
 }
 
-async function openPrefix(config: S3Config, prefix: string): Promise<BackupPlace> {
-  // Loaded here, so that backups to files do not load the object store SDK.
-  const { S3LargeObjects: Objects } = await import('../objectstore/s3/large-objects.js');
-  return new BackupPrefix(new Objects(config), config.bucket, prefix);
+interface BucketPath {
+  /** Scheme and name. */
+  readonly bucket: string;
+  readonly config: BucketConfig;
+  readonly path: string;
+}
+
+async function openPrefix({ bucket, config }: BucketPath, prefix: string): Promise<BackupPlace> {
+  return new BackupPrefix(await openLargeObjects(config), bucket, prefix);
 }
 
 /** Undefined: the path of a file or directory. */
-function bucketPath(
-  location: string,
-  env: Environment,
-  field: string,
-): { readonly config: S3Config; readonly path: string } | undefined {
+function bucketPath(location: string, env: Environment, field: string): BucketPath | undefined {
   const scheme = /^[a-z][a-z0-9+.-]*:\/\//i.exec(location)?.[0];
   if (scheme === undefined) return undefined;
-  const [, bucket, path = '', parameters = ''] = /^s3:\/\/([^/?#]+)\/?([^?#]*)(.*)$/s.exec(location) ?? [];
+  const [, bucket, path = '', parameters = ''] =
+    /^((?:s3|azure):\/\/[^/?#]+)\/?([^?#]*)(.*)$/s.exec(location) ?? [];
   // Without a name, the bucket would be that of the logs, which the environment names.
   if (bucket === undefined)
-    throw invalidArgument(field, 'must be a path, or name a bucket: s3://BUCKET/PATH');
-  const store = parseObjectStoreUrl(`s3://${bucket}${parameters}`, field);
-  assert(store.kind === 's3', 'the scheme is s3');
-  return { config: resolveS3Config(store, env), path };
+    throw invalidArgument(
+      field,
+      'must be a path, or name a bucket: s3://BUCKET/PATH or azure://CONTAINER/PATH',
+    );
+  const config = resolveObjectStoreConfig(parseObjectStoreUrl(bucket + parameters, field), env);
+  assert(config.kind !== 'local', 'the scheme names a bucket');
+  return { bucket, config, path };
 }
 
 class BackupDirectory implements BackupPlace {
@@ -141,13 +151,13 @@ class BackupDirectory implements BackupPlace {
 
 class BackupPrefix implements BackupPlace {
   readonly description: string;
-  readonly #objects: S3LargeObjects;
+  readonly #objects: LargeObjects;
   readonly #prefix: string;
 
-  constructor(objects: S3LargeObjects, bucket: string, prefix: string) {
+  constructor(objects: LargeObjects, bucket: string, prefix: string) {
     this.#objects = objects;
     this.#prefix = prefix;
-    this.description = `s3://${bucket}/${prefix}`;
+    this.description = `${bucket}/${prefix}`;
   }
 
   save(name: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {

@@ -112,8 +112,9 @@ export function nextForBackup(error: unknown, location: string): string | undefi
 
 /** The store has accepted `location`, which therefore contains no credentials. */
 function nextForBucket(code: unknown, location: string): string {
-  const [, bucket = '', key = '', query = ''] = /^(s3:\/\/[^/?]+)([^?]*)(.*)$/s.exec(location) ?? [];
-  if (code !== 'NoSuchKey') return `${DOCTOR} --object-store ${quoted(bucket + query)}`;
+  const [, bucket = '', key = '', query = ''] = /^(\w+:\/\/[^/?]+)([^?]*)(.*)$/s.exec(location) ?? [];
+  if (code !== 'NoSuchKey' || !bucket.startsWith('s3:'))
+    return `${DOCTOR} --object-store ${quoted(bucket + query)}`;
   const endpoint = new URLSearchParams(query).get('endpoint');
   const list = `aws s3 ls ${quoted(bucket + key.slice(0, key.lastIndexOf('/') + 1))}`;
   return endpoint === null ? list : `${list} --endpoint-url ${quoted(endpoint)}`;

@@ -51,7 +51,7 @@ export const LAYERS = {
   objectstore: {
     values: ['shared'],
     types: [],
-    packages: ['@aws-sdk/', '@smithy/', '@aws-crypto/'],
+    packages: ['@aws-sdk/', '@smithy/', '@aws-crypto/', '@azure/'],
     builtins: true,
   },
   purge: {

@@ -44,7 +44,10 @@ export function addBackup(program: Command, io: CliIo, exit: (status: number) =>
     backup
       .command('save')
       .description('save everything that the cluster knows; the cluster keeps running')
-      .argument('<file>', "where to save it: a path, s3://BUCKET/PATH, or '-' for stdout"),
+      .argument(
+        '<file>',
+        "where to save it: a path, s3://BUCKET/PATH, azure://CONTAINER/PATH, or '-' for stdout",
+      ),
   )
     .option(
       '--allow-local',
@@ -66,7 +69,7 @@ export function addBackup(program: Command, io: CliIo, exit: (status: number) =>
   backup
     .command('verify')
     .description('read a backup completely, and check it')
-    .argument('<file>', 'a path, or s3://BUCKET/PATH')
+    .argument('<file>', 'a path, s3://BUCKET/PATH or azure://CONTAINER/PATH')
     .addOption(
       new Option('-o, --output <format>', 'output format').choices(['table', 'json']).default('table'),
     )
@@ -113,7 +116,7 @@ async function mostAdvanced(client: SextonClient): Promise<string | undefined> {
 async function saveOffline(io: CliIo, file: string, flags: SaveFlags, directory: string): Promise<number> {
   try {
     const { openStoppedMember } = await import('../../backup/stopped-member.js');
-    const isLocal = file !== STDOUT && !file.startsWith('s3://');
+    const isLocal = file !== STDOUT && !file.includes('://');
     const workDirectory = isLocal ? dirname(resolve(file)) : tmpdir();
     const member = await withStepProgress(io, { name: 'copying the directory' }, (report) =>
       openStoppedMember(directory, workDirectory, Date.now(), silentLogger, (name, remaining) =>

@@ -30,7 +30,7 @@ export function addRestore(program: Command, io: CliIo, exit: (status: number) =
   program
     .command('restore')
     .description('make the data directory of a member of a new cluster from a backup')
-    .argument('<file>', 'the backup: a path, or s3://BUCKET/PATH')
+    .argument('<file>', 'the backup: a path, s3://BUCKET/PATH or azure://CONTAINER/PATH')
     .addOption(serveOption('--cluster-id'))
     .addOption(serveOption('--member-id'))
     .addOption(serveOption('--data-dir'))

@@ -145,8 +145,8 @@ export const SERVE_FLAGS: readonly FlagRow[] = [
   ),
   row(
     '--object-store <url>',
-    'bucket to purge: s3://BUCKET?endpoint=URL&region=NAME&path-style=true, or local:/path',
-    'P_S3_* variables',
+    'bucket to purge: s3://BUCKET?endpoint=URL&region=NAME&path-style=true, azure://CONTAINER?account=NAME, or local:/path',
+    'P_S3_* or P_AZR_* variables',
     String,
   ),
   row(
@@ -312,7 +312,7 @@ export const SERVE_FLAGS: readonly FlagRow[] = [
   ),
   row(
     '--backup-to <location>',
-    'directory or s3://BUCKET/PREFIX for regular backups by the leader; with the parameters of --object-store',
+    'directory, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX for regular backups by the leader; with the parameters of --object-store',
     'off',
     path,
   ),
