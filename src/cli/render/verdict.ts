@@ -9,12 +9,12 @@ type Failing = Pick<PurgeSummary, 'retrying' | 'sweepsRetrying'>;
 
 /** No alarm is raised for failures that Sexton retries, but they may last. Undefined: there are none. */
 export function retryingText({ retrying, sweepsRetrying }: Failing): string | undefined {
-  const failing = retrying + sweepsRetrying;
-  if (failing === 0) return undefined;
-  const what = retrying === 0 ? 'sweep' : sweepsRetrying === 0 ? 'purge' : 'purge or sweep';
-  return failing === 1
-    ? `1 ${what} has failed and is retried`
-    : `${failing} ${what.replace(' or', 's or')}s have failed and are retried`;
+  const failed = (count: number, what: string): string =>
+    count === 1 ? `1 ${what} has failed and is retried` : `${count} ${what}s have failed and are retried`;
+  if (retrying > 0) return failed(retrying, 'purge');
+  return sweepsRetrying > 0
+    ? `${failed(sweepsRetrying, 'sweep')} (the log of the leader has the cause)`
+    : undefined;
 }
 
 export function verdictLine(alarms: readonly Alarm[], paint: Paint = plain, purges?: Failing): string {

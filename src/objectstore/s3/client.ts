@@ -101,8 +101,14 @@ export class S3Calls {
     try {
       return await this.#get({ Key: key, ...customerKeyInput(this.#config) }, exchange);
     } catch (error) {
-      const isInvalid = error instanceof ObjectStoreError && error.kind === 'INVALID';
-      if (!isInvalid || this.#config.customerKey === undefined) throw error;
+      if (!(error instanceof ObjectStoreError) || this.#config.customerKey === undefined) throw error;
+      if (error.kind === 'ACCESS_DENIED') {
+        // MinIO answers a wrong key like a missing permission.
+        const remedy =
+          "allow s3:GetObject to Sexton's identity, and check that P_S3_SSEC_ENCRYPTION_KEY is Parseable's key";
+        throw new ObjectStoreError(error.kind, error.code, error.problem, { cause: error, remedy });
+      }
+      if (error.kind !== 'INVALID') throw error;
       // The server refuses a key for an object that was written without one. If the object needs a key, ours is the problem.
       return this.#get({ Key: key }, exchange).catch((second: unknown) => {
         throw second instanceof ObjectStoreError && second.kind === 'INVALID' ? error : second;

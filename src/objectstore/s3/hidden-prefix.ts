@@ -55,7 +55,7 @@ export class HiddenPrefixes {
     const scratch = this.#newScratch();
     try {
       const folder = `${await scratch.put('outer', call)}/`;
-      await scratch.put('outer/inner', call);
+      if (!(await holdsBoth(scratch, call))) return false;
       return (await this.#firstKey(listObjects, folder, call)) === undefined;
     } finally {
       // The second removal finds what the first one has uncovered.
@@ -63,4 +63,24 @@ export class HiddenPrefixes {
       await scratch.remove(call);
     }
   }
+}
+
+/**
+ * A server on a file system refuses a key below an object, often with an internal error. To tell that from an outage, the write must
+ * fail twice, while another write in between succeeds.
+ */
+async function holdsBoth(scratch: Scratch, call: CallOptions): Promise<boolean> {
+  for (const attempt of [1, 2]) {
+    try {
+      await scratch.put(`outer/inner-${attempt}`, call);
+      return true;
+    } catch (error) {
+      // An error with a cause is one of the connection.
+      const hasAnswer =
+        error instanceof ObjectStoreError && error.cause === undefined && error.kind !== 'THROTTLED';
+      if (!hasAnswer) throw error;
+    }
+    await scratch.put(`beside-${attempt}`, call);
+  }
+  return false;
 }

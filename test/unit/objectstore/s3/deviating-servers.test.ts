@@ -158,3 +158,18 @@ it('reads a plus sign as a space where the server encodes plus signs', async () 
   const { items } = await store.listObjects({ prefix: 'web/' }, call);
   expect(items.map(({ key }) => key)).toEqual(['web/a b', 'web/a+b']);
 });
+
+it.each([
+  ['always', Infinity, false],
+  ['once', 1, true],
+])('finds a hidden prefix or none if a write below an object fails %s', async (_name, failures, isHidden) => {
+  endpoint.quirks = { objectsHideFolders: true };
+  put('web');
+  let failed = 0;
+  endpoint.onRequest = ({ method, key }) =>
+    method === 'PUT' && key.includes('/outer/') && failed++ < failures
+      ? { kind: 'error', status: 500, code: 'InternalError' }
+      : undefined;
+  expect(await store.isHiddenByObject('web/', call)).toBe(isHidden);
+  expect(bucket.keys()).toEqual([OWNERSHIP_MARKER_KEY, 'web']);
+});

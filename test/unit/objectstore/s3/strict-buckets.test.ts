@@ -144,6 +144,8 @@ describe('encryption', () => {
       expect(Buffer.from((await store.getObject(key, call))!).toString()).toBe(key);
     await store.putObject('ours', Buffer.from('x'), {}, call);
     await expect(open().getObject('theirs', call)).rejects.toThrow('set P_S3_SSEC_ENCRYPTION_KEY');
+    refuse(sendsKey);
+    await expect(store.getObject('theirs', call)).rejects.toThrow('check that P_S3_SSEC_ENCRYPTION_KEY');
   });
 
   it.each(['AES256', 'aws:kms', 'customer'])(
