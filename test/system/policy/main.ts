@@ -130,7 +130,7 @@ async function check(name: string, flags: readonly string[]): Promise<void> {
         Statement: Statement.filter(({ Action }) => Action.length > 0),
       });
       const { stdout } = await run(['doctor', '--object-store', url(name)], lacking);
-      assert.match(stdout, new RegExp(`allow ${action} to`));
+      assert.match(stdout, new RegExp(`allow ${action} (to|and) `));
       if (action === 's3:PutObject')
         assert.match((await run(['backup', 'save', backup], lacking)).stderr, /allow s3:PutObject to/);
     }

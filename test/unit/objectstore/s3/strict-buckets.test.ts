@@ -106,7 +106,7 @@ describe('permissions', () => {
   it('without deletes of versions fail the probe before it writes', async () => {
     bucket.versioning = 'Enabled';
     refuse(({ query }) => query.has('versionId'));
-    await expect(open().probe(call)).rejects.toThrow('allow s3:DeleteObjectVersion');
+    await expect(open().probe(call)).rejects.toThrow('and s3:DeleteObjectVersion to');
     expect(bucket.objects.size).toBe(0);
   });
 
