@@ -32,6 +32,8 @@ export interface Life {
   isPaused: boolean;
   /** Objects and versions that its purge has removed from the bucket. */
   removed: number;
+  /** Deletes that the store confirmed without carrying them out. */
+  falselyConfirmed: number;
 }
 
 interface Account {
@@ -81,6 +83,7 @@ export class Ledger {
       heldSinceMs: undefined,
       isPaused: false,
       removed: 0,
+      falselyConfirmed: 0,
     } as const;
     const life = this.life(incarnation) ?? { incarnation, tenant, name, prefix, createdBy: by, ...fresh };
     this.#account.lives.set(incarnation, life);

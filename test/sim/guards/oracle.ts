@@ -26,7 +26,7 @@ export function rightToDestroy(ledger: Ledger, trueMs: () => number): Invariant 
   return {
     name: ORACLE,
     source: 'C7, C8, P10, P13',
-    watch: ({ committed }, fail) => ({
+    watch: ({ committed, bucket }, fail) => ({
       committed: (_machine, { entry, command: applied, after }) => {
         if (applied === undefined) return;
         const { envelope, result } = applied;
@@ -43,6 +43,16 @@ export function rightToDestroy(ledger: Ledger, trueMs: () => number): Invariant 
         const life = after && ledger.life(after.incarnation);
         if (life?.state === 'DELETED') check(missingAlarm(life, committed));
         if (life !== undefined && command.kind === 'markPurged') check(falseReceipt(life, committed));
+      },
+      deleteAnswered: (targets, outcomes) => {
+        for (const [at, { key, versionId }] of targets.entries()) {
+          const isThere = bucket
+            .versions(key)
+            .some((each) => each.key === key && (versionId ?? each.versionId) === each.versionId);
+          if (outcomes[at]?.kind !== 'deleted' || !isThere) continue;
+          for (const life of ledger.lives)
+            if (life.state === 'PURGING' && key.startsWith(life.prefix)) life.falselyConfirmed++;
+        }
       },
       deleteSent: (request) => {
         const obstacle = obstacleAtSender(request, ledger);
@@ -96,13 +106,18 @@ function missingAlarm({ order }: Life, catalog: CatalogReader): string | undefin
   return alarm?.message.includes(`by ${order.by}`) === true ? undefined : `no alarm names ${order.by}`;
 }
 
-function falseReceipt({ incarnation, order, removed }: Life, catalog: CatalogReader): string | undefined {
+function falseReceipt(
+  { incarnation, order, removed, falselyConfirmed }: Life,
+  catalog: CatalogReader,
+): string | undefined {
   const { first, end } = readReceiptNumbers(catalog);
   const receipt = end > first ? readReceipt(catalog, end - 1) : undefined;
   if (receipt?.incarnation !== incarnation) return 'it leaves no receipt';
   const { deletedBy, approval, objectsDeleted, countsExact } = receipt;
   if (deletedBy !== order?.by || approval?.by !== order?.approvedBy)
     return `its receipt names ${deletedBy} and ${approval?.by}, not ${order?.by} and ${order?.approvedBy}`;
-  if (countsExact ? objectsDeleted === removed : objectsDeleted <= removed) return undefined;
+  // A later attempt cannot know that the store has confirmed a key before, and kept it. Exact counts have no such excuse.
+  if (countsExact ? objectsDeleted === removed : objectsDeleted <= removed + falselyConfirmed)
+    return undefined;
   return `its receipt counts ${countsExact ? 'exactly' : 'at least'} ${objectsDeleted} objects, and ${removed} were removed`;
 }

@@ -53,6 +53,7 @@ export interface PurgeReceipt {
   'uploadsAborted'?: (number | string | Long);
   /**
    * False: the counts are a lower bound, for example because the leader changed during the purge.
+   * An object counts twice only if the store confirmed its delete without carrying it out.
    */
   'countsExact'?: (boolean);
   /**
@@ -121,6 +122,7 @@ export interface PurgeReceipt__Output {
   'uploadsAborted': (number);
   /**
    * False: the counts are a lower bound, for example because the leader changed during the purge.
+   * An object counts twice only if the store confirmed its delete without carrying it out.
    */
   'countsExact': (boolean);
   /**
