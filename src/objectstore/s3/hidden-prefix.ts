@@ -54,9 +54,17 @@ export class HiddenPrefixes {
   async #tryToHide(call: CallOptions): Promise<boolean> {
     const scratch = this.#newScratch();
     try {
-      const folder = `${await scratch.put('outer', call)}/`;
-      if (!(await holdsBoth(scratch, call))) return false;
-      return (await this.#firstKey(listObjects, folder, call)) === undefined;
+      // A server may refuse one order of the two writes, and accept the other.
+      for (const [first, second] of [
+        ['a', 'a/inner'],
+        ['b/inner', 'b'],
+      ] as const) {
+        await scratch.put(first, call);
+        if (!(await canWrite(scratch, second, call))) continue;
+        const folder = `${scratch.prefix}${first.charAt(0)}/`;
+        if ((await this.#firstKey(listObjects, folder, call)) === undefined) return true;
+      }
+      return false;
     } finally {
       // The second removal finds what the first one has uncovered.
       await scratch.remove(call);
@@ -66,13 +74,13 @@ export class HiddenPrefixes {
 }
 
 /**
- * A server on a file system refuses a key below an object, often with an internal error. To tell that from an outage, the write must
+ * A server on a file system refuses an object beside a folder of its name, often with an internal error. To tell that from an outage, the write must
  * fail twice, while another write in between succeeds.
  */
-async function holdsBoth(scratch: Scratch, call: CallOptions): Promise<boolean> {
+async function canWrite(scratch: Scratch, name: string, call: CallOptions): Promise<boolean> {
   for (const attempt of [1, 2]) {
     try {
-      await scratch.put(`outer/inner-${attempt}`, call);
+      await scratch.put(name, call);
       return true;
     } catch (error) {
       // An error with a cause is one of the connection.
@@ -80,7 +88,7 @@ async function holdsBoth(scratch: Scratch, call: CallOptions): Promise<boolean> 
         error instanceof ObjectStoreError && error.cause === undefined && error.kind !== 'THROTTLED';
       if (!hasAnswer) throw error;
     }
-    await scratch.put(`beside-${attempt}`, call);
+    await scratch.put(`beside-${name.length}-${attempt}`, call);
   }
   return false;
 }

@@ -160,16 +160,20 @@ it('reads a plus sign as a space where the server encodes plus signs', async () 
 });
 
 it.each([
-  ['always', Infinity, false],
-  ['once', 1, true],
-])('finds a hidden prefix or none if a write below an object fails %s', async (_name, failures, isHidden) => {
-  endpoint.quirks = { objectsHideFolders: true };
-  put('web');
-  let failed = 0;
-  endpoint.onRequest = ({ method, key }) =>
-    method === 'PUT' && key.includes('/outer/') && failed++ < failures
-      ? { kind: 'error', status: 500, code: 'InternalError' }
-      : undefined;
-  expect(await store.isHiddenByObject('web/', call)).toBe(isHidden);
-  expect(bucket.keys()).toEqual([OWNERSHIP_MARKER_KEY, 'web']);
-});
+  ['in both orders', /\/(a\/inner|b)$/, Infinity, false],
+  ['in one order', /\/a\/inner$/, Infinity, true],
+  ['once', /\/(a\/inner|b)$/, 1, true],
+])(
+  'knows whether objects hide folders if writing both fails %s',
+  async (_name, refused, failures, isHidden) => {
+    endpoint.quirks = { objectsHideFolders: true };
+    put('web');
+    let failed = 0;
+    endpoint.onRequest = ({ method, key }) =>
+      method === 'PUT' && refused.test(key) && failed++ < failures
+        ? { kind: 'error', status: 500, code: 'InternalError' }
+        : undefined;
+    expect(await store.isHiddenByObject('web/', call)).toBe(isHidden);
+    expect(bucket.keys()).toEqual([OWNERSHIP_MARKER_KEY, 'web']);
+  },
+);
