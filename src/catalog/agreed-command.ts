@@ -14,7 +14,7 @@ export function isGuardCommand(command: Command): command is GuardCommand {
 export function forAgreedLevel(command: Command, catalog: CatalogReader): Command {
   const { kind } = command;
   const gainedPrincipal = kind === 'undelete' || kind === 'retryPurge' || kind === 'setPurgePaused';
-  const plain = gainedPrincipal ? withoutPrincipal(command) : withoutExtension(command);
+  const plain = withoutExtension(gainedPrincipal ? withoutPrincipal(command) : command);
   return plain === command || readMeta(catalog).hasGuards ? command : plain;
 }
 

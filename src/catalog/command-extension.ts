@@ -19,6 +19,7 @@ interface Extension extends PurgeFindings {
   readonly usesDefaultGrace?: true | undefined;
   readonly scope?: StreamScope | undefined;
   readonly operator?: string | undefined;
+  readonly isNotAdmin?: true | undefined;
 }
 
 type Field = keyof Extension;
@@ -29,6 +30,8 @@ const FIELDS: Readonly<Partial<Record<CommandKind, readonly Field[]>>> = {
   adoptStream: ['usesDefaultGrace'],
   openSession: ['scope'],
   closeSession: ['operator'],
+  retryPurge: ['isNotAdmin'],
+  setPurgePaused: ['isNotAdmin'],
   recordPurgeProgress: ['versionsDeleted'],
   markPurged: ['versionsDeleted', 'countsExact', 'mayRemain'],
   recordSweep: ['countsExact'],
@@ -42,7 +45,8 @@ const CODECS: {
     readonly read: (reader: BinaryReader) => Values[F];
   };
 } = {
-  // Its presence is its value.
+  // The presence of these two is their value.
+  isNotAdmin: { write: () => undefined, read: () => true },
   usesDefaultGrace: { write: () => undefined, read: () => true },
   scope: { write: writeScope, read: readScope },
   operator: { write: (writer, name) => writer.string(name), read: (reader) => reader.string() },

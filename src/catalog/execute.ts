@@ -7,6 +7,7 @@ import { bindBucket } from './bucket-commands.js';
 import { assignClusterUid } from './cluster-uid.js';
 import { raiseFeatureLevel } from './feature-level.js';
 import { executeGuardCommand } from './guard-commands.js';
+import { refusedWithoutAdmin } from './guards.js';
 import type { ExecutionContext, Outcome } from './outcome.js';
 import {
   beginDrain,
@@ -45,10 +46,10 @@ export function execute(context: ExecutionContext, command: Command): Outcome {
     case 'forgetStream':
       return forgetStream(context, command);
     case 'retryPurge':
-      return retryPurge(context, command);
+      return refusedWithoutAdmin(context, command) ?? retryPurge(context, command);
     case 'setPurgePaused':
       return command.name === undefined
-        ? pauseCluster(context, command.paused)
+        ? (refusedWithoutAdmin(context, command) ?? pauseCluster(context, command.paused))
         : pauseStream(context, command, command.name);
     case 'beginSweep':
       return beginSweep(context, command);

@@ -10,8 +10,9 @@ import { countInWindow, type HourWindow } from './budget.js';
 import { readGuards } from './guard-state.js';
 import type { Policy } from './guard-types.js';
 import { annotated, NO_PROGRESS, refused, type ExecutionContext, type Outcome } from './outcome.js';
-import { refuseStream, streamHeld } from './refusals.js';
-import type { AdoptStream, MarkDeleted, StreamRecord } from './types.js';
+import { readMeta } from './queries.js';
+import { needsAdmin, refuseStream, streamHeld } from './refusals.js';
+import type { AdoptStream, MarkDeleted, RetryPurge, SetPurgePaused, StreamRecord } from './types.js';
 
 export type PurgeObstacle = 'held' | 'paused' | 'awaitsApproval';
 
@@ -59,6 +60,21 @@ export function stoppedByBudget(
     return refused(refuseStream('PURGE_PENDING', stream, 'is over the budget, and waits for approval'));
   const { policy, passed } = readGuards(reader);
   return isSpent(policy, passed, nowMs) ? annotated(stream, { awaitsApproval: true }) : undefined;
+}
+
+/**
+ * Two acts of an operator destroy data without a grace period of their own, and would be a way around the policy: discarding new
+ * writes, and resuming purges after a restore.
+ */
+export function refusedWithoutAdmin(
+  { reader }: ExecutionContext,
+  command: RetryPurge | SetPurgePaused,
+): Outcome | undefined {
+  if (command.isNotAdmin !== true || readGuards(reader).policy === undefined) return undefined;
+  if (command.kind === 'retryPurge')
+    return command.discardNewWrites ? refused(needsAdmin('discard_new_writes')) : undefined;
+  const endsRestore = !command.paused && command.name === undefined && readMeta(reader).pausedByRestore;
+  return endsRestore ? refused(needsAdmin('ending the pause after a restore')) : undefined;
 }
 
 function isSpent(policy: Policy | undefined, window: HourWindow, nowMs: number): boolean {

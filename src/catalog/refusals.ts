@@ -118,6 +118,14 @@ export function approvalOfOwnDelete(stream: StreamRecord, principal: string): Re
   };
 }
 
+export function needsAdmin(what: string): Refusal {
+  return {
+    reason: 'PERMISSION_DENIED',
+    message: `while a policy is set, ${what} needs the role admin`,
+    metadata: {},
+  };
+}
+
 /** `revision` undefined: there is no policy. */
 export function policyChanged(revision: Revision | undefined): Refusal {
   const now = revision === undefined ? 'there is no policy now' : `it is at revision ${revision}`;

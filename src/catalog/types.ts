@@ -271,6 +271,7 @@ export interface RetryPurge {
   /** Sets {@link PurgeProgress.discardNewWrites} permanently. */
   readonly discardNewWrites: boolean;
   readonly by?: string;
+  readonly isNotAdmin?: true | undefined;
 }
 /** By an operator: pause or resume purges. Without a name: for the whole cluster. */
 export interface SetPurgePaused {
@@ -280,6 +281,7 @@ export interface SetPurgePaused {
   readonly incarnation: Incarnation | undefined;
   readonly paused: boolean;
   readonly by?: string;
+  readonly isNotAdmin?: true | undefined;
 }
 
 /**

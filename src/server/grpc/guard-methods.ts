@@ -1,7 +1,8 @@
 /** The methods of StorageService about the policy, approvals and receipts. The node that receives a call answers it. */
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
-import { hasPermission, requirePermission } from '../../access/roles.js';
+import { hasPermission } from '../../access/roles.js';
 import { isInScope } from '../../catalog/scope.js';
+import type { RetryPurge, SetPurgePaused } from '../../catalog/types.js';
 import type { ApprovePurgeRequest__Output } from '../../generated/sexton/v1/ApprovePurgeRequest.js';
 import type { GetPolicyRequest__Output } from '../../generated/sexton/v1/GetPolicyRequest.js';
 import type { ListReceiptsRequest__Output } from '../../generated/sexton/v1/ListReceiptsRequest.js';
@@ -18,6 +19,7 @@ import {
   fromSetPolicy,
 } from '../convert/guard-requests.js';
 import { toPolicy, toPolicyAnswer, toReceipt } from '../convert/guards.js';
+import type { WriteRequest } from '../convert/stream-requests.js';
 import type { Caller } from './call-scope.js';
 import type { Calls } from './calls.js';
 import { answerWith, write } from './write.js';
@@ -55,17 +57,12 @@ export function guardMethods(purges: PurgesApi, calls: Calls): UntypedServiceImp
   };
 }
 
-/**
- * For the two acts of an operator that destroy data without a grace period of its own: discarding new writes, and resuming purges
- * after a restore. They would be a way around the policy. Rejects with PERMISSION_DENIED.
- */
-export async function requireAdminUnderPolicy(
-  purges: PurgesApi,
-  caller: Caller,
-  what: string,
-): Promise<void> {
-  if (hasPermission(caller.principal, 'administer')) return;
-  const { policy } = await purges.getGuards('linearizable', caller);
-  if (policy !== undefined)
-    requirePermission(caller.principal, 'administer', `${what} while a policy is set`);
+/** Adds the caller's role to a command that the policy may reserve for admins. Apply decides, because the policy may change meanwhile. */
+export function withRole<Command extends RetryPurge | SetPurgePaused>(
+  request: WriteRequest<Command>,
+  { principal }: Caller,
+): WriteRequest<Command> {
+  return hasPermission(principal, 'administer')
+    ? request
+    : { ...request, command: { ...request.command, isNotAdmin: true } };
 }

@@ -41,7 +41,7 @@ import type { AuditRunner } from './audit-storage.js';
 import type { Caller, CallScope } from './call-scope.js';
 import type { Calls } from './calls.js';
 import type { LeaderRouter } from './leader-router.js';
-import { guardMethods, requireAdminUnderPolicy } from './guard-methods.js';
+import { guardMethods, withRole } from './guard-methods.js';
 import { listVisiblePurges } from './limited-reads.js';
 import { answerWith, write } from './write.js';
 
@@ -62,13 +62,7 @@ export function storageService(deps: StorageServiceDeps): UntypedServiceImplemen
   ): Promise<PausePurgesResponse | undefined> => {
     const command = fromSetPurgePaused(request, paused);
     if (!leader.isLeader) return undefined;
-    if (!paused && !request.target) {
-      const before = await cluster.leaderView();
-      if (before === undefined) return undefined;
-      if (before.summary.pausedByRestore)
-        await requireAdminUnderPolicy(purges, call, 'ResumePurges after a restore');
-    }
-    const stream = await write(purges, command, call);
+    const stream = await write(purges, withRole(command, call), call);
     const view = await cluster.leaderView();
     return {
       stream: request.target && stream ? toStream(stream) : null,
@@ -90,10 +84,8 @@ export function storageService(deps: StorageServiceDeps): UntypedServiceImplemen
     RetryPurge: calls.unary<RetryPurgeRequest__Output, RetryPurgeResponse>(
       'StorageService/RetryPurge',
       async (request, call) => {
-        const retry = fromRetryPurge(request);
-        if (request.discardNewWrites) await requireAdminUnderPolicy(purges, call, 'discard_new_writes');
         // An ordinary proposal: the node itself forwards it to the leader.
-        return answerWith(await write(purges, retry, call));
+        return answerWith(await write(purges, withRole(fromRetryPurge(request), call), call));
       },
     ),
     PausePurges: calls.unary<PausePurgesRequest__Output, PausePurgesResponse>(

@@ -21,6 +21,16 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
     },
   ),
   mutant(
+    'new-writes-discarded-by-an-operator',
+    'An operator discards new writes although a policy reserves that for admins.',
+    100,
+    {
+      file: 'src/catalog/execute.ts',
+      find: 'refusedWithoutAdmin(context, command) ?? retryPurge(context, command)',
+      replace: 'retryPurge(context, command)',
+    },
+  ),
+  mutant(
     'limited-principal-resumes-anything',
     "A limited principal pauses and resumes other tenants' purges.",
     50,

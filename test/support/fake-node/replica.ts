@@ -1,7 +1,8 @@
 /** The real catalog, reads and watches of a node, in memory. Only consensus is missing: a command is applied at once. */
+import { writesAfterRestore } from '../../../src/catalog/after-restore.js';
 import { applyEntry } from '../../../src/catalog/apply.js';
 import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
-import type { CatalogReader, Command } from '../../../src/catalog/types.js';
+import type { CatalogReader, CatalogWrite, Command } from '../../../src/catalog/types.js';
 import type { ProposeResult } from '../../../src/node/api/calls.js';
 import { CatalogReads } from '../../../src/node/calls/catalog-reads.js';
 import { WatchHub } from '../../../src/node/calls/watch-hub.js';
@@ -78,6 +79,18 @@ export class FakeReplica {
     this.apply({ kind: 'raiseFeatureLevel', level: NEWEST_LEVEL, programVersion: '0.0.0' });
   }
 
+  /** Changes the catalog as a restore from a backup does. */
+  restore(): void {
+    this.#write(writesAfterRestore(this.catalog, ++this.#index));
+  }
+
+  #write(writes: readonly CatalogWrite[]): void {
+    for (const { key, value } of writes) {
+      if (value === undefined) this.#store.delete(hex(key));
+      else this.#store.set(hex(key), value);
+    }
+  }
+
   /** Applies a command as its own entry, as the log would. */
   apply(command: Command, requestId?: string): ProposeResult {
     const index = ++this.#index;
@@ -91,13 +104,7 @@ export class FakeReplica {
       },
       index,
     );
-    for (const { key, value } of applied.writes) {
-      if (value === undefined) {
-        this.#store.delete(hex(key));
-      } else {
-        this.#store.set(hex(key), value);
-      }
-    }
+    this.#write(applied.writes);
     const { event, result } = applied;
     if (event !== undefined) this.watches.publish([event]);
     else if (result.ok && result.changed && result.stream !== undefined && result.stream.state !== 'ACTIVE')

@@ -1,6 +1,6 @@
 /** Holds, the policy, approvals and receipts over gRPC, and what the access log says about them. */
 import { once } from 'node:events';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { DeleteStreamResponse__Output } from '../../../src/generated/sexton/v1/DeleteStreamResponse.js';
 import type { AccessLog } from '../../../src/server/admission/access-log.js';
 import { failure } from '../../support/grpc-fixture.js';
@@ -89,17 +89,14 @@ describe('the policy', () => {
 
   it('reserves discarding new writes, and resuming after a restore, for admins', async () => {
     const { call, outcome, node } = await securedCluster(PRINCIPALS);
-    const view = (await node.cluster.leaderView())!;
-    vi.spyOn(node.cluster, 'leaderView').mockResolvedValue({
-      ...view,
-      summary: { ...view.summary, pausedByRestore: true },
-    });
+    node.restore();
     const outcomes = async (name: string) => [
       await outcome(name, 'StorageService/RetryPurge', { name: 'web', discardNewWrites: true }),
       await outcome(name, 'StorageService/ResumePurges', {}),
     ];
     expect(await outcomes('bob')).toEqual(['STREAM_NOT_FOUND', 'OK']);
     await call('root', 'StorageService/SetPolicy', { policy: POLICY });
+    node.restore();
     expect(await outcomes('bob')).toEqual(['PERMISSION_DENIED', 'PERMISSION_DENIED']);
     expect(await outcomes('root')).toEqual(['STREAM_NOT_FOUND', 'OK']);
   });
