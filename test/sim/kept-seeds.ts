@@ -47,8 +47,6 @@ const BEFORE_RESTS = [
   9008601, // A clock that jumped counted twice, because the leader knew another clock only through it.
   9012234, // Simulator: an answer ends a snapshot transfer, even if nothing was read.
 ];
-/** Shows the mutant lease-that-is-not-sure under those conditions. Fewer than one world in 500 does. */
-const UNSURE_LEASE_SEED = 344;
 /** Two runs of the helper each asked for a session, and both requests committed late. A request can outlive its process. */
 const DUPLICATE_SESSION_SEED = 9219613;
 
@@ -66,7 +64,7 @@ export function predatesEarlyCampaigns(seed: number): boolean {
 }
 
 export function predatesRests(seed: number): boolean {
-  return predatesEarlyCampaigns(seed) || BEFORE_RESTS.includes(seed) || seed === UNSURE_LEASE_SEED;
+  return predatesEarlyCampaigns(seed) || BEFORE_RESTS.includes(seed);
 }
 
 /**
