@@ -4,7 +4,7 @@
  *
  * The client library is not bundled: programs import the compiler's output.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
@@ -72,5 +72,7 @@ for (const { path, contents } of outputFiles) {
   // A process that starts meanwhile must not find half of a file that has not changed.
   if (!existsSync(path) || !readFileSync(path).equals(contents)) writeFileSync(path, contents);
 }
+// npm does this only when it makes the link, and `npx` keeps its link when dist/ is built anew.
+chmodSync(join(ROOT, 'dist/cli/main.js'), 0o755);
 const current = new Set(outputFiles.map(({ path }) => path));
 for (const name of readdirSync(CHUNKS)) if (!current.has(join(CHUNKS, name))) rmSync(join(CHUNKS, name));
