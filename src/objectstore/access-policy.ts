@@ -1,20 +1,9 @@
 /** The permissions that the nodes need in a store, as a document in the vendor's format. */
 import { invalidArgument } from '../shared/errors.js';
+import type { AccessSetup } from './access-setup.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from './object-store-url.js';
 import { s3AccessPolicy } from './s3/access-policy.js';
 import type { Environment } from './s3/config.js';
-
-export interface AccessSetup {
-  /** The value of `--object-store`. Undefined: the environment alone decides. */
-  readonly objectStore: string | undefined;
-  /** The value of `--backup-to`. */
-  readonly backupTo: string | undefined;
-  /** False: the bucket never had versions, and will not get them. */
-  readonly versioning: boolean;
-  /** The identity must not be able to read log data. */
-  readonly isMetadataOnly: boolean;
-  readonly kmsKeys: readonly string[];
-}
 
 /** Sends no request. Throws INVALID_ARGUMENT. */
 export function accessPolicy(setup: AccessSetup, env: Environment): string {

@@ -1,5 +1,5 @@
 /** The IAM policy that allows exactly the requests that Sexton sends to S3. `test/system/policy/main.ts` runs every feature under it. */
-import type { AccessSetup } from '../access-policy.js';
+import type { AccessSetup } from '../access-setup.js';
 import { configError, type S3Config } from './config.js';
 
 /** Sexton's own objects, Parseable's deployment file, and the metadata of streams in both of its layouts. */

@@ -115,8 +115,12 @@ export class Lives {
 
   /** Called when metadata of a life is in the bucket. */
   landed(life: Life, nowMs: number): void {
-    if (!this.#landedMs.has(life)) this.#landedMs.set(life, nowMs);
-    for (const owner of this.owners(life.name)) if (owner.purgedMs !== undefined) spare(owner, life);
+    const isFirst = !this.#landedMs.has(life);
+    if (isFirst) this.#landedMs.set(life, nowMs);
+    for (const owner of this.owners(life.name)) {
+      // Discarding ends with the purge. A life that was not in the bucket by then is a new one for the sweeps.
+      if (owner.purgedMs !== undefined) spare({ ...owner, discards: owner.discards && !isFirst }, life);
+    }
   }
 
   /**
@@ -198,7 +202,8 @@ export class Lives {
     if (sweep.nextTimeMs === undefined) owner.lastSweptMs ??= nowMs;
     if (owner.purgedMs !== undefined) return;
     owner.purgedMs = nowMs;
-    for (const life of present()) spare(owner, life);
+    // Their metadata arrived after the proof, so even a purge that discards new writes has not ended them.
+    for (const life of present()) spare({ ...owner, discards: false }, life);
   }
 
   owners(name: string): readonly Owner[] {
