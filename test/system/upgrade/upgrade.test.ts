@@ -28,16 +28,21 @@ const NO_WINDOW = '--rollback-window=0s';
 let running: TestCluster;
 let load: Load;
 const members = new Map<number, MemberProcess>();
+const programs = new Map<number, string>();
 
 function start(id: number, program: string, ...flags: string[]): MemberProcess {
   const member = running.cluster.member(id).withProgram(program, flags);
   members.set(id, member);
+  programs.set(id, program);
   member.start();
   return member;
 }
 
+/** The releases sometimes wait forever for a connection that is already closing. A supervisor then kills them. */
 async function stop(id: number): Promise<void> {
-  expect(await members.get(id)?.stop()).toMatchObject({ code: EXIT_STATUS.OK });
+  const { code, signal } = (await members.get(id)?.stop()) ?? {};
+  const expected = programs.get(id) === PROGRAM ? [EXIT_STATUS.OK] : [EXIT_STATUS.OK, 'SIGKILL'];
+  expect(expected).toContain(code ?? signal);
 }
 
 /** As an operator does it: stop, start on the same directory, wait until the node is ready. */
