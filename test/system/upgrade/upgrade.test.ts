@@ -170,13 +170,14 @@ for (const release of RELEASES) {
       // Without a new level the way back stays open.
       if (!hasNewFeatures) return replace(3, old);
       await stop(3);
-      const tooOld = { code: EXIT_STATUS.PROGRAM_TOO_OLD };
-      expect(await start(3, old).exited).toMatchObject(tooOld);
+      expect(await start(3, old).exited).toMatchObject({ code: EXIT_STATUS.PROGRAM_TOO_OLD });
       expect(await running.log(3)).toMatch(/use version \S+ or newer/);
       // On an empty directory, the other members refuse it.
       const joining = ['--member-id=4', `--data-dir=${join(running.directory, 'new-member')}`, '--join'];
-      expect(await start(3, old, ...joining).exited).toMatchObject(tooOld);
-      expect(await running.log(3)).toMatch(/but the program of member 4 knows only levels up to/);
+      // Its log is checked and not its exit, for which it may wait forever (see `stop`).
+      start(3, old, ...joining);
+      const refusal = /"event":"node.failed","kind":"PROGRAM_TOO_OLD".*member 4 knows only levels up to/;
+      await expect.poll(() => running.log(3), POLL).toMatch(refusal);
     });
   });
 }
