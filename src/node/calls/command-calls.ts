@@ -1,7 +1,7 @@
 /** Changes of the catalog, as calls: checked before they are proposed, answered once they are applied here. */
 import { forAgreedLevel, isGuardCommand, withoutPrincipal } from '../../catalog/agreed-command.js';
 import { encodeCommand } from '../../catalog/codec.js';
-import { type Feature, levelOf } from '../../catalog/features.js';
+import { levelOf } from '../../catalog/features.js';
 import { readMeta } from '../../catalog/queries.js';
 import { guardsNotEnabled } from '../../catalog/refusals.js';
 import type { Command, StreamRecord } from '../../catalog/types.js';
@@ -54,6 +54,8 @@ export class CommandCalls implements CommandsApi {
     const needsGuards =
       isGuardCommand(command) || (command.kind === 'openSession' && command.scope !== undefined);
     if (needsGuards && !this.#hasGuards()) await this.#awaitGuards(command, options);
+    // A node that is behind must not leave out the role: the others may have a policy already.
+    if ('isNotAdmin' in command && !this.#hasGuards()) await this.readable('linearizable', options);
     const { proposals, driver } = this.running();
     const { metrics } = this.#deps;
     const commandBytes = this.#checked(this.#forAgreedLevel(command));
@@ -119,7 +121,9 @@ export class CommandCalls implements CommandsApi {
   #forAgreedLevel(command: Command): Command {
     if (this.#hasGuards()) return command;
     const { featureLevels, catalogReads } = this.running();
-    const named = featureLevels.mayUse(principalFeature(command)) ? command : withoutPrincipal(command);
+    // Every program that may be a member reads the principal of a delete. It therefore stays, also on a node that is behind.
+    const isOfSession = command.kind === 'openSession' || command.kind === 'closeSession';
+    const named = isOfSession && !featureLevels.mayUse('sessionOwner') ? withoutPrincipal(command) : command;
     return forAgreedLevel(named, catalogReads.current);
   }
 
@@ -140,8 +144,4 @@ export class CommandCalls implements CommandsApi {
     }
     return bytes;
   }
-}
-
-function principalFeature({ kind }: Command): Feature {
-  return kind === 'openSession' || kind === 'closeSession' ? 'sessionOwner' : 'by';
 }
