@@ -74,3 +74,10 @@ export function predatesRests(seed: number): boolean {
 export function predatesPages(seed: number): boolean {
   return seed <= 1_000 || predatesRests(seed) || seed === DUPLICATE_SESSION_SEED;
 }
+
+/** The same for guarded worlds. */
+export const KEPT_GUARDED_SEEDS: readonly number[] = [
+  14000094, // Simulator: a delete that the store confirmed and did not carry out counts again after a pause.
+  14001600, // A policy was committed between a node's check of the role and its proposal. Apply decides.
+  16008800, // A node that had not applied the feature level yet left the principal out of a delete.
+];

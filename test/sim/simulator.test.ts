@@ -1,7 +1,7 @@
 /** The default run of the simulator. `npm run sim` runs any number of seeds, and shows single ones. */
 import { availableParallelism } from 'node:os';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { KEPT_PARSEABLE_SEEDS, KEPT_SEEDS } from './kept-seeds.js';
+import { KEPT_GUARDED_SEEDS, KEPT_PARSEABLE_SEEDS, KEPT_SEEDS } from './kept-seeds.js';
 import { failureText } from './report.js';
 import { seedsFrom, Simulator, type RunOptions } from './runner.js';
 
@@ -62,6 +62,7 @@ describe('the simulator', () => {
   it('finds nothing in the worlds that once revealed a bug', async () => {
     expect(await failuresIn(KEPT_SEEDS, { parseable: false })).toBe('');
     expect(await failuresIn(KEPT_PARSEABLE_SEEDS, { parseable: true })).toBe('');
+    expect(await failuresIn(KEPT_GUARDED_SEEDS, { guarded: true })).toBe('');
   });
 
   // On more than one core the two run in threads of their own.
