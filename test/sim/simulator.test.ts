@@ -23,7 +23,7 @@ describe('the simulator', () => {
 
   async function failuresIn(
     seeds: Iterable<number>,
-    world: Pick<RunOptions, 'parseable'> = {},
+    world: Pick<RunOptions, 'parseable' | 'guarded'> = {},
   ): Promise<string> {
     const failures: string[] = [];
     await simulator.run(seeds, {

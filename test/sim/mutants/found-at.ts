@@ -90,4 +90,5 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'lease-that-is-not-sure': 9253,
   'sent-call-taken-as-unsent': 34848,
   'refusal-by-a-deposed-leader': 10228,
+  'new-writes-discarded-by-an-operator': 17,
 };
