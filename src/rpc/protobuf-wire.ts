@@ -1,8 +1,7 @@
 /**
- * The protobuf wire format, written by hand for the messages that contain many calls (`multiplexed-calls.ts`) and for streams
- * (`stream-responses.ts`). A reflection-based library creates an object per field and a Long per 64-bit number. Here a number
- * is a number, and `bytes` fields are views into the frame. Frames between members use the library; this reader only checks
- * them and finds their items.
+ * The protobuf wire format, written by hand for the messages that contain many calls (`multiplexed-calls.ts`), for streams
+ * (`stream-responses.ts`) and for consensus messages. A reflection-based library creates an object per field and a Long per 64-bit
+ * number. Here a number is a number, and `bytes` fields are views into the frame.
  *
  * The reader is total. For any input it returns a value or throws {@link WireError}, and it reads nothing
  * outside its bounds. It always terminates, because every step consumes at least one byte. It does not
@@ -91,16 +90,22 @@ export class ReverseProtoWriter {
 
   fixed32(field: number, value: number): void {
     if (value === 0) return;
-    this.#bytes.writeUInt32LE(value, this.#reserve(4));
+    const at = this.#reserve(4);
+    this.#bytes.writeUInt32LE(value, at);
     this.#tag(field, FIXED32);
   }
 
   bytes(field: number, value: Uint8Array): void {
     if (value.length === 0) return;
-    const at = this.#reserve(value.length);
-    this.#bytes.set(value, at);
+    this.fields(value);
     this.#varint(value.length);
     this.#tag(field, LENGTH_DELIMITED);
+  }
+
+  /** Fields that are encoded already. */
+  fields(encoded: Uint8Array): void {
+    const at = this.#reserve(encoded.length);
+    this.#bytes.set(encoded, at);
   }
 
   string(field: number, value: string): void {

@@ -1,12 +1,13 @@
 /**
- * Converts one item of a frame to and from a Batch (sexton/raft/v1) that contains only this item. Every received item is
- * complete and within its limits; otherwise reading it throws a WireError.
+ * Converts one item of a frame, other than a consensus message, to and from a Batch (sexton/raft/v1) that contains only this item.
+ * Every received item is complete and within its limits; otherwise reading it throws a WireError.
  */
 import type { Batch, Batch__Output } from '../../generated/sexton/raft/v1/Batch.js';
 import type { DigestNotice__Output } from '../../generated/sexton/raft/v1/DigestNotice.js';
 import type { ForwardedProposal__Output } from '../../generated/sexton/raft/v1/ForwardedProposal.js';
 import type { ProposalRefusal__Output } from '../../generated/sexton/raft/v1/ProposalRefusal.js';
 import type { StateDigest__Output } from '../../generated/sexton/raft/v1/StateDigest.js';
+import { COUNT_MAX } from '../../raft/message-check.js';
 import { WireError } from '../../rpc/protobuf-wire.js';
 import { unlessZero } from '../../shared/absent.js';
 import { TRACEPARENT_LENGTH } from '../../shared/tracing.js';
@@ -18,8 +19,6 @@ import type {
   ProposalRefusalCause,
   StateDigest,
 } from '../transport.js';
-import { checkCounts } from './raft-entry-codec.js';
-import { readMessage, toWireMessage } from './raft-message-codec.js';
 import { readPeerReport, toWireReport } from './raft-report-codec.js';
 
 const REFUSAL_REASON = {
@@ -32,10 +31,8 @@ const REFUSAL_REASON = {
 /** The size of a state digest (S7): two words of 32 bits. */
 const DIGEST_BYTES = 8;
 
-export function toBatch(item: PeerItem): Batch {
+export function toBatch(item: Exclude<PeerItem, { readonly kind: 'message' }>): Batch {
   switch (item.kind) {
-    case 'message':
-      return { messages: [toWireMessage(item.message)] };
     case 'proposal': {
       const { sequence, processEpoch, command, traceparent = '' } = item.proposal;
       return {
@@ -66,9 +63,7 @@ export function toBatch(item: PeerItem): Batch {
 
 /** Undefined: the item is ignored, because this version does not know or cannot use it. Throws WireError. */
 export function readItem(batch: Batch__Output): PeerItem | undefined {
-  const { messages, proposals, refusals, digests, digestNotices, reports, traces } = batch;
-  const message = messages[0] && readMessage(messages[0]);
-  if (message) return { kind: 'message', message };
+  const { proposals, refusals, digests, digestNotices, reports, traces } = batch;
   if (proposals[0]) return { kind: 'proposal', proposal: readProposal(proposals[0]) };
   if (refusals[0]) return { kind: 'refusal', refusal: readRefusal(refusals[0]) };
   if (digests[0]) return { kind: 'digest', digest: readDigest(digests[0]) };
@@ -123,6 +118,14 @@ function readDigestNotice(wire: DigestNotice__Output): DigestNotice {
     agreeing,
     voters,
   };
+}
+
+/** Checks terms and indexes. Throws WireError. */
+function checkCounts(message: object): void {
+  for (const [name, value] of Object.entries(message)) {
+    if (typeof value === 'number' && value > COUNT_MAX)
+      throw new WireError(`${name} is ${value}; at most ${COUNT_MAX} is allowed`);
+  }
 }
 
 function digestText(bytes: Buffer): string {

@@ -5,8 +5,8 @@
  * check the sender that a message claims. The receiver does, because it knows the connection: {@link
  * checkEnvelopes}.
  *
- * Items keep the order in which they were produced. The protobuf library would group them by kind. It therefore gets one item
- * at a time, as a Batch of its own: in protobuf, the concatenation of messages is a message with all their fields.
+ * Items keep the order in which they were produced. The protobuf library, which encodes all but consensus messages, would group
+ * them by kind. It therefore gets one item at a time, as a Batch of its own: in protobuf, the concatenation of messages is a message with all their fields.
  */
 import type { Batch, Batch__Output } from '../../generated/sexton/raft/v1/Batch.js';
 import type { Hello, Hello__Output } from '../../generated/sexton/raft/v1/Hello.js';
@@ -17,7 +17,7 @@ import type { Decoded } from './decoded.js';
 import { ProtoReader, ReverseProtoWriter, WireError } from '../../rpc/protobuf-wire.js';
 import { ChecksumError, ENTRY_OVERHEAD_BYTES } from './raft-entry-codec.js';
 import { readItem, toBatch } from './raft-item-codec.js';
-import { MESSAGE_OVERHEAD_BYTES } from './raft-message-codec.js';
+import { MESSAGE_OVERHEAD_BYTES, readMessage, writeMessage } from './raft-message-codec.js';
 import { peerReportBytes } from './raft-report-codec.js';
 import { StrictMessage } from './strict-message.js';
 
@@ -46,6 +46,8 @@ export type PeerFrame =
 /** The fields of ConnectRequest. */
 const HELLO_FIELD = 1;
 const BATCH_FIELD = 2;
+/** Of Batch. */
+const MESSAGES_FIELD = 1;
 const HELLO = new StrictMessage<Hello, Hello__Output>('Hello');
 const BATCH = new StrictMessage<Batch, Batch__Output>('Batch');
 
@@ -69,16 +71,20 @@ export function estimateItemBytes(item: PeerItem): number {
 }
 
 export function encodeFrame(frame: PeerFrame): Buffer {
-  const body =
-    frame.kind === 'hello'
-      ? HELLO.encode({
-          ...frame.hello,
-          address: frame.hello.address ?? '',
-          featureLevelMax: frame.hello.featureLevelMax ?? 0,
-        })
-      : Buffer.concat(frame.items.map((item) => BATCH.encode(toBatch(item))));
-  const writer = new ReverseProtoWriter(body.length + MESSAGE_OVERHEAD_BYTES);
-  writer.message(frame.kind === 'hello' ? HELLO_FIELD : BATCH_FIELD, body);
+  if (frame.kind === 'batch') return encodeBatch(frame.items);
+  const { address = '', featureLevelMax = 0 } = frame.hello;
+  const writer = new ReverseProtoWriter(MESSAGE_OVERHEAD_BYTES);
+  writer.message(HELLO_FIELD, HELLO.encode({ ...frame.hello, address, featureLevelMax }));
+  return writer.finish();
+}
+
+function encodeBatch(items: readonly PeerItem[]): Buffer {
+  const writer = new ReverseProtoWriter(items.reduce((bytes, item) => bytes + estimateItemBytes(item), 0));
+  for (const item of items.toReversed()) {
+    if (item.kind === 'message') writeMessage(writer, MESSAGES_FIELD, item.message);
+    else writer.fields(BATCH.encode(toBatch(item)));
+  }
+  writer.endMessage(BATCH_FIELD, 0);
   return writer.finish();
 }
 
@@ -138,9 +144,14 @@ function readBatch(bytes: Buffer): PeerItem[] {
   const items: PeerItem[] = [];
   const reader = new ProtoReader(bytes);
   for (let start = 0; reader.next(); start = reader.position) {
-    reader.skip();
-    const item = readItem(BATCH.decode(bytes.subarray(start, reader.position)));
-    if (item !== undefined) items.push(item);
+    if (reader.field === MESSAGES_FIELD) {
+      const message = reader.message(readMessage);
+      if (message !== undefined) items.push({ kind: 'message', message });
+    } else {
+      reader.skip();
+      const item = readItem(BATCH.decode(bytes.subarray(start, reader.position)));
+      if (item !== undefined) items.push(item);
+    }
   }
   return items;
 }
