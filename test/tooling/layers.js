@@ -51,7 +51,7 @@ export const LAYERS = {
   objectstore: {
     values: ['shared'],
     types: [],
-    packages: ['@aws-sdk/', '@smithy/', '@aws-crypto/', '@azure/'],
+    packages: ['@aws-sdk/', '@smithy/', '@azure/'],
     builtins: true,
   },
   purge: {

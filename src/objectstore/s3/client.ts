@@ -1,7 +1,7 @@
 /**
- * The calls for single objects, unfinished uploads and the versioning state. The AWS SDK's client builds these requests and
- * reads their responses. `transport.ts` signs and sends them, so that they have the same clock, sockets, deadline, limits and
- * error messages as all other requests, and no retries of their own (P6).
+ * The calls for single objects, unfinished uploads and the versioning state. Except for the read of an object, the AWS SDK's
+ * client builds these requests and reads their responses. `transport.ts` signs and sends them, so that they have the same clock,
+ * sockets, deadline, limits and error messages as all other requests, and no retries of their own (P6).
  *
  * Every failure is an ObjectStoreError with the server's error code.
  */
@@ -13,7 +13,6 @@ import {
   GetBucketLifecycleConfigurationCommand,
   GetBucketVersioningCommand,
   type GetBucketVersioningOutput,
-  GetObjectCommand,
   type LifecycleRule,
   PutObjectCommand,
   S3Client,
@@ -26,7 +25,7 @@ import { addressOf } from './account.js';
 import type { Encryption, S3Config } from './config.js';
 import { isGone } from './errors.js';
 import type { S3Transport } from './transport.js';
-import { addChecksums, customerKeyInput, encryptionInput } from './write-headers.js';
+import { addChecksums, customerKeyHeaders, encryptionInput } from './write-headers.js';
 
 /** Markers are smaller. */
 const SMALL_BYTES = 1_024;
@@ -38,8 +37,6 @@ type SendOptions = NonNullable<Parameters<NodeHttpHandler['handle']>[1]>;
 interface Exchange extends SendOptions {
   readonly doing: string;
   readonly call: ReadOptions;
-  /** An object may contain any text, even `<Error>`. Therefore only the status counts. */
-  readonly readsObject?: boolean;
 }
 
 export class S3Calls {
@@ -113,7 +110,7 @@ export class S3Calls {
   /** Undefined: no such object. Throws INVALID if it is larger than the limit of the call. */
   async get(key: string, exchange: Exchange): Promise<Uint8Array | undefined> {
     try {
-      return await this.#get({ Key: key, ...customerKeyInput(this.#config) }, exchange);
+      return await this.#get(key, customerKeyHeaders(this.#config), exchange);
     } catch (error) {
       if (!(error instanceof ObjectStoreError) || this.#config.customerKey === undefined) throw error;
       if (error.kind === 'ACCESS_DENIED') {
@@ -124,7 +121,7 @@ export class S3Calls {
       }
       if (error.kind !== 'INVALID' || error.code === 'EntityTooLarge') throw error;
       // The server refuses a key for an object that was written without one. If the object needs a key, ours is the problem.
-      return this.#get({ Key: key }, exchange).catch((second: unknown) => {
+      return this.#get(key, {}, exchange).catch((second: unknown) => {
         const needsKey =
           second instanceof ObjectStoreError && second.kind === 'INVALID' && second.code !== 'EntityTooLarge';
         throw needsKey ? error : second;
@@ -132,17 +129,22 @@ export class S3Calls {
     }
   }
 
-  async #get(input: { readonly Key: string }, exchange: Exchange): Promise<Uint8Array | undefined> {
-    try {
-      const command = new GetObjectCommand({ Bucket: this.#bucket, ...input });
-      const { signal, maxBytes = OBJECT_BYTES_MAX } = exchange.call;
-      const options: Exchange = { ...exchange, call: { signal, maxBytes }, readsObject: true };
-      const { Body } = await this.#client.send(command, options);
-      return (await Body?.transformToByteArray()) ?? new Uint8Array();
-    } catch (error) {
-      if (error instanceof ObjectStoreError && error.code === 'NoSuchKey') return undefined;
-      throw error;
+  /** Without the SDK's client, which costs several times as much: a purge and a scan read many small objects. */
+  async #get(
+    key: string,
+    headers: Readonly<Record<string, string>>,
+    { doing, call: { signal, maxBytes = OBJECT_BYTES_MAX } }: Exchange,
+  ): Promise<Uint8Array | undefined> {
+    const response = await this.#transport.tryCall({ method: 'GET', key, headers }, doing, {
+      signal,
+      maxBytes,
+    });
+    // An object may contain any text, even `<Error>`. Therefore only the status counts.
+    if (response.status >= 300) {
+      if (this.#transport.failureOf(response)?.code === 'NoSuchKey') return undefined;
+      this.#transport.throwIfFailed(response, doing);
     }
+    return new Uint8Array(response.body);
   }
 
   /** Succeeds if the object or version is already gone. */
@@ -195,13 +197,10 @@ export class S3Calls {
     }
   }
 
-  async #handle(
-    request: HttpRequest,
-    { doing, call, readsObject = false }: Exchange,
-  ): Promise<{ response: HttpResponse }> {
+  async #handle(request: HttpRequest, { doing, call }: Exchange): Promise<{ response: HttpResponse }> {
     const response = await this.#transport.exchange(request, doing, call);
     const { status, headers, body } = response;
-    if (status >= 300 || !readsObject) this.#transport.throwIfFailed(response, doing);
+    this.#transport.throwIfFailed(response, doing);
     return { response: new HttpResponse({ statusCode: status, headers, body: Readable.from([body]) }) };
   }
 }

@@ -13,23 +13,40 @@ type List = (
   call: CallOptions,
 ) => Promise<Page<{ readonly key: string }>>;
 
+/** The experiment costs about ten requests. After so many prefixes it is cheaper than a listing for each further one. */
+const PREFIXES_BEFORE_EXPERIMENT = 100;
+
 export class HiddenPrefixes {
   readonly #transport: S3Transport;
   readonly #newScratch: () => Scratch;
-  /** Undefined: not tried, because no object with the name of a prefix was found so far. */
+  /** Undefined: not tried yet. */
   #doObjectsHide: boolean | undefined;
   #hasVersions = true;
+  #prefixes = 0;
 
   constructor(transport: S3Transport, newScratch: () => Scratch) {
     this.#transport = transport;
     this.#newScratch = newScratch;
   }
 
-  /** One short listing in the usual case. */
+  /** One short listing in the usual case, and no request once the server is known to hide nothing. */
   async isHidden(prefix: string, call: CallOptions): Promise<boolean> {
+    if (++this.#prefixes === PREFIXES_BEFORE_EXPERIMENT) await this.#tryInAdvance(call);
     if (this.#doObjectsHide === false || !(await this.#exists(prefix.slice(0, -1), call))) return false;
     this.#doObjectsHide ??= await this.#tryToHide(call);
     return this.#doObjectsHide;
+  }
+
+  async #tryInAdvance(call: CallOptions): Promise<void> {
+    try {
+      // A bucket with a default retention would keep the objects of the experiment.
+      const scratch = this.#newScratch();
+      await scratch.findLock(call);
+      if (!scratch.isLocked) this.#doObjectsHide ??= await this.#tryToHide(call);
+    } catch (error) {
+      // Nothing depends on the result: without it, every prefix is checked by a listing.
+      if (!(error instanceof ObjectStoreError)) throw error;
+    }
   }
 
   async #exists(key: string, call: CallOptions): Promise<boolean> {

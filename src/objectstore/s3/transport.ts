@@ -2,7 +2,7 @@
  * Sends one signed request and reads one bounded response. All traffic to the server uses this file: signing, the deadline,
  * abort, the limits on sockets and responses, and the conversion of failures into errors.
  *
- * The AWS SDK builds the requests for single objects (`client.ts`). Listings and purge deletes are built and read by
+ * The AWS SDK builds most requests for single objects (`client.ts`). Listings and purge deletes are built and read by
  * `listing.ts` and `delete.ts`, for three reasons:
  *
  * - They run in the process that must answer heartbeats. The processor time for 1,000 keys is 11 ms here and 34 ms with the SDK
@@ -18,7 +18,7 @@
 import { createHash } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import type { Readable } from 'node:stream';
-import { Sha256 } from '@aws-crypto/sha256-js';
+import { Sha256 } from '@smithy/core/checksum';
 import { NodeHttpHandler } from '@smithy/node-http-handler';
 import { HttpRequest } from '@smithy/protocol-http';
 import { SignatureV4 } from '@smithy/signature-v4';
@@ -106,9 +106,11 @@ export class S3Transport {
   readonly #handler: NodeHttpHandler;
   readonly #signer: SignatureV4;
   readonly #account: S3Account;
+  readonly #bucketUrl: URL;
 
   constructor(config: S3Config, deps: S3TransportDeps) {
     this.#account = openS3Account(config);
+    this.#bucketUrl = new URL(this.#account.bucketUrl);
     this.#clock = deps.clock;
     this.time = new StoreTime(deps.clock);
     this.turns = new LoopTurns(deps.clock, deps.areWritesWaiting);
@@ -139,7 +141,7 @@ export class S3Transport {
   }
 
   /** Like {@link call}, but returns any response of the server. */
-  async tryCall(request: S3Request, doing: string, call: CallOptions): Promise<S3Response> {
+  async tryCall(request: S3Request, doing: string, call: ReadOptions): Promise<S3Response> {
     return this.exchange(this.#build(request), doing, call);
   }
 
@@ -283,7 +285,7 @@ export class S3Transport {
   }
 
   #build(request: S3Request): HttpRequest {
-    const base = new URL(this.#account.bucketUrl);
+    const base = this.#bucketUrl;
     const path = base.pathname === '/' ? '' : base.pathname;
     return new HttpRequest({
       method: request.method,

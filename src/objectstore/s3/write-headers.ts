@@ -46,3 +46,15 @@ export function encryptionInput(config: S3Config, sse: Encryption | undefined): 
 export function customerKeyInput({ customerKey }: S3Config): EncryptionInput {
   return customerKey === undefined ? {} : { SSECustomerAlgorithm: 'AES256', SSECustomerKey: customerKey };
 }
+
+/** The same for a request that is built without the SDK. */
+export function customerKeyHeaders({ customerKey }: S3Config): Record<string, string> {
+  if (customerKey === undefined) return {};
+  return {
+    'x-amz-server-side-encryption-customer-algorithm': 'AES256',
+    'x-amz-server-side-encryption-customer-key': customerKey,
+    'x-amz-server-side-encryption-customer-key-md5': createHash('md5')
+      .update(customerKey, 'base64')
+      .digest('base64'),
+  };
+}

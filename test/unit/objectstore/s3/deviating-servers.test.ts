@@ -163,6 +163,25 @@ it('reads a plus sign as a space where the server encodes plus signs', async () 
 });
 
 it.each([
+  ['no more prefixes where objects hide nothing', false, false, 0],
+  ['every prefix where objects hide folders', true, false, 1],
+  ['every prefix if the experiment fails', false, true, 1],
+])('after a hundred prefixes, lists %s', async (_name, objectsHideFolders, refusesWrites, listings) => {
+  endpoint.quirks = { objectsHideFolders };
+  let requests = 0;
+  endpoint.onRequest = ({ method }) => {
+    requests++;
+    return refusesWrites && method === 'PUT'
+      ? { kind: 'error', status: 403, code: 'AccessDenied' }
+      : undefined;
+  };
+  for (let nth = 0; nth < 100; nth++) expect(await store.isHiddenByObject(`app${nth}/`, call)).toBe(false);
+  requests = 0;
+  expect(await store.isHiddenByObject('web/', call)).toBe(false);
+  expect([requests, bucket.keys()]).toEqual([listings, [OWNERSHIP_MARKER_KEY]]);
+});
+
+it.each([
   ['in both orders', /\/(a\/inner|b)$/, Infinity, false],
   ['in one order', /\/a\/inner$/, Infinity, true],
   ['once', /\/(a\/inner|b)$/, 1, true],
