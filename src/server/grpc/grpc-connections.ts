@@ -153,12 +153,14 @@ export class GrpcConnections {
         _flags: number,
         rawHeaders: readonly string[],
       ) => {
-        // A call that its client resets ends with an error. gRPC ignores it too, and acts on the 'close' that follows.
-        stream.on('error', () => undefined);
+        stream.on('error', ignoreReset);
         if (session.destroyed || this.#expelled.has(session)) return;
         const isMembers = claimsMembership(headers) && this.#gate.isMember(caller);
         this.#limit.callBegan(session, isMembers);
-        stream.once('close', () => this.#limit.callEnded(session, isMembers));
+        stream.on('close', () => {
+          this.#limit.callEnded(session, isMembers);
+          releaseCall(stream);
+        });
         if (isMembers) {
           if (!hasMemberSettings) session.settings(MEMBER_SETTINGS);
           hasMemberSettings = true;
@@ -194,7 +196,7 @@ export class GrpcConnections {
       heldBytes += bytes;
       this.#memory.hold(session, bytes);
     };
-    stream.once('close', () => this.#memory.release(session, heldBytes));
+    stream.on('close', () => this.#memory.release(session, heldBytes));
     // Unlike `on`, this does not make the stream flow: gRPC decides when to read.
     if (!PIPELINES.has(headers[':path'])) stream.prependListener('data', (chunk) => hold(chunk.length));
     const metadataBytes = rawHeaders.reduce((sum, text) => sum + text.length + FIELD_BYTES / 2, 0);
@@ -250,6 +252,19 @@ function deferDestruction(session: ServerHttp2Session): void {
   session.destroy = (error, code) => {
     pending ??= setImmediate(destroy, error, code);
   };
+}
+
+/** A call that its client resets ends with an error. gRPC ignores it too, and acts on the 'close' that follows. */
+function ignoreReset(): undefined {
+  return undefined;
+}
+
+/**
+ * A closed stream survives the collections of V8's young generation, even in a server that does nothing. Its listeners would keep the
+ * whole call alive, and the collector would copy it twice. The other listeners of the current event still run.
+ */
+function releaseCall(stream: ServerHttp2Stream): void {
+  stream.removeAllListeners().on('error', ignoreReset);
 }
 
 /** Refuses an unknown compression, and says which ones this node accepts. */
