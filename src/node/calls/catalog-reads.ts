@@ -44,6 +44,8 @@ const STEP_MAX = 500;
 const MESSAGE_OVERHEAD_BYTES = 300;
 /** A page needs memory for up to a thousand records. This limits the pages in memory for any number of callers. */
 const LISTS = { atOnceMax: 4, waitingMax: 1_000 };
+/** About 2 MiB, or ten times as much if every stream has the longest labels. */
+const FOUND_STREAMS_MAX = 2_048;
 
 type Storage = Pick<NodeStorage, 'appliedIndex' | 'catalog' | 'iterateCatalog' | 'openCatalogView'>;
 
@@ -65,6 +67,8 @@ interface Scanned {
 export class CatalogReads {
   readonly #storage: Storage;
   readonly #lists = new Semaphore(LISTS);
+  /** The answers of {@link get} since the last entry was applied. Many ingest nodes ask for the same streams, and entries are rare. */
+  #found = { appliedIndex: 0, reads: new Map<string, StreamRead>() };
 
   constructor(storage: Storage) {
     this.#storage = storage;
@@ -88,9 +92,21 @@ export class CatalogReads {
   /** Throws SextonError. */
   get(selector: StreamSelector): StreamRead {
     const { catalog, appliedIndex } = this.#storage;
+    if (this.#found.appliedIndex !== appliedIndex) this.#found = { appliedIndex, reads: new Map() };
+    const { reads } = this.#found;
+    const { tenant, name, incarnation } = selector;
+    // The length keeps tenant and name apart, whatever characters they have.
+    const key = `${incarnation} ${tenant.length} ${tenant}${name}`;
+    const known = reads.get(key);
+    if (known !== undefined) return known;
     const found = readStream(catalog, selector);
-    if (found.ok) return { stream: found.stream, revision: asRevision(appliedIndex) };
-    throw new SextonError(found.refusal.reason, found.refusal.message, { metadata: found.refusal.metadata });
+    if (!found.ok)
+      throw new SextonError(found.refusal.reason, found.refusal.message, {
+        metadata: found.refusal.metadata,
+      });
+    const read = { stream: found.stream, revision: asRevision(appliedIndex) };
+    if (reads.size < FOUND_STREAMS_MAX) reads.set(key, read);
+    return read;
   }
 
   list(query: ListStreamsQuery): Promise<StreamPage> {

@@ -47,6 +47,27 @@ function afterFirstKeys(change: () => Promise<unknown>): void {
   });
 }
 
+describe('one stream', () => {
+  const get = async (name: string, tenant = '', incarnation?: number) =>
+    node.streams.getStream({ tenant, name, incarnation }, 'linearizable', call());
+
+  it('is read from the catalog once for each applied index', async () => {
+    await create('web');
+    const [first, second] = await Promise.all([get('web'), get('web')]);
+    expect(second.stream).toBe(first.stream);
+
+    await remove('web');
+    expect((await get('web')).stream.state).toBe('DELETED');
+  });
+
+  it('is not mistaken for one that was read before', async () => {
+    const incarnation = await create('web');
+    await get('web');
+    await expect(get('eb', 'w')).rejects.toMatchObject({ reason: 'STREAM_NOT_FOUND' });
+    await expect(get('web', '', incarnation + 1)).rejects.toMatchObject({ reason: 'INCARNATION_MISMATCH' });
+  });
+});
+
 describe('a page of streams', () => {
   it('shows all of them as of its revision, whatever is applied meanwhile', async () => {
     for (const name of ['a', 'b']) await create(name);
