@@ -19,8 +19,8 @@ const UNWATCHED_EVENTS = 256;
 const RECENT_PROGRESS = 1_024;
 /** Events read from the history in one step, for a watch that does not keep up. */
 const HISTORY_PAGE = 500;
-/** Watches that continue in one turn of the event loop. Thousands at once would delay heartbeats beyond an election timeout. */
-const WATCHES_PER_TURN = 200;
+/** Watches that continue in one turn of the event loop. Heartbeats wait for one turn, and a write for several. */
+const WATCHES_PER_TURN = 32;
 const DEFAULT_PROGRESS_INTERVAL_MS = 10_000;
 
 export interface WatchHubDeps extends FreshnessDeps {

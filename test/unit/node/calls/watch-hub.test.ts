@@ -65,8 +65,8 @@ const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 
 describe('WatchHub', () => {
   it('wakes many watches over several turns of the event loop, and none for an entry without an event', async () => {
-    const { clock, hub, node, publish, watch } = setUp([], 0, 500);
-    const watches = Array.from({ length: 500 }, () => watch());
+    const { clock, hub, node, publish, watch } = setUp([], 0, 100);
+    const watches = Array.from({ length: 100 }, () => watch());
     await Promise.all(watches.map((each) => take(each, 1)));
     let served = 0;
     for (const each of watches) void take(each, 1).then(() => served++);
@@ -80,8 +80,8 @@ describe('WatchHub', () => {
 
     publish(eventAt(2));
     const counts = new Set<number>();
-    while (served < 500) counts.add(await nextTurn().then(() => served));
-    expect([...counts].filter((count) => count > 0)).toEqual([200, 400, 500]);
+    while (served < 100) counts.add(await nextTurn().then(() => served));
+    expect([...counts].filter((count) => count > 0)).toEqual([32, 64, 96, 100]);
   });
 
   it('passes over events that do not match without waking the watch, and delivers the one among them that does', async () => {
