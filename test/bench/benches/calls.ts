@@ -13,7 +13,7 @@ const READ_RECORDS = 1_000;
 const READ_PREFIX = 'read';
 const WARM_UP_SECONDS = 0.5;
 /** Before the first round: V8 needs some seconds of load to compile a server. */
-const FIRST_WARM_UP_SECONDS = 3;
+const FIRST_WARM_UP = { seconds: 5, inFlight: 64 };
 
 type Way = 'unary' | 'multiplexed';
 /** The flag `-api` of the load program, and the ways for which its figures count. */
@@ -109,16 +109,22 @@ async function contestants(
   servers: readonly Server[],
   flags: () => Flags,
 ): Promise<Contestant[]> {
-  const round = async ({ apis, pids, endpoint }: Server, seconds: number): Promise<Figures> => {
+  const round = async (
+    { apis, pids, endpoint }: Server,
+    seconds: number,
+    more: Flags = {},
+  ): Promise<Figures> => {
     const figures: Record<string, number | undefined> = {};
     for (const [api, ways] of Object.entries(apis)) {
       const times = { 'warm-up': `${WARM_UP_SECONDS}s`, duration: `${seconds}s` };
-      const all = { ...flags(), ...times, api, endpoint: await endpoint() };
+      const all = { ...flags(), ...more, ...times, api, endpoint: await endpoint() };
       for (const [key, value] of Object.entries(await measureLoad(pids, () => load(all))))
         for (const way of ways) figures[`${way} ${key}`] = value;
     }
     return figures;
   };
-  for (const server of servers) await round(server, Math.min(FIRST_WARM_UP_SECONDS, context.seconds));
+  const { seconds, inFlight } = FIRST_WARM_UP;
+  for (const server of servers)
+    await round(server, Math.min(seconds, context.seconds), { 'in-flight': inFlight });
   return servers.map((server) => ({ name: server.name, round: () => round(server, context.seconds) }));
 }
