@@ -131,8 +131,6 @@ export class PurgeScheduler {
   }
 
   #onStreamChanged(stream: StreamRecord | undefined): void {
-    // Most changes are creates, and they make no purge due.
-    if (stream?.state === 'ACTIVE') return;
     if (stream === undefined) {
       if (this.#env.cluster.summary().purgesPaused) this.#stopAll();
       this.#scanWanted = true;
