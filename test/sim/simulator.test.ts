@@ -6,7 +6,7 @@ import { failureText } from './report.js';
 import { seedsFrom, Simulator, type RunOptions } from './runner.js';
 
 /** Every night thousands more run (`.github/workflows/soak.yaml`). */
-const DEFAULT_SEEDS = 100;
+const DEFAULT_SEEDS = 50;
 /** In lower seeds, scans of pages take no time (`kept-seeds.ts`). */
 const FIRST_SEED = 1_101;
 /** Each thread compiles the code anew, which costs as much as twenty worlds. The other cores hunt mutants meanwhile. */

@@ -1,9 +1,9 @@
 /** A temporary S3 bucket as a subject of the contract: created over the network, emptied and removed afterwards. */
-import { openObjectStore } from '../../../src/objectstore/open-object-store.js';
 import type { Capabilities } from '../../../src/objectstore/object-store.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from '../../../src/objectstore/object-store-url.js';
 import type { Environment } from '../../../src/objectstore/settings.js';
 import type { S3Config } from '../../../src/objectstore/s3/config.js';
+import { S3Store } from '../../../src/objectstore/s3/store.js';
 import { S3Transport } from '../../../src/objectstore/s3/transport.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { ODD_KEYS, PATH_LIKE_KEYS, type Subject } from './contract.js';
@@ -40,7 +40,7 @@ export async function openS3Subject(options: S3SubjectOptions): Promise<Subject>
     const body = Buffer.from('<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>');
     await raw.call({ method: 'PUT', query: { versioning: '' }, body }, 'enabling versioning', call);
   }
-  const store = await openObjectStore(config, { clock, logger: silentLogger });
+  const store = new S3Store(config, { clock, logger: silentLogger, sameKeyWaitMs: 0 });
   // Like the probe before any delete: the server must have reported its time (P11).
   await store.listObjects({ prefix: '', maxKeys: 1 }, call);
   return {

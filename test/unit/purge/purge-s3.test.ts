@@ -84,6 +84,7 @@ describe('a purge over S3, when the server', () => {
       clock: systemClock,
       logger: silentLogger,
       deadlineMs: requestDeadlineMs,
+      sameKeyWaitMs: 0,
     });
     let sequence = 0;
     leader = new FakeLeader(catalog, () => sequence++);

@@ -334,6 +334,7 @@ describe('the ownership marker on real stores', () => {
     return new S3Store(s3Config(endpoint.storeUrl('marked'), endpoint.environment), {
       clock: systemClock,
       logger: silentLogger,
+      sameKeyWaitMs: 0,
     });
   };
 
