@@ -6,7 +6,8 @@
  * checkEnvelopes}.
  *
  * Items keep the order in which they were produced. The protobuf library, which encodes all but consensus messages, would group
- * them by kind. It therefore gets one item at a time, as a Batch of its own: in protobuf, the concatenation of messages is a message with all their fields.
+ * them by kind. It therefore gets one item at a time, as a Batch of its own: in protobuf, the concatenation of messages is a message
+ * with all their fields.
  */
 import type { Batch, Batch__Output } from '../../generated/sexton/raft/v1/Batch.js';
 import type { Hello, Hello__Output } from '../../generated/sexton/raft/v1/Hello.js';
