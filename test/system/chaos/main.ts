@@ -181,4 +181,5 @@ const options = optionsOrExit();
 if (!existsSync(PROGRAM)) throw new Error(`${PROGRAM} is not there: npm run build`);
 // The members are processes of their own: they must not outlive this one.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
-process.exitCode = await main(options);
+// The timer of a nemesis, or a socket whose network was deleted, would keep this process alive.
+process.exit(await main(options));
