@@ -92,11 +92,13 @@ test.each([
       if (!ready) return;
       const copy = join(temporary.path, `copy-${(copies += 1)}`);
       copyDirectory(options.directory, copy);
+      // In the turn of the copy: while it is being opened, the original may acknowledge more.
+      const expected = model.fork();
       const reopened = await openNodeStorageIn(await localEnvironment({ ...options, directory: copy }), {
         ...options,
         directory: copy,
       });
-      await model.fork().check(reopened);
+      await expected.check(reopened);
       await reopened.close();
     };
     const storage = await openNodeStorageIn(watched(await localEnvironment(options), after), options);
