@@ -6,7 +6,14 @@
  */
 import type { Mutation, SextonClient } from '../../../src/client/index.js';
 import { parseableObjects } from '../../../src/demo/parseable-layout.js';
-import type { Bench, Contestant, Context, Figures, Measure } from '../suite/bench.js';
+import {
+  Skipped,
+  type Bench,
+  type Contestant,
+  type Context,
+  type Figures,
+  type Measure,
+} from '../suite/bench.js';
 import { cpuSecondsOf } from '../suite/processes.js';
 import { isOnPath, openPurgePeers, type PurgePeer, type Targets } from '../systems/purge-peers.js';
 import { CREDENTIALS, PurgeStore } from '../systems/purge-store.js';
@@ -172,10 +179,8 @@ const MEASURES: readonly Measure[] = [
 ];
 
 async function open(context: Context, row: Row): Promise<readonly Contestant[]> {
-  if (!(await isOnPath('versitygw'))) {
-    context.say(`NO VERSITYGW: '${row.name}' is skipped. Put that program on the PATH.`);
-    return [];
-  }
+  if (!(await isOnPath('versitygw')))
+    throw new Skipped("its store is versitygw, and 'versitygw' is not on PATH");
   const store = await PurgeStore.start(context, row.delayMs);
   const env = { ...process.env, ...CREDENTIALS, AWS_SESSION_TOKEN: undefined };
   const rounds = new PurgeRounds(store, await SextonSystem.start(context, { objectStore: store.url, env }));
