@@ -9,7 +9,9 @@ const REQUIRED = ['--cluster-id=logs', '--member-id=2', '--data-dir=/data', `--m
 
 function settings(...args: string[]): ServeSettings {
   let parsed: ServeSettings | undefined;
-  const program = addServeOptions(new Command().exitOverride()).action(() => {
+  const program = addServeOptions(
+    new Command().exitOverride().configureOutput({ writeErr: () => undefined }),
+  ).action(() => {
     parsed = serveSettings(serveFlags(program));
   });
   program.parse(args, { from: 'user' });
