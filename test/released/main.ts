@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { SextonClient } from '../../src/client/index.js';
 import { buildRelease } from './build.js';
 import { command, load, startMember, until } from './program.js';
-import { listStreams, pack, recordingOf, type Stored } from './recording.js';
+import { listStreams, pack, recordingOf, show, type Stored } from './recording.js';
 import { type Release, RELEASES } from './releases.js';
 import { clientTypes, runningSurface, staticSurface } from './surface.js';
 
@@ -33,6 +33,27 @@ async function fill(client: SextonClient, bucket: string): Promise<void> {
   await client.openIngestSession({ nodeId: 'ingest-1', ttlMs: 3_600_000, uploadDeadlineMs: 60_000 });
 }
 
+/** A policy, a hold before and after a delete, an approved delete and one that waits for approval, and a scan of some data. */
+async function guard(run: (line: string) => Promise<string>, bucket: string): Promise<void> {
+  await mkdir(join(bucket, 'web', 'date=2025-01-01'), { recursive: true });
+  await writeFile(join(bucket, 'web', 'date=2025-01-01', 'host.data.parquet'), 'rows');
+  const lines = [
+    'stream create held',
+    'stream hold held --reason=case-2041',
+    'stream create held-deleted',
+    'stream delete held-deleted --grace-period=3650d --yes',
+    'stream hold held-deleted --reason=größer',
+    'policy set --default-grace-period=3650d --min-grace-period=1d --max-purges-per-hour=0 --receipt-retention=3650d',
+    'stream create approved',
+    'stream delete approved --yes',
+    'purge approve approved',
+    'stream create waiting',
+    'stream delete waiting --yes',
+    'usage --scan',
+  ];
+  for (const line of lines) await run(line);
+}
+
 async function record(release: Release, scratch: string): Promise<void> {
   const checkout = await buildRelease(release, scratch);
   const directory = join(scratch, 'member');
@@ -42,24 +63,30 @@ async function record(release: Release, scratch: string): Promise<void> {
   const client = new library.SextonClient({ endpoints: [member.endpoint] });
   const endpoints = `--endpoints=${member.endpoint}`;
   const surface = await staticSurface(checkout);
+  const hasGuards = surface.includes('command sexton policy');
   let streams: Stored['streams'];
+  let shown: Stored['shown'];
   try {
     await until(
       'the level is agreed',
       async () => (await client.leaderStatus()).featureLevel === release.featureLevel,
     );
     await fill(client, join(directory, 'bucket'));
+    if (hasGuards) {
+      await guard((line) => command(checkout, [...line.split(' '), endpoints]), join(directory, 'bucket'));
+    }
     await command(checkout, ['purge', 'pause', '--all', endpoints]);
     if (surface.includes('command sexton backup save')) {
       await command(checkout, ['backup', 'save', join(directory, 'backup'), endpoints]);
     }
     streams = await listStreams(checkout, member);
+    if (hasGuards) shown = await show(checkout, member);
     surface.push(...(await runningSurface(checkout, member, surface)), ...(await clientTypes(checkout)));
   } finally {
     await member.kill();
     client.close();
   }
-  const stored: Stored = { files: await pack(directory), streams };
+  const stored: Stored = { files: await pack(directory), streams, ...(shown && { shown }) };
   await writeFile(recordingOf(release, 'stored.json'), `${JSON.stringify(stored, undefined, 2)}\n`);
   await writeFile(recordingOf(release, 'surface.txt'), `${[...new Set(surface)].sort().join('\n')}\n`);
 }

@@ -14,6 +14,14 @@ export interface Stored {
   readonly files: Readonly<Record<string, string>>;
   /** What the release listed of it. */
   readonly streams: readonly Stream[];
+  /** What the release showed of its policy, receipts and scan. Absent if it had none of them. */
+  readonly shown?: Shown;
+}
+
+export interface Shown {
+  readonly policy: unknown;
+  readonly receipts: unknown;
+  readonly scan: unknown;
 }
 
 export function recordingOf({ name }: Release, kind: 'stored.json' | 'surface.txt'): string {
@@ -29,6 +37,32 @@ export async function listStreams(checkout: string, { endpoint }: MemberProcess)
     '--output=json',
   ];
   return documentsIn(await command(checkout, args)).flat() as Stream[];
+}
+
+interface Usage {
+  readonly scans: { readonly last?: unknown };
+  readonly totals?: unknown;
+  readonly streams: unknown;
+}
+
+async function documents(checkout: string, { endpoint }: MemberProcess, line: string): Promise<unknown[]> {
+  // `usage` ends with 1 until the leader has read the scan.
+  const args = [...line.split(' '), `--endpoints=${endpoint}`, '--output=json'];
+  return documentsIn(await command(checkout, args, [0, 1]));
+}
+
+/** The part of {@link Shown} that a backup has. The scan is in the bucket. */
+export async function showGuards(checkout: string, member: MemberProcess): Promise<Omit<Shown, 'scan'>> {
+  return {
+    policy: await documents(checkout, member, 'policy get'),
+    receipts: await documents(checkout, member, 'purge history'),
+  };
+}
+
+export async function show(checkout: string, member: MemberProcess): Promise<Shown> {
+  const [{ scans, totals, streams }] = (await documents(checkout, member, 'usage')) as [Usage];
+  // The time of the next scan depends on when the member started.
+  return { ...(await showGuards(checkout, member)), scan: { last: scans.last, totals, streams } };
 }
 
 export async function pack(directory: string): Promise<Stored['files']> {

@@ -134,8 +134,19 @@ const READING_COMMANDS = [
   'purge list',
   'session list',
   'audit',
+  'policy get',
+  'purge history',
+  'usage',
+  'usage web',
 ];
 const ROUTES = ['/', '/livez', '/readyz', '/metrics', '/status/streams', '/status/events'];
+
+/** Whether the version with this surface has the command. The second word is an argument if the first has no subcommands. */
+function hasCommand(surface: readonly string[], [first, second]: readonly string[]): boolean {
+  const name = `command sexton ${first}`;
+  const isGroup = surface.some((line) => line.startsWith(`${name} `));
+  return surface.includes(isGroup ? `${name} ${second}` : name);
+}
 
 /** What a member with the contents of a recording answers. `known`: the static surface, for the commands that this version has. */
 export async function runningSurface(
@@ -146,12 +157,12 @@ export async function runningSurface(
   const lines: string[] = [];
   for (const text of READING_COMMANDS) {
     const args = text.split(' ');
-    if (!known.includes(`command sexton ${args[0]}`)) continue;
-    // `doctor` ends with 1 if it has findings.
+    if (!hasCommand(known, args)) continue;
+    // `doctor` ends with 1 or 2 if it has findings.
     const output = await command(
       checkout,
       [...args, `--endpoints=${member.endpoint}`, '--output=json'],
-      [0, 1],
+      [0, 1, 2],
     );
     lines.push(
       ...fieldsOf(documentsIn(output), '').map((path) => `json ${args.slice(0, 2).join(' ')} ${path}`),

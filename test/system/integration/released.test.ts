@@ -7,7 +7,7 @@ import { SextonClient } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { REPOSITORY } from '../../released/build.js';
 import { command, MEMBER_FLAGS, startMember } from '../../released/program.js';
-import { listStreams, recordingOf, unpack } from '../../released/recording.js';
+import { listStreams, recordingOf, show, showGuards, unpack } from '../../released/recording.js';
 import { RELEASES } from '../../released/releases.js';
 import { runningSurface, staticSurface, typeChecks } from '../../released/surface.js';
 import { runProcess } from '../../support/run-process.js';
@@ -31,15 +31,20 @@ describe.each(RELEASES)('release $name', (release) => {
   const recorded = surfaceOf(release);
 
   it('wrote a directory that opens whole, on which every command, field, metric and route of it still exists', async () => {
-    const { streams } = await unpack(release, directory);
+    const { streams, shown } = await unpack(release, directory);
     member = await startMember(REPOSITORY, directory);
     expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
+    if (shown !== undefined) {
+      const started = member;
+      // The leader reads the scan from the bucket after it is ready.
+      await expect.poll(() => show(REPOSITORY, started), { timeout: 60_000 }).toMatchObject(shown);
+    }
     // Some fields appear only for a session that has reported to this leader.
     const client = new SextonClient({ endpoints: [member.endpoint] });
     onTestFinished(() => client.close());
     await client.openIngestSession({ nodeId: 'ingest-2' });
     const surface = await staticSurface(REPOSITORY);
-    const present = new Set([...surface, ...(await runningSurface(REPOSITORY, member, surface))]);
+    const present = new Set([...surface, ...(await runningSurface(REPOSITORY, member, recorded))]);
     expect(recorded.filter((line) => !isType(line) && !present.has(line))).toEqual([]);
 
     await command(REPOSITORY, ['stream', 'create', 'zebra', `--endpoints=${member.endpoint}`]);
@@ -54,7 +59,7 @@ describe.each(RELEASES)('release $name', (release) => {
 it.each(RELEASES.filter((release) => surfaceOf(release).includes('command sexton backup save')))(
   'release $name wrote a backup that is restored whole',
   async (release) => {
-    const { streams } = await unpack(release, directory);
+    const { streams, shown } = await unpack(release, directory);
     const data = join(directory, 'data');
     await rm(data, { recursive: true });
     await command(REPOSITORY, [
@@ -66,6 +71,9 @@ it.each(RELEASES.filter((release) => surfaceOf(release).includes('command sexton
     ]);
     member = await startMember(REPOSITORY, directory, 'restored');
     expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
+    if (shown === undefined) return;
+    const { policy, receipts } = shown;
+    expect(await showGuards(REPOSITORY, member)).toMatchObject({ policy, receipts });
   },
 );
 
