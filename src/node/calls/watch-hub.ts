@@ -183,21 +183,17 @@ export class WatchHub {
 
   /** In ascending revision. Progress exists only in memory: a watch that still reads the history gets only events. */
   async #newsAfter(revision: Revision, options: WatchOptions): Promise<readonly News[]> {
-    const keepsUp = revision >= this.#recentFloor;
-    const news = (await this.#eventsAfter(revision)).map((event): News => {
-      return { revision: event.revision, stream: event.stream, item: { kind: 'event', event } };
-    });
-    if (!keepsUp || options.includePurgeProgress !== true) return news;
+    if (revision < this.#recentFloor) return (await this.#historyAfter(revision)).map(newsOf);
+    // Both lists are read in one step. Progress that is newer than the events would move the cursor past an event.
+    const news = after(this.#recent, revision).map(newsOf);
+    if (options.includePurgeProgress !== true) return news;
     for (const progress of after(this.#progressed, revision))
       news.push({ ...progress, item: { kind: 'purgeProgress', progress } });
     // One entry makes an event or progress, never both.
     return news.sort((a, b) => a.revision - b.revision);
   }
 
-  async #eventsAfter(revision: Revision): Promise<readonly StreamEvent[]> {
-    if (revision >= this.#recentFloor) {
-      return after(this.#recent, revision);
-    }
+  async #historyAfter(revision: Revision): Promise<readonly StreamEvent[]> {
     const events = await this.#deps.readHistory(revision, HISTORY_PAGE);
     // After the read: trimming never removes what was read, but may have removed what was before it.
     const floor = this.#deps.eventFloor();
@@ -244,6 +240,10 @@ interface Change {
 
 interface News extends Change {
   readonly item: WatchItem;
+}
+
+function newsOf(event: StreamEvent): News {
+  return { revision: event.revision, stream: event.stream, item: { kind: 'event', event } };
 }
 
 function matches(stream: StreamRecord, options: WatchOptions): boolean {

@@ -64,6 +64,20 @@ async function take(watch: AsyncGenerator<WatchItem, void, undefined>, count: nu
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 
 describe('WatchHub', () => {
+  it('loses no event of a batch with purge progress, at whichever step the batch arrives', async () => {
+    for (let steps = 0; steps < 20; steps++) {
+      const { hub, node, publish, watch } = setUp();
+      const seen = take(watch({ includePurgeProgress: true }), 3);
+      await nextTurn();
+      publish(eventAt(1));
+      for (let step = 0; step < steps; step++) await Promise.resolve();
+      hub.publish([eventAt(2)], [eventAt(3)]);
+      node.applied = 3;
+      hub.applied();
+      expect(await seen).toEqual(['header 0', 'event 1', 'event 2']);
+    }
+  });
+
   it('wakes many watches over several turns of the event loop, and none for an entry without an event', async () => {
     const { clock, hub, node, publish, watch } = setUp([], 0, 100);
     const watches = Array.from({ length: 100 }, () => watch());
