@@ -235,12 +235,16 @@ export class StreamView {
     this.#changed.notify();
   }
 
-  /** Finds out again and again up to when the view is complete. */
+  /**
+   * Finds out again and again up to when the view is complete. A watch with a filter may need a whole progress interval to reach
+   * the answer. The pause therefore counts from the question, so that two rounds take at most two thirds of `staleAfterMs`.
+   */
   async #confirm(signal: AbortSignal): Promise<void> {
     const { clock, logger, latestRevision } = this.#deps;
+    let askedMs = this.#confirmedMs;
     while (!signal.aborted) {
-      await sleep(clock, this.#staleAfterMs / 3, signal);
-      const askedMs = clock.monotonicMs();
+      await sleep(clock, Math.max(0, askedMs + this.#staleAfterMs / 3 - clock.monotonicMs()), signal);
+      askedMs = clock.monotonicMs();
       try {
         const revision = await latestRevision(signal);
         await this.#changed.until(() => this.revision >= revision, { clock, signal });

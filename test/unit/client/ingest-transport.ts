@@ -107,6 +107,11 @@ export class FakeIngestTransport implements ClientTransport {
     this.#push(error);
   }
 
+  /** Tells the watch that it has missed nothing up to the present revision. */
+  progress(): void {
+    this.#push({ revision: this.revision, content: 'progress' } as WatchStreamsResponse__Output);
+  }
+
   /** Sends an event and its progress item in the watch. */
   event(stream: Partial<WireStream>, revision = this.revision + 1): void {
     this.revision = revision;

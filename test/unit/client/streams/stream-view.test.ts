@@ -84,6 +84,18 @@ describe('a view of the streams', () => {
     await clock.runUntil(() => view.state === 'CURRENT');
   });
 
+  it('stays current while only other streams change, and its watch has nothing but progress', async () => {
+    const { clock, transport, view } = await follow({ namePrefix: 'web' });
+    let oldestMs = 0;
+    for (let step = 1; step <= 600; step++) {
+      transport.revision += 1;
+      if (step % 49 === 0) transport.progress(); // A little more often than the view asks for the latest revision.
+      await clock.advance(100);
+      oldestMs = Math.max(oldestMs, view.ageMs());
+    }
+    expect(oldestMs).toBeLessThanOrEqual(10_000);
+  });
+
   it('does not wait forever', async () => {
     const { clock, view } = await follow();
     const waiting = view.atLeast(99, { timeoutMs: 500 });
