@@ -11,6 +11,11 @@ import type { CliIo } from './io.js';
 
 export { quoted };
 
+/** `text` as one word of a command, in quotes only if a shell needs them. */
+export function shellWord(text: string): string {
+  return /^[\w@%+:,./-][\w@%+:,./=-]*$/.test(text) ? text : quoted(text);
+}
+
 /** A line that an operator can run. Words in capital letters stand for values. A sentence of advice does not have this type. */
 export type NextCommand = `${'sexton' | 'df' | 'ls' | 'openssl' | 'timedatectl'} ${string}` | VendorCommand;
 

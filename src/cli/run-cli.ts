@@ -45,9 +45,20 @@ export async function runCli(args: readonly string[], outer: CliIo): Promise<num
     },
   };
   let status: number = EXIT_STATUS.OK;
-  const exit = (code: number): void => {
-    status = code;
-  };
+  const program = createProgram(io, (code) => (status = code));
+  try {
+    await program.parseAsync([...args], { from: 'user' });
+    return status;
+  } catch (error) {
+    // Commander has already printed the error. Help and version have exit code 0.
+    if (error instanceof CommanderError)
+      return error.exitCode === 0 ? EXIT_STATUS.OK : EXIT_STATUS.INVALID_INPUT;
+    return reportError(io, error);
+  }
+}
+
+/** All commands with their flags. A command reports its exit status through `exit`. */
+export function createProgram(io: CliIo & { commandName: string }, exit: (status: number) => void): Command {
   const program: Command = new Command('sexton')
     .description('Keeps the lifecycle of log streams, and purges deleted streams from object storage.')
     .version(packageVersion(), '-V, --version')
@@ -86,15 +97,7 @@ export async function runCli(args: readonly string[], outer: CliIo): Promise<num
   addToken(program, io);
   addCompletion(program, io);
   inherit(program);
-  try {
-    await program.parseAsync([...args], { from: 'user' });
-    return status;
-  } catch (error) {
-    // Commander has already printed the error. Help and version have exit code 0.
-    if (error instanceof CommanderError)
-      return error.exitCode === 0 ? EXIT_STATUS.OK : EXIT_STATUS.INVALID_INPUT;
-    return reportError(io, error);
-  }
+  return program;
 }
 
 /** Adds the name of the environment variable to commander's description of an option. */

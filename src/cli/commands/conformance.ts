@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander';
 import type { ScenarioResult } from '../../conformance/run.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { type OutputFormat, reportError } from '../client-options.js';
+import { shellWord } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { paintFor, type Paint } from '../render/style.js';
 import { printable } from '../../shared/printable.js';
@@ -66,12 +67,18 @@ async function conformance(
   const onResult = (result: ScenarioResult): void => {
     if (!result.passed) failed ??= result.scenario;
     io.stdout(output === 'json' ? `${JSON.stringify(result)}\n` : resultText(result, paint));
-    if (output === 'table' && result.output !== '')
-      io.stderr(`the last output of the program in ${result.scenario}:\n${printable(result.output)}\n`);
+    if (output !== 'table' || result.output === '') return;
+    // Indented, so that no line of the program can pass for a result.
+    const lines = result.output
+      .trimEnd()
+      .split(/\r?\n/)
+      .map((line) => `  ${printable(line.replaceAll('\t', '  '))}\n`);
+    io.stderr(`the last output of the program in ${result.scenario}:\n${lines.join('')}`);
   };
   const passed = await runConformance({ command, env, scenarios, atOnce, signal, onResult });
+  const words = command.map(shellWord).join(' ');
   if (failed !== undefined && output === 'table')
-    io.stderr(`Next: sexton conformance ingest --scenario ${failed} -- PROGRAM\n`);
+    io.stderr(`Next: sexton conformance ingest --scenario ${failed} -- ${printable(words)}\n`);
   return passed ? EXIT_STATUS.OK : EXIT_STATUS.ERROR;
 }
 

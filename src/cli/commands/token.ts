@@ -23,7 +23,7 @@ Examples:
 
 const REVOKE_HELP = `
 The id of a token is its middle part (sexton_ID_...), and the first part of its entry in the access file. A node refuses the token
-within 10 seconds after it has the changed file. The principal stays, and 'sexton token create --rotate' gives it a new token.
+within 10 seconds after it has the changed file. The principal stays. To give it a new token, create one with --rotate.
 
 Examples:
   sexton token revoke 3f9c0a1b2d4e5f60 --access-file access.json

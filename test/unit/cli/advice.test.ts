@@ -1,23 +1,27 @@
 /**
- * Holds the commands that messages and documents recommend to the real command line: an operator who copies one must not
+ * Holds the commands that messages, the status page, alerts and documents recommend to the real command line: an operator who copies one must not
  * get a usage error. Words in capital letters stand for values.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Command, CommanderError } from 'commander';
 import { expect, it } from 'vitest';
+import { createProgram } from '../../../src/cli/run-cli.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
-import { run } from './run.js';
+import { run, testIo } from './run.js';
 
-/** These commands run until they are stopped, or read or write a file. Only their names are checked. */
-const NOT_RUN = /^(token revoke|serve|dev|demo|restore|backup verify|token|parseable (sync|gateway))\b/;
+/** These commands run until they are stopped, or read or write a file. They are only parsed. */
+const NOT_RUN = /^(serve|dev|demo|restore|backup verify|token|parseable (sync|gateway))\b/;
 
 const FILES = ['README.md', 'CHANGELOG.md'].concat(
-  ['src', 'docs'].flatMap((folder) =>
+  ['src', 'docs', 'deploy', 'proto'].flatMap((folder) =>
     readdirSync(folder, { recursive: true, encoding: 'utf8' })
-      .filter((path) => /\.(ts|md)$/.test(path) && !path.startsWith('generated'))
+      .filter((path) => /\.(ts|js|html|md|yaml|example|proto)$/.test(path) && !path.startsWith('generated'))
       .map((path) => join(folder, path)),
   ),
 );
+
+const isCode = (path: string): boolean => /\.(ts|js|html)$/.test(path);
 
 /**
  * Removes comments, joins the parts of strings that are split over several lines, resolves escapes, and replaces expressions
@@ -35,21 +39,22 @@ function messagesOf(source: string): string {
 /** Commands in quotes. A document may mention a command by its name, but a message must say exactly what to run. */
 const IN_QUOTES = /['`]sexton ([a-z][^'`]*)['`]/g;
 /** Commands that fill a line, as in examples. */
-const ON_A_LINE = /(?:^ *|&& )(?:npx )?sexton ([a-z].*?)(?= +(?:#|\||>>|&&|\\|\.\.\.)|['`]|$)/gm;
+const ON_A_LINE =
+  /(?:^#? *|&& |until | -- )(?:npx )?sexton ([a-z].*?)(?= +(?:#|\||>>|&&|\\|\.\.\.)|; |['`]|$)/gm;
 /** In messages: commands up to the end of the string, after a colon or spaces. */
-const AT_THE_END = /(?:['"`] +|: +(?:npx )?)sexton ([a-z][^'"`\n]*)['"`]/g;
+const AT_THE_END = /(?:['"`] +|: +(?:npx )?)sexton ([a-z][^'"`\n]*)['"`\n]/g;
 /** The output of a command as the input of another one. */
 const IN_PARENTHESES = /\((?:npx )?sexton ([a-z][^()|]*)[)|]/g;
 const ANY_COMMAND =
-  /\bsexton (serve|dev|demo|status|doctor|health|leader|member|stream|purge|audit|adopt|session|parseable|completion|backup|restore|policy)\b.*/g;
+  /\bsexton (serve|dev|demo|status|doctor|health|leader|member|stream|purge|audit|adopt|session|parseable|completion|backup|restore|policy|check|usage|token|permissions|conformance)\b.*/g;
 
 function proseOf(path: string): string {
   const text = readFileSync(path, 'utf8');
-  return path.endsWith('.md') ? text : messagesOf(text);
+  return isCode(path) ? messagesOf(text) : text;
 }
 
 function commandsIn(path: string): readonly string[] {
-  const isDocument = path.endsWith('.md');
+  const isDocument = !isCode(path);
   const prose = proseOf(path);
   const found = (pattern: RegExp): string[] =>
     Array.from(prose.matchAll(pattern), ([, command = '']) => command.replaceAll(/\s+/g, ' ').trim());
@@ -76,7 +81,7 @@ const advised = new Map(
 
 it('finds every command in the messages of the program', () => {
   expect([...advised.values()]).toEqual(expect.arrayContaining(['purge resume --all', 'member list']));
-  const missed = FILES.filter((path) => path.endsWith('.ts')).flatMap((path) => {
+  const missed = FILES.filter(isCode).flatMap((path) => {
     const rest = [IN_QUOTES, ON_A_LINE, AT_THE_END, IN_PARENTHESES].reduce(
       (prose, pattern) => prose.replaceAll(pattern, ''),
       proseOf(path),
@@ -89,10 +94,50 @@ it('finds every command in the messages of the program', () => {
 it.each([...advised])('%s', async (_where, command) => {
   const args = withValues(command);
   // An interrupted command checks its arguments, but calls no node.
-  const { status, stderr } = await run(NOT_RUN.test(command) ? [...args, '--help'] : args, {
-    interrupt: AbortSignal.abort(),
-    ask: () => Promise.resolve(''),
-  });
+  const { status, stderr } = NOT_RUN.test(command)
+    ? await parse(command === 'restore' ? [...args, '--help'] : args) // Named to be repeated as it was typed.
+    : await run(args, { interrupt: AbortSignal.abort(), ask: () => Promise.resolve('') });
   expect(stderr).toBe('');
   expect(status).not.toBe(EXIT_STATUS.INVALID_INPUT);
+});
+
+/** Parses the command, its flags and their values, and stops before the command begins. */
+async function parse(args: readonly string[]): Promise<{ status: number; stderr: string }> {
+  let stderr = '';
+  const io = { ...testIo({ stderr: (text) => (stderr += text) }), commandName: 'sexton' };
+  const program = createProgram(io, () => undefined).hook('preAction', () => {
+    throw new CommanderError(EXIT_STATUS.OK, 'parsed', 'the command is valid');
+  });
+  const error: unknown = await program.parseAsync([...args], { from: 'user' }).catch((end: unknown) => end);
+  if (!(error instanceof CommanderError)) throw error;
+  return { status: error.exitCode === 0 ? EXIT_STATUS.OK : EXIT_STATUS.INVALID_INPUT, stderr };
+}
+
+const withSubcommands = (command: Command): readonly Command[] => [
+  command,
+  ...command.commands.flatMap(withSubcommands),
+];
+
+it('a flag that is named with a number, but without its command, accepts that number', () => {
+  const program = createProgram({ ...testIo(), commandName: 'sexton' }, () => undefined);
+  const options = withSubcommands(program).flatMap((command) => command.options);
+  const named = FILES.flatMap((path) =>
+    Array.from(proseOf(path).matchAll(/(?<![\w-])(--[a-z-]+)[ =](\d[\d.]*[a-zA-Z]*)(?<!\.)(?![\w=:-]|\.\d)/g))
+      .map(([, flag = '', value = '']) => ({ path, flag, value }))
+      // Other programs, such as the benchmarks, have flags of their own.
+      .filter(({ flag }) => options.some(({ long }) => long === flag)),
+  );
+  const refused = named.filter(({ flag, value }) =>
+    options.every(({ long, parseArg, defaultValue }) => {
+      try {
+        if (long === flag) parseArg?.(value, defaultValue);
+        return long !== flag;
+      } catch (error) {
+        if (error instanceof CommanderError) return true;
+        throw error;
+      }
+    }),
+  );
+  expect(named.length).toBeGreaterThan(20);
+  expect(refused).toEqual([]);
 });
