@@ -5,10 +5,12 @@ import { layoutOf } from '../bucket-layout/layouts.js';
 import type { LiveFormat } from '../bucket-layout/live-format.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { addCounts } from '../objectstore/store-numbers.js';
+import { CheckBudget, Share } from './budget.js';
 import { Comparison } from './comparison.js';
 import type { CheckMemo, StreamCheck, StreamUsage } from './findings.js';
 import type { CheckContext } from './metadata-reader.js';
 import { CHECK_LIMITS, type CheckDeps } from './options.js';
+import { IN_PROCESS_PARSER } from './parse-file.js';
 import { Report } from './report.js';
 
 type Usage = { -readonly [Field in keyof StreamUsage]: number };
@@ -54,6 +56,7 @@ export async function checkStream(
     leftOut: report.leftOut,
     complete: incompleteReasons.length === 0,
     incompleteReasons,
+    failure: isGone ? undefined : report.incomplete.failure,
     manifestsRead: comparison?.manifestsRead ?? 0,
     memo: { incarnation, ...(retention && { retention }), days: comparison?.fingerprints ?? {} },
   };
@@ -63,12 +66,14 @@ export function liveFormatOf(stream: StreamRecord): LiveFormat | undefined {
   return layoutOf(stream).liveFormat;
 }
 
-export function contextOf(deps: CheckDeps, { prefix }: StreamRecord): Context {
+export function contextOf(deps: CheckDeps, { tenant, name, prefix }: StreamRecord): Context {
   const { lister, storeNowMs, signal, takeTurn = nextTurn } = deps;
   const limits = { ...CHECK_LIMITS, ...deps.limits };
   return {
     lister,
     prefix,
+    owner: { tenant, name, prefix },
+    share: deps.share ?? new Share(new CheckBudget(IN_PROCESS_PARSER), signal, false),
     limits,
     report: new Report(limits.sampleMax),
     storeNowMs,

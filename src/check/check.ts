@@ -1,24 +1,22 @@
 /** The check on request: several streams or all of them, a few at a time, with progress and a summary. It only reads. */
 import { setMaxListeners } from 'node:events';
-import type { AuditDeps } from '../audit/audit.js';
 import { inOrder } from '../audit/in-order.js';
 import { AUDIT_LIMITS } from '../audit/options.js';
 import { ticking } from '../audit/ticking.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { onAbort } from '../shared/abort.js';
-import { checkStream } from './check-stream.js';
+import { containedCheck } from './contained-check.js';
 import type { CheckFinding, CheckItem, CheckMemo, CheckProgress, CheckSummary } from './findings.js';
-import { findStream, openCheck, type StreamName } from './open.js';
+import { findStream, openCheck, type RequestDeps, type StreamName } from './open.js';
 import { CHECK_LIMITS, type CheckDeps } from './options.js';
 import { Reasons } from './report.js';
 import { checkStatistics } from './statistics.js';
 
-/** Each holds one day and one manifest in memory. */
 const STREAMS_AT_ONCE = 4;
 const ITEMS_BUFFERED_MAX = 4;
 
-export interface CheckRunDeps extends AuditDeps {
+export interface CheckRunDeps extends RequestDeps {
   /** The memo of the last scan. Only its retention policy is used: a check on request reads every manifest. */
   readonly previous?: (stream: StreamRecord) => CheckMemo | undefined | Promise<CheckMemo | undefined>;
   readonly takeTurn?: () => Promise<void>;
@@ -108,7 +106,8 @@ class CheckRun {
   async *#results(stop: () => void): AsyncGenerator<CheckItem, void, undefined> {
     const purged = this.#named.filter(({ state }) => state === 'PURGED');
     const tenants = new Set(this.#named.length > 0 ? purged.map(({ tenant }) => tenant) : ['']);
-    const limits = { width: STREAMS_AT_ONCE, buffered: ITEMS_BUFFERED_MAX };
+    // A stream that waits for the caller to read its files holds them outside the budget.
+    const limits = { width: this.#request.listFiles ? 1 : STREAMS_AT_ONCE, buffered: ITEMS_BUFFERED_MAX };
     const work = this.#checkOne.bind(this);
     for await (const step of inOrder<StreamRecord, CheckItem>(this.#streams(), limits, work, stop)) {
       if (step.kind === 'item') yield this.#counted(step.item);
@@ -135,7 +134,11 @@ class CheckRun {
     const previous = await this.#deps.previous?.(stream);
     await put({
       kind: 'stream',
-      result: await checkStream(deps, stream, previous && { ...previous, days: {} }),
+      result: await containedCheck(
+        { ...deps, budget: this.#deps.budget, isUrgent: true },
+        stream,
+        previous && { ...previous, days: {} },
+      ),
     });
   }
 

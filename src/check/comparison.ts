@@ -79,6 +79,7 @@ export class Comparison {
       if (key.day !== this.#listing?.day) await this.#turnTo(key.day);
       this.#listing?.add(key, object);
     }
+    await this.#context.share.holdFiles(this.#listing?.objects ?? 0);
   }
 
   /** Call it after the last page. Throws ListingFailed. */
@@ -97,8 +98,13 @@ export class Comparison {
   #addSnapshot(file: SnapshotFile): void {
     const { snapshotsMax } = this.#context.limits;
     if (this.#hasBegun) this.#abandon('the store does not list keys in order');
-    else if (this.#snapshotFiles.length >= snapshotsMax)
-      this.#abandon(`the stream has more than ${snapshotsMax} snapshots`);
+    else if (this.#snapshotFiles.length >= snapshotsMax) {
+      this.#isAbandoned = true;
+      this.#context.report.overLimit(
+        this.#context.prefix,
+        `the stream has more than ${snapshotsMax} snapshots`,
+      );
+    }
     // A listing of versions can call two of them current, if the key is written between two pages.
     else if (this.#snapshotFiles.at(-1)?.key !== file.key) this.#snapshotFiles.push(file);
   }

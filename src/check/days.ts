@@ -110,6 +110,7 @@ export class Days {
       this.#giveUp(day);
       return false;
     }
+    await this.#context.share.holdFiles(kept);
     this.#kept = kept;
     for (const stray of read.strays) addTo(this.#strays, stray.day, stray);
     if (faults > 0) this.#suspects.set(day, { manifests, settledFiles });
@@ -185,7 +186,7 @@ export class Days {
     let failure: 'absent' | 'unusable' | undefined;
     let count = 0;
     for (const [id, object] of manifests) {
-      const files = await readMetadata(context, object, () => context.format.manifestParser());
+      const files = await readMetadata(context, object, 'manifest');
       this.manifestsRead++;
       if (typeof files === 'string') {
         if (failure !== 'unusable') failure = files;
@@ -209,8 +210,9 @@ export class Days {
   }
 
   #giveUp(day: Day): void {
-    const { limits, report } = this.#context;
-    report.incomplete.add(
+    const { limits, report, prefix, format } = this.#context;
+    report.overLimit(
+      prefix + format.folderOf(day),
       `${day} was not compared: that needs more than ${limits.dayFilesMax} files in memory`,
     );
     this.#unreadMs.add(Date.parse(day));

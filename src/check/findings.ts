@@ -99,6 +99,8 @@ export interface StreamCheck {
   readonly complete: boolean;
   /** The first three reasons. Empty if the check is complete. */
   readonly incompleteReasons: readonly string[];
+  /** The first reason that another check may not meet. Undefined: there are only limits and corrupt files, which are findings. */
+  readonly failure: string | undefined;
   readonly manifestsRead: number;
   /** Also valid after an incomplete check. */
   readonly memo: CheckMemo;

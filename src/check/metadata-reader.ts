@@ -1,15 +1,19 @@
-/** Reads snapshots and manifests, piece by piece. A file that cannot be used makes the check incomplete. */
+/** Reads snapshots and manifests within the budget. A file that cannot be used makes the check incomplete. */
 import { ListingFailed, type Listed, type Lister } from '../audit/lister.js';
-import { UnreadableFile, type FileParser, type LiveFormat } from '../bucket-layout/live-format.js';
+import type { KeyOwner } from '../bucket-layout/bucket-layout.js';
+import { UnreadableFile, type LiveFormat } from '../bucket-layout/live-format.js';
+import type { Share } from './budget.js';
 import type { CheckLimits } from './options.js';
+import { joinParts, type ParseAnswer, type ParsedFiles } from './parse-file.js';
 import type { Report } from './report.js';
-import { decodedPieces } from './zstd.js';
 
 /** What the parts of the check of one stream share. */
 export interface CheckContext {
   readonly lister: Lister;
   readonly format: LiveFormat;
   readonly prefix: string;
+  readonly owner: KeyOwner;
+  readonly share: Share;
   readonly limits: CheckLimits;
   readonly report: Report;
   readonly storeNowMs: () => number;
@@ -23,26 +27,29 @@ export interface CheckContext {
 export type Read<T> = T | 'absent' | 'unusable';
 
 const TRIES_MAX = 2;
+/** A file may grow between its listing and its download. */
+const GROWTH_BYTES = 2 ** 20;
 
-export async function readMetadata<T extends object>(
+export async function readMetadata<Kind extends keyof ParsedFiles>(
   context: CheckContext,
   listed: Listed,
-  newParser: () => FileParser<T>,
-): Promise<Read<T>> {
+  kind: Kind,
+): Promise<Read<ParsedFiles[Kind]>> {
   const { report } = context;
   const { key, sizeBytes } = listed;
   try {
     for (let tries = 1; ; tries++) {
-      const read = await parseFile(context, listed, newParser());
+      const read = await readOnce(context, listed, kind);
       if (!(read instanceof UnreadableFile)) return read;
       // On a local disk a reader can see a file that is half written.
       const isFinal = read.fault === 'oversized' || (await writtenMs(context, key)) < context.settledMs;
       if (!isFinal && tries < TRIES_MAX) continue;
-      const kind = read.fault === 'corrupt' ? 'CORRUPT_METADATA' : 'OVERSIZED_METADATA';
-      if (isFinal) report.add({ kind, file: { key, sizeBytes, note: read.message } });
-      report.incomplete.add(
-        `${JSON.stringify(key)} ${read.message}${isFinal ? '' : ', and may be changing'}`,
-      );
+      const reason = `${JSON.stringify(key)} ${read.message}`;
+      if (isFinal) {
+        const finding = read.fault === 'corrupt' ? 'CORRUPT_METADATA' : 'OVERSIZED_METADATA';
+        report.add({ kind: finding, file: { key, sizeBytes, note: read.message } });
+        report.incomplete.addLasting(reason);
+      } else report.incomplete.add(`${reason}, and may be changing`);
       return 'unusable';
     }
   } catch (error) {
@@ -58,23 +65,63 @@ export async function writtenMs({ lister }: CheckContext, key: string): Promise<
   return found?.lastModifiedMs ?? Infinity;
 }
 
-async function parseFile<T>(
-  { lister, limits, takeTurn }: CheckContext,
+async function readOnce<Kind extends keyof ParsedFiles>(
+  context: CheckContext,
   { key, sizeBytes }: Listed,
-  parser: FileParser<T>,
-): Promise<T | 'absent' | UnreadableFile> {
-  if (sizeBytes > limits.storedBytesMax)
-    return new UnreadableFile('oversized', `has more than ${limits.storedBytesMax} bytes`);
-  const bytes = await lister.get(key, limits.storedBytesMax);
-  if (bytes === undefined) return 'absent';
-  try {
-    for (const piece of decodedPieces(bytes, limits.decodedBytesMax)) {
-      parser.push(piece);
-      await takeTurn();
+  kind: Kind,
+): Promise<ParsedFiles[Kind] | 'absent' | UnreadableFile> {
+  const { share, limits, takeTurn } = context;
+  const tooLarge = (): UnreadableFile =>
+    new UnreadableFile('oversized', `has more than ${limits.storedBytesMax} bytes`);
+  if (sizeBytes > limits.storedBytesMax) return tooLarge();
+  let reservedBytes = Math.min(sizeBytes + GROWTH_BYTES, limits.storedBytesMax);
+  for (;;) {
+    const wasLarge = share.isLarge;
+    const answer = await downloadAndParse(context, key, kind, reservedBytes);
+    if (answer === 'absent') return answer;
+    if (answer === 'grown') {
+      if (reservedBytes === limits.storedBytesMax) return tooLarge();
+      reservedBytes = limits.storedBytesMax;
+    } else if (answer.kind === 'noRoom') {
+      if (wasLarge)
+        return new UnreadableFile(
+          'oversized',
+          'names too many files, together with the others in its folder',
+        );
+      await share.enlarge();
+    } else if (answer.kind === 'unreadable') return new UnreadableFile(answer.fault, answer.message);
+    else {
+      share.holdResult(
+        key,
+        answer.parts.reduce((sum, { length }) => sum + length, 0),
+      );
+      return joinParts<Kind>(answer.parts, takeTurn);
     }
-    return parser.end();
-  } catch (error) {
-    if (error instanceof UnreadableFile) return error;
-    throw error;
   }
+}
+
+/** `grown`: the file has more than `reservedBytes`. */
+function downloadAndParse(
+  { lister, owner, share, limits }: CheckContext,
+  key: string,
+  kind: keyof ParsedFiles,
+  reservedBytes: number,
+): Promise<ParseAnswer | 'absent' | 'grown'> {
+  const { budget, signal } = share;
+  return budget.storedBytes.run(reservedBytes, signal, async () => {
+    let bytes: Uint8Array | undefined;
+    try {
+      bytes = await lister.get(key, reservedBytes);
+    } catch (error) {
+      if (error instanceof ListingFailed && error.error?.code === 'EntityTooLarge') return 'grown';
+      throw error;
+    }
+    if (bytes === undefined) return 'absent';
+    const { decodedBytesMax } = limits;
+    return budget.parser.parse(
+      { kind, stream: owner, decodedBytesMax, resultBytesMax: share.roomFor(key) },
+      bytes,
+      signal,
+    );
+  });
 }

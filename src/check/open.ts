@@ -3,7 +3,12 @@ import { agesAt, openLister, type AuditDeps } from '../audit/audit.js';
 import { readBucketFacts } from '../audit/bucket-facts.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { SextonError } from '../shared/errors.js';
+import type { CheckBudget } from './budget.js';
 import type { CheckDeps } from './options.js';
+
+export interface RequestDeps extends AuditDeps {
+  readonly budget: CheckBudget;
+}
 
 export interface StreamName {
   /** '' = no tenant. */

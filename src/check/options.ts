@@ -1,6 +1,7 @@
 /** What a check depends on, and all its limits. */
 import type { AuditCatalog } from '../audit/catalog-port.js';
 import type { Listed, Lister } from '../audit/lister.js';
+import type { Share } from './budget.js';
 import type { CheckFindingKind, FindingFile } from './findings.js';
 
 export interface CheckLimits {
@@ -38,6 +39,8 @@ export interface CheckDeps {
   /** The signal of the lister. */
   readonly signal: AbortSignal;
   readonly limits?: Partial<CheckLimits>;
+  /** Default: a budget for this check alone, and parsing in this process. A node passes one: see `contained-check.ts`. */
+  readonly share?: Share;
   /** Awaited between pieces of work of a few milliseconds. Default: the next turn of the event loop. */
   readonly takeTurn?: () => Promise<void>;
   /** For a caller that lists the unfinished uploads of the whole bucket itself. */

@@ -16,7 +16,7 @@ import { Comparison } from './comparison.js';
 import { hasObjects } from './day-listing.js';
 import type { RepairResult, RepairStep } from './findings.js';
 import type { CheckContext } from './metadata-reader.js';
-import { findStream, openCheck, type StreamName } from './open.js';
+import { findStream, openCheck, type RequestDeps, type StreamName } from './open.js';
 import { WRITER_SKEW_MS } from './retention.js';
 
 const CONTENT = new TextEncoder().encode(
@@ -34,15 +34,18 @@ type Outcome = Pick<RepairStep, 'outcome' | 'reason'>;
 
 /** Throws STREAM_NOT_FOUND, STORAGE_NOT_READY if the entries cannot be examined, and the signal's reason. */
 export async function repair(
-  deps: AuditDeps,
+  deps: RequestDeps,
   request: RepairRequest,
   signal: AbortSignal,
 ): Promise<RepairResult> {
   const stream = await findStream(deps, request, signal);
   const format = liveFormatOf(stream);
   if (format === undefined || stream.state === 'PURGED') return { steps: [], nextStep: undefined };
-  const context = { ...contextOf(await openCheck(deps, signal), stream), format };
-  const comparison = await examine(context, deps.store.description);
+  const opened = await openCheck(deps, signal);
+  const [context, comparison] = await deps.budget.withShare(signal, true, async (share) => {
+    const shared = { ...contextOf({ ...opened, share }, stream), format };
+    return [shared, await examine(shared, deps.store.description)] as const;
+  });
   const entriesByDay = new Map<Day, number>();
   for (const { day } of comparison.dangling)
     if (request.days?.includes(day) ?? true) entriesByDay.set(day, (entriesByDay.get(day) ?? 0) + 1);

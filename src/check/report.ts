@@ -51,8 +51,16 @@ interface Sum {
 /** Why something is incomplete. Only the first reasons are kept. */
 export class Reasons {
   readonly first: string[] = [];
+  /** The first reason that is not lasting. */
+  failure: string | undefined;
 
   add(reason: string): void {
+    this.failure ??= reason;
+    this.addLasting(reason);
+  }
+
+  /** Another check would meet it again. Add a finding too: the scan does not count this as a failure. */
+  addLasting(reason: string): void {
     if (this.first.length < REASONS_MAX) this.first.push(reason);
   }
 }
@@ -79,6 +87,12 @@ export class Report {
     sum.surplusRows = addCounts(sum.surplusRows, surplusRows);
     if (day !== undefined) sum.days.add(day);
     if (sum.files.length < this.#sampleMax) sum.files.push(file);
+  }
+
+  /** `key`: the file or folder that exceeds a limit. */
+  overLimit(key: string, reason: string): void {
+    this.add({ kind: 'OVERSIZED_METADATA', file: { key, sizeBytes: 0, note: reason } });
+    this.incomplete.addLasting(reason);
   }
 
   findings(format: LiveFormat | undefined, stream: StreamFacts): CheckFinding[] {

@@ -38,7 +38,7 @@ export class Snapshots {
       usable++;
     });
     if (entries > limits.entriesMax)
-      report.incomplete.add(`the snapshots have more than ${limits.entriesMax} entries`);
+      report.overLimit(context.prefix, `the snapshots have more than ${limits.entriesMax} entries`);
     return usable === files.length ? snapshots : undefined;
   }
 
@@ -72,7 +72,7 @@ export class Snapshots {
 }
 
 export function readSnapshot(context: CheckContext, file: Listed): Promise<Read<Snapshot>> {
-  return readMetadata(context, file, () => context.format.snapshotParser());
+  return readMetadata(context, file, 'snapshot');
 }
 
 export function daysOf(read: Read<Pick<Snapshot, 'retention'>> | undefined): number | undefined {

@@ -4,16 +4,16 @@
  */
 import { DetailBudget, topFindings, topStreams } from './bounds.js';
 import { withPoint } from './history.js';
-import { forEachInTurns, type ScanDeps } from './options.js';
-import type { ReportView } from './report-view.js';
+import { forEachInTurns, type BucketScanDeps } from './options.js';
+import type { PreviousScan } from './previous-scan.js';
 import type { ScannedStream, ScanReport } from './report.js';
 import { keyOf, type ScanResults } from './state.js';
 import { NO_USAGE, storedIn, withStream } from './tally.js';
 
 /** `unlistedReason`: why a listing has failed. Rejects only with the signal's reason. */
 export async function concludeScan(
-  deps: ScanDeps,
-  previous: ReportView,
+  deps: BucketScanDeps,
+  previous: PreviousScan,
   results: ScanResults,
   unlistedReason: string | undefined,
 ): Promise<ScanReport> {
@@ -41,8 +41,8 @@ export async function concludeScan(
 }
 
 async function mergeStreams(
-  deps: ScanDeps,
-  previous: ReportView,
+  deps: BucketScanDeps,
+  previous: PreviousScan,
   results: ScanResults,
   { atMs, isListed }: { readonly atMs: number; readonly isListed: boolean },
 ): Promise<Pick<ScanReport, 'streams' | 'totals'>> {
@@ -54,7 +54,7 @@ async function mergeStreams(
   let { totals } = results;
   await forEachInTurns(deps, results.streams, addMeasured);
   await forEachInTurns(deps, previous.report?.streams ?? [], (entry) => {
-    if (merged.has(keyOf(entry)) || previous.stateOf(entry) === 'PURGED') return;
+    if (merged.has(keyOf(entry)) || isPurged(deps, entry)) return;
     if (isListed) {
       // The audit does not meet a stream without objects.
       addMeasured({ ...entry, scannedMs: atMs, usage: NO_USAGE, isDamaged: false, findings: [] });
@@ -68,6 +68,12 @@ async function mergeStreams(
   const kept = topStreams([...merged.values()], deps.limits.streamsMax);
   await forEachInTurns(deps, kept, (entry) => streams.push(budget.admit(entry)));
   return { streams, totals };
+}
+
+/** Also if the stream is forgotten. */
+function isPurged({ catalog }: BucketScanDeps, entry: ScannedStream): boolean {
+  const stream = catalog.stream(entry.incarnation);
+  return stream === undefined || keyOf(stream) !== keyOf(entry) || stream.state === 'PURGED';
 }
 
 /** The lists are cut, so the two totals cannot be merged exactly. The larger one is a lower bound of the truth. */

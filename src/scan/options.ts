@@ -1,6 +1,7 @@
 /** The settings of the scan, what it depends on, and all its limits. */
 import type { AuditCatalog } from '../audit/catalog-port.js';
 import type { CatalogSummary, Incarnation, StreamRecord } from '../catalog/types.js';
+import type { CheckBudget } from '../check/budget.js';
 import type { Capabilities, ObjectStore } from '../objectstore/object-store.js';
 import type { Clock } from '../shared/clock.js';
 import type { Logger } from '../shared/logger.js';
@@ -31,7 +32,7 @@ export interface ScanLimits {
   readonly residueAgeMs: number;
   /** Younger files are not judged. It is longer than for a check on request, because nobody watches. */
   readonly settleMs: number;
-  /** Top-level prefixes that are scanned in parallel. Each holds the file names of one day in memory. */
+  /** Top-level prefixes that are scanned in parallel, and streams in all of them that are checked in parallel. */
   readonly prefixesAtOnce: number;
   /** The next three are at most `everyMs`. A new leader waits this long before it begins a scan. */
   readonly startDelayMs: number;
@@ -72,23 +73,38 @@ export interface ScanMetrics {
   scanEnded(outcome: 'complete' | 'incomplete' | 'failed'): void;
 }
 
-export interface ScanDeps {
-  readonly settings: ScanSettings;
-  readonly limits: ScanLimits;
-  readonly cluster: ScanCluster;
-  readonly clusterUid: () => string | undefined;
-  readonly catalog: AuditCatalog;
+/** The streams with which a scan compares the bucket. */
+export interface StreamList extends AuditCatalog {
+  /** Undefined: the stream is forgotten. */
+  stream(incarnation: Incarnation): StreamRecord | undefined;
+}
+
+/** All that one scan needs. It only reads, and knows nothing of members, terms or schedules. */
+export interface BucketScanDeps {
   readonly store: ObjectStore;
-  /** From the purger's probe. Undefined: none has succeeded yet. */
-  readonly capabilities: () => Pick<Capabilities, 'versioning' | 'deleteBatchMax'> | undefined;
+  readonly catalog: StreamList;
+  /** A bucket with the marker of another cluster is refused. */
+  readonly clusterId: string;
+  readonly budget: CheckBudget;
+  readonly settings: Pick<ScanSettings, 'requestsPerSecondMax'>;
+  readonly limits: ScanLimits;
   /** Awaited between pieces of work of a few milliseconds, so that writes come first. */
   readonly takeTurn: () => Promise<void>;
   readonly clock: Clock;
   readonly random: Random;
+  readonly signal: AbortSignal;
+}
+
+/** What a leader needs for its scans. The signal fires when it stops leading. */
+export interface ScanDeps extends Omit<BucketScanDeps, 'catalog' | 'clusterId'> {
+  readonly settings: ScanSettings;
+  readonly cluster: ScanCluster;
+  readonly clusterUid: () => string | undefined;
+  readonly catalog: AuditCatalog;
+  /** From the purger's probe. Undefined: none has succeeded yet. */
+  readonly capabilities: () => Pick<Capabilities, 'versioning' | 'deleteBatchMax'> | undefined;
   readonly logger: Logger;
   readonly metrics: ScanMetrics;
-  /** Fires when this node stops leading. */
-  readonly signal: AbortSignal;
 }
 
 const ITEMS_PER_TURN = 200;

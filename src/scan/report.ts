@@ -57,7 +57,7 @@ export interface ScanReport {
   readonly number: number;
   readonly startMs: number;
   readonly endMs: number;
-  /** Undefined: every listing and every read has succeeded. */
+  /** Undefined: every listing and every read has succeeded. A corrupt file and a limit are findings. */
   readonly incompleteReason: string | undefined;
   readonly objectsListed: number;
   readonly requestsMade: number;

@@ -1,10 +1,13 @@
-/** One scan: an audit of the whole bucket in which each stream is listed once, for its check and its size. */
+/**
+ * One scan: it reads a bucket and a list of streams, and returns findings. It is an audit of the whole bucket in which each
+ * stream is listed once, for its check and its size.
+ */
 import { audit } from '../audit/audit.js';
 import type { AuditSummary } from '../audit/findings.js';
 import { assertDefined } from '../shared/assert.js';
 import { concludeScan } from './conclusion.js';
-import type { ScanDeps } from './options.js';
-import type { ReportView } from './report-view.js';
+import type { BucketScanDeps } from './options.js';
+import { PreviousScan } from './previous-scan.js';
 import type { ScanReport, ScanTotals } from './report.js';
 import type { Checkpoint, ScanResults } from './state.js';
 import { StreamResults } from './stream-results.js';
@@ -13,17 +16,18 @@ import { ScanTally } from './tally.js';
 export interface ScanListener {
   progressed(totals: ScanTotals): void;
   /** Called at most once in `checkpointEveryMs`. The scan waits for it. */
-  reached(checkpoint: Checkpoint): Promise<void>;
+  reached(checkpoint: Omit<Checkpoint, 'clusterUid'>): Promise<void>;
 }
 
-/** Continues `from`. Throws like {@link audit}. A failed listing or read makes the report incomplete. */
+/** Continues `from`, after the scan `last`. Throws like {@link audit}. A failed listing or read makes the report incomplete. */
 export async function scanBucket(
-  deps: ScanDeps,
-  previous: ReportView,
+  deps: BucketScanDeps,
+  last: ScanReport | undefined,
   from: ScanResults & { readonly resumeToken?: string },
   listener: ScanListener,
 ): Promise<ScanReport> {
-  const { store, catalog, cluster, clock, random, limits, settings, signal } = deps;
+  const { store, catalog, clusterId, clock, random, limits, settings, signal } = deps;
+  const previous = await PreviousScan.of(deps, last);
   const tally = new ScanTally(from, limits, (stream) => previous.stream(stream) !== undefined);
   const streamHook = new StreamResults(deps, previous);
   const pace = { unitsAtOnce: limits.prefixesAtOnce, requestsPerSecondMax: settings.requestsPerSecondMax };
@@ -31,7 +35,7 @@ export async function scanBucket(
   let savedMs = clock.monotonicMs();
   let summary: AuditSummary | undefined;
   for await (const item of audit(
-    { store, catalog, clusterId: cluster.clusterId, clock, random, limits: pace, streamHook },
+    { store, catalog, clusterId, clock, random, limits: pace, streamHook },
     { prefix: '', minimumAgeMs: limits.residueAgeMs, includeUsage: true, resumeToken },
     signal,
   )) {
@@ -49,7 +53,6 @@ export async function scanBucket(
     await listener.reached({
       ...tally.results(item.requestsMade),
       resumeToken,
-      clusterUid: deps.clusterUid(),
     });
     savedMs = clock.monotonicMs();
   }

@@ -171,10 +171,12 @@ export class Scanner implements Scans {
     logger.info({ event: 'scan.begun', number, isResumed: checkpoint !== undefined }, 'scanning the bucket');
     try {
       await isBucketMarked(deps);
-      const report = await scanBucket(deps, this.#view, from, {
+      const { cluster } = deps;
+      const catalog = { ...deps.catalog, stream: (incarnation: number) => cluster.stream(incarnation) };
+      const report = await scanBucket({ ...deps, catalog, clusterId: cluster.clusterId }, last, from, {
         progressed,
         reached: async (reached) => {
-          this.#state = { ...this.#state, checkpoint: reached };
+          this.#state = { ...this.#state, checkpoint: { ...reached, clusterUid: deps.clusterUid() } };
           await this.#save();
         },
       });

@@ -2,41 +2,47 @@
 import type { Contents } from '../audit/contents.js';
 import type { HookTools, StreamHook } from '../audit/stream-hook.js';
 import type { StreamRecord } from '../catalog/types.js';
-import { checkStream } from '../check/check-stream.js';
-import type { CheckDeps } from '../check/options.js';
+import { containedCheck, type ContainedDeps } from '../check/contained-check.js';
 import { assertDefined } from '../shared/assert.js';
+import { WeightedSemaphore } from '../shared/weighted-semaphore.js';
 import type { Amount } from './history.js';
-import type { ScanDeps } from './options.js';
-import { purgedOf, type ReportView } from './report-view.js';
+import type { BucketScanDeps } from './options.js';
+import type { PreviousScan } from './previous-scan.js';
+import { purgedOf } from './report-view.js';
 import type { ScannedStream } from './report.js';
 
 export interface StreamResult {
   readonly entry: ScannedStream;
   readonly manifestsRead: number;
-  /** Why the check was incomplete. */
+  /** Why the check was incomplete, if another scan may get further. */
   readonly unreadReason: string | undefined;
 }
 
 export class StreamResults implements StreamHook {
-  readonly #deps: ScanDeps;
-  readonly #previous: ReportView;
+  readonly #deps: BucketScanDeps;
+  readonly #previous: PreviousScan;
   readonly #waiting = new Map<number, StreamResult>();
+  /** The audit explores many streams of each tenant in parallel. */
+  readonly #checks: WeightedSemaphore;
 
-  constructor(deps: ScanDeps, previous: ReportView) {
+  constructor(deps: BucketScanDeps, previous: PreviousScan) {
     this.#deps = deps;
     this.#previous = previous;
+    this.#checks = new WeightedSemaphore(deps.limits.prefixesAtOnce);
   }
 
   async listActive(stream: StreamRecord, tools: HookTools): Promise<Amount | undefined> {
     const before = this.#previous.stream(stream);
-    const check = await checkStream(this.#checkDeps(tools), stream, before?.memo);
-    const unreadReason = check.complete ? undefined : `${stream.prefix}: ${check.incompleteReasons[0]}`;
+    const check = await this.#checks.run(1, tools.signal, () =>
+      containedCheck(this.#checkDeps(tools), stream, before?.memo),
+    );
+    const unreadReason = check.failure === undefined ? undefined : `${stream.prefix}: ${check.failure}`;
     if (check.usage === undefined) {
       if (unreadReason !== undefined) tools.incomplete(unreadReason);
       return undefined;
     }
-    // An incomplete check does not disprove earlier damage.
-    const standing = check.complete ? undefined : before;
+    // A check that has failed does not disprove earlier damage. After a limit or a corrupt file, no later one would either.
+    const standing = check.failure === undefined ? undefined : before;
     const earlier = (standing?.findings ?? []).filter(
       ({ kind, severity }) => severity === 'DAMAGE' && !check.findings.some((each) => each.kind === kind),
     );
@@ -48,14 +54,7 @@ export class StreamResults implements StreamHook {
       findings: [...earlier, ...check.findings],
       memo: check.memo,
     });
-    // A corrupt file leaves a check incomplete too. That is damage, and another scan would not get further.
-    const isCorrupt = check.findings.some(({ kind }) => kind === 'CORRUPT_METADATA');
-    const { manifestsRead } = check;
-    this.#waiting.set(stream.incarnation, {
-      entry,
-      manifestsRead,
-      unreadReason: isCorrupt ? undefined : unreadReason,
-    });
+    this.#waiting.set(stream.incarnation, { entry, manifestsRead: check.manifestsRead, unreadReason });
     return { objects, bytes };
   }
 
@@ -86,8 +85,8 @@ export class StreamResults implements StreamHook {
     return { tenant, name, incarnation, prefix, scannedMs: this.#deps.clock.wallMs(), ...found, history: [] };
   }
 
-  #checkDeps({ lister, ages, signal }: HookTools): CheckDeps {
-    const { catalog, takeTurn, limits } = this.#deps;
+  #checkDeps({ lister, ages, signal }: HookTools): ContainedDeps {
+    const { catalog, budget, takeTurn, limits } = this.#deps;
     return {
       lister,
       catalog,
@@ -96,6 +95,8 @@ export class StreamResults implements StreamHook {
       limits: { settleMs: limits.settleMs, sampleMax: limits.sampleMax },
       takeTurn,
       skipUploads: true,
+      budget,
+      isUrgent: false,
     };
   }
 }

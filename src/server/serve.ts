@@ -39,6 +39,8 @@ import { createGrpcServer, type GrpcServer } from './grpc/grpc-server.js';
 import { createHttpServer, type HttpServer } from './http/http-server.js';
 import type { LeadingNode } from '../backup/scheduled-backups.js';
 import { createMetrics } from './metrics/metrics.js';
+import { CheckBudget } from '../check/budget.js';
+import { ParserProcess } from '../check/parser-process.js';
 import { LeaderScans } from './process/leader-scans.js';
 import type { ScanSettings } from '../scan/options.js';
 import { checkObjectStore } from './process/object-store-check.js';
@@ -154,6 +156,7 @@ class RunningNode {
   #accessLog: AccessLog | undefined;
   #alarmLog: AlarmLog | undefined;
   #failed: FatalError | undefined;
+  readonly #parser = new ParserProcess(systemClock);
   readonly #failure = new AbortController();
   readonly #closing = new AbortController();
 
@@ -216,9 +219,11 @@ class RunningNode {
       certificateExpiries: security.certificateExpiries,
       scanner: () => scans.current,
     });
+    const budget = new CheckBudget(this.#parser);
     const scans: LeaderScans = new LeaderScans({
       settings: settings.scan,
       store,
+      budget,
       capabilities: () => this.#purgeStatus().store?.capabilities,
       areWritesWaiting: () => this.areWritesWaiting,
       clock: this.#clusterClock,
@@ -309,7 +314,7 @@ class RunningNode {
       metrics: metrics.requests,
       defaultGracePeriodMs: settings.defaultGracePeriodMs,
       connectionsMax: shares.grpc,
-      audits: { store, random: systemRandom, metrics: metrics.audit },
+      audits: { store, budget, random: systemRandom, metrics: metrics.audit },
       scans: () => scans.current,
       extraServices: [{ definition: raftServiceDefinition, implementation: transport.service }],
       security,
@@ -372,6 +377,7 @@ class RunningNode {
       else await this.#storage?.close();
     }
     await served;
+    this.#parser.stop();
     this.#security?.close();
     await this.#accessLog?.close();
     await this.#store?.close();

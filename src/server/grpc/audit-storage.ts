@@ -5,8 +5,11 @@
 import type { AuditStorageRequest__Output } from '../../generated/sexton/v1/AuditStorageRequest.js';
 import type { AuditStorageResponse } from '../../generated/sexton/v1/AuditStorageResponse.js';
 import type { Principal } from '../../access/roles.js';
-import { audit, type AuditDeps } from '../../audit/audit.js';
+import { audit } from '../../audit/audit.js';
 import type { AuditItem } from '../../audit/findings.js';
+import { CheckBudget } from '../../check/budget.js';
+import { IN_PROCESS_PARSER } from '../../check/parse-file.js';
+import type { RequestDeps } from '../../check/open.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { ObjectStore } from '../../objectstore/object-store.js';
@@ -22,6 +25,8 @@ import type { AuditMetrics } from '../../audit/metrics.js';
 
 export interface StorageAudits {
   readonly store: ObjectStore;
+  /** A node shares it with its scans. Default, for simulations: a new one that parses in this process. */
+  readonly budget?: CheckBudget;
   readonly random: Random;
   readonly metrics: AuditMetrics;
 }
@@ -32,7 +37,7 @@ const RETRY_AFTER_MS = 10_000;
 
 export class AuditRunner {
   readonly #cluster: ClusterApi;
-  readonly #deps: AuditDeps;
+  readonly #deps: RequestDeps;
   /** The grace period for an AdoptStream without one. */
   readonly defaultGracePeriodMs: number;
   readonly #clock: Clock;
@@ -42,18 +47,25 @@ export class AuditRunner {
   constructor(
     { streams, cluster }: Pick<NodeApi, 'streams' | 'cluster'>,
     clock: Clock,
-    { store, random, metrics }: StorageAudits,
+    { store, budget = new CheckBudget(IN_PROCESS_PARSER), random, metrics }: StorageAudits,
     defaultGracePeriodMs: number,
   ) {
     this.#cluster = cluster;
     this.defaultGracePeriodMs = defaultGracePeriodMs;
-    this.#deps = { store, random, clock, catalog: nodeCatalog(streams, clock), clusterId: cluster.clusterId };
+    this.#deps = {
+      store,
+      budget,
+      random,
+      clock,
+      catalog: nodeCatalog(streams, clock),
+      clusterId: cluster.clusterId,
+    };
     this.#clock = clock;
     this.#metrics = metrics;
   }
 
   /** Used by adoptions, checks and repairs too. */
-  get deps(): AuditDeps {
+  get deps(): RequestDeps {
     return this.#deps;
   }
 

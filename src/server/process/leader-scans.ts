@@ -9,7 +9,7 @@ import { nodeCatalog } from '../grpc/audit-catalog.js';
 
 export interface LeaderScansDeps extends Pick<
   ScanDeps,
-  'settings' | 'store' | 'capabilities' | 'clock' | 'logger' | 'metrics'
+  'settings' | 'store' | 'budget' | 'capabilities' | 'clock' | 'logger' | 'metrics'
 > {
   readonly areWritesWaiting: () => boolean;
 }

@@ -93,17 +93,17 @@ describe('checkStream', () => {
   });
 
   it.each([
-    [{ dayFilesMax: 1 }, 'more than 1 files', []],
-    [{ snapshotsMax: 1 }, 'more than 1 snapshots', []],
-    [{ entriesMax: 1 }, 'more than 1 entries', []],
-    [{ storedBytesMax: 300 }, 'more than 300 bytes', ['OVERSIZED_METADATA']],
-    [{ decodedBytesMax: 300 }, 'more than 300 bytes of content', ['OVERSIZED_METADATA']],
-  ])('is incomplete beyond the limit %o, and still counts the usage', async (limits, reason, kinds) => {
+    [{ dayFilesMax: 1 }, 'more than 1 files'],
+    [{ snapshotsMax: 1 }, 'more than 1 snapshots'],
+    [{ entriesMax: 1 }, 'more than 1 entries'],
+    [{ storedBytesMax: 300 }, 'more than 300 bytes'],
+    [{ decodedBytesMax: 300 }, 'more than 300 bytes of content'],
+  ])('is incomplete beyond the limit %o, and still counts the usage', async (limits, reason) => {
     const streams = new Streams();
     const result = await streams.checkOne(streams.create('web', DAYS), { limits });
-    expect(result).toMatchObject({ complete: false, usage: { objects: 6 } });
+    expect(result).toMatchObject({ complete: false, failure: undefined, usage: { objects: 6 } });
     expect(result.incompleteReasons[0]).toContain(reason);
-    expect(result.findings.map(({ kind }) => kind)).toEqual(kinds);
+    expect(result.findings.map(({ kind }) => kind)).toEqual(['OVERSIZED_METADATA']);
   });
 
   it('reports a corrupt snapshot, and does not call its files hidden', async () => {

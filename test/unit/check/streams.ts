@@ -1,4 +1,6 @@
 /** A catalog and a bucket with Parseable streams that stand still, and checks and repairs over both. */
+import { CheckBudget } from '../../../src/check/budget.js';
+import { IN_PROCESS_PARSER } from '../../../src/check/parse-file.js';
 import { checkStream } from '../../../src/check/check-stream.js';
 import { check, type CheckRequest, type CheckRunDeps } from '../../../src/check/check.js';
 import type { CheckItem, CheckMemo, StreamCheck } from '../../../src/check/findings.js';
@@ -14,6 +16,7 @@ export const { signal } = new AbortController();
 export class Streams {
   readonly world = new World();
   readonly bucket: LiveBucket;
+  budget = new CheckBudget(IN_PROCESS_PARSER);
   readonly requests: Request[] = [];
 
   constructor(versioning: 'never' | 'enabled' = 'never') {
@@ -25,7 +28,7 @@ export class Streams {
   }
 
   get deps(): CheckRunDeps {
-    return { ...this.world.deps, store: this.bucket.store };
+    return { ...this.world.deps, store: this.bucket.store, budget: this.budget };
   }
 
   put(key: string, content: Uint8Array | number): void {

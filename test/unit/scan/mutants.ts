@@ -41,7 +41,7 @@ export const SCAN_MUTANTS: readonly ScanMutant[] = [
     86,
     'forgets damage in a stream that it could not read',
     'scan/stream-results.ts',
-    'check.complete ? undefined : before',
+    'check.failure === undefined ? undefined : before',
     'undefined',
   ),
   mutant(

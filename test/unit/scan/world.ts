@@ -1,5 +1,7 @@
 /** A bucket, a catalog and a virtual clock, in which one leader after the other runs the real scan. */
 import type { StreamRecord } from '../../../src/catalog/types.js';
+import { CheckBudget } from '../../../src/check/budget.js';
+import { IN_PROCESS_PARSER } from '../../../src/check/parse-file.js';
 import type { Capabilities, ObjectStore } from '../../../src/objectstore/object-store.js';
 import { OWNERSHIP_MARKER_KEY } from '../../../src/objectstore/reserved-keys.js';
 import { SCAN_LIMITS, type ScanDeps, type ScanLimits, type ScanSettings } from '../../../src/scan/options.js';
@@ -38,6 +40,7 @@ export class ScanWorld {
   readonly written: string[] = [];
   settings: ScanSettings = { everyMs: DAY_MS, requestsPerSecondMax: 50 };
   limits: ScanLimits = SCAN_LIMITS;
+  budget = new CheckBudget(IN_PROCESS_PARSER);
   clusterUid = 'uid-1';
   bucketId: string | undefined = 'bucket-1';
   /** How long a write takes to reach the bucket. It arrives even if its sender has stopped. */
@@ -108,6 +111,7 @@ export class ScanWorld {
     const deps: ScanDeps = {
       settings: this.settings,
       limits: this.limits,
+      budget: this.budget,
       cluster: {
         clusterId: node.cluster.clusterId,
         term,
