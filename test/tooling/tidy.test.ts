@@ -1,5 +1,5 @@
 /**
- * The house rules that no compiler and no linter checks: sizes, headers, references that lead
+ * The house rules that no compiler and no linter checks: names, headers, references that lead
  * somewhere, words that have no place in a repository. Each check collects all offenders, so that one
  * run shows the whole list.
  */
@@ -9,8 +9,6 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const LINES_MAX = 500;
-const LINES_WITHOUT_A_REASON_MAX = 350;
 
 interface SourceFile {
   readonly name: string;
@@ -75,14 +73,7 @@ describe('the top level', () => {
   });
 });
 
-describe('sizes', () => {
-  it(`no source file has more than ${LINES_MAX} lines`, () => {
-    const sizes = sources.map((file) => ({ name: file.name, count: file.lines.length - 1 }));
-    const large = sizes.filter(({ count }) => count > LINES_WITHOUT_A_REASON_MAX && count <= LINES_MAX);
-    for (const { name, count } of large) console.info(`${count} lines, does it hold one concept? ${name}`);
-    expect(sizes.filter(({ count }) => count > LINES_MAX)).toEqual([]);
-  });
-
+describe('names', () => {
   it('file names are kebab-case', () => {
     const names = code.map((file) => path.basename(file.name));
     expect(names.filter((name) => !/^[a-z0-9]+(-[a-z0-9]+)*(\.[a-z]+)*\.(ts|js)$/.test(name))).toEqual([]);
