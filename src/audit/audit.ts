@@ -202,10 +202,10 @@ class AuditRun {
       yield [top, ...this.#otherUnits];
       return;
     }
-    // The character behind `/`: everything below the prefix named in the token sorts before it.
-    const startAfter = this.#after === undefined ? undefined : `${this.#after.slice(0, -1)}0`;
+    // A store that sorts folders by their names has `a/` before `a-x/`. The listing therefore begins before both.
+    const startAfter = /^[0-\uffff]+/.exec(this.#after ?? '')?.[0];
     try {
-      for await (const children of this.#lister.children('', prefix, startAfter)) {
+      for await (const children of this.#lister.children(prefix, startAfter)) {
         for (const child of children)
           if (child.kind === 'object')
             await this.#hiddenPrefixes.check(child.object.key, (reason) => {

@@ -106,8 +106,7 @@ export class Contents {
 
   /** Everything whose key starts with `narrowed`, which starts with the prefix. */
   async addAll(lister: Lister, narrowed: string = this.prefix): Promise<void> {
-    const base = narrowed.slice(0, narrowed.lastIndexOf('/') + 1);
-    await forEachParallel(lister.children(base, narrowed), FOLDERS_AT_ONCE, async (child: Child) => {
+    await forEachParallel(lister.children(narrowed), FOLDERS_AT_ONCE, async (child: Child) => {
       if (child.kind === 'object') this.add(child.object);
       else await this.addFolder(lister, child.prefix);
     });

@@ -189,7 +189,7 @@ export class PrefixExplorer {
     // The requested part may lie more than one folder below.
     const cut = narrowed.indexOf('/', prefix.length);
     const only: Child = { kind: 'folder', prefix: narrowed.slice(0, cut + 1) };
-    const children = cut < 0 ? lister.children(prefix, narrowed) : [[only]];
+    const children = cut < 0 ? lister.children(narrowed) : [[only]];
     await forEachParallel(children, widthAt(place.depth), async (child: Child) => {
       if (child.kind === 'object') {
         if (child.object.key !== prefix + CAUTIOUS_KEYS.tenantMarker || !place.inTenant)

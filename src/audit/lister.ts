@@ -3,17 +3,26 @@
  * only if they are complete. On a bucket that has or had versions, all versions are listed: objects that exist only as
  * old versions are stored and billed like any other.
  *
- * Listings fail closed. If a page fails after its retries, a key lies outside the prefix, or a listing does not
- * advance, the listing ends with {@link ListingFailed}, and nothing may be concluded from its earlier pages.
+ * Listings fail closed. If a page fails after its retries, or `objectstore/lister.ts` does not believe it, the listing ends
+ * with {@link ListingFailed}, and nothing may be concluded from its earlier pages.
  */
+import {
+  firstItems,
+  listPages,
+  type FetchPage,
+  type ListedEntry,
+  type ListedPage,
+} from '../objectstore/lister.js';
 import {
   ObjectStoreError,
   type Capabilities,
+  type ListOptions,
+  type ObjectInfo,
   type ObjectStore,
-  type Page,
   type UploadInfo,
+  type VersionInfo,
 } from '../objectstore/object-store.js';
-import { addCounts, withCheckedNumbers } from '../objectstore/store-numbers.js';
+import { addCounts } from '../objectstore/store-numbers.js';
 import { Throttle } from '../objectstore/pacing/throttle.js';
 import { backoffMs } from '../shared/backoff.js';
 import { delay, type Clock } from '../shared/clock.js';
@@ -106,46 +115,31 @@ export class Lister {
 
   /** Every object below a prefix, page by page. */
   async *objects(prefix: string): AsyncGenerator<readonly Listed[], void, undefined> {
-    for await (const { items } of this.#listing(prefix, {})) yield items;
+    for await (const { items } of this.#listing({ prefix })) yield items;
   }
 
   /** The first objects below a prefix, in the store's order. Their absence proves nothing. */
-  async peek(prefix: string, maxKeys: number): Promise<readonly Listed[]> {
-    for await (const { items } of this.#listing(prefix, { maxKeys })) if (items.length > 0) return items;
-    return [];
+  peek(prefix: string, maxKeys: number): Promise<readonly Listed[]> {
+    return firstItems(this.#listing({ prefix, maxKeys }));
   }
 
-  /**
-   * The folders and objects directly below `base` that start with `prefix`, each once. If the store does not support
-   * delimiters, all keys are read instead.
-   */
-  async *children(
-    base: string,
-    prefix: string = base,
-    startAfter?: string,
-  ): AsyncGenerator<readonly Child[], void, undefined> {
-    const options = { delimiter: '/' as const, ...(startAfter === undefined ? {} : { startAfter }) };
-    let last = '';
-    for await (const { items, folders } of this.#listing(prefix, options)) {
-      const children: Child[] = folders.map((folder) => ({ kind: 'folder', prefix: folder }));
-      for (const object of items) {
-        const cut = object.key.indexOf('/', base.length);
-        if (cut < 0) {
-          children.push({ kind: 'object', object });
-          continue;
-        }
-        const folder = object.key.slice(0, cut + 1);
-        if (folder !== last) children.push({ kind: 'folder', prefix: folder });
-        last = folder;
-      }
-      yield children;
+  /** The folders and objects that start with `prefix` and have no further slash. Folders come in key order, each once. */
+  async *children(prefix: string, startAfter?: string): AsyncGenerator<readonly Child[], void, undefined> {
+    // Not every store can begin a listing of versions at a key.
+    const from = startAfter === undefined || this.versioned ? {} : { startAfter };
+    for await (const { items, folders } of this.#listing({ prefix, delimiter: '/', ...from })) {
+      yield [
+        ...folders.map((folder): Child => ({ kind: 'folder', prefix: folder })),
+        ...items.map((object): Child => ({ kind: 'object', object })),
+      ];
     }
   }
 
   async *uploads(prefix: string): AsyncGenerator<readonly UploadInfo[], void, undefined> {
-    if (!this.#deps.capabilities.multipartUploads) return;
-    const { store } = this.#deps;
-    yield* this.#pages(prefix, (page, signal) => store.listUploads({ prefix, ...page }, { signal }));
+    const { store, capabilities, signal } = this.#deps;
+    if (!capabilities.multipartUploads) return;
+    for await (const { items } of this.#pages({ prefix }, (page) => store.listUploads(page, { signal })))
+      yield items;
   }
 
   /** Reads an object, by default a small one. Undefined: it does not exist. It does not count as listed. */
@@ -154,89 +148,33 @@ export class Lister {
     return this.#request(key, (signal) => this.#deps.store.getObject(key, { signal, ...limit }));
   }
 
-  async *#listing(
-    prefix: string,
-    options: { readonly delimiter?: '/'; readonly startAfter?: string; readonly maxKeys?: number },
-  ): AsyncGenerator<{ readonly items: readonly Listed[]; readonly folders: readonly string[] }> {
-    const { store } = this.#deps;
-    const { startAfter, ...rest } = options;
-    if (this.versioned) {
-      let folders: readonly string[] = [];
-      const pages = this.#pages(prefix, async (page, signal) => {
-        const found = await store.listVersions({ prefix, ...rest, ...page }, { signal });
-        folders = found.commonPrefixes ?? [];
-        return found;
-      });
-      for await (const versions of pages) {
-        const items = versions.map(({ key, sizeBytes, lastModifiedMs, etag, isLatest, isDeleteMarker }) => {
-          const size = isDeleteMarker ? 0 : sizeBytes;
-          return { key, sizeBytes: size, lastModifiedMs, etag, current: isLatest && !isDeleteMarker };
-        });
-        yield this.#counted(items, folders);
-      }
-      return;
-    }
-    let folders: readonly string[] = [];
-    const pages = this.#pages(prefix, async (page, signal) => {
-      const from = page.page === undefined && startAfter !== undefined ? { startAfter } : page;
-      const found = await store.listObjects({ prefix, ...rest, ...from }, { signal });
-      folders = found.commonPrefixes;
-      return found;
-    });
-    for await (const objects of pages) {
-      const items = objects.map(({ key, sizeBytes, lastModifiedMs, etag }) => {
-        return { key, sizeBytes, lastModifiedMs, etag, current: true };
-      });
-      yield this.#counted(items, folders);
+  async *#listing(options: ListOptions): AsyncGenerator<ListedPage<Listed>, void, undefined> {
+    const { store, signal } = this.#deps;
+    const pages = this.#pages<ObjectInfo | VersionInfo>(options, (page) =>
+      this.versioned ? store.listVersions(page, { signal }) : store.listObjects(page, { signal }),
+    );
+    for await (const page of pages) {
+      const items = page.items.map(listedOf);
+      this.#objectsListed += items.length;
+      for (const { sizeBytes } of items) this.#bytesListed = addCounts(this.#bytesListed, sizeBytes);
+      this.#lastKey = items.at(-1)?.key ?? this.#lastKey;
+      yield { ...page, items };
     }
   }
 
-  #counted(
-    items: readonly Listed[],
-    folders: readonly string[],
-  ): { readonly items: readonly Listed[]; readonly folders: readonly string[] } {
-    this.#objectsListed += items.length;
-    for (const { sizeBytes } of items) this.#bytesListed = addCounts(this.#bytesListed, sizeBytes);
-    this.#lastKey = items.at(-1)?.key ?? this.#lastKey;
-    return { items, folders };
-  }
-
-  /** An empty page with a `next` does not end the listing. */
-  async *#pages<T extends { readonly key: string }>(
-    prefix: string,
-    fetch: (
-      page: { readonly page?: string },
-      signal: AbortSignal,
-    ) => Promise<Page<T> & { readonly commonPrefixes?: readonly string[] }>,
-  ): AsyncGenerator<readonly T[], void, undefined> {
-    let position: { readonly page?: string } = {};
-    // Brent's algorithm finds a cycle of any length with one remembered position. Each is kept twice as long as the one
-    // before.
-    let kept: string | undefined;
-    let pagesLeft = 1;
-    let pagesToKeep = 1;
-    for (;;) {
-      const found = await this.#request(prefix, async (signal) => {
-        const page = await fetch(position, signal);
-        return { ...page, items: page.items.map(withCheckedNumbers) };
-      });
-      const stray =
-        found.items.find(({ key }) => !key.startsWith(prefix))?.key ??
-        found.commonPrefixes?.find((folder) => !folder.startsWith(prefix));
-      if (stray !== undefined)
-        throw new ListingFailed(
-          prefix,
-          `the store listed ${JSON.stringify(stray)}, which is outside the requested prefix`,
-        );
-      yield found.items;
-      if (found.next === undefined) return;
-      if (found.next === position.page || found.next === kept)
-        throw new ListingFailed(prefix, 'the listing does not advance');
-      if (--pagesLeft === 0) {
-        kept = found.next;
-        pagesLeft = pagesToKeep *= 2;
-      }
-      position = { page: found.next };
+  async *#pages<T extends ListedEntry>(
+    options: ListOptions,
+    fetch: FetchPage<T>,
+  ): AsyncGenerator<ListedPage<T>, void, undefined> {
+    const { prefix } = options;
+    try {
+      yield* listPages(options, (page) => this.#request(prefix, () => fetch(page)));
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError)) throw error;
+      throw new ListingFailed(
+        prefix,
+        error.code === undefined ? error.message : `${error.code}: ${error.message}`,
+      );
     }
   }
 
@@ -268,4 +206,17 @@ export class Lister {
       await delay(clock, backoffMs(BACKOFF, died, random), signal);
     }
   }
+}
+
+function listedOf(item: ObjectInfo | VersionInfo): Listed {
+  const { key, sizeBytes, lastModifiedMs, etag } = item;
+  if (!('versionId' in item)) return { key, sizeBytes, lastModifiedMs, etag, current: true };
+  const { isLatest, isDeleteMarker } = item;
+  return {
+    key,
+    sizeBytes: isDeleteMarker ? 0 : sizeBytes,
+    lastModifiedMs,
+    etag,
+    current: isLatest && !isDeleteMarker,
+  };
 }

@@ -1,4 +1,5 @@
 /** Writes and counts objects in a store, in batches of limited size. */
+import { listPages } from '../objectstore/lister.js';
 import type { ObjectStore } from '../objectstore/object-store.js';
 import type { LayoutObject } from './parseable-layout.js';
 
@@ -29,11 +30,7 @@ export async function fillStore(
 export async function countObjects(store: ObjectStore, prefix: string): Promise<number> {
   const { signal } = new AbortController();
   let count = 0;
-  let page: string | undefined;
-  do {
-    const listed = await store.listObjects({ prefix, ...(page === undefined ? {} : { page }) }, { signal });
-    count += listed.items.length;
-    page = listed.next;
-  } while (page !== undefined);
+  for await (const { items } of listPages({ prefix }, (page) => store.listObjects(page, { signal })))
+    count += items.length;
   return count;
 }

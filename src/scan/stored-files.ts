@@ -6,7 +6,8 @@
  * same head. The term alone would not do, because a restored or new cluster begins with a lower one.
  */
 import { PAGE_KEYS_MAX } from '../objectstore/limits.js';
-import type { DeleteTarget, ObjectStore, Page } from '../objectstore/object-store.js';
+import { listPages } from '../objectstore/lister.js';
+import type { DeleteTarget, ObjectStore } from '../objectstore/object-store.js';
 import { clearScratch, type Clearance } from '../shared/destruction-gate.js';
 import type { ScanDeps } from './options.js';
 
@@ -94,15 +95,14 @@ async function* listFiles(
   withVersions: boolean,
   signal: AbortSignal,
 ): AsyncGenerator<readonly DeleteTarget[], void, undefined> {
-  let position: { readonly page?: string } = {};
-  for (let pages = 0; pages < PAGES_MAX; pages++) {
-    const options = { prefix: SCAN_PREFIX, ...position };
-    const { items, next }: Page<DeleteTarget> = await (withVersions
-      ? store.listVersions(options, { signal })
-      : store.listObjects(options, { signal }));
+  const listing = listPages<DeleteTarget>({ prefix: SCAN_PREFIX }, (page) =>
+    withVersions ? store.listVersions(page, { signal }) : store.listObjects(page, { signal }),
+  );
+  let pages = 0;
+  for await (const { items, isLast } of listing) {
     yield items.map(({ key, versionId }) => (versionId === undefined ? { key } : { key, versionId }));
-    if (next === undefined) return;
-    position = { page: next };
+    if (isLast) return;
+    if (++pages === PAGES_MAX) break;
   }
   throw new Error(`${SCAN_PREFIX} has more than ${PAGES_MAX * PAGE_KEYS_MAX} objects; delete the oldest`);
 }

@@ -2,6 +2,7 @@
  * Finds objects that hide a folder. MinIO stores the object `web` in the directory that also contains `web/…`, and does not list
  * below a directory that is an object or a delete marker. The hidden objects can still be read.
  */
+import { firstItems, listPages } from '../lister.js';
 import { ObjectStoreError, type CallOptions, type ListOptions, type Page } from '../object-store.js';
 import { listObjects, listVersions } from './listing.js';
 import type { Scratch } from './scratch.js';
@@ -60,12 +61,8 @@ export class HiddenPrefixes {
   }
 
   async #firstKey(list: List, prefix: string, call: CallOptions): Promise<string | undefined> {
-    let position: { readonly page?: string } = {};
-    for (;;) {
-      const { items, next } = await list(this.#transport, { prefix, maxKeys: 1, ...position }, call);
-      if (items[0] !== undefined || next === undefined) return items[0]?.key;
-      position = { page: next };
-    }
+    const pages = listPages({ prefix, maxKeys: 1 }, (page) => list(this.#transport, page, call));
+    return (await firstItems(pages))[0]?.key;
   }
 
   async #tryToHide(call: CallOptions): Promise<boolean> {

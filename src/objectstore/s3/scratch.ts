@@ -5,6 +5,7 @@
  * A bucket with a default retention keeps every scratch object. The first probe there leaves a note, which is retained just as long.
  * Probes that find the note store nothing, so that the objects do not pile up.
  */
+import { listPages } from '../lister.js';
 import { randomUUID } from 'node:crypto';
 import { clearScratch } from '../../shared/destruction-gate.js';
 import type { Logger } from '../../shared/logger.js';
@@ -103,13 +104,11 @@ export class Scratch {
   async #remove(prefix: string, isDue: (item: ObjectInfo) => boolean, call: CallOptions): Promise<string[]> {
     const removeListed = async (list: List): Promise<string[]> => {
       const retained: string[] = [];
-      let position: { readonly page?: string } = {};
-      for (let pages = 0; pages < CLEANED_PAGES_MAX; pages++) {
-        const { items, next } = await list(this.#transport, { prefix, ...position }, call);
+      let pages = 0;
+      for await (const { items } of listPages({ prefix }, (page) => list(this.#transport, page, call))) {
         for (const { key, versionId } of items.filter(isDue))
           if (await this.#isRetained(key, versionId, call)) retained.push(key);
-        if (next === undefined) break;
-        position = { page: next };
+        if (++pages === CLEANED_PAGES_MAX) break;
       }
       return retained;
     };

@@ -10,7 +10,7 @@ import { abortUploads } from './abort-uploads.js';
 import { deletePart } from './delete-part.js';
 import { PurgeFailure } from '../failure.js';
 import { assertNotHidden } from './hidden-prefix.js';
-import { firstObjectLeft, firstVersionLeft } from './listing.js';
+import { firstObjectLeft, firstVersionLeft, type ListingKind } from './listing.js';
 import type { ListingPlan } from './pass-listing.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
 import { survey } from './survey.js';
@@ -24,25 +24,30 @@ export async function deleteAll(deletion: PrefixDeletion): Promise<void> {
   await assertNotHidden(deletion); // P7: the metadata may be listed although the data is not.
   await survey(deletion);
   let versions = deletion.env.capabilities().versioning !== 'never';
+  /** Rounds in a row after which only the listing of objects showed something. One can be a race with a writer. */
+  let unlistedRounds = 0;
   for (let round = 1; ; round++) {
+    const kind: ListingKind = unlistedRounds === 2 ? { versions: false, asNullVersions: true } : { versions };
     deletion.step = 'data';
     const isFirst = round === 1;
-    const data: ListingPlan = { part: 'data', versions, inRanges: isFirst };
+    const data: ListingPlan = { part: 'data', ...kind, inRanges: isFirst };
     const ofData = await deletePart(deletion, data, { trustAnswers: false });
     let { kept } = ofData;
     if (kept === undefined) {
       deletion.step = 'metadata'; // P7: a listing has just shown no data.
-      const metadata: ListingPlan = { part: 'metadata', versions, inRanges: false };
+      const metadata: ListingPlan = { part: 'metadata', ...kind, inRanges: false };
       // After a proof has found something, responses are not trusted any more: the listing may have been cut short.
       const options = isFirst ? { trustAnswers: true, listed: ofData.others } : { trustAnswers: false };
       ({ kept } = await deletePart(deletion, metadata, options));
     }
+    if (kept !== undefined && kind.asNullVersions === true) kept = unlistedFailure(kept);
     await abortBeside(kept, deletion);
     deletion.step = 'verifying';
     const left = await findLeft(deletion);
     if (left === undefined) return;
     // A version that the listing of objects does not show: versioning was switched on in the meantime.
     versions ||= left.kind === 'version';
+    unlistedRounds = versions && left.kind === 'object without version' ? unlistedRounds + 1 : 0;
     if (round === PROOF_ROUNDS_MAX) {
       throw new PurgeFailure(
         'retrying',
@@ -52,6 +57,11 @@ export async function deleteAll(deletion: PrefixDeletion): Promise<void> {
       );
     }
   }
+}
+
+function unlistedFailure(kept: PurgeFailure): PurgeFailure {
+  const message = `the store's listing of versions omits objects that exist, and their versions are therefore unknown: ${kept.message}`;
+  return new PurgeFailure('LISTING_UNTRUSTED', message, { cause: kept });
 }
 
 /** Keys may remain until an operator acts. Unfinished uploads cost money meanwhile, so they are aborted now. */
@@ -77,9 +87,12 @@ async function abortBeside(kept: PurgeFailure | undefined, deletion: PrefixDelet
  */
 export async function findLeft(
   deletion: PrefixDeletion,
-): Promise<{ readonly kind: 'object' | 'version'; readonly key: string } | undefined> {
+): Promise<
+  { readonly kind: 'object' | 'object without version' | 'version'; readonly key: string } | undefined
+> {
   const [object, version] = await bothOrFirstError(firstObjectLeft(deletion), versionLeft(deletion));
-  if (object !== undefined) return { kind: 'object', key: object };
+  if (object !== undefined)
+    return { kind: version === undefined ? 'object without version' : 'object', key: object };
   if (version !== undefined) return { kind: 'version', key: version };
   await assertNotHidden(deletion);
   return undefined;

@@ -17,6 +17,7 @@ import type { KeyRules, StreamMetadata } from '../../bucket-layout/bucket-layout
 import { lifeOfMetadata, type Life, type MetadataFile } from '../../bucket-layout/life-of-metadata.js';
 import { tombstoneOf } from '../../catalog/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
+import { listPages } from '../../objectstore/lister.js';
 import { ObjectStoreError, type ObjectInfo } from '../../objectstore/object-store.js';
 import type { PurgeEnvironment } from '../environment.js';
 import { failureOf, PurgeFailure, StreamReborn, type StoreAction } from '../failure.js';
@@ -106,17 +107,14 @@ export class LifeCheck {
   async *#streamJsons(): AsyncGenerator<readonly ObjectInfo[]> {
     const { store } = this.#env;
     const prefix = this.#stream.prefix + this.#keyRules.metadataKeysPrefix;
-    let page: string | undefined;
-    for (let pages = 0; pages < PAGES_MAX; pages++) {
-      const position = page === undefined ? {} : { page };
-      const found = await this.#ask('listMetadata', prefix, (call) =>
-        store.listObjects({ prefix, ...position }, call),
-      );
-      yield found.items.filter(({ key }) =>
-        this.#keyRules.makesStream(key.slice(this.#stream.prefix.length)),
-      );
-      if (found.next === undefined) return;
-      page = found.next;
+    const listing = listPages({ prefix }, (page) =>
+      this.#ask('listMetadata', prefix, (call) => store.listObjects(page, call)),
+    );
+    let pages = 0;
+    for await (const { items, isLast } of listing) {
+      yield items.filter(({ key }) => this.#keyRules.makesStream(key.slice(this.#stream.prefix.length)));
+      if (isLast) return;
+      if (++pages === PAGES_MAX) break;
     }
     throw new PurgeFailure(
       'METADATA_UNCLEAR',

@@ -3,10 +3,17 @@
  * a pass deletes.
  */
 import {
+  firstItems,
+  listPages,
+  StrayKeyError,
+  type FetchPage,
+  type ListedEntry,
+  type ListedPage,
+} from '../../objectstore/lister.js';
+import {
   ObjectStoreError,
   type ListOptions,
   type ObjectInfo,
-  type Page,
   type UploadInfo,
   type VersionInfo,
   type VersionPage,
@@ -14,35 +21,42 @@ import {
 import { PurgeFailure, type StoreAction } from '../failure.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
 import type { ListedKey } from './listed-key.js';
-import { withCheckedNumbers } from '../../objectstore/store-numbers.js';
 import { RequestRetry } from './request-retry.js';
 import { hashOf } from './key-sample.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 
-/** One page of what a pass can delete: current objects, or versions and delete markers. */
-export async function listKeys(
+export type Pages<T> = AsyncGenerator<ListedPage<T>, void, undefined>;
+
+export interface ListingKind {
+  /** Versions and delete markers instead of current objects. */
+  readonly versions: boolean;
+  /** Current objects are deleted as versions from before versioning. A plain delete would only hide them behind a marker. */
+  readonly asNullVersions?: boolean;
+}
+
+/** What a pass can delete: current objects, or versions and delete markers. */
+export async function* listKeys(
   deletion: PrefixDeletion,
-  versions: boolean,
+  { versions, asNullVersions = false }: ListingKind,
   options: ListOptions,
-): Promise<Page<ListedKey>> {
-  const { prefix } = options;
-  const { store } = deletion.env;
+): Pages<ListedKey> {
   if (versions) {
-    const { items, next } = await fetchPage(deletion, 'listVersions', prefix, (signal) =>
-      store.listVersions(options, { signal }),
-    );
-    for (const { key, lastModifiedMs, isLatest, isDeleteMarker } of items)
-      deletion.occupants.saw(key, lastModifiedMs, isLatest && !isDeleteMarker);
-    return { items: items.map(listedVersion), next: advanced(options.page, next, prefix) };
+    for await (const page of versionPages(deletion, options)) {
+      for (const { key, lastModifiedMs, isLatest, isDeleteMarker } of page.items)
+        deletion.occupants.saw(key, lastModifiedMs, isLatest && !isDeleteMarker);
+      yield { ...page, items: page.items.map(listedVersion) };
+    }
+    return;
   }
-  const { items, next } = await fetchPage(deletion, 'listObjects', prefix, (signal) =>
-    store.listObjects(options, { signal }),
-  );
-  for (const { key, lastModifiedMs } of items) deletion.occupants.saw(key, lastModifiedMs, true);
-  return {
-    items: items.map((item) => listedObject(deletion, item)),
-    next: advanced(options.page, next, prefix),
-  };
+  for await (const page of objectPages(deletion, options)) {
+    for (const { key, lastModifiedMs } of page.items) deletion.occupants.saw(key, lastModifiedMs, true);
+    const items = page.items.map((item) =>
+      asNullVersions
+        ? listedVersion({ ...item, versionId: 'null', isLatest: true, isDeleteMarker: false })
+        : listedObject(deletion, item),
+    );
+    yield { ...page, items };
+  }
 }
 
 function listedObject(
@@ -91,25 +105,22 @@ export async function listFolders(
 }
 
 /** Unfinished uploads anywhere below the prefix. */
-export function listUploads(deletion: PrefixDeletion): AsyncGenerator<readonly UploadInfo[]> {
-  const { prefix } = deletion.stream;
-  return pages(deletion, 'listUploads', prefix, (page, signal) =>
-    deletion.env.store.listUploads({ prefix, ...page }, { signal }),
-  );
+export async function* listUploads(deletion: PrefixDeletion): AsyncGenerator<readonly UploadInfo[]> {
+  const { env, stream } = deletion;
+  const fetch: FetchPage<UploadInfo> = (page) => env.store.listUploads(page, { signal: env.leading });
+  for await (const { items } of pages(deletion, 'listUploads', { prefix: stream.prefix }, fetch)) yield items;
 }
 
-export function listObjects(deletion: PrefixDeletion, prefix: string): AsyncGenerator<readonly ObjectInfo[]> {
-  return pages(deletion, 'listObjects', prefix, (page, signal) =>
-    deletion.env.store.listObjects({ prefix, ...page }, { signal }),
-  );
+export async function* listObjects(
+  deletion: PrefixDeletion,
+  prefix: string,
+): AsyncGenerator<readonly ObjectInfo[]> {
+  for await (const { items } of objectPages(deletion, { prefix })) yield items;
 }
 
 /** A key that still exists, or undefined after a complete listing without one (P4). */
 export async function firstObjectLeft(deletion: PrefixDeletion): Promise<string | undefined> {
-  for await (const objects of listObjects(deletion, deletion.stream.prefix)) {
-    if (objects[0] !== undefined) return objects[0].key;
-  }
-  return undefined;
+  return (await firstItems(objectPages(deletion, { prefix: deletion.stream.prefix })))[0]?.key;
 }
 
 /**
@@ -129,10 +140,7 @@ export async function olderLeft(deletion: PrefixDeletion, beforeMs: number): Pro
     }
   }
   if (versioning === 'never') return undefined;
-  const { prefix } = deletion.stream;
-  for await (const versions of pages(deletion, 'listVersions', prefix, (page, signal) =>
-    deletion.env.store.listVersions({ prefix, ...page }, { signal }),
-  )) {
+  for await (const { items: versions } of versionPages(deletion, { prefix: deletion.stream.prefix })) {
     const older = versions.find(({ lastModifiedMs }) => lastModifiedMs < beforeMs);
     if (older !== undefined) return older.key;
   }
@@ -149,61 +157,49 @@ async function olderObjectLeft(deletion: PrefixDeletion, beforeMs: number): Prom
 
 /** The key of a version or marker that still exists, or undefined after a complete listing without one (P4). */
 export async function firstVersionLeft(deletion: PrefixDeletion): Promise<string | undefined> {
-  const { prefix } = deletion.stream;
-  for await (const versions of pages(deletion, 'listVersions', prefix, (page, signal) =>
-    deletion.env.store.listVersions({ prefix, ...page }, { signal }),
-  )) {
-    if (versions[0] !== undefined) return versions[0].key;
-  }
-  return undefined;
+  return (await firstItems(versionPages(deletion, { prefix: deletion.stream.prefix })))[0]?.key;
 }
 
-/** A complete listing. An empty page with a `next` is not its end. */
-async function* pages<T extends { readonly key: string }>(
+function objectPages(deletion: PrefixDeletion, options: ListOptions): Pages<ObjectInfo> {
+  const { store, leading: signal } = deletion.env;
+  return pages(deletion, 'listObjects', options, (page) => store.listObjects(page, { signal }));
+}
+
+function versionPages(deletion: PrefixDeletion, options: ListOptions): Pages<VersionInfo> {
+  const { store, leading: signal } = deletion.env;
+  return pages(deletion, 'listVersions', options, (page) => store.listVersions(page, { signal }));
+}
+
+/** Each request is paced and retried. */
+async function* pages<T extends ListedEntry>(
   deletion: PrefixDeletion,
   action: StoreAction,
-  prefix: string,
-  fetch: (page: { readonly page?: string }, signal: AbortSignal) => Promise<Page<T>>,
-): AsyncGenerator<readonly T[]> {
-  let position: { readonly page?: string } = {};
-  for (;;) {
-    const found = await fetchPage(deletion, action, prefix, (signal) => fetch(position, signal));
-    yield found.items;
-    const next = advanced(position.page, found.next, prefix);
-    if (next === undefined) return;
-    position = { page: next };
+  options: ListOptions,
+  fetch: FetchPage<T>,
+): Pages<T> {
+  const { env, stopSignal } = deletion;
+  const prefix = JSON.stringify(options.prefix);
+  try {
+    yield* listPages(options, async (page) => {
+      const retry = new RequestRetry(deletion, action);
+      for (;;) {
+        stopSignal.throwIfAborted();
+        try {
+          return await env.requests.run('list', stopSignal, () => fetch(page));
+        } catch (error) {
+          if (!(error instanceof ObjectStoreError)) throw error;
+          await retry.afterError(error, options.prefix);
+        }
+      }
+    });
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError)) throw error;
+    if (!(error instanceof StrayKeyError))
+      throw new PurgeFailure('retrying', `listing ${prefix} in ${env.store.description}: ${error.message}`);
+    throw new PurgeFailure(
+      'LISTING_UNTRUSTED',
+      `${env.store.description} listed ${JSON.stringify(error.key)} when asked for ${prefix}: ` +
+        'its listings cannot be trusted, so nothing more of this stream is deleted; check the store, then retry',
+    );
   }
-}
-
-/** One page, with retries. If a key is outside the prefix, nothing of the page is deleted. */
-async function fetchPage<T extends { readonly key: string }, P extends Page<T>>(
-  deletion: PrefixDeletion,
-  action: StoreAction,
-  prefix: string,
-  fetch: (signal: AbortSignal) => Promise<P & Page<T>>,
-): Promise<P> {
-  const { env } = deletion;
-  const retry = new RequestRetry(deletion, action);
-  for (;;) {
-    deletion.stopSignal.throwIfAborted();
-    try {
-      const page = await env.requests.run('list', deletion.stopSignal, () => fetch(env.leading));
-      const stray = page.items.find(({ key }) => !key.startsWith(prefix));
-      if (stray === undefined) return { ...page, items: page.items.map(withCheckedNumbers) };
-      throw new PurgeFailure(
-        'LISTING_UNTRUSTED',
-        `${env.store.description} listed ${JSON.stringify(stray.key)} when asked for ${JSON.stringify(prefix)}: ` +
-          'its listings cannot be trusted, so nothing more of this stream is deleted; check the store, then retry',
-      );
-    } catch (error) {
-      if (!(error instanceof ObjectStoreError)) throw error;
-      await retry.afterError(error, prefix);
-    }
-  }
-}
-
-/** A listing that returns the same position again would never end. */
-function advanced(before: string | undefined, next: string | undefined, prefix: string): string | undefined {
-  if (next === undefined || next !== before) return next;
-  throw new PurgeFailure('retrying', `the store's listing of ${JSON.stringify(prefix)} does not advance`);
 }

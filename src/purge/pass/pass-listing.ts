@@ -12,17 +12,16 @@
 import { compareKeys } from '../../objectstore/key-order.js';
 import { PAGE_KEYS_MAX } from '../../objectstore/limits.js';
 import type { ListOptions } from '../../objectstore/object-store.js';
+import { assert } from '../../shared/assert.js';
 import { Condition } from '../../shared/condition.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import type { ListedKey, Part } from './listed-key.js';
 import { KeyRange } from './key-range.js';
-import { listKeys, listFolders } from './listing.js';
+import { listKeys, listFolders, type ListingKind, type Pages } from './listing.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
 
-export interface ListingPlan {
+export interface ListingPlan extends ListingKind {
   readonly part: Part;
-  /** Versions and delete markers instead of current objects. */
-  readonly versions: boolean;
   /** Lists ranges in parallel, and skips the metadata folder if it is long. A listing of the whole prefix must follow. */
   readonly inRanges: boolean;
 }
@@ -30,11 +29,12 @@ export interface ListingPlan {
 /** A range of fewer pages is not worth dividing again. */
 const LONG_PAGES = 4;
 
+type Start = Pick<ListOptions, 'startAfter'>;
+
 /** A range that is being listed. */
 interface Walk {
   readonly range: KeyRange;
-  /** Where its next page begins. */
-  position: Pick<ListOptions, 'page' | 'startAfter'>;
+  listing: Pages<ListedKey>;
   /** The numbers of pages and keys since the last division. */
   pages: number;
   listed: number;
@@ -121,26 +121,31 @@ export class PassListing {
     }
   }
 
-  #begin(range: KeyRange, position: Walk['position']): void {
-    const walk = { range, position, pages: 0, listed: 0 };
+  #begin(range: KeyRange, start: Start): void {
+    const walk = { range, listing: this.#list(start), pages: 0, listed: 0 };
     this.#walks.add(walk);
     this.#waiting.push(walk);
   }
 
+  #list(start: Start): Pages<ListedKey> {
+    return listKeys(this.#deletion, this.#plan, { prefix: this.#deletion.stream.prefix, ...start });
+  }
+
   async #next(walk: Walk): Promise<void> {
-    const { prefix } = this.#deletion.stream;
-    const { versions } = this.#plan;
-    const { items, next } = await listKeys(this.#deletion, versions, { prefix, ...walk.position });
+    const next = await walk.listing.next();
+    assert(next.done !== true, 'a listing has ended before its last page');
+    const { items, isLast } = next.value;
     const found = this.#plan.inRanges ? this.#within(walk.range, items) : items;
     walk.pages++;
     walk.listed += found.length;
     this.#keep(found);
-    if (next === undefined || found.length < items.length) {
+    if (isLast || found.length < items.length) {
       this.#walks.delete(walk);
       this.#deletion.estimate.rangeListed(walk.range.share, walk.listed);
       return;
     }
-    walk.position = this.#skipsMetadata(walk.range) ?? { page: next };
+    const afterMetadata = this.#skipsMetadata(walk.range);
+    if (afterMetadata !== undefined) walk.listing = this.#list(afterMetadata);
     // First what has begun: the estimate needs ranges that are listed to their end.
     this.#waiting.unshift(walk);
   }
@@ -173,7 +178,7 @@ export class PassListing {
   }
 
   /** In key order, everything between two keys of the metadata folder is in it too. Keys after `~` (not ASCII) are read and dropped. */
-  #skipsMetadata(range: KeyRange): Walk['position'] | undefined {
+  #skipsMetadata(range: KeyRange): Start | undefined {
     const end = `${this.#metadataPrefix}~`;
     const { inRanges, part } = this.#plan;
     if (!inRanges || part === 'metadata' || !this.#isSorted) return undefined;

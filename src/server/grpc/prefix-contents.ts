@@ -13,6 +13,7 @@ import { foreignSignOf } from '../../bucket-layout/foreign-data.js';
 import { TIME_MS_MAX } from '../../catalog/limits.js';
 import { prefixViolations } from '../../catalog/names.js';
 import { timeText } from '../../catalog/time-text.js';
+import { firstItems, listPages } from '../../objectstore/lister.js';
 import type { ObjectInfo, ObjectStore } from '../../objectstore/object-store.js';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
@@ -62,23 +63,16 @@ export class PrefixContents {
     return objects[0] && foundNote(prefix, objects[0]);
   }
 
-  async #firstPage(prefix: string, signal: AbortSignal): Promise<readonly ObjectInfo[]> {
-    let page: string | undefined;
-    do {
-      const listed = await this.#store.listObjects(
-        { prefix, maxKeys: PAGE_KEYS, ...(page === undefined ? {} : { page }) },
-        { signal },
-      );
-      if (listed.items.length > 0) return listed.items;
-      page = listed.next; // More may follow an empty page.
-    } while (page !== undefined);
-    return [];
+  #firstPage(prefix: string, signal: AbortSignal): Promise<readonly ObjectInfo[]> {
+    return firstItems(
+      listPages({ prefix, maxKeys: PAGE_KEYS }, (page) => this.#store.listObjects(page, { signal })),
+    );
   }
 }
 
 function foundNote(prefix: string, { key, lastModifiedMs }: ObjectInfo): string {
-  // A store may return any time. An invalid one is left out instead of causing an error.
-  const isTime = lastModifiedMs >= 0 && lastModifiedMs <= TIME_MS_MAX;
+  // The lister turns a time that is out of range into one of the limits.
+  const isTime = lastModifiedMs > 0 && lastModifiedMs < TIME_MS_MAX;
   const written = isTime ? `, written ${timeText(lastModifiedMs)}` : '';
   return (
     `objects already exist below ${JSON.stringify(prefix)}, the first is ${JSON.stringify(key)}${written}: ` +

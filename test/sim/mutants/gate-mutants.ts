@@ -91,6 +91,11 @@ export const GATE_MUTANTS: readonly Mutant[] = [
     'The probe deletes old objects of streams on a server that ignores the prefix of a listing.',
     20,
     { file: SCRATCH, find: 'clearScratch(key, SCRATCH_PREFIX)', replace: "clearScratch(key, '')" },
+    {
+      file: 'src/objectstore/lister.ts',
+      find: 'if (stray !== undefined) throw',
+      replace: 'if (false) throw',
+    },
     ANY_LISTED_KEY_ACCEPTED,
   ),
   mutant(

@@ -86,9 +86,9 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     about: 'A command contains a time with a fraction of a millisecond, as file systems report it.',
     edits: [
       {
-        file: 'src/purge/pass/listing.ts',
-        find: 'page.items.map(withCheckedNumbers)',
-        replace: 'page.items',
+        file: 'src/objectstore/lister.ts',
+        find: 'items.push(withCheckedNumbers(item))',
+        replace: 'items.push(item)',
       },
     ],
     withinSeeds: 200,

@@ -35,6 +35,33 @@ describe('a store that cannot delete a folder marker while something lies below 
   );
 });
 
+describe('a store whose listing of versions omits objects', () => {
+  function worldWith(versioningOfWrites: 'never' | 'enabled') {
+    const world = new PurgeWorld({ versioning: versioningOfWrites });
+    const stream = world.stream('app', 10);
+    world.store.versioning = 'enabled';
+    world.store.versionsCut = 0;
+    world.catalog.markDeleted('app');
+    world.lead();
+    return { world, stream };
+  }
+
+  it('is purged if they are from before versioning, and keeps no delete marker', async () => {
+    const { world, stream } = worldWith('never');
+    await world.until(stream, 'PURGED', 60_000);
+    expect(world.store.leftBelow(stream.prefix)).toEqual([]);
+  });
+
+  it('blocks the purge with the cause if they have versions, instead of hiding them', async () => {
+    const { world, stream } = worldWith('enabled');
+    await world.untilPhase(stream, 'BLOCKED');
+    const { blockedReason, lastError } = world.catalog.stream(stream.incarnation)!.purge;
+    expect(blockedReason).toBe('LISTING_UNTRUSTED');
+    expect(lastError).toContain('listing of versions omits objects');
+    expect(world.store.keys(stream.prefix)).toHaveLength(12);
+  });
+});
+
 describe('a store whose listings end early and claim to be complete', () => {
   it.each([
     ['versions', 'data', 10, 300, 0],

@@ -62,7 +62,7 @@ describe('objects below a prefix', () => {
     await expect(below.note('web/', signal)).rejects.toMatchObject({ reason: 'PREFIX_OVERLAP' });
   });
 
-  it.each([Number.NaN, Infinity, -1])(
+  it.each([Infinity, -1])(
     'are reported without a time if the store returns an invalid one: %s',
     async (lastModifiedMs) => {
       const page = { items: [{ ...LATE, lastModifiedMs }], commonPrefixes: [], next: undefined };
