@@ -56,6 +56,7 @@ const METHODS = [
   ['StorageService/AdoptStream', 'operate'],
   ['StorageService/CheckStreams', 'operate'],
   ['StorageService/RepairStream', 'operate'],
+  ['StorageService/AcknowledgeDamage', 'operate'],
   ['StorageService/ListUsage', 'read'],
   ['StorageService/StartScan', 'operate'],
   ['StorageService/ListReceipts', 'read'],

@@ -19,9 +19,17 @@ export interface AuditCatalog {
   current(tenant: string, name: string, signal: AbortSignal): Promise<StreamRecord | undefined>;
   /**
    * Each page shows the moment at which it is read. Streams that are created or deleted meanwhile may be missing or
-   * included.
+   * included. `filter` chooses other streams than all ACTIVE ones.
    */
-  activeStreams(signal: AbortSignal): AsyncIterable<readonly StreamRecord[]>;
+  activeStreams(signal: AbortSignal, filter?: StreamFilter): AsyncIterable<readonly StreamRecord[]>;
+}
+
+export interface StreamFilter {
+  readonly states: readonly StreamRecord['state'][];
+  /** Default: every tenant. */
+  readonly tenant?: string;
+  /** Default: every name. */
+  readonly name?: string;
 }
 
 /** Whether two answers about one prefix are equal. Then no stream began, changed or ended between them. */

@@ -18,14 +18,23 @@ export interface DayPath {
   readonly id: string;
 }
 
+/** A path as metadata has it. */
+export interface NamedPath extends DayPath {
+  /** What comes before the folder of the day. See {@link LiveFormat.baseOf}. */
+  readonly base: string;
+}
+
 export type LiveKey =
-  | { readonly kind: 'snapshot'; readonly hasPolicy: boolean }
+  /** `nodeId`: the ingest node that owns the snapshot. Only that node removes its entries. */
+  | { readonly kind: 'snapshot'; readonly hasPolicy: boolean; readonly nodeId: string | undefined }
   | ({ readonly kind: 'manifest' | 'data' | 'otherInDay' } & DayPath)
   /** In a folder that makes every retention run of the stream fail. */
   | { readonly kind: 'blocksRetention' }
   | { readonly kind: 'other' };
 
-export interface SnapshotEntry extends DayPath {
+export interface SnapshotEntry extends NamedPath {
+  /** Exactly as in the snapshot. */
+  readonly path: string;
   /** The writer's own statistics. They need not agree with the manifest. */
   readonly events: number;
   readonly storedBytes: number;
@@ -37,7 +46,7 @@ export interface Snapshot {
   readonly retention: { readonly days: number } | 'off' | 'absent';
 }
 
-export interface ManifestFile extends DayPath {
+export interface ManifestFile extends NamedPath {
   readonly rows: number;
   readonly sizeBytes: number;
 }
@@ -62,6 +71,8 @@ export interface FileParser<T> {
 
 /** The findings whose effect, cause and remedy depend on the program that writes the stream. */
 export type FormatFindingKind =
+  | 'MISSING_SNAPSHOT'
+  | 'PATH_OUTSIDE_STREAM'
   | 'FILE_IN_NO_MANIFEST'
   | 'MANIFEST_IN_NO_SNAPSHOT'
   | 'DANGLING_ENTRY'
@@ -79,14 +90,24 @@ export type FormatFindingKind =
   | 'RETENTION_ON_HOLD'
   | 'STATISTICS_OF_PURGED';
 
+/**
+ * What changes the explanation of a finding. `emptied`: the stream has no object left. `waiting`: the next retention run
+ * removes the entry. `goneNode`: no retention run removes it.
+ */
+export type Circumstance = 'emptied' | 'waiting' | 'goneNode';
+
 export interface FindingFacts {
+  /** Of the stream. '' = no tenant. */
+  readonly tenant: string;
+  readonly name: string;
+  /** How many of the objects have each circumstance. */
+  readonly circumstances: Readonly<Partial<Record<Circumstance, number>>>;
   readonly objects: number;
   readonly rows: number;
   readonly surplusRows: number;
   readonly dayCount: number;
   /** The policy that the finding is about. */
   readonly retentionDays: number | undefined;
-  readonly hasTenant: boolean;
   /** One of the days is older than every entry. */
   readonly isBeforeEntries: boolean;
 }
@@ -99,11 +120,30 @@ export interface Explanation {
   readonly remedy: string;
 }
 
+/** For an explanation: the check of its stream with one flag. */
+export function checkCommand({ tenant, name }: FindingFacts, flag: string): string {
+  const stream = tenant === '' ? name : `${tenant}/${name}`;
+  return `\`sexton check ${stream.startsWith('-') ? `${flag} -- ${stream}` : `${stream} ${flag}`}\``;
+}
+
 export interface LiveFormat {
   /** `relative`: the key without the prefix of the stream. */
   classify(relative: string): LiveKey;
   /** Below the prefix of the stream. Ends in `/`. */
   folderOf(day: Day): string;
+  /** The `base` of a path that begins with the prefix of a stream. */
+  baseOf(prefix: string): string;
+  /** Whether paths may begin with a directory, by the object that describes the deployment. */
+  mayBeOnDisk(deployment: Uint8Array | undefined): boolean;
+  /** All keys are below the prefix of the stream. */
+  readonly snapshots: {
+    /** The common beginning of their keys. */
+    readonly keysPrefix: string;
+    /** The one that has the retention policy. */
+    readonly policyKey: string;
+    /** Also true for the keys of old versions, which the check does not read. */
+    makesStream(relative: string): boolean;
+  };
   snapshotParser(): FileParser<Snapshot>;
   manifestParser(): FileParser<readonly ManifestFile[]>;
   /** From this time on, a retention run deletes the day. */
@@ -125,5 +165,7 @@ export interface LiveFormat {
     obstacle(tenant: string): string | undefined;
     /** What the operator must do after the object is written. */
     readonly nextStep: string;
+    /** Lines for an operator: how to remove entries by hand from the snapshot of a node that is gone. */
+    editOf(snapshotKey: string, paths: readonly string[]): string;
   };
 }

@@ -3,70 +3,111 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ListingFailed, type Listed } from '../audit/lister.js';
 import { layoutOf } from '../bucket-layout/layouts.js';
 import type { LiveFormat } from '../bucket-layout/live-format.js';
-import type { StreamRecord } from '../catalog/types.js';
 import { addCounts } from '../objectstore/store-numbers.js';
+import { readAcknowledged } from './acknowledged.js';
 import { CheckBudget, Share } from './budget.js';
 import { Comparison } from './comparison.js';
 import type { CheckMemo, StreamCheck, StreamUsage } from './findings.js';
+import { reportEmptied } from './inventory.js';
 import type { CheckContext } from './metadata-reader.js';
 import { CHECK_LIMITS, type CheckDeps } from './options.js';
 import { IN_PROCESS_PARSER } from './parse-file.js';
-import { Report } from './report.js';
+import { Reasons, Report } from './report.js';
+import { judgePolicy } from './retention.js';
+import { readSnapshot } from './snapshots.js';
+import { INTERNAL_INCARNATION, type CheckedStream } from './targets.js';
 
 type Usage = { -readonly [Field in keyof StreamUsage]: number };
 type Context = Omit<CheckContext, 'format'>;
 
 /**
- * `previous`: the memo of an earlier check. A failure of the store makes the result incomplete. Throws the signal's reason,
+ * `memo`: of an earlier check. A failure of the store makes the result incomplete. Throws the signal's reason,
  * and SextonError if the catalog cannot be read.
  */
 export async function checkStream(
   deps: CheckDeps,
-  stream: StreamRecord,
-  previous?: CheckMemo,
+  stream: CheckedStream,
+  memo?: CheckMemo,
 ): Promise<StreamCheck> {
-  const { tenant, name, incarnation, prefix } = stream;
+  const { incarnation } = stream;
+  const previous = memo?.incarnation === incarnation ? memo : undefined;
   const context = contextOf(deps, stream);
   const { report } = context;
   const format = liveFormatOf(stream);
-  const comparison =
-    format &&
-    new Comparison(
-      { ...context, format },
-      {
-        ...deps,
-        previous: previous?.incarnation === incarnation ? previous : undefined,
-        isHeld: stream.hold !== undefined,
-      },
-    );
+  const comparison = format && new Comparison({ ...context, format }, { ...deps, previous, stream });
   const usage = await listStream(deps, context, comparison);
+  const hasObjects = usage !== undefined && !isEmpty(usage);
+  if (usage !== undefined && !hasObjects && previous?.seen !== undefined)
+    reportEmptied(report, stream.prefix);
+  const { damageIds } = report;
+  const acknowledged =
+    damageIds.length === 0 ? undefined : await attempt(report, () => readAcknowledged(deps.lister, stream));
   const isGone = !(await isIntact(deps, stream));
   const retention = comparison?.policy;
-  const oldestEntryDay = comparison?.snapshots?.oldestDay;
-  const facts = { hasTenant: tenant !== '', retentionDays: retention?.days, oldestEntryDay };
-  const incompleteReasons = isGone ? [] : report.incomplete.first;
+  const facts = {
+    ...stream,
+    retentionDays: retention?.days,
+    oldestEntryDay: comparison?.snapshots?.oldestDay,
+  };
+  const findings = report.findings(format, facts, acknowledged);
+  const seen = comparison?.seen ?? previous?.seen ?? (hasObjects ? {} : undefined);
   return {
-    tenant,
-    name,
-    incarnation,
-    prefix,
+    ...resultOf(stream, isGone ? new Reasons() : report.incomplete),
     scope: isGone ? 'GONE' : comparison?.hasSnapshots === true ? 'COMPARED' : 'USAGE_ONLY',
-    findings: isGone ? [] : report.findings(format, facts),
+    // A hold also stops a purge that has begun, and retention must not finish it.
+    findings: isGone ? findings.filter(({ kind }) => kind === 'RETENTION_ON_HOLD') : findings,
+    damageIds: isGone ? [] : damageIds,
     usage,
     leftOut: report.leftOut,
-    complete: incompleteReasons.length === 0,
-    incompleteReasons,
-    failure: isGone ? undefined : report.incomplete.failure,
     manifestsRead: comparison?.manifestsRead ?? 0,
-    memo: { incarnation, ...(retention && { retention }), days: comparison?.fingerprints ?? {} },
+    memo: {
+      incarnation,
+      ...(retention && { retention }),
+      ...(seen && { seen }),
+      days: comparison?.fingerprints ?? {},
+    },
   };
 }
 
-export function liveFormatOf(stream: StreamRecord): LiveFormat | undefined {
+/** Looks only for RETENTION_ON_HOLD, with a few requests. Throws the signal's reason. */
+export async function checkRetention(deps: CheckDeps, stream: CheckedStream): Promise<StreamCheck> {
+  const context = contextOf(deps, stream);
+  const { report } = context;
+  const format = liveFormatOf(stream);
+  const policy = await attempt(report, async () => {
+    if (format === undefined) return undefined;
+    const key = stream.prefix + format.snapshots.policyKey;
+    const file = (await deps.lister.peek(key, 1)).find((object) => object.key === key && object.current);
+    const read = file && (await readSnapshot({ ...context, format }, file));
+    if (file === undefined || typeof read !== 'object') return undefined;
+    const found = { policy: { file, retention: read.retention } };
+    return judgePolicy({ ...context, format }, found, undefined, stream.hold !== undefined);
+  });
+  return {
+    ...resultOf(stream, report.incomplete),
+    scope: 'RETENTION_ONLY',
+    findings: report.findings(format, { ...stream, retentionDays: policy?.days, oldestEntryDay: undefined }),
+    damageIds: [],
+    usage: undefined,
+    leftOut: report.leftOut,
+    manifestsRead: 0,
+    memo: { incarnation: stream.incarnation, days: {} },
+  };
+}
+
+function resultOf(
+  { tenant, name, incarnation, prefix, state }: CheckedStream,
+  { first: incompleteReasons, failure }: Reasons,
+): Pick<StreamCheck, keyof (CheckedStream | StreamCheck) | 'complete' | 'incompleteReasons' | 'failure'> {
+  const complete = incompleteReasons.length === 0;
+  return { tenant, name, incarnation, prefix, state, complete, incompleteReasons, failure };
+}
+
+export function liveFormatOf(stream: CheckedStream): LiveFormat | undefined {
   return layoutOf(stream).liveFormat;
 }
 
-export function contextOf(deps: CheckDeps, { tenant, name, prefix }: StreamRecord): Context {
+export function contextOf(deps: CheckDeps, { tenant, name, prefix }: CheckedStream): Context {
   const { lister, storeNowMs, signal, takeTurn = nextTurn } = deps;
   const limits = { ...CHECK_LIMITS, ...deps.limits };
   return {
@@ -86,7 +127,8 @@ export function contextOf(deps: CheckDeps, { tenant, name, prefix }: StreamRecor
 }
 
 /** Whether no purge of the stream has begun by now. */
-async function isIntact({ catalog, signal }: CheckDeps, stream: StreamRecord): Promise<boolean> {
+async function isIntact({ catalog, signal }: CheckDeps, stream: CheckedStream): Promise<boolean> {
+  if (stream.incarnation === INTERNAL_INCARNATION) return true;
   const { owner } = await catalog.lookUp(stream.prefix, signal);
   return owner?.incarnation === stream.incarnation && (owner.state === 'ACTIVE' || owner.state === 'DELETED');
 }
@@ -99,17 +141,7 @@ async function listStream(
 ): Promise<StreamUsage | undefined> {
   const { lister, prefix, report } = context;
   const usage = { objects: 0, bytes: 0, oldVersions: 0, oldVersionBytes: 0, unfinishedUploads: 0 };
-  const attempt = async (work: () => Promise<void> | undefined): Promise<boolean> => {
-    try {
-      await work();
-      return true;
-    } catch (error) {
-      if (!(error instanceof ListingFailed)) throw error;
-      report.incomplete.add(error.message);
-      return false;
-    }
-  };
-  const isListed = await attempt(async () => {
+  const isListed = await attempt(report, async () => {
     for await (const page of lister.objects(prefix)) {
       deps.onListed?.(page);
       for (const object of page) count(usage, report, object);
@@ -117,11 +149,28 @@ async function listStream(
     }
     if (usage.objects === 0 && (await lister.isHidden(prefix)))
       throw new ListingFailed(prefix, 'an object with the name of this folder hides its keys');
+    return true;
   });
-  if (!isListed) return undefined;
-  await attempt(() => comparison?.finish());
-  if (deps.skipUploads !== true) await attempt(() => countUploads(context, usage));
+  if (isListed === undefined) return undefined;
+  await attempt(report, () => comparison?.finish());
+  await attempt(report, () => comparison?.findLosses(isEmpty(usage)));
+  if (deps.skipUploads !== true) await attempt(report, () => countUploads(context, usage));
   return usage;
+}
+
+/** Undefined: a request has failed, and the check is incomplete. */
+async function attempt<T>(report: Report, work: () => Promise<T> | undefined): Promise<T | undefined> {
+  try {
+    return await work();
+  } catch (error) {
+    if (!(error instanceof ListingFailed)) throw error;
+    report.incomplete.add(error.message);
+    return undefined;
+  }
+}
+
+function isEmpty({ objects, oldVersions }: StreamUsage): boolean {
+  return objects === oldVersions;
 }
 
 function count(usage: Usage, report: Report, { key, sizeBytes, current }: Listed): void {

@@ -4,31 +4,33 @@ import { inOrder } from '../audit/in-order.js';
 import { AUDIT_LIMITS } from '../audit/options.js';
 import { ticking } from '../audit/ticking.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
-import type { StreamRecord } from '../catalog/types.js';
 import { onAbort } from '../shared/abort.js';
 import { containedCheck } from './contained-check.js';
 import type { CheckFinding, CheckItem, CheckMemo, CheckProgress, CheckSummary } from './findings.js';
-import { findStream, openCheck, type RequestDeps, type StreamName } from './open.js';
+import { openCheck, type RequestDeps, type StreamName } from './open.js';
 import { CHECK_LIMITS, type CheckDeps } from './options.js';
 import { Reasons } from './report.js';
 import { checkStatistics } from './statistics.js';
+import { allTargets, targetsNamed, type CheckedStream } from './targets.js';
 
 const STREAMS_AT_ONCE = 4;
 const ITEMS_BUFFERED_MAX = 4;
 
 export interface CheckRunDeps extends RequestDeps {
-  /** The memo of the last scan. Only its retention policy is used: a check on request reads every manifest. */
-  readonly previous?: (stream: StreamRecord) => CheckMemo | undefined | Promise<CheckMemo | undefined>;
+  /** The memo of the last scan. Its fingerprints are not used: a check on request reads every manifest. */
+  readonly previous?: (stream: CheckedStream) => CheckMemo | undefined | Promise<CheckMemo | undefined>;
   readonly takeTurn?: () => Promise<void>;
 }
 
 export interface CheckRequest {
-  /** Empty: all ACTIVE streams. */
+  /** A name means each of its incarnations that still has data. Empty: all streams whose data somebody may want. */
   readonly streams: readonly StreamName[];
   /** Other streams are skipped. The caller must refuse a request that names one. */
   readonly mayRead: (tenant: string, name: string) => boolean;
   /** Also yield every hidden file. */
   readonly listFiles: boolean;
+  /** Reads only the retention policy of each stream. */
+  readonly retentionOnly?: boolean;
   /** Undefined: the default of {@link CHECK_LIMITS}. */
   readonly settleMs: number | undefined;
 }
@@ -44,12 +46,10 @@ export async function* check(
   const forget = onAbort(signal, () => ending.abort(signal.reason));
   try {
     setMaxListeners(0, ending.signal); // One listener for each request that is in flight or waiting.
-    const named = new Map<number, StreamRecord>();
-    for (const name of request.streams) {
-      const stream = await findStream(deps, name, ending.signal);
-      named.set(stream.incarnation, stream);
-    }
-    const run = new CheckRun(deps, request, await openCheck(deps, ending.signal), [...named.values()]);
+    const named: CheckedStream[] = [];
+    for (const name of request.streams)
+      named.push(...(await targetsNamed(deps.catalog, name, ending.signal)));
+    const run = new CheckRun(deps, request, await openCheck(deps, ending.signal), named);
     yield* run.items(stop);
   } finally {
     forget();
@@ -61,14 +61,14 @@ class CheckRun {
   readonly #deps: CheckRunDeps;
   readonly #request: CheckRequest;
   readonly #checkDeps: CheckDeps;
-  readonly #named: readonly StreamRecord[];
+  readonly #named: readonly CheckedStream[];
   readonly #settleMs: number;
   readonly #startedMs: number;
   readonly #reasons = new Reasons();
   readonly #counts = { streamsDone: 0, streamsTotal: 0, damagedStreams: 0, damage: 0, notices: 0 };
   readonly #leftOut = { youngFiles: 0, days: 0 };
 
-  constructor(deps: CheckRunDeps, request: CheckRequest, opened: CheckDeps, named: readonly StreamRecord[]) {
+  constructor(deps: CheckRunDeps, request: CheckRequest, opened: CheckDeps, named: readonly CheckedStream[]) {
     const { takeTurn, clock } = deps;
     this.#deps = deps;
     this.#request = request;
@@ -94,9 +94,9 @@ class CheckRun {
     yield { kind: 'summary', summary: this.#summary() };
   }
 
-  async *#streams(): AsyncGenerator<readonly StreamRecord[], void, undefined> {
+  async *#streams(): AsyncGenerator<readonly CheckedStream[], void, undefined> {
     const { catalog } = this.#deps;
-    const pages = this.#named.length > 0 ? [this.#named] : catalog.activeStreams(this.#checkDeps.signal);
+    const pages = this.#named.length > 0 ? [this.#named] : allTargets(catalog, this.#checkDeps.signal);
     for await (const page of pages)
       yield page.filter(
         ({ state, tenant, name }) => state !== 'PURGED' && this.#request.mayRead(tenant, name),
@@ -109,10 +109,11 @@ class CheckRun {
     // A stream that waits for the caller to read its files holds them outside the budget.
     const limits = { width: this.#request.listFiles ? 1 : STREAMS_AT_ONCE, buffered: ITEMS_BUFFERED_MAX };
     const work = this.#checkOne.bind(this);
-    for await (const step of inOrder<StreamRecord, CheckItem>(this.#streams(), limits, work, stop)) {
+    for await (const step of inOrder<CheckedStream, CheckItem>(this.#streams(), limits, work, stop)) {
       if (step.kind === 'item') yield this.#counted(step.item);
       else if (this.#named.length === 0) tenants.add(step.unit.tenant);
     }
+    if (this.#request.retentionOnly === true) return;
     for (const tenant of tenants) {
       const isWanted = (name: string): boolean =>
         this.#request.mayRead(tenant, name) &&
@@ -123,7 +124,7 @@ class CheckRun {
     }
   }
 
-  async #checkOne(stream: StreamRecord, put: (item: CheckItem) => Promise<void>): Promise<void> {
+  async #checkOne(stream: CheckedStream, put: (item: CheckItem) => Promise<void>): Promise<void> {
     const { tenant, name } = stream;
     const deps: CheckDeps = this.#request.listFiles
       ? {
@@ -135,7 +136,12 @@ class CheckRun {
     await put({
       kind: 'stream',
       result: await containedCheck(
-        { ...deps, budget: this.#deps.budget, isUrgent: true },
+        {
+          ...deps,
+          budget: this.#deps.budget,
+          isUrgent: true,
+          retentionOnly: this.#request.retentionOnly === true,
+        },
         stream,
         previous && { ...previous, days: {} },
       ),

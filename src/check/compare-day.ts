@@ -1,6 +1,6 @@
 /** Compares the listing of one day with the manifests that name its files. It makes no request. */
 import type { Listed } from '../audit/lister.js';
-import type { Day, ManifestFile } from '../bucket-layout/live-format.js';
+import type { Day, ManifestFile, NamedPath } from '../bucket-layout/live-format.js';
 import type { DayListing } from './day-listing.js';
 import type { Fault } from './report.js';
 
@@ -14,6 +14,8 @@ export interface Manifest {
 /** A line of a manifest. */
 export interface Reference extends ManifestFile {
   readonly manifest: Manifest;
+  /** False: the file is in another folder, and the manifest has a finding for that. */
+  readonly isInside: boolean;
 }
 
 export interface DayFacts {
@@ -39,7 +41,7 @@ export function* compareDay(facts: DayFacts): Generator<Verdict> {
     yield entered.length === 0 ? judgeHidden(facts, object, all[0]) : judgeVisible(facts, object, entered);
   }
   for (const [id, all] of references) {
-    const reference = all.find(isEntered);
+    const reference = all.find((one) => isEntered(one) && one.isInside);
     if (reference !== undefined && !listing.data.has(id)) yield judgeMissing(facts, reference);
   }
 }
@@ -84,6 +86,11 @@ function judgeMissing(facts: DayFacts, { day, id, sizeBytes, rows, manifest }: R
   if (facts.mayBeExpired(manifest.day)) return 'expired';
   const file = { key: facts.prefix + id, sizeBytes, rows, note: `listed in ${manifest.object.key}` };
   return { kind: 'MISSING_FILE', day, file };
+}
+
+/** `file`: the snapshot or the manifest that has the path. */
+export function leadsOutside(day: Day, { key, sizeBytes }: Listed, { base, id }: NamedPath): Fault {
+  return { kind: 'PATH_OUTSIDE_STREAM', day, file: { key, sizeBytes, note: `names ${base}${id}` } };
 }
 
 /** Undefined: the manifest is entered at most once. */

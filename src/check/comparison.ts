@@ -4,27 +4,41 @@
  */
 import type { Listed } from '../audit/lister.js';
 import type { Day } from '../bucket-layout/live-format.js';
+import { leadsOutside } from './compare-day.js';
 import { DayListing } from './day-listing.js';
 import { Days } from './days.js';
-import type { CheckMemo } from './findings.js';
+import { registeredNodes } from './deployment.js';
+import type { CheckMemo, Seen } from './findings.js';
+import { Inventory } from './inventory.js';
 import type { CheckContext } from './metadata-reader.js';
 import type { CheckDeps } from './options.js';
-import { judgeAge, judgePolicy } from './retention.js';
+import { judgeAge, judgePolicy, latestPolicy, WRITER_SKEW_MS } from './retention.js';
 import { Snapshots, unchangedEntries, type Entry, type SnapshotFile } from './snapshots.js';
+import type { CheckedStream } from './targets.js';
+
+const DANGLING_REMARKS = { goneNode: '; its node is gone', waiting: '; a repair is waiting' };
 
 export interface ComparisonOptions extends Pick<CheckDeps, 'onHiddenFiles'> {
   readonly previous: CheckMemo | undefined;
-  readonly isHeld: boolean;
+  readonly stream: Pick<CheckedStream, 'tenant' | 'state' | 'hold'>;
   /** Reads no manifest, and looks only at the entries and at retention. */
   readonly entriesOnly?: boolean;
+}
+
+export interface DanglingEntry extends Entry {
+  /** The node of its snapshot is no longer registered. */
+  readonly isNodeGone: boolean;
 }
 
 export class Comparison {
   /** Undefined if they are not read yet, do not exist, or include an unusable one. */
   snapshots: Snapshots | undefined;
   policy: CheckMemo['retention'];
-  dangling: readonly Entry[] = [];
-  isRetentionBlocked = false;
+  dangling: readonly DanglingEntry[] = [];
+  #isRetentionBlocked = false;
+  readonly #inventory: Inventory;
+  /** The days of the policy when it was read once more, after the listing. */
+  #latestDays: number | undefined;
   readonly #context: CheckContext;
   readonly #options: ComparisonOptions;
   readonly #snapshotFiles: SnapshotFile[] = [];
@@ -41,6 +55,7 @@ export class Comparison {
     this.#context = context;
     this.#options = options;
     this.policy = options.previous?.retention;
+    this.#inventory = new Inventory(context, options.previous?.seen);
   }
 
   get hasSnapshots(): boolean {
@@ -59,6 +74,27 @@ export class Comparison {
     return Object.fromEntries(all.slice(-this.#context.limits.memoDaysMax));
   }
 
+  get seen(): Seen | undefined {
+    return this.#inventory.seen(this.#policies);
+  }
+
+  get #policies(): readonly (number | undefined)[] {
+    return [this.#options.previous?.retention?.days, this.snapshots?.retentionDays, this.#latestDays];
+  }
+
+  /** Why the next retention run would not remove the entries of a day that has a folder. Undefined: it would. */
+  healingObstacle(day: Day): string | undefined {
+    const { format, storeNowMs } = this.#context;
+    const obstacle = format.repair.obstacle(this.#options.stream.tenant);
+    if (obstacle !== undefined) return obstacle;
+    const days = this.snapshots?.retentionDays;
+    if (days === undefined) return 'the stream has no retention policy';
+    if (this.#isRetentionBlocked) return 'a folder without a valid date makes every retention run fail';
+    const coveredMs = format.expiryMs(day, days) + WRITER_SKEW_MS;
+    if (coveredMs <= storeNowMs()) return undefined;
+    return `the retention policy covers this day only from ${new Date(coveredMs).toISOString()}`;
+  }
+
   /** Takes the next page of the listing. Throws ListingFailed. */
   async add(page: readonly Listed[]): Promise<void> {
     const { format, prefix } = this.#context;
@@ -66,9 +102,10 @@ export class Comparison {
       if (this.#isAbandoned) return;
       if (!object.current) continue;
       const key = format.classify(object.key.slice(prefix.length));
+      this.#inventory.add(key, object);
       if (key.kind === 'other') continue;
       if (key.kind === 'snapshot') {
-        this.#addSnapshot({ ...object, hasPolicy: key.hasPolicy });
+        this.#addSnapshot({ ...object, hasPolicy: key.hasPolicy, nodeId: key.nodeId });
         continue;
       }
       if (!this.#hasBegun) await this.#begin();
@@ -82,6 +119,20 @@ export class Comparison {
     await this.#context.share.holdFiles(this.#listing?.objects ?? 0);
   }
 
+  /** Reports what the stream has lost as a whole. Call it after {@link finish}. Throws ListingFailed. */
+  async findLosses(isEmpty: boolean): Promise<void> {
+    const inventory = this.#inventory;
+    // Without the policy, a loss cannot be told from retention.
+    if (this.#isAbandoned || (this.hasSnapshots && this.snapshots === undefined)) return;
+    if (!isEmpty) await inventory.judgeSnapshots(this.#options.stream.state === 'ACTIVE');
+    if (inventory.hasLostDays(this.#policies)) {
+      const latest = await latestPolicy(this.#context, this.snapshots);
+      if (latest === 'unknown') return;
+      this.#latestDays = latest;
+    }
+    inventory.judgeDays(this.#policies);
+  }
+
   /** Call it after the last page. Throws ListingFailed. */
   async finish(): Promise<void> {
     if (!this.#hasBegun && !this.#isAbandoned) await this.#begin();
@@ -92,7 +143,7 @@ export class Comparison {
     for (const day of snapshots.days)
       if (!this.#listedDays.has(day)) this.#unmatched.set(day, snapshots.entriesOf(day));
     await this.#days?.secondRound();
-    await this.#confirmDangling();
+    await this.#confirmDangling(snapshots);
   }
 
   #addSnapshot(file: SnapshotFile): void {
@@ -111,18 +162,21 @@ export class Comparison {
 
   #addBlocker({ key, sizeBytes }: Listed): void {
     if (this.snapshots?.retentionDays === undefined) return;
-    this.isRetentionBlocked = true;
+    this.#isRetentionBlocked = true;
     this.#context.report.add({ kind: 'RETENTION_BLOCKED', file: { key, sizeBytes } });
   }
 
   async #begin(): Promise<void> {
     const context = this.#context;
-    const { previous, isHeld, entriesOnly, onHiddenFiles } = this.#options;
+    const { previous, stream, entriesOnly, onHiddenFiles } = this.#options;
     this.#hasBegun = true;
     if (this.hasSnapshots) this.snapshots = await Snapshots.read(context, this.#snapshotFiles);
     if (this.snapshots === undefined) return;
     if (entriesOnly !== true) this.#days = new Days(context, this.snapshots, previous, onHiddenFiles);
-    this.policy = await judgePolicy(context, this.snapshots, this.policy, isHeld);
+    this.policy = await judgePolicy(context, this.snapshots, this.policy, stream.hold !== undefined);
+    for (const day of this.snapshots.days)
+      for (const entry of this.snapshots.entriesOf(day))
+        if (!this.snapshots.isInside(entry)) context.report.add(leadsOutside(day, entry.snapshot, entry));
   }
 
   /** Judges the day that has ended in the listing, and begins the next. */
@@ -138,23 +192,37 @@ export class Comparison {
     if (ended === undefined) return;
     this.#listedDays.add(ended.day);
     // The remedy would delete data that is held.
-    if (!this.#options.isHeld) await judgeAge(this.#context, ended, this.policy);
+    if (this.#options.stream.hold === undefined) await judgeAge(this.#context, ended, this.policy);
     const unmatched = withoutManifest(snapshots.entriesOf(ended.day), ended);
     if (unmatched.length > 0) this.#unmatched.set(ended.day, unmatched);
     await this.#days?.firstRound(ended);
   }
 
   /** An entry dangles if it was there both before and after a listing that does not have its manifest. */
-  async #confirmDangling(): Promise<void> {
+  async #confirmDangling(snapshots: Snapshots): Promise<void> {
     const context = this.#context;
     const unmatched: Entry[][] = [];
-    for (const [day, entries] of [...this.#unmatched].sort(([one], [other]) => (one < other ? -1 : 1)))
-      unmatched.push(withoutManifest(entries, await DayListing.list(context, day)));
-    this.dangling = await unchangedEntries(context, unmatched.flat());
-    for (const { day, id, events, storedBytes, snapshot } of this.dangling) {
-      const note = `entered in ${snapshot.key} with ${events} events`;
+    const waitingDays = new Set<Day>();
+    for (const [day, all] of [...this.#unmatched].sort(([one], [other]) => (one < other ? -1 : 1))) {
+      const entries = all.filter((entry) => snapshots.isInside(entry));
+      if (entries.length === 0) continue;
+      const listing = await DayListing.list(context, day);
+      unmatched.push(withoutManifest(entries, listing));
+      if (listing.objects > 0 && this.healingObstacle(day) === undefined) waitingDays.add(day);
+    }
+    const entries = await unchangedEntries(context, unmatched.flat());
+    const hasOwner = entries.some(({ snapshot }) => snapshot.nodeId !== undefined);
+    const nodes = hasOwner ? await registeredNodes(context.lister) : undefined;
+    this.dangling = entries.map((entry) => {
+      const { nodeId } = entry.snapshot;
+      return { ...entry, isNodeGone: nodeId !== undefined && nodes?.has(nodeId) === false };
+    });
+    for (const { day, id, events, storedBytes, snapshot, isNodeGone } of this.dangling) {
+      const circumstance = isNodeGone ? 'goneNode' : waitingDays.has(day) ? 'waiting' : undefined;
+      const remark = circumstance === undefined ? '' : DANGLING_REMARKS[circumstance];
+      const note = `entered in ${snapshot.key} with ${events} events${remark}`;
       const file = { key: context.prefix + id, sizeBytes: storedBytes, note };
-      context.report.add({ kind: 'DANGLING_ENTRY', day, file });
+      context.report.add({ kind: 'DANGLING_ENTRY', day, file, circumstance });
     }
   }
 

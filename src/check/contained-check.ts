@@ -1,28 +1,31 @@
 /** Runs the check of one stream within the budget. A bug or a failure of the parser ends this check, and nothing else. */
-import type { StreamRecord } from '../catalog/types.js';
 import { errorText } from '../shared/error-text.js';
 import { SextonError } from '../shared/errors.js';
 import { FatalError } from '../shared/fatal.js';
 import type { CheckBudget } from './budget.js';
-import { checkStream } from './check-stream.js';
+import { checkRetention, checkStream } from './check-stream.js';
 import type { CheckMemo, StreamCheck } from './findings.js';
 import type { CheckDeps } from './options.js';
+import type { CheckedStream } from './targets.js';
 
 export interface ContainedDeps extends CheckDeps {
   readonly budget: CheckBudget;
   /** A person waits for the result. */
   readonly isUrgent: boolean;
+  /** Runs {@link checkRetention} instead. */
+  readonly retentionOnly?: boolean;
 }
 
 /** Like {@link checkStream}. It also throws FatalError, if the node's own storage fails. */
 export async function containedCheck(
   deps: ContainedDeps,
-  stream: StreamRecord,
+  stream: CheckedStream,
   previous: CheckMemo | undefined,
 ): Promise<StreamCheck> {
   const { budget, signal, isUrgent, onHiddenFiles } = deps;
   try {
     return await budget.withShare(signal, isUrgent, (share) => {
+      if (deps.retentionOnly === true) return checkRetention({ ...deps, share }, stream);
       const lending: Pick<CheckDeps, 'onHiddenFiles'> = onHiddenFiles
         ? { onHiddenFiles: (kind, files) => share.aside(() => onHiddenFiles(kind, files)) }
         : {};
@@ -30,15 +33,17 @@ export async function containedCheck(
     });
   } catch (error) {
     if (signal.aborted || error instanceof SextonError || error instanceof FatalError) throw error;
-    const { tenant, name, incarnation, prefix } = stream;
+    const { tenant, name, incarnation, prefix, state } = stream;
     const failure = `the check failed: ${errorText(error)}`;
     return {
       tenant,
       name,
       incarnation,
       prefix,
+      state,
       scope: 'USAGE_ONLY',
       findings: [],
+      damageIds: [],
       usage: undefined,
       leftOut: { youngFiles: 0, days: 0 },
       complete: false,

@@ -11,18 +11,20 @@
  */
 import { ListingFailed, type Listed } from '../audit/lister.js';
 import type { Day } from '../bucket-layout/live-format.js';
-import { compareDay, repeatedEntry, type Reference, type Verdict } from './compare-day.js';
+import { compareDay, leadsOutside, repeatedEntry, type Reference, type Verdict } from './compare-day.js';
 import { DayListing } from './day-listing.js';
+import { DAY_MS } from './day-set.js';
 import type { CheckFindingKind, CheckMemo, FindingFile } from './findings.js';
 import { readMetadata, type CheckContext, type Read } from './metadata-reader.js';
 import type { CheckDeps } from './options.js';
 import type { Fault } from './report.js';
-import { mayBeExpired } from './retention.js';
-import { daysOf, readSnapshot, type Snapshots } from './snapshots.js';
+import { latestPolicy, mayBeExpired, rememberedDays, WRITER_SKEW_MS } from './retention.js';
+import type { Snapshots } from './snapshots.js';
 
-const DAY_MS = 86_400_000;
 const FILES_PER_TURN = 5_000;
 const HIDDEN_FILES_PER_CALL = 1_000;
+/** Changes when the check looks for more, so that no day counts as sound by the verdict of an earlier version. */
+const RULES_VERSION = '2';
 
 /** What the second round needs from the first. */
 interface Suspect {
@@ -34,7 +36,8 @@ interface DayManifests {
   readonly references: Map<string, Reference[]>;
   /** To files in the folders of other days. */
   readonly strays: Reference[];
-  readonly repeated: Fault[];
+  /** What is wrong with the manifests themselves. */
+  readonly faults: Fault[];
 }
 
 /** The days of retention that were seen during the check, or by the one before. */
@@ -70,7 +73,7 @@ export class Days {
 
   async firstRound(listing: DayListing): Promise<void> {
     const { day } = listing;
-    const fingerprint = listing.fingerprint(this.#snapshots.entriesOf(day));
+    const fingerprint = RULES_VERSION + listing.fingerprint(this.#snapshots.entriesOf(day));
     if (listing.isTooLarge) this.#giveUp(day);
     else if (this.#previous?.days[day] === fingerprint || (await this.#isRight(listing)))
       this.fingerprints.set(day, fingerprint);
@@ -97,10 +100,10 @@ export class Days {
     const { day, manifests, settledFiles } = listing;
     const { report, limits } = this.#context;
     const read = await this.#readManifests(day, manifests);
-    if (read === 'absent') report.leftOut.days++;
+    if (read === 'absent') this.#leaveOutShrinking(day, await this.#policies(listing));
     if (typeof read === 'string') return false;
     let young = 0;
-    let faults = read.repeated.length;
+    let faults = read.faults.length;
     await this.#compare(listing, read, [], (verdict) => {
       if (verdict === 'young') young++;
       else faults++;
@@ -120,25 +123,35 @@ export class Days {
 
   async #confirm(day: Day): Promise<void> {
     const context = this.#context;
-    const { report } = context;
     const suspect = this.#suspects.get(day) ?? (await DayListing.list(context, day));
     const read = await this.#readManifests(day, suspect.manifests);
     if (read === 'unusable') return;
     const listing = await DayListing.list(context, day);
-    const policyFile = this.#snapshots.policy?.file;
-    const latest = policyFile && (await readSnapshot(context, policyFile));
-    if (latest === 'unusable') return;
-    // A run continues when its policy is changed, and a node may still have a policy that the file has lost.
-    const policies = [this.#previous?.retention?.days, this.#snapshots.retentionDays, daysOf(latest)];
-    const isBeingDeleted = latest === 'absent' || listing.settledFiles < suspect.settledFiles;
+    const policies = await this.#policies(listing);
+    if (policies === undefined) return;
     if (listing.isTooLarge) this.#giveUp(day);
-    else if (read === 'absent' || isBeingDeleted) report.leftOut.days++;
+    else if (read === 'absent' || listing.settledFiles < suspect.settledFiles)
+      this.#leaveOutShrinking(day, policies);
     else await this.#report(listing, read, policies);
+  }
+
+  /** Call it after the day was listed. A run continues when its policy is changed. Undefined: the check is incomplete. */
+  async #policies(listing: DayListing): Promise<Policies | undefined> {
+    const latest = await latestPolicy(this.#context, this.#snapshots);
+    const remembered = rememberedDays(this.#context, listing, this.#previous?.retention);
+    return latest === 'unknown' ? undefined : [remembered, this.#snapshots.retentionDays, latest];
+  }
+
+  /** A day that loses files cannot be judged. Only retention is an excuse for that. */
+  #leaveOutShrinking(day: Day, policies: Policies | undefined): void {
+    const { report } = this.#context;
+    if (policies?.some((days) => mayBeExpired(this.#context, day, days)) === true) report.leftOut.days++;
+    else report.incomplete.add(`${day} lost files during the check, and no retention policy covers that day`);
   }
 
   async #report(listing: DayListing, read: DayManifests, policies: Policies): Promise<void> {
     const { report } = this.#context;
-    for (const fault of read.repeated) report.add(fault);
+    for (const fault of read.faults) report.add(fault);
     for (const stray of this.#strays.get(listing.day) ?? []) addTo(read.references, stray.id, stray);
     const hidden = new Map<CheckFindingKind, FindingFile[]>();
     let expired = 0;
@@ -172,8 +185,12 @@ export class Days {
       isBeforeEntries: oldestDay === undefined || listing.day < oldestDay,
       mayBeExpired: (day) => policies.some((days) => mayBeExpired(context, day, days)),
     });
+    // Such a file would stay young, and would never be judged.
+    const latestMs = context.storeNowMs() + WRITER_SKEW_MS;
     let files = 0;
     for (const verdict of verdicts) {
+      if (verdict === 'young' && listing.newestMs > latestMs)
+        context.report.incomplete.add(`${listing.day} has a file whose time of writing lies in the future`);
       if (verdict !== 'right') take(verdict);
       if (++files % FILES_PER_TURN === 0) await context.takeTurn();
     }
@@ -182,7 +199,7 @@ export class Days {
   /** `absent`: one of them was deleted after it was listed. */
   async #readManifests(day: Day, manifests: Suspect['manifests']): Promise<Read<DayManifests>> {
     const context = this.#context;
-    const read: DayManifests = { references: new Map(), strays: [], repeated: [] };
+    const read: DayManifests = { references: new Map(), strays: [], faults: [] };
     let failure: 'absent' | 'unusable' | undefined;
     let count = 0;
     for (const [id, object] of manifests) {
@@ -194,10 +211,14 @@ export class Days {
       }
       const manifest = { day, object, timesEntered: this.#snapshots.timesEntered(id) };
       const repeated = repeatedEntry(manifest, files);
-      if (repeated !== undefined) read.repeated.push(repeated);
+      if (repeated !== undefined) read.faults.push(repeated);
+      const outside = files.find((file) => !this.#snapshots.isInside(file));
+      if (outside !== undefined && manifest.timesEntered > 0)
+        read.faults.push(leadsOutside(day, object, outside));
       for (const file of files) {
-        if (file.day === day) addTo(read.references, file.id, { ...file, manifest });
-        else read.strays.push({ ...file, manifest });
+        const reference = { ...file, manifest, isInside: this.#snapshots.isInside(file) };
+        if (file.day === day) addTo(read.references, file.id, reference);
+        else read.strays.push(reference);
         if (++count % FILES_PER_TURN === 0) await context.takeTurn();
       }
       if (count > context.limits.dayFilesMax) {

@@ -1,13 +1,17 @@
 /** The results of a check. All of them are plain data that survives JSON. */
+import type { StreamState } from '../catalog/types.js';
 import type { Day, Explanation, FormatFindingKind } from '../bucket-layout/live-format.js';
 
-export type CheckFindingKind = FormatFindingKind | 'OLD_VERSIONS' | 'UNFINISHED_UPLOADS';
+export type CheckFindingKind = FormatFindingKind | 'MISSING_DATA' | 'OLD_VERSIONS' | 'UNFINISHED_UPLOADS';
 
 /** DAMAGE: queries are wrong or fail, or data is kept or deleted against the operator's will. NOTICE: worth knowing. */
 export type Severity = 'DAMAGE' | 'NOTICE';
 
 /** In the order in which findings are reported. */
 export const SEVERITIES: Readonly<Record<CheckFindingKind, Severity>> = {
+  MISSING_DATA: 'DAMAGE',
+  MISSING_SNAPSHOT: 'DAMAGE',
+  PATH_OUTSIDE_STREAM: 'DAMAGE',
   FILE_IN_NO_MANIFEST: 'DAMAGE',
   MANIFEST_IN_NO_SNAPSHOT: 'DAMAGE',
   DANGLING_ENTRY: 'DAMAGE',
@@ -28,6 +32,8 @@ export const SEVERITIES: Readonly<Record<CheckFindingKind, Severity>> = {
   UNFINISHED_UPLOADS: 'NOTICE',
 };
 
+export const DAMAGE_IDS_MAX = 10_000;
+
 export interface FindingFile {
   /** The whole key. It is text from the bucket: escape it for display. */
   readonly key: string;
@@ -42,6 +48,8 @@ export interface FindingFile {
 export interface CheckFinding extends Explanation {
   readonly kind: CheckFindingKind;
   readonly severity: Severity;
+  /** It is damage, all of which an operator has acknowledged. Its severity is therefore NOTICE. */
+  readonly isAcknowledged?: true;
   /** The oldest of the affected days, at most `sampleMax`. */
   readonly days: readonly Day[];
   readonly dayCount: number;
@@ -68,15 +76,25 @@ export interface StreamUsage {
 export interface LeftOut {
   /** Files that are younger than `settleMs` and that no snapshot leads to yet. */
   readonly youngFiles: number;
-  /** Days that retention may be deleting, or that lost files during the check. */
+  /** Days that retention may be deleting, and their neighbours. */
   readonly days: number;
+}
+
+/** The data that earlier checks saw, including what is lost by now. An empty object: the stream had objects. */
+export interface Seen {
+  /** Those with data, see `day-set.ts`. Absent: the stream never had a snapshot. */
+  readonly days?: string;
+  /** The first and the last data file of the newest day. */
+  readonly newest?: { readonly day: Day; readonly ids: readonly string[] };
 }
 
 /** What the next check of the same stream needs. About 30 bytes for each day, for at most `memoDaysMax` days. */
 export interface CheckMemo {
   readonly incarnation: number;
-  /** The last policy that was seen, and since when (store's clock). A lost policy stays, without that time. */
-  readonly retention?: { readonly days: number; readonly sinceMs?: number };
+  /** The last policy that was seen, and since when (store's clock). A lost policy stays, with `lostMs` instead. */
+  readonly retention?: { readonly days: number; readonly sinceMs?: number; readonly lostMs?: number };
+  /** Absent: no check has seen an object. */
+  readonly seen?: Seen;
   /** Fingerprints of the days in which nothing was wrong. Their manifests are not read again while they match. */
   readonly days: Readonly<Record<Day, string>>;
 }
@@ -86,13 +104,17 @@ export interface StreamCheck {
   readonly name: string;
   readonly incarnation: number;
   readonly prefix: string;
+  readonly state: StreamState;
   /**
    * COMPARED: snapshots and manifests were compared with the bucket. USAGE_ONLY: the layout has no such files, or the stream
-   * has no snapshot. GONE: the purge of the stream began during the check, and there are no findings.
+   * has no snapshot. GONE: the purge of the stream has begun, and only RETENTION_ON_HOLD is reported. RETENTION_ONLY: only
+   * the policy was read.
    */
-  readonly scope: 'COMPARED' | 'USAGE_ONLY' | 'GONE';
+  readonly scope: 'COMPARED' | 'USAGE_ONLY' | 'GONE' | 'RETENTION_ONLY';
   readonly findings: readonly CheckFinding[];
-  /** Undefined: the listing failed. */
+  /** What an operator may acknowledge: one for each kind and day of damage, at most {@link DAMAGE_IDS_MAX}. */
+  readonly damageIds: readonly string[];
+  /** Undefined: the stream was not listed. */
   readonly usage: StreamUsage | undefined;
   readonly leftOut: LeftOut;
   /** False: the findings are true, but there may be more. */
@@ -155,7 +177,7 @@ export type CheckItem =
   | { readonly kind: 'progress'; readonly progress: CheckProgress }
   | { readonly kind: 'summary'; readonly summary: CheckSummary };
 
-/** One day with dangling entries. */
+/** One day with dangling entries. Those of nodes that are gone are a step of their own. */
 export interface RepairStep {
   readonly day: Day;
   readonly entries: number;
@@ -172,6 +194,6 @@ export interface RepairStep {
 export interface RepairResult {
   /** Empty: the stream has no dangling entry. */
   readonly steps: readonly RepairStep[];
-  /** What the operator must do now. Undefined if no step will heal an entry. */
+  /** What the operator must do now, in one or more lines. Undefined if nothing will heal an entry. */
   readonly nextStep: string | undefined;
 }

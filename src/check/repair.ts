@@ -4,24 +4,29 @@
  *
  * The repair writes only where the policy already covers the day, and only into an empty folder. It therefore gives
  * retention nothing to delete but its own object.
+ *
+ * Only a running node removes the entries of its snapshot. For a node that is gone, the repair describes the edit and leaves it
+ * to the operator: Sexton cannot prove that the node is stopped, and a running node would overwrite the edit or lose entries.
  */
 import type { AuditDeps } from '../audit/audit.js';
 import { notReady } from '../audit/bucket-facts.js';
 import { ListingFailed } from '../audit/lister.js';
 import type { Day } from '../bucket-layout/live-format.js';
-import type { StreamRecord } from '../catalog/types.js';
 import { ObjectStoreError } from '../objectstore/object-store.js';
 import { contextOf, liveFormatOf } from './check-stream.js';
-import { Comparison } from './comparison.js';
+import { Comparison, type DanglingEntry } from './comparison.js';
 import { hasObjects } from './day-listing.js';
 import type { RepairResult, RepairStep } from './findings.js';
 import type { CheckContext } from './metadata-reader.js';
-import { findStream, openCheck, type RequestDeps, type StreamName } from './open.js';
-import { WRITER_SKEW_MS } from './retention.js';
+import { openCheck, type RequestDeps, type StreamName } from './open.js';
+import { INTERNAL_INCARNATION, targetsNamed, type CheckedStream } from './targets.js';
 
 const CONTENT = new TextEncoder().encode(
   'Written by `sexton check --repair`. The next retention run removes this folder and its dangling entries.\n',
 );
+
+/** One answer describes the edit for this many entries. The next repair describes the rest. */
+const EDITED_ENTRIES_MAX = 500;
 
 export interface RepairRequest extends StreamName {
   /** Only these days, for example those of a preview. Undefined: all. */
@@ -38,22 +43,24 @@ export async function repair(
   request: RepairRequest,
   signal: AbortSignal,
 ): Promise<RepairResult> {
-  const stream = await findStream(deps, request, signal);
-  const format = liveFormatOf(stream);
-  if (format === undefined || stream.state === 'PURGED') return { steps: [], nextStep: undefined };
+  const targets = await targetsNamed(deps.catalog, request, signal);
+  // The others are only examined, for the reason of the refusal.
+  const stream = targets.find(({ state }) => state === 'ACTIVE') ?? targets.at(-1);
+  const format = stream && liveFormatOf(stream);
+  if (stream === undefined || format === undefined || stream.state === 'PURGED')
+    return { steps: [], nextStep: undefined };
   const opened = await openCheck(deps, signal);
   const [context, comparison] = await deps.budget.withShare(signal, true, async (share) => {
     const shared = { ...contextOf({ ...opened, share }, stream), format };
-    return [shared, await examine(shared, deps.store.description)] as const;
+    return [shared, await examine(shared, stream, deps.store.description)] as const;
   });
-  const entriesByDay = new Map<Day, number>();
-  for (const { day } of comparison.dangling)
-    if (request.days?.includes(day) ?? true) entriesByDay.set(day, (entriesByDay.get(day) ?? 0) + 1);
+  const dangling = comparison.dangling.filter(({ day }) => request.days?.includes(day) ?? true);
+  const healable = dangling.filter(({ isNodeGone }) => !isNodeGone);
 
   const steps: RepairStep[] = [];
-  for (const [day, entries] of [...entriesByDay].sort(([one], [other]) => (one < other ? -1 : 1))) {
+  for (const [day, { length: entries }] of grouped(healable, (entry) => entry.day)) {
     const key = context.prefix + format.folderOf(day) + format.repair.fileName;
-    const reason = format.repair.obstacle(stream.tenant) ?? policyObstacle(context, comparison, day);
+    const reason = comparison.healingObstacle(day);
     const outcome: Outcome =
       reason === undefined
         ? await repairDay({ deps, context, stream, signal }, day, request.preview ? undefined : key)
@@ -61,11 +68,42 @@ export async function repair(
     steps.push({ day, entries, key, ...outcome });
   }
   const willHeal = steps.some(({ outcome }) => outcome !== 'REFUSED' && outcome !== 'FAILED');
-  return { steps, nextStep: willHeal ? format.repair.nextStep : undefined };
+  const ofGoneNodes = dangling.filter(({ isNodeGone }) => isNodeGone);
+  const nextSteps = [...(willHeal ? [format.repair.nextStep] : []), ...editsFor(context, ofGoneNodes)];
+  return {
+    steps: [...steps, ...refusalsFor(ofGoneNodes)],
+    nextStep: nextSteps.length === 0 ? undefined : nextSteps.join('\n'),
+  };
 }
 
-async function examine(context: CheckContext, description: string): Promise<Comparison> {
-  const comparison = new Comparison(context, { previous: undefined, isHeld: false, entriesOnly: true });
+function refusalsFor(ofGoneNodes: readonly DanglingEntry[]): RepairStep[] {
+  return grouped(ofGoneNodes, ({ snapshot }) => snapshot.key).flatMap(([key, ofNode]) =>
+    grouped(ofNode, ({ day }) => day).map(([day, { length: entries }]) => {
+      const reason = `the node of ${key} is no longer registered, so only an edit of that snapshot helps`;
+      return { day, entries, key, outcome: 'REFUSED', reason };
+    }),
+  );
+}
+
+function editsFor({ format }: CheckContext, ofGoneNodes: readonly DanglingEntry[]): string[] {
+  return grouped(ofGoneNodes.slice(0, EDITED_ENTRIES_MAX), ({ snapshot }) => snapshot.key).map(
+    ([key, ofNode]) => format.repair.editOf(key, [...new Set(ofNode.map(({ path }) => path))]),
+  );
+}
+
+/** In the order of the keys. */
+function grouped<T>(items: readonly T[], keyOf: (item: T) => string): [string, T[]][] {
+  const groups = new Map<string, T[]>(items.map((item) => [keyOf(item), []]));
+  for (const item of items) groups.get(keyOf(item))?.push(item);
+  return [...groups].sort(([one], [other]) => (one < other ? -1 : 1));
+}
+
+async function examine(
+  context: CheckContext,
+  stream: CheckedStream,
+  description: string,
+): Promise<Comparison> {
+  const comparison = new Comparison(context, { previous: undefined, stream, entriesOnly: true });
   try {
     for await (const page of context.lister.objects(context.prefix)) await comparison.add(page);
     await comparison.finish();
@@ -77,20 +115,8 @@ async function examine(context: CheckContext, description: string): Promise<Comp
   return comparison;
 }
 
-function policyObstacle(
-  { format, storeNowMs }: CheckContext,
-  comparison: Comparison,
-  day: Day,
-): string | undefined {
-  const days = comparison.snapshots?.retentionDays;
-  if (days === undefined) return 'the stream has no retention policy';
-  if (comparison.isRetentionBlocked) return 'a folder without a valid date makes every retention run fail';
-  const coveredMs = format.expiryMs(day, days) + WRITER_SKEW_MS;
-  if (coveredMs <= storeNowMs()) return undefined;
-  return `the retention policy covers this day only from ${new Date(coveredMs).toISOString()}`;
-}
-
-function streamObstacle(stream: StreamRecord, now: StreamRecord | undefined): string | undefined {
+function streamObstacle(stream: CheckedStream, now: CheckedStream | undefined): string | undefined {
+  if (stream.incarnation === INTERNAL_INCARNATION) return undefined;
   if (now?.incarnation !== stream.incarnation || now.state !== 'ACTIVE') return 'the stream is deleted';
   return now.hold === undefined ? undefined : 'the stream is held';
 }
@@ -98,7 +124,7 @@ function streamObstacle(stream: StreamRecord, now: StreamRecord | undefined): st
 interface Repairing {
   readonly deps: AuditDeps;
   readonly context: CheckContext;
-  readonly stream: StreamRecord;
+  readonly stream: CheckedStream;
   readonly signal: AbortSignal;
 }
 

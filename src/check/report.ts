@@ -1,7 +1,22 @@
 /** Collects what the check of one stream finds. Its size does not depend on the number of affected files. */
-import type { Day, Explanation, FindingFacts, LiveFormat } from '../bucket-layout/live-format.js';
+import { createHash } from 'node:crypto';
+import {
+  checkCommand,
+  type Circumstance,
+  type Day,
+  type Explanation,
+  type FindingFacts,
+  type LiveFormat,
+} from '../bucket-layout/live-format.js';
 import { addCounts } from '../objectstore/store-numbers.js';
-import { SEVERITIES, type CheckFinding, type CheckFindingKind, type FindingFile } from './findings.js';
+import { ONGOING_DAMAGE } from '../shared/ongoing-damage.js';
+import {
+  DAMAGE_IDS_MAX,
+  SEVERITIES,
+  type CheckFinding,
+  type CheckFindingKind,
+  type FindingFile,
+} from './findings.js';
 
 const REASONS_MAX = 3;
 
@@ -25,6 +40,25 @@ const UNFINISHED_UPLOADS: Explanation = {
   remedy: 'Add a lifecycle rule that aborts incomplete multipart uploads.',
 };
 
+function explainMissingData(facts: FindingFacts): Explanation {
+  const { dayCount, circumstances } = facts;
+  const days = `${dayCount.toLocaleString('en-US')} ${dayCount === 1 ? 'day' : 'days'}`;
+  const remedy = `Restore the objects from old versions, a replica or a backup. Do not delete the stream before that: its purge removes old versions too. If the loss is intended or final, run ${checkCommand(facts, '--acknowledge')}.`;
+  if (circumstances.emptied !== undefined)
+    return {
+      effect: `The stream is empty. An earlier scan saw ${dayCount === 0 ? 'objects' : `data of ${days}`} in it.`,
+      cause:
+        "Sexton did not delete it. Somebody deleted the stream outside Sexton, for example in Parseable's console, or a lifecycle rule of the bucket did.",
+      remedy,
+    };
+  return {
+    effect: `The data of ${days} is gone. An earlier scan saw it.`,
+    cause:
+      'Neither Sexton nor a retention policy that a scan saw has deleted it. The stream was deleted outside Sexton and created again, or a person or a lifecycle rule deleted the days, or a shorter policy was in force between two scans.',
+    remedy,
+  };
+}
+
 /** One file or folder that belongs to a finding. */
 export interface Fault {
   readonly kind: CheckFindingKind;
@@ -33,9 +67,10 @@ export interface Fault {
   /** For a folder. Default 1. */
   readonly objects?: number;
   readonly surplusRows?: number;
+  readonly circumstance?: Circumstance | undefined;
 }
 
-type StreamFacts = Pick<FindingFacts, 'retentionDays' | 'hasTenant'> & {
+type StreamFacts = Pick<FindingFacts, 'retentionDays' | 'tenant' | 'name'> & {
   readonly oldestEntryDay: Day | undefined;
 };
 
@@ -46,6 +81,9 @@ interface Sum {
   surplusRows: number;
   readonly days: Set<Day>;
   readonly files: FindingFile[];
+  readonly circumstances: Partial<Record<Circumstance, number>>;
+  /** Of damage that may be acknowledged, by day or ''. A sum of hashes does not depend on the order of the files. */
+  readonly hashes: Map<Day, bigint>;
 }
 
 /** Why something is incomplete. Only the first reasons are kept. */
@@ -75,10 +113,11 @@ export class Report {
     this.#sampleMax = sampleMax;
   }
 
-  add({ kind, day, file, objects = 1, surplusRows = 0 }: Fault): void {
+  add({ kind, day, file, objects = 1, surplusRows = 0, circumstance }: Fault): void {
     let sum = this.#sums.get(kind);
     if (sum === undefined) {
-      sum = { objects: 0, bytes: 0, rows: 0, surplusRows: 0, days: new Set(), files: [] };
+      const counts = { objects: 0, bytes: 0, rows: 0, surplusRows: 0 };
+      sum = { ...counts, days: new Set(), files: [], circumstances: {}, hashes: new Map() };
       this.#sums.set(kind, sum);
     }
     sum.objects += objects;
@@ -87,6 +126,12 @@ export class Report {
     sum.surplusRows = addCounts(sum.surplusRows, surplusRows);
     if (day !== undefined) sum.days.add(day);
     if (sum.files.length < this.#sampleMax) sum.files.push(file);
+    if (circumstance !== undefined)
+      sum.circumstances[circumstance] = (sum.circumstances[circumstance] ?? 0) + 1;
+    if (SEVERITIES[kind] !== 'DAMAGE' || ONGOING_DAMAGE.has(kind)) return;
+    const hash = createHash('sha256').update(`${kind} ${day} ${objects} ${surplusRows} ${file.key}`).digest();
+    const before = sum.hashes.get(day ?? '') ?? 0n;
+    sum.hashes.set(day ?? '', BigInt.asUintN(64, before + hash.readBigUInt64BE()));
   }
 
   /** `key`: the file or folder that exceeds a limit. */
@@ -95,31 +140,59 @@ export class Report {
     this.incomplete.addLasting(reason);
   }
 
-  findings(format: LiveFormat | undefined, stream: StreamFacts): CheckFinding[] {
+  get damageIds(): string[] {
+    const hashes = [...this.#sums.values()].flatMap((sum) => [...sum.hashes.values()]);
+    return hashes.slice(0, DAMAGE_IDS_MAX).map(damageIdOf);
+  }
+
+  /** `acknowledged`: ids of known damage. */
+  findings(
+    format: LiveFormat | undefined,
+    stream: StreamFacts,
+    acknowledged: ReadonlySet<unknown> = new Set(),
+  ): CheckFinding[] {
     return (Object.keys(SEVERITIES) as CheckFindingKind[]).flatMap((kind) => {
       const sum = this.#sums.get(kind);
       if (sum === undefined) return [];
-      const { objects, bytes, rows, surplusRows, files } = sum;
+      const { objects, bytes, rows, surplusRows, files, circumstances, hashes } = sum;
       const days = [...sum.days].sort();
       const dayCount = days.length;
       const isBeforeEntries = stream.oldestEntryDay === undefined || (days[0] ?? '') < stream.oldestEntryDay;
-      const facts = { ...stream, objects, rows, surplusRows, dayCount, isBeforeEntries };
+      const facts = { ...stream, objects, rows, surplusRows, dayCount, isBeforeEntries, circumstances };
+      const { effect, cause, remedy } = explain(kind, format, facts);
+      const fresh = [...hashes].flatMap(([day, hash]) => (acknowledged.has(damageIdOf(hash)) ? [] : [day]));
+      const isKnown = fresh.length < hashes.size;
       return {
         kind,
-        severity: SEVERITIES[kind],
+        ...(isKnown && fresh.length === 0
+          ? { severity: 'NOTICE', isAcknowledged: true }
+          : { severity: SEVERITIES[kind] }),
         days: days.slice(0, this.#sampleMax),
         dayCount,
         objects,
         bytes,
         rows: WITH_ROWS.has(kind) ? rows : undefined,
         files,
-        ...explain(kind, format, facts),
+        effect: isKnown && fresh.length > 0 ? `${effect} ${newDamageText(fresh, this.#sampleMax)}` : effect,
+        cause,
+        remedy,
       };
     });
   }
 }
 
+function damageIdOf(hash: bigint): string {
+  return hash.toString(36);
+}
+
+function newDamageText(days: readonly Day[], countMax: number): string {
+  const named = days.toSorted().map((day) => day || 'the stream as a whole');
+  const more = days.length > countMax ? ` and ${days.length - countMax} more` : '';
+  return `Not acknowledged yet: ${named.slice(0, countMax).join(', ')}${more}.`;
+}
+
 function explain(kind: CheckFindingKind, format: LiveFormat | undefined, facts: FindingFacts): Explanation {
+  if (kind === 'MISSING_DATA') return explainMissingData(facts);
   if (kind === 'OLD_VERSIONS') return OLD_VERSIONS;
   if (kind === 'UNFINISHED_UPLOADS') return UNFINISHED_UPLOADS;
   if (format === undefined) throw new Error(`${kind} was found in a stream without snapshots and manifests`);

@@ -3,7 +3,7 @@ import type { Day } from '../bucket-layout/live-format.js';
 import { hasObjects, type DayListing } from './day-listing.js';
 import type { CheckMemo } from './findings.js';
 import { writtenMs, type CheckContext } from './metadata-reader.js';
-import type { Snapshots } from './snapshots.js';
+import { daysOf, readSnapshot, type Snapshots } from './snapshots.js';
 
 /** The clock of the node that runs retention may differ from the store's by this much. */
 export const WRITER_SKEW_MS = 3_600_000;
@@ -13,17 +13,17 @@ type Policy = CheckMemo['retention'];
 /** Returns the policy to remember. Throws ListingFailed. */
 export async function judgePolicy(
   context: CheckContext,
-  { policy }: Snapshots,
+  { policy }: Pick<Snapshots, 'policy'>,
   previous: Policy,
   isHeld: boolean,
 ): Promise<Policy> {
-  if (policy === undefined) return previous && { days: previous.days };
-  const { retention } = policy;
-  const file = { key: policy.file.key, sizeBytes: policy.file.sizeBytes };
+  const retention = policy?.retention ?? 'absent';
+  const key = context.prefix + context.format.snapshots.policyKey;
+  const file = { key, sizeBytes: policy?.file.sizeBytes ?? 0 };
   if (retention === 'off') return undefined;
   if (retention === 'absent') {
     if (previous !== undefined) context.report.add({ kind: 'RETENTION_LOST', file });
-    return previous && { days: previous.days };
+    return previous && { days: previous.days, lostMs: previous.lostMs ?? context.storeNowMs() };
   }
   if (isHeld) context.report.add({ kind: 'RETENTION_ON_HOLD', file });
   const { days } = retention;
@@ -52,4 +52,31 @@ export async function judgeAge(context: CheckContext, listing: DayListing, polic
 export function mayBeExpired(context: CheckContext, day: Day, retentionDays: number | undefined): boolean {
   if (retentionDays === undefined) return false;
   return context.format.expiryMs(day, retentionDays) <= context.storeNowMs() + WRITER_SKEW_MS;
+}
+
+/**
+ * The days of the policy that an earlier check saw, if a node may still be applying it to this day. A node keeps a policy that
+ * the file has lost until it stops. A day that has outlasted a run shows that no node has the policy any more.
+ */
+export function rememberedDays(
+  { format, settledMs }: CheckContext,
+  { day, newestMs }: DayListing,
+  policy: Policy,
+): number | undefined {
+  if (policy?.lostMs === undefined) return policy?.days;
+  const dueMs = Math.max(format.expiryMs(day, policy.days), newestMs, policy.lostMs);
+  return dueMs < settledMs - format.retentionPeriodMs ? undefined : policy.days;
+}
+
+/**
+ * Reads the policy again, because it can be set and run during the check. `unknown`: the check is incomplete.
+ * Throws ListingFailed.
+ */
+export async function latestPolicy(
+  context: CheckContext,
+  snapshots: Snapshots | undefined,
+): Promise<number | undefined | 'unknown'> {
+  const policyFile = snapshots?.policy?.file;
+  const latest = policyFile && (await readSnapshot(context, policyFile));
+  return latest === 'unusable' ? 'unknown' : daysOf(latest);
 }

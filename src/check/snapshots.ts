@@ -1,27 +1,30 @@
 /** The snapshots of one stream: all their entries by day, and the retention policy. */
 import type { Listed } from '../audit/lister.js';
-import type { Day, Snapshot, SnapshotEntry } from '../bucket-layout/live-format.js';
+import type { Day, NamedPath, Snapshot, SnapshotEntry } from '../bucket-layout/live-format.js';
 import { forEachParallel } from '../shared/parallel.js';
-import { readMetadata, type CheckContext, type Read } from './metadata-reader.js';
+import { basesInside } from './deployment.js';
+import { readMetadata, type CheckContext } from './metadata-reader.js';
 
 const READS_AT_ONCE = 4;
 
 export interface SnapshotFile extends Listed {
   readonly hasPolicy: boolean;
+  readonly nodeId: string | undefined;
 }
 
 export interface Entry extends SnapshotEntry {
-  readonly snapshot: Listed;
+  readonly snapshot: SnapshotFile;
 }
 
 export class Snapshots {
   /** The file that has the policy, or would have it. */
   policy: { readonly file: Listed; readonly retention: Snapshot['retention'] } | undefined;
   oldestDay: Day | undefined;
+  #basesInside: ReadonlySet<string> = new Set();
   readonly #byDay = new Map<Day, Entry[]>();
   readonly #times = new Map<string, number>();
 
-  /** Undefined: one of the files cannot be used, so nothing can be said about any manifest. */
+  /** Undefined: one of the files cannot be used, so nothing can be said about any manifest. Throws ListingFailed. */
   static async read(context: CheckContext, files: readonly SnapshotFile[]): Promise<Snapshots | undefined> {
     const { limits, report } = context;
     const snapshots = new Snapshots();
@@ -29,8 +32,6 @@ export class Snapshots {
     let usable = 0;
     await forEachParallel<SnapshotFile>([files], READS_AT_ONCE, async (file) => {
       const read = await readSnapshot(context, file);
-      if (read === 'absent')
-        report.incomplete.add(`${JSON.stringify(file.key)} was deleted during the check`);
       if (typeof read === 'string') return;
       entries += read.entries.length;
       if (entries > limits.entriesMax) return;
@@ -39,7 +40,15 @@ export class Snapshots {
     });
     if (entries > limits.entriesMax)
       report.overLimit(context.prefix, `the snapshots have more than ${limits.entriesMax} entries`);
-    return usable === files.length ? snapshots : undefined;
+    if (usable < files.length) return undefined;
+    const bases = new Set([...snapshots.#byDay.values()].flat().map(({ base }) => base));
+    snapshots.#basesInside = await basesInside(context.lister, context.prefix, bases);
+    return snapshots;
+  }
+
+  /** Whether a path in a snapshot or a manifest leads into the stream. */
+  isInside({ base }: NamedPath): boolean {
+    return this.#basesInside.has(base);
   }
 
   get days(): Iterable<Day> {
@@ -71,12 +80,16 @@ export class Snapshots {
   }
 }
 
-export function readSnapshot(context: CheckContext, file: Listed): Promise<Read<Snapshot>> {
-  return readMetadata(context, file, 'snapshot');
+/** For a file that was listed. `unusable`: the check is incomplete. */
+export async function readSnapshot(context: CheckContext, file: Listed): Promise<Snapshot | 'unusable'> {
+  const read = await readMetadata(context, file, 'snapshot');
+  if (read !== 'absent') return read;
+  context.report.incomplete.add(`${JSON.stringify(file.key)} was deleted during the check`);
+  return 'unusable';
 }
 
-export function daysOf(read: Read<Pick<Snapshot, 'retention'>> | undefined): number | undefined {
-  return typeof read === 'object' && typeof read.retention === 'object' ? read.retention.days : undefined;
+export function daysOf(read: Pick<Snapshot, 'retention'> | undefined): number | undefined {
+  return typeof read?.retention === 'object' ? read.retention.days : undefined;
 }
 
 /**

@@ -47,12 +47,12 @@ export async function checkStatistics(
     if (!(error instanceof ListingFailed)) throw error;
     return { found: [], incompleteReason: error.message };
   }
-  const facts = { hasTenant: tenant !== '', retentionDays: undefined, oldestEntryDay: undefined };
+  const facts = { tenant, retentionDays: undefined, oldestEntryDay: undefined };
   const found = [...byName].flatMap(([name, purged]) =>
     purged === undefined
       ? []
       : purged.report
-          .findings(format, facts)
+          .findings(format, { ...facts, name })
           .map((finding) => ({ tenant, name, incarnation: purged.stream.incarnation, finding })),
   );
   return { found, incompleteReason: undefined };

@@ -1,5 +1,6 @@
 /** Validates findings and memos that were stored as JSON and are read back. Anyone may have written them. */
 import { isObject } from '../bucket-layout/json-pieces.js';
+import { isEncodedDays } from './day-set.js';
 import { SEVERITIES, type CheckFinding, type CheckFindingKind, type CheckMemo } from './findings.js';
 
 const isCount = (value: unknown): boolean =>
@@ -12,10 +13,11 @@ const isListOf = (value: unknown, isValid: (item: unknown) => boolean): boolean 
 
 export function isCheckMemo(value: unknown): value is CheckMemo {
   if (!isObject(value)) return false;
-  const { incarnation, retention, days } = value;
+  const { incarnation, retention, seen, days } = value;
   return (
     isCount(incarnation) &&
     isAbsentOr(retention, isPolicy) &&
+    isAbsentOr(seen, isSeen) &&
     isObject(days) &&
     Object.values(days).every(isText)
   );
@@ -28,7 +30,9 @@ export function isCheckFinding(value: unknown): value is CheckFinding {
   return (
     isText(severity) &&
     isText(kind) &&
-    SEVERITIES[kind as CheckFindingKind] === severity &&
+    (value['isAcknowledged'] === true
+      ? SEVERITIES[kind as CheckFindingKind] === 'DAMAGE' && severity === 'NOTICE'
+      : SEVERITIES[kind as CheckFindingKind] === severity) &&
     [effect, cause, remedy].every(isText) &&
     [dayCount, objects, bytes].every(isCount) &&
     isAbsentOr(rows, isCount) &&
@@ -38,7 +42,17 @@ export function isCheckFinding(value: unknown): value is CheckFinding {
 }
 
 function isPolicy(value: unknown): boolean {
-  return isObject(value) && isCount(value['days']) && isAbsentOr(value['sinceMs'], Number.isFinite);
+  if (!isObject(value)) return false;
+  const { days, sinceMs, lostMs } = value;
+  return isCount(days) && [sinceMs, lostMs].every((timeMs) => isAbsentOr(timeMs, Number.isFinite));
+}
+
+function isSeen(value: unknown): boolean {
+  return (
+    isObject(value) &&
+    isAbsentOr(value['days'], (days) => typeof days === 'string' && isEncodedDays(days)) &&
+    isAbsentOr(value['newest'], (one) => isObject(one) && isText(one['day']) && isListOf(one['ids'], isText))
+  );
 }
 
 function isFile(value: unknown): boolean {

@@ -8,13 +8,14 @@ import type { OutputFormat } from './client-options.js';
 import { type CliIo, tableColumns } from './io.js';
 import {
   CHECK_COLUMNS,
+  checkedName,
   checkHeaderText,
   checkProgressText,
   checkRow,
   checkSummaryText,
   findingText,
 } from './render/check.js';
-import { counted, qualifiedName } from './render/cluster.js';
+import { counted } from './render/cluster.js';
 import { ProgressLine } from './render/progress-line.js';
 import { RowBuffer } from './render/row-buffer.js';
 import { paintFor } from './render/style.js';
@@ -34,6 +35,7 @@ export class CheckPrinter {
   readonly #rows: RowBuffer;
   readonly #explained = { damage: [] as string[], notices: [] as string[] };
   #unexplained = 0;
+  #onlyCounted = 0;
   #header: CheckHeader | undefined;
 
   /** `writeKeys` receives the list of hidden files. */
@@ -61,8 +63,10 @@ export class CheckPrinter {
     } else if (item.kind === 'summary') {
       this.flush();
       if (item.streamCount === 0)
-        this.#write("No stream is ACTIVE. 'sexton adopt --all' finds the streams in the bucket.\n");
-      this.#write(checkSummaryText(item, this.#header));
+        this.#write(
+          "No stream is ACTIVE or DELETED. 'sexton adopt --all' finds the streams in the bucket.\n",
+        );
+      this.#write(checkSummaryText(item, this.#header, this.#onlyCounted));
     } else {
       this.#add(item);
     }
@@ -79,10 +83,11 @@ export class CheckPrinter {
 
   #add(result: StreamCheck | PurgedStreamCheck): void {
     this.#rows.add(checkRow(result));
+    if (result.kind === 'stream' && result.scope === 'USAGE_ONLY') this.#onlyCounted++;
     for (const finding of result.findings) {
       const list = finding.severity === 'NOTICE' ? 'notices' : 'damage';
       if (this.#explained[list].length >= EXPLAINED_MAX[list]) this.#unexplained++;
-      else this.#explained[list].push(findingText(qualifiedName(result), finding, this.#look));
+      else this.#explained[list].push(findingText(checkedName(result), finding, this.#look));
     }
   }
 

@@ -27,14 +27,14 @@ export async function repairStreams(
     .filter(({ days }) => days.length > 0);
   if (planned.length === 0) {
     const why = previews.every(({ steps }) => steps.length === 0)
-      ? ' --repair heals only dangling entries, and none was found.'
+      ? ' --repair heals only dangling entries of ACTIVE streams, and none was found.'
       : '';
     io.stderr(`\nNothing was changed.${why}\n${nextSteps(previews)}`);
     return undefined;
   }
   const objects = counted(planned.flatMap(({ days }) => days).length, 'object');
   if (!yes && io.ask === undefined) {
-    io.stderr(`\nNothing was changed. Use --yes to write ${objects}.\n`);
+    io.stderr(`\nNothing was changed. Use --yes to write ${objects}.\n${nextSteps(previews)}`);
     return undefined;
   }
   if (!yes && !isYes((await io.ask?.(`\nWrite ${objects}? Nothing is deleted or rewritten. [y/N] `)) ?? '')) {
@@ -42,7 +42,7 @@ export async function repairStreams(
     return EXIT_STATUS.INTERRUPTED;
   }
   const repairs = await repairEach(io, output, client, planned);
-  io.stderr(`\n${nextSteps(repairs)}`);
+  io.stderr(`\n${nextSteps([...previews, ...repairs])}`);
   const hasFailed = repairs.some(({ steps }) => steps.some(({ outcome }) => outcome === 'FAILED'));
   return hasFailed ? EXIT_STATUS.ERROR : undefined;
 }
@@ -74,6 +74,8 @@ async function repairEach(
 }
 
 function nextSteps(repairs: readonly Repair[]): string {
-  const texts = new Set(repairs.map(({ nextStep }) => nextStep).filter((text) => text !== ''));
+  const texts = new Set(
+    repairs.flatMap(({ nextStep }) => nextStep.split('\n')).filter((text) => text !== ''),
+  );
   return [...texts].map((text) => `${printable(text)}\n`).join('');
 }

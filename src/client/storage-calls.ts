@@ -10,16 +10,18 @@ import { wireDuration } from './convert/streams.js';
 import { toUsagePage } from './convert/usage.js';
 import { within } from './options.js';
 import { fromOneNode } from './streams/from-one-node.js';
-import type { CheckItem, RepairAnswer, StreamUsage, UsagePage } from './types.js';
+import type { CheckItem, RepairAnswer, StreamCheck, StreamUsage, UsagePage } from './types.js';
 
 /** Which streams to check, and how. */
 export interface CheckInput {
-  /** At most 1,000. Default: all ACTIVE streams that the caller may see. */
+  /** At most 1,000. A name means each of its incarnations with data. Default: all that are ACTIVE, DELETED or held. */
   readonly streams?: readonly StreamName[];
   /** Files that are younger than this are never reported as hidden. Default 15 minutes, at most 7 days. */
   readonly settleTimeMs?: number;
   /** Also yield all hidden files. A finding has only the first 20. */
   readonly listHiddenFiles?: boolean;
+  /** Read only the retention policy of each stream, to find RETENTION_ON_HOLD quickly. */
+  readonly retentionOnly?: boolean;
 }
 
 /** The stream to repair. */
@@ -69,7 +71,7 @@ export class StorageCalls {
     input: CheckInput = {},
     { signal }: Pick<CallOptions, 'signal'> = {},
   ): AsyncGenerator<CheckItem, void, undefined> {
-    const { streams = [], settleTimeMs, listHiddenFiles = false } = input;
+    const { streams = [], settleTimeMs, listHiddenFiles = false, retentionOnly = false } = input;
     const request = {
       streams: streams.map(({ tenant = '', name }) => ({ tenant, name })),
       settleTime:
@@ -77,6 +79,7 @@ export class StorageCalls {
           ? null
           : wireDuration(within('settle_time', settleTimeMs, 0, TEN_YEARS_MS)),
       listHiddenFiles,
+      retentionOnly,
     };
     const { transport } = this.#deps;
     const open = transport.checkStreams?.bind(transport);
@@ -115,6 +118,24 @@ export class StorageCalls {
       .then(toRepairAnswer, explainOldNode);
   }
 
+  /**
+   * Records the damage in the result of a check as known, in place of what was recorded before. Later checks and scans report it
+   * as a notice, until it grows. Repeating it is harmless. STREAM_NOT_FOUND, STORAGE_NOT_READY.
+   */
+  async acknowledgeDamage(
+    {
+      tenant,
+      name,
+      incarnation,
+      damageIds,
+    }: Pick<StreamCheck, 'tenant' | 'name' | 'incarnation' | 'damageIds'>,
+    options: CallOptions = {},
+  ): Promise<void> {
+    const kind = { write: true, repeatable: true, route: 'any' } as const;
+    const request = { tenant, name, incarnation, damageIds: [...damageIds] };
+    await this.#calls.call('AcknowledgeDamage', request, kind, options).catch(explainOldNode);
+  }
+
   /** Returns one page of streams with their sizes, at once, from the last scan. The first page also has the totals. */
   async listUsagePage(input: ListUsageInput = {}, options: CallOptions = {}): Promise<UsagePage> {
     const { name = '', order = 'SIZE', includeDetails = false } = input;
@@ -150,6 +171,6 @@ function explainOldNode(error: unknown): never {
     error.metadata['grpc_code'] === undefined
   )
     throw error;
-  const text = 'a node runs an older version of Sexton, without checks and scans; upgrade all members';
+  const text = 'a node runs an older version of Sexton, without this method; upgrade all members';
   throw new SextonError('UNIMPLEMENTED', text, { metadata: error.metadata, cause: error });
 }

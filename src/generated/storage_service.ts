@@ -3,6 +3,8 @@ import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-load
 
 import type { Duration as _google_protobuf_Duration, Duration__Output as _google_protobuf_Duration__Output } from './google/protobuf/Duration.js';
 import type { Timestamp as _google_protobuf_Timestamp, Timestamp__Output as _google_protobuf_Timestamp__Output } from './google/protobuf/Timestamp.js';
+import type { AcknowledgeDamageRequest as _sexton_v1_AcknowledgeDamageRequest, AcknowledgeDamageRequest__Output as _sexton_v1_AcknowledgeDamageRequest__Output } from './sexton/v1/AcknowledgeDamageRequest.js';
+import type { AcknowledgeDamageResponse as _sexton_v1_AcknowledgeDamageResponse, AcknowledgeDamageResponse__Output as _sexton_v1_AcknowledgeDamageResponse__Output } from './sexton/v1/AcknowledgeDamageResponse.js';
 import type { AdoptStreamRequest as _sexton_v1_AdoptStreamRequest, AdoptStreamRequest__Output as _sexton_v1_AdoptStreamRequest__Output } from './sexton/v1/AdoptStreamRequest.js';
 import type { AdoptStreamResponse as _sexton_v1_AdoptStreamResponse, AdoptStreamResponse__Output as _sexton_v1_AdoptStreamResponse__Output } from './sexton/v1/AdoptStreamResponse.js';
 import type { Amount as _sexton_v1_Amount, Amount__Output as _sexton_v1_Amount__Output } from './sexton/v1/Amount.js';
@@ -83,6 +85,8 @@ export interface ProtoGrpcType {
   }
   sexton: {
     v1: {
+      AcknowledgeDamageRequest: MessageTypeDefinition<_sexton_v1_AcknowledgeDamageRequest, _sexton_v1_AcknowledgeDamageRequest__Output>
+      AcknowledgeDamageResponse: MessageTypeDefinition<_sexton_v1_AcknowledgeDamageResponse, _sexton_v1_AcknowledgeDamageResponse__Output>
       AdoptAs: EnumTypeDefinition
       AdoptStreamRequest: MessageTypeDefinition<_sexton_v1_AdoptStreamRequest, _sexton_v1_AdoptStreamRequest__Output>
       AdoptStreamResponse: MessageTypeDefinition<_sexton_v1_AdoptStreamResponse, _sexton_v1_AdoptStreamResponse__Output>

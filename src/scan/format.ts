@@ -137,6 +137,7 @@ const RESULT_FIELDS = {
     live: USAGE,
     deleted: USAGE,
     unknown: AMOUNT,
+    internal: optional(AMOUNT),
     residue: AMOUNT,
     streams: count,
     damagedStreams: count,

@@ -44,6 +44,8 @@ export interface ScanTotals {
   readonly deleted: Usage;
   /** Complete streams that the catalog does not know. */
   readonly unknown: Amount;
+  /** The writer's own streams, which are never adopted. They do not count as unknown. Absent: none. */
+  readonly internal?: Amount | undefined;
   /** Unfinished uploads count as objects without bytes. */
   readonly residue: Amount;
   /** Streams of the catalog that have objects. */

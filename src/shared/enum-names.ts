@@ -108,13 +108,16 @@ export const CHECK_FINDING_KINDS = [
   'STATISTICS_OF_PURGED',
   'OLD_VERSIONS',
   'UNFINISHED_UPLOADS',
+  'MISSING_DATA',
+  'MISSING_SNAPSHOT',
+  'PATH_OUTSIDE_STREAM',
 ] as const;
 
 /** The values of `CheckSeverity`. */
 export const CHECK_SEVERITIES = ['DAMAGE', 'NOTICE'] as const;
 
 /** The values of `CheckScope`. */
-export const CHECK_SCOPES = ['COMPARED', 'USAGE_ONLY', 'GONE'] as const;
+export const CHECK_SCOPES = ['COMPARED', 'USAGE_ONLY', 'GONE', 'RETENTION_ONLY'] as const;
 
 /** The values of `RepairOutcome`. */
 export const REPAIR_OUTCOMES = ['PLANNED', 'WRITTEN', 'WAITING', 'REFUSED', 'FAILED'] as const;

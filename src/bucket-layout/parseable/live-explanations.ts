@@ -1,11 +1,14 @@
 /** What each finding means for the users of a Parseable stream, how it usually comes about, and what removes it. Pure. */
-import type { Explanation, FindingFacts, FormatFindingKind } from '../live-format.js';
+import { checkCommand, type Explanation, type FindingFacts, type FormatFindingKind } from '../live-format.js';
 
-const SET_POLICY = 'PUT /api/v1/logstream/NAME/retention';
-const RECOVER_FILES =
-  'These files usually hold real events. List them with `sexton check --files`, send their rows to Parseable again, and then move the files out of the stream.';
+const FIX_HOSTNAME =
+  'Upgrade Parseable to a version after 2.9.5 that has its pull request 1752, or give each node a fixed hostname.';
 const EDIT_SNAPSHOT = 'stop the node that owns the snapshot and remove';
 
+const setPolicy = ({ name }: FindingFacts): string =>
+  `PUT /api/v1/logstream/${encodeURIComponent(name)}/retention`;
+const recoverFiles = (facts: FindingFacts): string =>
+  `These files usually hold real events. List them with ${checkCommand(facts, '--files')}, send their rows to Parseable again, and then move the files out of the stream.`;
 const count = (number: number, noun: string): string =>
   `${number.toLocaleString('en-US')} ${noun}${number === 1 ? '' : 's'}`;
 const repeated = ({ rows, surplusRows }: FindingFacts): string =>
@@ -16,34 +19,47 @@ const overdue = ({ dayCount, retentionDays }: FindingFacts): string =>
   `The bucket still holds ${count(dayCount, 'day')} that the retention of ${count(retentionDays ?? 0, 'day')} should delete.`;
 
 const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => Explanation>> = {
+  MISSING_SNAPSHOT: () => ({
+    effect:
+      'Parseable no longer knows the stream, or forgets it at its next start. Queries return none of the stored rows. The files are still in the bucket.',
+    cause:
+      'Something has deleted the folder .stream/: a lifecycle rule of the bucket, or a delete in Parseable that was interrupted.',
+    remedy:
+      'Do not delete the stream: its purge would destroy the files. Check the lifecycle rules. Restore .stream/ from old versions or from a backup, and restart the nodes.',
+  }),
+  PATH_OUTSIDE_STREAM: ({ dayCount }) => ({
+    effect: `Parseable looks for the files of ${count(dayCount, 'day')} in another folder. Queries return none of their rows, or the rows of another stream.`,
+    cause: 'The folder of the stream was renamed or copied, or was moved from a local disk to a bucket.',
+    remedy:
+      'Move the folder back to the place that the paths name. Or stop the nodes, and correct each manifest_path in the snapshots and each file_path in the manifests.',
+  }),
   FILE_IN_NO_MANIFEST: (facts) => ({
     effect: `Queries omit the rows of ${count(facts.objects, 'file')}, without an error.${unlessListed(facts)}`,
     cause:
       'A node has overwritten its manifest, usually after its hostname changed during the day. Or a node stopped in the middle of an upload.',
-    remedy: `Start any node that is down, and give each node a fixed hostname. ${RECOVER_FILES}`,
+    remedy: `Start any node that is down. ${FIX_HOSTNAME} ${recoverFiles(facts)}`,
   }),
   MANIFEST_IN_NO_SNAPSHOT: (facts) => ({
     effect: `Queries omit ${count(facts.rows, 'row')} in ${count(facts.objects, 'file')}, without an error.${unlessListed(facts)}`,
     cause:
       'A node that had forgotten the stream wrote an empty snapshot, or its snapshot was deleted. Or a node stopped in the middle of an upload.',
-    remedy: `Start any node that is down. If the bucket has an earlier version of the snapshot, stop the node and copy the lost entries from it. ${RECOVER_FILES}`,
+    remedy: `Start any node that is down. If the bucket has an earlier version of the snapshot, stop the node and copy the lost entries from it. ${recoverFiles(facts)}`,
   }),
-  DANGLING_ENTRY: ({ dayCount }) => ({
-    effect: `POST /api/v1/counts answers 400 for every range that includes ${dayCount === 1 ? 'this day' : 'one of these days'}, and the statistics are too high. SQL does not fail.`,
-    cause: 'An ingest node was down while retention ran, or somebody deleted a manifest.',
-    remedy: `Run \`sexton check --repair\`. For a day that retention does not cover, restore the manifest, or ${EDIT_SNAPSHOT} the entry.`,
+  DANGLING_ENTRY: (facts) => ({
+    effect: `POST /api/v1/counts answers 400 for every range that includes ${facts.dayCount === 1 ? 'this day' : 'one of these days'}, and the statistics are too high. SQL does not fail.`,
+    cause: 'An ingest node was down or removed when retention ran, or somebody deleted a manifest.',
+    remedy: danglingRemedy(facts),
   }),
   DUPLICATE_ENTRY: (facts) => ({
     effect: repeated(facts),
     cause:
       'The hostname of a node changed during the day. Or a node uploaded into a day that retention had deleted while the node was down.',
-    remedy: `Give each node a fixed hostname. Wait until retention deletes the day, or ${EDIT_SNAPSHOT} the repeated entries after that day has ended.`,
+    remedy: `${FIX_HOSTNAME} Wait until retention deletes the day, or ${EDIT_SNAPSHOT} the repeated entries after that day has ended.`,
   }),
   DUPLICATE_FILE: (facts) => ({
     effect: repeated(facts),
     cause: 'A node stopped in the middle of an upload, and repeated it under another hostname.',
-    remedy:
-      'Give each node a fixed hostname. Wait until retention deletes the day, or remove the files from one of the manifests after that day has ended.',
+    remedy: `${FIX_HOSTNAME} Wait until retention deletes the day, or remove the files from one of the manifests after that day has ended.`,
   }),
   MISSING_FILE: ({ objects, rows }) => ({
     effect: `The bucket has lost ${count(rows, 'row')} in ${count(objects, 'file')}. Queries that need such a file fail.`,
@@ -80,27 +96,30 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
   }),
   RETENTION_STALLED: (facts) => ({
     effect: `${overdue(facts)} Queries over a partly deleted day can fail.`,
-    cause: facts.hasTenant
-      ? 'Parseable removes the entries of a stream that has a tenant, but does not delete its data.'
-      : 'The query or standalone node was down at midnight, was stopped during the run, or may not delete objects.',
-    remedy: facts.hasTenant
-      ? 'Delete the folders of these days yourself, once no snapshot has an entry for them.'
-      : 'Restart the query or standalone node, which begins a retention run, and read its log.',
+    cause:
+      facts.tenant !== ''
+        ? 'Parseable removes the entries of a stream that has a tenant, but does not delete its data.'
+        : 'The query or standalone node was down at midnight, was stopped during the run, or may not delete objects.',
+    remedy:
+      facts.tenant !== ''
+        ? 'Delete the folders of these days yourself, once no snapshot has an entry for them.'
+        : 'Restart the query or standalone node, which begins a retention run, and read its log.',
   }),
   RETENTION_BLOCKED: () => ({
     effect: 'Every retention run of this stream fails, and deletes nothing.',
     cause: 'The name of a folder begins with "date" and does not contain a valid date.',
     remedy: 'Move the folder out of the stream.',
   }),
-  RETENTION_LOST: ({ retentionDays }) => ({
-    effect: `The stream had a retention of ${count(retentionDays ?? 0, 'day')}, and now has no policy. It will grow without a limit.`,
-    cause: 'A second query node has loaded the stream, and has written its metadata without the policy.',
-    remedy: `Set the policy again with ${SET_POLICY}. To keep all data, set it to [].`,
+  RETENTION_LOST: (facts) => ({
+    effect: `The stream had a retention of ${count(facts.retentionDays ?? 0, 'day')}, and now has no policy. It will grow without a limit.`,
+    cause:
+      'A second query node has loaded the stream, and has written its metadata without the policy. Or that file was deleted.',
+    remedy: `Set the policy again with ${setPolicy(facts)}. To keep all data, set it to [].`,
   }),
-  RETENTION_ON_HOLD: ({ retentionDays }) => ({
-    effect: `Parseable deletes events after ${count(retentionDays ?? 0, 'day')}, although the stream is held.`,
+  RETENTION_ON_HOLD: (facts) => ({
+    effect: `Parseable deletes events after ${count(facts.retentionDays ?? 0, 'day')}, although the stream is held.`,
     cause: "A hold stops Sexton's purges. It does not stop Parseable's retention.",
-    remedy: `Set the policy to [] with ${SET_POLICY}, or release the hold.`,
+    remedy: `Remove the policy: send ${setPolicy(facts)} with the body [] to Parseable.`,
   }),
   STATISTICS_OF_PURGED: ({ objects }) => ({
     effect: `Queries on pstats still return frequent values of this purged stream, from ${count(objects, 'file')}.`,
@@ -112,4 +131,29 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
 
 export function explainFinding(kind: FormatFindingKind, facts: FindingFacts): Explanation {
   return EXPLANATIONS[kind](facts);
+}
+
+/** The paths are text from the bucket. In JSON and without an apostrophe, a shell passes them on unchanged. */
+export function explainEdit(snapshotKey: string, paths: readonly string[]): string {
+  const list = JSON.stringify(paths).replaceAll("'", '\\u0027');
+  return [
+    `Make sure that the node of ${JSON.stringify(snapshotKey)} is stopped for good. Download that object as old.json, keep this copy, and replace the object with new.json:`,
+    `  jq -c --argjson gone '${list}' '.snapshot.manifest_list |= map(select(.manifest_path | IN($gone[]) | not))' old.json > new.json`,
+  ].join('\n');
+}
+
+function danglingRemedy(facts: FindingFacts): string {
+  const { waiting = 0, goneNode = 0 } = facts.circumstances;
+  const repair = checkCommand(facts, '--repair');
+  const share = (entries: number): string => `${entries} of ${facts.objects} entries`;
+  return [
+    waiting > 0 &&
+      `A repair is waiting for ${share(waiting)}: the next retention run removes them, at local midnight or when the query or standalone node starts. Every ingest node must be up then.`,
+    goneNode > 0 &&
+      `No retention run removes ${share(goneNode)}, because their node is no longer registered. ${repair} prints the edit that does.`,
+    waiting + goneNode < facts.objects &&
+      `Run ${repair}. For a day that retention does not cover, restore the manifest, or ${EDIT_SNAPSHOT} the entry.`,
+  ]
+    .filter((sentence) => sentence !== false)
+    .join(' ');
 }

@@ -32,11 +32,12 @@ export function manifestParser(): FileParser<readonly ManifestFile[]> {
 }
 
 function entryOf(item: JsonObject): SnapshotEntry | undefined {
-  const path = dayPathOf(item['manifest_path']);
+  const { manifest_path: path } = item;
+  const named = dayPathOf(path);
   // Old versions wrote no statistics.
   const { events_ingested: events = 0, storage_size: storedBytes = 0 } = item;
-  return path !== undefined && isCount(events) && isCount(storedBytes)
-    ? { ...path, events, storedBytes }
+  return named !== undefined && typeof path === 'string' && isCount(events) && isCount(storedBytes)
+    ? { ...named, path, events, storedBytes }
     : undefined;
 }
 

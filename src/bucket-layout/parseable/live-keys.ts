@@ -6,14 +6,15 @@
  *   date=D/<writer>.manifest.json
  *   date=D/hour=H/minute=M/[key=value/]<file>.parquet
  */
-import type { Day, DayPath, LiveKey } from '../live-format.js';
+import type { Day, LiveKey, NamedPath } from '../live-format.js';
+import { PARSEABLE_KEYS } from './keys.js';
 import { decodeParseableSegment } from './prefix.js';
 import { isStreamJson, METADATA_FOLDER } from './stream-metadata.js';
 
-const POLICY_FILE = `${METADATA_FOLDER}.stream.json`;
+export const POLICY_FILE = `${METADATA_FOLDER}.stream.json`;
 const IN_DAY = /^date=(\d{4}-\d\d-\d\d)\//;
 /** On a local disk, paths begin with the directory of the store. */
-const PATH_IN_DAY = /^(?:.*\/)?(date=(\d{4}-\d\d-\d\d)\/(?:hour=.*|[^/]*))$/s;
+const PATH_IN_DAY = /^(|.*?\/)(date=(\d{4}-\d\d-\d\d)\/(?:hour=.*|[^/]*))$/s;
 /** Retention reads these positions of every folder whose name begins with `date`, and fails if they are not a date. */
 const READ_AS_DATE = /^date.(\d{4}).(\d\d).(\d\d)/;
 const STATISTICS_FOLDER = /\/dataset_name=([^/]+)\//;
@@ -28,8 +29,11 @@ export function classifyLiveKey(relative: string): LiveKey {
     if (isDirectlyInDay && relative.endsWith('manifest.json')) return { kind: 'manifest', day, id };
     return { kind: relative.endsWith('.parquet') ? 'data' : 'otherInDay', day, id };
   }
-  if (relative.startsWith(METADATA_FOLDER) && isStreamJson(relative))
-    return { kind: 'snapshot', hasPolicy: relative === POLICY_FILE };
+  if (relative.startsWith(METADATA_FOLDER) && isStreamJson(relative)) {
+    const part = PARSEABLE_KEYS.partOf(relative);
+    const nodeId = 'nodeId' in part ? part.nodeId : undefined;
+    return { kind: 'snapshot', hasPolicy: relative === POLICY_FILE, nodeId };
+  }
   if (!relative.startsWith('date') || !relative.includes('/')) return { kind: 'other' };
   const date = READ_AS_DATE.exec(relative)?.slice(1).join('-');
   return { kind: date !== undefined && isDay(date) ? 'other' : 'blocksRetention' };
@@ -40,10 +44,11 @@ export function folderOfDay(day: Day): string {
 }
 
 /** For a path in a snapshot or a manifest. Undefined: it does not lie in the folder of a day. */
-export function dayPathOf(path: unknown): DayPath | undefined {
+export function dayPathOf(path: unknown): NamedPath | undefined {
   if (typeof path !== 'string' || path.length > PATH_LENGTH_MAX) return undefined;
-  const [, relative, day] = PATH_IN_DAY.exec(path) ?? [];
-  return relative === undefined || day === undefined || !isDay(day) ? undefined : { day, id: idOf(relative) };
+  const [, base = '', relative, day] = PATH_IN_DAY.exec(path) ?? [];
+  if (relative === undefined || day === undefined || !isDay(day)) return undefined;
+  return { day, id: idOf(relative), base: idOf(base) };
 }
 
 export function streamOfStatistics(relative: string): string | undefined {
@@ -61,7 +66,7 @@ function isDay(text: string): boolean {
  * Values of custom partitions are percent-encoded in the keys of a bucket, but not on a local disk, and not always in
  * metadata. A value may itself contain percent signs. In the id, only bytes outside printable ASCII are encoded.
  */
-function idOf(relative: string): string {
+export function idOf(relative: string): string {
   if (!/[^ -$&-~]/.test(relative)) return relative;
   let bytes = Array.from(new TextEncoder().encode(relative), (byte) => String.fromCharCode(byte)).join('');
   for (let level = 0; level < ENCODING_LEVELS_MAX; level++)

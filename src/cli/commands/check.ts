@@ -1,20 +1,23 @@
-/** `sexton check`: compares the snapshots and manifests of live streams with the bucket. Only --repair writes to the bucket. */
+/** `sexton check`: compares the snapshots and manifests of live streams with the bucket. Only --repair and --acknowledge write. */
 import { type Command, Option } from 'commander';
-import type { SextonClient, StreamName } from '../../client/index.js';
+import type { SextonClient, StreamCheck, StreamName } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
+import { acknowledgeStreams } from '../check-acknowledge.js';
 import { CheckPrinter } from '../check-printer.js';
 import { repairStreams } from '../check-repair.js';
 import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-options.js';
 import { parseDuration } from '../duration.js';
 import { CHECK_BUCKET } from '../error-advice.js';
 import type { CliIo } from '../io.js';
+import { qualifiedName } from '../render/cluster.js';
 import { parseStreamName } from './parse.js';
 
 interface CheckFlags extends ClientFlags {
   readonly settleTime?: number;
   readonly files: boolean;
   readonly repair: boolean;
+  readonly acknowledge: boolean;
   readonly yes: boolean;
 }
 
@@ -24,14 +27,15 @@ Examples:
   sexton check
   sexton check web acme/api -o json            # one line for each stream, then a summary
   sexton check web --files > hidden.txt
-  sexton check web --repair                    # shows what it would write, and asks`;
+  sexton check web --repair                    # shows what it would write, and asks
+  sexton check web --acknowledge               # the alarm then shows only new damage`;
 
 export function addCheck(program: Command, io: CliIo, exit: (status: number) => void): void {
   addClientOptions(
     program
       .command('check [streams...]')
       .description(
-        'find hidden, repeated and missing data in live streams; default: all; only --repair writes',
+        'find hidden, repeated and missing data in streams; default: all that are ACTIVE, DELETED or held',
       ),
   )
     .addOption(
@@ -42,11 +46,23 @@ export function addCheck(program: Command, io: CliIo, exit: (status: number) => 
     )
     .option('--files', 'print the key of every hidden file; the tables then go to stderr', false)
     .option('--repair', 'heal dangling entries, after a preview; deletes and rewrites nothing', false)
-    .option('--yes', 'with --repair: do not ask', false)
+    .addOption(
+      new Option(
+        '--acknowledge',
+        'record the damage of the named streams as known; it is then a notice until it grows',
+      )
+        .default(false)
+        .conflicts('repair'),
+    )
+    .option('--yes', 'with --repair or --acknowledge: do not ask', false)
     .addHelpText('after', HELP)
     .action(async (names: readonly string[], flags: CheckFlags, command: Command) => {
-      if (!flags.repair && command.getOptionValueSource('yes') === 'cli')
-        command.error('error: --yes has no effect without --repair: add that, or omit --yes');
+      if (!flags.repair && !flags.acknowledge && command.getOptionValueSource('yes') === 'cli')
+        command.error('error: --yes has no effect without --repair or --acknowledge: add one, or omit --yes');
+      if (flags.acknowledge && names.length === 0)
+        command.error(
+          'error: --acknowledge needs the names of the streams, as in: sexton check web --acknowledge',
+        );
       exit(await withClient(io, flags, (client) => run(io, names.map(parseStreamName), flags, client)));
     });
 }
@@ -68,13 +84,15 @@ async function run(
     listHiddenFiles: files,
     ...(settleTime === undefined ? {} : { settleTimeMs: settleTime }),
   });
-  const dangling: StreamName[] = [];
+  const dangling = new Map<string, StreamName>();
+  const checked: StreamCheck[] = [];
   let status: number = EXIT_STATUS.OK;
   try {
     for await (const item of items) {
       printer.print(item);
+      if (item.kind === 'stream' && flags.acknowledge) checked.push(item);
       if (item.kind === 'stream' && item.findings.some(({ kind }) => kind === 'DANGLING_ENTRY'))
-        dangling.push({ tenant: item.tenant, name: item.name });
+        dangling.set(qualifiedName(item), { tenant: item.tenant, name: item.name });
       if (item.kind === 'summary' && !item.complete) {
         const text = `the check is not complete: ${item.incompleteReasons.join('; ')}. Correct the cause, and repeat the check`;
         status = reportError(io, new Error(text), output, CHECK_BUCKET);
@@ -86,8 +104,12 @@ async function run(
     // Also print what was found before a failure or an interrupt.
     printer.flush();
   }
+  if (flags.acknowledge) return (await acknowledgeStreams(reportIo, flags, client, checked)) ?? status;
   // The damage stays until the next retention run, so a repair does not make the status 0.
-  return (flags.repair ? await repairStreams(reportIo, flags, client, dangling) : undefined) ?? status;
+  return (
+    (flags.repair ? await repairStreams(reportIo, flags, client, [...dangling.values()]) : undefined) ??
+    status
+  );
 }
 
 /** What the last scan counted in these streams, for the estimate. Undefined: not known. */

@@ -45,10 +45,10 @@ export function checkHeaderText({ description, streamCount }: CheckHeader): stri
 
 export function checkRow(result: StreamCheck | PurgedStreamCheck): string[] {
   const stored = result.kind === 'stream' ? result.stored : undefined;
-  const kinds = result.findings.map(({ kind }) => kind).join(', ');
+  const kinds = result.findings.map(titleOf).join(', ');
   const [verdict, remark] = verdictOf(result);
   return [
-    qualifiedName(result),
+    checkedName(result),
     verdict,
     stored === undefined ? '-' : count(stored.objectCount),
     stored === undefined ? '-' : bytes(stored.byteCount),
@@ -56,12 +56,29 @@ export function checkRow(result: StreamCheck | PurgedStreamCheck): string[] {
   ];
 }
 
+/** A name can have several incarnations with data, but only one that is ACTIVE. */
+export function checkedName(result: StreamCheck | PurgedStreamCheck): string {
+  const isDeleted = result.kind === 'stream' && (result.state === 'DELETED' || result.state === 'PURGING');
+  return qualifiedName(result) + (isDeleted ? ` (${result.state}, incarnation ${result.incarnation})` : '');
+}
+
+function titleOf({ kind, acknowledged }: CheckFinding): string {
+  return acknowledged ? `${kind} (acknowledged)` : kind;
+}
+
 function verdictOf(result: StreamCheck | PurgedStreamCheck): readonly [verdict: string, remark: string] {
-  if (result.kind === 'purgedStream' || result.scope === 'GONE') return ['PURGED', ''];
+  if (result.kind === 'purgedStream') return ['PURGED', ''];
   const reasons = result.incompleteReasons.join('; ');
   if (result.findings.some(({ severity }) => severity === 'DAMAGE')) return ['DAMAGE', reasons];
+  if (result.scope === 'GONE') return ['PURGING', ''];
   if (!result.complete) return ['INCOMPLETE', reasons];
   if (result.scope === 'USAGE_ONLY') return ['COUNTED', 'no snapshot to compare with'];
+  const { youngFiles, days } = result.leftOut;
+  const leftOut = [
+    youngFiles > 0 && counted(youngFiles, 'young file'),
+    days > 0 && counted(days, 'expired day'),
+  ].filter((part) => part !== false);
+  if (leftOut.length > 0) return ['PARTIAL', `not compared yet: ${leftOut.join(', ')}`];
   return [result.findings.length === 0 ? 'OK' : 'NOTICE', ''];
 }
 
@@ -76,9 +93,11 @@ export function findingText(stream: string, finding: CheckFinding, look: TableLo
   const prose = (label: string, text: string): string => field(label, wrapped(text, columns - LABEL_WIDTH));
   const moreDays = dayCount > days.length ? ` and ${count(dayCount - days.length)} more` : '';
   const moreFiles = objectCount > files.length ? ', for example' : '';
-  const size = `${counted(objectCount, 'file')}, ${bytes(byteCount)}${moreFiles}:`;
+  // The size of what is gone is not known.
+  const isGone = finding.kind === 'MISSING_DATA' || finding.kind === 'MISSING_SNAPSHOT';
+  const size = `${isGone ? 'missing' : `${counted(objectCount, 'file')}, ${bytes(byteCount)}`}${moreFiles}:`;
   return [
-    `\n${paint(finding.severity)} in ${printable(stream)}: ${finding.kind}\n`,
+    `\n${paint(finding.severity)} in ${printable(stream)}: ${titleOf(finding)}\n`,
     prose('effect', finding.effect),
     prose('cause', finding.cause),
     prose('remedy', finding.remedy),
@@ -104,12 +123,18 @@ function wrapped(text: string, width: number): string[] {
   return lines;
 }
 
-export function checkSummaryText(summary: CheckSummary, header: CheckHeader | undefined): string {
+/** `onlyCounted`: the number of streams without a snapshot. */
+export function checkSummaryText(
+  summary: CheckSummary,
+  header: CheckHeader | undefined,
+  onlyCounted: number,
+): string {
   const { damageCount, damagedStreams, leftOut } = summary;
   const young = `${counted(leftOut.youngFiles, 'file')} younger than ${formatDuration(header?.settleTimeMs ?? 0)}`;
   const skipped = [
     leftOut.youngFiles > 0 ? `${young} that no snapshot leads to yet` : '',
     leftOut.days > 0 ? `${counted(leftOut.days, 'day')} that retention may be deleting` : '',
+    onlyCounted > 0 ? `${counted(onlyCounted, 'stream')} without a snapshot to compare with` : '',
   ].filter((part) => part !== '');
   return `\n${renderFields([
     ['complete', summary.complete ? 'yes' : `NO: ${summary.incompleteReasons.join('; ')}`],

@@ -55,7 +55,7 @@ export function totalsText(
   growing: readonly StreamUsage[],
   nowMs: number,
 ): string {
-  const { live, deleted, unknown, residue, freed, damagedStreams } = totals;
+  const { live, deleted, unknown, internal, residue, freed, damagedStreams } = totals;
   const fastest = growing.flatMap((stream) =>
     (stream.growthWeek?.byteCount ?? 0) > 0
       ? [`${qualifiedName(stream)} ${growthText(stream.growthWeek)}`]
@@ -70,6 +70,7 @@ export function totalsText(
       'unknown streams',
       `${amountText(unknown)}; see 'sexton adopt --all'`,
     ),
+    ...optional(internal.objectCount > 0, "Parseable's own", amountText(internal)),
     ['residue', residue.objectCount === 0 ? 'none' : `${amountText(residue)}; see 'sexton audit'`],
     [
       'damage',

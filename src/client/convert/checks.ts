@@ -10,6 +10,7 @@ import {
   CHECK_SCOPES,
   CHECK_SEVERITIES,
   REPAIR_OUTCOMES,
+  STREAM_STATES,
 } from '../../shared/enum-names.js';
 import type {
   CheckedFile,
@@ -62,6 +63,7 @@ function toStreamCheck(wire: StreamCheck__Output): StreamCheck {
   return {
     kind: 'stream',
     ...wire,
+    state: enumName(wire.state, 'STREAM_STATE_', STREAM_STATES) ?? 'UNKNOWN',
     scope: enumName(wire.scope, 'CHECK_SCOPE_', CHECK_SCOPES) ?? 'UNKNOWN',
     findings: wire.findings.map(toCheckFinding),
     stored: wire.stored ?? undefined,
@@ -74,6 +76,7 @@ export function toCheckFinding(wire: CheckFinding__Output): CheckFinding {
   return {
     kind: kindOf(wire.kind),
     severity: enumName(wire.severity, 'CHECK_SEVERITY_', CHECK_SEVERITIES) ?? 'UNKNOWN',
+    acknowledged: wire.acknowledged,
     effect,
     cause,
     remedy,

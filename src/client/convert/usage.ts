@@ -62,6 +62,7 @@ function toTotals(wire: UsageTotals__Output): UsageTotals {
     live: wire.live ?? NOTHING_STORED,
     deleted: wire.deleted ?? NOTHING_STORED,
     unknown: wire.unknown ?? NOTHING,
+    internal: wire.internal ?? NOTHING,
     residue: wire.residue ?? NOTHING,
     streamCount: wire.streamCount,
     damagedStreams: wire.damagedStreams,

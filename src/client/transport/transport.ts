@@ -6,6 +6,8 @@
  * fails in one of two ways: with the `SextonError` that the server returned, or with a {@link TransportError} if there
  * was no answer.
  */
+import type { AcknowledgeDamageRequest } from '../../generated/sexton/v1/AcknowledgeDamageRequest.js';
+import type { AcknowledgeDamageResponse__Output } from '../../generated/sexton/v1/AcknowledgeDamageResponse.js';
 import type { AddMemberRequest } from '../../generated/sexton/v1/AddMemberRequest.js';
 import type { AddMemberResponse__Output } from '../../generated/sexton/v1/AddMemberResponse.js';
 import type { AdoptStreamRequest } from '../../generated/sexton/v1/AdoptStreamRequest.js';
@@ -105,6 +107,7 @@ export interface UnaryCalls {
   readonly SetPolicy: Exchange<SetPolicyRequest, SetPolicyResponse__Output>;
   readonly ListReceipts: Exchange<ListReceiptsRequest, ListReceiptsResponse__Output>;
   readonly RepairStream: Exchange<RepairStreamRequest, RepairStreamResponse__Output>;
+  readonly AcknowledgeDamage: Exchange<AcknowledgeDamageRequest, AcknowledgeDamageResponse__Output>;
   readonly ListUsage: Exchange<ListUsageRequest, ListUsageResponse__Output>;
   readonly StartScan: Exchange<StartScanRequest, StartScanResponse__Output>;
 }

@@ -7,6 +7,7 @@ import type {
   CHECK_SCOPES,
   CHECK_SEVERITIES,
   REPAIR_OUTCOMES,
+  STREAM_STATES,
 } from '../../shared/enum-names.js';
 
 /** A number of objects, and their size. */
@@ -30,6 +31,8 @@ export interface CheckFinding extends Amount {
   readonly kind: CheckFindingKind;
   /** DAMAGE: queries are wrong or fail, or data is kept or deleted against the operator's will. */
   readonly severity: (typeof CHECK_SEVERITIES)[number] | 'UNKNOWN';
+  /** It is damage, all of which was acknowledged. Its severity is therefore NOTICE. */
+  readonly acknowledged: boolean;
   /** For people: what a user of the stream sees, the likely cause, and what to do. */
   readonly effect: string;
   readonly cause: string;
@@ -57,7 +60,7 @@ export interface CheckedFile {
 export interface CheckLeftOut {
   /** Files that are younger than `settleTimeMs`, and that no snapshot leads to yet. */
   readonly youngFiles: number;
-  /** Days that retention may be deleting, or that lost files during the check. */
+  /** Days that retention may be deleting, and their neighbours. */
   readonly days: number;
 }
 
@@ -88,11 +91,15 @@ export interface StreamCheck {
   readonly name: string;
   readonly incarnation: number;
   readonly prefix: string;
-  /** USAGE_ONLY: it has no snapshots, and was only counted. GONE: its purge began during the check. */
+  /** When the check began. A node of an older version sends UNKNOWN. */
+  readonly state: (typeof STREAM_STATES)[number] | 'UNKNOWN';
+  /** USAGE_ONLY: it has no snapshots, and was only counted. GONE: its purge has begun. RETENTION_ONLY: as requested. */
   readonly scope: (typeof CHECK_SCOPES)[number] | 'UNKNOWN';
   /** At most one of each kind, damage first. */
   readonly findings: readonly CheckFinding[];
-  /** Undefined: the listing failed. */
+  /** Opaque: the present damage, for `acknowledgeDamage`. */
+  readonly damageIds: readonly string[];
+  /** Undefined: the stream was not listed. */
   readonly stored: StoredAmount | undefined;
   readonly leftOut: CheckLeftOut;
   /** False: the findings are true, but there may be more. */
@@ -160,6 +167,6 @@ export interface RepairStep {
 export interface RepairAnswer {
   /** Empty: the stream has no dangling entry. */
   readonly steps: readonly RepairStep[];
-  /** For people: what completes the repair; '' = no step will have an effect. */
+  /** For people: what completes the repair, in one or more lines; '' = nothing will. */
   readonly nextStep: string;
 }

@@ -68,6 +68,8 @@ export interface UsageTotals extends UsageTrend {
   readonly deleted: StoredAmount;
   /** Complete streams that the catalog does not know. */
   readonly unknown: Amount;
+  /** The streams that Parseable keeps for itself, such as `pstats`. They do not count as unknown. */
+  readonly internal: Amount;
   /** Leftovers, as an audit finds them. */
   readonly residue: Amount;
   /** Streams of the catalog that have objects. */

@@ -66,6 +66,7 @@ const LIMIT_RULES: Readonly<Record<Method, LimitRule>> = {
   'StorageService/AdoptStream': requirePrefix,
   'StorageService/CheckStreams': requireCheckedStreams,
   'StorageService/RepairStream': requireStream,
+  'StorageService/AcknowledgeDamage': requireStream,
   'StorageService/ListUsage': requireListedTenant,
   'StorageService/StartScan': wholeCluster('scan the whole bucket'),
   // The policy applies to everybody, and its answer names no stream.

@@ -1,13 +1,15 @@
 /** Checks and repairs: validates their requests, and converts the results of `check/` to messages. */
 import { nameViolations, tenantViolations } from '../../catalog/names.js';
-import type {
-  CheckFinding,
-  CheckItem,
-  CheckProgress,
-  FindingFile,
-  RepairResult,
-  StreamCheck,
+import {
+  DAMAGE_IDS_MAX,
+  type CheckFinding,
+  type CheckItem,
+  type CheckProgress,
+  type FindingFile,
+  type RepairResult,
+  type StreamCheck,
 } from '../../check/findings.js';
+import type { AcknowledgeDamageRequest__Output } from '../../generated/sexton/v1/AcknowledgeDamageRequest.js';
 import type { CheckedFile__Output } from '../../generated/sexton/v1/CheckedFile.js';
 import type { CheckFinding__Output } from '../../generated/sexton/v1/CheckFinding.js';
 import type { CheckProgress as WireProgress } from '../../generated/sexton/v1/CheckProgress.js';
@@ -21,6 +23,7 @@ import type { Usage } from '../../scan/report.js';
 import { assertNever } from '../../shared/assert.js';
 import type { StreamName } from '../admission/principal-limits.js';
 import { Checks } from './checks.js';
+import { WIRE_STATE } from './stream.js';
 import { type DurationBounds, durationMs, toDuration } from './time.js';
 
 const STREAMS_MAX = 1_000;
@@ -30,16 +33,17 @@ const SETTLE_TIME: DurationBounds = { minMs: 0, maxMs: 7 * 24 * 3_600_000, text:
 export function fromCheckStreams(request: CheckStreamsRequest__Output): {
   readonly streams: readonly StreamName[];
   readonly listFiles: boolean;
+  readonly retentionOnly: boolean;
   readonly settleMs: number | undefined;
 } {
   const checks = new Checks();
-  const { streams, listHiddenFiles } = request;
+  const { streams, listHiddenFiles, retentionOnly } = request;
   if (streams.length > STREAMS_MAX) checks.add('streams', `must have at most ${STREAMS_MAX} entries`);
   else for (const [at, stream] of streams.entries()) checkName(stream, `streams[${at}].`, checks);
   const settleMs = durationMs(request.settleTime, 'settle_time', SETTLE_TIME, checks);
   checks.throwIfAny();
   const distinct = new Map(streams.map((stream) => [`${stream.tenant}/${stream.name}`, stream]));
-  return { streams: [...distinct.values()], listFiles: listHiddenFiles, settleMs };
+  return { streams: [...distinct.values()], listFiles: listHiddenFiles, retentionOnly, settleMs };
 }
 
 export function fromRepairStream(
@@ -53,6 +57,20 @@ export function fromRepairStream(
   if (wrongAt >= 0) checks.add(`days[${wrongAt}]`, 'must be a day such as 2026-03-01');
   checks.throwIfAny();
   return { tenant, name, days: days.length === 0 ? undefined : days, preview: !execute };
+}
+
+export function fromAcknowledgeDamage(
+  request: AcknowledgeDamageRequest__Output,
+): AcknowledgeDamageRequest__Output {
+  const checks = new Checks();
+  const { damageIds } = request;
+  checkName(request, '', checks);
+  if (damageIds.length > DAMAGE_IDS_MAX)
+    checks.add('damage_ids', `must have at most ${DAMAGE_IDS_MAX} entries`);
+  const wrongAt = damageIds.findIndex((id) => !/^[0-9a-z]{1,32}$/.test(id));
+  if (wrongAt >= 0) checks.add(`damage_ids[${wrongAt}]`, 'must come from the result of a check');
+  checks.throwIfAny();
+  return request;
 }
 
 function checkName({ tenant, name }: StreamName, path: string, checks: Checks): void {
@@ -107,6 +125,8 @@ function toStreamCheck(result: StreamCheck): WireStreamCheck {
     name,
     incarnation,
     prefix,
+    state: WIRE_STATE[result.state],
+    damageIds: [...result.damageIds],
     scope: `CHECK_SCOPE_${result.scope}`,
     findings: result.findings.map(toCheckFinding),
     stored: usage === undefined ? null : toStoredAmount(usage),
@@ -131,6 +151,7 @@ export function toCheckFinding(finding: CheckFinding): CheckFinding__Output {
   return {
     kind: `CHECK_FINDING_KIND_${finding.kind}`,
     severity: `CHECK_SEVERITY_${finding.severity}`,
+    acknowledged: finding.isAcknowledged === true,
     effect,
     cause,
     remedy,

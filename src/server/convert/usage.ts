@@ -33,6 +33,7 @@ export const ALL_USAGE: ListUsageRequest__Output = {
   incarnations: [],
   order: 'USAGE_ORDER_SIZE',
   includeDetails: false,
+  includeCheckMemos: false,
   pageSize: 1_000,
   pageToken: '',
 };
@@ -51,6 +52,7 @@ export interface ListUsageCall {
   readonly matches: (stream: ScannedStream) => boolean;
   readonly order: UsageOrder;
   readonly includeDetails: boolean;
+  readonly includeCheckMemos: boolean;
   readonly pageSize: number;
   readonly position: UsagePosition | undefined;
   readonly nextToken: (position: UsagePosition) => string;
@@ -58,7 +60,7 @@ export interface ListUsageCall {
 
 export function fromListUsage(request: ListUsageRequest__Output): ListUsageCall {
   const checks = new Checks();
-  const { name, includeDetails } = request;
+  const { name, includeDetails, includeCheckMemos } = request;
   const tenant = tenantFilterOf(request, checks);
   if (name !== '') checks.addAll(nameViolations(name));
   if (request.incarnations.length > INCARNATIONS_MAX)
@@ -81,6 +83,7 @@ export function fromListUsage(request: ListUsageRequest__Output): ListUsageCall 
       (incarnations.size === 0 || incarnations.has(stream.incarnation)),
     order,
     includeDetails,
+    includeCheckMemos,
     pageSize,
     position: from?.after && { scanNumber: from.revision, incarnation: incarnationIn(from.after) },
     nextToken: ({ scanNumber, incarnation }) =>
@@ -143,6 +146,7 @@ export function toUsageTotals(
     live: toStoredAmount(totals.live),
     deleted: toStoredAmount(totals.deleted),
     unknown: toAmount(totals.unknown),
+    internal: toAmount(totals.internal),
     residue: toAmount(totals.residue),
     streamCount: totals.streams,
     damagedStreams: totals.damagedStreams,
@@ -157,10 +161,10 @@ export function toUsageTotals(
 export function toStreamUsage(
   stream: ScannedStream,
   state: StreamState,
-  includeDetails: boolean,
+  { includeDetails, includeCheckMemos }: Pick<ListUsageCall, 'includeDetails' | 'includeCheckMemos'>,
 ): StreamUsage__Output {
-  const { tenant, name, incarnation, prefix, history } = stream;
-  const retention = stream.memo?.retention;
+  const { tenant, name, incarnation, prefix, history, memo } = stream;
+  const retention = memo?.retention;
   return {
     tenant,
     name,
@@ -176,6 +180,7 @@ export function toStreamUsage(
       retention === undefined ? null : { days: retention.days, since: toTimestamp(retention.sinceMs) },
     history: includeDetails ? toPoints(history) : [],
     findings: includeDetails ? stream.findings.map(toCheckFinding) : [],
+    checkMemo: includeCheckMemos && memo !== undefined ? JSON.stringify({ ...memo, days: {} }) : '',
   };
 }
 

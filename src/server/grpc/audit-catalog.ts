@@ -39,21 +39,18 @@ export function nodeCatalog(streams: StreamsApi, clock: Clock): AuditCatalog {
           throw error;
         }
       }),
-    async *activeStreams(signal) {
-      const query = {
-        tenant: undefined,
-        namePrefix: '',
-        states: ['ACTIVE'],
-        pageSize: PAGE_STREAMS,
-      } as const;
+    async *activeStreams(signal, { states, tenant, name } = { states: ['ACTIVE'] }) {
+      const query = { tenant, namePrefix: name ?? '', states, pageSize: PAGE_STREAMS };
       let after: ListStreamsQuery['after'];
       do {
         const from = after;
         const page = await read(signal, (context) =>
           streams.listStreams({ ...query, after: from }, 'linearizable', context),
         );
-        yield page.streams;
-        after = page.next;
+        const found = page.streams.filter((stream) => name === undefined || stream.name === name);
+        yield found;
+        // Longer names come after all incarnations of this one.
+        after = found.length < page.streams.length ? undefined : page.next;
       } while (after !== undefined);
     },
   };

@@ -1,19 +1,30 @@
 /**
- * CheckStreams and RepairStream. Like an audit, they run on the node that receives the call, in a limited number, and end when the
+ * CheckStreams, RepairStream and AcknowledgeDamage. Like an audit, they run on the node that receives the call, in a limited number, and end when the
  * caller is gone. A check runs no faster than the caller reads.
  */
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
+import { parseObject } from '../../bucket-layout/json-object.js';
 import { isInScope } from '../../catalog/scope.js';
-import type { StreamRecord } from '../../catalog/types.js';
+import { acknowledge } from '../../check/acknowledged.js';
 import { check } from '../../check/check.js';
 import type { CheckMemo } from '../../check/findings.js';
 import { repair } from '../../check/repair.js';
+import { isCheckMemo } from '../../check/stored.js';
+import type { CheckedStream } from '../../check/targets.js';
+import type { AcknowledgeDamageRequest__Output } from '../../generated/sexton/v1/AcknowledgeDamageRequest.js';
 import type { CheckStreamsRequest__Output } from '../../generated/sexton/v1/CheckStreamsRequest.js';
 import type { CheckStreamsResponse } from '../../generated/sexton/v1/CheckStreamsResponse.js';
 import type { RepairStreamRequest__Output } from '../../generated/sexton/v1/RepairStreamRequest.js';
 import type { RepairStreamResponse } from '../../generated/sexton/v1/RepairStreamResponse.js';
+import type { StreamUsage__Output } from '../../generated/sexton/v1/StreamUsage.js';
 import { SextonError } from '../../shared/errors.js';
-import { fromCheckStreams, fromRepairStream, toCheckMessage, toRepairAnswer } from '../convert/check.js';
+import {
+  fromAcknowledgeDamage,
+  fromCheckStreams,
+  fromRepairStream,
+  toCheckMessage,
+  toRepairAnswer,
+} from '../convert/check.js';
 import { fromTimestamp } from '../convert/time.js';
 import { ALL_USAGE } from '../convert/usage.js';
 import type { AuditRunner } from './audit-storage.js';
@@ -22,7 +33,9 @@ import type { Calls } from './calls.js';
 import { askUsage, type UsageDeps } from './usage-methods.js';
 
 const NO_SCAN =
-  'a retention policy that has disappeared is not found, because there is no earlier scan to compare with';
+  'days, snapshots or a retention policy that have disappeared may not be found, because there is no earlier scan to compare with';
+/** A memo can have several kilobytes. */
+const MEMOS_PER_PAGE = 250;
 
 export function checkMethods(
   audits: AuditRunner,
@@ -37,8 +50,8 @@ export function checkMethods(
         const mayRead = (tenant: string, name: string): boolean =>
           isInScope(call.principal.streams, { tenant, name });
         await audits.limited('checks', async () => {
-          const memos = await seenPolicies(usage, call);
-          const previous = ({ incarnation }: StreamRecord): CheckMemo | undefined => memos?.get(incarnation);
+          const memos = asked.retentionOnly ? new Map<number, CheckMemo>() : await scanMemos(usage, call);
+          const previous = ({ incarnation }: CheckedStream): CheckMemo | undefined => memos?.get(incarnation);
           for await (const item of check({ ...audits.deps, previous }, { ...asked, mayRead }, signal))
             await writer.write(toCheckMessage(item, memos === undefined ? NO_SCAN : ''), signal);
         });
@@ -51,11 +64,19 @@ export function checkMethods(
         return toRepairAnswer(await audits.limited('repairs', () => repair(audits.deps, asked, call.signal)));
       },
     ),
+    AcknowledgeDamage: calls.unary<AcknowledgeDamageRequest__Output, object>(
+      'StorageService/AcknowledgeDamage',
+      async (request, { principal, signal }) => {
+        const asked = { ...fromAcknowledgeDamage(request), by: principal.name };
+        await audits.limited('repairs', () => acknowledge(audits.deps, asked, signal));
+        return {};
+      },
+    ),
   };
 }
 
-/** The retention policies that the leader's last scan saw, by incarnation. Undefined: the leader has no results. */
-async function seenPolicies(
+/** What the leader's scans have seen, by incarnation. Undefined: the leader has no results. */
+async function scanMemos(
   usage: UsageDeps,
   call: CallScope,
 ): Promise<ReadonlyMap<number, CheckMemo> | undefined> {
@@ -63,22 +84,27 @@ async function seenPolicies(
   let pageToken = '';
   try {
     do {
-      const page = await askUsage(usage, { ...ALL_USAGE, pageToken }, call);
+      const request = { ...ALL_USAGE, includeCheckMemos: true, pageSize: MEMOS_PER_PAGE, pageToken };
+      const page = await askUsage(usage, request, call);
       if (!page.scans?.last) return undefined;
-      for (const { incarnation, retention } of page.streams) {
-        if (retention === null) continue;
-        const seen = { days: retention.days, sinceMs: fromTimestamp(retention.since) ?? 0 };
-        memos.set(incarnation, { incarnation, retention: seen, days: {} });
-      }
+      for (const stream of page.streams) memos.set(stream.incarnation, memoOf(stream));
       pageToken = page.nextPageToken;
     } while (pageToken !== '');
     return memos;
   } catch (error) {
     if (!(error instanceof SextonError)) throw error;
     // A scan has ended between two pages.
-    if (error.reason === 'INVALID_ARGUMENT' && pageToken !== '') return seenPolicies(usage, call);
+    if (error.reason === 'INVALID_ARGUMENT' && pageToken !== '') return scanMemos(usage, call);
     // The leader runs an older version.
     if (error.reason === 'UNIMPLEMENTED') return undefined;
     throw error;
   }
+}
+
+function memoOf({ incarnation, retention, checkMemo }: StreamUsage__Output): CheckMemo {
+  const memo = parseObject(Buffer.from(checkMemo));
+  if (isCheckMemo(memo)) return memo;
+  // A leader of an older version sends only the policy.
+  const policy = retention && { days: retention.days, sinceMs: fromTimestamp(retention.since) ?? 0 };
+  return { incarnation, ...(policy && { retention: policy }), days: {} };
 }

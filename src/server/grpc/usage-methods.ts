@@ -100,9 +100,7 @@ export async function listUsage(
             limits === undefined ? freedBy(view.summary) : undefined,
           )
         : null,
-    streams: rest
-      .slice(0, pageSize)
-      .map((stream) => toStreamUsage(stream, scans.stateOf(stream), list.includeDetails)),
+    streams: rest.slice(0, pageSize).map((stream) => toStreamUsage(stream, scans.stateOf(stream), list)),
     nextPageToken: last ? list.nextToken({ scanNumber: report.number, incarnation: last.incarnation }) : '',
   };
 }

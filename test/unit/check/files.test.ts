@@ -70,6 +70,7 @@ describe('a manifest', () => {
     const bytes = manifestJson(files);
     const expected = files.map(({ key, rows }) => ({
       day: '2026-05-30',
+      base: 'web/',
       id: key.slice(4),
       rows,
       sizeBytes: 7,

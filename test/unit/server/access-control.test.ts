@@ -213,6 +213,7 @@ describe('the methods', () => {
         "IngestService/KeepAlive": "ingest operator admin",
         "IngestService/ListSessions": "reader ingest operator admin",
         "IngestService/OpenSession": "ingest operator admin",
+        "StorageService/AcknowledgeDamage": "operator admin",
         "StorageService/AdoptStream": "operator admin",
         "StorageService/ApprovePurge": "admin",
         "StorageService/AuditStorage": "operator admin",

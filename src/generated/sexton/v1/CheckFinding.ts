@@ -41,6 +41,10 @@ export interface CheckFinding {
    * The first of the affected files, at most 20.
    */
   'files'?: (_sexton_v1_CheckedFile)[];
+  /**
+   * It is damage, all of which was acknowledged. Its severity is therefore NOTICE.
+   */
+  'acknowledged'?: (boolean);
   '_rowCount'?: "rowCount";
 }
 
@@ -80,5 +84,9 @@ export interface CheckFinding__Output {
    * The first of the affected files, at most 20.
    */
   'files': (_sexton_v1_CheckedFile__Output)[];
+  /**
+   * It is damage, all of which was acknowledged. Its severity is therefore NOTICE.
+   */
+  'acknowledged': (boolean);
   '_rowCount'?: "rowCount";
 }

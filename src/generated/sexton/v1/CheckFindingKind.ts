@@ -77,6 +77,18 @@ export const CheckFindingKind = {
    * Multipart uploads below the prefix were never completed.
    */
   CHECK_FINDING_KIND_UNFINISHED_UPLOADS: 'CHECK_FINDING_KIND_UNFINISHED_UPLOADS',
+  /**
+   * Days or a whole stream that an earlier scan saw are gone, and no known retention covers them.
+   */
+  CHECK_FINDING_KIND_MISSING_DATA: 'CHECK_FINDING_KIND_MISSING_DATA',
+  /**
+   * The stream has lost all its snapshots. Its data is still there.
+   */
+  CHECK_FINDING_KIND_MISSING_SNAPSHOT: 'CHECK_FINDING_KIND_MISSING_SNAPSHOT',
+  /**
+   * A snapshot or a manifest names files outside the stream.
+   */
+  CHECK_FINDING_KIND_PATH_OUTSIDE_STREAM: 'CHECK_FINDING_KIND_PATH_OUTSIDE_STREAM',
 } as const;
 
 /**
@@ -175,6 +187,21 @@ export type CheckFindingKind =
    */
   | 'CHECK_FINDING_KIND_UNFINISHED_UPLOADS'
   | 18
+  /**
+   * Days or a whole stream that an earlier scan saw are gone, and no known retention covers them.
+   */
+  | 'CHECK_FINDING_KIND_MISSING_DATA'
+  | 19
+  /**
+   * The stream has lost all its snapshots. Its data is still there.
+   */
+  | 'CHECK_FINDING_KIND_MISSING_SNAPSHOT'
+  | 20
+  /**
+   * A snapshot or a manifest names files outside the stream.
+   */
+  | 'CHECK_FINDING_KIND_PATH_OUTSIDE_STREAM'
+  | 21
 
 /**
  * The kinds of findings. Later versions may add some: decide by `CheckFinding.severity`.

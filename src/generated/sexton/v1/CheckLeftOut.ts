@@ -11,7 +11,7 @@ export interface CheckLeftOut {
    */
   'youngFiles'?: (number | string | Long);
   /**
-   * Days that retention may be deleting, or that lost files during the check.
+   * Days that retention may be deleting.
    */
   'days'?: (number | string | Long);
 }
@@ -25,7 +25,7 @@ export interface CheckLeftOut__Output {
    */
   'youngFiles': (number);
   /**
-   * Days that retention may be deleting, or that lost files during the check.
+   * Days that retention may be deleting.
    */
   'days': (number);
 }

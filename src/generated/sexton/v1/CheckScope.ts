@@ -14,9 +14,13 @@ export const CheckScope = {
    */
   CHECK_SCOPE_USAGE_ONLY: 'CHECK_SCOPE_USAGE_ONLY',
   /**
-   * Its purge began during the check. It has no findings.
+   * Its purge has begun. It has no other finding than RETENTION_ON_HOLD.
    */
   CHECK_SCOPE_GONE: 'CHECK_SCOPE_GONE',
+  /**
+   * Only its retention policy was read, as requested.
+   */
+  CHECK_SCOPE_RETENTION_ONLY: 'CHECK_SCOPE_RETENTION_ONLY',
 } as const;
 
 /**
@@ -36,10 +40,15 @@ export type CheckScope =
   | 'CHECK_SCOPE_USAGE_ONLY'
   | 2
   /**
-   * Its purge began during the check. It has no findings.
+   * Its purge has begun. It has no other finding than RETENTION_ON_HOLD.
    */
   | 'CHECK_SCOPE_GONE'
   | 3
+  /**
+   * Only its retention policy was read, as requested.
+   */
+  | 'CHECK_SCOPE_RETENTION_ONLY'
+  | 4
 
 /**
  * How far a stream was examined.

@@ -8,7 +8,7 @@ import type { Duration as _google_protobuf_Duration, Duration__Output as _google
  */
 export interface CheckStreamsRequest {
   /**
-   * At most 1,000. Empty: all ACTIVE streams that the caller may see.
+   * At most 1,000. Empty: all streams that the caller may see and that are ACTIVE, DELETED or held.
    */
   'streams'?: (_sexton_v1_CheckTarget)[];
   /**
@@ -21,6 +21,11 @@ export interface CheckStreamsRequest {
    * Also send all hidden files, in `hidden_files` messages. A finding has only the first 20.
    */
   'listHiddenFiles'?: (boolean);
+  /**
+   * Read only the retention policy of each stream, to find RETENTION_ON_HOLD quickly. An older
+   * server ignores this, and checks everything.
+   */
+  'retentionOnly'?: (boolean);
 }
 
 /**
@@ -28,7 +33,7 @@ export interface CheckStreamsRequest {
  */
 export interface CheckStreamsRequest__Output {
   /**
-   * At most 1,000. Empty: all ACTIVE streams that the caller may see.
+   * At most 1,000. Empty: all streams that the caller may see and that are ACTIVE, DELETED or held.
    */
   'streams': (_sexton_v1_CheckTarget__Output)[];
   /**
@@ -41,4 +46,9 @@ export interface CheckStreamsRequest__Output {
    * Also send all hidden files, in `hidden_files` messages. A finding has only the first 20.
    */
   'listHiddenFiles': (boolean);
+  /**
+   * Read only the retention policy of each stream, to find RETENTION_ON_HOLD quickly. An older
+   * server ignores this, and checks everything.
+   */
+  'retentionOnly': (boolean);
 }

@@ -2,7 +2,8 @@
 
 
 /**
- * The current incarnation of one stream.
+ * Each incarnation of one name that still has data. Parseable's internal streams, such as `pstats`,
+ * may be named too. They have the incarnation 0.
  */
 export interface CheckTarget {
   'tenant'?: (string);
@@ -13,7 +14,8 @@ export interface CheckTarget {
 }
 
 /**
- * The current incarnation of one stream.
+ * Each incarnation of one name that still has data. Parseable's internal streams, such as `pstats`,
+ * may be named too. They have the incarnation 0.
  */
 export interface CheckTarget__Output {
   'tenant': (string);

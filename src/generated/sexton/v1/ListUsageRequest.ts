@@ -37,6 +37,10 @@ export interface ListUsageRequest {
    * the same. When another scan has ended, the token is INVALID_ARGUMENT: start again.
    */
   'pageToken'?: (string);
+  /**
+   * Also send `check_memo`. A member asks for it when it runs a check.
+   */
+  'includeCheckMemos'?: (boolean);
 }
 
 /**
@@ -73,4 +77,8 @@ export interface ListUsageRequest__Output {
    * the same. When another scan has ended, the token is INVALID_ARGUMENT: start again.
    */
   'pageToken': (string);
+  /**
+   * Also send `check_memo`. A member asks for it when it runs a check.
+   */
+  'includeCheckMemos': (boolean);
 }

@@ -11,7 +11,7 @@ export interface RepairStreamResponse {
    */
   'steps'?: (_sexton_v1_RepairStep)[];
   /**
-   * For people: what completes the repair. Empty: no step will have an effect.
+   * For people: what completes the repair, in one or more lines. Empty: nothing will.
    */
   'nextStep'?: (string);
 }
@@ -25,7 +25,7 @@ export interface RepairStreamResponse__Output {
    */
   'steps': (_sexton_v1_RepairStep__Output)[];
   /**
-   * For people: what completes the repair. Empty: no step will have an effect.
+   * For people: what completes the repair, in one or more lines. Empty: nothing will.
    */
   'nextStep': (string);
 }

@@ -2,6 +2,8 @@
 
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
+import type { AcknowledgeDamageRequest as _sexton_v1_AcknowledgeDamageRequest, AcknowledgeDamageRequest__Output as _sexton_v1_AcknowledgeDamageRequest__Output } from '../../sexton/v1/AcknowledgeDamageRequest.js';
+import type { AcknowledgeDamageResponse as _sexton_v1_AcknowledgeDamageResponse, AcknowledgeDamageResponse__Output as _sexton_v1_AcknowledgeDamageResponse__Output } from '../../sexton/v1/AcknowledgeDamageResponse.js';
 import type { AdoptStreamRequest as _sexton_v1_AdoptStreamRequest, AdoptStreamRequest__Output as _sexton_v1_AdoptStreamRequest__Output } from '../../sexton/v1/AdoptStreamRequest.js';
 import type { AdoptStreamResponse as _sexton_v1_AdoptStreamResponse, AdoptStreamResponse__Output as _sexton_v1_AdoptStreamResponse__Output } from '../../sexton/v1/AdoptStreamResponse.js';
 import type { ApprovePurgeRequest as _sexton_v1_ApprovePurgeRequest, ApprovePurgeRequest__Output as _sexton_v1_ApprovePurgeRequest__Output } from '../../sexton/v1/ApprovePurgeRequest.js';
@@ -42,6 +44,27 @@ import type { StartScanResponse as _sexton_v1_StartScanResponse, StartScanRespon
  * FAILED_PRECONDITION  INCARNATION_MISMATCH
  */
 export interface StorageServiceClient extends grpc.Client {
+  /**
+   * Records damage that a check has found as known. Checks and scans then report it as a notice,
+   * until it grows. It writes one small object below `.sexton/`. Repeating it is harmless.
+   * FAILED_PRECONDITION  STORAGE_NOT_READY  as for AuditStorage, or the write failed
+   * RESOURCE_EXHAUSTED   TOO_MANY_REQUESTS  this node already runs the maximum number of repairs
+   */
+  AcknowledgeDamage(argument: _sexton_v1_AcknowledgeDamageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_AcknowledgeDamageResponse__Output>): grpc.ClientUnaryCall;
+  AcknowledgeDamage(argument: _sexton_v1_AcknowledgeDamageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_AcknowledgeDamageResponse__Output>): grpc.ClientUnaryCall;
+  AcknowledgeDamage(argument: _sexton_v1_AcknowledgeDamageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_AcknowledgeDamageResponse__Output>): grpc.ClientUnaryCall;
+  AcknowledgeDamage(argument: _sexton_v1_AcknowledgeDamageRequest, callback: grpc.requestCallback<_sexton_v1_AcknowledgeDamageResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * Records damage that a check has found as known. Checks and scans then report it as a notice,
+   * until it grows. It writes one small object below `.sexton/`. Repeating it is harmless.
+   * FAILED_PRECONDITION  STORAGE_NOT_READY  as for AuditStorage, or the write failed
+   * RESOURCE_EXHAUSTED   TOO_MANY_REQUESTS  this node already runs the maximum number of repairs
+   */
+  acknowledgeDamage(argument: _sexton_v1_AcknowledgeDamageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_AcknowledgeDamageResponse__Output>): grpc.ClientUnaryCall;
+  acknowledgeDamage(argument: _sexton_v1_AcknowledgeDamageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_AcknowledgeDamageResponse__Output>): grpc.ClientUnaryCall;
+  acknowledgeDamage(argument: _sexton_v1_AcknowledgeDamageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_AcknowledgeDamageResponse__Output>): grpc.ClientUnaryCall;
+  acknowledgeDamage(argument: _sexton_v1_AcknowledgeDamageRequest, callback: grpc.requestCallback<_sexton_v1_AcknowledgeDamageResponse__Output>): grpc.ClientUnaryCall;
+  
   /**
    * Adds a prefix that exists in the bucket to the catalog, either as a live stream or as a deleted
    * one that will be purged. Without `execute` it only reports what it would do. In doubt it
@@ -141,7 +164,7 @@ export interface StorageServiceClient extends grpc.Client {
    * Compares the snapshots and manifests of live streams with the bucket. Changes nothing. The
    * response has one header, then results and progress, then one summary. If the summary is missing
    * or has `complete` false, the absence of a finding proves nothing. The node that receives the
-   * call does the work. It asks the leader which retention policies the last scan saw.
+   * call does the work. It asks the leader what the last scan saw.
    * FAILED_PRECONDITION  STORAGE_NOT_READY  as for AuditStorage
    * RESOURCE_EXHAUSTED   TOO_MANY_REQUESTS  this node already runs the maximum number of checks
    */
@@ -151,7 +174,7 @@ export interface StorageServiceClient extends grpc.Client {
    * Compares the snapshots and manifests of live streams with the bucket. Changes nothing. The
    * response has one header, then results and progress, then one summary. If the summary is missing
    * or has `complete` false, the absence of a finding proves nothing. The node that receives the
-   * call does the work. It asks the leader which retention policies the last scan saw.
+   * call does the work. It asks the leader what the last scan saw.
    * FAILED_PRECONDITION  STORAGE_NOT_READY  as for AuditStorage
    * RESOURCE_EXHAUSTED   TOO_MANY_REQUESTS  this node already runs the maximum number of checks
    */
@@ -374,6 +397,14 @@ export interface StorageServiceClient extends grpc.Client {
  */
 export interface StorageServiceHandlers extends grpc.UntypedServiceImplementation {
   /**
+   * Records damage that a check has found as known. Checks and scans then report it as a notice,
+   * until it grows. It writes one small object below `.sexton/`. Repeating it is harmless.
+   * FAILED_PRECONDITION  STORAGE_NOT_READY  as for AuditStorage, or the write failed
+   * RESOURCE_EXHAUSTED   TOO_MANY_REQUESTS  this node already runs the maximum number of repairs
+   */
+  AcknowledgeDamage: grpc.handleUnaryCall<_sexton_v1_AcknowledgeDamageRequest__Output, _sexton_v1_AcknowledgeDamageResponse>;
+  
+  /**
    * Adds a prefix that exists in the bucket to the catalog, either as a live stream or as a deleted
    * one that will be purged. Without `execute` it only reports what it would do. In doubt it
    * refuses: the node that receives the call lists the prefix again, by the rules of AuditStorage.
@@ -419,7 +450,7 @@ export interface StorageServiceHandlers extends grpc.UntypedServiceImplementatio
    * Compares the snapshots and manifests of live streams with the bucket. Changes nothing. The
    * response has one header, then results and progress, then one summary. If the summary is missing
    * or has `complete` false, the absence of a finding proves nothing. The node that receives the
-   * call does the work. It asks the leader which retention policies the last scan saw.
+   * call does the work. It asks the leader what the last scan saw.
    * FAILED_PRECONDITION  STORAGE_NOT_READY  as for AuditStorage
    * RESOURCE_EXHAUSTED   TOO_MANY_REQUESTS  this node already runs the maximum number of checks
    */
@@ -504,6 +535,7 @@ export interface StorageServiceHandlers extends grpc.UntypedServiceImplementatio
 }
 
 export interface StorageServiceDefinition extends grpc.ServiceDefinition {
+  AcknowledgeDamage: MethodDefinition<_sexton_v1_AcknowledgeDamageRequest, _sexton_v1_AcknowledgeDamageResponse, _sexton_v1_AcknowledgeDamageRequest__Output, _sexton_v1_AcknowledgeDamageResponse__Output>
   AdoptStream: MethodDefinition<_sexton_v1_AdoptStreamRequest, _sexton_v1_AdoptStreamResponse, _sexton_v1_AdoptStreamRequest__Output, _sexton_v1_AdoptStreamResponse__Output>
   ApprovePurge: MethodDefinition<_sexton_v1_ApprovePurgeRequest, _sexton_v1_ApprovePurgeResponse, _sexton_v1_ApprovePurgeRequest__Output, _sexton_v1_ApprovePurgeResponse__Output>
   AuditStorage: MethodDefinition<_sexton_v1_AuditStorageRequest, _sexton_v1_AuditStorageResponse, _sexton_v1_AuditStorageRequest__Output, _sexton_v1_AuditStorageResponse__Output>

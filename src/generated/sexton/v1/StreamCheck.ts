@@ -4,6 +4,7 @@ import type { CheckScope as _sexton_v1_CheckScope, CheckScope__Output as _sexton
 import type { CheckFinding as _sexton_v1_CheckFinding, CheckFinding__Output as _sexton_v1_CheckFinding__Output } from '../../sexton/v1/CheckFinding.js';
 import type { StoredAmount as _sexton_v1_StoredAmount, StoredAmount__Output as _sexton_v1_StoredAmount__Output } from '../../sexton/v1/StoredAmount.js';
 import type { CheckLeftOut as _sexton_v1_CheckLeftOut, CheckLeftOut__Output as _sexton_v1_CheckLeftOut__Output } from '../../sexton/v1/CheckLeftOut.js';
+import type { StreamState as _sexton_v1_StreamState, StreamState__Output as _sexton_v1_StreamState__Output } from '../../sexton/v1/StreamState.js';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -20,7 +21,7 @@ export interface StreamCheck {
    */
   'findings'?: (_sexton_v1_CheckFinding)[];
   /**
-   * Absent: the listing failed.
+   * Absent: the listing failed, or was not requested.
    */
   'stored'?: (_sexton_v1_StoredAmount | null);
   'leftOut'?: (_sexton_v1_CheckLeftOut | null);
@@ -33,6 +34,14 @@ export interface StreamCheck {
    */
   'incompleteReasons'?: (string)[];
   'manifestsRead'?: (number | string | Long);
+  /**
+   * When the check began.
+   */
+  'state'?: (_sexton_v1_StreamState);
+  /**
+   * Opaque: the present damage, for AcknowledgeDamage. At most 10,000.
+   */
+  'damageIds'?: (string)[];
 }
 
 /**
@@ -49,7 +58,7 @@ export interface StreamCheck__Output {
    */
   'findings': (_sexton_v1_CheckFinding__Output)[];
   /**
-   * Absent: the listing failed.
+   * Absent: the listing failed, or was not requested.
    */
   'stored': (_sexton_v1_StoredAmount__Output | null);
   'leftOut': (_sexton_v1_CheckLeftOut__Output | null);
@@ -62,4 +71,12 @@ export interface StreamCheck__Output {
    */
   'incompleteReasons': (string)[];
   'manifestsRead': (number);
+  /**
+   * When the check began.
+   */
+  'state': (_sexton_v1_StreamState__Output);
+  /**
+   * Opaque: the present damage, for AcknowledgeDamage. At most 10,000.
+   */
+  'damageIds': (string)[];
 }

@@ -49,6 +49,10 @@ export interface StreamUsage {
    * stream is damaged; see CheckStreams.
    */
   'findings'?: (_sexton_v1_CheckFinding)[];
+  /**
+   * Only with `include_check_memos`. Opaque: what the scans have seen in the stream.
+   */
+  'checkMemo'?: (string);
 }
 
 /**
@@ -91,4 +95,8 @@ export interface StreamUsage__Output {
    * stream is damaged; see CheckStreams.
    */
   'findings': (_sexton_v1_CheckFinding__Output)[];
+  /**
+   * Only with `include_check_memos`. Opaque: what the scans have seen in the stream.
+   */
+  'checkMemo': (string);
 }

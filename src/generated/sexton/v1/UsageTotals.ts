@@ -20,7 +20,7 @@ export interface UsageTotals {
    */
   'deleted'?: (_sexton_v1_StoredAmount | null);
   /**
-   * Complete streams that the catalog does not know.
+   * Complete streams that the catalog does not know, other than `internal`.
    */
   'unknown'?: (_sexton_v1_Amount | null);
   /**
@@ -51,6 +51,10 @@ export interface UsageTotals {
    */
   'growthWeek'?: (_sexton_v1_Growth | null);
   'growthMonth'?: (_sexton_v1_Growth | null);
+  /**
+   * The streams that Parseable keeps for itself, such as `pstats`. They are never adopted.
+   */
+  'internal'?: (_sexton_v1_Amount | null);
 }
 
 /**
@@ -67,7 +71,7 @@ export interface UsageTotals__Output {
    */
   'deleted': (_sexton_v1_StoredAmount__Output | null);
   /**
-   * Complete streams that the catalog does not know.
+   * Complete streams that the catalog does not know, other than `internal`.
    */
   'unknown': (_sexton_v1_Amount__Output | null);
   /**
@@ -98,4 +102,8 @@ export interface UsageTotals__Output {
    */
   'growthWeek': (_sexton_v1_Growth__Output | null);
   'growthMonth': (_sexton_v1_Growth__Output | null);
+  /**
+   * The streams that Parseable keeps for itself, such as `pstats`. They are never adopted.
+   */
+  'internal': (_sexton_v1_Amount__Output | null);
 }

@@ -1,0 +1,57 @@
+/**
+ * Damage that an operator has declared as known. Each incarnation has one object with the ids of that damage. An id is a hash
+ * of one kind, one day and the affected files, so more damage gives another id.
+ */
+import type { AuditDeps } from '../audit/audit.js';
+import { notReady } from '../audit/bucket-facts.js';
+import type { Lister } from '../audit/lister.js';
+import { parseObject } from '../bucket-layout/json-object.js';
+import { ObjectStoreError } from '../objectstore/object-store.js';
+import { SextonError } from '../shared/errors.js';
+import { openCheck, type StreamName } from './open.js';
+import { INTERNAL_INCARNATION, targetsNamed, type CheckedStream } from './targets.js';
+
+const ACKNOWLEDGED_PREFIX = '.sexton/acknowledged/';
+
+export interface AcknowledgeRequest extends StreamName {
+  readonly incarnation: number;
+  /** They replace the earlier ones. */
+  readonly damageIds: readonly string[];
+  /** The principal, for a person who reads the object. */
+  readonly by: string | undefined;
+}
+
+/** Throws STREAM_NOT_FOUND, STORAGE_NOT_READY, and the signal's reason. */
+export async function acknowledge(
+  deps: AuditDeps,
+  request: AcknowledgeRequest,
+  signal: AbortSignal,
+): Promise<void> {
+  const { store, catalog, clock } = deps;
+  const { name, incarnation, damageIds, by } = request;
+  const stream = (await targetsNamed(catalog, request, signal)).find(
+    (one) => one.incarnation === incarnation && one.state !== 'PURGED',
+  );
+  if (stream === undefined)
+    throw new SextonError('STREAM_NOT_FOUND', `stream '${name}' has no incarnation ${incarnation} with data`);
+  await openCheck(deps, signal);
+  const content = JSON.stringify({ damageIds, by, time: new Date(clock.wallMs()).toISOString() });
+  try {
+    await store.putObject(keyOf(stream), Buffer.from(content), {}, { signal });
+  } catch (error) {
+    throw error instanceof ObjectStoreError ? notReady(store.description, error.message, error) : error;
+  }
+}
+
+/** An object that is not valid acknowledges nothing. Throws ListingFailed. */
+export async function readAcknowledged(lister: Lister, stream: CheckedStream): Promise<ReadonlySet<unknown>> {
+  const bytes = await lister.get(keyOf(stream));
+  const ids = bytes && parseObject(bytes)?.['damageIds'];
+  return new Set(Array.isArray(ids) ? ids : []);
+}
+
+/** A new cluster on the same bucket uses the same incarnations again. An internal stream has only its name. */
+function keyOf({ prefix, incarnation, createTimeMs }: CheckedStream): string {
+  const id = incarnation === INTERNAL_INCARNATION ? prefix.slice(0, -1) : `${incarnation}-${createTimeMs}`;
+  return `${ACKNOWLEDGED_PREFIX}${id}.json`;
+}

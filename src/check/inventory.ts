@@ -1,0 +1,120 @@
+/**
+ * Finds what a stream has lost as a whole: days, all snapshots, or everything. The metadata cannot show such a loss, because it
+ * is gone too. The listing is therefore compared with what the earlier checks saw.
+ *
+ * A loss stays in the memo until the data is back, or until a retention policy covers it.
+ */
+import type { Listed } from '../audit/lister.js';
+import type { Day, LiveKey } from '../bucket-layout/live-format.js';
+import { DAY_MS, dayAt, decodeDays, encodeDays } from './day-set.js';
+import type { Seen } from './findings.js';
+import type { CheckContext } from './metadata-reader.js';
+import type { Report } from './report.js';
+import { mayBeExpired } from './retention.js';
+
+/** Days of retention. Undefined: no policy. */
+type Policies = readonly (number | undefined)[];
+
+export function reportEmptied(report: Report, prefix: string): void {
+  const file = { key: prefix, sizeBytes: 0, note: 'the whole stream' };
+  report.add({ kind: 'MISSING_DATA', file, circumstance: 'emptied' });
+}
+
+export class Inventory {
+  readonly #context: CheckContext;
+  readonly #before: Seen | undefined;
+  readonly #daysBefore: readonly Day[];
+  /** The days that a memo may have. */
+  readonly #firstDay: Day;
+  readonly #lastDay: Day;
+  /** Those with a data file. */
+  readonly #days = new Set<Day>();
+  #newest: { readonly day: Day; readonly ids: [first: string, last: string] } | undefined;
+  #hasMetNewestBefore = false;
+  #hasSnapshot = false;
+  #hasSettledManifest = false;
+  #isJudged = false;
+
+  constructor(context: CheckContext, before: Seen | undefined) {
+    const nowMs = context.storeNowMs();
+    this.#context = context;
+    this.#before = before;
+    this.#firstDay = dayAt(nowMs - context.limits.memoDaysMax * DAY_MS);
+    this.#lastDay = dayAt(nowMs + DAY_MS);
+    this.#daysBefore = decodeDays(before?.days ?? '').filter((day) => this.#isInRange(day));
+  }
+
+  /** Takes each current object of the listing. */
+  add(key: LiveKey, { lastModifiedMs }: Listed): void {
+    if (key.kind === 'snapshot') this.#hasSnapshot = true;
+    if (key.kind === 'manifest' && lastModifiedMs < this.#context.settledMs) this.#hasSettledManifest = true;
+    if (key.kind !== 'data' || !this.#isInRange(key.day)) return;
+    const { day, id } = key;
+    this.#days.add(day);
+    this.#hasMetNewestBefore ||= this.#before?.newest?.ids.includes(id) === true;
+    if (day === this.#newest?.day) this.#newest.ids[1] = id;
+    else if (day > (this.#newest?.day ?? '')) this.#newest = { day, ids: [id, id] };
+  }
+
+  /** Whether a day of the earlier checks is gone, and none of these policies explains it. */
+  hasLostDays(policies: Policies): boolean {
+    return this.#lostDays(policies).length > 0;
+  }
+
+  /** Call it after a complete listing. `policies` must include one that was read after it. */
+  judgeDays(policies: Policies): void {
+    const { report, prefix, format } = this.#context;
+    this.#isJudged = true;
+    for (const day of this.#lostDays(policies)) {
+      const file = { key: prefix + format.folderOf(day), sizeBytes: 0 };
+      const note = 'it has only newer files';
+      report.add({ kind: 'MISSING_DATA', day, file: this.#days.has(day) ? { ...file, note } : file });
+    }
+  }
+
+  /** Call it after a complete listing that had objects. Throws ListingFailed. */
+  async judgeSnapshots(isActive: boolean): Promise<void> {
+    const { lister, report, prefix, format } = this.#context;
+    // Residue has manifests without a snapshot, and is adopted as DELETED.
+    const isExpected = this.#before?.days !== undefined || (isActive && this.#hasSettledManifest);
+    if (this.#hasSnapshot || !isExpected) return;
+    // The listing may have begun before the first snapshot was written.
+    for await (const page of lister.objects(prefix + format.snapshots.keysPrefix))
+      if (page.some(({ key, current }) => current && format.snapshots.makesStream(key.slice(prefix.length))))
+        return;
+    report.add({
+      kind: 'MISSING_SNAPSHOT',
+      file: { key: prefix + format.snapshots.policyKey, sizeBytes: 0 },
+    });
+  }
+
+  /** What the next check must find again. It has no day that one of the policies covers, because they may be gone by then. */
+  seen(policies: Policies): Seen | undefined {
+    const before = this.#before;
+    // The days of another writer may come and go by rules that Sexton does not know.
+    if (!this.#hasSnapshot && before?.days === undefined) return before;
+    const isKept = (day: Day): boolean => this.#isInRange(day) && !this.#isCovered(day, policies);
+    const days = encodeDays([...this.#daysBefore, ...this.#days].filter(isKept));
+    const isPending = before?.newest !== undefined && !(this.#isJudged && this.#hasMetNewestBefore);
+    const newest = [isPending ? before.newest : undefined, this.#newest].find(
+      (one) => one && isKept(one.day),
+    );
+    return { days, ...(newest && { newest }) };
+  }
+
+  #lostDays(policies: Policies): Day[] {
+    // A stream that is deleted and created again has the current day again, with other files.
+    const replaced = this.#hasMetNewestBefore ? undefined : this.#before?.newest?.day;
+    return this.#daysBefore.filter(
+      (day) => (!this.#days.has(day) || day === replaced) && !this.#isCovered(day, policies),
+    );
+  }
+
+  #isCovered(day: Day, policies: Policies): boolean {
+    return policies.some((days) => mayBeExpired(this.#context, day, days));
+  }
+
+  #isInRange(day: Day): boolean {
+    return day >= this.#firstDay && day <= this.#lastDay;
+  }
+}
