@@ -71,7 +71,7 @@ export function valueAfterRestore(backup: CatalogReader, key: Uint8Array, value:
   if (key[0] !== KEY_SPACE.STREAM) return value;
   const stream = decodeStream(value);
   // Programs without the feature `guards` can restore an older backup too, and all members must begin with the same bytes.
-  if (stream.state !== 'PURGING' || !stream.purge.discardNewWrites || !readMeta(backup).hasGuards)
+  if (stream.state === 'PURGED' || !stream.purge.discardNewWrites || !readMeta(backup).hasGuards)
     return value;
   return encodeStream({ ...stream, purge: { ...stream.purge, discardNewWrites: false } });
 }

@@ -3,7 +3,7 @@
  * must write the same bytes until it is raised for the first time (S7).
  */
 import { BinaryReader, BinaryWriter, NewerVersionError, readVersion } from '../shared/binary.js';
-import { LEVEL_BEFORE_AGREEMENT, levelOf, NEWEST_LEVEL } from './features.js';
+import { type Feature, LEVEL_BEFORE_AGREEMENT, levelOf, NEWEST_LEVEL } from './features.js';
 import { FEATURE_LEVEL_KEY } from './keys.js';
 import { unchanged, type ExecutionContext, type Outcome } from './outcome.js';
 import type { CatalogReader, CatalogWrite, Command, RaiseFeatureLevel } from './types.js';
@@ -22,6 +22,11 @@ export interface FeatureLevel {
 export function readFeatureLevel(reader: CatalogReader): FeatureLevel | undefined {
   const bytes = reader.get(FEATURE_LEVEL_KEY);
   return bytes === undefined ? undefined : decodeFeatureLevel(bytes);
+}
+
+/** For apply: whether the members have agreed on the level of this feature. */
+export function hasFeature(reader: CatalogReader, feature: Feature): boolean {
+  return (readFeatureLevel(reader)?.level ?? 0) >= levelOf(feature);
 }
 
 /** Throws DecodeError. Whoever brings the record from elsewhere must call {@link assertKnownLevel}. */

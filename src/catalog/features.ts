@@ -39,7 +39,8 @@ export const COMMAND_TAGS: Readonly<Record<CommandKind, number>> = {
  * `by`: the principal in commands about streams. `sessionOwner`: the principal in commands about sessions, and the refusal to close
  * the session of another. `historyPages`: events and requests in pages, on disk and in snapshots. `mirroredJournal`: the journal's
  * layout with one copy of each record in each file. `guards`: the four commands before it, receipts, the scope of a session, and the
- * principal that a request id belongs to.
+ * principal that a request id belongs to. `recovery`: the decision to discard new writes of a DELETED stream after a restore, and
+ * skipped sweeps in receipts.
  */
 const OTHER_FEATURES = {
   by: 20,
@@ -47,6 +48,7 @@ const OTHER_FEATURES = {
   historyPages: 23,
   mirroredJournal: 24,
   guards: 29,
+  recovery: 30,
 } as const;
 
 export type Feature = CommandKind | keyof typeof OTHER_FEATURES;

@@ -102,6 +102,8 @@ export const REMAINDERS = [
   'REPLICAS_NOT_CHECKED',
   /** The store did not say whether it keeps deleted objects. */
   'SOFT_DELETE_NOT_CHECKED',
+  /** The latest sweep was skipped, because another stream had taken over the prefix. */
+  'LATE_OBJECTS_NOT_CHECKED',
 ] as const;
 export type Remainder = (typeof REMAINDERS)[number];
 

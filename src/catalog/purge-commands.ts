@@ -2,6 +2,9 @@
  * Commands of the purger about streams, and commands of operators about purges. The purger names an incarnation. Operators name a
  * stream, and address an older life of it by its incarnation.
  */
+import { readLostRevisions } from './after-restore.js';
+import { mayHaveLostUndelete } from './deleted-before-restore.js';
+import { hasFeature } from './feature-level.js';
 import { refusedWhileHeld, stoppedByBudget } from './guards.js';
 import { tombstoneOf } from './milestones.js';
 import {
@@ -176,6 +179,8 @@ export function retryPurge(context: ExecutionContext, command: RetryPurge): Outc
   const found = readStream(context.reader, command);
   if (!found.ok) return refused(found.refusal);
   const before = found.stream;
+  if (command.discardNewWrites && awaitsUndeleteCheck(context, before))
+    return refusedWhileHeld(before) ?? updated(before, { ...before.purge, discardNewWrites: true });
   const transition = transitionOf(before, 'retryPurge');
   if (transition.kind !== 'update') {
     // Discarding new writes applies only to a running purge. A success would hide that the request had no effect.
@@ -197,6 +202,15 @@ export function retryPurge(context: ExecutionContext, command: RetryPurge): Outc
     nextAttemptTimeMs: undefined,
     discardNewWrites,
   });
+}
+
+/** P10: the purge is due, and new writes keep it from its point of no return. See `purge/streams/undelete-check.ts`. */
+function awaitsUndeleteCheck({ reader, nowMs }: ExecutionContext, stream: StreamRecord): boolean {
+  return (
+    hasFeature(reader, 'recovery') &&
+    mayHaveLostUndelete(stream, readLostRevisions(reader)) &&
+    nowMs >= tombstoneOf(stream).purgeAfterMs
+  );
 }
 
 export function pauseStream(context: ExecutionContext, command: SetPurgePaused, name: string): Outcome {

@@ -44,6 +44,15 @@ export function readReceipt(reader: CatalogReader, number: number): PurgeReceipt
   return decodeReceipt(assertDefined(reader.get(receiptKey(number)), `receipt ${number} is missing`));
 }
 
+/** The receipt of a PURGED stream. Undefined: it has none, or that is no longer stored. */
+export function readReceiptOf(
+  reader: CatalogReader,
+  { receiptNumber }: StreamRecord,
+): PurgeReceipt | undefined {
+  if (receiptNumber === undefined || receiptNumber < readReceiptNumbers(reader).first) return undefined;
+  return readReceipt(reader, receiptNumber);
+}
+
 /** Receipts of purges before this time have expired. */
 export function oldestReceiptTimeMs(reader: CatalogReader, nowMs: number): number {
   return nowMs - (readGuards(reader).policy?.receiptRetentionMs ?? RECEIPT_RETENTION_MS_DEFAULT);
@@ -74,15 +83,23 @@ export function addReceipt(
   return { receiptNumber: end, writes };
 }
 
-/** Copies the sweeps of a stream to its receipt, if that is still stored. `isExact`: the counts of the latest sweep are. */
+/** Adds the latest sweep of a stream to its receipt, if that is still stored. `isExact`: the counts of that sweep are. */
 export function updateReceipt(
   reader: CatalogReader,
-  { receiptNumber, sweep }: StreamRecord,
-  isExact: boolean,
+  stream: StreamRecord,
+  { isExact, isSkipped }: { readonly isExact: boolean; readonly isSkipped: boolean },
 ): readonly CatalogWrite[] {
-  if (receiptNumber === undefined || receiptNumber < readReceiptNumbers(reader).first) return [];
-  const receipt = readReceipt(reader, receiptNumber);
-  const value = encodeReceipt({ ...receipt, sweep, countsExact: receipt.countsExact && isExact });
+  const { receiptNumber, sweep } = stream;
+  const receipt = readReceiptOf(reader, stream);
+  if (receiptNumber === undefined || receipt === undefined) return [];
+  // A sweep that lists the prefix also finds what a skipped one has missed.
+  const others = receipt.mayRemain.filter((remainder) => remainder !== 'LATE_OBJECTS_NOT_CHECKED');
+  const value = encodeReceipt({
+    ...receipt,
+    sweep: { ...sweep, done: receipt.sweep.done + (isSkipped ? 0 : 1) },
+    countsExact: receipt.countsExact && isExact,
+    mayRemain: isSkipped ? [...others, 'LATE_OBJECTS_NOT_CHECKED'] : others,
+  });
   return [{ key: receiptKey(receiptNumber), value }];
 }
 

@@ -7,6 +7,7 @@
  * would know what to sweep, and the prefix would be free at once.
  */
 import { laterOf } from '../shared/absent.js';
+import { hasFeature } from './feature-level.js';
 import { purgeEndOf } from './milestones.js';
 import {
   changed,
@@ -77,12 +78,14 @@ export function recordSweep(context: ExecutionContext, command: RecordSweep): Ou
     newestWriteMs: laterOf(old.newestWriteMs, command.newestWriteMs),
   };
   const after = { ...before, sweep };
+  const isExact = command.countsExact ?? command.objectsFound === 0;
+  const isSkipped = hasFeature(context.reader, 'recovery') && !maySweepPrefix(context.reader, before);
   return changed({
     before,
     after,
     event: command.foundDataOnly ? 'RESIDUE_SWEPT' : undefined,
     current: undefined,
-    writes: updateReceipt(context.reader, after, command.countsExact ?? command.objectsFound === 0),
+    writes: updateReceipt(context.reader, after, { isExact, isSkipped }),
   });
 }
 

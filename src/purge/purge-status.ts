@@ -1,4 +1,5 @@
 /** The purger's status: the leader's live view, more detailed and more recent than the committed progress. */
+import type { BlockedReason } from '../catalog/types.js';
 import type { Capabilities } from '../objectstore/object-store.js';
 import type { Incarnation } from '../shared/ids.js';
 
@@ -32,6 +33,12 @@ export interface RetryingSweep {
   readonly nextTryTimeMs: number;
 }
 
+/** P10: why a DELETED stream from a backup does not pass its point of no return. Only this leader knows it. */
+export interface FailedCheck extends Omit<RetryingSweep, 'incarnation'> {
+  /** NONE: the listing failed for a temporary reason. */
+  readonly blockedReason: BlockedReason;
+}
+
 /** A stream that its writer has created again below a purged prefix, without the catalog. Only this leader knows it. */
 export interface RebornStream {
   /** The purged life that owned the prefix. */
@@ -61,6 +68,9 @@ export interface PurgeStatus {
   readonly active: readonly ActivePurge[];
   /** At most 1,024, the most recent failures. */
   readonly retryingSweeps: readonly RetryingSweep[];
+  readonly failedChecks: ReadonlyMap<Incarnation, FailedCheck>;
+  /** The number of those that need an operator. The catalog counts them as waiting. */
+  readonly blockedChecks: number;
   /** At most 1,024, the most recently found. Adopted ones are shown for an hour. */
   readonly rebornStreams: readonly RebornStream[];
   readonly waiting: number;
@@ -90,6 +100,8 @@ export const IDLE_PURGES: PurgeStatus = {
   notReadyReason: 'the new leader is starting',
   active: [],
   retryingSweeps: [],
+  failedChecks: new Map(),
+  blockedChecks: 0,
   rebornStreams: [],
   waiting: 0,
   concurrencyLimit: 0,

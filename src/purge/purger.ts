@@ -173,8 +173,8 @@ interface Stop {
 }
 
 const RESTORED =
-  'paused since the restore from a backup (P10): a stream that was undeleted after the backup is DELETED in it again; ' +
-  'check `sexton stream list --all`, then run `sexton purge resume --all`';
+  'paused since the restore from a backup: a stream that was undeleted after the backup is DELETED again, and later holds, ' +
+  'pauses and changes of the policy are lost; check `sexton stream list --all`, repeat them, then run `sexton purge resume --all`';
 
 /** A reason that stops all purges. The order is the order in which an operator must resolve them. */
 function stopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefined {
@@ -202,12 +202,17 @@ function describe(
   const { throttle } = env.requests;
   const { oldestPendingMs } = scheduler;
   const stop = stopOf(env, readiness);
+  let blockedChecks = 0;
+  for (const { blockedReason } of scheduler.failedChecks.values())
+    if (blockedReason !== 'NONE') blockedChecks++;
   return {
     running: stop === undefined,
     stopKind: stop?.kind,
     notReadyReason: stop?.because,
     active: scheduler.attempts.map((attempt) => attempt.describe()),
     retryingSweeps: sweeps.retrying,
+    failedChecks: scheduler.failedChecks,
+    blockedChecks,
     rebornStreams: env.reborn.list(),
     waiting: scheduler.waiting,
     concurrencyLimit: throttle.limit,

@@ -77,6 +77,7 @@ export class ObservedPurge {
       pendingPurges: () => cluster.pendingPurges(),
       pendingSweeps: () => cluster.pendingSweeps(),
       maySweep: (stream) => cluster.maySweep(stream),
+      receipt: (stream) => cluster.receipt(stream),
       lostRevisions: () => cluster.lostRevisions(),
       onStreamChanged: (listener) => cluster.onStreamChanged(listener),
       propose: (command) => {

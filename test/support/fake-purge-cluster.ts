@@ -11,6 +11,8 @@ import {
 import { forAgreedLevel } from '../../src/catalog/agreed-command.js';
 import { applyEntry } from '../../src/catalog/apply.js';
 import { decodeCommand, encodeCommand } from '../../src/catalog/codec.js';
+import type { PurgeReceipt } from '../../src/catalog/guard-types.js';
+import { readReceiptOf } from '../../src/catalog/receipts.js';
 import { NEWEST_LEVEL } from '../../src/catalog/features.js';
 import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/catalog/keys.js';
 import { maySweepPrefix } from '../../src/catalog/ownership.js';
@@ -221,6 +223,10 @@ export class FakeLeader implements PurgeCluster {
 
   maySweep(stream: StreamRecord): boolean {
     return maySweepPrefix(this.#catalog.reader, stream);
+  }
+
+  receipt(stream: StreamRecord): PurgeReceipt | undefined {
+    return readReceiptOf(this.#catalog.reader, stream);
   }
 
   lostRevisions(): readonly LostRevisions[] {

@@ -26,7 +26,9 @@ export function receiptRow(receipt: PurgeReceipt): string[] {
     receipt.approval === undefined ? '-' : receipt.approval.approvedBy || 'unnamed',
     atLeast + count(receipt.objectsDeleted),
     atLeast + bytes(receipt.bytesDeleted),
-    count(receipt.lateObjectsDeleted),
+    receipt.sweeps === 0 && receipt.lateObjectsDeleted === 0
+      ? 'not swept'
+      : count(receipt.lateObjectsDeleted),
     receipt.mayRemain.join(', ') || '-',
   ];
 }

@@ -50,6 +50,7 @@ export interface PolicyAnswer {
  * - REPLICAS: the bucket replicates its objects to another bucket.
  * - SOFT_DELETED_COPIES: the store keeps deleted objects for a time.
  * - REPLICAS_NOT_CHECKED, SOFT_DELETE_NOT_CHECKED: the store did not say whether it does that.
+ * - LATE_OBJECTS_NOT_CHECKED: the latest sweep was skipped, because another stream had taken over the prefix.
  * - UNLISTED_UPLOADS: the store does not list all unfinished multipart uploads.
  * - PARSEABLE_FIELD_STATS: Parseable keeps values of the stream's fields in its stream `pstats`.
  * - NEW_INCARNATION: a later incarnation uses the prefix, and its objects were left alone.
@@ -59,6 +60,7 @@ export type Remainder =
   | 'SOFT_DELETED_COPIES'
   | 'REPLICAS_NOT_CHECKED'
   | 'SOFT_DELETE_NOT_CHECKED'
+  | 'LATE_OBJECTS_NOT_CHECKED'
   | 'UNLISTED_UPLOADS'
   | 'PARSEABLE_FIELD_STATS'
   | 'NEW_INCARNATION'
@@ -98,7 +100,7 @@ export interface PurgeReceipt {
   /** What sweeps found and removed after `purgeTimeMs`. */
   readonly lateObjectsDeleted: number;
   readonly lateBytesDeleted: number;
-  /** The number of sweeps that have finished. */
+  /** The number of sweeps that have listed the prefix. A skipped sweep does not count. */
   readonly sweeps: number;
 }
 

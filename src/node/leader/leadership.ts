@@ -14,6 +14,7 @@ import { readLostRevisions } from '../../catalog/after-restore.js';
 import { forAgreedLevel } from '../../catalog/agreed-command.js';
 import { encodeCommand } from '../../catalog/codec.js';
 import { maySweepPrefix } from '../../catalog/ownership.js';
+import { readReceiptOf } from '../../catalog/receipts.js';
 import { readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
 import type { Command, CommandResult, SessionId, StreamRecord } from '../../catalog/types.js';
 import type { PurgeCluster } from '../../purge/purge-cluster.js';
@@ -207,6 +208,7 @@ export class LeadershipServices {
       pendingPurges: () => this.#queued(purgeQueueRange, (key) => decodePurgeQueueKey(key).incarnation),
       pendingSweeps: () => this.#queued(sweepQueueRange, (key) => decodeSweepQueueKey(key).incarnation),
       maySweep: (stream) => maySweepPrefix(storage.catalog, stream),
+      receipt: (stream) => readReceiptOf(storage.catalog, stream),
       lostRevisions: () => readLostRevisions(storage.catalog),
       onStreamChanged: (listener) => {
         this.#listeners.add(listener);

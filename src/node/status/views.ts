@@ -81,7 +81,7 @@ export function leaderView(sources: ViewSources): LeaderView {
     // Two election timeouts: a single one passes quickly on a busy machine.
     isAway: ({ reachable, lastContactMs = Infinity }) => !reachable && lastContactMs >= awayForMs,
     isNewLeader: engine.clusterClock.wallMs() - leaderSinceMs < NEW_LEADER_MS,
-    blockedPurges: summary.purges.BLOCKED,
+    blockedPurges: summary.purges.BLOCKED + purge.blockedChecks,
     clientsStillSending,
     purge,
   };
@@ -227,7 +227,9 @@ function alarms(facts: AlarmFacts): AlarmView[] {
 
 function rebornText({ tenant, name, prefix, createdTimeMs, adoptedAs, obstacle }: RebornStream): string {
   const stream = tenant === '' ? name : `${tenant}/${name}`;
-  const when = createdTimeMs === undefined ? '' : ` at ${new Date(createdTimeMs).toISOString()}`;
+  if (createdTimeMs === undefined)
+    return `stream ${stream} was purged, and ${prefix} has objects again: nothing below it is deleted; ${obstacle}`;
+  const when = ` at ${new Date(createdTimeMs).toISOString()}`;
   const what = `stream ${stream} was purged, and its writer has created it again below ${prefix}${when}, behind the catalog`;
   return adoptedAs === undefined
     ? `${what}: nothing below it is deleted; ${obstacle}`

@@ -18,6 +18,8 @@ import { PurgeStopped } from '../failure.js';
 import { PurgeAttempt } from './purge-attempt.js';
 import { lifeStateOf } from '../../catalog/lifecycle.js';
 import { beginDrain, beginPurge, runPurge, type AttemptOutcome } from './purge-job.js';
+import { UndeleteCheck } from './undelete-check.js';
+import type { FailedCheck } from '../purge-status.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { WakeUp } from '../../shared/wake-up.js';
@@ -47,6 +49,7 @@ export class PurgeScheduler {
   readonly #readiness: StoreReadiness;
   readonly #onUnrecoverable: (error: unknown) => void;
   readonly #wakeUp: WakeUp;
+  readonly #undeleteCheck: UndeleteCheck;
   readonly #windows: Readonly<Record<Lane, DueWindow>>;
   readonly #slots = new Map<Incarnation, Slot>();
   readonly #ends = new Set<Promise<void>>();
@@ -67,12 +70,17 @@ export class PurgeScheduler {
     this.#readiness = readiness;
     this.#onUnrecoverable = onUnrecoverable;
     this.#wakeUp = new WakeUp(env.clock);
+    this.#undeleteCheck = new UndeleteCheck(env);
     const max = env.options.dueWindowMax;
     this.#windows = { fresh: new DueWindow(max), retry: new DueWindow(max) };
   }
 
   get attempts(): readonly PurgeAttempt[] {
     return [...this.#slots.values()].flatMap(({ attempt }) => (attempt === undefined ? [] : [attempt]));
+  }
+
+  get failedChecks(): ReadonlyMap<Incarnation, FailedCheck> {
+    return this.#undeleteCheck.failed;
   }
 
   /** Number of due streams that wait for a slot. */
@@ -137,6 +145,7 @@ export class PurgeScheduler {
     } else {
       const attempt = this.#slots.get(stream.incarnation)?.attempt;
       if (purgeObstacleOf(stream) !== undefined) attempt?.stop('paused');
+      this.#undeleteCheck.forget(stream.incarnation);
       if (stream.state === 'PURGED') this.#deferred.delete(stream.incarnation);
       if (attempt === undefined) this.#consider(stream);
     }
@@ -159,6 +168,9 @@ export class PurgeScheduler {
       if (deferredUntilMs > nowMs) return { kind: 'at', timeMs: deferredUntilMs };
       this.#deferred.delete(stream.incarnation);
     }
+    const checkAgainMs = this.failedChecks.get(stream.incarnation)?.nextTryTimeMs;
+    if (checkAgainMs !== undefined)
+      return checkAgainMs > nowMs ? { kind: 'at', timeMs: checkAgainMs } : { kind: 'now', lane: 'retry' };
     const aheadMs = this.#aheadOfTombstoneMs(stream, nowMs);
     const due = dueTimeOf(stream, {
       nowMs: nowMs - aheadMs,
@@ -252,6 +264,7 @@ export class PurgeScheduler {
 
   async #work(stream: StreamRecord, slot: Slot): Promise<void> {
     const { incarnation } = stream;
+    if (this.#undeleteCheck.isNeeded(stream) && !(await this.#passesUndeleteCheck(stream, slot))) return;
     const purging = await this.#begun(stream);
     if (purging === 'refused') this.#defer(incarnation);
     if (purging === 'refused' || purging === 'draining') return;
@@ -261,6 +274,21 @@ export class PurgeScheduler {
     try {
       this.#settle(incarnation, await runPurge(attempt));
     } finally {
+      attempt.dispose();
+    }
+  }
+
+  /** P10. The attempt only lists: the gate refuses every delete of a DELETED stream. */
+  async #passesUndeleteCheck(stream: StreamRecord, slot: Slot): Promise<boolean> {
+    const attempt = new PurgeAttempt(this.#env, stream, false, () => this.#slots.size);
+    slot.attempt = attempt;
+    try {
+      const failure = await this.#undeleteCheck.run(attempt.deletion);
+      if (failure !== undefined)
+        this.#settle(stream.incarnation, { kind: failure.outcome, storeWide: failure.storeWide });
+      return failure === undefined;
+    } finally {
+      slot.attempt = undefined;
       attempt.dispose();
     }
   }

@@ -7,6 +7,7 @@
  *   deleted, but new data appeared: recorded too, so that the writer is notified; another sweep follows soon
  *   a new life, unknown to the catalog: nothing is deleted (P12), and the lane decides what to do with it
  *   somebody else's data, or perhaps an incarnation that a restore has lost: nothing is deleted (P13), and an alarm is raised
+ *   the purged stream itself, copied back by its owner: the same
  *
  * A node that no barrier covered wrote whatever a sweep finds. The sweep deletes it, counts it, and reports it with the time
  * of the most recent write.
@@ -16,10 +17,12 @@ import { addCounts } from '../../objectstore/store-numbers.js';
 import { laterOf } from '../../shared/absent.js';
 import { errorText } from '../../shared/error-text.js';
 import { deleteAll, findLeft } from '../pass/delete-all.js';
+import { adoptCommand } from '../command-text.js';
 import { propose } from '../environment.js';
 import { PossibleSuccessor, PurgeFailure, PurgeStopped, StreamReborn } from '../failure.js';
 import { listUploads } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
+import { assertNotRecovered } from './recovered-stream.js';
 import type { SweepAttempt } from './sweep-attempt.js';
 import { nextSweepTimeMs, sweepAgainTimeMs } from './schedule.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
@@ -41,7 +44,7 @@ export type SweepOutcome =
       readonly kind: 'failed';
       readonly message: string;
       readonly storeWide: boolean;
-      /** P12: the metadata below the prefix does not show which life it belongs to. */
+      /** The objects below the prefix may not be late uploads, and an operator must decide. */
       readonly isUnclear: boolean;
       readonly findings: SweepFindings;
     }
@@ -92,7 +95,7 @@ function outcomeOf(error: unknown, attempt: SweepAttempt, findings: SweepFinding
   if (error instanceof PossibleSuccessor) {
     const message =
       `nothing is deleted below ${JSON.stringify(attempt.deletion.stream.prefix)}: ${error.message}. ` +
-      'Keep it with `sexton adopt NAME --prefix PREFIX`, and delete that stream if the objects are not wanted';
+      `Keep it with \`${adoptCommand(attempt.deletion.stream)}\`, and delete that stream if the objects are not wanted`;
     return { kind: 'failed', message, storeWide: false, isUnclear: true, findings };
   }
   if (error instanceof StreamReborn)
@@ -127,6 +130,7 @@ async function sweep(deletion: PrefixDeletion): Promise<boolean> {
   try {
     if (await isEmpty(deletion)) return true;
     await deletion.life.assertNoNewIncarnation(); // P12: before a fence is raised unnecessarily.
+    await assertNotRecovered(deletion);
     await deleteAll(deletion);
     return true;
   } catch (error) {

@@ -100,6 +100,9 @@ export function purgePhase(record: StreamRecord, live: LivePurgeView | undefined
   if (record.hold !== undefined || record.purge.paused || live?.purgesPaused === true)
     return 'PURGE_PHASE_PAUSED';
   if (record.awaitsApproval) return 'PURGE_PHASE_WAITING';
+  const check = live?.purges.failedChecks.get(record.incarnation);
+  if (check !== undefined)
+    return check.blockedReason === 'NONE' ? 'PURGE_PHASE_RETRYING' : 'PURGE_PHASE_BLOCKED';
   // HELD applies only to purges that would run now. One that waits for its time or is blocked keeps its own
   // phase.
   const ready = live?.purges.stopKind === undefined ? 'PURGE_PHASE_QUEUED' : 'PURGE_PHASE_HELD';
@@ -139,17 +142,18 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
   const { purge } = record;
   const active = live?.active.get(record.incarnation);
   const waiting = waitingSessions(record, live);
-  const sweep = record.state === 'PURGED' ? live?.retryingSweeps.get(record.incarnation) : undefined;
+  const check = live?.purges.failedChecks.get(record.incarnation);
+  const failure = record.state === 'PURGED' ? live?.retryingSweeps.get(record.incarnation) : check;
   return {
     phase,
     objectsDeleted: Math.max(purge.objectsDeleted, active?.objectsDeleted ?? 0),
     bytesDeleted: Math.max(purge.bytesDeleted, active?.bytesDeleted ?? 0),
     uploadsAborted: Math.max(purge.uploadsAborted, active?.uploadsAborted ?? 0),
     attempts: Math.min(purge.attempts + (isTried(record, live) ? 1 : 0), 0xffff_ffff),
-    lastError: sweep?.lastError ?? purge.lastError ?? '',
-    lastErrorTime: toTimestamp(sweep?.failedTimeMs ?? purge.lastErrorTimeMs),
-    nextAttemptTime: toTimestamp(sweep?.nextTryTimeMs ?? nextAttemptTimeMs(record)),
-    blockedReason: WIRE_BLOCKED[purge.blockedReason],
+    lastError: failure?.lastError ?? purge.lastError ?? '',
+    lastErrorTime: toTimestamp(failure?.failedTimeMs ?? purge.lastErrorTimeMs),
+    nextAttemptTime: toTimestamp(failure?.nextTryTimeMs ?? nextAttemptTimeMs(record)),
+    blockedReason: WIRE_BLOCKED[(check ?? purge).blockedReason],
     beginTime: toTimestamp(purge.beginTimeMs),
     pauseTime: toTimestamp(purge.pauseTimeMs),
     lateObjectsDeleted: record.sweep.objectsFound,
@@ -208,11 +212,12 @@ export function toPurgeSummary({
   purge: purges,
   clientsStillSending,
 }: Pick<LeaderView, 'summary' | 'purge' | 'clientsStillSending'>): PurgeSummary {
+  const { blockedChecks } = purges;
   return {
-    waiting: summary.streams.DELETED,
+    waiting: summary.streams.DELETED - purges.failedChecks.size,
     running: summary.purges.RUNNING,
-    retrying: summary.purges.RETRYING,
-    blocked: summary.purges.BLOCKED,
+    retrying: summary.purges.RETRYING + purges.failedChecks.size - blockedChecks,
+    blocked: summary.purges.BLOCKED + blockedChecks,
     draining: summary.purges.DRAINING,
     paused: summary.pausedStreams,
     clusterPaused: summary.purgesPaused,

@@ -62,7 +62,10 @@ export function checkReceipts({ receiptNumbers: { first, end }, receipts, stream
     if (receiptNumber === undefined || receiptNumber < first) continue;
     const receipt = receipts.get(receiptNumber);
     const recorded = JSON.stringify([receipt?.incarnation, receipt?.objectsDeleted, receipt?.sweep]);
-    if (recorded !== JSON.stringify([incarnation, purge.objectsDeleted, sweep]))
+    // A receipt does not count skipped sweeps.
+    const doneMax = sweep.done - (receipt?.mayRemain.includes('LATE_OBJECTS_NOT_CHECKED') === true ? 1 : 0);
+    const done = Math.min(receipt?.sweep.done ?? 0, doneMax);
+    if (recorded !== JSON.stringify([incarnation, purge.objectsDeleted, { ...sweep, done }]))
       violations.push(`C8: receipt ${receiptNumber} differs from the record of ${incarnation}`);
   }
   return violations;

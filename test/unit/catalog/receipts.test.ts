@@ -1,6 +1,7 @@
 /** What a purge leaves in the catalog, and for how long. */
 import { describe, expect, it } from 'vitest';
 import { isKeptByRestore } from '../../../src/catalog/after-restore.js';
+import { levelOf } from '../../../src/catalog/features.js';
 import { readImage } from '../../../src/catalog/image.js';
 import { RECEIPT_RETENTION_MS_DEFAULT, RECEIPT_RETENTION_MS_MIN } from '../../../src/catalog/limits.js';
 import { addReceipt, readReceipt, readReceiptNumbers } from '../../../src/catalog/receipts.js';
@@ -84,6 +85,25 @@ describe('a receipt', () => {
       expect(storedNames(catalog)).toEqual(['b', 'c']);
     },
   );
+
+  it.each([
+    [
+      'says that a sweep was skipped',
+      'recovery',
+      { sweep: { done: 0 }, mayRemain: ['LATE_OBJECTS_NOT_CHECKED'] },
+    ],
+    ['keeps its old bytes below the level', 'guards', { sweep: { done: 1 }, mayRemain: [] }],
+  ] as const)('%s, when another stream has taken over the prefix', (_, feature, expected) => {
+    const catalog = new TestCatalog();
+    catalog.apply({ kind: 'raiseFeatureLevel', level: levelOf(feature), programVersion: '0.0.0' });
+    const { incarnation } = catalog.stream(create('web', { prefix: 'web/' }));
+    catalog.stream(markDeleted('web'));
+    catalog.purging(incarnation);
+    catalog.stream(markPurged(incarnation, { reusableAfterMs: START_MS, nextSweepTimeMs: START_MS }));
+    catalog.stream(create('web', { prefix: 'web/' }));
+    catalog.stream(recordSweep(incarnation));
+    expect(readReceipt(catalog.store, 1)).toMatchObject(expected);
+  });
 
   it('makes room for a new one at the limit of the count', () => {
     const catalog = TestCatalog.guarded();

@@ -1,5 +1,8 @@
 /** P10: after a restore from a backup, purges wait for an operator. */
 import { describe, expect, it } from 'vitest';
+import type { StreamRecord } from '../../../src/catalog/types.js';
+import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from './new-life-scene.js';
 import { PurgeWorld } from './purge-world.js';
 
 describe('a cluster restored from a backup (P10)', () => {
@@ -66,5 +69,97 @@ describe('a cluster restored from a backup (P10)', () => {
     expect(world.catalog.summary()).toMatchObject({ purgesPaused: false, pausedByRestore: false });
     world.catalog.pause(undefined, true);
     expect(world.catalog.summary()).toMatchObject({ purgesPaused: true, pausedByRestore: false });
+  });
+});
+
+describe('a stream that is DELETED in the backup', () => {
+  type Write = (world: PurgeWorld, prefix: string) => void;
+  const object: Write = ({ store }, prefix) => store.put(`${prefix}z.log`);
+  const upload: Write = ({ store }, prefix) => store.putUpload(`${prefix}z.log`);
+
+  /** `write` happens in the old cluster, an hour into a grace period of a day. */
+  async function restored(prefix: string | undefined, write: Write, hasLevel = true) {
+    const world = new PurgeWorld({ pageKeys: 2 });
+    if (hasLevel) world.catalog.enableGuards();
+    const stream = world.stream('web', 6, prefix);
+    world.catalog.markDeleted('web', DAY_MS);
+    await world.clock.advance(HOUR_MS);
+    write(world, stream.prefix);
+    world.catalog.restored();
+    world.catalog.pause(undefined, false);
+    await world.clock.advance(DAY_MS - HOUR_MS - MINUTE_MS);
+    return { world, stream };
+  }
+
+  const checkOf = ({ terms }: PurgeWorld, { incarnation }: StreamRecord) =>
+    terms.at(-1)?.purger.status().failedChecks.get(incarnation);
+  const undelete = {
+    kind: 'undelete',
+    tenant: '',
+    name: 'web',
+    incarnation: undefined,
+    ifRevision: undefined,
+  } as const;
+
+  it.each([
+    ['an object below a default prefix', undefined, object],
+    ["an object below Parseable's prefix", 'web/', object],
+    ['an unfinished upload', undefined, upload],
+  ])(
+    'can still be undeleted under every leader, if %s is from after the delete',
+    async (_, prefix, write) => {
+      const { world, stream } = await restored(prefix, write);
+      for (let term = 0; term < 2; term++) {
+        world.terms.at(-1)?.leader.depose();
+        world.lead();
+        await world.clock.advance(15 * MINUTE_MS);
+        expect(checkOf(world, stream)).toMatchObject({
+          blockedReason: 'STREAM_REBORN',
+          lastError: expect.stringContaining(
+            `sexton stream undelete 'web' --incarnation ${stream.incarnation}`,
+          ),
+        });
+      }
+      expect(world.catalog.count('beginDrain')).toBe(0);
+      world.catalog.must(undelete);
+      expect(checkOf(world, stream)).toBeUndefined();
+      await world.assertClean();
+    },
+  );
+
+  it('is purged once new writes are discarded, which is possible only after the grace period', async () => {
+    const { world, stream } = await restored('web/', object);
+    world.lead();
+    expect(world.catalog.retry('web', true).ok).toBe(false);
+    await world.clock.runUntil(() => checkOf(world, stream) !== undefined);
+    expect(world.catalog.retry('web', true).ok).toBe(true);
+    await world.until(stream, 'PURGED', MINUTE_MS);
+    expect(world.store.keys('web/')).toEqual([]);
+    await world.assertClean();
+  });
+
+  it('is kept below the feature level too, and is purged after a new delete', async () => {
+    const { world, stream } = await restored(undefined, object, false);
+    world.lead();
+    await world.clock.runUntil(() => checkOf(world, stream) !== undefined);
+    expect(world.catalog.retry('web', true).ok).toBe(false);
+    world.catalog.must(undelete);
+    world.catalog.markDeleted('web');
+    await world.until(stream, 'PURGED', MINUTE_MS);
+    await world.assertClean();
+  });
+
+  it('waits while its prefix cannot be listed, and needs no operator without newer objects', async () => {
+    const { world, stream } = await restored(undefined, () => undefined);
+    const error = new ObjectStoreError('TRANSIENT', undefined, 'timed out');
+    world.onRequest = (request) =>
+      request.kind === 'listObjects' && request.prefix === stream.prefix ? { error } : undefined;
+    world.lead();
+    await world.clock.advance(5 * MINUTE_MS);
+    expect([world.state(stream), checkOf(world, stream)?.blockedReason]).toEqual(['DELETED', 'NONE']);
+    world.onRequest = () => undefined;
+    await world.until(stream, 'PURGED', 2 * MINUTE_MS);
+    expect(checkOf(world, stream)).toBeUndefined();
+    await world.assertClean();
   });
 });

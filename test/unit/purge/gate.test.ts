@@ -132,12 +132,13 @@ describe.each(['never', 'enabled'] as const)("somebody else's data, with version
 });
 
 describe('after a restore', () => {
-  /** `web` is DELETED in the backup. Five minutes later, the old cluster's time, `write` happens. */
+  /** `web` is past its point of no return in the backup. Five minutes later, the old cluster's time, `write` happens. */
   async function restored(prefix: string | undefined, write: (world: PurgeWorld, prefix: string) => void) {
     const world = new PurgeWorld({ pageKeys: 2, latencyMs: 20 });
     const stream = plainStream(world, 'web', prefix);
     for (let at = 0; at < 60; at++) world.store.put(`${stream.prefix}${at}.log`);
     world.catalog.markDeleted('web');
+    world.catalog.must({ kind: 'beginDrain', incarnation: stream.incarnation });
     await world.clock.advance(5 * MINUTE_MS);
     write(world, stream.prefix);
     world.catalog.restored();
@@ -176,8 +177,8 @@ describe('after a restore', () => {
     world.catalog.restored();
     world.catalog.pause(undefined, false);
     world.catalog.release('web');
-    world.lead();
-    await world.until(stream, 'PURGED');
+    const { purger } = world.lead();
+    await world.clock.runUntil(() => purger.status().failedChecks.has(stream.incarnation));
     expect(world.store.keys('web/')).toEqual(['web/second.log']);
     await world.assertClean();
   });

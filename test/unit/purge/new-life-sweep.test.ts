@@ -160,9 +160,9 @@ describe('a sweep', () => {
   it.each<[string, string, readonly string[], number]>([
     ['data alone', 'app/', ['date=2026-01-01/late.parquet'], 1],
     [
-      'data beside metadata of the deleted life',
+      'a manifest beside metadata of the deleted life',
       'app/',
-      ['date=2026-01-01/late.parquet', '.stream/.stream.json'],
+      ['date=2026-01-01/manifest.json', '.stream/.stream.json'],
       0,
     ],
     ['nothing', 'app/', [], 0],
@@ -186,7 +186,11 @@ describe('a sweep whose writer uploads faster than it deletes', () => {
   /** A node that still holds the deleted stream. It uploads every deleted object again at once, and more. */
   function busyWriter({ world }: Scene, more: readonly string[] = []): void {
     let written = 0;
-    const write = (): void => world.store.put(`app/date=2026-01-01/again-${written++}.parquet`);
+    // The time in the name is after the delete.
+    const write = (): void =>
+      world.store.put(
+        `app/date=2026-01-01/hour=00/minute=00/again-${written++}.data.01ZZZZZZZZ0000000000000000.parquet`,
+      );
     write();
     for (const key of more) world.store.put(`app/${key}`, streamJson(0));
     world.onRequest = (request) => {

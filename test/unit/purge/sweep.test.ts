@@ -54,7 +54,7 @@ describe('sweeps after PURGED (P8)', () => {
     const writtenMs = world.clock.wallMs();
     world.store.put(`app/${LATE}`, 77);
     const metadata = streamJson(dead.createTimeMs - DAY_MS);
-    world.store.put('app/.stream/late.stream.json', metadata);
+    world.store.put('app/.stream/.late.schema', metadata);
     world.store.putUpload('app/late-part');
     await world.clock.advance(HOUR_MS);
     expect(sweepOf(world, dead)).toMatchObject({

@@ -70,7 +70,7 @@ export interface PurgeReceipt {
   'lateObjectsDeleted'?: (number | string | Long);
   'lateBytesDeleted'?: (number | string | Long);
   /**
-   * The number of sweeps that have finished.
+   * The number of sweeps that have listed the prefix. A skipped sweep does not count.
    */
   'sweeps'?: (number);
 }
@@ -139,7 +139,7 @@ export interface PurgeReceipt__Output {
   'lateObjectsDeleted': (number);
   'lateBytesDeleted': (number);
   /**
-   * The number of sweeps that have finished.
+   * The number of sweeps that have listed the prefix. A skipped sweep does not count.
    */
   'sweeps': (number);
 }

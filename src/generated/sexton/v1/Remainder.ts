@@ -33,6 +33,11 @@ export const Remainder = {
    * The store did not say whether it keeps deleted objects.
    */
   REMAINDER_SOFT_DELETE_NOT_CHECKED: 'REMAINDER_SOFT_DELETE_NOT_CHECKED',
+  /**
+   * The latest sweep was skipped, because another stream had taken over the prefix. Objects that
+   * arrived late were not looked for.
+   */
+  REMAINDER_LATE_OBJECTS_NOT_CHECKED: 'REMAINDER_LATE_OBJECTS_NOT_CHECKED',
 } as const;
 
 /**
@@ -76,6 +81,12 @@ export type Remainder =
    */
   | 'REMAINDER_SOFT_DELETE_NOT_CHECKED'
   | 7
+  /**
+   * The latest sweep was skipped, because another stream had taken over the prefix. Objects that
+   * arrived late were not looked for.
+   */
+  | 'REMAINDER_LATE_OBJECTS_NOT_CHECKED'
+  | 8
 
 /**
  * Data that a purge cannot remove, or cannot see. New kinds may be added.

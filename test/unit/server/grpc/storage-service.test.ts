@@ -275,6 +275,31 @@ describe('ListPurges', () => {
     });
   });
 
+  it('shows a DELETED stream as BLOCKED if the leader keeps it from its point of no return', async () => {
+    populate();
+    const before = await list({ phases: ['PURGE_PHASE_WAITING'] });
+    const incarnation = Number(before.purges[0]?.stream?.incarnation);
+    const check = {
+      blockedReason: 'STREAM_REBORN',
+      lastError: 'why',
+      failedTimeMs: 1,
+      nextTryTimeMs: 2,
+    } as const;
+    leader.cluster.purges = {
+      ...leader.cluster.purges,
+      failedChecks: new Map([[incarnation, check]]),
+      blockedChecks: 1,
+    };
+    const { summary, purges } = await list({ phases: ['PURGE_PHASE_BLOCKED'] });
+    expect(summary?.blocked).toBe(before.summary!.blocked + 1);
+    expect(
+      purges.find(({ stream }) => stream?.state === 'STREAM_STATE_DELETED')?.stream?.purge,
+    ).toMatchObject({
+      blockedReason: 'BLOCKED_REASON_STREAM_REBORN',
+      lastError: 'why',
+    });
+  });
+
   it('pages through both lists and shows each purge once', async () => {
     populate();
     const everything = [

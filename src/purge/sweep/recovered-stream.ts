@@ -1,0 +1,64 @@
+/**
+ * P8: a sweep removes late uploads. It must not remove a stream that its owner has copied back, for example from a replica: that
+ * would pass by the grace period and every guard. The copies have new times of writing, so only the contents show the difference.
+ *
+ *   found                                                       taken for
+ *   metadata that makes a stream, beside a data file            a recovered stream
+ *   about as many objects as the purge deleted, or a part       a recovered stream, perhaps still being copied
+ *   anything else                                               late uploads
+ */
+import { tombstoneOf } from '../../catalog/milestones.js';
+import { adoptCommand } from '../command-text.js';
+import { PurgeFailure } from '../failure.js';
+import { listObjects } from '../pass/listing.js';
+import type { PrefixDeletion } from '../pass/prefix-deletion.js';
+
+/** One node can have fewer uploads than this in flight, however small the stream was. */
+const COPY_OBJECTS_MIN = 10;
+/** The listing ends here. So many objects count as a copy, however large the stream was. */
+const COPY_OBJECTS_MAX = 1_000;
+/** The count of a purge includes old versions, and a copy may be incomplete. */
+const COPY_SHARE_MIN = 0.1;
+/** Far more objects than the stream had come from a writer that is still active. */
+const COPY_SHARE_MAX = 2;
+
+/** Throws PurgeFailure, PurgeStopped. */
+export async function assertNotRecovered(deletion: PrefixDeletion): Promise<void> {
+  const sign = await signOfRecovery(deletion);
+  if (sign === undefined) return;
+  const adopt = adoptCommand(deletion.stream);
+  throw new PurgeFailure(
+    'METADATA_UNCLEAR',
+    `the stream seems to have been copied back. Keep it with \`${adopt}\`. If it is not wanted, ` +
+      `delete the adopted stream. Found: ${sign}`,
+  );
+}
+
+async function signOfRecovery(deletion: PrefixDeletion): Promise<string | undefined> {
+  const { env, stream, keyRules } = deletion;
+  const { deleteTimeMs } = tombstoneOf(stream);
+  let metadataKey: string | undefined;
+  let hasDataFile = false;
+  let listed = 0;
+  let count = 0;
+  for await (const objects of listObjects(deletion, stream.prefix)) {
+    for (const { key } of objects) {
+      const relative = key.slice(stream.prefix.length);
+      const part = keyRules.partOf(relative);
+      // A file with a later time in its name comes from a node that has missed the delete.
+      if (part.kind === 'data' && (part.namedMs ?? 0) > deleteTimeMs) continue;
+      count++;
+      if (keyRules.makesStream(relative)) metadataKey ??= key;
+      else if (part.kind !== 'metadata' && !key.endsWith('/') && !keyRules.recurs(relative))
+        hasDataFile = true;
+    }
+    if (metadataKey !== undefined && hasDataFile) return `data beside ${JSON.stringify(metadataKey)}`;
+    listed += objects.length;
+    if (listed >= COPY_OBJECTS_MAX) break;
+  }
+  const deleted = stream.purge.objectsDeleted;
+  const least = Math.min(Math.max(deleted * COPY_SHARE_MIN, COPY_OBJECTS_MIN), COPY_OBJECTS_MAX);
+  const most = env.cluster.receipt(stream)?.countsExact === false ? Infinity : deleted * COPY_SHARE_MAX;
+  if (count < least || count > most) return undefined;
+  return `${listed >= COPY_OBJECTS_MAX ? 'at least ' : ''}${count} objects, where the purge deleted ${deleted}`;
+}

@@ -1,0 +1,57 @@
+/** P8: a sweep tells a stream that its owner has copied back from late uploads. */
+import { describe, expect, it } from 'vitest';
+import { readReceipt } from '../../../src/catalog/receipts.js';
+import { MINUTE_MS } from './new-life-scene.js';
+import { PurgeWorld, streamJson } from './purge-world.js';
+
+const METADATA = '.stream/.stream.json';
+const files = (count: number, ulid = '01HZZZZZZZ0000000000000000'): string[] =>
+  Array.from({ length: count }, (_, at) => `date=2024-06-10/hour=00/minute=00/n${at}.data.${ulid}.parquet`);
+
+/** The purge deletes `deleted` objects. `found` appears before the first sweep. */
+async function swept(prefix: string | undefined, deleted: number, found: readonly string[]) {
+  const world = new PurgeWorld();
+  world.catalog.enableGuards();
+  const stream = world.stream('web', deleted - 2, prefix);
+  world.catalog.markDeleted('web');
+  const { purger } = world.lead({}, { sweepAfterMs: [5 * MINUTE_MS, 60 * MINUTE_MS] });
+  await world.until(stream, 'PURGED');
+  for (const key of found) world.store.put(stream.prefix + key, streamJson(0));
+  await world.clock.advance(6 * MINUTE_MS);
+  return { world, stream, purger };
+}
+
+describe('a sweep', () => {
+  it.each<[string, string | undefined, number, readonly string[]]>([
+    ["Parseable's metadata and one file", 'web/', 300, [METADATA, ...files(1)]],
+    ['all objects of a default prefix', undefined, 12, files(12)],
+    ['a tenth of the objects', 'web/', 300, files(30)],
+    ['the first thousand objects of a large stream', undefined, 10_100, files(1_000)],
+  ])('keeps %s, raises an alarm, and ends with the adoption', async (_, prefix, deleted, found) => {
+    const { world, stream, purger } = await swept(prefix, deleted, found);
+    expect(purger.status().rebornStreams).toMatchObject([
+      { obstacle: expect.stringContaining(`sexton adopt 'web' --prefix '${stream.prefix}' --yes`) },
+    ]);
+    const adoption = { tenant: '', name: 'web', prefix: stream.prefix, labels: [], gracePeriodMs: 0 };
+    world.catalog.must({ kind: 'adoptStream', state: 'ACTIVE', ...adoption });
+    await world.clock.runUntil(() => purger.status().rebornStreams.length === 0, 15 * MINUTE_MS);
+    expect(world.store.keys(stream.prefix)).toHaveLength(found.length);
+    expect(readReceipt(world.catalog.reader, 1)).toMatchObject({
+      sweep: { done: 0 },
+      mayRemain: expect.arrayContaining(['LATE_OBJECTS_NOT_CHECKED']),
+    });
+    await world.assertClean();
+  });
+
+  it.each<[string, number, readonly string[]]>([
+    ['a few objects', 12, files(9)],
+    ['a small part of what the purge deleted', 300, files(29)],
+    ['far more than the purge deleted', 12, files(25)],
+    ['metadata without data', 12, [METADATA, '.stream/.schema']],
+    ['files that were named after the delete', 60, files(60, '01ZZZZZZZZ0000000000000000')],
+  ])('removes %s', async (_, deleted, found) => {
+    const { world, purger } = await swept('web/', deleted, found);
+    expect([world.store.keys('web/'), purger.status().rebornStreams]).toEqual([[], []]);
+    await world.assertClean();
+  });
+});
