@@ -109,6 +109,8 @@ export interface PreparedDelete {
 export interface Capabilities {
   /** Never enabled, enabled, or suspended after it was enabled. In the last two cases a purge must delete versions. */
   readonly versioning: 'never' | 'enabled' | 'suspended';
+  /** An object may have snapshots, whatever `versioning` says. They are listed as versions, and deleted with their object. */
+  readonly hasSnapshots?: true;
   /** The store honours If-Match on deletes, and does not only parse it. */
   readonly conditionalDelete: boolean;
   /** The store honours If-Match inside batches too. False: a conditional delete costs one request for each key. */
@@ -126,6 +128,11 @@ export interface Capabilities {
   readonly clockErrorMs?: number;
   /** What the probe could not check, or what a purge cannot reach in this store: one sentence each, for status and `doctor`. */
   readonly limits?: readonly string[];
+}
+
+/** Whether only `listVersions` shows everything that the bucket stores. */
+export function mayHaveVersions(capabilities: Pick<Capabilities, 'versioning' | 'hasSnapshots'>): boolean {
+  return capabilities.versioning !== 'never' || capabilities.hasSnapshots === true;
 }
 
 /** The settings of a bucket that `doctor` may ask an operator to look at. */
@@ -178,6 +185,13 @@ export interface ObjectStore {
    * `prefix` from listings. An empty listing then proves nothing. Absent: no object hides another one in this store.
    */
   isHiddenByObject?(prefix: string, call: CallOptions): Promise<boolean>;
+  /** Throws UNSUPPORTED, with the cause, if no listing can prove `prefix` empty. Absent: the store treats all prefixes alike. */
+  assertPurgeable?(prefix: string, call: CallOptions): Promise<void>;
+  /**
+   * From now on, every call fails with NO_SUCH_BUCKET unless the ownership marker has this content (P9). The probe and reads of the
+   * marker itself are exempt. Absent: the address of the store cannot come to show another bucket from one request to the next.
+   */
+  expectMarker?(marker: Uint8Array): void;
   /** The command that shows a setting of this bucket. Absent or undefined: there is no such command. */
   commandToShow?(setting: BucketSetting): VendorCommand | undefined;
   close(): Promise<void>;

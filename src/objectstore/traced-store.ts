@@ -101,6 +101,10 @@ export class TracedStore implements ObjectStore {
     return ask !== undefined && this.#traced('isHiddenByObject', () => ask(prefix, call));
   }
 
+  async assertPurgeable(prefix: string, call: CallOptions): Promise<void> {
+    await this.#store.assertPurgeable?.(prefix, call);
+  }
+
   close(): Promise<void> {
     return this.#store.close();
   }

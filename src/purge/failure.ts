@@ -118,8 +118,8 @@ export function failureOf(
   if (!isBlockingKind(kind))
     return new PurgeFailure('retrying', `${what}: ${error.message}`, { cause: error });
   const storeWide = kind === 'NO_SUCH_BUCKET' || kind === 'BAD_CREDENTIALS';
-  // The remedy for a refusal comes first. Other remedies add to the usual advice.
-  const said = kind === 'ACCESS_DENIED' ? error.problem : error.message;
+  // The store's remedy replaces the usual advice. For credentials it adds to it.
+  const said = kind === 'BAD_CREDENTIALS' ? error.message : error.problem;
   return new PurgeFailure(REASON_OF_KIND[kind], `${remedyFor(kind, error.remedy)} [${what}: ${said}]`, {
     cause: error,
     storeWide,
@@ -135,11 +135,11 @@ function remedyFor(kind: BlockingKind, remedy: string | undefined): string {
     case 'BAD_CREDENTIALS':
       return `the store rejects the credentials: renew them in the settings of every node; ${again}`;
     case 'OBJECT_LOCKED':
-      return `object lock: wait for the retention to end or lift the legal hold; ${again}`;
+      return `object lock: ${remedy ?? 'wait for the retention to end or lift the legal hold'}; ${again}`;
     case 'NO_SUCH_BUCKET':
-      return `the bucket does not exist: correct its name in the settings or create it; ${again}`;
+      return `the bucket was not found: ${remedy ?? 'correct its name in the settings or create it'}; ${again}`;
     case 'UNSUPPORTED':
-      return `the store lacks an operation that a complete purge needs; ${again}`;
+      return `${remedy ?? 'the store lacks an operation that a complete purge needs'}; ${again}`;
   }
 }
 

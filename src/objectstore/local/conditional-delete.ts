@@ -25,8 +25,9 @@ import { randomUUID } from 'node:crypto';
 import type { Stats } from 'node:fs';
 import { lstat, mkdir, readdir, readFile, rename, rmdir, unlink, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { errnoOf, ignoreAbsent, isAbsent } from './errors.js';
+import { errnoOf, ignoreAbsent, isAbsent, isDiskFull } from './errors.js';
 import { removeEmptyDirectory } from './home.js';
+import { refuseLink } from './links.js';
 import { ObjectStoreError } from '../object-store.js';
 
 const FOLDER_SUFFIX = '.deletes';
@@ -35,9 +36,14 @@ const FOLDER_SUFFIX = '.deletes';
  * upgrade. They look pairs up by position, and therefore never use that one. An etag is never a number.
  */
 const RECORD_FORMAT = 1;
-/** Disk space for the records of some batches. A purge must work on a full disk, because it frees the space. */
-const RESERVE_NAME = 'reserve';
-const RESERVE_BYTES = 256 * 1024;
+/**
+ * Files that hold disk space and inodes for the folder of one batch, with their sizes. A purge must work on a full disk, because it
+ * frees the space.
+ */
+const RESERVE: ReadonlyMap<string, number> = new Map([
+  ['reserve', 256 * 1024],
+  ...Array.from({ length: 3 }, (_, index) => [`reserve-${index}`, 0] as const),
+]);
 
 export interface ConditionalDelete {
   readonly path: string;
@@ -82,12 +88,12 @@ export class ConditionalDeletes {
     const folder = join(this.#deps.temporary, name);
     const indexes = new Map(batch.map((entry, index) => [entry, index]));
     this.#running.add(name);
-    let isDiskFull = false;
+    let isReserveUsed = false;
     try {
       await this.#makeFolder(folder, batch).catch(async (error: unknown) => {
-        isDiskFull = ['ENOSPC', 'EDQUOT'].includes(errnoOf(error));
-        if (!isDiskFull) throw error;
-        await unlink(join(this.#deps.temporary, RESERVE_NAME)).catch(ignoreAbsent);
+        if (!isDiskFull(error)) throw error;
+        isReserveUsed = true;
+        await this.#releaseReserve();
         await this.#makeFolder(folder, batch);
       });
       return await run((entry, mustBeFresh) =>
@@ -96,35 +102,48 @@ export class ConditionalDeletes {
     } finally {
       this.#running.delete(name);
       await removeFolder(folder);
-      if (isDiskFull) await this.keepReserve();
+      if (isReserveUsed) await this.keepReserve();
     }
   }
 
   async #makeFolder(folder: string, batch: readonly ConditionalDelete[]): Promise<void> {
-    const { root, durable } = this.#deps;
-    await mkdir(join(folder, 'moved'), { recursive: true });
+    const { root, temporary, durable } = this.#deps;
+    // A recursive mkdir reports a full disk as ENOENT.
+    for (const directory of [temporary, folder, join(folder, 'moved')])
+      await mkdir(directory).catch((error: unknown) => {
+        if (errnoOf(error) !== 'EEXIST') throw error;
+      });
     const record = batch.map(({ path, etag }) => [relative(root, path), etag]);
     await writeFile(join(folder, 'record'), JSON.stringify([...record, ['format', RECORD_FORMAT]]), {
       flush: durable,
     });
   }
 
-  /** Does nothing on a full disk. The next batch that frees space tries again. */
+  /** Reserves what the disk has room for. The next probe tries again. */
   async keepReserve(): Promise<void> {
-    const file = join(this.#deps.temporary, RESERVE_NAME);
-    try {
-      await writeFile(file, Buffer.alloc(RESERVE_BYTES, 1), { flag: 'wx' });
-    } catch (error) {
-      if (errnoOf(error) === 'EEXIST' || isAbsent(error)) return;
-      await unlink(file).catch(ignoreAbsent);
-      if (!['ENOSPC', 'EDQUOT'].includes(errnoOf(error))) throw error;
+    const present = await namesIn(this.#deps.temporary);
+    for (const [name, sizeBytes] of RESERVE) {
+      if (present.includes(name)) continue;
+      const file = join(this.#deps.temporary, name);
+      try {
+        await writeFile(file, Buffer.alloc(sizeBytes, 1), { flag: 'wx' });
+      } catch (error) {
+        if (errnoOf(error) === 'EEXIST' || isAbsent(error)) continue;
+        await unlink(file).catch(ignoreAbsent);
+        if (!isDiskFull(error)) throw error;
+      }
     }
+  }
+
+  async #releaseReserve(): Promise<void> {
+    for (const name of RESERVE.keys()) await unlink(join(this.#deps.temporary, name)).catch(ignoreAbsent);
   }
 
   async #delete(entry: ConditionalDelete, moved: string, mustBeFresh: () => void): Promise<void> {
     try {
       const stats = await lstat(entry.path);
       if (stats.isDirectory()) return;
+      await refuseLink(entry.path, stats);
       if (!isListed(stats, entry)) throw changed(entry);
       mustBeFresh();
       await rename(entry.path, moved);
@@ -155,15 +174,16 @@ export class ConditionalDeletes {
   /** Completes all deletes, and removes the temporary directory. A process that still uses it fails its request and loses no file. */
   async vacate(): Promise<void> {
     const { temporary } = this.#deps;
-    for (const name of await namesIn(temporary)) await this.removeStale(name);
-    await unlink(join(temporary, RESERVE_NAME)).catch(ignoreAbsent);
+    const names = await namesIn(temporary);
+    for (const name of names) await this.removeStale(name);
+    if (names.length > 0) await this.#releaseReserve();
     await removeEmptyDirectory(temporary);
   }
 
   /** Completes a delete in the temporary directory that is so old that its process is considered dead. */
   async removeStale(name: string): Promise<void> {
     const path = join(this.#deps.temporary, name);
-    if (name === RESERVE_NAME) return;
+    if (RESERVE.has(name)) return;
     if (!name.endsWith(FOLDER_SUFFIX)) return unlink(path).catch(ignoreAbsent);
     await this.#finishFolder(path);
     await removeFolder(path);

@@ -13,7 +13,10 @@ const KIND_BY_CODE: Readonly<Record<string, StoreErrorKind>> = {
   ENOTDIR: 'INVALID',
   ENOTSUP: 'UNSUPPORTED',
   ENOSYS: 'UNSUPPORTED',
+  EXDEV: 'UNSUPPORTED',
 };
+
+export const MOUNT_REMEDY = 'mount the volume that this cluster has marked; no restart is needed';
 
 export function errnoOf(error: unknown): string {
   const code = error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined;
@@ -26,10 +29,22 @@ export function isAbsent(error: unknown): boolean {
   return code === 'ENOENT' || code === 'ENOTDIR';
 }
 
+/** No bytes or no inodes are left. */
+export function isDiskFull(error: unknown): boolean {
+  return ['ENOSPC', 'EDQUOT'].includes(errnoOf(error));
+}
+
 /** For `catch`: undefined if the object does not exist. */
 export function ignoreAbsent(error: unknown): undefined {
   if (!isAbsent(error)) throw error;
   return undefined;
+}
+
+/** Node decodes such a name with replacement characters, and then cannot find the file by it. */
+export function nameIsNotUtf8(path: string): ObjectStoreError {
+  return new ObjectStoreError('UNSUPPORTED', undefined, `the name of ${path} is not UTF-8`, {
+    remedy: 'rename or remove it',
+  });
 }
 
 /** Wraps errors of the operating system. Returns all others unchanged, for example bugs and aborts. */
@@ -37,6 +52,14 @@ export function localError(error: unknown, doing: string): unknown {
   const code = errnoOf(error);
   if (error instanceof ObjectStoreError || !/^E[A-Z0-9]+$/.test(code)) return error;
   const kind = KIND_BY_CODE[code] ?? 'TRANSIENT';
-  const remedy = kind === 'ACCESS_DENIED' ? "allow Sexton's user to read and write the directory" : undefined;
+  const remedy = remedyFor(error, kind);
   return new ObjectStoreError(kind, code, `${doing}: ${errorText(error)}`, { cause: error, remedy });
+}
+
+function remedyFor(error: unknown, kind: StoreErrorKind): string | undefined {
+  if (isDiskFull(error)) return 'free 1 MiB and 20 inodes on the volume';
+  if (errnoOf(error) === 'EROFS') return 'mount the volume for writing';
+  if (errnoOf(error) === 'EXDEV')
+    return 'the folder is on another file system or subvolume than the store: remove its files yourself';
+  return kind === 'ACCESS_DENIED' ? "allow Sexton's user to read and write the directory" : undefined;
 }

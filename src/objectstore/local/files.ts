@@ -26,7 +26,7 @@ import type { Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { checkObjectSize } from '../limits.js';
 import { ConditionalDeletes } from './conditional-delete.js';
-import { errnoOf, ignoreAbsent, isAbsent } from './errors.js';
+import { errnoOf, ignoreAbsent, isAbsent, MOUNT_REMEDY } from './errors.js';
 import {
   findHome,
   moveOwnFiles,
@@ -35,15 +35,17 @@ import {
   removeEmptyDirectory,
   removeEmptyTree,
 } from './home.js';
+import { refuseLink } from './links.js';
 import { keyToNames, pathOf, TEMPORARY_NAME } from './paths.js';
 import { ObjectStoreError } from '../object-store.js';
+import { OWNERSHIP_MARKER_KEY } from '../reserved-keys.js';
 
 /** Limit on the attempts of a writer whose directory is repeatedly removed by concurrent deletes. */
 const WRITE_ATTEMPTS = 100;
 /** Age at which a file in the temporary directory is considered left over from a dead process. */
 const STALE_TEMPORARY_MS = 60 * 60 * 1000;
 
-interface LocalFilesOptions {
+export interface LocalFilesOptions {
   readonly durable: boolean;
   /** See {@link findHome}. */
   readonly mayMove: () => boolean;
@@ -83,21 +85,31 @@ export class LocalFiles {
     this.#deletesInside = deletesIn(join(root, PARSEABLE_FOLDER));
   }
 
-  /** Creates the directory if it is missing, and removes the incomplete files of killed processes. */
-  static async open(directory: string, options: LocalFilesOptions, nowMs: number): Promise<LocalFiles> {
-    await mkdir(directory, { recursive: true });
+  /** Changes nothing in the directory. */
+  static async at(directory: string, options: LocalFilesOptions): Promise<LocalFiles> {
     const root = await realpath(directory);
-    const files = new LocalFiles(root, await stat(root), options);
-    const home = await files.home();
+    return new LocalFiles(root, await stat(root), options);
+  }
+
+  /** Creates the store's own folders, and removes the incomplete files of killed processes. */
+  async prepare(nowMs: number): Promise<void> {
+    const home = await this.home();
     const temporary = join(home, TEMPORARY_NAME);
     for (const name of await readdir(temporary)) {
       const age = await lstat(join(temporary, name)).then(
         (stats) => nowMs - stats.mtimeMs,
         () => 0,
       );
-      if (age > STALE_TEMPORARY_MS) await files.deletesIn(home).removeStale(name);
+      if (age > STALE_TEMPORARY_MS) await this.deletesIn(home).removeStale(name);
     }
-    return files;
+  }
+
+  /** Changes nothing in the directory. The root comes first, because another process may move the marker from there (`home.ts`). */
+  async readMarker(): Promise<Uint8Array | undefined> {
+    return (
+      (await this.read(join(this.root, OWNERSHIP_MARKER_KEY))) ??
+      this.read(join(this.root, PARSEABLE_FOLDER, OWNERSHIP_MARKER_KEY))
+    );
   }
 
   /** The directory that holds the store's own folders now. If that is not the root, it moves them out of the root. */
@@ -139,22 +151,16 @@ export class LocalFiles {
     return (await this.#deletesInside.finishInterrupted()) || atRoot;
   }
 
-  /**
-   * Throws NO_SUCH_BUCKET when the root is no longer the directory that was opened. An unmounted volume leaves an empty
-   * directory behind, and an empty listing would prove a purge complete (P4).
-   */
+  isRoot({ dev, ino }: Stats): boolean {
+    return dev === this.#device && ino === this.#inode;
+  }
+
+  /** Throws NO_SUCH_BUCKET if the root has changed during a request. `root.ts` checks it before each request. */
   async checkRoot(): Promise<void> {
-    const now = await stat(this.root).catch((error: unknown) => {
-      if (isAbsent(error)) return undefined;
-      throw error;
-    });
-    if (now?.dev === this.#device && now.ino === this.#inode) return;
-    const what = now === undefined ? 'is gone' : 'is not the same directory as at start (unmounted?)';
-    throw new ObjectStoreError(
-      'NO_SUCH_BUCKET',
-      undefined,
-      `the object store's directory ${this.root} ${what}`,
-    );
+    const now = await stat(this.root).catch(ignoreAbsent);
+    if (now !== undefined && this.isRoot(now)) return;
+    const problem = `the object store's directory ${this.root} has changed during a request`;
+    throw new ObjectStoreError('NO_SUCH_BUCKET', undefined, problem, { remedy: MOUNT_REMEDY });
   }
 
   /** Whether the directory exists. Throws UNSUPPORTED when its path contains a symbolic link. */
@@ -263,9 +269,10 @@ export class LocalFiles {
     }
   }
 
-  /** Removes a file, link or special file. Does nothing if there is none. The caller has checked the parent. */
+  /** Removes a file or special file. Does nothing if there is none. The caller has checked the parent. */
   async remove(path: string): Promise<void> {
     try {
+      await refuseLink(path, await lstat(path));
       await unlink(path);
     } catch (error) {
       if (isAbsent(error) || errnoOf(error) === 'EISDIR') return;

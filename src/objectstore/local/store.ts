@@ -1,13 +1,15 @@
 /**
  * A directory as a bucket: the embedded default, which the demo also uses. Keys are file names (`paths.ts`), writes are
  * atomic (`files.ts`), and listings are in key order (`walk.ts`). Several processes may share the directory.
+ * Each request first checks that the path still shows the right directory (`root.ts`).
  *
  * The store has no versions and no multipart uploads. It cannot hold both an object and objects below it (`a` and `a/b`), and
  * refuses this as MinIO's file mode did. Only this process enforces the expiry of a prepared delete, and the process can be
  * paused during one. Therefore the store does not claim `requestExpiry`. It honours `ifMatch`, which is a fence (P11) wherever
  * the process stops or dies (see `conditional-delete.ts`). A prefix can therefore be reused here as on any store.
  */
-import { SCRATCH_PREFIX } from '../reserved-keys.js';
+import { HARD_NAME, checkListings } from '../probe-listings.js';
+import { OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX, SCRATCH_STALE_MS } from '../reserved-keys.js';
 import { randomUUID } from 'node:crypto';
 import { lstat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
@@ -21,10 +23,12 @@ import {
   pageKeys,
 } from '../limits.js';
 import { etagOf, type ConditionalDelete, type DeleteIfMatch } from './conditional-delete.js';
-import { isAbsent, localError } from './errors.js';
-import { LocalFiles } from './files.js';
+import { isAbsent, isDiskFull, localError, nameIsNotUtf8 } from './errors.js';
+import type { LocalFiles } from './files.js';
 import { isOfParseable, removeEmptyTree } from './home.js';
+import { noteMountPoints, readMountTable, refuseMountPoints, type MountPoint } from './mounts.js';
 import { directoryToNames, pathOf } from './paths.js';
+import { LocalRoot } from './root.js';
 import { LocalWalk } from './walk.js';
 import { storeSizeBytes, storeTimeMs } from '../store-numbers.js';
 import { ObjectStoreError } from '../object-store.js';
@@ -54,6 +58,8 @@ export interface LocalStoreOptions {
   readonly durable?: boolean;
   /** Whether no older version will use the directory again (`home.ts`). Default: one may. */
   readonly isUpgradeFinal?: (() => boolean) | undefined;
+  /** The paths of all mount points. Default: those of this process. */
+  readonly mountTable?: () => Promise<readonly string[]>;
 }
 
 /** Parallel file system calls. They share libuv's few threads with the writes of the log, so the queue must be short. */
@@ -63,29 +69,33 @@ const KEPT_WALKS = 4;
 
 export class LocalStore implements ObjectStore {
   readonly description: string;
-  readonly #directory: string;
+  readonly #root: LocalRoot;
   readonly #clock: Clock;
-  readonly #durable: boolean;
-  readonly #isUpgradeFinal: () => boolean;
-  /** By prefix, delimiter and page token; oldest first. */
-  readonly #walks = new Map<string, LocalWalk>();
-  #files: Promise<LocalFiles> | undefined;
+  readonly #mountTable: () => Promise<readonly string[]>;
+  /** For each directory that the path has shown: by prefix, delimiter and page token; oldest first. */
+  readonly #walks = new WeakMap<LocalFiles, Map<string, LocalWalk>>();
 
   constructor(options: LocalStoreOptions) {
-    this.#directory = resolve(options.directory);
-    this.#clock = options.clock;
-    this.#durable = options.durable ?? true;
-    this.#isUpgradeFinal = options.isUpgradeFinal ?? (() => false);
-    this.description = `local directory ${this.#directory}`;
+    const { clock, durable = true, isUpgradeFinal = () => false } = options;
+    const directory = resolve(options.directory);
+    this.#root = new LocalRoot(directory, { durable, mayMove: isUpgradeFinal }, clock);
+    this.#clock = clock;
+    this.#mountTable = options.mountTable ?? readMountTable;
+    this.description = `local directory ${directory}`;
   }
 
   probe(call: CallOptions): Promise<Capabilities> {
-    return this.#run('probing', call, async (files) => {
-      const key = `${SCRATCH_PREFIX}${randomUUID()}`;
-      const path = await files.pathOf(key);
-      await files.write(path, Buffer.from('probe'), false);
-      await files.remove(path);
-      await files.removeEmptied(dirname(path));
+    return this.#runInAny('probing', call, async (files) => {
+      await files.deletesIn(await files.home()).keepReserve();
+      const mountPoints = await this.#mountPoints(files);
+      const limits = mountPoints.map(({ path }) => `streams at the mount point ${path} cannot be purged`);
+      try {
+        await this.#tryScratch(files, call);
+      } catch (error) {
+        // Purges must start on a full disk, because they free it.
+        if (!isDiskFull(error)) throw error;
+        limits.push('the disk is full');
+      }
       return {
         versioning: 'never',
         conditionalDelete: true,
@@ -95,42 +105,86 @@ export class LocalStore implements ObjectStore {
         deleteBatchMax: PAGE_KEYS_MAX,
         multipartUploads: false,
         clockOffsetMs: 0,
+        limits,
       };
     });
   }
 
-  listObjects(options: ListOptions, call: CallOptions): Promise<ObjectPage> {
-    return this.#run(`listing ${JSON.stringify(options.prefix)}`, call, async (files) => {
-      const max = pageKeys(options.maxKeys);
-      if (options.page === undefined) await files.finishInterrupted();
-      let walk = await this.#walkFor(options, files);
-      let { hits, more } = await walk.take(max, call.signal);
-      // Files that another process moved aside during the walk may be the only ones left (P4).
-      while (hits.length === 0 && (await files.finishInterrupted())) {
-        walk = await this.#walkFor(options, files);
-        ({ hits, more } = await walk.take(max, call.signal));
-      }
-      const found = await mapParallel(hits, FILE_CALLS, async (hit) =>
-        hit.kind === 'object' ? statObject(hit.key, hit.path) : undefined,
+  /** Also removes what the probes of killed processes have left. */
+  async #tryScratch(files: LocalFiles, call: CallOptions): Promise<void> {
+    const objects = (options: ListOptions): Promise<ObjectPage> => this.#list(files, options, call);
+    const base = `${SCRATCH_PREFIX}${randomUUID()}/`;
+    const path = await files.pathOf(base + HARD_NAME);
+    try {
+      // Create-only writes need hard links, like conditional deletes. Some file systems have none.
+      await files.write(path, Buffer.from('probe'), true);
+      await checkListings(
+        { where: this.description, objects, versions: undefined, isVersioned: false },
+        base,
+        call,
       );
-      if (hits.length === 0) await afterEmptyListing(files, options);
-      const last = hits.at(-1);
-      const next =
-        more && last !== undefined ? `${last.kind === 'prefix' ? 'p' : 'k'}${last.key}` : undefined;
-      if (next !== undefined) this.#keepWalk(walkKey(options, next), walk);
-      return {
-        items: found.filter((item) => item !== undefined),
-        commonPrefixes: hits.flatMap((hit) => (hit.kind === 'prefix' ? [hit.key] : [])),
-        next,
-      };
-    });
+    } finally {
+      await files.remove(path);
+      await files.removeEmptied(dirname(path));
+    }
+    for (const { key, lastModifiedMs } of (await objects({ prefix: SCRATCH_PREFIX })).items) {
+      if (lastModifiedMs >= this.#clock.wallMs() - SCRATCH_STALE_MS) continue;
+      const stale = await files.pathOf(key);
+      await files.remove(stale);
+      await files.removeEmptied(dirname(stale));
+    }
+  }
+
+  expectMarker(marker: Uint8Array): void {
+    this.#root.expectedMarker = marker;
+  }
+
+  assertPurgeable(prefix: string, call: CallOptions): Promise<void> {
+    return this.#run('looking for mount points', call, async (files) =>
+      refuseMountPoints(await this.#mountPoints(files), pathOf(files.root, directoryToNames(prefix))),
+    );
+  }
+
+  async #mountPoints(files: LocalFiles): Promise<readonly MountPoint[]> {
+    return noteMountPoints(files, await this.#mountTable());
+  }
+
+  listObjects(options: ListOptions, call: CallOptions): Promise<ObjectPage> {
+    const doing = `listing ${JSON.stringify(options.prefix)}`;
+    return this.#run(doing, call, (files) => this.#list(files, options, call));
+  }
+
+  async #list(files: LocalFiles, options: ListOptions, call: CallOptions): Promise<ObjectPage> {
+    const max = pageKeys(options.maxKeys);
+    if (options.page === undefined) await files.finishInterrupted();
+    let walk = await this.#walkFor(options, files);
+    let { hits, more } = await walk.take(max, call.signal);
+    // Files that another process moved aside during the walk may be the only ones left (P4).
+    while (hits.length === 0 && (await files.finishInterrupted())) {
+      walk = await this.#walkFor(options, files);
+      ({ hits, more } = await walk.take(max, call.signal));
+    }
+    const found = await mapParallel(hits, FILE_CALLS, async (hit) =>
+      hit.kind === 'object' ? statObject(hit.key, hit.path) : undefined,
+    );
+    await files.checkRoot(); // If the volume was unmounted meanwhile, files are missing from the page.
+    if (hits.length === 0) await afterEmptyListing(files, options);
+    const last = hits.at(-1);
+    const next = more && last !== undefined ? `${last.kind === 'prefix' ? 'p' : 'k'}${last.key}` : undefined;
+    if (next !== undefined) this.#keepWalk(files, walkKey(options, next), walk);
+    return {
+      items: found.filter((item) => item !== undefined),
+      commonPrefixes: hits.flatMap((hit) => (hit.kind === 'prefix' ? [hit.key] : [])),
+      next,
+    };
   }
 
   async #walkFor(options: ListOptions, files: LocalFiles): Promise<LocalWalk> {
     if (options.page !== undefined) {
-      const kept = this.#walks.get(walkKey(options, options.page));
+      const walks = this.#walks.get(files);
+      const kept = walks?.get(walkKey(options, options.page));
       if (kept !== undefined) {
-        this.#walks.delete(walkKey(options, options.page));
+        walks?.delete(walkKey(options, options.page));
         return kept;
       }
       if (!/^[kp]./s.test(options.page))
@@ -147,10 +201,11 @@ export class LocalStore implements ObjectStore {
     });
   }
 
-  #keepWalk(key: string, walk: LocalWalk): void {
-    this.#walks.set(key, walk);
-    const oldest = this.#walks.keys().next();
-    if (this.#walks.size > KEPT_WALKS && oldest.done !== true) this.#walks.delete(oldest.value);
+  #keepWalk(files: LocalFiles, key: string, walk: LocalWalk): void {
+    const walks = this.#walks.get(files) ?? new Map<string, LocalWalk>();
+    this.#walks.set(files, walks.set(key, walk));
+    const oldest = walks.keys().next();
+    if (walks.size > KEPT_WALKS && oldest.done !== true) walks.delete(oldest.value);
   }
 
   async listVersions(options: ListOptions, call: CallOptions): Promise<VersionPage> {
@@ -165,26 +220,20 @@ export class LocalStore implements ObjectStore {
     _options: Omit<ListOptions, 'startAfter' | 'delimiter'>,
     call: CallOptions,
   ): Promise<Page<UploadInfo>> {
-    return this.#run('listing uploads', call, async (files) => {
-      await files.checkRoot();
-      return { items: [], next: undefined };
-    });
+    return this.#run('listing uploads', call, () => Promise.resolve({ items: [], next: undefined }));
   }
 
-  prepareDelete(targets: readonly DeleteTarget[], call: PrepareDeleteOptions): Promise<PreparedDelete> {
-    return this.#run('preparing a delete', call, () => {
-      checkDeleteTargets(targets, PAGE_KEYS_MAX);
-      const expiresAtMs = this.#clock.wallMs() + deleteExpiryMs(call.expiryMs);
-      let sent = false;
-      const send = async (sendCall: CallOptions): Promise<readonly DeleteOutcome[]> => {
-        if (sent) throw new ObjectStoreError('INVALID', undefined, 'a prepared delete can be sent only once');
-        sent = true;
-        return this.#run('deleting', sendCall, (files) =>
-          this.#delete(files, targets, expiresAtMs, sendCall),
-        );
-      };
-      return Promise.resolve({ targets, expiresAtMs, send });
-    });
+  async prepareDelete(targets: readonly DeleteTarget[], call: PrepareDeleteOptions): Promise<PreparedDelete> {
+    call.signal.throwIfAborted();
+    checkDeleteTargets(targets, PAGE_KEYS_MAX);
+    const expiresAtMs = this.#clock.wallMs() + deleteExpiryMs(call.expiryMs);
+    let sent = false;
+    const send = async (sendCall: CallOptions): Promise<readonly DeleteOutcome[]> => {
+      if (sent) throw new ObjectStoreError('INVALID', undefined, 'a prepared delete can be sent only once');
+      sent = true;
+      return this.#run('deleting', sendCall, (files) => this.#delete(files, targets, expiresAtMs, sendCall));
+    };
+    return { targets, expiresAtMs, send };
   }
 
   async #delete(
@@ -195,6 +244,7 @@ export class LocalStore implements ObjectStore {
   ): Promise<DeleteOutcome[]> {
     const paths = await Promise.all(targets.map(({ key }) => files.pathOf(key)));
     const parents = [...new Set(paths.map((path) => dirname(path)))];
+    const mountPoints = await this.#mountPoints(files);
     const exists = new Map<string, Promise<boolean>>();
     await mapParallel(parents, FILE_CALLS, async (parent) => {
       const checked = files.checkDirectory(parent);
@@ -217,6 +267,7 @@ export class LocalStore implements ObjectStore {
         try {
           if ((target.versionId ?? 'null') !== 'null' || !(await exists.get(dirname(path))))
             return { kind: 'deleted' };
+          refuseMountPoints(mountPoints, path);
           const condition = conditions[index];
           await (condition === undefined ? files.remove(path) : deleteIfMatch?.(condition, mustBeFresh));
           return { kind: 'deleted' };
@@ -255,12 +306,18 @@ export class LocalStore implements ObjectStore {
   }
 
   getObject(key: string, call: ReadOptions): Promise<Uint8Array | undefined> {
-    return this.#run(`reading ${JSON.stringify(key)}`, call, async (files) => {
+    const doing = `reading ${JSON.stringify(key)}`;
+    const read = async (files: LocalFiles): Promise<Uint8Array | undefined> => {
       checkKey(key);
       await files.finishInterrupted();
       const body = await files.read(await files.pathOf(key), call.maxBytes);
       if (body === undefined) await files.checkRoot();
       return body;
+    };
+    if (key !== OWNERSHIP_MARKER_KEY) return this.#run(doing, call, read);
+    return this.#runInAny(doing, call, async (files) => {
+      await this.#mountPoints(files); // A leader reads the marker each minute, and therefore notes new mount points soon.
+      return read(files);
     });
   }
 
@@ -271,27 +328,26 @@ export class LocalStore implements ObjectStore {
   }
 
   close(): Promise<void> {
-    this.#walks.clear();
     return Promise.resolve();
   }
 
-  async #run<T>(doing: string, call: CallOptions, run: (files: LocalFiles) => Promise<T>): Promise<T> {
-    call.signal.throwIfAborted();
-    try {
-      this.#files ??= LocalFiles.open(
-        this.#directory,
-        { durable: this.#durable, mayMove: this.#isUpgradeFinal },
-        this.#clock.wallMs(),
-      );
-      return await run(
-        await this.#files.catch((error: unknown) => {
-          this.#files = undefined; // The next call tries again: the directory may exist by then.
-          throw error;
-        }),
-      );
-    } catch (error) {
-      throw localError(error, doing);
-    }
+  /** Runs a request in the directory that has the expected marker. */
+  #run<T>(doing: string, call: CallOptions, run: (files: LocalFiles) => Promise<T>): Promise<T> {
+    return request(doing, call, async () => run(await this.#root.ours()));
+  }
+
+  /** For the requests with which a caller finds out who owns the directory. */
+  #runInAny<T>(doing: string, call: CallOptions, run: (files: LocalFiles) => Promise<T>): Promise<T> {
+    return request(doing, call, async () => run(await this.#root.any()));
+  }
+}
+
+async function request<T>(doing: string, call: CallOptions, run: () => Promise<T>): Promise<T> {
+  call.signal.throwIfAborted();
+  try {
+    return await run();
+  } catch (error) {
+    throw localError(error, doing);
   }
 }
 
@@ -303,7 +359,6 @@ async function afterEmptyListing(
   files: LocalFiles,
   { prefix, page, startAfter }: ListOptions,
 ): Promise<void> {
-  await files.checkRoot();
   const isWholeStream = /^[^./][^/]*\/$/.test(prefix) && page === undefined && startAfter === undefined;
   if (isWholeStream && (await isOfParseable(files.root)))
     await removeEmptyTree(pathOf(files.root, directoryToNames(prefix)));
@@ -325,12 +380,7 @@ async function statObject(key: string, path: string): Promise<ObjectInfo | undef
     };
   } catch (error) {
     if (!isAbsent(error)) throw error;
-    // A name that is not UTF-8 was decoded with replacement characters, so the file cannot be found by it.
-    if (!key.includes('\ufffd')) return undefined;
-    throw new ObjectStoreError(
-      'UNSUPPORTED',
-      undefined,
-      `${path}: the file's name is not UTF-8; rename or remove it`,
-    );
+    if (key.includes('\ufffd')) throw nameIsNotUtf8(path);
+    return undefined;
   }
 }

@@ -5,13 +5,16 @@
  * the number of keys. The walk shows a directory as it was when the walk entered it. Symbolic links and special files are
  * listed as objects and never followed. The walk does not stat files.
  */
-import { readdir } from 'node:fs/promises';
+import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { compareKeys, sortByKey } from '../key-order.js';
-import { isAbsent, localError } from './errors.js';
+import { ignoreAbsent, isAbsent, localError, nameIsNotUtf8 } from './errors.js';
 import { PARSEABLE_FOLDER } from './home.js';
 import { decodeName, directoryToNames, pathOf } from './paths.js';
 import { ObjectStoreError } from '../object-store.js';
+
+/** The root of an ext4 volume has this folder, which only the superuser may read. It belongs to the file system. */
+const LOST_AND_FOUND = 'lost+found/';
 
 export type WalkHit =
   | { readonly kind: 'object'; readonly key: string; readonly path: string }
@@ -82,7 +85,7 @@ export class LocalWalk {
       if (!entry.isDirectory) return { kind: 'object', key, path: entry.path };
       signal.throwIfAborted();
       if (!this.#options.delimiter) {
-        await this.#enter(key, entry.path);
+        await this.#descend(key, entry.path);
       } else if (await this.#holdsObject(key, entry.path, signal)) {
         return { kind: 'prefix', key };
       }
@@ -105,8 +108,26 @@ export class LocalWalk {
       afterWholePrefix: false,
       delimiter: false,
     });
-    await below.#enter(prefix, path);
-    return (await below.#next(signal)) !== undefined;
+    try {
+      await below.#descend(prefix, path);
+      return (await below.#next(signal)) !== undefined;
+    } catch (error) {
+      // It may hold objects. Only a listing of that folder fails, so that its neighbours can be listed.
+      if (error instanceof ObjectStoreError && error.kind !== 'TRANSIENT') return true;
+      throw error;
+    }
+  }
+
+  /** Enters a directory that the walk has found. */
+  async #descend(base: string, path: string): Promise<void> {
+    if (path.includes('\ufffd') && (await lstat(path).catch(ignoreAbsent)) === undefined)
+      throw nameIsNotUtf8(path);
+    try {
+      await this.#enter(base, path);
+    } catch (error) {
+      const isDenied = error instanceof ObjectStoreError && error.kind === 'ACCESS_DENIED';
+      if (!isDenied || base !== LOST_AND_FOUND) throw error;
+    }
   }
 
   async #enter(base: string, path: string): Promise<void> {

@@ -1,4 +1,7 @@
-/** An empty listing proves nothing where an object hides the prefix from listings (P4). That object is not the stream's, and stays. */
+/**
+ * An empty listing proves nothing where an object or a mount point can hide the prefix from listings (P4). Such an object is not the
+ * stream's, and stays.
+ */
 import { hiddenPrefixText } from '../../objectstore/hidden-prefix.js';
 import { ObjectStoreError } from '../../objectstore/object-store.js';
 import { PurgeFailure } from '../failure.js';
@@ -8,15 +11,17 @@ import { RequestRetry } from './request-retry.js';
 /** Throws PurgeFailure, PurgeStopped. */
 export async function assertNotHidden(deletion: PrefixDeletion): Promise<void> {
   const { env, stream, stopSignal } = deletion;
-  const isHidden = env.store.isHiddenByObject?.bind(env.store);
-  if (isHidden === undefined) return;
+  const { store } = env;
+  if (store.isHiddenByObject === undefined && store.assertPurgeable === undefined) return;
+  const call = { signal: env.leading };
+  const isHidden = async (): Promise<boolean | undefined> => {
+    await store.assertPurgeable?.(stream.prefix, call);
+    return store.isHiddenByObject?.(stream.prefix, call);
+  };
   const retry = new RequestRetry(deletion, 'listVersions');
   for (;;) {
     try {
-      if (
-        !(await env.requests.run('list', stopSignal, () => isHidden(stream.prefix, { signal: env.leading })))
-      )
-        return;
+      if ((await env.requests.run('list', stopSignal, isHidden)) !== true) return;
       throw new PurgeFailure('LISTING_UNTRUSTED', hiddenPrefixText(stream.prefix));
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;

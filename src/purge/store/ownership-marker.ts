@@ -22,6 +22,9 @@
  * One window remains there: a writer that looked before our marker existed and writes only after our second look. Both
  * clusters then find one name at their next look, at most a minute later, and one of them stops.
  *
+ * The marker is read once a minute. A local directory can change at any moment, so that store compares the marker itself before
+ * each request (`ObjectStore.expectMarker`).
+ *
  * Two clusters that were given the same id cannot be distinguished: ids must differ.
  */
 import { bucketIdViolations } from '../../catalog/names.js';
@@ -60,6 +63,7 @@ type Marker =
       /** The id of the bucket. Undefined: the marker contains none. */
       readonly bucketId: string | undefined;
       readonly sinceText: string;
+      readonly bytes: Uint8Array;
     }
   | { readonly kind: 'unreadable' };
 
@@ -92,6 +96,8 @@ export class BucketOwnership {
     }
     await this.#bindTo(marker);
     this.#obstacle = this.#obstacleOf(marker);
+    if (this.#obstacle === undefined && marker.kind === 'owned')
+      this.#deps.store.expectMarker?.(marker.bytes);
   }
 
   #mayBindAnew(): boolean {
@@ -222,5 +228,5 @@ function markerOf(bytes: Uint8Array): Marker {
     (text) => bucketIdViolations('', text).length === 0,
   );
   const sinceText = /^\d{4}-[\d:.TZ-]{6,24}$/.test(claimedTime) ? ` since ${claimedTime}` : '';
-  return { kind: 'owned', clusterId, bucketId, sinceText };
+  return { kind: 'owned', clusterId, bucketId, sinceText, bytes };
 }

@@ -35,7 +35,7 @@ vi.mock('node:fs/promises', async (importActual) => {
       name,
       async (...args: unknown[]) => {
         const process = world.running?.getStore();
-        await process?.beforeCall(name);
+        await process?.beforeCall(name, args[0]);
         return call(...args);
       },
     ];
@@ -65,7 +65,7 @@ class Process {
     this.#meanwhile = meanwhile;
   }
 
-  async beforeCall(name: string): Promise<void> {
+  async beforeCall(name: string, _path?: unknown): Promise<void> {
     const at = this.calls.push(name) - 1;
     if (at === this.#stopsBefore) await running.run(new Process(), async () => this.#meanwhile());
     if (at >= this.#diesBefore) {
@@ -95,7 +95,7 @@ afterEach(() => {
 });
 
 const openStore = (clock = new SkewedClock()): LocalStore =>
-  new LocalStore({ directory: root, clock, durable: false });
+  new LocalStore({ directory: root, clock, durable: false, mountTable: () => Promise.resolve([]) });
 
 /** Writes like Parseable on a local drive: without the store, under the final name. */
 function write(body: string): void {
@@ -131,11 +131,12 @@ async function preparedDelete(): Promise<() => Promise<unknown>> {
   return () => prepared.send(call);
 }
 
-async function callsOfDelete(): Promise<number> {
+/** The positions of its calls, from the first that changes anything. */
+async function callsOfDelete(): Promise<number[]> {
   const process = new Process();
   await process.run(await preparedDelete());
   expect(process.calls).toContain('rename');
-  return process.calls.length;
+  return [...process.calls.keys()].slice(process.calls.indexOf('mkdir'));
 }
 
 /** After a process died: a successor, then a much later one, which also removes leftover files. */
@@ -145,16 +146,16 @@ async function expectNewLife(where: string): Promise<void> {
   const later = new SkewedClock();
   later.shiftMs = 2 * 60 * 60 * 1000;
   expect(await listed(openStore(later)), where).toEqual([KEY]);
-  const left = readdirSync(join(root, '%~~tmp')).filter((name) => name !== 'reserve');
+  const left = readdirSync(join(root, '%~~tmp')).filter((name) => !name.startsWith('reserve'));
   expect(left, where).toEqual([]);
 }
 
 it('deletes on a condition on a full disk, in the reserved space', async () => {
   const work = await preparedDelete();
-  const reserve = join(root, '%~~tmp/reserve');
+  const reserves = ['reserve', 'reserve-0', 'reserve-1'].map((name) => join(root, '%~~tmp', name));
   const process = new Process();
   process.beforeCall = (name) => {
-    const isRefused = ['mkdir', 'writeFile'].includes(name) && existsSync(reserve);
+    const isRefused = ['mkdir', 'writeFile'].includes(name) && reserves.some(existsSync);
     const error = Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' });
     return isRefused ? Promise.reject(error) : Promise.resolve();
   };
@@ -162,7 +163,41 @@ it('deletes on a condition on a full disk, in the reserved space', async () => {
   await process.run(async () => (outcomes = await work()));
   expect(outcomes).toEqual([{ kind: 'deleted' }]);
   expect(await listed(openStore())).toEqual([]);
-  expect(existsSync(reserve)).toBe(true);
+  expect(reserves.every(existsSync)).toBe(true);
+});
+
+it('passes the probe on a full disk, and says that it is full', async () => {
+  root = mkdtempSync(join(base, 'bucket-'));
+  await openStore().probe(call);
+  const process = new Process();
+  const error = Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' });
+  process.beforeCall = (name) => (name === 'writeFile' ? Promise.reject(error) : Promise.resolve());
+  await process.run(async () => expect((await openStore().probe(call)).limits).toEqual(['the disk is full']));
+});
+
+it('fails the probe on a file system without hard links, which could not give a file its name back', async () => {
+  root = mkdtempSync(join(base, 'bucket-'));
+  const process = new Process();
+  const error = Object.assign(new Error('ENOTSUP: operation not supported'), { code: 'ENOTSUP' });
+  process.beforeCall = (name) => (name === 'link' ? Promise.reject(error) : Promise.resolve());
+  await process.run(() => expect(openStore().probe(call)).rejects.toMatchObject({ kind: 'UNSUPPORTED' }));
+});
+
+it("skips the volume's unreadable lost+found, and no other unreadable folder", async () => {
+  root = mkdtempSync(join(base, 'bucket-'));
+  write('old');
+  for (const name of ['lost+found', 'private', 'app/lost+found']) mkdirSync(join(root, name));
+  const process = new Process();
+  const error = Object.assign(new Error('EACCES: permission denied'), { code: 'EACCES' });
+  process.beforeCall = (name, path) =>
+    name === 'readdir' && /(found|private)$/.test(String(path)) ? Promise.reject(error) : Promise.resolve();
+  await process.run(async () => {
+    const store = openStore();
+    const { commonPrefixes } = await store.listObjects({ prefix: '', delimiter: '/' }, call);
+    expect(commonPrefixes).toEqual(['app/', 'private/']);
+    for (const prefix of ['lost+found/', 'private/', 'app/'])
+      await expect(store.listObjects({ prefix }, call)).rejects.toMatchObject({ kind: 'ACCESS_DENIED' });
+  });
 });
 
 describe('a conditional delete on a local directory, stopped at each system call', () => {
@@ -176,8 +211,7 @@ describe('a conditional delete on a local directory, stopped at each system call
       },
     ],
   ])('and killed at each later one: %s', async (_what, meanwhile) => {
-    const count = await callsOfDelete();
-    for (let stop = 0; stop < count; stop++) {
+    for (const stop of await callsOfDelete()) {
       for (let die = stop, lived = false; !lived; die++) {
         const process = new Process(stop, die, meanwhile);
         await process.run(await preparedDelete());
@@ -188,8 +222,7 @@ describe('a conditional delete on a local directory, stopped at each system call
   });
 
   it('and a process that completes it is killed at each of its own calls', async () => {
-    const count = await callsOfDelete();
-    for (let stop = 0; stop < count; stop++) {
+    for (const stop of await callsOfDelete()) {
       for (let dieHelping = 0; ; dieHelping++) {
         const work = await preparedDelete();
         // The new file is moved aside, and the process that moved it dies.
@@ -216,8 +249,7 @@ describe('a conditional delete on a local directory, stopped at each system call
   });
 
   it('and completed by another process meanwhile: the file is deleted exactly once', async () => {
-    const count = await callsOfDelete();
-    for (let stop = 0; stop < count; stop++) {
+    for (const stop of await callsOfDelete()) {
       const process = new Process(stop, Infinity, async () => {
         await purge(openStore());
       });
@@ -227,8 +259,7 @@ describe('a conditional delete on a local directory, stopped at each system call
   });
 
   it('never proves a prefix empty while one of its files is moved aside, at any call of the moving process', async () => {
-    const count = await callsOfDelete();
-    for (let stop = 0; stop < count; stop++) {
+    for (const stop of await callsOfDelete()) {
       for (let look = stop + 1, lookedAt = true; lookedAt; look++) {
         let seen: string[] = [KEY];
         const work = await preparedDelete();

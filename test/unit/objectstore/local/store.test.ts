@@ -230,7 +230,7 @@ describe('local store', () => {
     );
   });
 
-  it('lists a symbolic link as an object, deletes the link, and never follows it', async () => {
+  it('lists a symbolic link as an object, never follows it, and names its target instead of deleting it', async () => {
     await mkdir(join(base, 'elsewhere'));
     await writeFile(join(base, 'elsewhere/file'), 'keep');
     await store.putObject('app/a', body, {}, call);
@@ -245,8 +245,12 @@ describe('local store', () => {
     // An empty result would prove it purged.
     await expect(keys('app/link/')).rejects.toMatchObject(refused);
     expect(await remove('app/link/file')).toBe('UNSUPPORTED');
-    expect(await remove('app/link')).toBe('deleted');
-    expect(await remove('app/file-link')).toBe('deleted');
+    for (const ifMatch of [undefined, '*'])
+      expect(await remove('app/file-link', ifMatch)).toBe('UNSUPPORTED');
+    await expect(store.deleteObject('app/link', call)).rejects.toMatchObject({
+      remedy: expect.stringContaining(`link to ${join(base, 'elsewhere')}:`),
+    });
+    expect(await keys('app/')).toEqual(['app/a', 'app/file-link', 'app/link']);
     expect(await readdir(join(base, 'elsewhere'))).toEqual(['file']);
     expect(await readFile(join(base, 'elsewhere/file'), 'utf8')).toBe('keep');
   });
@@ -267,6 +271,13 @@ describe('local store', () => {
     await rm(join(root, 'a/%~%2e'));
     await writeFile(Buffer.concat([Buffer.from(join(root, 'a/')), Buffer.from([0xff])]), '');
     await expect(keys()).rejects.toThrow(/not UTF-8/);
+    const folder = Buffer.concat([Buffer.from(join(root, 'b')), Buffer.from([0xff])]);
+    await mkdir(folder);
+    await writeFile(Buffer.concat([folder, Buffer.from('/file')]), '');
+    await expect(keys('b')).rejects.toThrow(/not UTF-8/);
+    // The neighbours of such folders can still be found.
+    const top = await store.listObjects({ prefix: '', delimiter: '/' }, call);
+    expect(top.commonPrefixes).toEqual(['a/', 'b\ufffd/']);
   });
 
   it('does not remove a file that was written after the etag was read', async () => {
@@ -301,10 +312,11 @@ describe('local store', () => {
     await writeFile(join(temporary, 'left'), '');
     const clock = new SkewedClock();
     await new LocalStore({ directory: root, clock }).probe(call);
-    expect(await readdir(temporary)).toEqual(['left', 'reserve']);
+    expect(await readdir(temporary)).toContain('left');
     clock.shiftMs = 2 * 60 * 60 * 1000;
     await new LocalStore({ directory: root, clock }).probe(call);
-    expect(await readdir(temporary)).toEqual(['reserve']);
+    expect(await readdir(temporary)).not.toContain('left');
+    expect(await readdir(temporary)).toContain('reserve');
   });
 
   it.each([

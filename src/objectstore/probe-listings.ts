@@ -1,0 +1,80 @@
+/**
+ * The part of every store's probe that checks its listings. A purge deletes the keys that a listing shows, and takes an empty listing
+ * for a proof (P4). Each kind of listing must therefore show a scratch object whose key is as hard as real ones, unchanged.
+ */
+import { setTimeout } from 'node:timers/promises';
+import { ObjectStoreError, type CallOptions, type ListOptions, type VersionPage } from './object-store.js';
+
+/** Both segments have the characters that URLs and listings encode. Parseable's keys have `=` and `%`. */
+export const HARD_NAME = 'date=1 a+b%2B/c=2 d+e%2B';
+
+/** The pauses between attempts, for a store whose listings lag. */
+const WAITS_MS = [100, 400, 1_500];
+/** Limit on the pages of one listing. It has one entry, but a store may send empty pages first. */
+const PAGES_MAX = 10;
+
+type List = (
+  options: ListOptions,
+) => Promise<
+  Pick<VersionPage, 'commonPrefixes' | 'next'> & { readonly items: readonly { readonly key: string }[] }
+>;
+
+export interface Listings {
+  /** For messages. */
+  readonly where: string;
+  readonly objects: List;
+  /** Undefined: the store cannot list versions. */
+  readonly versions: List | undefined;
+  /** False: purges only use the listing of versions to confirm the listing of objects. */
+  readonly isVersioned: boolean;
+}
+
+/** The caller has written `base + HARD_NAME`. Returns the limits that it found. Throws UNSUPPORTED if no purge could be trusted. */
+export async function checkListings(
+  { where, objects, versions, isVersioned }: Listings,
+  base: string,
+  call: CallOptions,
+): Promise<string[]> {
+  const unsuitable = (kind: string, fault: string): ObjectStoreError =>
+    new ObjectStoreError('UNSUPPORTED', 'ListingUntrusted', `the listing of ${kind} at ${where} ${fault}`, {
+      remedy: 'a purge would miss objects: upgrade the server, or use another one',
+    });
+  let fault = await findFault(objects, base);
+  for (const waitMs of WAITS_MS) {
+    if (fault === undefined) break;
+    // Unlike the timers of the shared clock, this one keeps `doctor` alive.
+    await setTimeout(waitMs, undefined, call).catch(() => call.signal.throwIfAborted());
+    fault = await findFault(objects, base);
+  }
+  if (fault !== undefined) throw unsuitable('objects', fault);
+  fault = versions && (await findFault(versions, base));
+  if (fault === undefined) return [];
+  if (isVersioned) throw unsuitable('versions', fault);
+  return ['the listing of versions is wrong; do not switch versioning on'];
+}
+
+/** The first listing has a plain prefix, so that a changed key is seen as such. A store may ignore the delimiter. */
+async function findFault(list: List, base: string): Promise<string | undefined> {
+  const key = base + HARD_NAME;
+  const folder = key.slice(0, key.lastIndexOf('/') + 1);
+  const plain = `${base}date`;
+  for (const options of [{ prefix: plain }, { prefix: plain, delimiter: '/' }, { prefix: folder }] as const) {
+    const name = await firstName(list, options);
+    if (name === undefined) return `does not show ${JSON.stringify(key)}, which was just written`;
+    if (name !== key && !(name === folder && 'delimiter' in options))
+      return `shows ${JSON.stringify(key)} as ${JSON.stringify(name)}`;
+  }
+  return undefined;
+}
+
+async function firstName(list: List, options: ListOptions): Promise<string | undefined> {
+  let position: { readonly page?: string } = {};
+  for (let pages = 0; pages < PAGES_MAX; pages++) {
+    const { items, commonPrefixes = [], next } = await list({ ...options, ...position });
+    // A server on a file system may list the folder as an object.
+    const name = items.find(({ key }) => !key.endsWith('/'))?.key ?? commonPrefixes[0];
+    if (name !== undefined || next === undefined) return name;
+    position = { page: next };
+  }
+  return undefined;
+}
