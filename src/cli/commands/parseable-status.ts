@@ -75,9 +75,7 @@ function comparisonFields(comparison: ComparisonStatus): [string, string][] {
       `${count(followedTotal)} streams in the catalog, because they were deleted in Parseable`,
     ]);
   if (missingCount > 0) {
-    const tail = followDeletes
-      ? ''
-      : `; to remove what is left, use 'sexton stream delete NAME' or --follow-deletes`;
+    const tail = followDeletes ? '' : `; 'sexton check NAME' shows what is left`;
     fields.push(['missing', `${count(missingCount)}: ${namesOf(missingStreams)}${tail}`]);
   }
   if (missingCount > 0 && followDeletes && heldBack !== '' && heldBack !== problem)

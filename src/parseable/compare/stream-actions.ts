@@ -4,13 +4,14 @@
  *
  * - A stream whose latest life is PURGED is adopted only if the audit reports a stream of its own. Metadata that a
  *   slow node left of the purged life also makes Parseable list the name; the sweeps remove it.
- * - Before a stream is deleted, all nodes are asked once more, the audit must find no metadata of it in the bucket,
+ * - Before a stream is deleted, all nodes are asked once more, the audit must find no object of it in the bucket,
  *   and the catalog must still have the same life, unchanged (etag). The server's grace period applies: until it ends,
  *   an undelete reverses the deletion.
  */
 import type { AuditFinding, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { clearOrder, orderDelete } from '../order-delete.js';
+import { readName } from '../read-name.js';
 import type { MissingStream } from './missing-streams.js';
 import type { NewStream } from './new-streams.js';
 import type { StreamId } from './owned-streams.js';
@@ -18,7 +19,7 @@ import { NodeProblem, StreamProblem, type NodeState, type ParseableNode } from '
 
 export type ComparisonClient = Pick<
   SextonClient,
-  'getStream' | 'adoptStream' | 'auditStorage' | 'deleteStream'
+  'getStream' | 'listStreams' | 'adoptStream' | 'auditStorage' | 'deleteStream'
 >;
 
 /** A node and its last known state. */
@@ -53,7 +54,7 @@ export async function adopt(
     (refusal) => ({ refusal }),
     async () => {
       const latest = await latestLife(client, { tenant, name }, signal);
-      if (isOwner(latest, prefix)) return 'known';
+      if (isOwner(latest)) return 'known';
       if (latest?.state === 'PURGED') {
         const findings = await audited(client, prefix, AGE_MIN_MS, signal);
         const living = findings.find(({ finding }) => finding === 'UNKNOWN_STREAM');
@@ -67,7 +68,7 @@ export async function adopt(
         await client.adoptStream({ tenant, name, prefix, as: 'ACTIVE', execute: true }, { signal });
       } catch (error) {
         const isTaken = error instanceof SextonError && error.reason === 'STREAM_EXISTS';
-        if (isTaken && isOwner(await latestLife(client, { tenant, name }, signal), prefix)) return 'known';
+        if (isTaken && isOwner(await latestLife(client, { tenant, name }, signal))) return 'known';
         throw error;
       }
       return 'adopted';
@@ -92,15 +93,18 @@ export async function deleteMissing(
         return 'the catalog has no such life any more';
       const ageMs = wasListed ? AGE_MIN_MS : NEVER_LISTED_AGE_MIN_MS;
       const findings = await audited(client, prefix, ageMs, signal);
-      const isMissed = findings.some(
+      const missed = findings.find(
         ({ finding, stream }) => finding === 'MISSING_METADATA' && stream?.incarnation === incarnation,
       );
-      if (!isMissed) {
+      if (missed === undefined) {
         const hours = ageMs / 3_600_000;
         return `an audit does not confirm it: the stream has metadata in the bucket, or is younger than ${hours} h${notesOf(findings)}`;
       }
       const clearance = clearOrder(latest, prefix);
       if (clearance === 'held') return 'the stream is held';
+      // Parseable's own delete empties the prefix. A stream that still has objects may have lost only its metadata.
+      if (missed.objectCount > 0)
+        return `it still has objects in the bucket; see 'sexton check ${tenant === '' ? name : `${tenant}/${name}`}'`;
       if (typeof clearance === 'string') return `the stream may not be deleted: ${clearance}`;
       await orderDelete(clearance, client, latest, { etag: latest.etag }, signal);
       return undefined;
@@ -131,22 +135,17 @@ export async function obstacleOf(
 }
 
 /** An operator, a sweep of the leader or another helper was faster: before the first read, or after it. */
-function isOwner(latest: Stream | undefined, prefix: string): boolean {
-  return latest?.prefix === prefix && latest.state !== 'PURGED';
+function isOwner(latest: Stream | undefined): boolean {
+  return latest !== undefined && latest.state !== 'PURGED';
 }
 
-/** Undefined: the catalog has no stream of this name. */
+/** Undefined: no incarnation of this name has Parseable's prefix. */
 async function latestLife(
   client: ComparisonClient,
   stream: StreamId,
   signal: AbortSignal,
 ): Promise<Stream | undefined> {
-  try {
-    return (await client.getStream(stream, { signal })).stream;
-  } catch (error) {
-    if (error instanceof SextonError && error.reason === 'STREAM_NOT_FOUND') return undefined;
-    throw error;
-  }
+  return (await readName(client, stream, signal)).inParseable?.stream;
 }
 
 /** The findings of an audit about exactly this prefix. Rejects unless the audit is complete. */

@@ -2,6 +2,7 @@
 import type { SextonClient, Stream, StreamAnswer, Timed } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { prefixOfParseableStream } from '../../bucket-layout/parseable/prefix.js';
+import { readName } from '../read-name.js';
 import { heldRefusal, nameOf, STATE_UNKNOWN_RETRY_MS } from './decide.js';
 import type { Refusal } from './refusal.js';
 import type { StreamKey } from './route.js';
@@ -29,18 +30,17 @@ export function prefixOf({ tenant, name }: StreamKey): string {
   return prefixOfParseableStream(tenant, name);
 }
 
-/** Includes every change that was acknowledged before the call. Undefined: the catalog has no such name. */
+/**
+ * The incarnation that owns Parseable's prefix, otherwise the current one. Includes every change that was acknowledged before
+ * the call. Undefined: the catalog has no such name.
+ */
 export async function currentLife(
   client: CatalogClient,
   stream: StreamKey,
   signal: AbortSignal,
 ): Promise<Timed<StreamAnswer> | undefined> {
-  try {
-    return await client.getStream({ ...stream }, { signal });
-  } catch (error) {
-    if (error instanceof SextonError && error.reason === 'STREAM_NOT_FOUND') return undefined;
-    throw error;
-  }
+  const { inParseable, current } = await readName(client, stream, signal);
+  return inParseable === undefined || inParseable.stream.state === 'PURGED' ? current : inParseable;
 }
 
 /** Adopts the objects below the stream's prefix as an ACTIVE stream. Undefined: there are none. */

@@ -3,11 +3,13 @@
  *
  * - A name that is DELETED or PURGING accepts no events and no changes (410), and its details are not found (404).
  * - While the state of names is unknown, no write passes, whatever the name (503). Reads pass.
+ * - The removal of a retention passes in every state, because Parseable also deletes old days of a deleted or held stream.
  * - A delete is never forwarded, in any state: it becomes a delete in the catalog. Calls between nodes are refused
  *   (403).
  * - A purged name accepts events again when its prefix is free again. Until then the helper may still ask query
  *   nodes to forget the name, by the delete that also empties the prefix (503).
  */
+import { isInternalStream } from '../../bucket-layout/parseable/internal-streams.js';
 import type { StreamList } from './list-filter.js';
 import type { NameState } from './stream-states.js';
 import type { Refusal } from './refusal.js';
@@ -61,14 +63,25 @@ export function decide(route: Route, knowledge: Knowledge, rules: Rules): Decisi
     case 'events':
       return events(route.streams, knowledge, rules);
     case 'detail':
+      if (route.removesRetention) return { kind: 'forward', to: 'query', counts: [route.stream] };
       if (route.setsRetention) return retention(route.stream, knowledge, rules);
       return route.writes ? change(route.stream, knowledge) : detail(route.stream, knowledge);
     case 'create':
-      if (route.isUpdate) return change(route.stream, knowledge);
-      return unproved(route.stream, rules) ?? unknown(route.stream, knowledge) ?? route;
+      return route.isUpdate ? change(route.stream, knowledge) : inCatalog(route, knowledge, rules);
     case 'delete':
-      return unproved(route.stream, rules) ?? unknown(route.stream, knowledge) ?? route;
+      return inCatalog(route, knowledge, rules);
   }
+}
+
+function inCatalog(
+  route: Extract<Route, { readonly kind: 'create' | 'delete' }>,
+  knowledge: Knowledge,
+  rules: Rules,
+): Decision {
+  const { stream } = route;
+  if (!isInternalStream(stream.name)) return unproved(stream, rules) ?? unknown(stream, knowledge) ?? route;
+  const error = `stream ${nameOf(stream)} is Parseable's own, and cannot be created or deleted; a retention limits its size`;
+  return refuse({ status: 409, reason: 'CONFLICT', error, stream });
 }
 
 function events(streams: readonly StreamKey[], knowledge: Knowledge, rules: Rules): Decision {
@@ -125,7 +138,7 @@ function unwritable(stream: StreamKey, knowledge: Knowledge): Decision | undefin
 /** Undefined: the stream is neither DELETED nor PURGING. */
 export function deadRefusal(
   stream: StreamKey,
-  { state, purgeAfterMs }: Pick<NameState, 'state' | 'purgeAfterMs'>,
+  { state, incarnation, purgeAfterMs }: Pick<NameState, 'state' | 'incarnation' | 'purgeAfterMs'>,
   status: number,
 ): Refusal | undefined {
   if (state === 'PURGING') {
@@ -137,7 +150,7 @@ export function deadRefusal(
   const still =
     until === undefined
       ? ''
-      : `; until ${until} it can be undeleted: sexton stream undelete ${nameOf(stream)}`;
+      : `; until ${until} it can be undeleted: sexton stream undelete ${nameOf(stream)} --incarnation ${incarnation}`;
   return {
     status,
     reason: 'STREAM_DELETED',

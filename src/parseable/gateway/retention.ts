@@ -22,7 +22,13 @@ export async function maySetRetention(
   if (allowed.kind !== 'allowed') return allowed;
   try {
     if (!(await isHeld(client, stream, signal))) return allowed;
-    return { kind: 'refused', refusal: heldRefusal(stream, 'cannot get a retention') };
+    return {
+      kind: 'refused',
+      refusal: heldRefusal(
+        stream,
+        'cannot get a retention (to remove one, send the body [] with a Content-Length)',
+      ),
+    };
   } catch (error) {
     const refusal = catalogRefusal(error, stream, `the retention of stream ${nameOf(stream)} is not set`);
     return { kind: 'refused', refusal };

@@ -35,6 +35,7 @@ export type Route =
       readonly stream: StreamKey;
       readonly writes: boolean;
       readonly setsRetention?: true;
+      readonly removesRetention?: true;
     }
   /** The gateway's own pages: the path below `/sexton`, '' for that itself. */
   | { readonly kind: 'own'; readonly path: string }
@@ -133,9 +134,10 @@ function detailRoute(
   const writes = !READS.has(head.method);
   const route = { kind: 'detail', stream: { tenant: tenantOf(head), name }, writes } as const;
   const isRetention = below[0]?.trim().toLowerCase() === 'retention';
-  return writes && isRetention && !(below.length === 1 && isTiny(head))
-    ? { ...route, setsRetention: true }
-    : route;
+  if (!writes || !isRetention) return route;
+  return head.method === 'PUT' && below.length === 1 && isTiny(head)
+    ? { ...route, removesRetention: true }
+    : { ...route, setsRetention: true };
 }
 
 /** A retention is removed by the body `[]`. The length shows this without a read of the body: no rule is that short. */

@@ -1,8 +1,8 @@
 /**
  * The names that accept no writes, as the catalog has reported them. Pure.
  *
- * - If a name has several lives, the ACTIVE one counts, otherwise the latest one. Changes of the others have no
- *   effect.
+ * - If a name has several lives, the one with Parseable's prefix counts until its fence has ended. Otherwise the ACTIVE one
+ *   counts, or else the latest one.
  * - A listing replaces everything. Before the first one is complete, no state is known.
  * - A name without an entry is ACTIVE with no other life, was purged long ago, or is unknown to the catalog. All
  *   three accept writes. Memory therefore grows with the number of streams that are being deleted, not with the number
@@ -15,6 +15,7 @@
  * With `keepsActive` each ACTIVE stream has an entry too, because unknown names can be refused only if all others are
  * known.
  */
+import { prefixOfParseableStream } from '../../bucket-layout/parseable/prefix.js';
 import type { Stream, StreamEvent, StreamState, WatchItem, Timed } from '../../client/index.js';
 import { keyOf, type StreamKey } from './route.js';
 
@@ -34,15 +35,14 @@ export interface Tombstoned {
   readonly revision: number;
 }
 
-interface Entry {
-  readonly incarnation: number;
-  readonly state: StreamState;
-  readonly purgeAfterMs: number | undefined;
-  readonly reusableAfterMs: number | undefined;
-  readonly tombstoneRevision: number;
-  /** Other lives that are not PURGED yet. */
-  older: readonly number[];
+interface Life extends NameState {
+  readonly hasParseablePrefix: boolean;
+  /** Undefined: an older server does not send it, or the life is ACTIVE. */
+  readonly tombstoneRevision: number | undefined;
 }
+
+/** The lives of one name. Those whose fence has ended may be missing. */
+type Entry = readonly Life[];
 
 export interface StreamStatesOptions {
   readonly entriesMax: number;
@@ -91,7 +91,7 @@ export class StreamStates {
   /** Undefined: the name accepts writes at this time of the cluster. */
   get(stream: StreamKey, clusterTimeMs = this.#clusterTimeMs): NameState | undefined {
     const entry = this.#entries.get(keyOf(stream));
-    return entry !== undefined && hasFenceEnded(entry, clusterTimeMs) ? undefined : entry;
+    return entry === undefined ? undefined : countingLife(entry, clusterTimeMs);
   }
 
   /** Applies the next item of the watch. Items must come in order. */
@@ -109,7 +109,7 @@ export class StreamStates {
           this.#listedKey = '';
           this.#listingOverflowed = false;
         }
-        for (const stream of item.streams) this.#take(this.#listing, stream, item.revision);
+        for (const stream of item.streams) this.#take(this.#listing, stream);
         return item.last ? this.#takeListing(this.#listing, item.revision) : [];
       }
     }
@@ -124,11 +124,8 @@ export class StreamStates {
     this.#dropIfIdle(listing, this.#listedKey);
     const tombstoned: Tombstoned[] = [];
     for (const [key, entry] of listing) {
-      const before = this.#entries.get(key);
-      const isNew = before?.tombstoneRevision !== entry.tombstoneRevision;
       // An older server does not send the revision of the tombstone. This is the earliest possible one.
-      if (isDead(entry) && isNew)
-        tombstoned.push({ key, revision: entry.tombstoneRevision || this.#revision + 1 });
+      tombstoned.push(...this.#tombstoned(key, this.#entries.get(key), entry, this.#revision + 1));
     }
     this.#entries = listing;
     this.#listing = undefined;
@@ -138,46 +135,40 @@ export class StreamStates {
     return tombstoned;
   }
 
-  #takeEvent(event: StreamEvent): readonly Tombstoned[] {
-    const { stream, type, revision } = event;
+  #takeEvent({ stream, type, revision }: StreamEvent): readonly Tombstoned[] {
     const key = keyOf(stream);
-    const known = this.#entries.get(key);
-    if (known === undefined) {
-      // The event concerns a life that had already ended.
-      if (type === 'FORGOTTEN' || (stream.state === 'PURGED' && type !== 'PURGED')) return [];
-    } else if (type === 'FORGOTTEN' && known.incarnation === stream.incarnation) {
-      this.#entries.delete(key);
-      return [];
-    }
-    return this.#take(this.#entries, stream, revision);
+    const before = this.#entries.get(key);
+    const isKnown = before?.some(({ incarnation }) => incarnation === stream.incarnation) ?? false;
+    // The event concerns a life that had already ended.
+    if (!isKnown && stream.state === 'PURGED' && type !== 'PURGED') return [];
+    return this.#tombstoned(key, before, this.#take(this.#entries, stream), revision);
   }
 
-  #take(entries: Map<string, Entry>, stream: Stream, revision: number): readonly Tombstoned[] {
+  /** The tombstone of the life that counts now, unless it counted before. */
+  #tombstoned(key: string, before: Entry | undefined, after: Entry, revision: number): readonly Tombstoned[] {
+    const life = countingLife(after, this.#clusterTimeMs);
+    if (life === undefined || !isDead(life)) return [];
+    const known = countingLife(before ?? [], this.#clusterTimeMs);
+    const isKnown =
+      known?.incarnation === life.incarnation &&
+      isDead(known) &&
+      known.tombstoneRevision === life.tombstoneRevision;
+    return isKnown ? [] : [{ key, revision: life.tombstoneRevision ?? revision }];
+  }
+
+  #take(entries: Map<string, Entry>, stream: Stream): Entry {
     const key = keyOf(stream);
-    const known = entries.get(key);
-    const { incarnation } = stream;
+    const { tenant, name, prefix, incarnation, state, purgeAfterMs, reusableAfterMs, tombstoneRevision } =
+      stream;
     // If a node does not report the time, the time of the latest purge is a lower bound.
     this.#clusterTimeMs = Math.max(this.#clusterTimeMs, stream.purgeTimeMs ?? 0);
-    if (known !== undefined && !supersedes(stream, known)) {
-      known.older = without(known.older, incarnation);
-      if (stream.state !== 'PURGED') known.older = [...known.older, incarnation];
-      this.#keep(entries, key, known);
-      return [];
-    }
-    const isSameLife = known?.incarnation === incarnation;
-    const older = without(known?.older ?? [], incarnation);
-    const entry: Entry = {
-      incarnation,
-      state: stream.state,
-      purgeAfterMs: stream.purgeAfterMs,
-      reusableAfterMs: stream.reusableAfterMs,
-      tombstoneRevision: isDead(stream) ? (stream.tombstoneRevision ?? 0) : 0,
-      older:
-        known === undefined || isSameLife || known.state === 'PURGED' ? older : [...older, known.incarnation],
-    };
+    const hasParseablePrefix = prefix === prefixOfParseableStream(tenant, name);
+    const entry = [
+      ...(entries.get(key) ?? []).filter((life) => life.incarnation !== incarnation),
+      { incarnation, state, purgeAfterMs, reusableAfterMs, tombstoneRevision, hasParseablePrefix },
+    ].filter((life) => !hasFenceEnded(life, this.#clusterTimeMs));
     this.#keep(entries, key, entry);
-    const wasDead = isSameLife && known !== undefined && isDead(known);
-    return isDead(entry) && !wasDead ? [{ key, revision: stream.tombstoneRevision ?? revision }] : [];
+    return entry;
   }
 
   #keep(entries: Map<string, Entry>, key: string, entry: Entry): void {
@@ -204,25 +195,25 @@ export class StreamStates {
   }
 
   #isIdle(entry: Entry): boolean {
-    if (entry.state === 'ACTIVE') return !this.#options.keepsActive && entry.older.length === 0;
-    return hasFenceEnded(entry, this.#clusterTimeMs);
+    return entry.every((life) =>
+      life.state === 'ACTIVE' ? !this.#options.keepsActive : hasFenceEnded(life, this.#clusterTimeMs),
+    );
   }
 }
 
-function hasFenceEnded({ state, older, reusableAfterMs }: Entry, clusterTimeMs: number): boolean {
-  return state === 'PURGED' && older.length === 0 && (reusableAfterMs ?? 0) <= clusterTimeMs;
+function countingLife(entry: Entry, clusterTimeMs: number): Life | undefined {
+  const lives = entry
+    .filter((life) => !hasFenceEnded(life, clusterTimeMs))
+    .sort((a, b) => b.incarnation - a.incarnation);
+  return (
+    lives.find((life) => life.hasParseablePrefix) ?? lives.find(({ state }) => state === 'ACTIVE') ?? lives[0]
+  );
 }
 
-function isDead({ state }: { readonly state: StreamState }): boolean {
+function hasFenceEnded({ state, reusableAfterMs }: Life, clusterTimeMs: number): boolean {
+  return state === 'PURGED' && (reusableAfterMs ?? 0) <= clusterTimeMs;
+}
+
+function isDead({ state }: Life): boolean {
   return state === 'DELETED' || state === 'PURGING';
-}
-
-/** A name has at most one ACTIVE life, and that life counts. It can be an earlier one that was undeleted. */
-function supersedes(stream: Stream, known: Entry): boolean {
-  if (stream.incarnation === known.incarnation || stream.state === 'ACTIVE') return true;
-  return known.state !== 'ACTIVE' && stream.incarnation > known.incarnation;
-}
-
-function without(incarnations: readonly number[], incarnation: number): readonly number[] {
-  return incarnations.filter((each) => each !== incarnation);
 }

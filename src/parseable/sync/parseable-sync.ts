@@ -34,7 +34,7 @@ import { stepOf, type CatalogStep } from '../catalog-step.js';
 import { onAbort } from '../../shared/abort.js';
 
 export interface ParseableSyncDeps {
-  readonly client: Pick<SextonClient, 'watchStreams' | 'listStreams' | 'listPurgesPage'> & ComparisonClient;
+  readonly client: Pick<SextonClient, 'watchStreams' | 'listPurgesPage'> & ComparisonClient;
   readonly sessions: SessionPort;
   /** Called once for each node. */
   readonly openHttp: () => HttpPort;

@@ -21,6 +21,7 @@ import type { Tombstone } from '../catalog-step.js';
 import { isListable, type StreamEntry } from '../node-answers.js';
 import { ownsPartOf } from '../prefix-owners.js';
 import { NodeProblem, StreamProblem, type ParseableNode } from '../parseable-node.js';
+import { readName } from '../read-name.js';
 import type { ForgetRequest } from './forget-plan.js';
 import { queryWindowEndMs } from './query-window.js';
 
@@ -40,7 +41,7 @@ export interface RequestCheckDeps {
 }
 
 interface CatalogFacts {
-  /** The latest incarnation of the name. Undefined: the catalog has none. */
+  /** The latest incarnation of the name with Parseable's prefix. Undefined: the catalog has none. */
   readonly stream: Stream | undefined;
   readonly clusterTimeMs: number | undefined;
   readonly isClusterPaused: boolean;
@@ -192,14 +193,8 @@ export class RequestCheck {
     };
   }
 
-  /** Undefined: the catalog has no stream of this name. */
-  async #latest({ tenant, name }: Tombstone, signal: AbortSignal): Promise<Timed<StreamAnswer> | undefined> {
-    try {
-      return await this.#deps.client.getStream({ tenant, name }, { signal });
-    } catch (error) {
-      if (error instanceof SextonError && error.reason === 'STREAM_NOT_FOUND') return undefined;
-      throw error;
-    }
+  async #latest(tombstone: Tombstone, signal: AbortSignal): Promise<Timed<StreamAnswer> | undefined> {
+    return (await readName(this.#deps.client, tombstone, signal)).inParseable;
   }
 }
 

@@ -93,7 +93,10 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
   {
     name: 'follow-without-the-audit',
     about: 'The helper deletes a stream that the nodes deny, although the bucket has its metadata (P13).',
-    edits: [{ file: FOLLOW, find: 'if (!isMissed) {', replace: 'if (false) {' }],
+    edits: [
+      { file: FOLLOW, find: 'if (missed === undefined) {', replace: 'if (false) {' },
+      { file: FOLLOW, find: 'missed.objectCount > 0', replace: 'false' },
+    ],
   },
   {
     name: 'follow-although-a-node-holds-the-stream',

@@ -17,6 +17,7 @@ import type {
   Timed,
 } from '../../../src/client/index.js';
 import { deferred, type Deferred } from '../../../src/shared/deferred.js';
+import { STREAM_STATES } from '../../../src/shared/enum-names.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import type {
   HeldSession,
@@ -31,6 +32,8 @@ import { VIRTUAL_EPOCH_MS } from '../virtual-clock.js';
 
 export class FakeCatalog {
   readonly streams = new Map<string, Stream>();
+  /** Later incarnations with another prefix. A read by name returns them. */
+  readonly shadows = new Map<string, Stream>();
   revision = 100;
   /** The cluster's time, whatever the clock of its client says. */
   timeMs: () => number | undefined = () => Date.now();
@@ -51,16 +54,21 @@ export class FakeCatalog {
 
   readonly client: ParseableSyncDeps['client'] = {
     watchStreams: (options?: WatchOptions) => this.#watch(options?.signal),
-    getStream: async ({ tenant, name }) => {
+    getStream: async ({ tenant, name, incarnation }) => {
       this.reads += 1;
-      const stream = this.streams.get(`${tenant ?? ''}/${name}`);
+      const key = `${tenant ?? ''}/${name}`;
+      const stream = (incarnation === undefined ? this.shadows.get(key) : undefined) ?? this.streams.get(key);
       const clusterTimeMs = this.timeMs();
       if (this.readGate !== undefined) await this.readGate;
       if (this.readProblem !== undefined) throw this.readProblem;
       if (stream === undefined) throw new SextonError('STREAM_NOT_FOUND', name);
       return { stream, revision: this.revision, clusterTimeMs };
     },
-    listStreams: (input) => this.#list(input?.states ?? ['ACTIVE']),
+    listStreams: (input) =>
+      this.#list(
+        input?.states ?? (input?.showDeleted === true ? STREAM_STATES : ['ACTIVE']),
+        input?.namePrefix ?? '',
+      ),
     listPurgesPage: async () => ({ summary: { clusterPaused: this.isPaused } }) as PurgePage,
     adoptStream: async (input) => {
       this.adoptions.push(input);
@@ -90,8 +98,10 @@ export class FakeCatalog {
   auditProblem = '';
   readonly audits: AuditInput[] = [];
 
-  async *#list(states: readonly string[]): AsyncGenerator<Stream, void, undefined> {
-    yield* [...this.streams.values()].filter(({ state }) => states.includes(state));
+  async *#list(states: readonly string[], namePrefix: string): AsyncGenerator<Stream, void, undefined> {
+    yield* [...this.streams.values()].filter(
+      ({ state, name }) => states.includes(state) && name.startsWith(namePrefix),
+    );
   }
 
   async *#audit(input: AuditInput): AsyncGenerator<AuditItem, void, undefined> {

@@ -62,7 +62,7 @@ describe('the table', () => {
       not compared: the streams cannot be listed
       adopted: 1,234 streams that were created only in Parseable
       not in catalog: 4: acme/app (since 2027-01-15T07:59:00Z; PREFIX_OVERLAP: a\\x1b[31m), acme/app (since 2027-01-15T07:59:00Z; PREFIX_OVERLAP: a\\x1b[31m), acme/app (since 2027-01-15T07:59:00Z; PREFIX_OVERLAP: a\\x1b[31m), ...
-      missing: 1: gone (since 2027-01-15T08:00:00Z); to remove what is left, use 'sexton stream delete NAME' or --follow-deletes
+      missing: 1: gone (since 2027-01-15T08:00:00Z); 'sexton check NAME' shows what is left
       "
     `);
   });

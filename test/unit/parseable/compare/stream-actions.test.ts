@@ -120,6 +120,12 @@ describe('a missing stream', () => {
     expect(catalog.deletions).toEqual([]);
   });
 
+  it('that has lost only its metadata is not deleted', async () => {
+    catalog.findings.set('app/', findingOf('MISSING_METADATA', 'app', { objectCount: 1 }));
+    expect(await deleteMissing(catalog.client, APP, signal)).toMatch(/still has objects.*sexton check app/);
+    expect(catalog.deletions).toEqual([]);
+  });
+
   it('that the cluster refuses to delete does not count as a failure of the cluster', async () => {
     const refusal = new SextonError('ETAG_MISMATCH', 'it has changed');
     const client = { ...catalog.client, deleteStream: () => Promise.reject(refusal) };

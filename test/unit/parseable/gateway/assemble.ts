@@ -58,9 +58,7 @@ export async function assembleGateway(
     getStream: (...args) => (calls.getStream ?? absent('getStream'))(...args),
     createStream: (...args) => (calls.createStream ?? absent('createStream'))(...args),
     deleteStream: (...args) => (calls.deleteStream ?? absent('deleteStream'))(...args),
-    listStreams: () => {
-      throw new Error('listStreams was not expected');
-    },
+    listStreams: catalog.client.listStreams,
     guards: { getPolicy: (...args) => (calls.guards?.getPolicy ?? absent('getPolicy'))(...args) },
     adoptStream: (...args) => (calls.adoptStream ?? absent('adoptStream'))(...args),
   };

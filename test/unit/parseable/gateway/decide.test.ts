@@ -19,6 +19,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   delete: { kind: 'delete', stream: WEB },
   detail: { kind: 'detail', stream: WEB, writes: false },
   change: { kind: 'detail', stream: WEB, writes: true },
+  removal: { kind: 'detail', stream: WEB, writes: true, removesRetention: true },
   list: { kind: 'list', list: { method: 'GET', path: 'api/v1/logstream', streamOf: () => undefined } },
   internal: { kind: 'internal' },
   other: { kind: 'other' },
@@ -38,8 +39,18 @@ const shown = (decision: Decision): string => {
 };
 
 describe('decide', () => {
+  it("neither creates nor deletes Parseable's own streams", () => {
+    const stream = { tenant: '', name: 'pstats' };
+    for (const route of [
+      { kind: 'delete', stream },
+      { kind: 'create', stream, isUpdate: false },
+    ] as const)
+      expect(shown(decide(route, knowing(undefined), RULES))).toBe('409 CONFLICT');
+  });
+
   it.each([
     // What, state unknown, no entry, DELETED, PURGING, PURGED and fenced
+    ['removal', 'to query', 'to query', 'to query', 'to query', 'to query'],
     [
       'events',
       '503 STATE_UNKNOWN',

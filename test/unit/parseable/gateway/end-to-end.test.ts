@@ -145,6 +145,8 @@ describe('sexton parseable gateway', () => {
     await client.guards.release({ name: 'web' });
     expect((await put(target)).status).toBe(200);
     expect(node.seen.at(-1)?.body).toBe(rule);
+    await change(port, 'DELETE');
+    expect([(await put(target)).status, (await put(target, '[]')).status]).toEqual([410, 200]);
   });
 
   it('deletes with the grace periods of the policy', async () => {

@@ -274,7 +274,7 @@ describe('refusals', () => {
     expect(refused).toMatchObject({ status: 410, headers: { 'content-type': 'application/json' } });
     expect(JSON.parse(refused.body)).toEqual({
       error:
-        'stream dead is deleted; until 2099-01-01T00:00:00.000Z it can be undeleted: sexton stream undelete dead',
+        'stream dead is deleted; until 2099-01-01T00:00:00.000Z it can be undeleted: sexton stream undelete dead --incarnation 7',
       reason: 'STREAM_DELETED',
       stream: 'dead',
       state: 'DELETED',

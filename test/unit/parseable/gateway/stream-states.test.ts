@@ -105,28 +105,43 @@ describe('StreamStates', () => {
     expect(view.apply(listing([at(70)], 71))).toEqual([{ key: '/web', revision: 70 }]);
   });
 
-  it('ignores changes of an earlier life while the name lives again', () => {
+  it('ignores changes of an earlier life elsewhere while the name lives again', () => {
     const view = states();
-    view.apply(listing([life(1, 'DELETED'), life(2, 'ACTIVE')]));
+    const earlier = { prefix: 'elsewhere/', reusableAfterMs: NOW_MS + 60_000 };
+    view.apply(listing([life(1, 'DELETED', earlier), life(2, 'ACTIVE')]));
     expect(view.get(WEB)?.state).toBe('ACTIVE');
-    view.apply(event('PURGE_STARTED', life(1, 'PURGING')));
+    view.apply(event('PURGE_STARTED', life(1, 'PURGING', earlier)));
     expect(view.get(WEB)?.state).toBe('ACTIVE');
-    view.apply(event('PURGED', life(1, 'PURGED', { reusableAfterMs: NOW_MS + 60_000 })));
-    expect(view.get(WEB)).toBeUndefined();
-    view.apply(event('FORGOTTEN', life(1, 'PURGED', { reusableAfterMs: NOW_MS + 60_000 })));
-    expect(view.get(WEB)).toBeUndefined();
+    view.apply(event('PURGED', life(1, 'PURGED', earlier)));
+    expect(view.get(WEB)?.state).toBe('ACTIVE');
+    view.apply(bookmark(NOW_MS + 60_000));
+    view.prune();
+    expect(view.size).toBe(0);
+  });
+
+  it("follows the life with Parseable's prefix to the end of its fence, whatever else has the name", () => {
+    const view = states();
+    const other = life(2, 'ACTIVE', { prefix: 'elsewhere/' });
+    view.apply(listing([life(1, 'DELETED')]));
+    view.apply(event('CREATED', other));
+    expect(view.get(WEB)).toMatchObject({ state: 'DELETED', incarnation: 1 });
+    view.apply(listing([life(1, 'PURGING'), other], 70));
+    expect(view.get(WEB)?.state).toBe('PURGING');
+    view.apply(event('PURGED', life(1, 'PURGED', { reusableAfterMs: NOW_MS + 60_000 }), 71));
+    expect(view.get(WEB)?.state).toBe('PURGED');
+    expect(view.get(WEB, NOW_MS + 60_000)).toMatchObject({ state: 'ACTIVE', incarnation: 2 });
   });
 
   it('uses an earlier life that was undeleted', () => {
     const view = states();
-    const later = life(2, 'DELETED');
+    const later = life(2, 'DELETED', { prefix: 'elsewhere/' });
     view.apply(listing([life(1, 'DELETED'), later]));
     view.apply(event('UNDELETED', life(1, 'ACTIVE')));
     expect(view.get(WEB)).toMatchObject({ state: 'ACTIVE', incarnation: 1 });
     view.apply(listing([life(1, 'ACTIVE'), later], 70));
     expect(view.get(WEB)).toMatchObject({ state: 'ACTIVE', incarnation: 1 });
-    view.apply(event('DELETED', life(1, 'DELETED'), 71));
-    expect(view.get(WEB)?.state).toBe('DELETED');
+    expect(view.apply(event('DELETED', life(1, 'DELETED'), 71))).toEqual([{ key: '/web', revision: 71 }]);
+    expect(view.get(WEB)).toMatchObject({ state: 'DELETED', incarnation: 1 });
   });
 
   it('is incomplete beyond its limit, until a listing fits again', () => {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Stream } from '../../../../src/client/index.js';
 import type { FakeParseable, Mode } from '../../../support/parseable/fake-parseable.js';
-import { findingOf, purgeOf } from '../../../support/parseable/fixtures.js';
+import { findingOf, purgeOf, streamOf } from '../../../support/parseable/fixtures.js';
 import { VIRTUAL_EPOCH_MS } from '../../../support/virtual-clock.js';
 import {
   catalog,
@@ -44,6 +44,18 @@ const GUARDS: Record<string, (isOn: boolean) => void> = {
   'a pause of the cluster': (isOn) => (catalog.isPaused = isOn),
   'a pause of the stream': (isOn) => setSilently({ purge: purgeOf({ pauseTimeMs: isOn ? 1 : undefined }) }),
 };
+
+describe('a later incarnation with another prefix', () => {
+  it.each(Object.keys(FLAGS) as Mode[])('does not keep a node in mode %s from forgetting', async (mode) => {
+    const fake = await holding(mode);
+    if (mode === 'Distributed (Query)') catalog.purged('web', clock.wallMs() + MINUTE_MS);
+    else catalog.drain('web');
+    catalog.shadows.set('/web', streamOf({ name: 'web', incarnation: 8, prefix: 'elsewhere/' }));
+    help(fake);
+    await clock.advance(1_000);
+    expect(fake.deletes).toHaveLength(1);
+  });
+});
 
 describe.each(Object.entries(GUARDS))('%s', (_name, guard) => {
   it.each(Object.keys(FLAGS) as Mode[])(
