@@ -17,6 +17,7 @@ import { GuardCalls } from './guard-calls.js';
 import { openIngestSession } from './ingest/open.js';
 import type { IngestSessionOptions } from './ingest/options.js';
 import type { IngestSession } from './ingest/ingest-session.js';
+import type { UnseenStreams } from './ingest/unseen-streams.js';
 import { LeaderRouting } from './calls/leader-routing.js';
 import { Lifetime } from './calls/lifetime.js';
 import {
@@ -40,6 +41,7 @@ import {
   type ListPurgesInput,
   type RetryPurgeInput,
   type ListStreamsInput,
+  type StreamName,
   type StreamSelector,
 } from './convert/requests.js';
 import { SessionCalls, type SessionCallsDeps } from './ingest/session-calls.js';
@@ -96,6 +98,7 @@ export class SextonClient {
   readonly #lifetime = new Lifetime();
   readonly #routing: LeaderRouting;
   readonly #calls: UnaryCaller;
+  readonly #unseenOfSessions = new Set<UnseenStreams>();
 
   /** Connects at the first call. Throws INVALID_ARGUMENT, which names the option. */
   constructor(options: SextonClientOptions) {
@@ -134,9 +137,12 @@ export class SextonClient {
     const validateOnly = options.validateOnly ?? false;
     const create = createRequest(input, this.#requestId(options), validateOnly);
     const request = { ...create, checkPrefix: options.onNote !== undefined };
-    const answer = await this.#calls.write('CreateStream', request, options, !validateOnly);
+    const answer = await this.#calls
+      .write('CreateStream', request, options, !validateOnly)
+      .catch((error: unknown) => this.#refused(input, error, options));
     if (answer.note !== '') options.onNote?.(answer.note);
-    return toStream(present(answer.stream));
+    const stream = toStream(present(answer.stream));
+    return validateOnly ? stream : this.#shown(stream);
   }
 
   /** Returns a stream in any state. A purged stream can be read until the cluster forgets it. STREAM_NOT_FOUND. */
@@ -145,7 +151,7 @@ export class SextonClient {
     const request = { ...selector(input), consistency: WIRE_CONSISTENCY[consistency] };
     const answer = await this.#calls.read('GetStream', request, options, routeOf(consistency));
     return {
-      stream: toStream(present(answer.stream)),
+      stream: this.#shown(toStream(present(answer.stream))),
       revision: answer.revision,
       clusterTimeMs: timeMs(answer.clusterTime),
     };
@@ -157,7 +163,9 @@ export class SextonClient {
     const request = listStreamsRequest(input, consistency);
     const answer = await this.#calls.read('ListStreams', request, options, routeOf(consistency));
     return {
-      streams: answer.streams.map(toStream).filter((stream) => matchesGuardFilters(stream, input)),
+      streams: answer.streams
+        .map((wire) => this.#shown(toStream(wire)))
+        .filter((stream) => matchesGuardFilters(stream, input)),
       nextPageToken: answer.nextPageToken,
       revision: answer.revision,
       clusterTimeMs: timeMs(answer.clusterTime),
@@ -224,8 +232,11 @@ export class SextonClient {
       requestId: this.#requestId(options),
       validateOnly,
     };
-    const answer = await this.#calls.write('UndeleteStream', request, options, !validateOnly);
-    return toStream(present(answer.stream));
+    const answer = await this.#calls
+      .write('UndeleteStream', request, options, !validateOnly)
+      .catch((error: unknown) => this.#refused(input, error, options));
+    const stream = toStream(present(answer.stream));
+    return validateOnly ? stream : this.#shown(stream);
   }
 
   /**
@@ -260,7 +271,9 @@ export class SextonClient {
     source: Iterable<Mutation> | AsyncIterable<Mutation>,
     options: MutateOptions = {},
   ): AsyncGenerator<MutationResult, void, undefined> {
-    return mutateStreams({ ...this.#deps, newRequestId: this.#options.newRequestId }, source, options);
+    const { newRequestId } = this.#options;
+    const onStream = (stream: Stream) => void this.#shown(stream);
+    return mutateStreams({ ...this.#deps, newRequestId, onStream }, source, options);
   }
 
   // ---------------------------------------------------------------------------------------- ingest
@@ -271,7 +284,9 @@ export class SextonClient {
    */
   openIngestSession(options: IngestSessionOptions): Promise<IngestSession> {
     const watch = (given: WatchOptions) => this.watchStreams(given);
-    return openIngestSession({ ...this.#deps, ...this.#sessionWrites, watch }, options);
+    const read = async (name: StreamName, call: CallOptions) => (await this.getStream(name, call)).stream;
+    const streams = { watch, read, unseenOfSessions: this.#unseenOfSessions };
+    return openIngestSession({ ...this.#deps, ...this.#sessionWrites, ...streams }, options);
   }
 
   /** The sessions of all nodes: lists them, closes them, and holds a session for a node that cannot do this itself. */
@@ -351,8 +366,10 @@ export class SextonClient {
    * Adds a prefix that exists in the bucket to the catalog. Without `execute` it changes nothing, and returns what it
    * would do. The proto file lists the errors. Default timeout: 10 minutes.
    */
-  adoptStream(input: AdoptStreamInput, options: WriteOptions = {}): Promise<AdoptAnswer> {
-    return adoptStream(this.#deps, input, this.#requestId(options), options);
+  async adoptStream(input: AdoptStreamInput, options: WriteOptions = {}): Promise<AdoptAnswer> {
+    const answer = await adoptStream(this.#deps, input, this.#requestId(options), options);
+    if (answer.executed) this.#shown(answer.stream);
+    return answer;
   }
 
   // --------------------------------------------------------------------------------------- cluster
@@ -460,6 +477,22 @@ export class SextonClient {
       close: (request: CloseSessionRequest, options: CallOptions = {}) =>
         this.#calls.write('CloseSession', { ...request, requestId: this.#requestId({}) }, options),
     };
+  }
+
+  /** The sessions of this client know a stream no later than its program does. Otherwise the program would discard its data. */
+  #shown(stream: Stream): Stream {
+    for (const unseen of this.#unseenOfSessions) unseen.add(stream);
+    return stream;
+  }
+
+  /** STREAM_EXISTS shows a stream too, but without its prefix. A session that lacks the stream gets it from a read. */
+  async #refused({ tenant = '', name }: StreamName, error: unknown, options: CallOptions): Promise<never> {
+    if (error instanceof SextonError && error.reason === 'STREAM_EXISTS') {
+      const revision = Number(error.metadata['revision']);
+      if ([...this.#unseenOfSessions].some((unseen) => unseen.lacks({ tenant, name }, revision)))
+        await this.getStream({ tenant, name }, options);
+    }
+    throw error;
   }
 
   #requestId(options: ValidatedWriteOptions): string {

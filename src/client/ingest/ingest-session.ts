@@ -3,6 +3,9 @@
  * uploads to it have settled. The ledger (`ledger.ts`) makes the decisions. This class has the timers, the calls and
  * the signals.
  *
+ * The view decides which uploads may begin, but it may be behind the cluster. It therefore never decides that data may be
+ * discarded: STREAM_NOT_FOUND and INCARNATION_MISMATCH always follow a linearizable read.
+ *
  * A session is never reopened. When it has expired or cannot be kept alive, it resolves `ended`, aborts every upload
  * and refuses new ones. To continue, open another session, which starts with a new view and a new ledger. The cluster
  * waits for uploads that the old session left with the store: one upload deadline from the expiry.
@@ -27,13 +30,19 @@ import {
   type UploadTarget,
 } from './options.js';
 import {
+  notActiveError,
   notReadyError,
+  notWatchedError,
   noWatchError,
   overError,
   refusalError,
+  revivedError,
   tombstoneError,
+  unconfirmedError,
   type RefusingSession,
 } from './refusals.js';
+import { UnseenStreams } from './unseen-streams.js';
+import type { CallOptions } from '../calls/call-runner.js';
 import { RunningUpload, type Upload } from './upload.js';
 import type { LeaderRouting } from '../calls/leader-routing.js';
 import type { Lifetime, Scope } from '../calls/lifetime.js';
@@ -57,6 +66,11 @@ export interface IngestSessionDeps {
   readonly logger: Logger;
   readonly limits: RetryLimits;
   readonly perTryTimeoutMs: number;
+  readonly requestTimeoutMs: number;
+  /** A linearizable read of the current incarnation of a name, in any state. STREAM_NOT_FOUND. */
+  readonly read: (name: StreamName, options: CallOptions) => Promise<Stream>;
+  /** One for each open session. The client adds every stream of its answers to each, also those of `read`. */
+  readonly unseenOfSessions: Set<UnseenStreams>;
   readonly close: (request: CloseSessionRequest) => Promise<unknown>;
   readonly watch: (options: WatchOptions) => AsyncIterable<WatchItem>;
 }
@@ -76,6 +90,7 @@ export class IngestSession {
   readonly #deps: IngestSessionDeps;
   readonly #options: ResolvedIngestOptions;
   readonly #ledger: IngestLedger;
+  readonly #unseen: UnseenStreams;
   readonly #keeper: LeaseKeeper;
   /** Ends the watch. Aborted when the client is closed. */
   readonly #scope: Scope;
@@ -87,6 +102,8 @@ export class IngestSession {
   #closing: Promise<{ readonly settled: boolean }> | undefined;
   #leaseTimer: Timer | undefined;
   #settlingTimer: Timer | undefined;
+  /** Calls of `guard` that wait for a read or for the view. */
+  #catchingUp = 0;
   #clusterRevision = 0;
   #awaitedRevision = 0;
 
@@ -108,6 +125,8 @@ export class IngestSession {
     const { openedRevision, uploadDeadlineMs } = this;
     this.#ledger = new IngestLedger({ openedRevision, uploadDeadlineMs, uploadsMax: options.maxUploads });
     this.#ledger.renewed(sentMs, durationMs(wire.leaseRemaining) ?? 0);
+    this.#unseen = new UnseenStreams(this.#ledger.view, options.filter);
+    deps.unseenOfSessions.add(this.#unseen);
     this.#scope = deps.lifetime.begin();
     this.#keeper = new LeaseKeeper({
       ...deps,
@@ -129,10 +148,32 @@ export class IngestSession {
   }
 
   /**
-   * Returns the ACTIVE stream with this name, as last seen. Undefined: there is none, or the session does not watch it.
+   * Returns the ACTIVE stream with this name as last seen, by the watch or in an answer to this client. Makes no call. A change by
+   * another process may be missing: use {@link lookUp} before you discard data.
    */
   stream(name: StreamName): Stream | undefined {
-    return this.#ledger.view.named(name);
+    return this.#unseen.named(name) ?? this.#ledger.view.named(name);
+  }
+
+  /**
+   * Returns the stream that is ACTIVE under this name now, by a linearizable read. Undefined: there is none, and data that you
+   * received for it before this call may be discarded.
+   *
+   * Keep the data after any error. SESSION_NOT_READY: the cluster did not answer. SESSION_EXPIRED, CANCELLED: the session is over.
+   * INVALID_ARGUMENT: the name is not valid, or outside the session's `tenant` and `namePrefix`.
+   */
+  async lookUp(name: StreamName, options: CallOptions = {}): Promise<Stream | undefined> {
+    if (this.#endedWith !== undefined) throw overError(this.#facts);
+    if (!this.#unseen.isWatched(name)) throw notWatchedError(name);
+    try {
+      const stream = await this.#deps.read({ tenant: name.tenant ?? '', name: name.name }, options);
+      return stream.state === 'ACTIVE' ? stream : undefined;
+    } catch (error) {
+      options.signal?.throwIfAborted();
+      if (!(error instanceof SextonError)) throw error;
+      if (error.reason === 'STREAM_NOT_FOUND') return undefined;
+      throw unconfirmedError(name, error);
+    }
   }
 
   /** Returns the state of the session at this moment. Makes no call. */
@@ -160,21 +201,25 @@ export class IngestSession {
    * purges of the stream wait for the upload deadline. Throw {@link UploadNotApplied} if the store certainly did
    * nothing.
    *
+   * If the watch has not shown the stream yet, `guard` waits for it, for at most the client's `requestTimeoutMs`.
+   *
    * Rejects without calling `upload`:
-   * - STREAM_NOT_FOUND, INCARNATION_MISMATCH: this incarnation of the stream is not ACTIVE, as last seen;
-   * - SESSION_NOT_READY: the lease is not certainly valid at the moment; keep the data and try again;
+   * - STREAM_NOT_FOUND, INCARNATION_MISMATCH: a linearizable read has shown that this incarnation is not ACTIVE;
+   * - SESSION_NOT_READY: the lease is not certainly valid, or the state of the stream is not certain; keep the data and try again;
    * - SESSION_EXPIRED, CANCELLED: this session is over, or is being closed;
    * - TOO_MANY_REQUESTS: `maxUploads` are in flight.
    *
-   * If the upload was aborted, rejects with the reason: STREAM_NOT_FOUND, OUTCOME_UNKNOWN (timeout), SESSION_NOT_READY,
-   * SESSION_EXPIRED or CANCELLED. Otherwise rejects with the error of `upload`.
+   * If the upload was aborted, rejects with the reason: STREAM_NOT_FOUND, OUTCOME_UNKNOWN (timeout, or the name was deleted
+   * and is ACTIVE again), SESSION_NOT_READY, SESSION_EXPIRED or CANCELLED. Otherwise rejects with the error of `upload`.
    */
   async guard<T>(target: UploadTarget, upload: Upload<T>, options: GuardOptions = {}): Promise<T> {
     const { signal, timeoutMs = Math.min(this.#options.uploadTimeoutMs, this.uploadDeadlineMs) } = options;
     within('timeoutMs', timeoutMs, 1, this.uploadDeadlineMs);
+    const { clock, lifetime } = this.#deps;
+    const call = signal === undefined ? {} : { signal };
+    if (this.#viewMayBeBehind(target)) await this.#catchUp(target, call);
     signal?.throwIfAborted();
     if (this.#closing !== undefined) throw overError(this.#facts);
-    const { clock, lifetime } = this.#deps;
     const admission = this.#ledger.begin(target.incarnation, clock.monotonicMs());
     if (!admission.admitted) throw refusalError(admission.refusal, target, this.#facts);
     const handle = admission.upload;
@@ -196,7 +241,14 @@ export class IngestSession {
       },
     });
     this.#running.set(handle, running);
-    return running.run(upload);
+    try {
+      return await running.run(upload);
+    } catch (error) {
+      if (!running.wasAbortedFor(error) || error.reason !== 'STREAM_NOT_FOUND') throw error;
+      // The watch may have shown the tombstone long after an undelete, or after the next incarnation was created.
+      const present = await this.lookUp(admission.stream, call);
+      throw present === undefined ? error : revivedError(error, present);
+    }
   }
 
   /**
@@ -286,8 +338,33 @@ export class IngestSession {
 
   // ------------------------------------------------------------------------------------------ view
 
+  /** False also if the upload is refused anyway, for a reason that says nothing about the stream. */
+  #viewMayBeBehind(target: UploadTarget): boolean {
+    const isInView = this.#ledger.view.stream(target.incarnation) !== undefined;
+    if (isInView && this.#unseen.named(target) === undefined) return false;
+    return this.#closing === undefined && this.#ledger.leaseIsSure(this.#deps.clock.monotonicMs());
+  }
+
+  /** Rejects if the target is not ACTIVE. Otherwise waits for the view to show it, but not beyond the time limit of a call. */
+  async #catchUp(target: UploadTarget, call: CallOptions): Promise<void> {
+    if (this.#catchingUp + this.#ledger.uploadsInFlight >= this.#options.maxUploads)
+      throw refusalError('too-many-uploads', target, this.#facts);
+    this.#catchingUp += 1;
+    try {
+      const unseen = this.#unseen.named(target);
+      const present = unseen?.incarnation === target.incarnation ? unseen : await this.lookUp(target, call);
+      if (present?.incarnation !== target.incarnation) throw notActiveError(target, present);
+      const { clock, requestTimeoutMs: maxMs } = this.#deps;
+      const isDone = (): boolean => this.#unseen.isSeen(present) || this.#endedWith !== undefined;
+      await this.#changed.until(isDone, { clock, maxMs, ...call });
+    } finally {
+      this.#catchingUp -= 1;
+    }
+  }
+
   #onItem(item: WatchItem): void {
     for (const tombstone of this.#ledger.apply(item)) this.#stopUploads(tombstone);
+    this.#unseen.forgetSeen();
     this.#onChange();
   }
 
@@ -338,6 +415,7 @@ export class IngestSession {
     if (this.#endedWith !== undefined) return;
     this.#endedWith = end;
     this.#ledger.end();
+    this.#deps.unseenOfSessions.delete(this.#unseen);
     this.#keeper.stop();
     this.#leaseTimer?.cancel();
     this.#settlingTimer?.cancel();

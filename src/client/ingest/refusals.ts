@@ -1,5 +1,6 @@
 /** The errors that callers receive when an upload may not begin or is aborted. */
-import { SextonError } from '../../shared/errors.js';
+import { invalidArgument, SextonError, type Reason } from '../../shared/errors.js';
+import type { StreamName } from '../convert/requests.js';
 import type { IngestLedger, Refusal } from './ledger.js';
 import type { IngestSessionEnd, UploadTarget } from './options.js';
 
@@ -25,15 +26,44 @@ export function refusalError(refusal: Refusal, target: UploadTarget, session: Re
         'TOO_MANY_REQUESTS',
         `all ${session.maxUploads} allowed uploads (maxUploads) are in flight; wait for one to end`,
       );
-    case 'stream-not-active': {
-      const { view } = session.ledger;
-      const text = `${describe(target)} is not ACTIVE at revision ${view.revision}`;
-      const present = view.named(target);
-      if (present === undefined) return new SextonError('STREAM_NOT_FOUND', text);
-      const metadata = { incarnation: String(present.incarnation) };
-      return new SextonError('INCARNATION_MISMATCH', `${text}; ${describe(present)} is`, { metadata });
-    }
+    case 'stream-not-active':
+      return new SextonError(
+        'SESSION_NOT_READY',
+        `the session does not see ${describe(target)} as ACTIVE at revision ${session.ledger.view.revision}, ` +
+          'but may be behind the cluster; keep the data and try again',
+      );
   }
+}
+
+/** `present`: the ACTIVE stream with the target's name, by a linearizable read. */
+export function notActiveError(target: UploadTarget, present: UploadTarget | undefined): SextonError {
+  const text = `${describe(target)} is not ACTIVE`;
+  if (present === undefined) return new SextonError('STREAM_NOT_FOUND', text);
+  const metadata = { incarnation: String(present.incarnation) };
+  return new SextonError('INCARNATION_MISMATCH', `${text}; ${describe(present)} is`, { metadata });
+}
+
+/** An upload was aborted at a tombstone, but the name is ACTIVE again. */
+export function revivedError(tombstone: SextonError, present: UploadTarget): SextonError {
+  const text = `the upload was aborted because ${tombstone.rawMessage}, but ${describe(present)} is ACTIVE now; upload it again`;
+  return new SextonError('OUTCOME_UNKNOWN', text, { cause: tombstone });
+}
+
+/** Trying again does not help against these. */
+const LASTING: readonly Reason[] = ['CANCELLED', 'INVALID_ARGUMENT', 'PERMISSION_DENIED'];
+
+/** The read of a stream has failed with `cause`. */
+export function unconfirmedError(name: StreamName, cause: SextonError): SextonError {
+  if (LASTING.includes(cause.reason)) return cause;
+  const text = `cannot find out whether stream ${fullName(name)} is ACTIVE; keep the data and try again: ${cause.rawMessage}`;
+  return new SextonError('SESSION_NOT_READY', text, { cause });
+}
+
+export function notWatchedError(name: StreamName): SextonError {
+  return invalidArgument(
+    'name',
+    `stream ${fullName(name)} is outside the tenant or the namePrefix of this session`,
+  );
 }
 
 /** The error when the session is over and no upload may begin. */
@@ -65,6 +95,10 @@ export function tombstoneError(target: UploadTarget, tombstoneRevision: number):
   );
 }
 
-function describe({ tenant = '', name, incarnation }: UploadTarget): string {
-  return `stream ${tenant === '' ? name : `${tenant}/${name}`} (incarnation ${incarnation})`;
+function describe(target: UploadTarget): string {
+  return `stream ${fullName(target)} (incarnation ${target.incarnation})`;
+}
+
+function fullName({ tenant = '', name }: StreamName): string {
+  return tenant === '' ? name : `${tenant}/${name}`;
 }

@@ -72,6 +72,11 @@ export class RunningUpload {
     this.#scope.abort(reason);
   }
 
+  /** True if `error` is the reason for which the upload was aborted, and not an error of the upload function. */
+  wasAbortedFor(error: unknown): error is SextonError {
+    return error instanceof SextonError && error === this.#scope.signal.reason;
+  }
+
   /** Resolves or rejects with the upload. Rejects at the deadline if the upload ignores its signal. */
   run<T>(upload: Upload<T>): Promise<T> {
     const { clock, timeoutMs, deadlineMs, stream } = this.#deps;

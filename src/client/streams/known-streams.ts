@@ -138,6 +138,6 @@ export class KnownStreams {
 }
 
 /** The key is unique, because neither names nor tenants contain a slash. */
-function keyOf({ tenant = '', name }: StreamName): string {
+export function keyOf({ tenant = '', name }: StreamName): string {
   return `${tenant}/${name}`;
 }

@@ -63,6 +63,8 @@ export interface MutateOptions {
 export interface MutateDeps extends CallRunnerDeps {
   readonly transport: ClientTransport;
   readonly newRequestId: () => string;
+  /** Called with the stream of each answer, before its result is yielded. */
+  readonly onStream: (stream: Stream) => void;
 }
 
 /**
@@ -324,7 +326,9 @@ class Pipeline {
       if (pending === undefined) continue; // The mutation was given up before its answer arrived.
       if (error === undefined) {
         this.#window.settle(sequence);
-        this.#results.push({ index: pending.index, ok: true, stream: stream && toStream(stream) });
+        const changed = stream && toStream(stream);
+        if (changed !== undefined) this.#deps.onStream(changed);
+        this.#results.push({ index: pending.index, ok: true, stream: changed });
         continue;
       }
       if (error.reason === 'OUTCOME_UNKNOWN') pending.uncertain = true;

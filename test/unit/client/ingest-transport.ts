@@ -70,7 +70,7 @@ export class FakeIngestTransport implements ClientTransport {
   readonly frames: SentFrame[] = [];
   readonly links: FakeLink[] = [];
   readonly unaries: { readonly method: string; readonly request: Readonly<Record<string, unknown>> }[] = [];
-  /** The streams of the cluster, for listings and for the watch after a listing. */
+  /** The streams of the cluster, for listings and reads. A create or undelete answers with the last one of its name. */
   streams: readonly Partial<WireStream>[] = [];
   revision = 10;
   openedRevision = 10;
@@ -86,6 +86,8 @@ export class FakeIngestTransport implements ClientTransport {
   listGate: Promise<void> = Promise.resolve();
   /** While it is set, every new watch is refused with it. */
   watchRefusal: SextonError | undefined;
+  /** By the method, for calls about one stream. */
+  readonly refusals = new Map<string, SextonError>();
   readonly #now: () => number;
   #messages: WatchMessage[] = [];
   readonly #wakeUp = new Condition();
@@ -115,6 +117,8 @@ export class FakeIngestTransport implements ClientTransport {
   /** Sends an event and its progress item in the watch. */
   event(stream: Partial<WireStream>, revision = this.revision + 1): void {
     this.revision = revision;
+    const others = this.streams.filter(({ incarnation }) => incarnation !== stream.incarnation);
+    this.streams = [...others, { ...stream, revision }];
     const type = EVENT_OF.find(([state]) => state === stream.state)?.[1] ?? 'FORGOTTEN';
     const events = [{ type: `STREAM_EVENT_TYPE_${type}`, revision, stream: { ...stream, revision } }];
     this.#push({
@@ -131,7 +135,7 @@ export class FakeIngestTransport implements ClientTransport {
     _settings: TrySettings,
   ): Promise<UnaryCalls[Method]['response']> {
     this.unaries.push({ method, request: request as Record<string, unknown> });
-    return (await this.#answer(method)) as UnaryCalls[Method]['response'];
+    return (await this.#answer(method, request as { name?: string })) as UnaryCalls[Method]['response'];
   }
 
   async *watchStreams(
@@ -179,7 +183,7 @@ export class FakeIngestTransport implements ClientTransport {
     for (const link of this.links) link.closed = true;
   }
 
-  async #answer(method: string): Promise<unknown> {
+  async #answer(method: string, { name }: { readonly name?: string }): Promise<unknown> {
     const { revision } = this;
     switch (method) {
       case 'OpenSession':
@@ -198,6 +202,15 @@ export class FakeIngestTransport implements ClientTransport {
       case 'ListStreams':
         await this.listGate;
         return { streams: this.streams, nextPageToken: '', revision };
+      case 'GetStream':
+      case 'CreateStream':
+      case 'UndeleteStream': {
+        const refusal = this.refusals.get(method);
+        if (refusal !== undefined) throw refusal;
+        const stream = this.streams.findLast((each) => each.name === name);
+        if (stream === undefined) throw new SextonError('STREAM_NOT_FOUND', `there is no stream '${name}'`);
+        return { stream, revision, note: '' };
+      }
       case 'CloseSession':
         return {};
       default:

@@ -158,6 +158,100 @@ describe('opening', () => {
   });
 });
 
+describe('a view that is behind the cluster', () => {
+  const NEW = wireStream({ name: 'new', incarnation: 11, revision: 11 });
+  const NEW_TARGET = { name: 'new', incarnation: 11 };
+  const exists = new SextonError('STREAM_EXISTS', 'it is ACTIVE', { metadata: { revision: '11' } });
+
+  /** The cluster has the stream, and the watch has not shown it yet. */
+  async function behind(options: Partial<IngestSessionOptions> = {}) {
+    const made = cluster();
+    const session = await made.open(options);
+    made.transport.streams = [ACTIVE, NEW];
+    return { ...made, session };
+  }
+
+  it.each<[string, (client: SextonClient) => Promise<unknown>, SextonError?]>([
+    ['created', (client) => client.createStream({ name: 'new' })],
+    ['undeleted', (client) => client.undeleteStream({ name: 'new' })],
+    ['read', (client) => client.getStream({ name: 'new' })],
+    ['listed', (client) => client.listStreamsPage()],
+    ['found to exist', (client) => expect(client.createStream({ name: 'new' })).rejects.toBe(exists), exists],
+  ])(
+    'knows a stream that its client has %s, and uploads when the watch has shown it',
+    async (_, call, refusal) => {
+      const { clock, transport, client, session } = await behind();
+      if (refusal !== undefined) transport.refusals.set('CreateStream', refusal);
+      await clock.run(call(client));
+      const running = upload(session, session.stream({ name: 'new' }));
+      await clock.advance(1_000);
+      expect(running.context).toBeUndefined();
+      transport.event(NEW, 11);
+      await settle();
+      expect(running.context.stream.name).toBe('new');
+      transport.event({ ...NEW, state: 'STREAM_STATE_DELETED' });
+      await settle();
+      expect(session.stream({ name: 'new' })).toBeUndefined();
+    },
+  );
+
+  it('does not take a create that was only validated for a stream', async () => {
+    const { clock, client, session } = await behind();
+    await clock.run(client.createStream({ name: 'new' }, { validateOnly: true }));
+    expect(session.stream({ name: 'new' })).toBeUndefined();
+  });
+
+  it('uploads to a stream that another process has created', async () => {
+    const { clock, transport, session } = await behind();
+    const result = session.guard(NEW_TARGET, async () => 'stored');
+    await clock.advance(1_000);
+    transport.event(NEW, 11);
+    expect(await clock.run(result)).toBe('stored');
+  });
+
+  it('looks up the next incarnation of a name, while the view still has the last one', async () => {
+    const { clock, transport, session } = await behind();
+    transport.streams = [DEAD, wireStream({ name: 'web', incarnation: 12, revision: 12 })];
+    expect(await clock.run(session.lookUp({ name: 'web' }))).toMatchObject({ incarnation: 12 });
+    expect(session.stream({ name: 'web' })).toMatchObject({ incarnation: 12 });
+    expect(await clock.run(reasonOf(session.guard(WEB, never)))).toBe('INCARNATION_MISMATCH');
+    transport.streams = [DEAD];
+    expect(await clock.run(session.lookUp({ name: 'web' }))).toBeUndefined();
+    expect(await clock.run(session.lookUp({ name: 'nope' }))).toBeUndefined();
+  });
+
+  it.each([
+    ['undeleted', { ...ACTIVE, revision: 12 }],
+    ['created again', wireStream({ name: 'web', incarnation: 12, revision: 12 })],
+  ])('says to repeat an upload that a tombstone aborts, if the stream was %s', async (_, present) => {
+    const { transport, session } = await behind();
+    const running = upload(session);
+    transport.event(DEAD, 11);
+    transport.streams = [present];
+    await settle();
+    await running.reject();
+    expect(await reasonOf(running.result)).toBe('OUTCOME_UNKNOWN');
+  });
+
+  it('says to keep the data if the watch does not catch up, or the read fails', async () => {
+    const { clock, transport, session } = await behind({ maxUploads: 1 });
+    const waiting = reasonOf(session.guard(NEW_TARGET, never));
+    expect(await reasonOf(session.guard(NEW_TARGET, never))).toBe('TOO_MANY_REQUESTS');
+    expect(await clock.run(waiting)).toBe('SESSION_NOT_READY');
+    transport.refusals.set('GetStream', new SextonError('NO_LEADER', 'no leader is known'));
+    const other = { name: 'other', incarnation: 12 };
+    expect(await clock.run(reasonOf(session.guard(other, never)))).toBe('SESSION_NOT_READY');
+    expect(await clock.run(reasonOf(session.lookUp(other)))).toBe('SESSION_NOT_READY');
+  });
+
+  it('does not call a stream deleted because the session does not watch it', async () => {
+    const { clock, client, session } = await behind({ namePrefix: 'web' });
+    const created = await clock.run(client.createStream({ name: 'new' }));
+    expect(session.stream(created)).toBeUndefined();
+    expect(await reasonOf(session.guard(created, never))).toBe('INVALID_ARGUMENT');
+  });
+});
+
 describe('guard', () => {
   it('refuses an incarnation that is not ACTIVE in the view', async () => {
     const { open } = cluster();

@@ -88,8 +88,8 @@ describe('a view of the streams', () => {
     const { clock, transport, view } = await follow({ namePrefix: 'web' });
     let oldestMs = 0;
     for (let step = 1; step <= 600; step++) {
-      transport.revision += 1;
       if (step % 49 === 0) transport.progress(); // A little more often than the view asks for the latest revision.
+      transport.revision += 1;
       await clock.advance(100);
       oldestMs = Math.max(oldestMs, view.ageMs());
     }

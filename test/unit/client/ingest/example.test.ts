@@ -1,0 +1,83 @@
+/** Runs the ingest program of docs/client.md against a node, and also the one that users have copied from the manual of 0.3.0. */
+import { readFileSync } from 'node:fs';
+import * as timers from 'node:timers/promises';
+import { compileFunction } from 'node:vm';
+import { transformSync } from 'esbuild';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import * as library from '../../../../src/client/index.js';
+import { createGrpcServer, type GrpcServer } from '../../../../src/server/grpc/grpc-server.js';
+import { silentLogger } from '../../../../src/shared/logger.js';
+import { NodeCluster } from '../../../support/node-cluster.js';
+import { examplesIn } from '../../../system/integration/examples.js';
+
+const TODAY = examplesIn('docs/client.md').find(({ text }) => text.includes('openIngestSession'))!.text;
+const RELEASED = readFileSync(new URL('example-of-0.3.0.txt', import.meta.url), 'utf8');
+
+let nodes: NodeCluster;
+let server: GrpcServer;
+let endpoints: string;
+
+beforeAll(async () => {
+  nodes = await NodeCluster.start(1);
+  const metrics = { requestFinished: () => undefined };
+  server = createGrpcServer({ node: nodes.node(1), logger: silentLogger, metrics });
+  endpoints = `127.0.0.1:${await server.listen('127.0.0.1:0')}`;
+});
+
+afterAll(async () => {
+  await server.stop(0);
+  await nodes.stop();
+});
+
+/** Only the addresses of the program are changed. Its bucket is `stored`. */
+function load(source: string, stored: string[]) {
+  const s3 = {
+    PutObjectCommand: Object,
+    S3Client: class {
+      send = async ({ Key }: { readonly Key: string }) => stored.push(Key);
+    },
+  };
+  const modules: Record<string, unknown> = {
+    '@aws-sdk/client-s3': s3,
+    'sexton-client': library,
+    'node:timers/promises': timers,
+  };
+  const { code } = transformSync(source.replace(/sexton-1:7401[^']*/, endpoints), {
+    loader: 'ts',
+    format: 'cjs',
+  });
+  return compileFunction(`${code}; return { client, ingest };`, ['require'])(
+    (name: string) => modules[name],
+  ) as {
+    readonly client: library.SextonClient;
+    readonly ingest: (files: AsyncIterable<object>) => Promise<void>;
+  };
+}
+
+it.each([
+  ['old-own', 'the program of 0.3.0', 'itself', RELEASED],
+  ['new-own', "today's program", 'itself', TODAY],
+  ['new-other', "today's program", 'another process', TODAY],
+])('%s: %s stores the first file after a change by %s', async (name, _program, changer, source) => {
+  const stored: string[] = [];
+  const expected: string[] = [];
+  const program = load(source, stored);
+  const client = changer === 'itself' ? program.client : new library.SextonClient({ endpoints });
+  onTestFinished(() => client.close());
+  const fileFor = (stream: library.Stream, file: string) => {
+    expected.push(`${stream.prefix}${file}`);
+    return { stream: stream.name, name: file, body: Uint8Array.of(1) };
+  };
+  async function* files() {
+    yield fileFor(await client.createStream({ name }), 'created');
+    await client.deleteStream({ name });
+    yield fileFor(await client.undeleteStream({ name }), 'undeleted');
+    await client.deleteStream({ name });
+    yield fileFor(await client.createStream({ name }), 'created-again');
+    for await (const result of client.mutateStreams([{ kind: 'create', name: `${name}-2` }]))
+      yield fileFor((result as { stream: library.Stream }).stream, 'pipelined');
+    yield { stream: 'never-created', name: 'discarded', body: Uint8Array.of(1) };
+  }
+  await program.ingest(files());
+  expect(stored).toEqual(expected);
+});
