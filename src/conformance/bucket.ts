@@ -1,6 +1,6 @@
 /**
  * The bucket to which the client under test uploads: an HTTP server that accepts `PUT /KEY`. It stores nothing. The judge sees the
- * begin and the end of each upload.
+ * begin and the end of each upload. With `DELETE /NAME` the client reports that it has discarded data of a stream.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -40,6 +40,11 @@ export class Bucket {
 
   #take(request: IncomingMessage, response: ServerResponse): void {
     const key = decodeURIComponent((request.url ?? '').slice(1));
+    if (request.method === 'DELETE') {
+      this.#judge.discarded(key);
+      response.end();
+      return;
+    }
     if (request.method !== 'PUT' || key === '') {
       response.writeHead(405).end('upload objects with PUT, to SEXTON_UPLOAD_URL followed by the key\n');
       return;

@@ -41,6 +41,8 @@ export interface JudgeDeps {
   readonly clock: Clock;
   /** The life that owns this prefix now; undefined: none does, or the cluster has forgotten it. */
   readonly streamAt: (prefix: string) => Stream | undefined;
+  /** When the name became ACTIVE; undefined: it is not. */
+  readonly activeSinceMs: (name: string) => number | undefined;
   readonly onViolation: (failure: ScenarioFailure) => void;
 }
 
@@ -54,6 +56,7 @@ export class Judge {
   /** The client has been sent every change up to here. */
   #viewRevision = 0;
   #session: Session | undefined;
+  #hasDiscarded = false;
 
   constructor(deps: JudgeDeps) {
     this.#deps = deps;
@@ -62,6 +65,11 @@ export class Judge {
   /** The session that the client opened last. */
   get session(): Readonly<Session> | undefined {
     return this.#session;
+  }
+
+  /** False: the client has never discarded data, or does not report it. */
+  get hasDiscarded(): boolean {
+    return this.#hasDiscarded;
   }
 
   /** The number of uploads to this prefix that have begun. */
@@ -83,7 +91,8 @@ export class Judge {
     for (const { prefix = '', state } of streams) {
       const known = this.#lives.get(prefix);
       if (state !== 'STREAM_STATE_ACTIVE') this.#endLife(known);
-      else if (known === undefined) this.#lives.set(prefix, { prefix, endedMs: undefined });
+      else if (known === undefined || this.#deps.streamAt(prefix)?.state === state)
+        this.#lives.set(prefix, { prefix, endedMs: undefined });
     }
   }
 
@@ -215,6 +224,13 @@ export class Judge {
   uploadEnded(upload: Upload, isKnown: boolean): void {
     upload.isInFlight = false;
     upload.isKnown = isKnown;
+  }
+
+  discarded(name: string): void {
+    this.#hasDiscarded = true;
+    const sinceMs = this.#deps.activeSinceMs(name) ?? Infinity;
+    if (this.#deps.clock.monotonicMs() > sinceMs + REACTION_MS)
+      this.#violate(16, `discarded data of ${name}, which had been ACTIVE for ${this.#ago(sinceMs)}`);
   }
 
   /** Called every {@link LOOK_MS}. */

@@ -64,7 +64,13 @@ async function play(
   const result = { scenario: name, tookMs: 0, output: '' };
   try {
     await stage.play(run);
-    return { ...result, rule, passed: true, text: title, tookMs: clock.monotonicMs() - startMs };
+    return {
+      ...result,
+      rule,
+      passed: true,
+      text: title + stage.remark,
+      tookMs: clock.monotonicMs() - startMs,
+    };
   } catch (error) {
     if (!(error instanceof ScenarioFailure)) throw error;
     const text =

@@ -234,6 +234,25 @@ export const SCENARIOS: readonly Scenario[] = [
       await stage.until(() => !stage.program.isRunning, 'end after SIGTERM');
     },
   },
+  {
+    name: 'not-seen-yet',
+    rule: 16,
+    title: 'keeps the data of a stream that its watch has not shown yet',
+    run: async (stage) => {
+      await stage.uploadTo('web');
+      stage.cluster.tombstone('web');
+      await stage.observe(REACTION_MS);
+      stage.gate = refuse('NO_LEADER', 'WatchStreams');
+      for (const node of stage.nodes) node.endWatches();
+      stage.cluster.undelete('web');
+      stage.cluster.create('late');
+      await stage.observe(2 * REACTION_MS);
+      stage.gate = answer;
+      await stage.uploadTo('web');
+      await stage.uploadTo('late');
+      if (!stage.judge.hasDiscarded) stage.remark = ', but has reported no discard that could be checked';
+    },
+  },
 ];
 
 async function keepsItsSession(stage: Stage): Promise<void> {

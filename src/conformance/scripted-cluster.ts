@@ -1,5 +1,5 @@
 /**
- * The cluster that the client under test sees: streams, their events and its sessions, in memory. There is no consensus, no clock and
+ * The cluster that the client under test sees: streams, their events and its sessions, in memory. There is no consensus and
  * no purge. A scenario decides what happens.
  */
 import { randomUUID } from 'node:crypto';
@@ -7,6 +7,7 @@ import type { Session } from '../generated/sexton/v1/Session.js';
 import type { Stream } from '../generated/sexton/v1/Stream.js';
 import type { StreamEvent } from '../generated/sexton/v1/StreamEvent.js';
 import { toDuration, toTimestamp } from '../server/convert/time.js';
+import { systemClock } from '../shared/clock.js';
 import { Condition } from '../shared/condition.js';
 import { SextonError } from '../shared/errors.js';
 import { TTL_MS, UPLOAD_DEADLINE_MS } from './timing.js';
@@ -31,6 +32,8 @@ export class ScriptedCluster {
   readonly #lives = new Map<string, Life>();
   readonly #sessions = new Map<string, OpenedSession>();
   readonly #sessionsByRequest = new Map<string, OpenedSession>();
+  /** When each name was last changed, by the monotonic clock. */
+  readonly #changedMs = new Map<string, number>();
   #events: Event[] = [];
   #revision: number;
   #oldestRevision: number;
@@ -70,6 +73,11 @@ export class ScriptedCluster {
     return this.streams.findLast((life) => life.name === name);
   }
 
+  /** Undefined: the name is not ACTIVE. */
+  activeSinceMs(name: string): number | undefined {
+    return this.stream(name)?.state === 'STREAM_STATE_ACTIVE' ? this.#changedMs.get(name) : undefined;
+  }
+
   create(name: string): Life {
     const incarnation = this.#revision + 1;
     return this.#change('STREAM_EVENT_TYPE_CREATED', {
@@ -84,15 +92,23 @@ export class ScriptedCluster {
     });
   }
 
-  /** Without a grace period: the purge begins to wait for sessions at once. Returns the revision for which it waits. */
-  delete(name: string): number {
-    const life = this.stream(name);
-    if (life === undefined) throw new Error(`there is no stream ${name}`);
-    const deleted = this.#change('STREAM_EVENT_TYPE_DELETED', {
-      ...life,
+  /** With a grace period that does not end. */
+  tombstone(name: string): Life {
+    return this.#change('STREAM_EVENT_TYPE_DELETED', {
+      ...this.#existing(name),
       state: 'STREAM_STATE_DELETED',
       tombstoneRevision: this.#revision + 1,
     });
+  }
+
+  undelete(name: string): void {
+    const active = { ...this.#existing(name), state: 'STREAM_STATE_ACTIVE', tombstoneRevision: 0 } as const;
+    this.#change('STREAM_EVENT_TYPE_UNDELETED', active);
+  }
+
+  /** Without a grace period: the purge begins to wait for sessions at once. Returns the revision for which it waits. */
+  delete(name: string): number {
+    const deleted = this.tombstone(name);
     const draining = {
       ...deleted,
       state: 'STREAM_STATE_PURGING',
@@ -117,10 +133,17 @@ export class ScriptedCluster {
     return this.#events.filter((event) => event.revision > revision);
   }
 
+  #existing(name: string): Life {
+    const life = this.stream(name);
+    if (life === undefined) throw new Error(`there is no stream ${name}`);
+    return life;
+  }
+
   #change(type: NonNullable<StreamEvent['type']>, life: Life): Life {
     this.#revision += 1;
     const changed = { ...life, revision: this.#revision, etag: String(this.#revision) };
     this.#lives.set(changed.prefix, changed);
+    this.#changedMs.set(changed.name, systemClock.monotonicMs());
     this.#events.push({ type, revision: this.#revision, stream: changed });
     this.changed.notify();
     return changed;

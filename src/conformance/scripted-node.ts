@@ -1,5 +1,5 @@
 /**
- * One node of the scripted cluster: the five methods that an ingest client needs, over gRPC. Requests are checked like in a real node.
+ * One node of the scripted cluster: the six methods that an ingest client needs, over gRPC. Requests are checked like in a real node.
  * The judge learns everything that the client reports, and everything that it is sent.
  */
 import {
@@ -15,6 +15,8 @@ import {
 import { validateCommand } from '../catalog/validate-command.js';
 import type { CloseSessionRequest__Output } from '../generated/sexton/v1/CloseSessionRequest.js';
 import type { CloseSessionResponse } from '../generated/sexton/v1/CloseSessionResponse.js';
+import type { GetStreamRequest__Output } from '../generated/sexton/v1/GetStreamRequest.js';
+import type { GetStreamResponse } from '../generated/sexton/v1/GetStreamResponse.js';
 import type { KeepAliveRequest__Output } from '../generated/sexton/v1/KeepAliveRequest.js';
 import type { KeepAliveResponse } from '../generated/sexton/v1/KeepAliveResponse.js';
 import type { ListStreamsRequest__Output } from '../generated/sexton/v1/ListStreamsRequest.js';
@@ -37,7 +39,13 @@ import type { Judge } from './judge.js';
 import type { Life, ScriptedCluster } from './scripted-cluster.js';
 import { TTL_MS } from './timing.js';
 
-export type Method = 'ListStreams' | 'WatchStreams' | 'OpenSession' | 'KeepAlive' | 'CloseSession';
+export type Method =
+  | 'GetStream'
+  | 'ListStreams'
+  | 'WatchStreams'
+  | 'OpenSession'
+  | 'KeepAlive'
+  | 'CloseSession';
 
 /** Runs before each answer. It may wait, forever if the call shall get no answer, or throw the refusal. */
 export type Gate = (method: Method) => Promise<void>;
@@ -77,6 +85,7 @@ export class ScriptedNode {
   async start(): Promise<void> {
     const server = new Server();
     server.addService(streamServiceDefinition, {
+      GetStream: this.#unary('GetStream', (request: GetStreamRequest__Output) => this.#get(request)),
       ListStreams: this.#unary('ListStreams', (request: ListStreamsRequest__Output) => this.#list(request)),
       WatchStreams: (call: WatchCall) => this.#serve('WatchStreams', call, this.#watch(call)),
     } satisfies UntypedServiceImplementation);
@@ -111,6 +120,16 @@ export class ScriptedNode {
   }
 
   // ---------------------------------------------------------------------------------------- streams
+
+  /** The answer is no part of the client's view: it allows no upload (rule 8). */
+  #get({ tenant, name, incarnation }: GetStreamRequest__Output): GetStreamResponse {
+    const cluster = this.#deps.cluster();
+    const stream = cluster.streams.findLast(
+      (life) => tenant === '' && life.name === name && [0, life.incarnation].includes(incarnation),
+    );
+    if (stream === undefined) throw new SextonError('STREAM_NOT_FOUND', `there is no stream '${name}'`);
+    return { stream, revision: cluster.revision, clusterTime: toTimestamp(Date.now()) };
+  }
 
   #list(given: ListStreamsRequest__Output): ListStreamsResponse {
     const cluster = this.#deps.cluster();
@@ -250,7 +269,7 @@ export class ScriptedNode {
     // Anything else is a bug of this program, and must not look like one of the client.
     if (!(error instanceof SextonError)) throw error;
     this.#deps.judge.refused(error.reason);
-    this.#deps.onRefused(method, error);
+    if (error.reason !== 'STREAM_NOT_FOUND') this.#deps.onRefused(method, error);
     return toCallStatus(error);
   }
 }

@@ -28,6 +28,8 @@ export class Stage {
   cluster = new ScriptedCluster(1);
   /** When and whether the nodes answer. */
   gate: Gate = answer;
+  /** Added to the result of a scenario that the client has passed. */
+  remark = '';
   readonly judge: Judge;
   readonly bucket: Bucket;
   readonly nodes: readonly ScriptedNode[];
@@ -46,6 +48,7 @@ export class Stage {
     this.judge = new Judge({
       clock,
       streamAt: (prefix) => this.cluster.streamAt(prefix),
+      activeSinceMs: (name) => this.cluster.activeSinceMs(name),
       onViolation: fail,
     });
     this.bucket = new Bucket(this.judge);

@@ -1,6 +1,6 @@
 /**
- * `sexton conformance ingest` with two programs: the one that proto/INGEST_CLIENT.md shows for the TypeScript client, and one that
- * ignores tombstones.
+ * `sexton conformance ingest` with the program that proto/INGEST_CLIENT.md shows for the TypeScript client, and with programs
+ * that break a rule.
  */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -70,4 +70,17 @@ it('a client that ignores tombstones fails the scenario for them, and no other',
   const verdicts = await conformance(IGNORANT, ...scenarios.flatMap((name) => ['--scenario', name]));
   const failed = scenarios.filter((name) => verdicts.get(name) === false);
   expect(failed).toEqual(['tombstone']);
+});
+
+it('a client that discards what its view lacks fails, and its output is shown line by line', async () => {
+  const [program] = examplesIn('proto/INGEST_CLIENT.md');
+  const hasty = program!.text.replace(' ?? (await session.lookUp({ name }))', '');
+  const file = join(directory, 'hasty.mjs');
+  const { code } = await transform(hasty, { loader: 'ts', format: 'esm' });
+  writeFileSync(file, `console.error('first\\nsecond');${code}`);
+  const args = ['conformance', 'ingest', '--scenario', 'not-seen-yet', '--', process.execPath, file];
+  const { stdout, stderr } = await runProgram(args);
+  expect(stdout).toMatch(/^ERROR +rule 16 .* discarded data of (web|late)/);
+  expect(stderr).toContain('\n  first\n  second\n');
+  expect(stderr).toContain(`Next: sexton ${args.join(' ')}\n`);
 });
