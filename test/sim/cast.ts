@@ -9,7 +9,7 @@ import type { Machine } from './machine.js';
 import { CLOCK_ERROR_MAX_MS } from './nemesis.js';
 import type { Network } from './network.js';
 import type { SimulatedBucket } from './object-store.js';
-import type { AdmittedUpload, RefusedSession } from './observer.js';
+import type { AdmittedUpload, DoneFile, RefusedSession } from './observer.js';
 import type { Plan } from './plan.js';
 import type { Prng } from './prng.js';
 import { ProcessScope } from './process-scope.js';
@@ -32,6 +32,9 @@ export interface CastDeps {
   readonly history: StreamCall[];
   /** `guard` has allowed an upload to begin. */
   readonly admitted: (upload: AdmittedUpload) => void;
+  readonly committedRevision: () => number;
+  /** A writer with a session has stored or discarded a file. */
+  readonly fileDone: (file: DoneFile) => void;
   /** A node has permanently refused a session with a valid lease. */
   readonly sessionRefused: (refused: RefusedSession) => void;
   /** A process of an ingest node has died, or was stopped. */
@@ -102,6 +105,8 @@ export class Cast {
       transport: (scope) => this.transport(name, scope),
       uploader: (scope) => bucket.uploader(scope, name),
       admitted,
+      committedRevision: this.#deps.committedRevision,
+      fileDone: this.#deps.fileDone,
       refused: sessionRefused,
       mayFail: plan.faults.includes('ingest node'),
       failed: ingestFailed,

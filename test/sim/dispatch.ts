@@ -20,6 +20,7 @@ const HOOKS = [
   'deleteApplied',
   'proposedByPurger',
   'guardAdmits',
+  'fileDone',
   'sessionRefused',
   'uploadApplied',
   'end',

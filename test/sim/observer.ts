@@ -84,6 +84,15 @@ export interface AdmittedUpload {
   readonly viewRevision: Revision;
 }
 
+/** A file that a writer no longer keeps. */
+export interface DoneFile {
+  readonly streamName: string;
+  /** What was committed when the writer got the file. */
+  readonly arrivalRevision: Revision;
+  /** Undefined: the writer has discarded the file. */
+  readonly storedIn: Incarnation | undefined;
+}
+
 /** A permanent refusal. The holder of the session must not ask again. */
 export interface RefusedSession {
   readonly sessionId: SessionId;
@@ -123,6 +132,8 @@ export interface Checks {
   proposedByPurger?(proposal: ProposedByPurger): void;
   /** Called when the session of an ingest node allows an upload to begin. */
   guardAdmits?(upload: AdmittedUpload): void;
+  /** Called when a writer that follows the manual has stored or discarded a file. */
+  fileDone?(file: DoneFile): void;
   /** Called for a refusal while the holder's lease was valid. */
   sessionRefused?(refused: RefusedSession): void;
   /** Called when an object appears in the bucket. */

@@ -2,15 +2,17 @@
  * Ingest nodes with a session. Every upload goes through the production `guard`, so grace periods do not have to cover it (P3).
  * The nodes crash, pause (SIGSTOP) and return as new processes, and their unfinished uploads may still land. Every upload that
  * `guard` allows is reported to the invariants. It must be deleted when its stream is PURGED, and not before the purge.
+ * Every file that a node stores or discards by the manual's rules is reported too.
  */
 import type { IngestSession } from '../../src/client/ingest/ingest-session.js';
 import { SextonClient } from '../../src/client/sexton-client.js';
+import type { Stream } from '../../src/client/types.js';
 import { delay } from '../../src/shared/clock.js';
 import { SextonError } from '../../src/shared/errors.js';
 import { ObjectStoreError } from '../../src/objectstore/object-store.js';
 import type { SimulatedClientTransport } from './client-transport.js';
 import type { Uploader } from './object-store.js';
-import type { AdmittedUpload, RefusedSession } from './observer.js';
+import type { AdmittedUpload, DoneFile, RefusedSession } from './observer.js';
 import type { Prng } from './prng.js';
 import { ProcessScope } from './process-scope.js';
 import type { Scheduler } from './scheduler.js';
@@ -29,6 +31,8 @@ export interface SessionIngestDeps {
   readonly uploader: (scope: ProcessScope) => Uploader;
   /** Called when `guard` has allowed an upload to begin. */
   readonly admitted: (upload: AdmittedUpload) => void;
+  readonly committedRevision: () => number;
+  readonly fileDone: (file: DoneFile) => void;
   /** Called when a node has permanently refused a session with a valid lease. */
   readonly refused: (refused: RefusedSession) => void;
   /** True if its processes may also crash and pause. */
@@ -49,6 +53,7 @@ export class SessionIngestNode {
   #stopped = false;
   #lives = 0;
   #objects = 0;
+  #hasCreated = false;
 
   constructor(deps: SessionIngestDeps) {
     this.#deps = deps;
@@ -141,7 +146,7 @@ export class SessionIngestNode {
       while (!this.#stopped && !isOver) {
         await delay(clock, random.between(50, 1_000));
         for (let count = random.between(1, 4); count > 0; count--) {
-          const upload = this.#upload(session, uploader).finally(() => uploads.delete(upload));
+          const upload = this.#takeFile(client, session, uploader).finally(() => uploads.delete(upload));
           uploads.add(upload);
         }
       }
@@ -155,40 +160,56 @@ export class SessionIngestNode {
     }
   }
 
-  async #upload(session: IngestSession, uploader: Uploader): Promise<void> {
-    const { name, names, random, trace, clockErrorMs } = this.#deps;
-    const stream = session.stream({ name: `s${random.between(1, names)}` });
-    if (stream === undefined) return;
-    const number = ++this.#objects;
-    const key = `${stream.prefix}date=2026-02-0${random.between(1, 9)}/hour=00/${name}-${number}.parquet`;
+  /** A file that fails for any other reason than a discard counts as kept. */
+  async #takeFile(client: SextonClient, session: IngestSession, uploader: Uploader): Promise<void> {
+    const { name, names, random, trace, committedRevision, fileDone } = this.#deps;
+    const draw = random.next();
+    const creates = draw < 0.1 && !this.#hasCreated;
+    const looksUp = !creates && draw < 0.4;
+    const streamName = creates ? `of-${name.replaceAll(/\W/g, '-')}` : `s${random.between(1, names)}`;
+    let arrivalRevision = committedRevision();
+    const done = (storedIn?: number): void => fileDone({ streamName, arrivalRevision, storedIn });
     try {
-      await session.guard(stream, async (signal, { expiresInMs }) => {
-        trace.write(name, () => `uploads ${key}`);
-        const { viewRevision } = session.status();
-        const { incarnation } = stream;
-        this.#deps.admitted({
-          key,
-          sessionId: Number.parseInt(session.sessionId, 10),
-          incarnation,
-          viewRevision,
-        });
-        const expiry = (): number => Math.max(0, expiresInMs() - 2 * clockErrorMs);
-        if (random.chance(0.85)) {
-          // Long uploads are often still running when the tombstone is committed.
-          const takesMs = random.chance(0.3) ? random.between(20, UPLOAD_MS) : 0;
-          await uploader.put(key, BODY, { signal, expiresInMs: expiry(), takesMs });
-          return;
-        }
-        const upload = await uploader.startMultipart(key, { signal, expiresInMs: expiry() });
-        if (random.chance(0.5)) return;
-        await uploader.completeMultipart(upload, BODY, { signal, expiresInMs: expiry() });
-      });
+      this.#hasCreated ||= creates;
+      if (creates) arrivalRevision = (await client.createStream({ name: streamName })).revision;
+      const stream = looksUp
+        ? await session.lookUp({ name: streamName })
+        : session.stream({ name: streamName });
+      if (stream !== undefined) await this.#upload(session, uploader, stream);
+      // Without a call, the session promises to know only what its own client has done, and only while it is open.
+      if (looksUp || (creates && session.status().leaseRemainingMs > 0)) done(stream?.incarnation);
     } catch (error) {
       if (!(error instanceof SextonError) && !(error instanceof ObjectStoreError)) throw error;
-      trace.write(
-        name,
-        () => `upload of ${key}: ${error instanceof SextonError ? error.reason : error.kind}`,
-      );
+      const reason = error instanceof SextonError ? error.reason : error.kind;
+      trace.write(name, () => `a file for ${streamName}: ${reason}`);
+      if (reason === 'STREAM_NOT_FOUND' || reason === 'INCARNATION_MISMATCH') done();
     }
+  }
+
+  async #upload(session: IngestSession, uploader: Uploader, stream: Stream): Promise<void> {
+    const { name, random, trace, clockErrorMs } = this.#deps;
+    const number = ++this.#objects;
+    const key = `${stream.prefix}date=2026-02-0${random.between(1, 9)}/hour=00/${name}-${number}.parquet`;
+    await session.guard(stream, async (signal, { expiresInMs }) => {
+      trace.write(name, () => `uploads ${key}`);
+      const { viewRevision } = session.status();
+      const { incarnation } = stream;
+      this.#deps.admitted({
+        key,
+        sessionId: Number.parseInt(session.sessionId, 10),
+        incarnation,
+        viewRevision,
+      });
+      const expiry = (): number => Math.max(0, expiresInMs() - 2 * clockErrorMs);
+      if (random.chance(0.85)) {
+        // Long uploads are often still running when the tombstone is committed.
+        const takesMs = random.chance(0.3) ? random.between(20, UPLOAD_MS) : 0;
+        await uploader.put(key, BODY, { signal, expiresInMs: expiry(), takesMs });
+        return;
+      }
+      const upload = await uploader.startMultipart(key, { signal, expiresInMs: expiry() });
+      if (random.chance(0.5)) return;
+      await uploader.completeMultipart(upload, BODY, { signal, expiresInMs: expiry() });
+    });
   }
 }

@@ -153,6 +153,8 @@ export class World {
       machines: this.machines,
       history: this.history,
       admitted: (upload) => this.#checks.guardAdmits(upload),
+      committedRevision: () => observed.committed.lastIndex,
+      fileDone: (file) => this.#checks.fileDone(file),
       sessionRefused: (refused) => this.#checks.sessionRefused(refused),
       ingestFailed: () => this.nemesis.count('ingest node'),
     });

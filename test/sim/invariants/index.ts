@@ -13,6 +13,7 @@ import { guardedUploadsLandFirst } from './guarded-uploads-land-first.js';
 import { honestCounts } from './honest-counts.js';
 import { leaderCompleteness } from './leader-completeness.js';
 import { liveSessionNotRefused } from './live-session-not-refused.js';
+import { liveStreamLosesNoFile } from './live-stream-loses-no-file.js';
 import { logMatching } from './log-matching.js';
 import { lostDiskTakesNoPart } from './lost-disk-takes-no-part.js';
 import { metadataLast } from './metadata-last.js';
@@ -48,6 +49,7 @@ export const INVARIANTS: readonly Invariant[] = [
   beginAfterDeadline,
   guardedUploadsLandFirst,
   liveSessionNotRefused,
+  liveStreamLosesNoFile,
   emptyBeforePurged,
   honestCounts,
   metadataLast,

@@ -81,4 +81,42 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     ],
     withinSeeds: 500,
   },
+  {
+    name: 'own-create-not-seen',
+    about:
+      'A session knows the stream that its client has created only when the watch shows it. The first file is discarded.',
+    edits: [
+      {
+        file: 'src/client/ingest/ingest-session.ts',
+        find: 'return this.#unseen.named(name) ?? this.#ledger.view.named(name);',
+        replace: 'return this.#ledger.view.named(name);',
+      },
+    ],
+    withinSeeds: 50,
+  },
+  {
+    name: 'not-seen-taken-for-deleted',
+    about: 'A session answers from its view, which may be behind, that a file may be discarded.',
+    edits: [
+      {
+        file: 'src/client/ingest/ingest-session.ts',
+        find: "      return stream.state === 'ACTIVE' ? stream : undefined;",
+        replace: '      return this.#ledger.view.named(stream);',
+      },
+    ],
+    withinSeeds: 200,
+  },
+  {
+    name: 'old-tombstone-discards',
+    about:
+      'A tombstone that the watch shows late discards a file that arrived after the name was ACTIVE again.',
+    edits: [
+      {
+        file: 'src/client/ingest/ingest-session.ts',
+        find: 'throw present === undefined ? error : revivedError(error, present);',
+        replace: 'throw error;',
+      },
+    ],
+    withinSeeds: 1_000,
+  },
 ];
