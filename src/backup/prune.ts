@@ -23,10 +23,16 @@ export interface PruneDeps {
   readonly logger: Logger;
 }
 
+interface Contents {
+  /** Undefined: the backup has none, or is damaged. */
+  readonly uid: string | undefined;
+  readonly isDamaged: boolean;
+}
+
 export class BackupPruner {
   readonly #deps: PruneDeps;
   /** Backups of other clusters, and damaged ones. They are read and reported once. */
-  #foreign = new Set<string>();
+  #foreign = new Map<string, Contents>();
 
   constructor(deps: PruneDeps) {
     this.#deps = deps;
@@ -34,12 +40,12 @@ export class BackupPruner {
 
   /** `names`: the scheduled backups under this cluster's name, oldest first. */
   async prune(names: readonly string[], signal: AbortSignal): Promise<void> {
-    const { place, keepCount, clusterUid, isPaused, logger } = this.#deps;
-    this.#foreign = new Set(names.filter((name) => this.#foreign.has(name)));
+    const { place, keepCount, clusterUid, isPaused } = this.#deps;
+    this.#foreign = new Map([...this.#foreign].filter(([name]) => names.includes(name)));
     const own = names.filter((name) => !this.#foreign.has(name));
-    const kept: string[] = [];
+    const kept = new Map<string, Contents>();
     for (const [at, name] of own.slice(0, Math.max(0, own.length - keepCount)).entries()) {
-      const read = await this.#uidOf(name, signal);
+      const read = await this.#read(name, signal);
       if (read === undefined) continue;
       const clearance = clearBackup({
         name,
@@ -52,28 +58,41 @@ export class BackupPruner {
       signal.throwIfAborted();
       if (clearance === 'paused') break;
       if (typeof clearance !== 'string') await place.remove(clearance);
-      else kept.push(name);
+      else kept.set(name, read);
     }
     // Without a uid of its own, the cluster must ask again later.
-    if (kept.length === 0 || clusterUid() === undefined) return;
-    for (const name of kept) this.#foreign.add(name);
+    if (kept.size === 0 || clusterUid() === undefined) return;
+    // The newest backups of a lost cluster are among those that were not due for removal.
+    for (const name of own.slice(-keepCount)) {
+      const read = await this.#read(name, signal);
+      if (read !== undefined && read.uid !== clusterUid()) kept.set(name, read);
+    }
+    for (const [name, contents] of kept) this.#foreign.set(name, contents);
+    this.#report(names);
+  }
+
+  #report(names: readonly string[]): void {
+    const { place, logger } = this.#deps;
+    const newest = names.findLast((name) => this.#foreign.get(name)?.isDamaged === false);
     logger.warn(
-      { event: 'backup.kept', place: place.description, count: kept.length, newest: kept.at(-1) },
-      'found old backups of another cluster with this name, or damaged ones; they are never removed. ' +
-        'If this cluster has lost its data, restore the newest one',
+      { event: 'backup.kept', place: place.description, count: this.#foreign.size, newest },
+      newest === undefined
+        ? 'found damaged backups; they are never removed'
+        : 'found backups of another cluster with this name; they are never removed. ' +
+            "If this cluster has lost its data, restore the one in the field 'newest': later ones are this cluster's own, or damaged",
     );
   }
 
   /** Undefined: the backup cannot be read now. One such backup must not stop the removal of the others. */
-  async #uidOf(name: string, signal: AbortSignal): Promise<{ readonly uid: string | undefined } | undefined> {
+  async #read(name: string, signal: AbortSignal): Promise<Contents | undefined> {
     const { place, logger } = this.#deps;
     const check = new BackupCheck();
     try {
       for await (const _records of decodeBackup(place.read(name), name, check)) signal.throwIfAborted();
-      return { uid: readClusterUid(check.catalog) };
+      return { uid: readClusterUid(check.catalog), isDamaged: false };
     } catch (error) {
       if (signal.aborted || isUnrecoverable(error)) throw error;
-      if (error instanceof DecodeError) return { uid: undefined };
+      if (error instanceof DecodeError) return { uid: undefined, isDamaged: true };
       logger.warn(
         { event: 'backup.kept', place: place.description, name, cause: errorText(error) },
         'an old backup cannot be read, and is therefore not removed',

@@ -26,7 +26,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   STORAGE_NOT_READY: () => ['check the object store and its credentials', CHECK_BUCKET],
   FOREIGN_MARKER: () => ['check that --object-store names the right bucket', CHECK_BUCKET],
   PURGES_PAUSED_AFTER_RESTORE: () => [
-    `compare the streams with what you expect, then run 'sexton purge resume --all'`,
+    `repeat the undeletes, holds, pauses and policy changes from after the backup, then run 'sexton purge resume --all'`,
     'sexton stream list --all',
   ],
   PURGES_AWAIT_APPROVAL: () => [
@@ -61,7 +61,10 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
     'sexton session list --waiting',
   ],
   CLIENTS_STILL_SENDING: () => ['stop the clients of deleted streams', 'sexton purge list --phase DRAINING'],
-  STREAM_REBORN: () => ['stop the clients of streams that were deleted', 'sexton stream list'],
+  STREAM_REBORN: () => [
+    'adopt the streams that you want to keep, and stop the clients of the others',
+    'sexton purge list --phase DONE',
+  ],
   SCAN_FAILING: () => [`remove the cause, then run 'sexton usage --scan'`, CHECK_BUCKET],
   RESIDUE_FOUND: () => [`have the residue purged, then run 'sexton usage --scan'`, 'sexton audit'],
   INSECURE: (member) => [

@@ -12,6 +12,7 @@ import { LiveView } from '../render/live.js';
 import { streamDetails } from '../render/cluster.js';
 import { printPages } from '../print-pages.js';
 import { PURGE_COLUMNS, purgeHeader, purgeRow, purgeTable } from '../render/purge.js';
+import { isResumeConfirmed } from '../resume-preview.js';
 import { paintFor } from '../render/style.js';
 import { listFlag } from './parse.js';
 import { printStream } from './print-stream.js';
@@ -111,31 +112,46 @@ export function addPurge(program: Command, io: CliIo, exit: (status: number) => 
       verb === 'pause'
         ? 'stop purging one stream, or all streams with --all'
         : 'resume purging one stream, or all streams with --all';
-    addClientOptions(purge.command(`${verb} [stream]`).description(description))
+    const command = purge.command(`${verb} [stream]`).description(description);
+    if (verb === 'resume')
+      command.option('--yes', 'with --all: do not ask about the purges that are due at once', false);
+    addClientOptions(command)
       .addOption(incarnationOption())
       .addOption(requestIdOption())
       .option('--all', `${verb} the purges of the whole cluster`, false)
       .addHelpText('after', `\nExamples:\n  sexton purge ${verb} web\n  sexton purge ${verb} --all`)
-      .action(async (name: string | undefined, flags: TargetFlags & { readonly all: boolean }) => {
-        if ((name === undefined) !== flags.all) {
-          io.stderr(
-            `error: either name one stream, or use --all to ${verb} the purges of the whole cluster\n${seeHelp(io)}\n`,
-          );
-          exit(EXIT_STATUS.INVALID_INPUT);
-          return;
-        }
-        exit(
-          await withClient(io, flags, async (client) => {
-            const target = name === undefined ? 'cluster' : selectedStream(name, flags);
-            const answer = await (verb === 'pause'
-              ? client.pausePurges(target, writeOptions(flags))
-              : client.resumePurges(target, writeOptions(flags)));
-            io.stdout(
-              flags.output === 'json' ? `${JSON.stringify(answer, undefined, 2)}\n` : pauseText(answer),
+      .action(
+        async (
+          name: string | undefined,
+          flags: TargetFlags & { readonly all: boolean; readonly yes?: boolean },
+        ) => {
+          if ((name === undefined) !== flags.all) {
+            io.stderr(
+              `error: either name one stream, or use --all to ${verb} the purges of the whole cluster\n${seeHelp(io)}\n`,
             );
-          }),
-        );
-      });
+            exit(EXIT_STATUS.INVALID_INPUT);
+            return;
+          }
+          exit(
+            await withClient(io, flags, async (client) => {
+              if (
+                verb === 'resume' &&
+                flags.all &&
+                !(await isResumeConfirmed(io, client, flags.yes === true))
+              )
+                return EXIT_STATUS.INTERRUPTED;
+              const target = name === undefined ? 'cluster' : selectedStream(name, flags);
+              const answer = await (verb === 'pause'
+                ? client.pausePurges(target, writeOptions(flags))
+                : client.resumePurges(target, writeOptions(flags)));
+              io.stdout(
+                flags.output === 'json' ? `${JSON.stringify(answer, undefined, 2)}\n` : pauseText(answer),
+              );
+              return EXIT_STATUS.OK;
+            }),
+          );
+        },
+      );
   }
 }
 

@@ -11,6 +11,7 @@ import { exitStatusOf } from '../exit-status.js';
 import type { CliIo } from '../io.js';
 import { time } from '../render/cluster.js';
 import { printable } from '../../shared/printable.js';
+import { quoted } from '../../shared/shell-quote.js';
 import { SERVE_FLAGS } from '../serve/flags.js';
 import { type MemberFlags, memberSettings } from '../serve/options.js';
 import { numberOption } from './flags.js';
@@ -89,11 +90,17 @@ async function restore(
 Revisions continue after ${revision}. Purges are paused.
 
 1. Run the same command with the same backup for each other member in --members.
-2. Start all members, with the other settings as before:
-     sexton serve --cluster-id ${clusterId} --member-id ${memberId} --data-dir ${directory} --members ${list} --take-over-bucket-from ${old}
-3. Compare 'sexton stream list --all' with what should exist: changes after the backup are lost. Undelete streams that are alive.
-   'sexton audit' finds streams in the bucket that the backup does not contain, and 'sexton adopt --all' shows how to add them.
-4. Allow purges again:
+2. Give each directory to the user of its node, if that is not you. In the production guide:
+     chown -R sexton: ${quoted(directory)}
+3. Start all members with the new cluster id, and with the other settings as before. In /etc/sexton/sexton.env:
+     SEXTON_CLUSTER_ID=${clusterId}
+     SEXTON_TAKE_OVER_BUCKET_FROM=${old}
+   Or with flags:
+     sexton serve --cluster-id ${clusterId} --member-id ${memberId} --data-dir ${quoted(directory)} --members ${list} --take-over-bucket-from ${old}
+4. Repeat what was done after the backup. Undeletes, holds, pauses and changes of the policy are lost, and so are deletes.
+   The access logs of the old nodes list them. Compare with 'sexton stream list --all' and 'sexton policy get'.
+5. Add the streams that were created after the backup. 'sexton adopt --all' shows them.
+6. Allow purges again. The command shows what is due at once:
      sexton purge resume --all
 `;
 }

@@ -8,6 +8,7 @@
  */
 import { access, constants, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { quoted } from '../../shared/shell-quote.js';
 import { errorText } from '../../shared/error-text.js';
 import { FatalError } from '../../shared/fatal.js';
 import { fileLimitAdvice } from '../../shared/file-limit-error.js';
@@ -47,9 +48,16 @@ export function unusable(directory: string, cause: Error): FatalError {
     'DATA_DIRECTORY_UNUSABLE',
     `${directory} cannot be used as a data directory: ${why}; ` +
       (fileLimitAdvice(cause) ??
+        ownerAdvice(directory, why) ??
         'use a directory on a working disk with free space that this user can read and write'),
     { cause },
   );
+}
+
+/** A restore or a copy by root leaves files that the node's user cannot open. An empty directory would lose them. */
+function ownerAdvice(directory: string, why: string): string | undefined {
+  if (!/EACCES|permission denied/i.test(why)) return undefined;
+  return `if another user has restored or copied it, give it to the user of this node: chown -R USER: ${quoted(directory)}`;
 }
 
 class LocalEnvironment implements StorageEnvironment {

@@ -34,7 +34,8 @@ export async function assertEmptyDirectory(directory: string): Promise<void> {
   if (found === undefined) return;
   throw new FatalError(
     'WRONG_DATA_DIRECTORY',
-    `${directory} is not empty: it contains '${found}'. Restore into an empty directory`,
+    `${directory} is not empty: it contains '${found}'. Restore into an empty directory. ` +
+      `If it is a member's, stop that node and move the directory away, but keep it: it may be newer than the backup`,
   );
 }
 

@@ -171,7 +171,7 @@ const CONDEMNED_ERRORS: Readonly<Record<CondemnedAs, (what: string, owner: Direc
 
 /** Throws FatalError WRONG_DATA_DIRECTORY unless the directory belongs to the configured member. */
 export function checkOwnership(
-  record: Identity,
+  record: IdentityRecord,
   configured: { readonly directory: string; readonly clusterId: string; readonly memberId: MemberId },
 ): void {
   if (record.clusterId === configured.clusterId && record.memberId === configured.memberId) return;
@@ -179,6 +179,19 @@ export function checkOwnership(
     'WRONG_DATA_DIRECTORY',
     `${configured.directory} belongs to member ${record.memberId} of cluster "${record.clusterId}", but this node is ` +
       `configured as member ${configured.memberId} of cluster "${configured.clusterId}"; ` +
-      `use the directory of this member, or an empty one for a new member`,
+      ownershipAdvice(record, configured.clusterId),
+  );
+}
+
+function ownershipAdvice(
+  { clusterId, restoredFrom, initialized }: IdentityRecord,
+  configuredId: string,
+): string {
+  if (clusterId === configuredId) return 'use the directory of this member, or an empty one for a new member';
+  if (restoredFrom !== undefined && !initialized)
+    return `it was restored from a backup: set --cluster-id (SEXTON_CLUSTER_ID) to "${clusterId}"`;
+  return (
+    'correct --cluster-id (SEXTON_CLUSTER_ID) or --data-dir. ' +
+    "If you are restoring a backup, move this directory away and run 'sexton restore' on this machine too"
   );
 }

@@ -143,6 +143,15 @@ describe('scheduled backups', () => {
     expect(warnings).toContainEqual(expect.objectContaining({ event: 'backup.kept', newest: names[0] }));
   });
 
+  it("name the lost cluster's newest intact backup, although it is not due for removal", async () => {
+    const contents = [content.foreign, content.foreign, content.foreign, content.foreign.subarray(0, 40)];
+    others = new Map(contents.map((each, day) => [backupName('logs', day * 86_400_000), each]));
+    names = [...others.keys()];
+    lead();
+    for (let hour = 0; hour < 3; hour++) await after(HOUR_MS);
+    expect(warnings).toEqual([expect.objectContaining({ event: 'backup.kept', count: 4, newest: names[2] })]);
+  });
+
   it('P13: are not removed while purges are paused', async () => {
     isPaused = true;
     lead();

@@ -175,6 +175,40 @@ describe('purge', () => {
     expect((await ask([node], ['purge', 'pause', 'web', '--all'])).status).toBe(3);
   });
 
+  it.each([
+    ['no', [], () => Promise.resolve(''), 5, 0],
+    ['yes', [], () => Promise.resolve('y'), 0, 1],
+    ['--yes', ['--yes'], () => Promise.resolve(''), 0, 1],
+    ['no terminal', [], undefined, 0, 1],
+  ])('resume --all shows what is due at once, and obeys %s', async (_, flags, answer, status, resumes) => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    const deleted = (name: string, dueMs: number, more: object = {}): object => ({
+      stream: wireStream({
+        name,
+        state: 'STREAM_STATE_DELETED',
+        purgeAfter: { seconds: dueMs / 1_000 },
+        purge: { phase: 'PURGE_PHASE_PAUSED' },
+        ...more,
+      }),
+    });
+    const purges = [
+      deleted('due', 1_000),
+      deleted('guarded', 2_000, { hold: { reason: 'case 17' } }),
+      deleted('later', Date.UTC(9000, 0)),
+    ];
+    node
+      .on('ListPurges', () => ({
+        purges,
+        summary: { clusterPaused: true, pauseReason: 'PAUSE_REASON_RESTORED' },
+      }))
+      .on('ResumePurges', () => ({ summary: {} }));
+    const ended = await ask([node], ['purge', 'resume', '--all', ...flags], { ask: answer });
+    expect(ended.stderr).toMatch(
+      /^1 purge is due at once.*\nSTREAM .*\ndue .*\nThis cluster was restored .*holds/,
+    );
+    expect([ended.status, node.requests('ResumePurges').length]).toEqual([status, resumes]);
+  });
+
   it('retry sends the request for one stream', async () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('RetryPurge', () => ({ stream: wireStream() }));
