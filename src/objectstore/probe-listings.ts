@@ -39,27 +39,32 @@ export async function checkListings(
     new ObjectStoreError('UNSUPPORTED', 'ListingUntrusted', `the listing of ${kind} at ${where} ${fault}`, {
       remedy: 'a purge would miss objects: upgrade the server, or use another one',
     });
-  let fault = await findFault(objects, base);
-  for (const waitMs of WAITS_MS) {
-    if (fault === undefined) break;
-    // Unlike the timers of the shared clock, this one keeps `doctor` alive.
-    await setTimeout(waitMs, undefined, call).catch(() => call.signal.throwIfAborted());
-    fault = await findFault(objects, base);
-  }
-  if (fault !== undefined) throw unsuitable('objects', fault);
-  fault = versions && (await findFault(versions, base));
+  const ofObjects = await findFault(objects, base, WAITS_MS, call);
+  if (ofObjects !== undefined) throw unsuitable('objects', ofObjects);
+  const fault = versions && (await findFault(versions, base, isVersioned ? WAITS_MS : [], call));
   if (fault === undefined) return [];
   if (isVersioned) throw unsuitable('versions', fault);
-  return ['the listing of versions is wrong; do not switch versioning on'];
+  return ['the listing of versions is wrong; if the bucket has versions, purges leave them'];
 }
 
 /** The first listing has a plain prefix, so that a changed key is seen as such. A store may ignore the delimiter. */
-async function findFault(list: List, base: string): Promise<string | undefined> {
+async function findFault(
+  list: List,
+  base: string,
+  waitsMs: readonly number[],
+  call: CallOptions,
+): Promise<string | undefined> {
   const key = base + HARD_NAME;
   const folder = key.slice(0, key.lastIndexOf('/') + 1);
   const plain = `${base}date`;
   for (const options of [{ prefix: plain }, { prefix: plain, delimiter: '/' }, { prefix: folder }] as const) {
-    const name = await firstName(list, options);
+    let name = await firstName(list, options);
+    for (const waitMs of waitsMs) {
+      if (name !== undefined) break;
+      // Unlike the timers of the shared clock, this one keeps `doctor` alive.
+      await setTimeout(waitMs, undefined, call).catch(() => call.signal.throwIfAborted());
+      name = await firstName(list, options);
+    }
     if (name === undefined) return `does not show ${JSON.stringify(key)}, which was just written`;
     if (name !== key && !(name === folder && 'delimiter' in options))
       return `shows ${JSON.stringify(key)} as ${JSON.stringify(name)}`;

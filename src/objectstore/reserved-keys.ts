@@ -5,5 +5,7 @@ export const OWNERSHIP_MARKER_KEY = '.sexton/owner.json';
 
 /** Below it are objects that exist only for a moment, to find out what the store supports or allows. */
 export const SCRATCH_PREFIX = '.sexton/probe/';
+/** A probe leaves it where the store retains scratch objects. Later probes then store nothing, so that the objects do not pile up. */
+export const LOCK_NOTE_KEY = `${SCRATCH_PREFIX}locked`;
 /** A scratch object of this age belongs to a probe that died. */
 export const SCRATCH_STALE_MS = 10 * 60 * 1000;

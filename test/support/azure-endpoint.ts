@@ -13,6 +13,7 @@ interface Blob {
   readonly etag: string;
   readonly version: string | undefined;
   readonly snapshot?: string;
+  readonly writtenMs: number;
   isCurrent: boolean;
 }
 
@@ -38,6 +39,9 @@ export class AzureEndpoint {
   aheadMs = 0;
   /** Answers a request, or a part of a batch, in place of the store. */
   intercept: (method: string, url: URL) => Answer | undefined = () => undefined;
+  /** Changes the text of a listing. */
+  distortListing: (text: string, query: URLSearchParams) => string = (listing) => listing;
+  ignoresConditions = false;
   #writes = 0;
   readonly #server = createServer((request, response) => {
     void text(request).then((body) => {
@@ -74,11 +78,11 @@ export class AzureEndpoint {
     this.#server.closeAllConnections();
   }
 
-  put(name: string, body = 'x'): Blob {
+  put(name: string, body = 'x', writtenMs = Date.now() + this.aheadMs): Blob {
     this.#retire(name);
     const nth = ++this.#writes;
     const version = this.isVersioned ? `2026-01-01T00:00:00.${String(nth).padStart(7, '0')}Z` : undefined;
-    const blob = { name, body, etag: `0x8D${nth}`, version, isCurrent: true };
+    const blob = { name, body, etag: `0x8D${nth}`, version, writtenMs, isCurrent: true };
     this.blobs.push(blob);
     return blob;
   }
@@ -94,6 +98,9 @@ export class AzureEndpoint {
     const intercepted = this.intercept(method, url);
     if (intercepted !== undefined) return intercepted;
     if (Date.parse(query.get('se') ?? '') <= Date.now() + this.aheadMs)
+      return refusal(403, 'AuthenticationFailed');
+    // As with a SAS expiration policy.
+    if (query.has('se') && !(Date.parse(query.get('st') ?? '') <= Date.now() + this.aheadMs))
       return refusal(403, 'AuthenticationFailed');
     if (query.get('restype') === 'account')
       return { status: 200, headers: { 'x-ms-is-hns-enabled': String(this.isHierarchical) } };
@@ -128,7 +135,8 @@ export class AzureEndpoint {
       this.blobs = this.blobs.filter((each) => each !== blob);
       return { status: 202 };
     }
-    if (![undefined, `"${blob.etag}"`].includes(header('if-match'))) return refusal(412, 'ConditionNotMet');
+    if (!this.ignoresConditions && ![undefined, `"${blob.etag}"`].includes(header('if-match')))
+      return refusal(412, 'ConditionNotMet');
     const others = this.blobs.filter((each) => each.name !== name || each.snapshot === undefined);
     if (others.length < this.blobs.length && header('x-ms-delete-snapshots') !== 'include')
       return refusal(409, 'SnapshotsPresent');
@@ -139,6 +147,7 @@ export class AzureEndpoint {
 
   #list(query: URLSearchParams): Answer {
     const include = query.get('include') ?? '';
+    if (include.includes('snapshots') && query.has('delimiter')) return refusal(400, 'InvalidQueryParameter');
     const isShown = ({ isCurrent, snapshot }: Blob): boolean =>
       isCurrent || include.includes(snapshot === undefined ? 'versions' : 'snapshots');
     const all = this.blobs
@@ -148,13 +157,13 @@ export class AzureEndpoint {
     const to = from + Number(query.get('maxresults') ?? 5_000);
     const tag = (name: string, value: unknown): string =>
       value === undefined ? '' : `<${name}>${value as string}</${name}>`;
-    const items = all.slice(from, to).map(({ name, body, etag, version, snapshot, isCurrent }) => {
+    const items = all.slice(from, to).map(({ name, body, etag, version, snapshot, writtenMs, isCurrent }) => {
       const ids =
         tag('Snapshot', snapshot) +
         tag('VersionId', version) +
         tag('IsCurrentVersion', (version && isCurrent) || undefined);
       const properties =
-        tag('Last-Modified', new Date().toUTCString()) +
+        tag('Last-Modified', new Date(writtenMs).toUTCString()) +
         tag('Etag', etag) +
         tag('Content-Length', body.length);
       return tag('Blob', tag('Name', name) + ids + tag('Properties', properties));
@@ -163,7 +172,7 @@ export class AzureEndpoint {
     return {
       status: 200,
       headers: XML,
-      body: `<EnumerationResults ContainerName="logs">${content}</EnumerationResults>`,
+      body: `<EnumerationResults ContainerName="logs">${this.distortListing(content, query)}</EnumerationResults>`,
     };
   }
 

@@ -118,6 +118,8 @@ function judgeCopies({ copies, commandToShow }: BucketInspection, again: NextCom
         commandToShow('replication') ?? again,
       ),
     );
+  if (softDelete === 'unknown')
+    found.push(ok('the store does not show whether soft delete keeps purged objects; receipts say so'));
   if (softDelete === 'enabled')
     found.push(
       warning(

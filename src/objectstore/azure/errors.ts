@@ -15,6 +15,9 @@ const ROLES =
   'or a SAS the permissions rwdxl';
 const IMMUTABLE = 'wait for the end of the immutability policy, or clear the legal hold';
 
+/** The error codes of OAuth 2.0 for wrong credentials. */
+const TOKEN_REFUSED = /\b(invalid_(client|grant|scope|tenant)|unauthorized_client)\b/;
+
 const BY_CODE: Readonly<Record<string, readonly [StoreErrorKind, remedy?: string]>> = {
   AuthenticationFailed: [
     'BAD_CREDENTIALS',
@@ -36,7 +39,7 @@ const BY_CODE: Readonly<Record<string, readonly [StoreErrorKind, remedy?: string
   ConditionNotMet: ['PRECONDITION_FAILED'],
   BlobImmutableDueToPolicy: ['OBJECT_LOCKED', IMMUTABLE],
   BlobImmutableDueToLegalHold: ['OBJECT_LOCKED', IMMUTABLE],
-  LeaseIdMissing: ['OBJECT_LOCKED', 'break the lease of the blob: az storage blob lease break'],
+  LeaseIdMissing: ['OBJECT_LOCKED', 'break the lease of the blob, or stop the program that holds it'],
   BlobArchived: ['UNSUPPORTED', 'move the blob out of the archive tier'],
   ServerBusy: ['THROTTLED'],
   // The version became the current one after it was listed.
@@ -75,16 +78,24 @@ export function azureError(error: unknown, what: string): ObjectStoreError {
     readonly details?: { readonly errorCode?: string };
   };
   const message = errorText(error);
-  if (/Authentication|Credential/.test(name)) {
-    const remedy =
-      'set P_AZR_ACCESS_KEY, or give Sexton a service principal, a workload identity or a managed identity';
-    return new ObjectStoreError('BAD_CREDENTIALS', name, `${what}: no token: ${summary(message)}`, {
-      remedy,
-    });
-  }
+  if (/Authentication|Credential/.test(name)) return tokenError(name, message, what);
   if (statusCode === undefined)
     return new ObjectStoreError('TRANSIENT', code, `${what}: ${summary(message)}`);
   return refusalError({ status: statusCode, code: details?.errorCode ?? code ?? '', message }, what);
+}
+
+/** Only a refusal by Microsoft Entra ID is final. The SDK reports an outage in the same way as a machine without an identity. */
+function tokenError(name: string, message: string, what: string): ObjectStoreError {
+  const problem = `${what}: no token: ${summary(message)}`;
+  if (TOKEN_REFUSED.test(message))
+    return new ObjectStoreError('BAD_CREDENTIALS', name, problem, {
+      remedy: "check the tenant, the client id and the secret or federated credential of Sexton's identity",
+    });
+  return new ObjectStoreError('TRANSIENT', 'CredentialsUnavailable', problem, {
+    remedy:
+      'unless Microsoft Entra ID or the metadata service has an outage, set P_AZR_ACCESS_KEY, ' +
+      'or give Sexton a service principal, a workload identity or a managed identity',
+  });
 }
 
 /** A missing container is also a 404, and must never look like a missing blob. */

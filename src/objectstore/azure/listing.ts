@@ -61,7 +61,8 @@ export async function listBlobs(
   const query: ContainerListBlobsOptions = {
     prefix,
     includeVersions: withVersions,
-    includeSnapshots: withVersions,
+    // The service may refuse snapshots together with a delimiter. A snapshot never exists without its blob or a version of it.
+    includeSnapshots: withVersions && delimiter === undefined,
     // With a delimiter, the service supports only one level in `startFrom`.
     ...(marker === '' && delimiter === undefined && after.startsWith(prefix) && after !== ''
       ? { startFrom: after }
@@ -80,6 +81,15 @@ export async function listBlobs(
       // An empty listing proves a purge. The page of a proxy must not pass for one.
       if (answer.containerName !== account.config.container)
         throw new Error('the answer is not a listing of this container');
+      // If a server ignored the prefix, a purge would delete live objects.
+      const { blobItems, blobPrefixes = [] } = answer.segment;
+      const outside = [...blobItems, ...blobPrefixes].find(({ name }) => !name.startsWith(prefix));
+      if (outside !== undefined)
+        throw new Error(
+          `the answer contains ${JSON.stringify(outside.name)}, which is outside the requested prefix`,
+        );
+      if (marker !== '' && answer.continuationToken === marker)
+        throw new Error('the listing does not advance');
       return answer;
     },
   );

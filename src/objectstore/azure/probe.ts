@@ -1,93 +1,205 @@
 /**
  * Finds out what the account and the credentials support, with one blob below `.sexton/probe/`. It tries the requests that a purge
  * sends, and judges them by a listing. It also removes what the probes of killed processes have left.
+ *
+ * Everything that needs no blob is checked first, so that a probe that fails again and again leaves nothing behind.
  */
 import { randomUUID } from 'node:crypto';
 import { DELETE_EXPIRY_MS } from '../limits.js';
 import { ObjectStoreError } from '../object-store.js';
 import type { CallOptions, Capabilities, DeleteTarget, VersionInfo } from '../object-store.js';
-import { SCRATCH_PREFIX } from '../reserved-keys.js';
-import { blobOf, type AzureAccount } from './account.js';
+import { checkListings, HARD_NAME, type Listings } from '../probe-listings.js';
+import { LOCK_NOTE_KEY, SCRATCH_PREFIX, SCRATCH_STALE_MS } from '../reserved-keys.js';
+import { blobOf, describe, type AzureAccount } from './account.js';
 import { BATCH_KEYS_MAX, prepareDelete, type DeletePlan } from './delete.js';
 import { listBlobs } from './listing.js';
 import type { Signer } from './signer.js';
 
-const STALE_SCRATCH_MS = 3_600_000;
-/** The first blobs of the container, in which the probe looks for versions from a time when versioning was on. */
+/** The blobs of one listing of the probe. */
 const SAMPLE_KEYS = 100;
+const ABSENT_KEY = `${SCRATCH_PREFIX}absent`;
+const ABSENT_VERSION_ID = 'version=2020-01-01T00:00:00.0000000Z';
 
 export interface ProbeResult {
   readonly capabilities: Capabilities;
-  readonly batches: boolean;
+  /** The form of deletes that works. */
+  readonly plan: DeletePlan;
 }
 
-export async function probe(account: AzureAccount, signer: Signer, call: CallOptions): Promise<ProbeResult> {
-  const list = async (prefix: string, maxKeys = SAMPLE_KEYS): Promise<readonly VersionInfo[]> =>
-    (await listBlobs(account, { prefix, maxKeys }, true, call)).items;
+/** What the experiments with a blob show. */
+interface Findings {
+  readonly isVersioned: boolean;
+  readonly conditionalDelete: boolean;
+  readonly requestExpiry: boolean;
+  /** An immutability policy keeps scratch blobs. It blocks only the purges of streams that are too young. */
+  readonly isLocked: boolean;
+  readonly limits: readonly string[];
+}
+
+/** `mustSign`: an earlier probe has found that deletes can be signed. */
+export async function probe(
+  account: AzureAccount,
+  signer: Signer,
+  mustSign: boolean,
+  call: CallOptions,
+): Promise<ProbeResult> {
   if (await isHierarchical(account, call)) throw hierarchical(account);
-  const hasVersions = (await list('')).some(({ versionId }) => versionId.startsWith('version='));
-  const sign = await signer.ready(call, true);
-  const key = `${SCRATCH_PREFIX}${randomUUID()}`;
-  const { versionId } = await account.request(`writing ${JSON.stringify(key)}`, call, (abort) =>
-    blobOf(account.container, key).upload('probe', 5, abort),
+  // Versions may remain from a time when versioning was on.
+  const hasVersions = (await list(account, '', call)).some(({ versionId }) =>
+    versionId.startsWith('version='),
   );
-  const plan: DeletePlan = { account, sign, batches: true, expiryMs: DELETE_EXPIRY_MS };
-  const isKept = async (): Promise<boolean> => (await list(key)).some(({ isLatest }) => isLatest);
+  await refuseFolderBlob(account, call);
+  const plan = await findPlan(account, signer, mustSign, call);
+  if (hasVersions) {
+    const refusal = await tryDelete([{ key: ABSENT_KEY, versionId: ABSENT_VERSION_ID }], plan, call);
+    if (refusal?.kind === 'ACCESS_DENIED') throw refusal;
+  }
+  const isLocked =
+    (await tryDelete(await list(account, LOCK_NOTE_KEY, call), plan, call))?.kind === 'OBJECT_LOCKED';
+  const found = await (isLocked ? findWithoutBlob(plan, call) : findWithBlob(plan, hasVersions, call));
 
-  // A server without batches, or one that forbids them to these credentials, gets single requests.
-  const refusal = await tryDelete([{ key, ifMatch: '0x0' }], plan, call);
-  const isConditionKept = await isKept();
-  const batches = refusal?.kind === 'PRECONDITION_FAILED' || !isConditionKept;
-  const conditionalDelete = batches
-    ? isConditionKept
-    : (await tryDelete([{ key, ifMatch: '0x0' }], { ...plan, batches }, call))?.kind ===
-      'PRECONDITION_FAILED';
-  const requestExpiry =
-    sign !== undefined &&
-    account.time.isReported &&
-    (await tryDelete([{ key }], { ...plan, batches, isSignedExpired: true }, call)) !== undefined &&
-    (await isKept());
-
-  const staleMs = account.time.nowMs() - STALE_SCRATCH_MS;
-  const stale = (await list(SCRATCH_PREFIX)).filter(
-    (blob) => blob.key !== key && blob.lastModifiedMs < staleMs,
-  );
-  const failure = await tryDelete([...(await list(key)), ...stale], { ...plan, batches }, call);
-  // An immutability policy keeps the scratch blob. It blocks only the purges of streams that are too young.
-  if (failure?.kind !== 'OBJECT_LOCKED' && (await list(key)).length > 0)
-    throw (
-      failure ??
-      new ObjectStoreError(
-        'UNSUPPORTED',
-        undefined,
-        `${account.what('probing')}: a deleted blob is still listed`,
-      )
-    );
-  // The account's kind is not known to every identity. There, a folder shows as a blob.
-  const folder = SCRATCH_PREFIX.slice(0, -1);
-  if ((await list(folder, 1))[0]?.key === folder) throw hierarchical(account);
-
-  const limits = ['blocks of unfinished uploads are not purged; Azure removes them after a week'];
-  if (!requestExpiry)
+  const limits = [
+    'blocks of unfinished uploads are not purged; Azure removes them after a week',
+    ...found.limits,
+  ];
+  if (!found.requestExpiry)
     limits.push(
-      'deletes have no expiry; it needs the account key, or an identity with the role Storage Blob Delegator',
+      'deletes have no expiry; it needs the account key, or an identity with the role Storage Blob Delegator, and an account that accepts a SAS',
     );
-  if (!batches) limits.push('the store refuses batches, so each blob costs one request');
-  if (failure?.kind === 'OBJECT_LOCKED')
-    limits.push('an immutability policy or a legal hold keeps blobs from being deleted');
+  if (!plan.batches) limits.push('the store refuses batches, so each blob costs one request');
+  if (found.isLocked) limits.push('an immutability policy or a legal hold keeps blobs from being deleted');
   const capabilities: Capabilities = {
-    versioning: versionId !== undefined ? 'enabled' : hasVersions ? 'suspended' : 'never',
-    conditionalDelete,
-    conditionalBatches: conditionalDelete,
+    versioning: found.isVersioned ? 'enabled' : hasVersions ? 'suspended' : 'never',
+    hasSnapshots: true,
+    conditionalDelete: found.conditionalDelete,
+    conditionalBatches: found.conditionalDelete,
     conditionalCreate: true,
-    requestExpiry,
+    requestExpiry: found.requestExpiry,
     deleteBatchMax: BATCH_KEYS_MAX,
     multipartUploads: false,
     clockOffsetMs: account.time.offsetMs,
     clockErrorMs: account.time.errorMs,
     limits,
   };
-  return { capabilities, batches };
+  return { capabilities, plan };
+}
+
+/** Deletes a blob that does not exist, in the best form that works. An expiry is worth more than batches. */
+async function findPlan(
+  account: AzureAccount,
+  signer: Signer,
+  mustSign: boolean,
+  call: CallOptions,
+): Promise<DeletePlan> {
+  const signed = await signer.ready(call).catch((error: unknown) => {
+    if (mustSign || !(error instanceof ObjectStoreError) || error.kind !== 'ACCESS_DENIED') throw error;
+    return undefined;
+  });
+  let refusal: unknown;
+  for (const sign of mustSign || signed === undefined ? [signed] : [signed, undefined]) {
+    for (const batches of [true, false]) {
+      const plan = { account, sign, batches, expiryMs: DELETE_EXPIRY_MS };
+      const failure = await tryDelete([{ key: ABSENT_KEY }], plan, call);
+      if (failure === undefined || failure.kind === 'OBJECT_LOCKED') return plan;
+      refusal = failure;
+    }
+  }
+  throw refusal;
+}
+
+async function findWithBlob(plan: DeletePlan, hasVersions: boolean, call: CallOptions): Promise<Findings> {
+  const { account } = plan;
+  const base = `${SCRATCH_PREFIX}${randomUUID()}/`;
+  const key = base + HARD_NAME;
+  const isVersioned = await write(account, key, call);
+  const kept = async (): Promise<VersionInfo | undefined> =>
+    (await list(account, key, call)).find(({ isLatest }) => isLatest);
+  const listings: Listings = {
+    where: describe(account.config),
+    objects: (options) => listBlobs(account, options, false, call),
+    versions: (options) => listBlobs(account, options, true, call),
+    isVersioned: isVersioned || hasVersions,
+  };
+  let found;
+  try {
+    await refuseFolderBlob(account, call);
+    const limits = await checkListings(listings, base, call);
+    const refusal = await tryDelete([{ key, ifMatch: '0x0' }], plan, call);
+    const conditionalDelete = refusal?.kind === 'PRECONDITION_FAILED' && Boolean((await kept())?.etag);
+    const requestExpiry = (await refusesExpired(key, plan, call)) && (await kept()) !== undefined;
+    found = { isVersioned, limits, conditionalDelete, requestExpiry };
+  } catch (error) {
+    // The first failure is the one to report. A later probe removes what stays.
+    await Promise.allSettled([removeScratch(key, plan, call)]);
+    throw error;
+  }
+  return { ...found, isLocked: (await removeScratch(key, plan, call)) === 'retained' };
+}
+
+async function findWithoutBlob(plan: DeletePlan, call: CallOptions): Promise<Findings> {
+  return {
+    isVersioned: false,
+    conditionalDelete: false,
+    requestExpiry: await refusesExpired(ABSENT_KEY, plan, call),
+    isLocked: true,
+    limits: ['conditions are not checked and not used, because the store would retain the scratch blob'],
+  };
+}
+
+/** Removes the blob with its versions, and old scratch blobs. If the store retains the blob, it leaves a note for later probes. */
+async function removeScratch(key: string, plan: DeletePlan, call: CallOptions): Promise<'gone' | 'retained'> {
+  const { account } = plan;
+  const failure =
+    (await tryDelete([{ key }], plan, call)) ?? (await tryDelete(await list(account, key, call), plan, call));
+  if (failure?.kind === 'OBJECT_LOCKED') {
+    await write(account, LOCK_NOTE_KEY, call).catch((error: unknown) => {
+      // Another probe has written the note, which now cannot be overwritten.
+      if (!(error instanceof ObjectStoreError) || error.kind !== 'OBJECT_LOCKED') throw error;
+    });
+    return 'retained';
+  }
+  if (failure !== undefined) throw failure;
+  if ((await list(account, key, call)).length > 0)
+    throw new ObjectStoreError(
+      'UNSUPPORTED',
+      undefined,
+      `${account.what('probing')}: a deleted blob is still listed`,
+    );
+  const staleMs = account.time.nowMs() - SCRATCH_STALE_MS;
+  const stale = (await list(account, SCRATCH_PREFIX, call)).filter(
+    ({ lastModifiedMs }) => lastModifiedMs < staleMs,
+  );
+  await tryDelete(stale, plan, call);
+  return 'gone';
+}
+
+/** P11. Without the store's time, the lifetime of a request at the store is unknown. */
+async function refusesExpired(key: string, plan: DeletePlan, call: CallOptions): Promise<boolean> {
+  if (plan.sign === undefined || !plan.account.time.isReported) return false;
+  const refusal = await tryDelete([{ key }], { ...plan, isSignedExpired: true }, call);
+  return refusal !== undefined && refusal.kind !== 'OBJECT_LOCKED';
+}
+
+/** Returns whether the blob got a version. */
+async function write(account: AzureAccount, key: string, call: CallOptions): Promise<boolean> {
+  const { versionId } = await account.request(`writing ${JSON.stringify(key)}`, call, (abort) =>
+    blobOf(account.container, key).upload('probe', 5, abort),
+  );
+  return versionId !== undefined;
+}
+
+async function list(
+  account: AzureAccount,
+  prefix: string,
+  call: CallOptions,
+): Promise<readonly VersionInfo[]> {
+  return (await listBlobs(account, { prefix, maxKeys: SAMPLE_KEYS }, true, call)).items;
+}
+
+/** Not every identity may ask for the kind of the account. With a hierarchical namespace, a folder shows as a blob. */
+async function refuseFolderBlob(account: AzureAccount, call: CallOptions): Promise<void> {
+  const folder = SCRATCH_PREFIX.slice(0, -1);
+  if ((await list(account, folder, call))[0]?.key === folder) throw hierarchical(account);
 }
 
 /** Returns the first refusal. Throws the failures that say nothing about the store's features. */

@@ -9,6 +9,7 @@ import {
   StorageSharedKeyCredential,
   type UserDelegationKey,
 } from '@azure/storage-blob';
+import { DELETE_EXPIRY_MS } from '../limits.js';
 import { ObjectStoreError, type CallOptions } from '../object-store.js';
 import { ONE_TRY, type AzureAccount } from './account.js';
 
@@ -16,6 +17,8 @@ import { ONE_TRY, type AzureAccount } from './account.js';
 const SAS_VERSION = '2020-12-06';
 /** Delete blobs, delete versions, and write, which the batch request around them needs. */
 const PERMISSIONS = 'wdx';
+/** An account with a SAS expiration policy refuses a SAS without a start. The start lies at least a minute in the past. */
+const SAS_SPAN_MS = 2 * DELETE_EXPIRY_MS;
 const KEY_LIFE_MS = 3_600_000;
 /** Longer than any delete lives. */
 const KEY_MARGIN_MS = 300_000;
@@ -25,29 +28,24 @@ export type Sign = (diesAtMs: number) => ContainerClient;
 
 export class Signer {
   readonly #account: AzureAccount;
-  #delegation: { readonly key: UserDelegationKey | undefined; readonly renewAtMs: number } | undefined;
+  #delegation: { readonly key: UserDelegationKey; readonly renewAtMs: number } | undefined;
 
   constructor(account: AzureAccount) {
     this.#account = account;
   }
 
-  /**
-   * Undefined: these credentials cannot sign. Only the probe may find that out (`isProbe`): the purger relies on the expiry that the
-   * last probe reported, so a later refusal is an error.
-   */
-  async ready(call: CallOptions, isProbe = false): Promise<Sign | undefined> {
+  /** Undefined: a SAS cannot sign. Throws ACCESS_DENIED if the identity gets no key. */
+  async ready(call: CallOptions): Promise<Sign | undefined> {
     const { config, service } = this.#account;
     if (config.credentials.kind === 'sas') return undefined;
     const { credential } = service;
     const key =
-      credential instanceof StorageSharedKeyCredential
-        ? credential
-        : await this.#delegationKey(call, isProbe);
-    if (key === undefined) return undefined;
+      credential instanceof StorageSharedKeyCredential ? credential : await this.#delegationKey(call);
     return (diesAtMs) => {
       const values = {
         containerName: config.container,
         permissions: ContainerSASPermissions.parse(PERMISSIONS),
+        startsOn: new Date(diesAtMs - SAS_SPAN_MS),
         expiresOn: new Date(diesAtMs),
         version: SAS_VERSION,
       };
@@ -63,11 +61,10 @@ export class Signer {
     };
   }
 
-  async #delegationKey(call: CallOptions, isProbe: boolean): Promise<UserDelegationKey | undefined> {
+  async #delegationKey(call: CallOptions): Promise<UserDelegationKey> {
     const { service, time } = this.#account;
     const nowMs = time.nowMs();
-    if (!isProbe && this.#delegation !== undefined && nowMs < this.#delegation.renewAtMs)
-      return this.#delegation.key;
+    if (this.#delegation !== undefined && nowMs < this.#delegation.renewAtMs) return this.#delegation.key;
     try {
       const key = await this.#account.request('getting a user delegation key', call, (abort) =>
         service.getUserDelegationKey(new Date(nowMs - KEY_MARGIN_MS), new Date(nowMs + KEY_LIFE_MS), abort),
@@ -76,8 +73,7 @@ export class Signer {
     } catch (error) {
       if (!(error instanceof ObjectStoreError) || error.kind !== 'ACCESS_DENIED') throw error;
       const remedy = "give Sexton's identity the role Storage Blob Delegator on the account";
-      if (!isProbe) throw new ObjectStoreError(error.kind, error.code, error.problem, { remedy });
-      this.#delegation = { key: undefined, renewAtMs: Infinity };
+      throw new ObjectStoreError(error.kind, error.code, error.problem, { remedy });
     }
     return this.#delegation.key;
   }

@@ -59,6 +59,8 @@ export class AzureStore implements ObjectStore {
   /** One at a time: a request gets its expiry when its turn comes, so that the wait does not shorten its life. */
   readonly #preparations = new Semaphore({ atOnceMax: 1, waitingMax: Infinity });
   #batches = true;
+  /** Whether deletes get an expiry. Undefined: not probed yet. Once it is true it stays, because the purger relies on it (P11). */
+  #signs: boolean | undefined;
 
   private constructor(account: AzureAccount) {
     this.description = describe(account.config);
@@ -73,8 +75,9 @@ export class AzureStore implements ObjectStore {
   }
 
   async probe(call: CallOptions): Promise<Capabilities> {
-    const { capabilities, batches } = await probe(this.#account, this.#signer, call);
-    this.#batches = batches;
+    const { capabilities, plan } = await probe(this.#account, this.#signer, this.#signs === true, call);
+    this.#batches = plan.batches;
+    this.#signs ||= plan.sign !== undefined;
     return capabilities;
   }
 
@@ -120,7 +123,7 @@ export class AzureStore implements ObjectStore {
   async prepareDelete(targets: readonly DeleteTarget[], call: PrepareDeleteOptions): Promise<PreparedDelete> {
     call.signal.throwIfAborted();
     const expiryMs = deleteExpiryMs(call.expiryMs);
-    const sign = await this.#signer.ready(call);
+    const sign = this.#signs === false ? undefined : await this.#signer.ready(call);
     const plan = { account: this.#account, sign, batches: this.#batches, expiryMs };
     return this.#inTurn(this.#preparations, call, () => prepareDelete(targets, plan));
   }

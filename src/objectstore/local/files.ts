@@ -179,6 +179,13 @@ export class LocalFiles {
     }
   }
 
+  /** Throws unless files can be written and deleted. It always uses one name, so that failures leave at most one file. */
+  async checkAccess(): Promise<void> {
+    const path = join(await this.home(), TEMPORARY_NAME, 'access');
+    await writeFile(path, '');
+    await unlink(path).catch(ignoreAbsent);
+  }
+
   /** Replaces the file of that name. With `createOnly`, throws PRECONDITION_FAILED if there is one. */
   async write(path: string, body: Uint8Array, createOnly: boolean): Promise<void> {
     const temporary = join(await this.home(), TEMPORARY_NAME, `${this.#instance}-${this.#temporaryCount++}`);

@@ -90,6 +90,7 @@ export class LocalStore implements ObjectStore {
       const mountPoints = await this.#mountPoints(files);
       const limits = mountPoints.map(({ path }) => `streams at the mount point ${path} cannot be purged`);
       try {
+        await files.checkAccess();
         await this.#tryScratch(files, call);
       } catch (error) {
         // Purges must start on a full disk, because they free it.

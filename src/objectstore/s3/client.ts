@@ -192,7 +192,10 @@ export class S3Calls {
         prefix: rule.Filter?.Prefix ?? rule.Filter?.And?.Prefix ?? rule.Prefix ?? '',
       }));
     } catch (error) {
-      if (error instanceof ObjectStoreError && error.code === 'NoSuchLifecycleConfiguration') return [];
+      if (!(error instanceof ObjectStoreError)) throw error;
+      // Garage answers 404 without a code. A missing bucket has one.
+      const isBare404 = error.kind === 'NO_SUCH_BUCKET' && error.code === undefined;
+      if (isBare404 || error.code === 'NoSuchLifecycleConfiguration') return [];
       throw error;
     }
   }

@@ -79,6 +79,13 @@ export function resolveS3Config(options: S3Options, env: Environment): S3Config 
       `${JSON.stringify(bucket)} is not a bucket name (letters, digits, '.', '-', '_'; at least 2)`,
     );
   }
+  // AWS reserves these suffixes for directory buckets and their access points.
+  if (/--xa?-s3$/.test(bucket)) {
+    throw configError(
+      'bucket',
+      `${bucket} is a directory bucket (S3 Express One Zone), which does not list keys in order; use a general purpose bucket`,
+    );
+  }
   const endpoint = withoutBucket(readEndpoint(options, env), bucket, options, env);
   const usesFips = readBoolean(env, 'AWS_USE_FIPS_ENDPOINT');
   // The FIPS endpoints of AWS need the bucket in the host name.

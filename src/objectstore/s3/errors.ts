@@ -60,6 +60,7 @@ const KIND_BY_CODE: Readonly<Record<string, StoreErrorKind>> = {
   NotImplemented: 'UNSUPPORTED',
   MethodNotAllowed: 'UNSUPPORTED',
   UnsupportedOperation: 'UNSUPPORTED',
+  InvalidObjectState: 'UNSUPPORTED',
 
   PreconditionFailed: 'PRECONDITION_FAILED',
   ConditionalRequestConflict: 'PRECONDITION_FAILED',
@@ -114,6 +115,8 @@ const REMEDY_BY_CODE: Readonly<Record<string, string>> = {
   TemporaryRedirect: 'the bucket is in another region or at another endpoint',
   AuthorizationHeaderMalformed: 'the configured region may be wrong',
   SignatureDoesNotMatch: 'the secret key may be wrong',
+  InvalidObjectState:
+    'the object is in an archive storage class: restore it, and keep metadata out of transition rules',
 };
 
 /** `status` 0: the error of one key inside a batch response. */

@@ -75,8 +75,9 @@ export async function requestPage(
   return new Answer(root, query.prefix, listings.plusMeans ?? ' ', malformed);
 }
 
+/** Google Cloud Storage spells the element with a hyphen, except with `list-type=2`. */
 function isEncoded(root: XmlElement): boolean {
-  return childText(root, 'EncodingType')?.toLowerCase() === 'url';
+  return (childText(root, 'EncodingType') ?? childText(root, 'Encoding-Type'))?.toLowerCase() === 'url';
 }
 
 /** The keys and folders of a page, as they are written. */

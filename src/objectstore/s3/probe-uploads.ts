@@ -67,7 +67,7 @@ async function listOwnUpload(
         const isScratch = typeof clearScratch(upload.key, SCRATCH_PREFIX) !== 'string'; // P13
         if (isScratch && upload.initiatedMs < staleMs) await calls.abortUpload(upload, aborting);
       }
-      return items[0];
+      return items.find((upload) => upload.key === key);
     }
     return undefined;
   } finally {

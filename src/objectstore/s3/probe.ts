@@ -7,8 +7,15 @@
  */
 import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
-import { ObjectStoreError, type CallOptions, type Capabilities } from '../object-store.js';
-import { SCRATCH_PREFIX } from '../reserved-keys.js';
+import {
+  ObjectStoreError,
+  type CallOptions,
+  type Capabilities,
+  type ListOptions,
+  type ObjectPage,
+} from '../object-store.js';
+import { checkListings, HARD_NAME, type Listings } from '../probe-listings.js';
+import { LOCK_NOTE_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
 import { ENCRYPTIONS, type S3Config } from './config.js';
 import { isRefusal, MFA_REMEDY } from './errors.js';
 import { listObjects, listUploads, listVersions, type UploadDialect } from './listing.js';
@@ -20,7 +27,7 @@ import {
   type DeleteProbe,
 } from './probe-deletes.js';
 import { findUploadDialect } from './probe-uploads.js';
-import { LOCK_NOTE_KEY, NO_VERSIONS } from './scratch.js';
+import { NO_VERSIONS } from './scratch.js';
 
 /** R2 and Google Cloud Storage accept one write to a key in a second. */
 export const SAME_KEY_WAIT_MS = 1_100;
@@ -36,11 +43,15 @@ export interface ProbeOptions extends DeleteProbe {
 
 type Versioning = Capabilities['versioning'];
 
-/** The checks that write no object. `versioning` is undefined if the bucket does not tell. */
-async function checkAccess(
-  options: ProbeOptions,
-  call: CallOptions,
-): Promise<{ readonly versioning: Versioning | undefined; readonly multipartUploads: boolean }> {
+interface Access {
+  /** Undefined: the bucket does not tell. */
+  readonly versioning: Versioning | undefined;
+  readonly listsVersions: boolean;
+  readonly multipartUploads: boolean;
+}
+
+/** The checks that write no object. */
+async function checkAccess(options: ProbeOptions, call: CallOptions): Promise<Access> {
   const { transport, scratch } = options;
   const firstKey = { prefix: SCRATCH_PREFIX, maxKeys: 1 };
   // The listing comes first, because it gives the best message for a missing or forbidden bucket.
@@ -58,14 +69,16 @@ async function checkAccess(
   const multipartUploads = await isSupported(listUploads(transport, firstKey, call));
   if (isVersioned) await mayDelete(options, `${scratch.prefix}absent`, 'null', call);
   await mayDelete(options, `${scratch.prefix}absent`, undefined, call);
-  return { versioning: listsVersions ? versioning : 'never', multipartUploads };
+  return { versioning: listsVersions ? versioning : 'never', listsVersions, multipartUploads };
 }
 
 export async function probe(options: ProbeOptions, call: CallOptions): Promise<Capabilities> {
   const { transport, dialect, scratch, config } = options;
-  const { multipartUploads, ...access } = await checkAccess(options, call);
+  const access = await checkAccess(options, call);
+  const { multipartUploads } = access;
   await scratch.findLock(call);
   const first = await findEncryption(options, call);
+  const limits = await checkFirstObject(options, access, first, call);
   await findDialect(options, first, call);
   const versioning =
     access.versioning ?? (await versioningByListing(options, scratch.isLocked ? LOCK_NOTE_KEY : first, call));
@@ -74,9 +87,10 @@ export async function probe(options: ProbeOptions, call: CallOptions): Promise<C
   const conditionalDelete = hasConditions && (await mayReadData(options, call));
   const requestExpiry = await honoursExpiry(options, call);
   const deleteBatchMax = await findBatchMax(options, config.deleteBatchMax, versioning !== 'never', call);
-  const limits = multipartUploads
-    ? await findUploadDialect(options, `${scratch.prefix}upload`, scratch.staleBeforeMs, call)
-    : ['the store cannot list unfinished uploads, and purges leave them'];
+  const uploadKey = `${scratch.prefix}upload/${HARD_NAME}`;
+  if (multipartUploads)
+    limits.push(...(await findUploadDialect(options, uploadKey, scratch.staleBeforeMs, call)));
+  else limits.push('the store cannot list unfinished uploads, and purges leave them');
   if (hasConditions && !conditionalDelete)
     limits.push('deletes have no condition, because that needs s3:GetObject for all objects');
   if (scratch.isLocked)
@@ -96,6 +110,28 @@ export async function probe(options: ProbeOptions, call: CallOptions): Promise<C
     clockErrorMs: transport.time.errorMs,
     limits,
   };
+}
+
+/** Checks the listings. A locked bucket has not stored `first`, but it still has that object of a probe that failed this check. */
+async function checkFirstObject(
+  { transport, scratch }: ProbeOptions,
+  { versioning, listsVersions }: Access,
+  first: string,
+  call: CallOptions,
+): Promise<string[]> {
+  const objects = (options: ListOptions): Promise<ObjectPage> => listObjects(transport, options, call);
+  const keys = scratch.isLocked
+    ? (await objects({ prefix: SCRATCH_PREFIX })).items.map(({ key }) => key)
+    : [first];
+  const base = keys.map((key) => /^.*\/first[^/]*\//.exec(key)?.[0]).find((each) => each !== undefined);
+  if (base === undefined) return [];
+  const listings: Listings = {
+    where: transport.where,
+    objects,
+    versions: listsVersions ? (options) => listVersions(transport, options, call) : undefined,
+    isVersioned: versioning === 'enabled' || versioning === 'suspended',
+  };
+  return checkListings(listings, base, call);
 }
 
 /** The fence that remains against a delete which a deposed leader sends late (P11). */
@@ -163,14 +199,14 @@ async function versioningByListing(
 /** Writes the first scratch object, and returns its key. A policy may deny every write that does not ask for an encryption. */
 async function findEncryption({ scratch, calls, config }: ProbeOptions, call: CallOptions): Promise<string> {
   try {
-    return await scratch.put('first', call);
+    return await scratch.put(`first/${HARD_NAME}`, call);
   } catch (denial) {
     if (!(denial instanceof ObjectStoreError) || denial.kind !== 'ACCESS_DENIED' || config.sse !== undefined)
       throw denial;
     for (const [index, sse] of ENCRYPTIONS.entries()) {
       if (sse === 'customer' && config.customerKey === undefined) continue;
       try {
-        const key = await scratch.put(`first-${index}`, call, sse);
+        const key = await scratch.put(`first-${index}/${HARD_NAME}`, call, sse);
         calls.sse = sse;
         return key;
       } catch (error) {

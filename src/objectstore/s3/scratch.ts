@@ -17,16 +17,13 @@ import {
   type Page,
   type StoreErrorKind,
 } from '../object-store.js';
-import { SCRATCH_PREFIX } from '../reserved-keys.js';
+import { LOCK_NOTE_KEY, SCRATCH_PREFIX, SCRATCH_STALE_MS } from '../reserved-keys.js';
 import type { S3Calls } from './client.js';
 import type { Encryption } from './config.js';
 import { listObjects, listVersions } from './listing.js';
 import type { S3Transport } from './transport.js';
 
-export const LOCK_NOTE_KEY = `${SCRATCH_PREFIX}locked`;
 const BODY = Buffer.from('probe\n');
-/** Scratch older than this belongs to a probe that died. */
-const STALE_MS = 10 * 60 * 1000;
 /** Limit on pages of old scratch objects that one probe removes. The next probe continues. */
 const CLEANED_PAGES_MAX = 10;
 /** The server has no versions that we can use: it does not support them, or does not allow us to list or delete them. */
@@ -58,7 +55,7 @@ export class Scratch {
 
   /** By the store's clock. */
   get staleBeforeMs(): number {
-    return this.#transport.time.nowMs() - STALE_MS;
+    return this.#transport.time.nowMs() - SCRATCH_STALE_MS;
   }
 
   /** Returns the key. */
@@ -100,22 +97,22 @@ export class Scratch {
     }
   }
 
-  /** Removes versions and markers if that is possible, otherwise current objects. Returns the keys that the store retains. */
+  /** Removes versions and markers, and then the objects that the listing of versions omits. Returns the keys that the store retains. */
   async #remove(prefix: string, isDue: (item: ObjectInfo) => boolean, call: CallOptions): Promise<string[]> {
-    const removeListed = async (list: List): Promise<string[]> => {
-      const retained: string[] = [];
+    const retained = new Set<string>();
+    const removeListed = async (list: List, skipped: ReadonlySet<string>): Promise<void> => {
       let pages = 0;
       for await (const { items } of listPages({ prefix }, (page) => list(this.#transport, page, call))) {
         for (const { key, versionId } of items.filter(isDue))
-          if (await this.#isRetained(key, versionId, call)) retained.push(key);
+          if (!skipped.has(key) && (await this.#isRetained(key, versionId, call))) retained.add(key);
         if (++pages === CLEANED_PAGES_MAX) break;
       }
-      return retained;
     };
-    return removeListed(listVersions).catch((error: unknown) => {
+    await removeListed(listVersions, new Set()).catch((error: unknown) => {
       if (!(error instanceof ObjectStoreError) || !NO_VERSIONS.has(error.kind)) throw error;
-      return removeListed(listObjects);
     });
+    await removeListed(listObjects, retained);
+    return [...retained];
   }
 
   /** Tries to delete it. */

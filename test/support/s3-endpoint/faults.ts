@@ -51,6 +51,10 @@ export interface Quirks {
   rawPlus?: boolean;
   /** Versions are listed as a `ListBucketResult` unless a header asks for the format of S3 (Google Cloud Storage). */
   nativeVersionListing?: boolean;
+  /** The element that says that the keys of versions are encoded. Google Cloud Storage has `Encoding-Type`. */
+  versionEncodingElement?: string;
+  /** Listings of versions are empty. */
+  omitVersions?: boolean;
   /** No `Date` header. */
   omitDate?: boolean;
 }

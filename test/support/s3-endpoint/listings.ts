@@ -30,7 +30,10 @@ function readParameters({ request, quirks, bucket }: Context, maxName = 'max-key
     ['Name', bucket.name],
     ['Prefix', encode(prefix)],
     ['Delimiter', delimiter === '' ? undefined : encode(delimiter)],
-    ['EncodingType', url ? 'url' : undefined],
+    [
+      (query.has('versions') ? quirks.versionEncodingElement : undefined) ?? 'EncodingType',
+      url ? 'url' : undefined,
+    ],
   ]);
   return {
     prefix: quirks.ignorePrefix === true ? '' : prefix,
@@ -186,7 +189,7 @@ export function listObjectVersions(context: Context): Answer {
   const before = (key: string): boolean =>
     compareKeys(key, parameters.prefix) < 0 ||
     (keyMarker !== undefined && compareKeys(key, keyMarker) < (versionMarker === '' ? 1 : 0));
-  if (!truncated) {
+  if (!truncated && context.quirks.omitVersions !== true) {
     outer: for (const [key, versions] of bucket.objects.from(before)) {
       if (!key.startsWith(parameters.prefix)) break;
       if (isHidden(context, key, parameters.prefix)) continue;

@@ -117,6 +117,24 @@ export function objectStoreContract(name: string, open: () => Promise<Subject>):
       expect(await all((page) => store.listVersions({ prefix: '', ...page }, call))).toEqual([]);
     });
 
+    it('can be probed by several callers at once', async () => {
+      for (const found of await Promise.all([store.probe(call), store.probe(call)]))
+        expect(found).toMatchObject(subject.capabilities);
+      expect(await keysOf('')).toEqual([]);
+    });
+
+    it('shows hard keys unchanged in every kind of listing, and continues after them', async () => {
+      const keys = ['hard/a=1 +%2B/x=1 +%', 'hard/a=1 +%2B/x=2 +%', 'hard/b=1 +%25/x'];
+      await put(keys);
+      const versions = await all((page) =>
+        store.listVersions({ prefix: 'hard/', ...onePerPage(), ...page }, call),
+      );
+      expect(versions.map(({ key }) => key)).toEqual(keys);
+      expect((await listPages({ prefix: 'hard/', maxKeys: 1 })).keys).toEqual(keys);
+      const folders = await listPages({ prefix: 'hard/', delimiter: '/', maxKeys: 1 });
+      expect(folders.prefixes).toEqual(['hard/a=1 +%2B/', 'hard/b=1 +%25/']);
+    });
+
     it('describes itself without a credential', () => {
       expect(store.description).not.toBe('');
       for (const secret of ['secret', 'password']) expect(store.description).not.toContain(secret);

@@ -6,13 +6,14 @@ import { S3Store } from '../../../src/objectstore/s3/store.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
+import type { Action } from '../../support/s3-endpoint/faults.js';
 import { s3Config } from './s3-subject.js';
 
 const rule = (status: string, prefix: string) =>
   `<Rule><Status>${status}</Status><Filter><Prefix>${prefix}</Prefix></Filter></Rule>`;
 
 /** `rules` undefined: the identity may not read them. */
-async function inspect(rules: string | undefined, query = '') {
+async function inspect(rules: string | undefined, query = '', lifecycle?: Action) {
   const endpoint = await S3Endpoint.start();
   endpoint.createBucket('logs');
   const answer =
@@ -23,7 +24,8 @@ async function inspect(rules: string | undefined, query = '') {
           status: 200,
           body: `<ReplicationConfiguration>${rules}</ReplicationConfiguration>`,
         } as const);
-  endpoint.onRequest = (request) => (request.query.has('replication') ? answer : undefined);
+  endpoint.onRequest = (request) =>
+    request.query.has('replication') ? answer : request.query.has('lifecycle') ? lifecycle : undefined;
   const config = s3Config(`${endpoint.storeUrl('logs')}&delete-batch-max=2${query}`, endpoint.environment);
   const store = new S3Store(config, { clock: systemClock, logger: silentLogger, sameKeyWaitMs: 0 });
   onTestFinished(() => store.close().then(() => endpoint.stop()));
@@ -58,3 +60,20 @@ it('says how to clear the warning where soft delete is the default', async () =>
     expect.stringContaining('add soft-delete=false'),
   ]);
 });
+
+it('says that soft delete is unknown, without a warning', async () => {
+  expect(JSON.stringify(judgeBucket('s3://logs', await inspect(''), undefined))).toContain(
+    'does not show whether soft delete',
+  );
+});
+
+it.each([
+  ['Garage without rules', 404, '', 0],
+  ['a server without the feature', 501, '', 0],
+  ['a refusal', 403, '<Error><Code>AccessDenied</Code></Error>', 1],
+])(
+  'warns of unknown lifecycle rules only if an operator can change that: %s',
+  async (_, status, body, count) => {
+    expect(problems(await inspect('', '', { kind: 'answer', status, body }))).toHaveLength(count);
+  },
+);

@@ -2,7 +2,9 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { resolveAzureConfig } from '../../../../src/objectstore/azure/config.js';
 import { AzureStore } from '../../../../src/objectstore/azure/store.js';
-import type { DeleteTarget } from '../../../../src/objectstore/object-store.js';
+import { azureError } from '../../../../src/objectstore/azure/errors.js';
+import { mayHaveVersions, type DeleteTarget } from '../../../../src/objectstore/object-store.js';
+import { failureOf } from '../../../../src/purge/failure.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { AzureEndpoint, refusal } from '../../../support/azure-endpoint.js';
 
@@ -132,4 +134,27 @@ it('says whether soft delete is on, or that it may not ask', async () => {
   expect(await store.retainedCopies(call)).toMatchObject({ softDelete: 'enabled' });
   endpoint.intercept = () => refusal(403, 'AuthorizationPermissionMismatch');
   expect(await store.retainedCopies(call)).toMatchObject({ softDelete: 'unknown' });
+});
+
+it('may have snapshots without versioning', async () => {
+  const capabilities = await store.probe(call);
+  expect([capabilities.versioning, mayHaveVersions(capabilities)]).toEqual(['never', true]);
+});
+
+it('blocks a purge with the remedy for a lease, which may never end', () => {
+  const error = azureError({ statusCode: 412, code: 'LeaseIdMissing' }, 'deleting');
+  expect(failureOf(error, 'deleteObjects', 'web/a', 'azure').message).toMatch(
+    /^object lock: break the lease/,
+  );
+});
+
+it.each([
+  ['AuthenticationRequiredError', 'network_error: Network request failed', 'TRANSIENT'],
+  ['AuthenticationRequiredError', 'temporarily_unavailable: AADSTS90033', 'TRANSIENT'],
+  ['CredentialUnavailableError', 'endpoints_resolution_error', 'TRANSIENT'],
+  ['AggregateAuthenticationError', 'ChainedTokenCredential authentication failed.', 'TRANSIENT'],
+  ['AuthenticationRequiredError', 'invalid_client: Error(s): 7000215', 'BAD_CREDENTIALS'],
+  ['AuthenticationRequiredError', 'unauthorized_client: Error(s): 700016', 'BAD_CREDENTIALS'],
+])('takes only a refusal of a token as final: %s, %s', (name, message, kind) => {
+  expect(azureError(Object.assign(new Error(message), { name }), 'listing').kind).toBe(kind);
 });

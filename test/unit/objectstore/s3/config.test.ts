@@ -8,7 +8,7 @@ import {
 } from '../../../../src/objectstore/object-store-url.js';
 import { openS3Account } from '../../../../src/objectstore/s3/account.js';
 import type { Environment } from '../../../../src/objectstore/settings.js';
-import type { S3Config } from '../../../../src/objectstore/s3/config.js';
+import { resolveS3Config, type S3Config } from '../../../../src/objectstore/s3/config.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 
@@ -222,3 +222,10 @@ describe('the address and the connection', () => {
     expect(attempt).not.toThrow('hunter2');
   });
 });
+
+it.each(['logs--use1-az4--x-s3', 'point--use1-az4--xa-s3'])(
+  'refuses the directory bucket %s by its name',
+  (bucket) => {
+    expect(() => resolveS3Config({ bucket, region: 'us-east-1' }, {})).toThrow('is a directory bucket');
+  },
+);

@@ -40,6 +40,7 @@ describe('an S3 error', () => {
     [403, 'XMinioInvalidAccessKey', '', 'BAD_CREDENTIALS'],
     [404, 'SomethingNew', '', 'INVALID'],
     [404, 'NoSuchConfiguration', '', 'INVALID'],
+    [403, 'InvalidObjectState', "The operation is not valid for the object's storage class", 'UNSUPPORTED'],
     [501, 'NotImplemented', '', 'UNSUPPORTED'],
     [405, 'MethodNotAllowed', '', 'UNSUPPORTED'],
     [405, '', '', 'UNSUPPORTED'],

@@ -32,7 +32,11 @@ const TWENTY_MINUTES_MS = 20 * 60_000;
 /** Variants that change the requests. probe.test.ts covers further server differences. */
 const VARIANTS: readonly Variant[] = [
   { name: 'as AWS does it' },
-  { name: 'versioned', versioned: true },
+  {
+    name: 'versioned, with the encoding of Google',
+    quirks: { versionEncodingElement: 'Encoding-Type' },
+    versioned: true,
+  },
   { name: 'Content-MD5 only', quirks: { requireMd5: true } },
   { name: 'at most 50 keys a batch', quirks: { batchMax: 50 }, capabilities: { deleteBatchMax: 50 } },
   {
