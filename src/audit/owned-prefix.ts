@@ -39,13 +39,14 @@ export async function ownedFindings(deps: OwnedPrefixDeps, stream: StreamRecord)
 }
 
 async function deletedFindings(
-  { lister, streamHook, ages }: OwnedPrefixDeps,
+  deps: OwnedPrefixDeps,
   stream: StreamRecord,
   narrowed: string,
 ): Promise<Finding[]> {
+  const { lister, streamHook, ages } = deps;
   const contents = new Contents(stream.prefix, lateAfterMs(stream, ages()));
   await contents.addAll(lister, narrowed);
-  streamHook?.listedDeleted(stream, contents);
+  await streamHook?.listedDeleted(stream, contents, deps);
   const findings = streamHook === undefined ? [] : [usage(stream, contents.everything.totals(), ages())];
   if (contents.late.isEmpty) return findings;
   const after = `newer than the tombstone of ${new Date(tombstoneOf(stream).deleteTimeMs).toISOString()}`;

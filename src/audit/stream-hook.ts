@@ -23,5 +23,5 @@ export interface StreamHook {
   /** Lists an ACTIVE stream in place of the audit. Undefined: there is no result, and no USAGE finding follows. */
   listActive(stream: StreamRecord, tools: HookTools): Promise<Pick<Totals, 'objects' | 'bytes'> | undefined>;
   /** Receives the audit's listing of a DELETED or PURGING stream. */
-  listedDeleted(stream: StreamRecord, contents: Contents): void;
+  listedDeleted(stream: StreamRecord, contents: Contents, tools: HookTools): Promise<void>;
 }

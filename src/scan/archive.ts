@@ -6,7 +6,16 @@ import { ObjectStoreError } from '../objectstore/object-store.js';
 import { parseOwnerMarker } from '../objectstore/owner-marker.js';
 import { OWNERSHIP_MARKER_KEY } from '../objectstore/reserved-keys.js';
 import { assertDefined } from '../shared/assert.js';
-import { decodeHead, decodePart, encodeHead, encodePart, PART_JSON_BYTES, UnusableFile } from './format.js';
+import {
+  decodeHead,
+  decodePart,
+  encodeHead,
+  encodePart,
+  PART_JSON_BYTES,
+  STATE_JSON_BYTES_MAX,
+  type Room,
+  UnusableFile,
+} from './format.js';
 import type { ScanDeps } from './options.js';
 import type { ScannedStream } from './report.js';
 import { NO_STATE, type ScanState } from './state.js';
@@ -99,10 +108,11 @@ export class ScanArchive {
   }
 
   async #read(key: string): Promise<ScanState> {
-    const { report, checkpoint, completeMs, failures } = await this.#readFile(key, decodeHead);
+    const { report, checkpoint, completeMs, failures, unfinished } = await this.#readFile(key, decodeHead);
+    const room = { bytes: STATE_JSON_BYTES_MAX };
     const parts = {
-      report: await this.#readParts(report?.parts ?? []),
-      checkpoint: await this.#readParts(checkpoint?.parts ?? []),
+      report: await this.#readParts(report?.parts ?? [], room),
+      checkpoint: await this.#readParts(checkpoint?.parts ?? [], room),
     };
     this.#parts = parts;
     return {
@@ -110,12 +120,14 @@ export class ScanArchive {
       checkpoint: checkpoint && withStreams(checkpoint, parts.checkpoint),
       completeMs,
       failures,
+      unfinished,
     };
   }
 
-  async #readParts(keys: readonly string[]): Promise<Part[]> {
+  async #readParts(keys: readonly string[], room: Room): Promise<Part[]> {
     const parts: Part[] = [];
-    for (const key of keys) parts.push({ key, streams: await this.#readFile(key, decodePart) });
+    for (const key of keys)
+      parts.push({ key, streams: await this.#readFile(key, (bytes) => decodePart(bytes, room)) });
     return parts;
   }
 

@@ -5,7 +5,7 @@
 import { DetailBudget, topFindings, topStreams } from './bounds.js';
 import { withPoint } from './history.js';
 import { forEachInTurns, type BucketScanDeps } from './options.js';
-import type { PreviousScan } from './previous-scan.js';
+import { recordOf, type PreviousScan } from './previous-scan.js';
 import type { ScannedStream, ScanReport } from './report.js';
 import { keyOf, type ScanResults } from './state.js';
 import { NO_USAGE, storedIn, withStream } from './tally.js';
@@ -54,9 +54,9 @@ async function mergeStreams(
   let { totals } = results;
   await forEachInTurns(deps, results.streams, addMeasured);
   await forEachInTurns(deps, previous.report?.streams ?? [], (entry) => {
-    if (merged.has(keyOf(entry)) || isPurged(deps, entry)) return;
+    if (merged.has(keyOf(entry)) || (recordOf(deps, entry)?.state ?? 'PURGED') === 'PURGED') return;
     if (isListed) {
-      // The audit does not meet a stream without objects.
+      // Its purge has removed all objects.
       addMeasured({ ...entry, scannedMs: atMs, usage: NO_USAGE, isDamaged: false, findings: [] });
       return;
     }
@@ -70,24 +70,24 @@ async function mergeStreams(
   return { streams, totals };
 }
 
-/** Also if the stream is forgotten. */
-function isPurged({ catalog }: BucketScanDeps, entry: ScannedStream): boolean {
-  const stream = catalog.stream(entry.incarnation);
-  return stream === undefined || keyOf(stream) !== keyOf(entry) || stream.state === 'PURGED';
-}
-
 /** The lists are cut, so the two totals cannot be merged exactly. The larger one is a lower bound of the truth. */
 function withEarlierFindings(report: ScanReport, earlier: ScanReport, countMax: number): ScanReport {
   const { totals, prefixFindings } = report;
   const missing = earlier.prefixFindings.filter(
     ({ kind, prefix }) => !prefixFindings.some((each) => each.kind === kind && each.prefix === prefix),
   );
-  const larger = (part: 'residue' | 'unknown') =>
-    earlier.totals[part].objects > totals[part].objects ? earlier.totals : totals;
+  const larger = (part: 'residue' | 'unknown' | 'internal') =>
+    (earlier.totals[part]?.objects ?? 0) > (totals[part]?.objects ?? 0) ? earlier.totals : totals;
   const { residue, residuePrefixes } = larger('residue');
   return {
     ...report,
-    totals: { ...totals, residue, residuePrefixes, unknown: larger('unknown').unknown },
+    totals: {
+      ...totals,
+      residue,
+      residuePrefixes,
+      unknown: larger('unknown').unknown,
+      internal: larger('internal').internal,
+    },
     prefixFindings: topFindings([...prefixFindings, ...missing], countMax),
   };
 }

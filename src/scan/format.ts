@@ -13,13 +13,20 @@ import type { Checkpoint, ScanState } from './state.js';
 const VERSION = 1;
 /** A part is closed at this size of its JSON. It then fits into one request and takes a few milliseconds. */
 export const PART_JSON_BYTES = 512 * 1024;
-const JSON_BYTES_MAX = 16 * 1024 * 1024;
+/** The node parses a file in one turn of its event loop. A part and its last entry stay far below this. */
+const JSON_BYTES_MAX = 4 * 1024 * 1024;
+/** All parts of one state. */
+export const STATE_JSON_BYTES_MAX = 256 * 1024 * 1024;
 
 type WithParts<T> = Omit<T, 'streams'> & { readonly parts: readonly string[] };
 
 export interface Head extends Omit<ScanState, 'report' | 'checkpoint'> {
   readonly report: WithParts<ScanReport> | undefined;
   readonly checkpoint: WithParts<Checkpoint> | undefined;
+}
+
+export interface Room {
+  bytes: number;
 }
 
 /** The message completes the sentence "The file …". */
@@ -41,22 +48,25 @@ export function decodeHead(bytes: Uint8Array): Head {
   return decode(bytes, HEAD) as Head;
 }
 
-/** Throws {@link UnusableFile}. */
-export function decodePart(bytes: Uint8Array): readonly ScannedStream[] {
-  return decode(bytes, listOf(STREAM)) as readonly ScannedStream[];
+/** Takes the size of the JSON from `room`. Throws {@link UnusableFile}. */
+export function decodePart(bytes: Uint8Array, room?: Room): readonly ScannedStream[] {
+  return decode(bytes, listOf(STREAM), room) as readonly ScannedStream[];
 }
 
 function encode(json: string): Uint8Array {
   return gzipSync(`{"version":${VERSION},"content":${json}}`, { level: 1 });
 }
 
-function decode(bytes: Uint8Array, isValid: Rule): unknown {
+function decode(bytes: Uint8Array, isValid: Rule, room: Room = { bytes: Infinity }): unknown {
   let file: unknown;
   try {
-    file = JSON.parse(gunzipSync(bytes, { maxOutputLength: JSON_BYTES_MAX }).toString());
+    const json = gunzipSync(bytes, { maxOutputLength: JSON_BYTES_MAX });
+    room.bytes -= json.length;
+    file = JSON.parse(json.toString());
   } catch (error) {
     throw new UnusableFile(`is damaged: ${errorText(error)}`);
   }
+  if (room.bytes < 0) throw new UnusableFile('is more than the results of a scan can hold');
   const { version, content } = isRecord(file) ? file : {};
   if (typeof version === 'number' && version > VERSION)
     throw new UnusableFile(`has format ${version}, and this version reads format ${VERSION}`);
@@ -174,4 +184,5 @@ const HEAD = recordOf<Head>({
   ),
   completeMs: optional(time),
   failures: optional(recordOf<Head['failures']>({ count, lastMs: time, reason: text })),
+  unfinished: optional(recordOf<Head['unfinished']>({ count, lastMs: time })),
 });

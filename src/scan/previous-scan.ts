@@ -1,7 +1,14 @@
 /** The report of the scan before this one, with its entries by stream. */
+import type { StreamRecord } from '../catalog/types.js';
 import { forEachInTurns, type BucketScanDeps } from './options.js';
 import type { ScannedStream, ScanReport, StreamId } from './report.js';
 import { keyOf } from './state.js';
+
+/** Undefined: the stream is forgotten. */
+export function recordOf({ catalog }: BucketScanDeps, entry: StreamId): StreamRecord | undefined {
+  const stream = catalog.stream(entry.incarnation);
+  return stream !== undefined && keyOf(stream) === keyOf(entry) ? stream : undefined;
+}
 
 export class PreviousScan {
   readonly report: ScanReport | undefined;

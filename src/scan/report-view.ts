@@ -10,6 +10,7 @@ type State = StreamRecord['state'];
 interface Followed {
   readonly entry: ScannedStream;
   state: State;
+  isHeld: boolean;
   purged: Amount;
 }
 
@@ -35,7 +36,7 @@ export class ReportView {
     const { cluster } = deps;
     this.#unsubscribe = cluster.onStreamChanged((record) => this.#update(record));
     await forEachInTurns(deps, this.report?.streams ?? [], (entry) => {
-      this.#streams.set(keyOf(entry), { entry, state: 'PURGED', purged: NOTHING });
+      this.#streams.set(keyOf(entry), { entry, state: 'PURGED', isHeld: false, purged: NOTHING });
       this.#update(cluster.stream(entry.incarnation));
       if (entry.isDamaged) this.#damaged.push(entry);
       if (entry.purged !== undefined) this.#otherDeleted = less(this.#otherDeleted, entry.usage);
@@ -54,9 +55,12 @@ export class ReportView {
     return this.#streams.get(keyOf(id))?.state ?? 'PURGED';
   }
 
-  /** Damage ends with its stream. */
+  /** Damage ends with the delete of its stream, unless the stream is held. */
   damagedStreams(): readonly ScannedStream[] {
-    return this.#damaged.filter((entry) => this.stateOf(entry) === 'ACTIVE');
+    return this.#damaged.filter((entry) => {
+      const followed = this.#streams.get(keyOf(entry));
+      return followed?.state === 'ACTIVE' || (followed?.isHeld === true && followed.state !== 'PURGED');
+    });
   }
 
   willFree(id: StreamId): Amount | undefined {
@@ -75,6 +79,7 @@ export class ReportView {
     const followed = record && this.#streams.get(keyOf(record));
     if (record === undefined || followed === undefined) return;
     followed.state = record.state;
+    followed.isHeld = record.hold !== undefined;
     followed.purged = purgedOf(record);
   }
 }

@@ -2,14 +2,15 @@
  * One scan: it reads a bucket and a list of streams, and returns findings. It is an audit of the whole bucket in which each
  * stream is listed once, for its check and its size.
  */
-import { audit } from '../audit/audit.js';
+import { agesAt, audit, openLister, type AuditDeps } from '../audit/audit.js';
 import type { AuditSummary } from '../audit/findings.js';
+import type { StreamRecord } from '../catalog/types.js';
 import { assertDefined } from '../shared/assert.js';
 import { concludeScan } from './conclusion.js';
-import type { BucketScanDeps } from './options.js';
-import { PreviousScan } from './previous-scan.js';
+import { forEachInTurns, type BucketScanDeps } from './options.js';
+import { PreviousScan, recordOf } from './previous-scan.js';
 import type { ScanReport, ScanTotals } from './report.js';
-import type { Checkpoint, ScanResults } from './state.js';
+import { keyOf, type Checkpoint, type ScanResults } from './state.js';
 import { StreamResults } from './stream-results.js';
 import { ScanTally } from './tally.js';
 
@@ -31,11 +32,12 @@ export async function scanBucket(
   const tally = new ScanTally(from, limits, (stream) => previous.stream(stream) !== undefined);
   const streamHook = new StreamResults(deps, previous);
   const pace = { unitsAtOnce: limits.prefixesAtOnce, requestsPerSecondMax: settings.requestsPerSecondMax };
+  const auditDeps = { store, catalog, clusterId, clock, random, limits: pace, streamHook };
   let { resumeToken } = from;
   let savedMs = clock.monotonicMs();
   let summary: AuditSummary | undefined;
   for await (const item of audit(
-    { store, catalog, clusterId, clock, random, limits: pace, streamHook },
+    auditDeps,
     { prefix: '', minimumAgeMs: limits.residueAgeMs, includeUsage: true, resumeToken },
     signal,
   )) {
@@ -57,5 +59,42 @@ export async function scanBucket(
     savedMs = clock.monotonicMs();
   }
   const { complete, incompleteReason, requestsMade } = assertDefined(summary, 'an audit without a summary');
-  return concludeScan(deps, previous, tally.results(requestsMade), complete ? undefined : incompleteReason);
+  if (!complete) return concludeScan(deps, previous, tally.results(requestsMade), incompleteReason);
+  const emptied = await checkEmptied(deps, auditDeps, previous, tally);
+  return concludeScan(
+    deps,
+    previous,
+    tally.results(requestsMade + emptied.requestsMade),
+    emptied.unlistedReason,
+  );
+}
+
+/** The audit does not meet a stream without objects. If the last scan did, the check must say what became of them. */
+async function checkEmptied(
+  deps: BucketScanDeps,
+  auditDeps: AuditDeps & { readonly streamHook: StreamResults },
+  previous: PreviousScan,
+  tally: ScanTally,
+): Promise<{ readonly requestsMade: number; readonly unlistedReason: string | undefined }> {
+  const { clock, signal } = deps;
+  const met = new Set(tally.results(0).streams.map(keyOf));
+  const emptied: StreamRecord[] = [];
+  await forEachInTurns(deps, previous.report?.streams ?? [], (entry) => {
+    const stream = met.has(keyOf(entry)) ? undefined : recordOf(deps, entry);
+    if (stream?.state === 'ACTIVE' || stream?.state === 'DELETED') emptied.push(stream);
+  });
+  if (emptied.length === 0) return { requestsMade: 0, unlistedReason: undefined };
+  const { lister, capabilities } = await openLister(auditDeps, signal);
+  let unlistedReason: string | undefined;
+  const tools = {
+    lister,
+    ages: () => agesAt(clock, capabilities, 0),
+    incomplete: (reason: string) => void (unlistedReason ??= reason),
+    signal,
+  };
+  for (const stream of emptied) {
+    const result = await auditDeps.streamHook.check(stream, tools);
+    if (result !== undefined) tally.addStream(result);
+  }
+  return { requestsMade: lister.counts.requestsMade, unlistedReason };
 }

@@ -1,13 +1,15 @@
 /**
  * The scans of one leader. It reads the stored state, scans when a scan is due or requested, and stores what it finds.
  * The state in memory is what counts: if the bucket cannot keep it, scans go on, and the status says so.
+ *
+ * A scan only reads the bucket and the catalog. Even a bug in it therefore fails the scan, and never the member.
  */
 import { ObjectStoreError } from '../objectstore/object-store.js';
 import { abortable } from '../shared/abort.js';
 import { backoffMs } from '../shared/backoff.js';
 import { delay } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
-import { isUnrecoverable } from '../shared/fatal.js';
+import { FatalError } from '../shared/fatal.js';
 import { WakeUp } from '../shared/wake-up.js';
 import { scanAlarms, type ScanAlarm } from './alarms.js';
 import { isBucketMarked, ScanArchive } from './archive.js';
@@ -25,7 +27,7 @@ import type {
 } from './report.js';
 import { scanBucket } from './scan-bucket.js';
 import { limitsWithin, untilNextScanMs } from './schedule.js';
-import { NO_STATE, type ScanState } from './state.js';
+import { allFailures, NO_STATE, type ScanState } from './state.js';
 import { SCAN_PREFIX } from './stored-files.js';
 import { noResults, storedIn } from './tally.js';
 
@@ -43,8 +45,9 @@ export class Scanner implements Scans {
   readonly #archive: ScanArchive;
   readonly #wakeUp: WakeUp;
   readonly #termStartMs: number;
-  readonly #firstLoad: Promise<void>;
+  #loading: Promise<void> | undefined;
   #state = NO_STATE;
+  /** What readers see. It never returns to an earlier scan. */
   #view = new ReportView();
   #isLoading = true;
   /** The number that was promised to a caller of {@link scanNow}. */
@@ -59,10 +62,9 @@ export class Scanner implements Scans {
     this.#archive = new ScanArchive(this.#deps);
     this.#wakeUp = new WakeUp(deps.clock);
     this.#termStartMs = deps.clock.monotonicMs();
-    this.#firstLoad = this.#load();
     this.done = this.#run()
       .catch((error: unknown) => {
-        if (!deps.signal.aborted || isUnrecoverable(error)) throw error;
+        if (!deps.signal.aborted || error instanceof FatalError) throw error;
       })
       .finally(() => this.#view.close());
   }
@@ -70,14 +72,16 @@ export class Scanner implements Scans {
   status(): ScanStatus {
     const { clock, settings } = this.#deps;
     const waitMs = this.#waitMs();
+    // One change of the leader is normal, and a caller who waits for the scan asks again.
+    const failures = this.#state.unfinished?.count === 1 ? this.#state.failures : allFailures(this.#state);
     return {
       everyMs: settings.everyMs,
       isLoading: this.#isLoading,
       running: this.#running,
       nextMs:
         this.#running !== undefined || waitMs === Infinity ? undefined : Math.round(clock.wallMs() + waitMs),
-      failures: this.#state.failures?.count ?? 0,
-      lastFailure: this.#state.failures?.reason,
+      failures: failures?.count ?? 0,
+      lastFailure: failures?.reason,
       storeProblem: this.#storeProblem,
     };
   }
@@ -103,8 +107,9 @@ export class Scanner implements Scans {
   }
 
   async scanNow(): Promise<number> {
-    await abortable(this.#firstLoad, this.#deps.signal);
-    this.#requestedNumber ??= (this.#running?.number ?? this.#state.report?.number ?? 0) + 1;
+    // The number must be above that of the stored report. Nothing is loaded between this promise and its scan.
+    if (this.#running === undefined) await abortable(this.#loadIfNeeded(), this.#deps.signal);
+    this.#requestedNumber ??= this.#nextNumber();
     this.#wakeUp.notify();
     return this.#requestedNumber;
   }
@@ -114,42 +119,53 @@ export class Scanner implements Scans {
     return this.#state.completeMs;
   }
 
-  /** Those that are still ACTIVE. */
+  /** Those that are ACTIVE or held. */
   damagedStreams(): readonly ScannedStream[] {
     return this.#view.damagedStreams();
   }
 
   alarms(): readonly ScanAlarm[] {
     const { everyMs } = this.#deps.settings;
-    return scanAlarms({ state: this.#state, damaged: this.damagedStreams(), everyMs, ...this.#times() });
+    const state = { ...this.#state, failures: allFailures(this.#state) };
+    return scanAlarms({ state, damaged: this.damagedStreams(), everyMs, ...this.#times() });
   }
 
   async #run(): Promise<void> {
     const { signal } = this.#deps;
-    await this.#firstLoad;
     while (!signal.aborted) {
+      await this.#loadIfNeeded();
       const waitMs = this.#waitMs();
-      if (waitMs === 0) {
-        await this.#scan();
-        continue;
-      }
-      await this.#wakeUp.wait(this.#archive.isLoaded ? waitMs : Math.min(waitMs, RELOAD_MS), signal);
-      if (!this.#archive.isLoaded) await this.#load();
+      if (waitMs === 0) await this.#scan();
+      else await this.#wakeUp.wait(this.#archive.isLoaded ? waitMs : Math.min(waitMs, RELOAD_MS), signal);
     }
+  }
+
+  #loadIfNeeded(): Promise<void> {
+    if (!this.#archive.isLoaded && this.#requestedNumber === undefined)
+      this.#loading ??= this.#load().finally(() => (this.#loading = undefined));
+    return this.#loading ?? Promise.resolve();
   }
 
   async #load(): Promise<void> {
     const stored = await this.#useStore('earlier results cannot be read from', () => this.#archive.load());
     if (stored !== undefined) {
-      const own = this.#state;
       const isOfThisCatalog = stored.checkpoint?.clusterUid === this.#deps.clusterUid();
-      const checkpoint = isOfThisCatalog ? stored.checkpoint : undefined;
-      // A scan that ran before the state could be read has no history, and is repeated.
-      if (stored.report !== undefined || own.report === undefined)
-        await this.#adopt({ ...stored, checkpoint });
+      const state = { ...stored, checkpoint: isOfThisCatalog ? stored.checkpoint : undefined };
+      if (this.#view.report === undefined) await this.#adopt(state);
+      else if (stored.report !== undefined) {
+        // A scan that ran before the state could be read has no history, and is repeated.
+        this.#state = state;
+        this.#requestedNumber = this.#nextNumber();
+      }
     }
     if (stored !== undefined || this.#isLoading) this.#plan();
     this.#isLoading = false;
+  }
+
+  #nextNumber(): number {
+    return (
+      Math.max(...[this.#running, this.#state.report, this.#view.report].map((scan) => scan?.number ?? 0)) + 1
+    );
   }
 
   async #scan(): Promise<void> {
@@ -159,8 +175,7 @@ export class Scanner implements Scans {
     if (this.#requestedNumber !== undefined) this.#state = { ...this.#state, checkpoint: undefined };
     const { report: last, checkpoint } = this.#state;
     const from =
-      checkpoint ??
-      noResults(Math.max(this.#requestedNumber ?? 0, (last?.number ?? 0) + 1), deps.clock.wallMs());
+      checkpoint ?? noResults(Math.max(this.#requestedNumber ?? 0, this.#nextNumber()), deps.clock.wallMs());
     this.#requestedNumber = undefined;
     const { number, startMs } = from;
     const progressed = (totals: ScanTotals): void => {
@@ -171,20 +186,26 @@ export class Scanner implements Scans {
     logger.info({ event: 'scan.begun', number, isResumed: checkpoint !== undefined }, 'scanning the bucket');
     try {
       await isBucketMarked(deps);
+      const unfinished = { count: (this.#state.unfinished?.count ?? 0) + 1, lastMs: deps.clock.wallMs() };
+      await this.#save({ ...this.#state, unfinished });
       const { cluster } = deps;
       const catalog = { ...deps.catalog, stream: (incarnation: number) => cluster.stream(incarnation) };
       const report = await scanBucket({ ...deps, catalog, clusterId: cluster.clusterId }, last, from, {
         progressed,
         reached: async (reached) => {
-          this.#state = { ...this.#state, checkpoint: { ...reached, clusterUid: deps.clusterUid() } };
+          this.#state = {
+            ...this.#state,
+            unfinished: undefined,
+            checkpoint: { ...reached, clusterUid: deps.clusterUid() },
+          };
           await this.#save();
         },
       });
       await this.#finish(report);
     } catch (error) {
-      if (signal.aborted || isUnrecoverable(error)) throw error;
+      if (signal.aborted || error instanceof FatalError) throw error;
       const cause = errorText(error);
-      this.#state = { ...this.#state, failures: this.#oneMoreFailure(cause) };
+      this.#state = { ...this.#state, unfinished: undefined, failures: this.#oneMoreFailure(cause) };
       metrics.scanEnded('failed');
       logger.warn({ event: 'scan.failed', number, cause }, 'a scan of the bucket failed');
     }
@@ -201,7 +222,7 @@ export class Scanner implements Scans {
       cause === undefined
         ? { completeMs: report.endMs, failures: undefined }
         : { completeMs: this.#state.completeMs, failures: this.#oneMoreFailure(cause) };
-    await this.#adopt({ report, checkpoint: undefined, ...outcome });
+    await this.#adopt({ report, checkpoint: undefined, unfinished: undefined, ...outcome });
     metrics.scanEnded(cause === undefined ? 'complete' : 'incomplete');
     const { streams, damagedStreams, residuePrefixes } = totals;
     const counts = {
@@ -227,7 +248,7 @@ export class Scanner implements Scans {
   }
 
   #oneMoreFailure(reason: string): ScanState['failures'] {
-    const count = (this.#state.failures?.count ?? 0) + 1;
+    const count = (allFailures(this.#state)?.count ?? 0) + 1;
     return { count, lastMs: this.#deps.clock.wallMs(), reason: reason.slice(0, REASON_LENGTH_MAX) };
   }
 
@@ -247,10 +268,10 @@ export class Scanner implements Scans {
   }
 
   /** Returns whether the bucket has the state now. */
-  async #save(): Promise<boolean> {
+  async #save(state = this.#state): Promise<boolean> {
     if (!this.#archive.isLoaded) return false;
     const problem = 'results are only in the memory of the leader, because they cannot be written to';
-    return (await this.#useStore(problem, () => this.#archive.save(this.#state).then(() => true))) ?? false;
+    return (await this.#useStore(problem, () => this.#archive.save(state).then(() => true))) ?? false;
   }
 
   /** Undefined: it failed, and the status and the log say so. */
@@ -262,7 +283,7 @@ export class Scanner implements Scans {
         this.#storeProblem = undefined;
         return result;
       } catch (error) {
-        if (signal.aborted || isUnrecoverable(error)) throw error;
+        if (signal.aborted || error instanceof FatalError) throw error;
         if (!isTemporary(error) || tries === STORE_TRIES_MAX) {
           const message = `${problem} ${SCAN_PREFIX}`;
           const cause = errorText(error);

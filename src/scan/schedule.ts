@@ -1,6 +1,6 @@
 /** When the next scan is due. The stored state decides, so the rhythm survives a change of the leader. Pure. */
 import { MINUTE_MS, type ScanLimits, type ScanSettings } from './options.js';
-import type { ScanState } from './state.js';
+import { allFailures, type ScanState } from './state.js';
 
 /** A scan that always fails at its end costs as much as a complete one. The wait therefore grows quickly. */
 const RETRY_INITIAL_MS = 10 * MINUTE_MS;
@@ -20,10 +20,12 @@ export function limitsWithin(limits: ScanLimits, { everyMs = Infinity }: ScanSet
 
 /** Infinity: no scan is planned. `ledForMs`: the age of the term. */
 export function untilNextScanMs(
-  { report, checkpoint, failures }: ScanState,
+  state: ScanState,
   { settings: { everyMs }, limits }: { readonly settings: ScanSettings; readonly limits: ScanLimits },
   { nowMs, ledForMs }: { readonly nowMs: number; readonly ledForMs: number },
 ): number {
+  const { report, checkpoint } = state;
+  const failures = allFailures(state);
   const settlingMs = (checkpoint === undefined ? limits.startDelayMs : limits.resumeDelayMs) - ledForMs;
   if (everyMs === undefined)
     return checkpoint === undefined || failures !== undefined ? Infinity : Math.max(0, settlingMs);

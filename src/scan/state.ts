@@ -29,6 +29,8 @@ export interface ScanState {
   readonly completeMs: number | undefined;
   /** The scans since then. Undefined: none. */
   readonly failures: { readonly count: number; readonly lastMs: number; readonly reason: string } | undefined;
+  /** Attempts in a row that began, and neither ended nor reached a checkpoint. Each is stored before it begins. */
+  readonly unfinished: { readonly count: number; readonly lastMs: number } | undefined;
 }
 
 export const NO_STATE: ScanState = {
@@ -36,7 +38,15 @@ export const NO_STATE: ScanState = {
   checkpoint: undefined,
   completeMs: undefined,
   failures: undefined,
+  unfinished: undefined,
 };
+
+/** An attempt that never ended counts as a failure: it may have ended its leader, and would end the next one. */
+export function allFailures({ failures, unfinished }: ScanState): ScanState['failures'] {
+  if (unfinished === undefined) return failures;
+  const reason = 'the leader stopped or was replaced during the scan';
+  return { count: (failures?.count ?? 0) + unfinished.count, lastMs: unfinished.lastMs, reason };
+}
 
 /** A catalog that was restored or created anew can give an incarnation to another stream. */
 export function keyOf({ tenant, name, incarnation }: StreamId): string {

@@ -2,6 +2,7 @@
 import type { Contents } from '../audit/contents.js';
 import type { HookTools, StreamHook } from '../audit/stream-hook.js';
 import type { StreamRecord } from '../catalog/types.js';
+import { liveFormatOf } from '../check/check-stream.js';
 import { containedCheck, type ContainedDeps } from '../check/contained-check.js';
 import { assertDefined } from '../shared/assert.js';
 import { WeightedSemaphore } from '../shared/weighted-semaphore.js';
@@ -32,6 +33,31 @@ export class StreamResults implements StreamHook {
   }
 
   async listActive(stream: StreamRecord, tools: HookTools): Promise<Amount | undefined> {
+    const result = await this.check(stream, tools);
+    if (result === undefined) return undefined;
+    this.#waiting.set(stream.incarnation, result);
+    const { objects, bytes } = result.entry.usage;
+    return { objects, bytes };
+  }
+
+  async listedDeleted(stream: StreamRecord, { everything, old }: Contents, tools: HookTools): Promise<void> {
+    // It may be undeleted or held, so its data still counts.
+    const isChecked = stream.state === 'DELETED' && liveFormatOf(stream) !== undefined;
+    const checked = isChecked ? await this.check(stream, tools) : undefined;
+    const { objects, bytes } = everything.totals();
+    const before = this.#previous.stream(stream);
+    const standing = isChecked ? before : undefined;
+    const entry = this.#entryOf(stream, {
+      usage: { objects, bytes, oldVersions: old.objects, oldVersionBytes: old.totals().bytes },
+      isDamaged: standing?.isDamaged ?? false,
+      findings: standing?.findings ?? [],
+      memo: before?.memo,
+    });
+    this.#waiting.set(stream.incarnation, checked ?? { entry, manifestsRead: 0, unreadReason: undefined });
+  }
+
+  /** Undefined: the stream could not be listed. */
+  async check(stream: StreamRecord, tools: HookTools): Promise<StreamResult | undefined> {
     const before = this.#previous.stream(stream);
     const check = await this.#checks.run(1, tools.signal, () =>
       containedCheck(this.#checkDeps(tools), stream, before?.memo),
@@ -49,26 +75,11 @@ export class StreamResults implements StreamHook {
     const { objects, bytes, oldVersions, oldVersionBytes } = check.usage;
     const entry = this.#entryOf(stream, {
       usage: { objects, bytes, oldVersions, oldVersionBytes },
-      purged: undefined,
       isDamaged: standing?.isDamaged === true || check.findings.some(({ severity }) => severity === 'DAMAGE'),
       findings: [...earlier, ...check.findings],
       memo: check.memo,
     });
-    this.#waiting.set(stream.incarnation, { entry, manifestsRead: check.manifestsRead, unreadReason });
-    return { objects, bytes };
-  }
-
-  listedDeleted(stream: StreamRecord, { everything, old }: Contents): void {
-    const { objects, bytes } = everything.totals();
-    const entry = this.#entryOf(stream, {
-      usage: { objects, bytes, oldVersions: old.objects, oldVersionBytes: old.totals().bytes },
-      purged: purgedOf(stream),
-      isDamaged: false,
-      findings: [],
-      // The stream may be undeleted.
-      memo: this.#previous.stream(stream)?.memo,
-    });
-    this.#waiting.set(stream.incarnation, { entry, manifestsRead: 0, unreadReason: undefined });
+    return { entry, manifestsRead: check.manifestsRead, unreadReason };
   }
 
   /** For the stream of a USAGE finding. */
@@ -79,10 +90,21 @@ export class StreamResults implements StreamHook {
   }
 
   #entryOf(
-    { tenant, name, incarnation, prefix }: StreamRecord,
-    found: Pick<ScannedStream, 'usage' | 'purged' | 'isDamaged' | 'findings' | 'memo'>,
+    stream: StreamRecord,
+    found: Pick<ScannedStream, 'usage' | 'isDamaged' | 'findings' | 'memo'>,
   ): ScannedStream {
-    return { tenant, name, incarnation, prefix, scannedMs: this.#deps.clock.wallMs(), ...found, history: [] };
+    const { tenant, name, incarnation, prefix } = stream;
+    const purged = stream.state === 'ACTIVE' ? undefined : purgedOf(stream);
+    return {
+      tenant,
+      name,
+      incarnation,
+      prefix,
+      scannedMs: this.#deps.clock.wallMs(),
+      purged,
+      ...found,
+      history: [],
+    };
   }
 
   #checkDeps({ lister, ages, signal }: HookTools): ContainedDeps {

@@ -1,5 +1,6 @@
 /** Adds up the results of a running scan, in limited memory. Pure. */
 import type { Finding } from '../audit/findings.js';
+import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import { addCounts } from '../objectstore/store-numbers.js';
 import { DetailBudget, topFindings, topStreams } from './bounds.js';
 import { NOTHING, sumOf, type Amount } from './history.js';
@@ -36,14 +37,14 @@ export function withStream(totals: ScanTotals, { usage, purged, isDamaged }: Sca
       oldVersions: addCounts(before.oldVersions, usage.oldVersions),
       oldVersionBytes: addCounts(before.oldVersionBytes, usage.oldVersionBytes),
     },
-    streams: totals.streams + 1,
+    streams: totals.streams + Number(usage.objects > 0),
     damagedStreams: totals.damagedStreams + Number(isDamaged),
   };
 }
 
 /** Everything that a scan counts. */
-export function storedIn({ live, deleted, unknown, residue }: ScanTotals): Amount {
-  return sumOf([live, deleted, unknown, residue]);
+export function storedIn({ live, deleted, unknown, internal = NOTHING, residue }: ScanTotals): Amount {
+  return sumOf([live, deleted, unknown, internal, residue]);
 }
 
 export class ScanTally {
@@ -87,14 +88,17 @@ export class ScanTally {
     const { kind, prefix, objects, bytes, leftover, tooYoung, note } = finding;
     // Late objects are counted with their stream, and its purge removes them.
     const isResidue = leftover && !tooYoung && kind !== 'LATE_OBJECTS';
-    const { residue, residuePrefixes, unknown } = this.#totals;
+    const { residue, residuePrefixes } = this.#totals;
     if (isResidue)
       this.#totals = {
         ...this.#totals,
         residue: sumOf([residue, finding]),
         residuePrefixes: residuePrefixes + 1,
       };
-    if (kind === 'UNKNOWN_STREAM') this.#totals = { ...this.#totals, unknown: sumOf([unknown, finding]) };
+    if (kind === 'UNKNOWN_STREAM') {
+      const part = WRITER_LAYOUT.deployment.isInternalStream(finding.name ?? '') ? 'internal' : 'unknown';
+      this.#totals = { ...this.#totals, [part]: sumOf([this.#totals[part] ?? NOTHING, finding]) };
+    }
     this.#prefixFindings.push({
       kind,
       prefix,

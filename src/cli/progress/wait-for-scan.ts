@@ -10,18 +10,24 @@ import { ProgressLine } from '../render/progress-line.js';
 const POLL_MS = 250;
 /** After so many answers without a running scan, a change of leader has lost the request. */
 const IDLE_POLLS_MAX = 8;
+/** The members' readings of the cluster's time differ by less. */
+const CLOCK_ERROR_MS = 1_000;
 
 /** Rejects with STORAGE_NOT_READY if the scan fails without results. */
 export async function scanAndWait(io: CliIo, client: SextonClient): Promise<void> {
   const state = async () => (await client.storage.listUsagePage({ pageSize: 1 })).scans;
+  const clusterMs = async () => (await client.listStreamsPage({ pageSize: 1 })).clusterTimeMs ?? -Infinity;
   const line = new ProgressLine(io);
   let { failureCount } = await state();
+  let askedMs = await clusterMs();
   let wanted = await client.storage.startScan();
   try {
     for (let idlePolls = 0; ;) {
       await delay(systemClock, POLL_MS, io.interrupt);
       const scans = await state();
-      if ((scans.last?.number ?? 0) >= wanted) return;
+      // A new leader may have other results under the number that the old one promised.
+      const { number = 0, startTimeMs = Infinity } = scans.last ?? {};
+      if (number >= wanted && startTimeMs >= askedMs - CLOCK_ERROR_MS) return;
       if (scans.failureCount > failureCount && scans.running === undefined)
         throw new SextonError('STORAGE_NOT_READY', `the scan has failed: ${scans.lastFailure}`);
       // A new leader, and a scan that succeeds, count from 0 again.
@@ -29,6 +35,8 @@ export async function scanAndWait(io: CliIo, client: SextonClient): Promise<void
       if (scans.running !== undefined) line.show(progressText(scans.running, wanted));
       idlePolls = scans.running === undefined && !scans.loading ? idlePolls + 1 : 0;
       if (idlePolls < IDLE_POLLS_MAX) continue;
+      // The clock may have been set back.
+      askedMs = Math.min(askedMs, await clusterMs());
       wanted = await client.storage.startScan();
       idlePolls = 0;
     }

@@ -88,7 +88,7 @@ describe('the stored state', () => {
     const archive = new ScanArchive(world.nextTerm().deps);
     const state = { ...(await world.clock.run(archive.load())), report: { ...report, streams } };
     await world.clock.run(archive.save(state));
-    expect(world.written.slice(2).filter((key) => key.includes('.part.'))).toHaveLength(3);
+    expect(world.written.slice(3).filter((key) => key.includes('.part.'))).toHaveLength(3);
     const loaded = await world.clock.run(new ScanArchive(world.nextTerm().deps).load());
     expect(loaded.report?.streams).toEqual(streams);
   });
@@ -102,7 +102,7 @@ describe('the stored state', () => {
     ['part', 'is missing', undefined],
   ])('loses only the history if a %s %s', async (kind, cause, bytes) => {
     const { world, leader: first } = await scanned();
-    const key = world.written.find((each) => each.includes(kind))!;
+    const key = world.written.findLast((each) => each.includes(kind))!;
     if (bytes === undefined) world.bucket.remove(key);
     else world.putFile(key, bytes);
     const second = await world.failOver(first);
