@@ -84,8 +84,8 @@ export interface LeftOut {
 export interface Seen {
   /** Those with data, see `day-set.ts`. Absent: the stream never had a snapshot. */
   readonly days?: string;
-  /** The first and the last data file of the newest day. */
-  readonly newest?: { readonly day: Day; readonly ids: readonly string[] };
+  /** The lowest and the highest id of a data file in the newest day. */
+  readonly newest?: { readonly day: Day; readonly first: string; readonly last: string };
 }
 
 /** What the next check of the same stream needs. About 30 bytes for each day, for at most `memoDaysMax` days. */

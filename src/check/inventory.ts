@@ -29,7 +29,7 @@ export class Inventory {
   readonly #lastDay: Day;
   /** Those with a data file. */
   readonly #days = new Set<Day>();
-  #newest: { readonly day: Day; readonly ids: [first: string, last: string] } | undefined;
+  #newest: { readonly day: Day; first: string; last: string } | undefined;
   #hasMetNewestBefore = false;
   #hasSnapshot = false;
   #hasSettledManifest = false;
@@ -51,9 +51,11 @@ export class Inventory {
     if (key.kind !== 'data' || !this.#isInRange(key.day)) return;
     const { day, id } = key;
     this.#days.add(day);
-    this.#hasMetNewestBefore ||= this.#before?.newest?.ids.includes(id) === true;
-    if (day === this.#newest?.day) this.#newest.ids[1] = id;
-    else if (day > (this.#newest?.day ?? '')) this.#newest = { day, ids: [id, id] };
+    const before = this.#before?.newest;
+    this.#hasMetNewestBefore ||= before !== undefined && id >= before.first && id <= before.last;
+    if (this.#newest === undefined || day > this.#newest.day) this.#newest = { day, first: id, last: id };
+    else if (day === this.#newest.day && id < this.#newest.first) this.#newest.first = id;
+    else if (day === this.#newest.day && id > this.#newest.last) this.#newest.last = id;
   }
 
   /** Whether a day of the earlier checks is gone, and none of these policies explains it. */
@@ -67,7 +69,7 @@ export class Inventory {
     this.#isJudged = true;
     for (const day of this.#lostDays(policies)) {
       const file = { key: prefix + format.folderOf(day), sizeBytes: 0 };
-      const note = 'it has only newer files';
+      const note = 'it has only other files now';
       report.add({ kind: 'MISSING_DATA', day, file: this.#days.has(day) ? { ...file, note } : file });
     }
   }
@@ -103,7 +105,7 @@ export class Inventory {
   }
 
   #lostDays(policies: Policies): Day[] {
-    // A stream that is deleted and created again has the current day again, with other files.
+    // A stream that is deleted and created again has the current day again, with files of later minutes.
     const replaced = this.#hasMetNewestBefore ? undefined : this.#before?.newest?.day;
     return this.#daysBefore.filter(
       (day) => (!this.#days.has(day) || day === replaced) && !this.#isCovered(day, policies),

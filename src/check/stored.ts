@@ -51,7 +51,10 @@ function isSeen(value: unknown): boolean {
   return (
     isObject(value) &&
     isAbsentOr(value['days'], (days) => typeof days === 'string' && isEncodedDays(days)) &&
-    isAbsentOr(value['newest'], (one) => isObject(one) && isText(one['day']) && isListOf(one['ids'], isText))
+    isAbsentOr(
+      value['newest'],
+      (one) => isObject(one) && [one['day'], one['first'], one['last']].every(isText),
+    )
   );
 }
 

@@ -67,12 +67,12 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'policy-not-read-again',
     'A policy can be set and run during the check.',
-    edit('days', 'daysOf(latest)', 'undefined'),
+    edit('days', 'this.#snapshots.retentionDays, latest]', 'this.#snapshots.retentionDays]'),
   ),
   mutant(
     'earlier-policy-ignored',
     'A node still runs a policy that the file has lost.',
-    edit('days', 'this.#previous?.retention?.days', 'undefined'),
+    edit('days', '[remembered, this.#snapshots', '[this.#snapshots'),
   ),
   mutant(
     'shrinking-day-judged',
@@ -107,7 +107,7 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'dangling-from-first-listing',
     'The first page is older than the snapshots.',
-    edit('comparison', 'withoutManifest(entries, await DayListing.list(context, day))', '[...entries]'),
+    edit('comparison', 'withoutManifest(entries, listing)', '[...entries]'),
   ),
   mutant(
     'torn-file-corrupt',
@@ -177,6 +177,71 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
     'memo-with-young-files',
     'A file that was left out must be judged next time.',
     edit('days', 'faults + young + ', 'faults + '),
+  ),
+  mutant(
+    'excuse-without-policy',
+    'Only retention excuses a day that loses files.',
+    edit('days', 'policies?.some((days) => mayBeExpired(this.#context, day, days)) === true', 'true'),
+  ),
+  mutant(
+    'excuse-without-end',
+    'A lost policy is no excuse after a day has outlasted a run.',
+    edit('retention', 'dueMs < settledMs - format.retentionPeriodMs', 'false'),
+  ),
+  mutant(
+    'emptied-stream-sound',
+    'A stream without objects has no metadata that shows its loss.',
+    edit('check-stream', 'reportEmptied(report, stream.prefix);', 'void 0;'),
+  ),
+  mutant(
+    'loss-forgotten',
+    'A lost day is still lost at the next check.',
+    edit('inventory', '[...this.#daysBefore, ...this.#days]', '[...this.#days]'),
+  ),
+  mutant(
+    'refilled-day-sound',
+    'A stream that is created again has the current day again.',
+    edit('inventory', ' || day === replaced', ''),
+  ),
+  mutant(
+    'expired-day-lost',
+    'Retention deletes days that an earlier check saw.',
+    edit('inventory', 'day === replaced) && !this.#isCovered(day, policies)', 'day === replaced)'),
+  ),
+  mutant(
+    'expired-day-remembered',
+    'The policy that has deleted a day may be gone at a later check.',
+    edit('inventory', 'this.#isInRange(day) && !this.#isCovered(day, policies)', 'this.#isInRange(day)'),
+  ),
+  mutant(
+    'any-folder-inside',
+    "The name of another folder may end in the stream's name.",
+    edit('deployment', 'base.endsWith(`/${own}`)', 'base.endsWith(own)'),
+  ),
+  mutant(
+    'directory-in-bucket',
+    'Only on a local disk do paths begin with a directory.',
+    edit('deployment', ' && liveFormat.mayBeOnDisk(await lister.get(deployment.key))', ''),
+  ),
+  mutant(
+    'manifest-paths-ignored',
+    'A manifest can lead elsewhere although its entry does not.',
+    edit('days', 'outside !== undefined && manifest.timesEntered > 0', 'false'),
+  ),
+  mutant(
+    'gone-node-heals',
+    'No retention run removes the entries of a node that is gone.',
+    edit('comparison', 'nodes?.has(nodeId) === false', 'false'),
+  ),
+  mutant(
+    'waiting-without-policy',
+    'A folder alone heals no entry.',
+    edit('comparison', ' && this.healingObstacle(day) === undefined', ''),
+  ),
+  mutant(
+    'new-damage-acknowledged',
+    'An acknowledgement does not cover other files of the same day.',
+    edit('report', 'before + hash.readBigUInt64BE()', 'BigInt(kind.length)'),
   ),
 ];
 

@@ -6,6 +6,7 @@
  */
 import type { CheckMemo, StreamCheck } from '../../../src/check/findings.js';
 import { DAY_MS, dayAt, dayOfKey, HOUR_MS, type DataFile, type Policy } from './files.js';
+import type { Losses } from './losses.js';
 import { POLICY_KEY, PREFIX, type StreamState } from './stream-state.js';
 import { BLOCKER_KEY, type Writer } from './writer.js';
 
@@ -19,9 +20,14 @@ export type PolicySeen = 'yes' | 'no' | 'maybe';
 export interface Scene {
   readonly state: StreamState;
   readonly writer: Writer;
+  readonly losses: Losses;
   readonly nowMs: () => number;
   readonly isHeld: boolean;
   readonly remembered: CheckMemo['retention'];
+  /** Since when the checks have reported that policy as lost. */
+  readonly lostSinceMs: number;
+  /** `KIND key` of the damage that an operator has acknowledged. */
+  readonly acknowledged: ReadonlySet<string>;
   /** The files that another program is deleting, one for each request of the check. */
   readonly wiping: () => readonly string[];
   /** The shortest policy that the stream has ever had. */
@@ -42,6 +48,8 @@ export class Oracle {
   readonly #everEntered = new Set<string>();
   readonly #everRepeated = new Set<string>();
   readonly #policies = new Set<Policy>();
+  readonly #everListedDays = new Set<string>();
+  readonly #goneBefore: readonly string[];
   #alwaysDue: Set<string> | undefined;
   #revision = -1;
   #oldestDayEver = '9';
@@ -51,23 +59,33 @@ export class Oracle {
     this.#policySeen = policySeen;
     this.#startMs = scene.nowMs();
     this.#replacedBefore = scene.state.replaced.length;
+    this.#goneBefore = this.#goneSnapshots();
     this.observe();
   }
 
   observe(): void {
-    const { state } = this.#scene;
+    const { state, losses, remembered, shortestRetentionDays } = this.#scene;
     if (state.revision === this.#revision) return;
     this.#revision = state.revision;
     this.#policies.add(state.policy);
     const facts: Facts = new Map();
     this.#fileFacts(facts);
     this.#retentionFacts(facts);
+    // Without a snapshot there is nothing to compare with, and the check reports that.
+    if (state.snapshots.size === 0) for (const one of facts.keys()) facts.set(one, false);
+    losses.observe(
+      (kind, key, isDue) => facts.set(fact(kind, key), isDue),
+      remembered?.days,
+      (day) => this.#isCovered(day, shortestRetentionDays()),
+    );
+    for (const key of state.writtenMs.keys()) this.#everListedDays.add(dayOfKey(key));
     for (const fact of facts.keys()) this.#everTrue.add(fact);
     this.#alwaysDue = new Set([...(this.#alwaysDue ?? facts.keys())].filter((fact) => facts.get(fact)));
   }
 
   /** What is wrong with the result. */
-  judge({ findings, complete }: StreamCheck): string[] {
+  judge(result: StreamCheck): string[] {
+    const { findings, complete } = result;
     const reported = new Set<string>();
     for (const { kind, files } of findings) {
       if (kind === 'OLD_VERSIONS' || kind === 'UNFINISHED_UPLOADS') continue;
@@ -81,10 +99,60 @@ export class Oracle {
     return [
       ...[...reported].filter((one) => !this.#everTrue.has(one)).map((one) => `false finding: ${one}`),
       ...due.filter((one) => !reported.has(one)).map((one) => `not found: ${one}`),
+      ...this.#falseComforts(result),
     ];
   }
 
-  policySeenAfter({ complete }: StreamCheck): PolicySeen {
+  /** Whether an object was deleted or replaced during the check. */
+  get hasLostAnything(): boolean {
+    return this.#scene.state.replaced.length > this.#replacedBefore;
+  }
+
+  /** Excuses, promises and acknowledgements that have no ground. */
+  #falseComforts({ findings, complete, leftOut }: StreamCheck): string[] {
+    const wrong: string[] = [];
+    const shortest = Math.min(this.#shortestDays(), this.#scene.remembered?.days ?? Infinity);
+    if (complete && leftOut.days > 0 && shortest === Infinity)
+      wrong.push('a day is left out without a policy');
+    for (const { kind, files, isAcknowledged } of findings) {
+      for (const { key, note = '' } of files) {
+        if (isAcknowledged && !this.#scene.acknowledged.has(`${kind} ${key}`))
+          wrong.push(`not acknowledged: ${kind} ${key}`);
+        const isOf = (snapshots: readonly string[]): boolean => snapshots.some((one) => note.includes(one));
+        if (note.endsWith('gone') ? !isOf(this.#goneSnapshots()) : isOf(this.#goneBefore))
+          wrong.push(`wrong about the node: ${note}`);
+        const day = dayOfKey(key);
+        const canHeal = this.#everListedDays.has(day) && this.#isCovered(day, this.#shortestDays());
+        if (note.endsWith('waiting') && !canHeal) wrong.push(`no repair is waiting: ${key}`);
+      }
+    }
+    return wrong;
+  }
+
+  #goneSnapshots(): string[] {
+    return this.#scene.writer.nodes.filter(({ isGone }) => isGone).map(({ snapshot }) => snapshot);
+  }
+
+  /** Of the policies during this check. */
+  #shortestDays(): number {
+    return Math.min(...[...this.#policies].filter((policy) => typeof policy === 'number'));
+  }
+
+  #isCovered(day: string, retentionDays: number): boolean {
+    return Date.parse(day) + (retentionDays + 1) * DAY_MS <= this.#scene.nowMs() + HOUR_MS;
+  }
+
+  /** The policy of an earlier check is no excuse once it is lost, and the day has outlasted a run. */
+  #rememberedDays(day: string): number {
+    const { state, remembered, lostSinceMs } = this.#scene;
+    if (remembered === undefined) return Infinity;
+    const writtenMs = [...state.writtenMs].filter(([key]) => dayOfKey(key) === day).map(([, ms]) => ms);
+    const dueMs = Math.max(lostSinceMs, Date.parse(day) + (remembered.days + 1) * DAY_MS, ...writtenMs);
+    return dueMs + OVERDUE_MS < this.#startMs ? Infinity : remembered.days;
+  }
+
+  policySeenAfter(result: StreamCheck): PolicySeen {
+    const complete = result.complete && result.scope === 'COMPARED';
     const policies = [...this.#policies];
     if (policies.every((policy) => policy === 'absent')) return this.#policySeen;
     if (complete && policies.every((policy) => typeof policy === 'number')) return 'yes';
@@ -102,12 +170,14 @@ export class Oracle {
   /** The check leaves out days that lose files while it reads, their neighbours, and days that retention may be deleting. */
   #isExcused(one: string): boolean {
     const day = dayOfKey(one);
+    if (day !== '' && one.startsWith('MISSING_DATA'))
+      return this.#isCovered(day, this.#scene.shortestRetentionDays());
     if (day === '' || /^(DANGLING|PAST|RETENTION)/.test(one)) return false;
     if ([-DAY_MS, 0, DAY_MS].some((ms) => this.#hasLostFiles(dayAt(Date.parse(day) + ms)))) return true;
     // The manifest of a missing file may belong to the day before.
-    const daysKept = this.#scene.shortestRetentionDays() + (one.startsWith('MISSING') ? 0 : 1);
-    const mayBeExpired = Date.parse(day) + daysKept * DAY_MS <= this.#scene.nowMs() + HOUR_MS;
-    return mayBeExpired && !/^(DUPLICATE|WRONG)/.test(one);
+    const days =
+      Math.min(this.#shortestDays(), this.#rememberedDays(day)) - (one.startsWith('MISSING') ? 1 : 0);
+    return this.#isCovered(day, days) && !/^(DUPLICATE|WRONG|PATH)/.test(one);
   }
 
   #isSettled(key: string, forMs = SETTLE_MS): boolean {
@@ -126,8 +196,13 @@ export class Oracle {
     if (oldestDay < this.#oldestDayEver) this.#oldestDayEver = oldestDay;
     const visible = new Map<string, DataFile[]>();
     const invisible = new Map<string, DataFile>();
-    for (const manifest of entered)
-      if (!state.manifests.has(manifest)) facts.set(fact('DANGLING_ENTRY', manifest), true);
+    for (const [snapshot, entries] of state.snapshots) {
+      const isMisleading = state.misleading.has(snapshot);
+      if (isMisleading && entries.length > 0) facts.set(fact('PATH_OUTSIDE_STREAM', snapshot), true);
+      // The check reads the entries twice, and their paths may change in between.
+      for (const { manifest } of entries)
+        if (!state.manifests.has(manifest)) facts.set(fact('DANGLING_ENTRY', manifest), !isMisleading);
+    }
     for (const [key, kind] of state.unreadable) facts.set(fact(kind, key), this.#isSettled(key));
     for (const [manifest, files] of state.manifests) {
       const times = entered.filter((other) => other === manifest).length;
@@ -161,7 +236,10 @@ export class Oracle {
       // The check reads the entries first, and they may be lost before a file is.
       const isEntered = entered.includes(manifest);
       if (isEntered) this.#everEntered.add(manifest);
-      if (!this.#everEntered.has(manifest) || writer.expiring.includes(dayOfKey(manifest))) continue;
+      if (!this.#everEntered.has(manifest)) continue;
+      const isMisleading = state.misleading.has(manifest);
+      if (isMisleading) facts.set(fact('PATH_OUTSIDE_STREAM', manifest), isEntered);
+      if (isMisleading || writer.expiring.includes(dayOfKey(manifest))) continue;
       for (const { key, rows } of files)
         if (!state.data.has(key) && !wiping().includes(key))
           facts.set(fact('MISSING_FILE', key, rows), isEntered);

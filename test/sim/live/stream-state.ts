@@ -20,6 +20,12 @@ export class StreamState {
   readonly torn = new Set<string>();
   /** Keys whose object was deleted or replaced, in order. */
   readonly replaced: string[] = [];
+  /** Data files that retention has deleted, with the days of its policy. */
+  readonly expired = new Map<string, number>();
+  /** Snapshots and manifests whose paths lead to another folder. */
+  readonly misleading = new Set<string>();
+  /** What the paths in metadata have before the key. A local disk has its directory there. */
+  readonly root: string;
   policy: Policy = 'absent';
   policySetMs = 0;
   /** Changes with every write. */
@@ -32,6 +38,8 @@ export class StreamState {
     this.#bucket = bucket;
     this.#timeline = timeline;
     this.#prng = prng;
+    this.root = prng.chance(0.2) ? 'srv/data/' : '';
+    bucket.put('.parseable/.parseable.json', Buffer.from(`{"mode":"${this.root === '' ? 's3' : 'drive'}"}`));
   }
 
   put(key: string, content: Uint8Array | number): void {
@@ -39,6 +47,7 @@ export class StreamState {
     this.writtenMs.set(key, this.#timeline.nowMs);
     this.unreadable.delete(key);
     this.torn.delete(key);
+    this.misleading.delete(key);
     this.revision++;
   }
 
@@ -46,18 +55,33 @@ export class StreamState {
     if (this.data.has(key)) this.replaced.push(key);
     this.put(key, sizeBytes);
     this.data.set(key, sizeBytes);
+    this.expired.delete(key);
   }
 
-  putManifest(key: string, files: readonly DataFile[]): void {
-    const json = manifestJson(files);
+  putManifest(key: string, files: readonly DataFile[], root = this.root): void {
+    const json = manifestJson(files.map((file) => ({ ...file, key: root + file.key })));
     this.put(key, this.#prng.chance(0.2) ? zstdFrame(json) : json);
     this.manifests.set(key, files);
   }
 
-  putSnapshot(key: string, change: (entries: readonly Entry[]) => readonly Entry[] = (same) => same): void {
+  putSnapshot(
+    key: string,
+    change: (entries: readonly Entry[]) => readonly Entry[] = (same) => same,
+    root = this.root,
+  ): void {
     const entries = change(this.snapshots.get(key) ?? []);
-    this.put(key, snapshotJson(entries, key === POLICY_KEY ? this.policy : 'absent'));
+    const named = entries.map((entry) => ({ ...entry, manifest: root + entry.manifest }));
+    this.put(key, snapshotJson(named, key === POLICY_KEY ? this.policy : 'absent'));
     this.snapshots.set(key, entries);
+  }
+
+  /** Rewrites a snapshot or a manifest as if it had been copied from another place. The next write corrects it. */
+  mislead(key: string): void {
+    const root = this.root === '' && this.#prng.chance(0.5) ? 'srv/data/' : `${this.root}old-`;
+    const files = this.manifests.get(key);
+    if (files === undefined) this.putSnapshot(key, undefined, root);
+    else this.putManifest(key, files, root);
+    this.misleading.add(key);
   }
 
   setPolicy(policy: Policy): void {
@@ -88,8 +112,10 @@ export class StreamState {
       this.snapshots,
       this.unreadable,
       this.torn,
+      this.misleading,
     ])
       kept.delete(key);
+    if (key === POLICY_KEY) this.policy = 'absent';
     this.replaced.push(key);
     this.revision++;
   }

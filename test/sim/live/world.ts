@@ -12,10 +12,11 @@ import type { Clock } from '../../../src/shared/clock.js';
 import { Prng } from '../prng.js';
 import { LiveBucket, type Request } from './bucket.js';
 import { dataKey, DAY_MS, dayAt, dayOfKey, HOUR_MS, type DataFile, type Policy } from './files.js';
+import { Losses } from './losses.js';
 import { Oracle, type PolicySeen } from './oracle.js';
-import { PREFIX, StreamState } from './stream-state.js';
+import { POLICY_KEY, PREFIX, StreamState } from './stream-state.js';
 import { Timeline } from './timeline.js';
-import { BLOCKER_KEY, Writer } from './writer.js';
+import { BLOCKER_KEY, Writer, type Node } from './writer.js';
 
 const CHECKS = 3;
 
@@ -41,11 +42,14 @@ class World {
   readonly #bucket: LiveBucket;
   readonly #state: StreamState;
   readonly #writer: Writer;
+  readonly #losses: Losses;
   readonly #hasAccidents: boolean;
   readonly #isHeld: boolean;
   #shortestRetentionDays = Infinity;
   #policySeen: PolicySeen = 'no';
   #rememberedDays: number | undefined;
+  #lostSinceMs = Infinity;
+  #acknowledged = new Set<string>();
   #wiping: readonly string[] = [];
   #isPurging = false;
   #hasUpload = false;
@@ -57,6 +61,8 @@ class World {
     this.#bucket.pageKeys = prng.pick([3, 10, 1_000]);
     this.#state = new StreamState(this.#bucket, this.#timeline, prng);
     this.#writer = new Writer(this.#state, this.#timeline, prng);
+    this.#losses = new Losses(this.#state);
+    for (const node of this.#writer.nodes) this.#bucket.put(registryKey(node), 1);
     this.#hasAccidents = prng.chance(0.5);
     this.#isHeld = this.#hasAccidents && prng.chance(0.05);
     if (prng.chance(0.5)) this.#setPolicy(prng.between(1, 3));
@@ -111,7 +117,7 @@ class World {
     violations.push(...oracle.judge(result));
     expect(!(result.complete && seen.hasFailed), 'complete after a failed request');
     expect(
-      result.complete || oracle.wasDisturbed || seen.hasMetBadFile,
+      result.complete || oracle.wasDisturbed || seen.hasMetBadFile || oracle.hasLostAnything,
       `incomplete: ${result.incompleteReasons[0]}`,
     );
     expect(this.#hasUpload || !kinds.includes('UNFINISHED_UPLOADS'), 'false finding: UNFINISHED_UPLOADS');
@@ -121,13 +127,29 @@ class World {
     );
     expect(!result.complete || !hadOldVersions || kinds.includes('OLD_VERSIONS'), 'not found: OLD_VERSIONS');
     this.#policySeen = oracle.policySeenAfter(result);
+    this.#losses.endCheck(result);
+    this.#lostSinceMs = kinds.includes('RETENTION_LOST')
+      ? Math.min(this.#lostSinceMs, timeline.nowMs)
+      : Infinity;
+    if (prng.chance(0.3)) this.#acknowledge(result);
     return result;
+  }
+
+  #acknowledge({ findings, damageIds }: StreamCheck): void {
+    this.#bucket.put('.sexton/acknowledged/1-0.json', Buffer.from(JSON.stringify({ damageIds })));
+    const passing = findings.filter(({ kind }) => !/^RETENTION_(LOST|BLOCKED|ON_HOLD)/.test(kind));
+    this.#acknowledged = new Set(
+      passing.flatMap(({ kind, files }) => files.map(({ key }) => `${kind} ${key}`)),
+    );
   }
 
   #newOracle(previous: CheckMemo | undefined): Oracle {
     const scene = {
       state: this.#state,
       writer: this.#writer,
+      losses: this.#losses,
+      lostSinceMs: this.#lostSinceMs,
+      acknowledged: this.#acknowledged,
       nowMs: () => this.#timeline.nowMs,
       isHeld: this.#isHeld,
       remembered: previous?.retention,
@@ -154,7 +176,15 @@ class World {
   #stream(): StreamRecord {
     const state = this.#isPurging ? 'PURGING' : 'ACTIVE';
     const hold = this.#isHeld ? {} : undefined;
-    return { tenant: '', name: 'web', incarnation: 1, prefix: PREFIX, state, hold } as StreamRecord;
+    return {
+      tenant: '',
+      name: 'web',
+      incarnation: 1,
+      prefix: PREFIX,
+      state,
+      hold,
+      createTimeMs: 0,
+    } as StreamRecord;
   }
 
   #deps(): CheckDeps {
@@ -249,7 +279,30 @@ class World {
       () => state.putData(dataKey(PREFIX, '2026-01-31', 'old'), 500),
       () => this.#setPolicy('absent'),
       () => this.#abandonUpload(),
+      withOne([...state.manifests.keys(), ...state.snapshots.keys()], (key) => state.mislead(key)),
+      withOne(state.data.keys(), (key) => this.#removeAll(`${PREFIX}date=${dayOfKey(key)}/`)),
+      () => this.#removeAll(prng.pick([PREFIX, `${PREFIX}.stream/`])),
+      () => this.#removeNode(node),
     ];
+  }
+
+  /** A delete in the console, or a lifecycle rule. The clients go on sending, which creates the stream again. */
+  #removeAll(prefix: string): void {
+    const [state, writer] = [this.#state, this.#writer];
+    if (writer.expiring.length > 0) return;
+    if (POLICY_KEY.startsWith(prefix)) writer.retentionDays = undefined;
+    for (const key of state.writtenMs.keys()) if (key.startsWith(prefix)) state.remove(key);
+    if (prefix !== PREFIX) return;
+    // The names of real files grow with the time.
+    for (const node of writer.nodes) node.host = `z${node.host}`;
+    if (this.#prng.chance(0.5)) writer.upload(this.#prng.pick(writer.nodes));
+  }
+
+  #removeNode(node: Node): void {
+    if (node.id === undefined) return;
+    node.isUp = false;
+    node.isGone = true;
+    this.#bucket.remove(registryKey(node));
   }
 
   /** The same number of bytes, and one file less. */
@@ -306,4 +359,8 @@ class World {
     this.#isPurging = true;
     for (const key of this.#state.data.keys()) this.#state.remove(key);
   }
+}
+
+function registryKey({ id }: Node): string {
+  return `.parseable/${id === undefined ? 'querier.q' : `ingestor.${id}`}.json`;
 }

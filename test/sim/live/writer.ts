@@ -17,6 +17,8 @@ export interface Node {
   readonly snapshot: string;
   host: string;
   isUp: boolean;
+  /** It was removed from the deployment, and never starts again. */
+  isGone: boolean;
   /** An upload that has not been recorded. The node repeats it after a crash. */
   staged: { readonly day: string; readonly files: readonly DataFile[] } | undefined;
   isUploading: boolean;
@@ -52,6 +54,7 @@ export class Writer {
       // A listing has these manifests before or after the data.
       host: prng.pick(['app', 'pod']),
       isUp: true,
+      isGone: false,
       staged: undefined,
       isUploading: false,
     }));
@@ -77,7 +80,7 @@ export class Writer {
   }
 
   restart(node: Node, host = node.host): void {
-    if (node.isUploading) return;
+    if (node.isUploading || node.isGone) return;
     node.isUp = true;
     node.host = host;
     this.#state.putSnapshot(node.snapshot);
@@ -86,6 +89,7 @@ export class Writer {
 
   restartQueryNode(): void {
     this.isQueryNodeUp = true;
+    if (this.#state.policy === 'absent') this.retentionDays = undefined;
     this.#state.putSnapshot(POLICY_KEY);
     this.#timeline.start(this.#retention());
   }
@@ -165,6 +169,7 @@ export class Writer {
       }
       for (const key of [...state.writtenMs.keys()].filter((key) => days.includes(dayOfKey(key))).sort()) {
         if (hasFailed()) return;
+        if (state.data.has(key)) state.expired.set(key, retentionDays);
         state.remove(key);
         yield this.#requestMs();
       }
