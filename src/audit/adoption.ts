@@ -8,6 +8,7 @@
  * `force` also permits a complete stream and objects that are not log data. It never makes a young prefix old, and
  * never permits a part of a stream that a Parseable node can list, or a dot folder.
  */
+import { internalPrefixNote } from '../bucket-layout/layouts.js';
 import { hiddenPrefixText } from '../objectstore/hidden-prefix.js';
 import { clearStream } from '../shared/destruction-gate.js';
 import { SextonError } from '../shared/errors.js';
@@ -46,6 +47,8 @@ export async function inspectForAdoption(
   const { lister, capabilities } = await openLister(deps, signal);
   const { description } = deps.store;
   const { isParseable, deletions } = await readBucketFacts(lister, deps.clusterId, description);
+  const internal = isParseable ? internalPrefixNote(prefix) : undefined;
+  if (internal !== undefined) throw notResidue(internal, prefix);
   const deletion = deletions?.noteOn(prefix);
   if (request.as === 'ACTIVE' && deletion !== undefined)
     throw notResidue(`'${prefix}' cannot be adopted as ACTIVE: ${deletion}. Wait until it has ended`, prefix);

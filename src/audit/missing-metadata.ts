@@ -2,7 +2,7 @@
  * Finds streams that are ACTIVE in the catalog, own the prefix that Parseable derives from their name, and do not exist
  * in Parseable, because the bucket has no `stream.json` of them. Parseable's own API has deleted them, or they were
  * never created there. The search starts from the catalog, because nothing of such a stream may be left in the bucket.
- * Remaining objects are not leftovers: the catalog has the stream, and a delete there removes them.
+ * Or the stream has lost only its metadata. Remaining objects are therefore not leftovers, and no delete is advised for them.
  */
 import type { StreamRecord } from '../catalog/types.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
@@ -57,9 +57,16 @@ async function look(deps: MissingMetadataDeps, stream: StreamRecord): Promise<vo
   if (contents.hasStreamJson) return;
   const { owner } = await catalog.lookUp(stream.prefix, signal);
   if (owner?.incarnation !== stream.incarnation || owner.state !== 'ACTIVE') return;
-  const note =
-    facts.deletions?.noteOn(stream.prefix) || "deleted by Parseable's own API, or never created there";
-  const obstacle = 'the catalog has it; delete the stream there to remove the rest';
   const totals = contents.everything.totals();
+  const hasData = totals.objects > 0;
+  const cause = hasData
+    ? 'its metadata was deleted, by a lifecycle rule or by a delete in Parseable, but data is left'
+    : "deleted by Parseable's own API, or never created there";
+  const note = facts.deletions?.noteOn(stream.prefix) || cause;
+  const advice =
+    hasData || owner.hold !== undefined
+      ? "a delete would destroy what can be restored; see 'sexton check'"
+      : 'delete the stream there if it is not needed';
+  const obstacle = `the catalog has it; ${advice}`;
   await put(finding('MISSING_METADATA', stream.prefix, totals, ages(), { stream: owner, obstacle, note }));
 }

@@ -25,3 +25,11 @@ export function ownerByLooks(key: string): KeyOwner | undefined {
   const prefix = isHidden(key) ? undefined : CAUTIOUS_KEYS.prefixByLooks(key);
   return prefix === undefined ? undefined : nameOfPrefix(prefix);
 }
+
+/** Why the catalog must not own this prefix in a bucket that the writer uses. Undefined: it may. */
+export function internalPrefixNote(prefix: string): string | undefined {
+  const name = WRITER_LAYOUT.streamAt(prefix)?.name;
+  return name !== undefined && WRITER_LAYOUT.deployment.isInternalStream(name)
+    ? `'${prefix}' is an internal stream of Parseable, which Sexton never adopts or purges`
+    : undefined;
+}

@@ -1,8 +1,10 @@
 /** The handlers of CreateStream and DeleteStream. Single calls, multiplexed calls and pipelines all end here. */
+import { internalPrefixNote, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import type { CreateStreamRequest__Output } from '../../generated/sexton/v1/CreateStreamRequest.js';
 import type { DeleteStreamRequest__Output } from '../../generated/sexton/v1/DeleteStreamRequest.js';
 import type { CommandsApi } from '../../node/api/calls.js';
+import { invalidArgument } from '../../shared/errors.js';
 import { joinNotes } from '../../shared/join-notes.js';
 import { fromCreateStream, fromDeleteStream } from '../convert/stream-requests.js';
 import type { Caller } from './call-scope.js';
@@ -32,6 +34,11 @@ export async function createStream(
   const checked = defaults?.ready();
   if (checked !== undefined && !keepsOrder) await checked;
   const create = fromCreateStream(request, defaults?.current);
+  const internal = internalPrefixNote(create.command.prefix ?? '');
+  if (internal !== undefined) {
+    if (!keepsOrder) await defaultPrefixes?.ready();
+    if (defaultPrefixes?.current === WRITER_LAYOUT) throw invalidArgument('prefix', internal);
+  }
   const notes = [defaults?.note];
   // Check before the stream exists: afterwards its own writers may already have written.
   if (request.checkPrefix && !keepsOrder)

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import type { CheckRequest } from '../../../src/check/check.js';
 import type { CheckItem } from '../../../src/check/findings.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
-import { dataKey } from '../../sim/live/files.js';
+import { dataKey, snapshotJson, snapshotKey } from '../../sim/live/files.js';
 import { Streams } from './streams.js';
 
 const DAY = '2026-05-30';
@@ -68,6 +69,40 @@ describe('check', () => {
       return serve();
     };
     expect((await streams.check()).at(-1)).toMatchObject({ summary: { complete: false, damage: 0 } });
+  });
+
+  it('covers deleted and shadowed incarnations, and an internal stream by name', async () => {
+    const streams = new Streams();
+    const { world } = streams;
+    world.node.raiseFeatureLevel();
+    const { incarnation } = streams.create('web', [DAY], 30);
+    streams.create('web-2', [DAY]);
+    world.remove('web');
+    const hold = { kind: 'holdStream', tenant: '', name: 'web', incarnation, reason: 'case' } as const;
+    world.node.apply(hold);
+    world.create('web', 'other/7/');
+    streams.put(snapshotKey('pstats/'), snapshotJson([]));
+    const results = async (fields: Partial<CheckRequest>) =>
+      (await streams.check(fields)).flatMap((item) =>
+        item.kind === 'stream'
+          ? [
+              [item.result.prefix, item.result.scope, ...item.result.findings.map(({ kind }) => kind)].join(
+                ' ',
+              ),
+            ]
+          : [],
+      );
+    const named = (name: string) => [{ tenant: '', name }];
+    const ownLayout = expect.stringMatching(/^other\/7\/ /) as unknown;
+
+    expect(await results({})).toEqual(['web/ COMPARED RETENTION_ON_HOLD', ownLayout, 'web-2/ COMPARED']);
+    expect(await results({ streams: named('pstats') })).toEqual(['pstats/ COMPARED']);
+    streams.requests.length = 0;
+    expect(await results({ streams: named('web'), retentionOnly: true })).toEqual([
+      'web/ RETENTION_ONLY RETENTION_ON_HOLD',
+      ownLayout,
+    ]);
+    expect(streams.requests.filter((request) => / web\/(?!\.stream)/.test(request))).toEqual([]);
   });
 
   it('refuses a name that the catalog does not have', async () => {

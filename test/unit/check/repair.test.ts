@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { RepairResult } from '../../../src/check/findings.js';
 import { repair, type RepairRequest } from '../../../src/check/repair.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
-import type { Policy } from '../../sim/live/files.js';
+import { manifestKey, snapshotJson, snapshotKey, type Policy } from '../../sim/live/files.js';
 import { signal, Streams } from './streams.js';
 
 /** Today is June 1: a policy of 2 days covers May 29, and a policy of 3 days does not. */
@@ -40,7 +40,31 @@ describe('repair', () => {
     expect(done.nextStep).toContain('must be up');
     expect((await run(streams)).steps).toEqual([{ ...step, outcome: 'WAITING' }]);
     expect(writesOf(streams)).toEqual([`put ${KEY}`]);
-    expect((await streams.check())[1]).toMatchObject({ result: { findings: [{ kind: 'DANGLING_ENTRY' }] } });
+    expect((await streams.check())[1]).toMatchObject({
+      result: {
+        findings: [
+          {
+            kind: 'DANGLING_ENTRY',
+            remedy: expect.stringMatching(/^A repair is waiting for 1 of 1/) as unknown,
+          },
+        ],
+      },
+    });
+  });
+
+  it('writes nothing for a node that is no longer registered, and describes the edit', async () => {
+    const streams = dangling();
+    streams.put('.parseable/.parseable.json', Buffer.from('{}'));
+    const manifest = manifestKey('web/', DAY, "it's", 'a');
+    streams.put(snapshotKey('web/', 'a'), snapshotJson([{ manifest, events: 1 }]));
+    const { steps, nextStep } = await run(streams);
+    expect(steps).toMatchObject([{ day: DAY, key: snapshotKey('web/', 'a'), outcome: 'REFUSED' }]);
+    expect(JSON.parse(/--argjson gone '([^']*)' '/.exec(nextStep ?? '')?.[1] ?? '')).toEqual([manifest]);
+    expect(nextStep).not.toContain('next retention run');
+    expect(writesOf(streams)).toEqual([]);
+
+    streams.put('.parseable/ingestor.a.json', 1);
+    expect((await run(streams)).steps).toMatchObject([{ outcome: 'WRITTEN' }]);
   });
 
   const hold = {

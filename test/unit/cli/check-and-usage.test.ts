@@ -75,6 +75,58 @@ describe('sexton check', () => {
     expect(written()).toEqual(['web/date=2020-01-01/sexton-repair.txt']);
   });
 
+  it('shows acknowledged damage as a notice, until there is more', async () => {
+    const { sexton, bucket, node } = await withDanglingEntry();
+    expect((await sexton('check --acknowledge --yes')).status).toBe(3);
+    expect((await sexton('check web --acknowledge')).status).toBe(6);
+    expect((await sexton('check web --acknowledge', { ask: () => Promise.resolve('n') })).status).toBe(5);
+    expect((await sexton('check web --acknowledge --yes')).status).toBe(0);
+    expect(await sexton('check')).toMatchObject({
+      status: 0,
+      stdout: expect.stringMatching(/^web +NOTICE.*DANGLING_ENTRY \(acknowledged\)/m),
+    });
+
+    const entries = ['01', '02'].map((day) => ({ manifest_path: `web/date=2020-01-${day}/h.manifest.json` }));
+    const retention = [{ action: 'delete', duration: '2d' }];
+    bucket.put(
+      'web/.stream/.stream.json',
+      JSON.stringify({ snapshot: { manifest_list: entries }, retention }),
+    );
+    expect(await sexton('check')).toMatchObject({
+      status: 6,
+      stdout: expect.stringContaining('Not acknowledged yet: 2020-01-02.'),
+    });
+
+    node.raiseFeatureLevel();
+    await sexton('stream hold web --reason case');
+    expect(await sexton('check web --acknowledge --yes')).toMatchObject({
+      status: 6,
+      stderr: expect.stringContaining('RETENTION_ON_HOLD cannot be acknowledged'),
+    });
+    expect((await sexton('check')).stdout).toMatch(/^web +DAMAGE.*\(acknowledged\), RETENTION_ON_HOLD$/m);
+  });
+
+  it('does not call a stream OK while a file is left out', async () => {
+    const { create, sexton, bucket } = await served();
+    create('web');
+    bucket.put('web/.stream/.stream.json', '{}');
+    bucket.put('web/date=2020-01-01/hour=00/minute=00/a.parquet', 'x');
+    expect((await sexton('check')).stdout).toMatch(/^web +PARTIAL.*not compared yet: 1 young file$/m);
+  });
+
+  it("checks Parseable's internal streams, which cannot come into the catalog", async () => {
+    const { sexton, bucket } = await served();
+    bucket.put('.parseable/.parseable.json', '{"deployment_id":"D","server_mode":"All"}');
+    bucket.put('pstats/.stream/.stream.json', '{}');
+    for (const args of [
+      'adopt pstats --yes',
+      'stream create pstats',
+      'stream create other --prefix pstats/',
+    ])
+      expect((await sexton(args)).stderr, args).toContain('internal stream of Parseable');
+    expect((await sexton('check pstats')).stdout).toMatch(/^pstats +OK/m);
+  });
+
   it('ends with 1 if it is not complete', async () => {
     const { sexton, bucket } = await withDanglingEntry();
     const error = new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'no access');

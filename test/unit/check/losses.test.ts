@@ -1,0 +1,105 @@
+/** What the simulated writer does not cover: other layouts, the texts, the choice of streams, and the limits of a memo. */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { DAY_MS, dayAt, decodeDays, encodeDays, isEncodedDays } from '../../../src/check/day-set.js';
+import { isCheckMemo } from '../../../src/check/stored.js';
+import { dataKey, manifestJson, manifestKey, snapshotKey } from '../../sim/live/files.js';
+import { NOW_MS } from '../audit/world.js';
+import { Streams } from './streams.js';
+
+const DAYS = ['2026-05-30', '2026-05-31'] as const;
+
+function removeAll({ bucket }: Streams, prefix: string): void {
+  for (const key of bucket.keys(prefix)) bucket.remove(key);
+}
+
+describe('a stream that an earlier check saw', () => {
+  it('is damaged while it is empty, also with old versions, and sound when it is restored', async () => {
+    const streams = new Streams('enabled');
+    const web = streams.create('web', DAYS);
+    const objects = [...streams.bucket.contents.objectsUnder('web/')];
+    let { memo } = await streams.checkOne(web);
+    removeAll(streams, 'web/');
+    for (let checks = 0; checks < 2; checks++) {
+      const result = await streams.checkOne(web, {}, JSON.parse(JSON.stringify(memo)) as never);
+      expect(result.findings).toMatchObject([
+        {
+          kind: 'MISSING_DATA',
+          days: DAYS,
+          effect: 'The stream is empty. An earlier scan saw data of 2 days in it.',
+        },
+        { kind: 'OLD_VERSIONS' },
+      ]);
+      ({ memo } = result);
+    }
+    expect([isCheckMemo(memo), isCheckMemo({ ...memo, seen: { days: '2026-13-01 AQ' } })]).toEqual([
+      true,
+      false,
+    ]);
+
+    for (const { key, body, sizeBytes } of objects)
+      streams.bucket.put(key, body.length > 0 ? body : sizeBytes);
+    expect((await streams.checkOne(web, {}, memo)).findings).toMatchObject([{ kind: 'OLD_VERSIONS' }]);
+  });
+
+  it.each(['own layout', 'prefix of Parseable'])(
+    'of another writer with its %s may lose days, but not everything',
+    async (layout) => {
+      const streams = new Streams();
+      const stream = streams.world.create('own', layout === 'own layout' ? undefined : 'own/');
+      for (const day of DAYS) streams.put(dataKey(stream.prefix, day, 'a'), 1);
+      const { memo } = await streams.checkOne(stream);
+      streams.removeDay(stream, DAYS[0]);
+      expect((await streams.checkOne(stream, {}, memo)).findings).toEqual([]);
+      streams.removeDay(stream, DAYS[1]);
+      expect((await streams.checkOne(stream, {}, memo)).findings).toMatchObject([{ kind: 'MISSING_DATA' }]);
+    },
+  );
+});
+
+describe('manifests without a snapshot', () => {
+  it('are damage at the first check, unless they are residue or of an old version', async () => {
+    const streams = new Streams();
+    const web = streams.create('web', DAYS);
+    removeAll(streams, 'web/.stream/');
+    const { findings } = await streams.checkOne(web);
+    expect(findings).toMatchObject([{ kind: 'MISSING_SNAPSHOT', files: [{ key: snapshotKey('web/') }] }]);
+    expect(findings[0]?.remedy).toMatch(/^Do not delete the stream/);
+    expect((await streams.checkOne({ ...web, state: 'DELETED' })).findings).toEqual([]);
+    streams.put('web/.stream.json', Buffer.from('{}'));
+    expect((await streams.checkOne(web)).findings).toEqual([]);
+  });
+});
+
+describe('a file', () => {
+  it('with a time in the future makes the check incomplete, because it would stay young', async () => {
+    const streams = new Streams();
+    const web = streams.create('web', DAYS);
+    streams.bucket.put(dataKey('web/', DAYS[0], 'hidden'), 1, NOW_MS + DAY_MS);
+    expect((await streams.checkOne(web)).incompleteReasons).toEqual([
+      expect.stringContaining('in the future'),
+    ]);
+  });
+
+  it('in a custom partition with the name "date" belongs to the day of its folder', async () => {
+    const streams = new Streams();
+    const web = streams.create('web', [DAYS[0]]);
+    streams.removeDay(web, DAYS[0]);
+    const key = dataKey('web/', DAYS[0], 'date=2020-01-01/a');
+    streams.put(key, 1);
+    streams.put(manifestKey('web/', DAYS[0], 'pod', 'a'), manifestJson([{ key, rows: 1, sizeBytes: 1 }]));
+    expect(await streams.checkOne(web)).toMatchObject({ findings: [], complete: true });
+  });
+});
+
+describe('a set of days', () => {
+  it('survives its encoding', () => {
+    fc.assert(
+      fc.property(fc.uniqueArray(fc.integer({ min: -1, max: 3_660 })), (ages) => {
+        const days = ages.map((age) => dayAt(NOW_MS - age * DAY_MS));
+        const text = encodeDays(days);
+        expect([isEncodedDays(text), decodeDays(text)]).toEqual([true, days.toSorted()]);
+      }),
+    );
+  });
+});
