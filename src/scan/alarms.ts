@@ -10,7 +10,7 @@ export interface ScanAlarm {
 
 export interface AlarmFacts {
   readonly state: ScanState;
-  /** Those that are still ACTIVE. */
+  /** Those that are ACTIVE or held now. */
   readonly damaged: readonly ScannedStream[];
   readonly everyMs: number | undefined;
   readonly nowMs: number;
@@ -45,7 +45,7 @@ function damageText({ endMs }: ScanReport, damaged: readonly ScannedStream[]): s
   });
   return (
     `the scan of ${timeText(endMs)} found damage in ${counted(damaged.length, 'stream', 'streams')} (${names}). ` +
-    `'sexton check' shows the effect and the remedy. ${SCAN_AGAIN}`
+    `'sexton check' shows the effect and the remedy, and its flag --acknowledge records known damage. ${SCAN_AGAIN}`
   );
 }
 

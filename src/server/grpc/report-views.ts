@@ -3,6 +3,7 @@
  * They are therefore kept as long as the report is.
  */
 import type { StreamLimits } from '../../access/roles.js';
+import { internalPrefixNote } from '../../bucket-layout/layouts.js';
 import { isInScope } from '../../catalog/scope.js';
 import { growthOf, sumOf, sumOfHistories } from '../../scan/history.js';
 import type { ScannedStream, ScanReport, Usage } from '../../scan/report.js';
@@ -73,12 +74,14 @@ function partOf(report: ScanReport, limits: StreamLimits): Part {
   const tenants = new Set([...(limits.knownTenants ?? []), ...report.streams.map(({ tenant }) => tenant)]);
   const folders = { ...limits, knownTenants: [...tenants] };
   const prefixes = report.prefixFindings.filter(({ prefix }) => includesKeys(folders, prefix));
+  const unowned = prefixes.filter(({ kind }) => kind === 'UNKNOWN_STREAM');
   const residue = prefixes.filter(({ isResidue }) => isResidue);
   return {
     totals: {
       live: usageOf(streams.filter(({ purged }) => purged === undefined)),
       deleted: usageOf(streams.filter(({ purged }) => purged !== undefined)),
-      unknown: sumOf(prefixes.filter(({ kind }) => kind === 'UNKNOWN_STREAM')),
+      unknown: sumOf(unowned.filter(({ prefix }) => internalPrefixNote(prefix) === undefined)),
+      internal: sumOf(unowned.filter(({ prefix }) => internalPrefixNote(prefix) !== undefined)),
       residue: sumOf(residue),
       streams: streams.length,
       damagedStreams: streams.filter(({ isDamaged }) => isDamaged).length,

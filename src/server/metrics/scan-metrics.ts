@@ -8,7 +8,7 @@ import type { Scanner } from '../../scan/scanner.js';
 
 type Read<Label> = (scanner: Scanner, label: Label) => number | undefined;
 
-const PARTS = ['live', 'deleted', 'unknown', 'residue'] as const;
+const PARTS = ['live', 'deleted', 'unknown', 'internal', 'residue'] as const;
 
 /** `current` is called at each scrape. */
 export function scanMetrics(registry: Registry, current: () => Scanner | undefined): ScanMetrics {
@@ -45,9 +45,12 @@ export function scanMetrics(registry: Registry, current: () => Scanner | undefin
   for (const unit of ['objects', 'bytes'] as const satisfies readonly (keyof Amount)[])
     gauges(
       `bucket_${unit}`,
-      `The ${unit} that the last scan counted: in live and in deleted streams, in streams that the catalog does not know, and in residue.`,
+      `The ${unit} that the last scan counted: in live and in deleted streams, in streams that the catalog does not know, in Parseable's own streams, and in residue.`,
       ['part', PARTS],
-      (scanner, part) => scanner.report()?.totals[part][unit],
+      (scanner, part) => {
+        const totals = scanner.report()?.totals;
+        return totals && (totals[part]?.[unit] ?? 0);
+      },
     );
   gauge(
     'bucket_old_version_bytes',

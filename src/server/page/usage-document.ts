@@ -49,6 +49,8 @@ export interface TotalsPart extends Trend {
   /** Part of the live and the deleted streams. */
   readonly oldVersions: Size;
   readonly unknown: Size;
+  /** The streams that Parseable keeps for itself. */
+  readonly internal: Size;
   readonly residue: Size;
   readonly willFree: Size;
   readonly damagedStreams: number;

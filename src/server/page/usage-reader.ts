@@ -106,6 +106,7 @@ function toTotals(totals: UsageTotals__Output): TotalsPart {
     live: toSize(totals.live),
     oldVersions: sumOf([totals.live, totals.deleted].map(oldVersionsOf)),
     unknown: toSize(totals.unknown),
+    internal: toSize(totals.internal),
     residue: toSize(totals.residue),
     willFree: toSize(totals.willFree),
     damagedStreams: totals.damagedStreams,

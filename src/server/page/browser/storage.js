@@ -27,6 +27,7 @@ export function storageSection(overview, isLimited, nowMs) {
         ['Growth', trendText(totals)],
         ['To be purged', sizeText(totals.willFree)],
         totals.unknown.objects > 0 && ['Not adopted', sizeText(totals.unknown)],
+        totals.internal.objects > 0 && ["Parseable's own", sizeText(totals.internal)],
         ['Residue', sizeText(totals.residue)],
       ]),
     ),
