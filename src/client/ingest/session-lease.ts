@@ -7,6 +7,8 @@
  *   session began. The holder is responsible for its upper limit (P3).
  * - `resume` continues the newest OPEN session of the same node that an earlier run has left. If another process still
  *   holds that session, both keep it alive, and the cluster refuses the one that reports a lower revision.
+ * - Released versions differ in what a report covers: deletes, or only drains. If the holder does not say which, a
+ *   purge waits for its report of the drain, but after one TTL and one upload deadline that of the delete is enough.
  */
 import { deferred, type Deferred } from '../../shared/deferred.js';
 import { SextonError } from '../../shared/errors.js';
@@ -45,7 +47,10 @@ export interface SessionLeaseOptions {
   /**
    * True: {@link drainedRevision} covers every stream that was deleted at or before it, also one that is still in its grace
    * period. Set it to false if the node keeps writing to a deleted stream until its drain begins: the revision then covers only
-   * the purges that began to drain at or before it. Default: true, unless `coversEarlier` or `takenUp` is given.
+   * the purges that began to drain at or before it.
+   *
+   * Always set it. Without it, a purge waits until the holder reports its drain, as with false. If the holder has reported only
+   * the delete, the purge begins one TTL and one upload deadline later. With `coversEarlier` or `takenUp` the default is false.
    */
   readonly countsDeletes?: boolean;
   /**
@@ -148,6 +153,11 @@ export class SessionLease {
   readonly #keeper: LeaseKeeper;
   readonly #scope: Scope;
   readonly #end: Deferred<SessionLeaseEnd> = deferred();
+  /** How long a holder that has not set `countsDeletes` gets to report a drain. */
+  readonly #drainWaitMs: number;
+  /** The latest drain for which that time is running, and when it ends. */
+  #awaitedDrain: { readonly revision: number; readonly untilMs: number } | undefined;
+  #countsDeletesUpTo = 0;
   #reported: number;
   #leaseUntilMs: number;
 
@@ -166,6 +176,7 @@ export class SessionLease {
     this.initialDrainWatermark = Math.max(session.openedRevision, session.drainedRevision ?? 0);
     this.#reported = this.initialDrainWatermark;
     this.#leaseUntilMs = sentMs + (session.leaseRemainingMs ?? 0);
+    this.#drainWaitMs = session.ttlMs + session.uploadDeadlineMs;
     this.ended = this.#end.promise;
     const everyMs = session.ttlMs / 3;
     this.#keeper = new LeaseKeeper({
@@ -208,7 +219,11 @@ export class SessionLease {
 
   #nextFrame(): Omit<KeepAliveRequest, 'sequence'> {
     const down = this.#options.isNodeDown?.() === true ? { nodeDown: true } : {};
-    const always = { sessionId: this.sessionId, countsDeletes: countsDeletesOf(this.#options), ...down };
+    const meaning = {
+      countsDeletes: this.#options.countsDeletes === true,
+      countsDeletesUpTo: this.#countsDeletesUpTo,
+    };
+    const always = { sessionId: this.sessionId, ...meaning, ...down };
     const drained = this.#options.drainedRevision(this.#reported);
     if (drained === undefined) return { ...always, drainedRevision: this.#reported, renewOnly: true };
     this.#reported = Math.max(this.#reported, drained);
@@ -227,6 +242,26 @@ export class SessionLease {
     // Send an extra frame only if a purge waits for it: the revision changes with every write to the catalog.
     const drained = this.#options.drainedRevision(this.#reported) ?? 0;
     if (awaitedRevision > this.#reported && drained > this.#reported) this.nudge();
+    if (isUndecided(this.#options)) this.#awaitDrain(awaitedRevision);
+  }
+
+  /** One wait runs at a time, so a drain that begins meanwhile waits up to twice as long. */
+  #awaitDrain(awaitedRevision: number): void {
+    const nowMs = this.#deps.clock.monotonicMs();
+    const awaited = this.#awaitedDrain;
+    if (awaited !== undefined && awaited.revision > this.#reported) {
+      if (nowMs < awaited.untilMs) return;
+      this.#countsDeletesUpTo = awaited.revision;
+      this.#deps.logger.warn(
+        { nodeId: this.#options.nodeId, revision: awaited.revision },
+        'the holder of a session has not reported a drain; its report of the delete now lets the purge begin: set countsDeletes',
+      );
+      this.nudge();
+    }
+    const isNew = awaitedRevision > this.#countsDeletesUpTo;
+    this.#awaitedDrain = isNew
+      ? { revision: awaitedRevision, untilMs: nowMs + this.#drainWaitMs }
+      : undefined;
   }
 
   /** Every node forwards the reports to the leader. Other nodes would therefore return the same refusal. */
@@ -242,7 +277,7 @@ export class SessionLease {
   }
 }
 
-/** The other two options exist for nodes that keep deleted streams. Programs of the first release know neither of them. */
-function countsDeletesOf({ countsDeletes, coversEarlier, takenUp }: SessionLeaseOptions): boolean {
-  return countsDeletes ?? (coversEarlier === undefined && takenUp === undefined);
+/** The other two options exist for nodes that keep deleted streams, and imply false. */
+function isUndecided({ countsDeletes, coversEarlier, takenUp }: SessionLeaseOptions): boolean {
+  return countsDeletes === undefined && coversEarlier === undefined && takenUp === undefined;
 }

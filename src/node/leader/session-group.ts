@@ -25,7 +25,7 @@ export interface DrainingPurge {
 
 export class SessionGroup {
   readonly #scope: StreamScope | undefined;
-  readonly #countsDeletes: boolean;
+  readonly #countsDeletesUpTo: Revision;
   readonly #sessions = new Map<SessionId, SessionDrain>();
   /** The number of sessions at each watermark. Most have the same one, so the lowest is found among few. */
   readonly #countAt = new Map<Revision, number>();
@@ -33,9 +33,9 @@ export class SessionGroup {
   #lowest: number | undefined = Infinity;
   #sorted: readonly SessionDrain[] | undefined;
 
-  constructor(scope: StreamScope | undefined, countsDeletes: boolean) {
+  constructor(scope: StreamScope | undefined, countsDeletesUpTo: Revision) {
     this.#scope = scope;
-    this.#countsDeletes = countsDeletes;
+    this.#countsDeletesUpTo = countsDeletesUpTo;
   }
 
   get size(): number {
@@ -72,7 +72,7 @@ export class SessionGroup {
   /** The watermark that the purge needs from each of these sessions. 0: the stream is outside their scope. */
   needs(purge: DrainingPurge): Revision {
     if (!this.isAbout(purge)) return 0;
-    return this.#countsDeletes ? purge.tombstoneRevision : purge.drainRevision;
+    return purge.drainRevision <= this.#countsDeletesUpTo ? purge.tombstoneRevision : purge.drainRevision;
   }
 
   /** Infinity without sessions. */

@@ -185,9 +185,10 @@ export class SessionService implements LeaderSessions {
 
   #updateBarrier(record: SessionRecord): void {
     const report = this.#reports.get(record.id);
+    const reported = report?.countsDeletes === true ? Infinity : (report?.countsDeletesUpTo ?? 0);
     // The node of a session that covers earlier drains keeps a deleted stream until its drain begins.
-    const countsDeletes = report?.countsDeletes === true && record.openedRevision > 0;
-    this.#barrier.set(record, this.#watermarkOf(record), report?.takenUp, countsDeletes);
+    const countsDeletesUpTo = record.openedRevision > 0 ? reported : 0;
+    this.#barrier.set(record, this.#watermarkOf(record), report?.takenUp, countsDeletesUpTo);
   }
 
   async renew(sessionId: SessionId): Promise<SessionRecord> {

@@ -27,6 +27,7 @@ export class GatewaySessions implements Pick<SessionPort, 'open'> {
     return this.#client.sessions.hold({
       nodeId,
       ...this.#options,
+      countsDeletes: true,
       reportEveryMs: REPORT_EVERY_MS,
       drainedRevision: (reportedRevision) => holder.drainedRevision(reportedRevision),
       onConfirmed: (confirmed) => holder.onConfirmed(confirmed),

@@ -82,8 +82,9 @@ export function fromKeepAlive(
   after: number,
 ): Omit<SessionReport, 'sessionId'> {
   const checks = new Checks();
-  const { drainedRevision, renewOnly, countsDeletes, nodeDown } = frame;
+  const { drainedRevision, renewOnly, countsDeletes, countsDeletesUpTo, nodeDown } = frame;
   if (!renewOnly) safeInteger(drainedRevision, 'drained_revision', checks);
+  safeInteger(countsDeletesUpTo, 'counts_deletes_up_to', checks);
   const takenUp = renewOnly ? [] : takenUpOf(frame, checks);
   if (!Number.isSafeInteger(frame.sequence) || frame.sequence <= after) {
     checks.add(
@@ -92,7 +93,7 @@ export function fromKeepAlive(
     );
   }
   checks.throwIfAny();
-  return { drainedRevision, takenUp, renewOnly, countsDeletes, nodeDown };
+  return { drainedRevision, takenUp, renewOnly, countsDeletes, countsDeletesUpTo, nodeDown };
 }
 
 function takenUpOf({ takenUp }: KeepAliveRequest__Output, checks: Checks): readonly TakenUpStream[] {

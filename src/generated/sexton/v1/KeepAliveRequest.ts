@@ -47,6 +47,12 @@ export interface KeepAliveRequest {
    * session, the leader raises ALARM_KIND_INGEST_NODE_DOWN. Also read with `renew_only`.
    */
   'nodeDown'?: (boolean);
+  /**
+   * Like `counts_deletes`, but only for purges whose drain began at or before this revision. It is
+   * for a library that does not know what its caller's reports cover, and that has given the caller
+   * time to report these drains.
+   */
+  'countsDeletesUpTo'?: (number | string | Long);
 }
 
 /**
@@ -93,4 +99,10 @@ export interface KeepAliveRequest__Output {
    * session, the leader raises ALARM_KIND_INGEST_NODE_DOWN. Also read with `renew_only`.
    */
   'nodeDown': (boolean);
+  /**
+   * Like `counts_deletes`, but only for purges whose drain began at or before this revision. It is
+   * for a library that does not know what its caller's reports cover, and that has given the caller
+   * time to report these drains.
+   */
+  'countsDeletesUpTo': (number);
 }

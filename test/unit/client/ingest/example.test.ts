@@ -46,12 +46,11 @@ function load(source: string, stored: string[]) {
     loader: 'ts',
     format: 'cjs',
   });
-  return compileFunction(`${code}; return { client, ingest };`, ['require'])(
-    (name: string) => modules[name],
-  ) as {
+  const start = compileFunction(`${code}; return { client, ingest };`, ['require']) as (require: unknown) => {
     readonly client: library.SextonClient;
     readonly ingest: (files: AsyncIterable<object>) => Promise<void>;
   };
+  return start((name: string) => modules[name]);
 }
 
 it.each([

@@ -253,14 +253,26 @@ describe('a held session of a released program', () => {
     expect(await cluster().hold()).toHaveProperty('floorRevision', 10);
   });
 
-  it.each<[Partial<SessionLeaseOptions>, boolean]>([
-    [{}, true],
-    [{ coversEarlier: false }, false],
-    [{ takenUp: () => [] }, false],
-    [{ countsDeletes: false }, false],
-  ])('with %o counts deletes: %s', async (options, countsDeletes) => {
-    const { transport, hold } = cluster();
-    await hold(options);
-    expect(transport.frames).toMatchObject([{ countsDeletes }]);
-  });
+  it.each<[Partial<SessionLeaseOptions>, boolean, number]>([
+    [{}, false, 12],
+    [{ countsDeletes: true }, true, 0],
+    [{ countsDeletes: false }, false, 0],
+    [{ coversEarlier: false }, false, 0],
+    [{ takenUp: () => [] }, false, 0],
+  ])(
+    'with %o counts deletes: %s; after a lease and an upload deadline, for drains up to %d',
+    async (options, countsDeletes, countsDeletesUpTo) => {
+      const { clock, transport, hold, drain } = cluster();
+      let awaitedRevision = 12;
+      transport.onFrame = (link, { sequence }) =>
+        queueMicrotask(() => link.answer({ sequence: Number(sequence), awaitedRevision }));
+      drain(11);
+      await hold(options);
+      await clock.advance(30_000 + 60_000 - 1);
+      awaitedRevision = 14; // A later drain gets a wait of its own.
+      expect(transport.frames.at(-1)).toMatchObject({ countsDeletes, countsDeletesUpTo: 0 });
+      await clock.advance(1_000);
+      expect(transport.frames.at(-1)).toMatchObject({ countsDeletes, countsDeletesUpTo });
+    },
+  );
 });

@@ -71,7 +71,7 @@ it('follows its rule for any order of events, and reports each purge once when i
           { id, nodeId: `node-${id % 3}`, state: 'OPEN', scope },
           held.watermark,
           takenUp,
-          held.countsDeletes,
+          held.countsDeletes ? Infinity : 0,
         );
       };
       const ask = () => {

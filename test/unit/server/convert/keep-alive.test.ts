@@ -15,6 +15,7 @@ function frame(fields: object = {}): KeepAliveRequest__Output {
     renewOnly: false,
     nodeDown: false,
     countsDeletes: false,
+    countsDeletesUpTo: 0,
   };
   return Object.assign(empty, fields);
 }
@@ -53,6 +54,7 @@ describe('a keep-alive', () => {
       renewOnly: false,
       nodeDown: false,
       countsDeletes: false,
+      countsDeletesUpTo: 0,
     });
   });
 
