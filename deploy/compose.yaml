@@ -88,7 +88,7 @@ services:
     ports: ['127.0.0.1:7403:7401', '127.0.0.1:7413:7411']
     volumes: ['sexton-3:/var/lib/sexton', 'secrets:/etc/sexton:ro']
 
-  # Sets the policy at each start. The grace periods are short, so that a purge can be observed. It then stays, because
+  # Sets a policy if there is none. The grace periods are short, so that a purge can be observed. It then stays, because
   # `up --wait` fails if a service ends that no other one depends on.
   set-policy:
     <<: *image
@@ -102,7 +102,7 @@ services:
     entrypoint: [/bin/sh, -euc]
     command:
       - |
-        until sexton policy set --default-grace-period 1m --min-grace-period 30s --max-purges-per-hour 20; do sleep 30; done
+        until sexton policy set --if-unset --default-grace-period 1m --min-grace-period 30s --max-purges-per-hour 20; do sleep 30; done
         touch /tmp/policy-is-set
         exec sleep infinity
     healthcheck:

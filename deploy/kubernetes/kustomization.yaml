@@ -6,7 +6,7 @@
 # When the pods are ready, set the policy once. It is a part of the replicated state, and not of these manifests:
 #
 #   kubectl -n sexton exec sexton-1 -- \
-#     sexton policy set --default-grace-period 7d --min-grace-period 1d --max-purges-per-hour 20
+#     sexton policy set --if-unset --default-grace-period 7d --min-grace-period 1d --max-purges-per-hour 20
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: sexton

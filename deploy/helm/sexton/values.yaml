@@ -40,8 +40,8 @@ tls:
 # settings.SEXTON_INSECURE: 'true'.
 accessSecret: ''
 
-# The policy of a new cluster. A Job sets it after `helm install`, which waits for that. Later, change it with
-# `sexton policy set`: `helm upgrade` leaves it alone. Use strings.
+# The policy of a cluster that has none. A Job sets it after `helm install`, which waits for that. The chart never changes
+# an existing policy: use `sexton policy set`. Write the values as strings.
 initialPolicy:
   enabled: true
   defaultGracePeriod: 7d

@@ -15,6 +15,7 @@ interface SetFlags extends ClientFlags {
   readonly minGracePeriod?: number;
   readonly maxPurgesPerHour?: number | 'off';
   readonly receiptRetention?: number;
+  readonly ifUnset: boolean;
 }
 
 const PURGES_PER_HOUR_MAX = 1_000_000;
@@ -80,12 +81,19 @@ export function addPolicy(program: Command, io: CliIo, exit: (status: number) =>
         duration(86_400_000),
       ),
     )
+    .option(
+      '--if-unset',
+      'change nothing if the cluster has a policy; for scripts that run at every start',
+      false,
+    )
     .addHelpText('after', SET_HELP)
     .action(({ defaultGracePeriod, ...flags }: SetFlags, command: Command) => {
       // The variable of this flag is also the setting of a node, whose environment must not change the policy.
       const isGiven =
         defaultGracePeriod !== undefined && command.getOptionValueSource('defaultGracePeriod') === 'cli';
-      return showAfter(flags, (client) => set(isGiven ? { ...flags, defaultGracePeriod } : flags, client));
+      return showAfter(flags, (client) =>
+        set(io, isGiven ? { ...flags, defaultGracePeriod } : flags, client),
+      );
     });
 
   addClientOptions(policy.command('remove').description('remove the policy; for admins')).action(
@@ -94,12 +102,16 @@ export function addPolicy(program: Command, io: CliIo, exit: (status: number) =>
 }
 
 /** The call replaces the whole policy. A flag that is left out must not weaken it. */
-async function set(flags: SetFlags, client: SextonClient): Promise<void> {
+async function set(io: CliIo, flags: SetFlags, client: SextonClient): Promise<void> {
   const { defaultGracePeriod, minGracePeriod, maxPurgesPerHour, receiptRetention } = flags;
   if ((defaultGracePeriod ?? minGracePeriod ?? maxPurgesPerHour ?? receiptRetention) === undefined) {
     throw invalidArgument('the policy', 'needs a rule, such as --min-grace-period 1d');
   }
   const { policy } = await client.guards.getPolicy();
+  if (flags.ifUnset && policy !== undefined) {
+    io.stderr('the cluster has a policy, and --if-unset leaves it as it is\n');
+    return;
+  }
   const rule = (flag: number | 'off' | undefined, before: number | undefined): number | undefined =>
     flag === 'off' ? undefined : (flag ?? before);
   await client.guards.setPolicy(

@@ -2,13 +2,15 @@
  * All settings in deploy/: they must exist, be spelled as in the example file, show the defaults of the
  * program, and have values that the program accepts.
  */
+import { readdirSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { addClientOptions } from '../../../src/cli/client-options.js';
 import { variableOf } from '../../../src/cli/environment.js';
 import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from '../../../src/objectstore/object-store-url.js';
-import { readEnvFile, readText } from './deploy-files.js';
+import { readEnvFile, readText, root } from './deploy-files.js';
 
 const example = readEnvFile('deploy/sexton.env.example');
 const value = (name: string) => example.find((setting) => setting.name === name)?.value ?? '';
@@ -107,4 +109,13 @@ describe('values', () => {
     expect(ports('SEXTON_HTTP_LISTEN')).toEqual(['7411', '7411']);
     expect(readText('deploy/Dockerfile')).toMatch(/^EXPOSE 7401 7411$/m);
   });
+});
+
+it('no file in deploy/ replaces a policy that an admin has set', () => {
+  const commands = readdirSync(join(root, 'deploy'), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => readText(relative(root, join(parentPath, name))))
+    // In a manifest, each argument has a line of its own.
+    .flatMap((text) => text.replaceAll(/\n +- /g, ' ').match(/policy (?:set --\S+|remove)/g) ?? []);
+  expect(new Set(commands)).toEqual(new Set(['policy set --if-unset']));
 });

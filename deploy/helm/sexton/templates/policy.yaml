@@ -1,5 +1,5 @@
 {{- if (.Values.initialPolicy).enabled }}
-# Sets the policy once. It is a part of the replicated state, so an upgrade of the release must not overwrite what an admin has set.
+# Sets the policy of a cluster that has none. The Job also runs after a reinstall on retained volumes, and at each sync of Argo CD.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -39,6 +39,7 @@ spec:
           args:
             - policy
             - set
+            - --if-unset
             - --default-grace-period={{ .Values.initialPolicy.defaultGracePeriod }}
             - --min-grace-period={{ .Values.initialPolicy.minGracePeriod }}
             - --max-purges-per-hour={{ .Values.initialPolicy.maxPurgesPerHour }}
