@@ -21,12 +21,14 @@ interface DoctorFlags extends ClientFlags {
 
 const STATUS_OF: Readonly<Record<Severity, number>> = {
   ok: EXIT_STATUS.OK,
+  notice: EXIT_STATUS.OK,
   warning: EXIT_STATUS.ERROR,
   error: EXIT_STATUS.UNAVAILABLE,
 };
 
 const HELP = `
 The exit status is that of the worst finding: 0 = nothing is wrong, 1 = a warning, 2 = an error.
+A notice does not count. In JSON it has the severity "ok", with advice.
 
 --object-store also checks the bucket: it runs the probe of the nodes, which writes and deletes a few objects below
 .sexton/probe/. It uses the credentials in this environment; give it those of the nodes.
@@ -53,10 +55,13 @@ async function doctor(io: CliIo, flags: DoctorFlags, client: SextonClient): Prom
     examine(io, flags, client, report),
   );
   const sorted = worstFirst(findings);
+  // Programs rely on the three severities of earlier releases.
   const forJson = sorted.map((finding) =>
-    finding.severity === 'ok' ? { ...finding, advice: '', next: '' } : finding,
+    finding.severity === 'ok'
+      ? { ...finding, advice: '', next: '' }
+      : { ...finding, severity: finding.severity === 'notice' ? ('ok' as const) : finding.severity },
   );
-  const worst = sorted[0]?.severity ?? 'ok';
+  const worst = forJson[0]?.severity ?? 'ok';
   if (flags.output === 'json') io.stdout(`${JSON.stringify({ worst, findings: forJson }, undefined, 2)}\n`);
   else for (const finding of sorted) io.stdout(findingText(finding, paintFor(io)));
   return STATUS_OF[worst];

@@ -1,11 +1,14 @@
 /** What `sexton doctor` reports. */
 import type { NextCommand } from '../error-advice.js';
 
-/** An error stops writes, reads or purges now. A warning will, or hides one. */
-export type Severity = 'error' | 'warning' | 'ok';
+/**
+ * An error stops writes, reads or purges now. A warning will, or hides one. A notice is a risk that may be a choice, or a check that
+ * could not be made. It does not change the exit status.
+ */
+export type Severity = 'error' | 'warning' | 'notice' | 'ok';
 
 interface Problem {
-  readonly severity: 'error' | 'warning';
+  readonly severity: Exclude<Severity, 'ok'>;
   readonly message: string;
   /** What to do, in words. */
   readonly advice: string;
@@ -23,11 +26,15 @@ export function warning(message: string, advice: string, next: NextCommand): Fin
   return { severity: 'warning', message, advice, next };
 }
 
+export function notice(message: string, advice: string, next: NextCommand): Finding {
+  return { severity: 'notice', message, advice, next };
+}
+
 export function ok(message: string): Finding {
   return { severity: 'ok', message };
 }
 
-const ORDER: readonly Severity[] = ['error', 'warning', 'ok'];
+const ORDER: readonly Severity[] = ['error', 'warning', 'notice', 'ok'];
 
 /** Keeps the order of findings with the same severity: the checks are listed by importance. */
 export function worstFirst(findings: readonly Finding[]): readonly Finding[] {

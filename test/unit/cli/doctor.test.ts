@@ -41,6 +41,7 @@ async function examine(url: string, env: NodeJS.ProcessEnv, ...flags: string[]):
       members: [member],
     }))
     .on('GetLeaderStatus', () => ({ clusterId: 'logs', leader: member, term: 3, members: [{ member }] }))
+    .on('GetPolicy', () => ({ policy: { etag: 'a' } }))
     .on('ListStreams', () => ({}));
   return run(['doctor', `--endpoints=${node.address}`, `--object-store=${url}`, ...flags], { env });
 }
