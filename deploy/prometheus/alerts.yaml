@@ -362,6 +362,17 @@ groups:
             They got the minimum of the policy instead. `sexton status` names who deleted them. If that was not
             intended, undelete them before the grace period ends: `sexton stream undelete NAME`.
 
+      # Critical, because a stolen token that stays within the policy raises no other alert.
+      - alert: SextonGracePeriodShort
+        expr: max by (job, namespace) (sexton_alarms{kind="grace_period_short"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Streams of {{ $labels.job }} were deleted with less than the default grace period'
+          description: >-
+            `sexton status` names who deleted them, and when the next purge begins. If that was not intended, revoke the
+            token and run `sexton stream undelete --deleted-by NAME`. Otherwise `sexton purge approve NAME` ends the alert.
+
       - alert: SextonPurgeBlocked
         expr: max by (job, namespace) (sexton_alarms{kind="purge_blocked"}) > 0
         for: 5m

@@ -37,6 +37,10 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
     `if the deletes were not meant, run 'sexton stream undelete --deleted-by NAME'`,
     PURGES,
   ],
+  GRACE_PERIOD_SHORT: () => [
+    `if the deletes were not meant, run 'sexton stream undelete --deleted-by NAME'`,
+    PURGES,
+  ],
   PURGE_BLOCKED: () => [
     `remove the cause, then run 'sexton purge retry NAME'`,
     'sexton purge list --phase BLOCKED',

@@ -21,6 +21,7 @@ import type { Hold as _sexton_v1_Hold, Hold__Output as _sexton_v1_Hold__Output }
 import type { Member as _sexton_v1_Member, Member__Output as _sexton_v1_Member__Output } from './sexton/v1/Member.js';
 import type { MemberLink as _sexton_v1_MemberLink, MemberLink__Output as _sexton_v1_MemberLink__Output } from './sexton/v1/MemberLink.js';
 import type { MemberProgress as _sexton_v1_MemberProgress, MemberProgress__Output as _sexton_v1_MemberProgress__Output } from './sexton/v1/MemberProgress.js';
+import type { NextPurge as _sexton_v1_NextPurge, NextPurge__Output as _sexton_v1_NextPurge__Output } from './sexton/v1/NextPurge.js';
 import type { ObjectStoreStatus as _sexton_v1_ObjectStoreStatus, ObjectStoreStatus__Output as _sexton_v1_ObjectStoreStatus__Output } from './sexton/v1/ObjectStoreStatus.js';
 import type { Policy as _sexton_v1_Policy, Policy__Output as _sexton_v1_Policy__Output } from './sexton/v1/Policy.js';
 import type { PromoteMemberRequest as _sexton_v1_PromoteMemberRequest, PromoteMemberRequest__Output as _sexton_v1_PromoteMemberRequest__Output } from './sexton/v1/PromoteMemberRequest.js';
@@ -80,6 +81,7 @@ export interface ProtoGrpcType {
       MemberLink: MessageTypeDefinition<_sexton_v1_MemberLink, _sexton_v1_MemberLink__Output>
       MemberProgress: MessageTypeDefinition<_sexton_v1_MemberProgress, _sexton_v1_MemberProgress__Output>
       MemberRole: EnumTypeDefinition
+      NextPurge: MessageTypeDefinition<_sexton_v1_NextPurge, _sexton_v1_NextPurge__Output>
       NodeRole: EnumTypeDefinition
       ObjectStoreStatus: MessageTypeDefinition<_sexton_v1_ObjectStoreStatus, _sexton_v1_ObjectStoreStatus__Output>
       PauseReason: EnumTypeDefinition

@@ -32,7 +32,6 @@ import { joinCluster } from './membership/join.js';
 import { PurgeCalls } from './calls/purge-calls.js';
 import { StreamCalls } from './calls/stream-calls.js';
 import { ClusterCalls } from './status/cluster-calls.js';
-import { knownAlarms } from './status/views.js';
 import type { ClusterClock } from './time/cluster-clock.js';
 
 export interface NodeDeps {
@@ -130,7 +129,7 @@ export class SextonNode implements NodeApi {
     // There is no way back to the first release, and therefore no rollback window to wait for.
     const isFirstStart = storage.needsConversion || (!storage.membership.initialized && !options.join);
     if (storage.needsConversion) {
-      await awaitUpgradedMajority(entry);
+      await awaitUpgradedMajority({ ...entry, members });
       await storage.convert(this.#deps.version);
     }
     if (options.join) await joinCluster({ ...entry, contacts: members });
@@ -193,8 +192,8 @@ export class SextonNode implements NodeApi {
   }
 
   /** The alarms that this node knows of. `space`: of the disk with the data directory, if it could be read. */
-  alarms(space: DiskSpace | undefined): readonly AlarmView[] {
-    return knownAlarms({ ...this.#deps, engine: this.engine }, space);
+  alarms(space: DiskSpace | undefined): Promise<readonly AlarmView[]> {
+    return this.#cluster.alarms(space);
   }
 
   #openEngine(isFirstStart: boolean): Engine {

@@ -21,6 +21,7 @@ import { raftServiceDefinition } from '../transport/wire/raft-service.js';
 import { systemClock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import { EXIT_STATUS, FatalError, asFatal } from '../shared/fatal.js';
+import { reachableAt } from '../shared/host-port.js';
 import type { Logger } from '../shared/logger.js';
 import { systemRandom } from '../shared/random.js';
 import type { NodeStorage } from '../storage/node-storage.js';
@@ -249,7 +250,10 @@ class RunningNode {
       },
     });
     const node: SextonNode = new SextonNode({
-      options: resolveNodeOptions(settings.node),
+      options: resolveNodeOptions({
+        ...settings.node,
+        httpAddress: httpListen && reachableAt(httpListen, address),
+      }),
       processAlarms: () => [...security.alarms(), ...(this.#accessLog?.alarms() ?? [])],
       serviceAlarms: () => scans.alarms(),
       storage,

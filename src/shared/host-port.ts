@@ -6,3 +6,9 @@ export function isHostPort(text: string): boolean {
   const match = HOST_PORT.exec(text);
   return match !== null && Number(match[1]) <= PORT_MAX;
 }
+
+/** Where others reach a listener. One that is bound to all addresses gets the host of `advertised`. */
+export function reachableAt(listener: string, advertised: string): string {
+  const port = /^(?:0\.0\.0\.0|\[::\])?(:\d+)$/.exec(listener)?.[1];
+  return port === undefined ? listener : advertised.replace(/:\d+$/, port);
+}

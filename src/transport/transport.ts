@@ -94,6 +94,10 @@ export interface PeerReport {
   readonly featureLevel: number | undefined;
   /** How long the log write in progress has taken, or else the latest one. Absent: the sender's version does not report it. */
   readonly logWriteMs?: number;
+  /** For the status. Absent: not reported. */
+  readonly appliedIndex?: number;
+  /** For the status. Absent: not reported. */
+  readonly httpAddress?: string;
 }
 
 /** Everything that a connection to a peer carries, except snapshots. */

@@ -181,6 +181,7 @@ export function leaderStatusText(status: LeaderStatus, nowMs: number, look: Tabl
     ['log', `commit ${status.commitIndex}, applied ${status.appliedIndex}, revision ${status.revision}`],
     ['streams', states],
     ['purges', summaryText(purges)],
+    ['next purge', nextPurgeText(status, nowMs)],
     ['deleted', `${counted(purges.objectsDeletedTotal, 'object')}, ${bytes(purges.bytesDeletedTotal)}`],
     ['object store', storeText(objectStore)],
   ];
@@ -212,6 +213,22 @@ export function leaderStatusText(status: LeaderStatus, nowMs: number, look: Tabl
     })
     .join('');
   return `${verdictLine(status.alarms, paint, purges)}\n${renderFields(fields)}\n${renderTable(MEMBER_COLUMNS, members, look)}${matrix}${alarms === '' ? '' : `\n${alarms}`}`;
+}
+
+/** What is destroyed next, when, and on whose order. */
+function nextPurgeText({ nextPurge, streamCounts, purges }: LeaderStatus, nowMs: number): string {
+  const queued = (streamCounts.DELETED ?? 0) + (streamCounts.PURGING ?? 0);
+  if (queued === 0) return 'none';
+  if (nextPurge === undefined) return "see 'sexton purge list'";
+  const { stream, streamCount } = nextPurge;
+  if (stream === undefined) return 'none; every deleted stream is held, paused or waits for approval';
+  const { state, purgeAfterMs = 0, deleteTimeMs, deletedBy } = stream;
+  const leftMs = purgeAfterMs - nowMs;
+  let when = state === 'PURGING' ? 'in progress' : 'due now';
+  if (state === 'DELETED' && leftMs > 0) when = `in ${formatDuration(leftMs)}, at ${time(purgeAfterMs)}`;
+  if (purges.stopReason !== undefined) when += ' if purges continue';
+  const more = streamCount > 1 ? `; ${count(streamCount - 1)} more pending` : '';
+  return `${qualifiedName(stream)}, ${when}; deleted${by(deletedBy)} at ${time(deleteTimeMs)}${more}`;
 }
 
 function featureLevelText({ featureLevel, featureLevelMax, featureLevelWaitsFor }: LeaderStatus): string {

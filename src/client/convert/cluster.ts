@@ -8,8 +8,18 @@ import type { Member__Output } from '../../generated/sexton/v1/Member.js';
 import type { MemberLink__Output } from '../../generated/sexton/v1/MemberLink.js';
 import type { MemberProgress__Output } from '../../generated/sexton/v1/MemberProgress.js';
 import type { ObjectStoreStatus__Output } from '../../generated/sexton/v1/ObjectStoreStatus.js';
-import { durationMs, enumName, hex, streamState, timeMs, toPurgeSummary, toStoreLoad } from './streams.js';
+import {
+  durationMs,
+  enumName,
+  hex,
+  streamState,
+  timeMs,
+  toPurgeSummary,
+  toStoreLoad,
+  toStream,
+} from './streams.js';
 import { LINK_STATES, MEMBER_ROLES, NODE_ROLES, REPLICATION_STATES } from '../../shared/enum-names.js';
+import type { Received } from '../transport/received.js';
 import type {
   Alarm,
   ClockMeasurement,
@@ -97,7 +107,8 @@ function alarmKind(kind: string | number): string {
   return kind.replace(/^ALARM_KIND_/, '');
 }
 
-export function toLeaderStatus(wire: GetLeaderStatusResponse__Output): LeaderStatus {
+export function toLeaderStatus(wire: Received<GetLeaderStatusResponse__Output>): LeaderStatus {
+  const { nextPurge } = wire;
   return {
     clusterId: wire.clusterId,
     leader: toMember(wire.leader),
@@ -121,6 +132,12 @@ export function toLeaderStatus(wire: GetLeaderStatusResponse__Output): LeaderSta
     featureLevel: wire.featureLevel,
     featureLevelMax: wire.featureLevelMax,
     featureLevelWaitsFor: wire.featureLevelWaitsFor,
+    nextPurge: nextPurge
+      ? {
+          stream: nextPurge.stream ? toStream(nextPurge.stream) : undefined,
+          streamCount: nextPurge.streamCount,
+        }
+      : undefined,
   };
 }
 

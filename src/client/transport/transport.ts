@@ -86,7 +86,7 @@ export interface UnaryCalls {
   readonly ListStreams: Exchange<ListStreamsRequest, ListStreamsResponse__Output>;
   readonly DeleteStream: Exchange<DeleteStreamRequest, DeleteStreamResponse__Output>;
   readonly UndeleteStream: Exchange<UndeleteStreamRequest, UndeleteStreamResponse__Output>;
-  readonly GetLeaderStatus: Exchange<GetLeaderStatusRequest, GetLeaderStatusResponse__Output>;
+  readonly GetLeaderStatus: Exchange<GetLeaderStatusRequest, Received<GetLeaderStatusResponse__Output>>;
   readonly GetNodeStatus: Exchange<GetNodeStatusRequest, GetNodeStatusResponse__Output>;
   readonly TransferLeadership: Exchange<TransferLeadershipRequest, TransferLeadershipResponse__Output>;
   readonly AddMember: Exchange<AddMemberRequest, AddMemberResponse__Output>;

@@ -1,7 +1,7 @@
 /** Members, and the status of the cluster and of its nodes. */
 import type { LINK_STATES, MEMBER_ROLES, NODE_ROLES, REPLICATION_STATES } from '../../shared/enum-names.js';
 import type { PurgeSummary, StoreLoad } from './purges.js';
-import type { StreamState } from './streams.js';
+import type { Stream, StreamState } from './streams.js';
 
 /** A LEARNER receives the log and has no vote. */
 export type MemberRole = (typeof MEMBER_ROLES)[number] | 'UNKNOWN';
@@ -157,6 +157,16 @@ export interface LeaderStatus {
   readonly featureLevelMax: number;
   /** Ids of the members for which the cluster still waits before it moves to `featureLevelMax`. */
   readonly featureLevelWaitsFor: readonly number[];
+  /** Undefined: the leader is new or of an older version, or the stream is outside the caller's limits. */
+  readonly nextPurge?: NextPurge | undefined;
+}
+
+/** What is destroyed next. Streams that are held, paused individually or waiting for approval are left out. */
+export interface NextPurge {
+  /** The DELETED stream with the earliest deadline, or else the oldest purge in progress. Undefined: there is no such stream. */
+  readonly stream: Stream | undefined;
+  /** The number of DELETED and PURGING streams, including `stream`. */
+  readonly streamCount: number;
 }
 
 /** What a node does in its cluster. JOINING: it waits until it is a member. REMOVED: it was a member. */

@@ -1,5 +1,5 @@
 /** The members, the leader, and the state of this node. */
-import type { CatalogSummary, Revision } from '../../catalog/types.js';
+import type { CatalogSummary, Revision, StreamRecord } from '../../catalog/types.js';
 import type { PurgeStatus } from '../../purge/purge-status.js';
 import type { Configuration, CoreStatus, LogIndex, Member, MemberId, Term } from '../../raft/types.js';
 import type { CatalogSnapshot } from '../../storage/node-storage.js';
@@ -11,6 +11,8 @@ export interface MemberView {
   readonly id: MemberId;
   readonly address: string;
   readonly role: 'voter' | 'learner';
+  /** As the member reported it last. Absent: not reported. */
+  readonly httpAddress?: string | undefined;
 }
 
 /** Peers as the leader sees them. */
@@ -18,6 +20,8 @@ export interface PeerView extends MemberView {
   readonly progress: 'leader' | 'probe' | 'replicate' | 'snapshot';
   readonly matchIndex: LogIndex;
   readonly trailingEntries: number;
+  /** As the member reported it last. Absent: not reported. */
+  readonly appliedIndex?: LogIndex | undefined;
   /** Undefined: no contact in this term. 0 for the leader itself. */
   readonly lastContactMs: number | undefined;
   readonly reachable: boolean;
@@ -46,6 +50,13 @@ export interface LinkView {
   readonly clock: ClockMeasurement | undefined;
 }
 
+/** Of the deleted streams that no hold, pause of their own or missing approval stops. */
+export interface NextPurge {
+  /** The first that passes the point of no return, or else the oldest purge in progress. Undefined: there is no such stream. */
+  readonly stream: StreamRecord | undefined;
+  readonly streamCount: number;
+}
+
 export interface LeaderView {
   readonly clusterId: string;
   readonly leaderId: MemberId;
@@ -58,7 +69,11 @@ export interface LeaderView {
   /** The whole matrix, as far as the members have reported it. */
   readonly links: readonly LinkView[];
   readonly summary: CatalogSummary;
+  /** The index of the state that `summary` describes. */
+  readonly digestIndex: LogIndex;
   readonly purge: PurgeStatus;
+  /** Absent: not known yet. */
+  readonly nextPurge?: NextPurge | undefined;
   /** Purges that are drained, except on nodes that have taken the stream up again. */
   readonly clientsStillSending: number;
   readonly objectStore: string;
@@ -85,6 +100,8 @@ export interface NodeView {
   readonly version: string;
   readonly startedMs: number;
   readonly core: CoreStatus;
+  /** Of the members that have reported one. */
+  readonly httpAddresses?: ReadonlyMap<MemberId, string> | undefined;
   readonly firstLogIndex: LogIndex;
   readonly snapshotIndex: LogIndex;
   readonly storageSizeBytes: number;
@@ -96,7 +113,9 @@ export interface NodeView {
   readonly residentBytes: number;
   readonly openWatches: number;
   readonly pendingProposals: number;
+  /** Of the catalog at `digestIndex`. */
   readonly digest: string;
+  readonly digestIndex: LogIndex;
   /** Index of the last entry that changed something, as applied here. */
   readonly revision: Revision;
   /** This node's own row of the matrix. */

@@ -11,7 +11,9 @@ export interface NodeOptions {
   readonly memberId: MemberId;
   /** `host:port` at which members and clients reach this node. Leader hints contain it. */
   readonly address: string;
-  /** The members of the first start, including this node. Ignored after the directory is initialised. */
+  /** `host:port` of this node's metrics and status page, for the status. Absent: it has none. */
+  readonly httpAddress?: string | undefined;
+  /** The members of the first start, including this node. Afterwards only their addresses count. */
   readonly initialMembers: readonly Member[];
   /** This node waits until a running cluster has added it. */
   readonly join: boolean;

@@ -90,6 +90,8 @@ export function openMonitoring(
     members: memberIds,
     featureLevel: () => featureLevels.acceptedLevel,
     logWriteMs: () => writer.latestMs,
+    appliedIndex: () => storage.appliedIndex,
+    httpAddress: options.httpAddress,
     send,
     measured: () => {
       if (proposals.hasBatch) driver.wake();

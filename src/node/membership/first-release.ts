@@ -8,13 +8,14 @@
 import { Membership } from '../../raft/membership.js';
 import type { Member } from '../../raft/types.js';
 import { delay } from '../../shared/clock.js';
+import { atCurrentAddresses } from './addresses.js';
 import { type BootstrapDeps, handshakeInfo } from './bootstrap.js';
 
 const ASK_AGAIN_MS = 500;
 const REMIND_MS = 30_000;
 const LOG_READ_BYTES = 1024 * 1024;
 
-type UpgradeDeps = Pick<BootstrapDeps, 'storage' | 'transport' | 'clock' | 'logger' | 'signal'>;
+type UpgradeDeps = Pick<BootstrapDeps, 'storage' | 'members' | 'transport' | 'clock' | 'logger' | 'signal'>;
 
 /** `refusing`: the member knows this one as removed or replaced. */
 type PeerProgram = 'old' | 'new' | 'silent' | 'refusing';
@@ -24,11 +25,8 @@ export async function awaitUpgradedMajority(deps: UpgradeDeps): Promise<void> {
   const { storage, clock, logger, signal } = deps;
   // It has acknowledged nothing, and its first start refuses old members.
   if (!storage.membership.initialized) return;
-  const { voters, learners } = Membership.recover(
-    storage.log,
-    storage.snapshotMeta.configuration,
-    LOG_READ_BYTES,
-  ).current;
+  const stored = Membership.recover(storage.log, storage.snapshotMeta.configuration, LOG_READ_BYTES).current;
+  const { voters, learners } = atCurrentAddresses(stored, deps.members);
   const members = [...voters, ...learners];
   let remindAtMs = clock.monotonicMs();
   for (;;) {

@@ -19,6 +19,7 @@ import { MembershipWatch } from './removal-watch.js';
 import { missingOnDisk, PeerAcknowledgements } from '../monitoring/peer-acknowledgements.js';
 import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
 import type { Reads } from '../driver/reads.js';
+import { atCurrentAddresses } from './addresses.js';
 import type { StaleAddresses } from './stale-addresses.js';
 import type { HandshakeInfo, Transport } from '../../transport/transport.js';
 import { isBlank } from '../../raft/membership.js';
@@ -252,12 +253,9 @@ export class MemberServices {
     return core.configurationAt(core.commitIndex);
   }
 
-  #addressed({ voters, learners }: Configuration): readonly Member[] {
-    const moved = new Map(this.#deps.options.initialMembers.map((member) => [member.id, member.address]));
-    return [...voters, ...learners].map((member) => ({
-      ...member,
-      address: moved.get(member.id) ?? member.address,
-    }));
+  #addressed(configuration: Configuration): readonly Member[] {
+    const { voters, learners } = atCurrentAddresses(configuration, this.#deps.options.initialMembers);
+    return [...voters, ...learners];
   }
 }
 

@@ -20,7 +20,7 @@
  * Bounds: one row for each member in force, one entry for each row and member, a few departures and measurements.
  */
 import { TIME_MS_MAX } from '../../catalog/limits.js';
-import type { MemberId } from '../../raft/types.js';
+import type { LogIndex, MemberId } from '../../raft/types.js';
 import { HEARD_MAX } from '../../transport/wire/raft-report-codec.js';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
@@ -53,6 +53,8 @@ export interface PeerReportsDeps {
   /** The highest feature level that this member accepts. */
   readonly featureLevel: () => number;
   readonly logWriteMs: () => number;
+  readonly appliedIndex: () => LogIndex;
+  readonly httpAddress?: string | undefined;
   readonly send: (to: MemberId, item: PeerItem) => void;
   /** A clock was measured: the time may be known now. */
   readonly measured?: () => void;
@@ -179,6 +181,23 @@ export class PeerReports implements ClockReadings {
     return received === undefined || received.atMs < sinceMs
       ? undefined
       : (received.report.logWriteMs ?? 'unsupported');
+  }
+
+  /** From the member's latest report. Undefined: there is none, or its version does not report the index. */
+  appliedIndexOf(member: MemberId): LogIndex | undefined {
+    const { memberId, appliedIndex } = this.#deps;
+    return member === memberId ? appliedIndex() : this.#peers.get(member)?.report?.report.appliedIndex;
+  }
+
+  /** Of this node, and of the members that have reported one. */
+  httpAddresses(): ReadonlyMap<MemberId, string> {
+    const { memberId, httpAddress, members } = this.#deps;
+    return new Map(
+      members().flatMap((id) => {
+        const address = id === memberId ? httpAddress : this.#peers.get(id)?.report?.report.httpAddress;
+        return address === undefined ? [] : [[id, address] as const];
+      }),
+    );
   }
 
   /** The lowest feature level that any member accepted in its latest report. A member that has not reported one is at level 0. */
@@ -312,7 +331,7 @@ export class PeerReports implements ClockReadings {
   }
 
   #send(to: MemberId): void {
-    const { clock, send } = this.#deps;
+    const { clock, send, httpAddress } = this.#deps;
     const nowMs = clock.monotonicMs();
     const sequence = ++this.#sequence;
     this.#departures.set(sequence, nowMs);
@@ -335,6 +354,8 @@ export class PeerReports implements ClockReadings {
       runningMs: nowMs - this.#startedMs,
       featureLevel: this.#deps.featureLevel(),
       logWriteMs: this.#deps.logWriteMs(),
+      appliedIndex: this.#deps.appliedIndex(),
+      ...(httpAddress === undefined ? {} : { httpAddress }),
     };
     send(to, { kind: 'report', report });
   }

@@ -1,9 +1,11 @@
 /** Members, leadership and status, as calls. */
 import type { LogIndex, MemberId, Term } from '../../raft/types.js';
 import type { Logger } from '../../shared/logger.js';
+import type { AlarmView } from '../api/alarm.js';
 import type { CallContext } from '../api/calls.js';
 import type {
   ClusterApi,
+  DiskSpace,
   LeaderHint,
   LeaderView,
   MembershipAnswer,
@@ -15,8 +17,11 @@ import { noLeader, notLeader } from '../driver/refusals.js';
 import type { Engine } from '../engine/engine.js';
 import type { NodeLife } from '../engine/node-life.js';
 import { handOver, transferLeadership, type LeadershipTransferDeps } from '../leader/leadership-transfer.js';
+import { atCurrentAddresses } from '../membership/addresses.js';
+import { memberOf } from '../membership/identity.js';
 import type { CatalogSnapshot } from '../../storage/node-storage.js';
-import { leaderView, nodeView, type NodeViewSources } from './views.js';
+import { PendingPurgeReader } from './pending-purges.js';
+import { knownAlarms, leaderView, nodeView, type NodeViewSources } from './views.js';
 
 export interface ClusterCallsDeps extends Omit<NodeViewSources, 'engine' | 'removed' | 'startedMs'> {
   readonly life: NodeLife;
@@ -26,10 +31,12 @@ export interface ClusterCallsDeps extends Omit<NodeViewSources, 'engine' | 'remo
 export class ClusterCalls implements ClusterApi {
   readonly #deps: ClusterCallsDeps;
   readonly #startedMs: number;
+  readonly #pendingPurges: PendingPurgeReader;
 
   constructor(deps: ClusterCallsDeps) {
     this.#deps = deps;
     this.#startedMs = deps.clock.wallMs();
+    this.#pendingPurges = new PendingPurgeReader(deps);
   }
 
   get memberId(): MemberId {
@@ -68,8 +75,18 @@ export class ClusterCalls implements ClusterApi {
     // A majority must confirm the leader first: a deposed leader must never answer as the leader.
     const { term } = core;
     await reads.read(electionTimeoutMs(this.#deps.options));
+    const pending = await this.#pendingPurges.read(term);
     if (core.role !== 'leader' || core.term !== term) return undefined;
-    return leaderView({ ...this.#deps, engine });
+    return leaderView({ ...this.#deps, engine }, pending);
+  }
+
+  /** See {@link knownAlarms}. */
+  async alarms(space: DiskSpace | undefined): Promise<readonly AlarmView[]> {
+    const { life } = this.#deps;
+    const { engine } = life;
+    const pending =
+      engine?.leadership.isServing === true ? await this.#pendingPurges.read(engine.core.term) : undefined;
+    return knownAlarms({ ...this.#deps, engine: life.engine }, space, pending);
   }
 
   nodeView(): Promise<NodeView> {
@@ -116,19 +133,28 @@ export class ClusterCalls implements ClusterApi {
   }
 
   async addMember(member: NewMember, context: CallContext): Promise<MembershipAnswer> {
-    return this.#running().membership.changes.add(member, callTimeoutMs(this.#deps.options, context));
+    const timeoutMs = callTimeoutMs(this.#deps.options, context);
+    return this.#addressed(await this.#running().membership.changes.add(member, timeoutMs));
   }
 
   async promoteMember(id: MemberId, context: CallContext): Promise<MembershipAnswer> {
-    return this.#running().membership.changes.promote(id, callTimeoutMs(this.#deps.options, context));
+    const timeoutMs = callTimeoutMs(this.#deps.options, context);
+    return this.#addressed(await this.#running().membership.changes.promote(id, timeoutMs));
   }
 
   async removeMember(id: MemberId, context: CallContext): Promise<MembershipAnswer> {
-    return this.#running().membership.changes.remove(id, callTimeoutMs(this.#deps.options, context));
+    const timeoutMs = callTimeoutMs(this.#deps.options, context);
+    return this.#addressed(await this.#running().membership.changes.remove(id, timeoutMs));
   }
 
   onLeaderChanged(listener: () => void): () => void {
     return this.#deps.life.onLeaderChanged(listener);
+  }
+
+  /** The caller starts a new node with these addresses. */
+  #addressed(answer: MembershipAnswer): MembershipAnswer {
+    const configuration = atCurrentAddresses(answer.configuration, this.#deps.options.initialMembers);
+    return { ...answer, configuration, member: answer.member && memberOf(configuration, answer.member.id) };
   }
 
   #running(): Engine {

@@ -1,8 +1,11 @@
-/** Alarms about deletes that a guard has stopped or delayed. They begin with the delete, and name who ordered it. */
+/** Alarms about deletes that a guard has stopped or delayed, or that are more urgent than usual. They begin with the delete, and name who ordered it. */
 import type { Guards, PrincipalCount } from '../../catalog/guard-state.js';
 import type { AlarmKind, AlarmView } from '../api/alarm.js';
 
-export function guardAlarms({ awaitingApproval, gracePeriodRaised }: Guards): AlarmView[] {
+export function guardAlarms(
+  { awaitingApproval, gracePeriodRaised }: Guards,
+  shortGrace: readonly PrincipalCount[] = [],
+): AlarmView[] {
   return [
     ...alarmAbout(
       'PURGES_AWAIT_APPROVAL',
@@ -14,6 +17,7 @@ export function guardAlarms({ awaitingApproval, gracePeriodRaised }: Guards): Al
       gracePeriodRaised,
       "deleted with a grace period below the policy's minimum, which applies instead",
     ),
+    ...alarmAbout('GRACE_PERIOD_SHORT', shortGrace, "deleted with a grace period below the policy's default"),
   ];
 }
 

@@ -4,12 +4,14 @@ import { readGuards } from '../../catalog/guard-state.js';
 import { readSummary } from '../../catalog/queries.js';
 import { downNodeAlarms } from './down-node-alarms.js';
 import { guardAlarms } from './guard-alarms.js';
+import type { PendingPurges } from './pending-purges.js';
 import { clockAlarms, diskAlarms, linkAlarms, timeAlarms, type TimeView } from './view-alarms.js';
 import type { PurgeStatus, PurgeStopKind, RebornStream } from '../../purge/purge-status.js';
 import type { CoreStatus, LogIndex, Member, MemberId } from '../../raft/types.js';
 import type { Clock } from '../../shared/clock.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { Engine } from '../engine/engine.js';
+import { atCurrentAddresses } from '../membership/addresses.js';
 import type { AlarmView, ProcessAlarm } from '../api/alarm.js';
 import type { DiskSpace, LeaderView, NodeView, PeerView } from '../api/cluster-api.js';
 import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
@@ -42,15 +44,24 @@ export interface NodeViewSources extends OwnAlarmSources {
   readonly diskSpace: (() => Promise<DiskSpace>) | undefined;
 }
 
-export function leaderView(sources: ViewSources): LeaderView {
+export function leaderView(sources: ViewSources, pending: PendingPurges | undefined): LeaderView {
   const { options, engine, storage } = sources;
   const status = engine.core.status();
   const voters = new Set(status.configuration.voters.map((member) => member.id));
+  const httpAddresses = engine.reports.httpAddresses();
   const peers = engine.membership.members().map((member): PeerView => {
     const role = voters.has(member.id) ? ('voter' as const) : ('learner' as const);
     const digestEqualIndex = engine.digests.equalUpTo(member.id);
+    const reported = {
+      appliedIndex: engine.reports.appliedIndexOf(member.id),
+      httpAddress: httpAddresses.get(member.id),
+    };
     if (member.id === options.memberId)
-      return { ...ownView(member, role, status.persistedIndex, status.lastIndex), digestEqualIndex };
+      return {
+        ...ownView(member, role, status.persistedIndex, status.lastIndex),
+        ...reported,
+        digestEqualIndex,
+      };
     const peer = status.peers.find((each) => each.id === member.id);
     const matchIndex = peer?.matchIndex ?? 0;
     const snapshot = engine.snapshotSender.progressOf(member.id);
@@ -58,6 +69,7 @@ export function leaderView(sources: ViewSources): LeaderView {
       id: member.id,
       address: member.address,
       role,
+      ...reported,
       progress: peer?.progress ?? 'probe',
       matchIndex,
       trailingEntries: status.lastIndex - matchIndex,
@@ -99,7 +111,9 @@ export function leaderView(sources: ViewSources): LeaderView {
     peers,
     links,
     summary,
+    digestIndex: storage.appliedIndex,
     purge,
+    nextPurge: pending && { stream: pending.stream, streamCount: pending.streamCount },
     clientsStillSending,
     objectStore: sources.objectStoreDescription,
     membershipChangePending: engine.core.configurationIndex > status.commitIndex,
@@ -111,7 +125,7 @@ export function leaderView(sources: ViewSources): LeaderView {
       ...engine.lostEntries.alarms,
       ...engine.digests.alarms,
       ...timeAlarms(time, options.clockOffsetAlarmMs),
-      ...guardAlarms(readGuards(storage.catalog)),
+      ...guardAlarms(readGuards(storage.catalog), pending?.shortGrace),
       ...alarms(facts),
       ...downNodeAlarms(engine.leadership.sessions?.awaitedDownNodes() ?? []),
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
@@ -123,10 +137,14 @@ export function leaderView(sources: ViewSources): LeaderView {
 }
 
 /** For metrics. A leader knows the alarms of the whole cluster, any other member only its own. */
-export function knownAlarms(sources: OwnAlarmSources, space: DiskSpace | undefined): readonly AlarmView[] {
+export function knownAlarms(
+  sources: OwnAlarmSources,
+  space: DiskSpace | undefined,
+  pending: PendingPurges | undefined,
+): readonly AlarmView[] {
   const { engine, options } = sources;
   if (engine?.leadership.isServing !== true) return ownAlarms(sources, space);
-  return [...leaderView({ ...sources, engine }).alarms, ...diskAlarms(options.memberId, space)];
+  return [...leaderView({ ...sources, engine }, pending).alarms, ...diskAlarms(options.memberId, space)];
 }
 
 function ownAlarms(sources: OwnAlarmSources, space: DiskSpace | undefined): readonly AlarmView[] {
@@ -238,8 +256,11 @@ function rebornText({ tenant, name, prefix, createdTimeMs, adoptedAs, obstacle }
 
 export async function nodeView(sources: NodeViewSources): Promise<NodeView> {
   const { options, engine, storage } = sources;
-  const { digest, revision } = readSummary(storage.catalog);
   const space = await sources.diskSpace?.();
+  const storageSizeBytes = await storage.approximateSizeBytes();
+  // No `await` from here on: the digest, the revision and the indexes must describe one moment.
+  const { digest, revision } = readSummary(storage.catalog);
+  const core = engine?.core.status() ?? coreBefore(sources);
   return {
     removed: sources.removed,
     joining: engine === undefined,
@@ -249,10 +270,11 @@ export async function nodeView(sources: NodeViewSources): Promise<NodeView> {
     address: options.address,
     version: sources.version,
     startedMs: sources.startedMs,
-    core: engine?.core.status() ?? coreBefore(sources),
+    core: { ...core, configuration: atCurrentAddresses(core.configuration, options.initialMembers) },
+    httpAddresses: engine?.reports.httpAddresses(),
     firstLogIndex: storage.log.start.index + 1,
     snapshotIndex: storage.log.start.index,
-    storageSizeBytes: await storage.approximateSizeBytes(),
+    storageSizeBytes,
     diskFreeBytes: space?.freeBytes,
     eventLoopLagMs: engine?.ticker.lagMs ?? 0,
     diskSyncP50Ms: engine?.diskSyncs.quantile(0.5),
@@ -261,6 +283,7 @@ export async function nodeView(sources: NodeViewSources): Promise<NodeView> {
     openWatches: engine?.watches.openCount ?? 0,
     pendingProposals: engine?.proposals.pendingCount ?? 0,
     digest,
+    digestIndex: storage.appliedIndex,
     revision,
     links: engine?.reports.ownLinks() ?? [],
     alarms: ownAlarms(sources, space),

@@ -7,15 +7,22 @@ export function toMember(view: MemberView, directoryId = ''): WireMember {
   return {
     memberId: view.id,
     address: view.address,
+    httpAddress: view.httpAddress ?? '',
     role: view.role === 'voter' ? 'MEMBER_ROLE_VOTER' : 'MEMBER_ROLE_LEARNER',
     directoryId,
   };
 }
 
 /** Voters and learners, by id. */
-export function toMembers(configuration: Configuration): WireMember[] {
+export function toMembers(
+  configuration: Configuration,
+  httpAddresses?: ReadonlyMap<MemberId, string>,
+): WireMember[] {
   const wire = (member: Member, role: 'voter' | 'learner'): WireMember =>
-    toMember({ id: member.id, address: member.address, role }, member.directoryId);
+    toMember(
+      { id: member.id, address: member.address, httpAddress: httpAddresses?.get(member.id), role },
+      member.directoryId,
+    );
   return [
     ...configuration.voters.map((member) => wire(member, 'voter')),
     ...configuration.learners.map((member) => wire(member, 'learner')),

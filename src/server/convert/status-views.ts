@@ -13,7 +13,7 @@ import type { LeaderView, LinkView, NodeView, PeerView } from '../../node/api/cl
 import type { Role } from '../../raft/types.js';
 import { toMember, toMembers } from './member.js';
 import { toPurgeSummary, toStoreLoad } from './purge.js';
-import { WIRE_STATE } from './stream.js';
+import { toStream, WIRE_STATE } from './stream.js';
 import { toDuration, toSignedDuration, toTimestamp } from './time.js';
 
 const WIRE_PROGRESS = {
@@ -38,7 +38,7 @@ const WIRE_ROLE = {
 } as const satisfies Record<Role, string>;
 
 export function toLeaderStatus(view: LeaderView): GetLeaderStatusResponse {
-  const { summary } = view;
+  const { summary, nextPurge } = view;
   const leader = view.peers.find((peer) => peer.id === view.leaderId);
   return {
     clusterId: view.clusterId,
@@ -58,12 +58,19 @@ export function toLeaderStatus(view: LeaderView): GetLeaderStatusResponse {
     openSessions: summary.sessions.OPEN,
     objectStore: toObjectStore(view),
     appliedDigest: Buffer.from(summary.digest, 'hex'),
-    digestIndex: view.appliedIndex,
+    digestIndex: view.digestIndex,
     alarms: view.alarms.map(toAlarm),
     links: view.links.map(toLink),
     featureLevel: view.featureLevel,
     featureLevelMax: view.featureLevelMax,
     featureLevelWaitsFor: [...view.featureLevelWaitsFor],
+    nextPurge:
+      nextPurge === undefined
+        ? null
+        : {
+            stream: nextPurge.stream === undefined ? null : toStream(nextPurge.stream),
+            streamCount: nextPurge.streamCount,
+          },
   };
 }
 
@@ -118,6 +125,7 @@ function toMemberProgress(peer: PeerView): MemberProgress {
   return {
     member: toMember(peer, peer.directoryId),
     matchIndex: peer.matchIndex,
+    appliedIndex: peer.appliedIndex ?? 0,
     trailingEntries: Math.max(0, peer.trailingEntries),
     lastContact: peer.lastContactMs === undefined ? null : toDuration(peer.lastContactMs),
     reachable: peer.reachable,
@@ -158,9 +166,9 @@ export function toNodeStatus(view: NodeView, leaderAddress: string): GetNodeStat
     residentMemoryBytes: view.residentBytes,
     openWatches: view.openWatches,
     pendingProposals: view.pendingProposals,
-    members: toMembers(core.configuration),
+    members: toMembers(core.configuration, view.httpAddresses),
     appliedDigest: Buffer.from(view.digest, 'hex'),
-    digestIndex: core.appliedIndex,
+    digestIndex: view.digestIndex,
     alarms: view.alarms.map(toAlarm),
     links: view.links.map(toLink),
   };

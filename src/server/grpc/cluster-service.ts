@@ -1,5 +1,6 @@
 /** ClusterService: status, leadership, membership and backups. */
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
+import { isInScope } from '../../catalog/scope.js';
 import type { AddMemberRequest__Output } from '../../generated/sexton/v1/AddMemberRequest.js';
 import type { AddMemberResponse } from '../../generated/sexton/v1/AddMemberResponse.js';
 import type { BackupRequest__Output } from '../../generated/sexton/v1/BackupRequest.js';
@@ -50,7 +51,10 @@ export function clusterService({
           const view = await cluster.leaderView();
           return view === undefined ? undefined : toLeaderStatus(view);
         });
-        return withVisibleAlarms(call.principal.streams, status);
+        const limits = call.principal.streams;
+        const { tenant = '', name } = status.nextPurge?.stream ?? {};
+        const isVisible = name === undefined || isInScope(limits, { tenant, name });
+        return withVisibleAlarms(limits, isVisible ? status : { ...status, nextPurge: null });
       },
     ),
     GetNodeStatus: calls.unary<GetNodeStatusRequest__Output, GetNodeStatusResponse>(

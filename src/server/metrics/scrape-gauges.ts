@@ -127,7 +127,7 @@ export class ScrapeGauges {
     const space = await diskSpace().catch(() => undefined);
     this.#diskFree.set(space?.freeBytes ?? NaN);
     this.#diskSize.set(space?.totalBytes ?? NaN);
-    this.#alarms.read(alarms(space));
+    this.#alarms.read(await alarms(space));
   }
 
   #readCore({ core, ...node }: NodeGauges, memberId: MemberId): void {
@@ -176,7 +176,7 @@ export interface ScrapeSources {
   readonly memberId: MemberId;
   readonly gauges: () => NodeGauges;
   /** The alarms that this node knows of, given the space on its disk if that could be read. */
-  readonly alarms: (space: DiskSpace | undefined) => readonly AlarmView[];
+  readonly alarms: (space: DiskSpace | undefined) => Promise<readonly AlarmView[]>;
   readonly storageSizeBytes: () => Promise<number>;
   readonly diskSpace: () => Promise<DiskSpace>;
 }

@@ -9,12 +9,17 @@ export function limitedDocument(document: StatusDocument, limits: StreamLimits):
   const own = <Row extends StreamName>(rows: readonly Row[]): readonly Row[] =>
     rows.filter((row) => isInScope(limits, row));
   const { leader, guards } = document;
+  const next = leader?.purges.next ?? null;
   return {
     ...withVisibleAlarms(limits, document),
     isLimited: true,
     leader: leader && {
       ...leader,
-      purges: { ...leader.purges, rows: own(leader.purges.rows) },
+      purges: {
+        ...leader.purges,
+        rows: own(leader.purges.rows),
+        next: !next?.stream || isInScope(limits, next.stream) ? next : null,
+      },
       // A row does not say whose session it is.
       sessions: { ...leader.sessions, rows: [] },
     },

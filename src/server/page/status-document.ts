@@ -61,6 +61,8 @@ export interface PurgesPart {
   readonly rows: readonly PurgeRow[];
   /** There are more than these. */
   readonly hasMore: boolean;
+  /** What is destroyed next. Null: not known, or not visible to this viewer. */
+  readonly next: { readonly stream: NextPurgeRow | null; readonly streamCount: number } | null;
   /** Why nothing is purged at all; '' = purges run. */
   readonly stopMessage: string;
   readonly objectsDeleted: number;
@@ -69,6 +71,12 @@ export interface PurgesPart {
   readonly lateObjects: number;
   /** Sweeps whose last attempt failed. */
   readonly sweepsRetrying: number;
+}
+
+export interface NextPurgeRow extends NamedStream {
+  readonly deletedBy: string;
+  /** Null: its purge is in progress. */
+  readonly purgeAfterMs: number | null;
 }
 
 export type PhaseName = Exclude<(typeof PURGE_PHASES)[number], 'DONE'>;
@@ -81,6 +89,8 @@ export interface PurgeRow {
   readonly phase: PhaseName;
   readonly isHeld: boolean;
   readonly awaitsApproval: boolean;
+  /** '' = access control was off. */
+  readonly deletedBy: string;
   readonly objectsDeleted: number;
   readonly bytesDeleted: number;
   readonly objectsPerSecond: number;

@@ -7,6 +7,7 @@ import type { ObjectStoreStatus__Output } from '../../generated/sexton/v1/Object
 import type { Duration__Output } from '../../generated/google/protobuf/Duration.js';
 import type { Purge__Output } from '../../generated/sexton/v1/Purge.js';
 import type { Session__Output } from '../../generated/sexton/v1/Session.js';
+import type { Stream__Output } from '../../generated/sexton/v1/Stream.js';
 import { fromTimestamp } from '../convert/time.js';
 import type { Latest } from './latest.js';
 import type {
@@ -14,6 +15,7 @@ import type {
   LeaderPart,
   MemberRole,
   MemberRow,
+  NextPurgeRow,
   PhaseName,
   PurgeRow,
   SessionRow,
@@ -33,6 +35,7 @@ export function toLeaderPart(
   asOfTimeMs: number | undefined,
 ): LeaderPart {
   const { summary } = purges;
+  const { nextPurge } = status;
   const streams = { ACTIVE: 0, DELETED: 0, PURGING: 0, PURGED: 0 };
   for (const { state, count } of status.streamCounts)
     streams[withoutPrefix(state, 'STREAM_STATE_') as StreamStateName] = count;
@@ -54,6 +57,10 @@ export function toLeaderPart(
     purges: {
       rows: purges.purges.map(toPurgeRow),
       hasMore: purges.nextPageToken !== '',
+      next: nextPurge && {
+        stream: nextPurge.stream && toNextPurgeRow(nextPurge.stream),
+        streamCount: nextPurge.streamCount,
+      },
       stopMessage: summary?.stopMessage ?? '',
       objectsDeleted: summary?.objectsDeletedTotal ?? 0,
       bytesDeleted: summary?.bytesDeletedTotal ?? 0,
@@ -63,6 +70,12 @@ export function toLeaderPart(
     sessions: { open: status.openSessions, rows: sessions?.map(toSessionRow) ?? null },
     store: toStorePart(status.objectStore),
   };
+}
+
+function toNextPurgeRow(stream: Stream__Output): NextPurgeRow {
+  const { tenant, name, incarnation, prefix, deletedBy, state, purgeAfter } = stream;
+  const purgeAfterMs = state === 'STREAM_STATE_DELETED' ? (fromTimestamp(purgeAfter) ?? 0) : null;
+  return { tenant, name, incarnation, prefix, deletedBy, purgeAfterMs };
 }
 
 const BASIS = {
@@ -85,6 +98,7 @@ function toPurgeRow(purge: Purge__Output): PurgeRow {
     phase,
     isHeld: Boolean(stream?.hold),
     awaitsApproval: status?.awaitsApproval ?? false,
+    deletedBy: stream?.deletedBy ?? '',
     objectsDeleted: status?.objectsDeleted ?? 0,
     bytesDeleted: status?.bytesDeleted ?? 0,
     objectsPerSecond: purge.objectsPerSecond,

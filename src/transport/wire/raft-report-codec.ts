@@ -11,6 +11,7 @@ import type {
   PeerReport__Output,
 } from '../../generated/sexton/raft/v1/PeerReport.js';
 import { unlessZero } from '../../shared/absent.js';
+import { isHostPort } from '../../shared/host-port.js';
 import type { HeardMember, PeerReport } from '../transport.js';
 import { WireError } from '../../rpc/protobuf-wire.js';
 
@@ -20,12 +21,12 @@ export const HEARD_MAX = 64;
 const MICROSECONDS_MAX = 4e15;
 /** Three numbers of at most eight bytes and one of at most five, with their tags. */
 const HEARD_BYTES = 40;
-/** `runningMs`, `featureLevel` and `logWriteMs`, with their tags. */
-const FIXED_BYTES = 9 + 6 + 9;
+/** `runningMs`, `featureLevel`, `logWriteMs`, `appliedIndex` and the length of `httpAddress`, with their tags. */
+const FIXED_BYTES = 9 + 6 + 9 + 9 + 3;
 
 /** The size that the report adds to an empty item in a frame, never too low. */
 export function peerReportBytes(report: PeerReport): number {
-  return FIXED_BYTES + report.heard.length * HEARD_BYTES;
+  return FIXED_BYTES + report.heard.length * HEARD_BYTES + Buffer.byteLength(report.httpAddress ?? '');
 }
 
 export function toWireReport(report: PeerReport): WirePeerReport {
@@ -38,6 +39,8 @@ export function toWireReport(report: PeerReport): WirePeerReport {
     runningUs: optionalMicros(report.runningMs),
     newestCommandTag: report.featureLevel ?? 0,
     logWriteUs: optionalMicros(report.logWriteMs),
+    appliedIndex: report.appliedIndex ?? 0,
+    httpAddress: report.httpAddress ?? '',
   };
 }
 
@@ -53,7 +56,7 @@ function toWireHeard({ member, agoMs, clock }: HeardMember): WireHeardMember {
 
 /** Throws WireError. */
 export function readPeerReport(wire: PeerReport__Output): PeerReport {
-  const { sequence, wallMs, heard, runningUs, logWriteUs } = wire;
+  const { sequence, wallMs, heard, runningUs, logWriteUs, appliedIndex, httpAddress } = wire;
   if (heard.length > HEARD_MAX) throw new WireError(`a peer report has more than ${HEARD_MAX} members`);
   if (sequence === 0) throw new WireError('a peer report has no sequence');
   return {
@@ -65,6 +68,8 @@ export function readPeerReport(wire: PeerReport__Output): PeerReport {
     heard: heard.map(readHeard),
     ...(runningUs === 0 ? {} : { runningMs: runningUs / 1000 }),
     ...(logWriteUs === 0 ? {} : { logWriteMs: logWriteUs / 1000 }),
+    ...(appliedIndex === 0 ? {} : { appliedIndex }),
+    ...(isHostPort(httpAddress) ? { httpAddress } : {}),
   };
 }
 

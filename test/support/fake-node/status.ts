@@ -1,7 +1,7 @@
 /** The status of a cluster with the voters 1 and 2 and the learner 3. Tests change it through the public fields. */
 import { readSummary } from '../../../src/catalog/queries.js';
 import type { AlarmView } from '../../../src/node/api/alarm.js';
-import type { LeaderView, LinkView, NodeView } from '../../../src/node/api/cluster-api.js';
+import type { LeaderView, LinkView, NextPurge, NodeView } from '../../../src/node/api/cluster-api.js';
 import { IDLE_PURGES, type PurgeStatus } from '../../../src/purge/purge-status.js';
 import type { CoreStatus, Member, MemberId } from '../../../src/raft/types.js';
 import type { FakeNodeState } from './state.js';
@@ -21,6 +21,7 @@ export class FakeStatus {
   purges: PurgeStatus = CALM_PURGES;
   links: LinkView[] = [];
   alarms: AlarmView[] = [];
+  nextPurge: NextPurge | undefined;
   features = { featureLevel: 21, featureLevelMax: 21, featureLevelWaitsFor: [] as number[] };
   /** The cluster has removed this node. */
   removed = false;
@@ -58,7 +59,9 @@ export class FakeStatus {
       })),
       links: this.links,
       summary: readSummary(this.node.catalog),
+      digestIndex: this.node.index,
       purge: this.purges,
+      nextPurge: this.nextPurge,
       clientsStillSending: this.#clientsStillSending(),
       objectStore: 's3://logs at http://127.0.0.1:9000',
       membershipChangePending: false,
@@ -91,6 +94,7 @@ export class FakeStatus {
       openWatches: this.node.watches.openCount,
       pendingProposals: 0,
       digest,
+      digestIndex: this.node.index,
       revision,
       links: this.links.filter(({ from }) => from === this.node.memberId),
       alarms: this.alarms,

@@ -879,6 +879,20 @@ tests:
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonGracePeriodRaised", severity="warning", job="logs"}
             value: 1
+  - name: deletes ask for less than the default grace period
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="b", kind="grace_period_short", member="0"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonGracePeriodShort", severity="critical", job="logs"}
+            value: 1
   - name: an authority of clients expires in 21 days and 10 minutes
     interval: 1m
     input_series:

@@ -59,7 +59,7 @@ export async function exportedSeries(): Promise<Series[]> {
       sessions: { lagMax: 0, awaited: 0, waitingPurges: 0, stillSentTo: 0 },
       purge: CALM_PURGES,
     }),
-    alarms: () => ALARM_KINDS.map((kind) => ({ kind, memberId: 2, message: '', raisedMs: undefined })),
+    alarms: async () => ALARM_KINDS.map((kind) => ({ kind, memberId: 2, message: '', raisedMs: undefined })),
     storageSizeBytes: () => Promise.resolve(0),
     diskSpace: () => Promise.resolve({ freeBytes: 1, totalBytes: 1 }),
   });

@@ -59,6 +59,7 @@ describe('status', () => {
       log           commit 120, applied 119, revision 118
       streams       1,234 active, 0 deleted, 2 purging, 0 purged
       purges        1 running, 0 waiting, 0 retrying, 1 blocked
+      next purge    see 'sexton purge list'
       deleted       5,000,000 objects, 1.5 GiB
       object store  s3://logs
 
@@ -125,6 +126,7 @@ describe('status', () => {
       log             commit 120, applied 119, revision 118
       streams         1,234 active, 0 deleted, 2 purging, 0 purged
       purges          1 running, 0 waiting, 0 retrying, 1 blocked, 2 paused individually; NOTHING IS PURGED: members differ
+      next purge      see 'sexton purge list'
       deleted         5,000,000 objects, 1.5 GiB
       object store    s3://logs (versioned, accepts expired requests, conditional deletes, batches of 1000, clock +300.0ms ±505.0ms)
       late objects    3 objects were written after the purge of their stream, and then deleted

@@ -1,5 +1,6 @@
 /** Holds, the policy, approvals, receipts, and the commands for many streams. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { readCurrent } from '../../../src/catalog/queries.js';
 import { timeFlag } from '../../../src/cli/commands/parse.js';
 import type { CliIo } from '../../../src/cli/io.js';
 import { csvLine } from '../../../src/cli/render/csv.js';
@@ -95,6 +96,27 @@ it('policy set changes only the rules that it names', async () => {
   expect(await policy('policy remove')).toBeNull();
 });
 
+it('policy set --if-unset sets a policy, and never changes one', async () => {
+  await sexton('policy set --if-unset --min-grace-period 14d');
+  const again = await sexton('policy set --if-unset --min-grace-period 1d --max-purges-per-hour 20');
+  expect(again).toMatchObject({ status: 0, stderr: expect.stringContaining('leaves it as it is') });
+  expect(again.stdout).toMatch(/minimum grace period +14d\npurges in an hour +no limit/);
+});
+
+it('status says what is destroyed next, when, and on whose order', async () => {
+  const line = async () => /^next purge +(.*)/m.exec((await sexton('status')).stdout)?.[1];
+  expect(await line()).toBe('none');
+  await sexton('stream delete web --grace-period 1d');
+  const web = readCurrent(world.node.catalog, '', 'web')!;
+  const stream = { ...web, deletedBy: 'bob', deleteTimeMs: 0, purgeAfterMs: Date.UTC(2999, 0) };
+  world.node.cluster.nextPurge = { stream, streamCount: 20 };
+  expect(await line()).toMatch(
+    /^web, in \d+d.*, at 2999-01-01T00:00:00Z; deleted by bob at 1970-01-01T00:00:00Z; 19 more pending$/,
+  );
+  world.node.cluster.nextPurge = { stream: undefined, streamCount: 0 };
+  expect(await line()).toMatch(/^none; every deleted stream is held/);
+});
+
 it('purge approve lets the purges begin that wait for it', async () => {
   await sexton('policy set --max-purges-per-hour 0');
   await sexton('stream delete --name-prefix test- --yes');
@@ -177,7 +199,7 @@ describe('a time', () => {
 });
 
 it('doctor mentions a missing policy, and does not take it for a problem', async () => {
-  expect((await sexton('doctor')).stdout).toMatch(/^OK +no policy is set/m);
+  expect((await sexton('doctor')).stdout).toMatch(/^NOTICE +no policy is set/m);
   await sexton('policy set --min-grace-period 1d');
   expect((await sexton('doctor')).stdout).toMatch(/^OK +a policy is set/m);
 });

@@ -1,9 +1,13 @@
 /** What nodes say of themselves and of each other: a whole cluster in one process, and a node that is not in it yet. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import type { Command } from '../../../src/catalog/types.js';
 import type { PurgeCluster } from '../../../src/purge/purge-cluster.js';
 import { IDLE_PURGES, type PurgeStatus } from '../../../src/purge/purge-status.js';
+import { toLeaderStatus, toNodeStatus } from '../../../src/server/convert/status-views.js';
+import { reachableAt } from '../../../src/shared/host-port.js';
 import { NodeCluster } from '../../support/node-cluster.js';
+import { create } from '../catalog/support/memory-catalog.js';
 
 let cluster: NodeCluster | undefined;
 afterEach(async () => {
@@ -52,8 +56,57 @@ describe('the leader', () => {
     expect(await alarms()).toEqual([['FOREIGN_MARKER', 'nothing is purged: storage: another cluster']]);
     // The same without a call: for metrics.
     await cluster.until(() => leader.gauges().purge);
-    const scraped = leader.alarms({ freeBytes: 1_000, totalBytes: 1e12 });
+    const scraped = await leader.alarms({ freeBytes: 1_000, totalBytes: 1e12 });
     expect(scraped.map(({ kind }) => kind)).toEqual(['FOREIGN_MARKER', 'DISK_NEARLY_FULL']);
+  });
+});
+
+describe('a node', () => {
+  it('pairs its digest with the index of that digest while entries are applied', async () => {
+    let applyMore = (): Promise<unknown> => Promise.resolve();
+    const diskSpace = () => applyMore().then(() => ({ freeBytes: 1e12, totalBytes: 1e12 }));
+    cluster = await NodeCluster.start(1, {}, () => ({ diskSpace }));
+    const leader = await cluster.leader();
+    // The entries of a new cluster must not follow the one of this test.
+    await cluster.until(
+      () => (leader.cluster.clusterUid() && leader.gauges().featureLevel === NEWEST_LEVEL) || undefined,
+    );
+    applyMore = () => leader.streams.propose(create('web'), { ...call(), requestId: undefined });
+    const { digest, digestIndex } = await leader.cluster.nodeView();
+    expect(await leader.cluster.leaderView()).toMatchObject({ digestIndex, summary: { digest } });
+  });
+
+  it('reports its applied index and its HTTP address, and names members at their addresses in --members', async () => {
+    cluster = await NodeCluster.start(3, { electionTicks: 50 });
+    await cluster.leader();
+    await cluster.stopAll();
+    const initialMembers = [1, 2, 3].map((id) => ({ id, address: `new-${id}:7401`, directoryId: undefined }));
+    for (const { id, address } of initialMembers)
+      await cluster.startNode(id, { address, initialMembers, httpAddress: `new-${id}:7411` });
+    const leader = await cluster.leader();
+    await leader.streams.propose(create('web'), { ...call(), requestId: undefined });
+    const appliedIndex = leader.cluster.appliedIndex();
+    const members = initialMembers.map(({ id, address }) => ({ address, httpAddress: `new-${id}:7411` }));
+    await cluster.until(async () => {
+      const progress = toLeaderStatus((await leader.cluster.leaderView())!).members;
+      return progress?.every((each) => Number(each.appliedIndex) >= appliedIndex) ? true : undefined;
+    });
+    const status = toLeaderStatus((await leader.cluster.leaderView())!);
+    expect(status.members?.map(({ member }) => member)).toMatchObject(members);
+    expect(toNodeStatus(await leader.cluster.nodeView(), '').members).toMatchObject(members);
+    const added = await leader.cluster.addMember(
+      { id: 4, address: 'new-4:7401', directoryId: undefined },
+      call(),
+    );
+    expect(added.configuration.voters).toMatchObject(members.map(({ address }) => ({ address })));
+  });
+
+  it.each([
+    ['0.0.0.0:7411', 'sexton-1:7411'],
+    ['[::]:7411', 'sexton-1:7411'],
+    ['127.0.0.1:7411', '127.0.0.1:7411'],
+  ])('that listens on %s is reached at %s', (listener, expected) => {
+    expect(reachableAt(listener, 'sexton-1:7401')).toBe(expected);
   });
 });
 

@@ -121,6 +121,15 @@ describe('a principal with limits', () => {
     expect(shown(undefined)).toEqual([true, true, true]);
   });
 
+  it('learns the next purge only if the stream is its own', async () => {
+    const { call, create, node, follower } = await securedCluster(PRINCIPALS);
+    node.cluster.nextPurge = { stream: create('acme', 'db-1'), streamCount: 1 };
+    const shown = async (name: string) =>
+      JSON.stringify(await call(name, 'ClusterService/GetLeaderStatus', {}, follower));
+    expect(await shown('acme')).toContain('db-1');
+    expect(await shown('web')).not.toContain('db-1');
+  });
+
   it('opens sessions for its own streams, and neither sees nor uses those of others', async () => {
     const { call, outcome, node, follower, bearer, change } = await securedCluster(PRINCIPALS);
     const open = async (name: string) =>

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { Authenticator } from '../../../src/access/authenticator.js';
 import { createToken } from '../../../src/access/tokens.js';
+import type { ClusterServiceDefinition } from '../../../src/generated/sexton/v1/ClusterService.js';
 import type { IngestServiceDefinition } from '../../../src/generated/sexton/v1/IngestService.js';
 import type { StorageServiceDefinition } from '../../../src/generated/sexton/v1/StorageService.js';
 import type { StreamServiceDefinition } from '../../../src/generated/sexton/v1/StreamService.js';
@@ -23,7 +24,10 @@ import { MemoryObjectStore } from '../../support/memory-object-store.js';
 /** Entries of the access file by name, without their tokens. */
 type Principals = Record<string, object>;
 
-type Methods = StreamServiceDefinition & StorageServiceDefinition & IngestServiceDefinition;
+type Methods = StreamServiceDefinition &
+  StorageServiceDefinition &
+  IngestServiceDefinition &
+  ClusterServiceDefinition;
 type AnswerOf<Name> = Name extends `${string}/${infer Method}`
   ? ReturnType<Methods[Method]['responseDeserialize']>
   : unknown;

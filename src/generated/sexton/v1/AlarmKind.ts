@@ -123,6 +123,11 @@ export const AlarmKind = {
    * Scans keep failing, or none was complete for too long.
    */
   ALARM_KIND_SCAN_FAILING: 'ALARM_KIND_SCAN_FAILING',
+  /**
+   * Streams were deleted with a grace period below the policy's default. The message names who
+   * deleted them. It ends when they are undeleted, held, approved or being purged.
+   */
+  ALARM_KIND_GRACE_PERIOD_SHORT: 'ALARM_KIND_GRACE_PERIOD_SHORT',
 } as const;
 
 /**
@@ -278,6 +283,12 @@ export type AlarmKind =
    */
   | 'ALARM_KIND_SCAN_FAILING'
   | 29
+  /**
+   * Streams were deleted with a grace period below the policy's default. The message names who
+   * deleted them. It ends when they are undeleted, held, approved or being purged.
+   */
+  | 'ALARM_KIND_GRACE_PERIOD_SHORT'
+  | 30
 
 /**
  * New kinds may be added. For an unknown kind, show the message.

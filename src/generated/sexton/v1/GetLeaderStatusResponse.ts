@@ -8,6 +8,7 @@ import type { PurgeSummary as _sexton_v1_PurgeSummary, PurgeSummary__Output as _
 import type { ObjectStoreStatus as _sexton_v1_ObjectStoreStatus, ObjectStoreStatus__Output as _sexton_v1_ObjectStoreStatus__Output } from '../../sexton/v1/ObjectStoreStatus.js';
 import type { Alarm as _sexton_v1_Alarm, Alarm__Output as _sexton_v1_Alarm__Output } from '../../sexton/v1/Alarm.js';
 import type { MemberLink as _sexton_v1_MemberLink, MemberLink__Output as _sexton_v1_MemberLink__Output } from '../../sexton/v1/MemberLink.js';
+import type { NextPurge as _sexton_v1_NextPurge, NextPurge__Output as _sexton_v1_NextPurge__Output } from '../../sexton/v1/NextPurge.js';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -83,6 +84,10 @@ export interface GetLeaderStatusResponse {
    * A member without a recent report is one of them.
    */
   'featureLevelWaitsFor'?: (number)[];
+  /**
+   * Absent: a new leader has not read its queue yet, or the stream is outside the caller's limits.
+   */
+  'nextPurge'?: (_sexton_v1_NextPurge | null);
 }
 
 /**
@@ -158,4 +163,8 @@ export interface GetLeaderStatusResponse__Output {
    * A member without a recent report is one of them.
    */
   'featureLevelWaitsFor': (number)[];
+  /**
+   * Absent: a new leader has not read its queue yet, or the stream is outside the caller's limits.
+   */
+  'nextPurge': (_sexton_v1_NextPurge__Output | null);
 }

@@ -16,7 +16,8 @@ export interface Member {
    */
   'address'?: (string);
   /**
-   * The `host:port` of metrics, health and the status page. Empty: not known.
+   * The `host:port` of metrics, health and the status page, as the member reported it last. Empty: it
+   * has none or has not reported. Only GetLeaderStatus and GetNodeStatus set it.
    */
   'httpAddress'?: (string);
   'role'?: (_sexton_v1_MemberRole);
@@ -42,7 +43,8 @@ export interface Member__Output {
    */
   'address': (string);
   /**
-   * The `host:port` of metrics, health and the status page. Empty: not known.
+   * The `host:port` of metrics, health and the status page, as the member reported it last. Empty: it
+   * has none or has not reported. Only GetLeaderStatus and GetNodeStatus set it.
    */
   'httpAddress': (string);
   'role': (_sexton_v1_MemberRole__Output);

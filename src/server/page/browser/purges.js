@@ -77,7 +77,13 @@ function purge(row, nowMs) {
     h(
       'p',
       { class: 'how' },
-      [done, willFree, rate, phase === 'RUNNING' && left !== null && leftText(left)]
+      [
+        row.deletedBy !== '' && `deleted by ${row.deletedBy}`,
+        done,
+        willFree,
+        rate,
+        phase === 'RUNNING' && left !== null && leftText(left),
+      ]
         .filter(Boolean)
         .join(' · '),
       h('span', { class: 'why' }, reasonOf(row, nowMs)),

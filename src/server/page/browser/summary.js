@@ -1,8 +1,8 @@
 /** The head of the page: whether all is well, how old the data are, and the alarms. */
-import { clockTime, count, counted, bytes, duration, exactTime, sentence } from './format.js';
+import { clockTime, count, counted, bytes, duration, exactTime, qualified, sentence } from './format.js';
 import { h } from './elements.js';
 
-/** @import { AlarmRow, StatusDocument } from '../status-document.js' */
+/** @import { AlarmRow, LeaderPart, StatusDocument } from '../status-document.js' */
 
 /** Somebody should look now: data or the service are at risk. */
 const SERIOUS = new Set([
@@ -119,8 +119,9 @@ export function figures({ leader, leaderProblem, timeMs }) {
     [
       'Swept after purges',
       counted(purges.lateObjects, 'object'),
-      purges.lateObjects === 0 ? 'nothing was left behind' : 'written after the purge',
+      purges.lateObjects === 0 ? 'sweeps found no late uploads' : 'written after the purge',
     ],
+    ['Next purge', ...nextPurge(leader, timeMs)],
   ];
   return h(
     'dl',
@@ -134,4 +135,24 @@ export function figures({ leader, leaderProblem, timeMs }) {
       ),
     ),
   );
+}
+
+/** What is destroyed next, when, and on whose order. @param {LeaderPart} leader @param {number} nowMs @returns {[string, string]} */
+function nextPurge({ purges: { next, stopMessage }, streams }, nowMs) {
+  if (streams.DELETED + streams.PURGING === 0) return ['none', 'no stream is deleted'];
+  if (next === null) return ['not known', 'see the purges below'];
+  if (next.stream === null) return ['none', 'all are held, paused or wait for approval'];
+  const { purgeAfterMs, deletedBy } = next.stream;
+  const when =
+    purgeAfterMs === null
+      ? 'in progress'
+      : purgeAfterMs > nowMs
+        ? `in ${duration(purgeAfterMs - nowMs)}`
+        : 'due now';
+  const details = [
+    stopMessage === '' ? when : `${when} if purges continue`,
+    deletedBy !== '' && `deleted by ${deletedBy}`,
+    next.streamCount > 1 && `${count(next.streamCount - 1)} more pending`,
+  ];
+  return [qualified(next.stream), details.filter(Boolean).join(', ')];
 }

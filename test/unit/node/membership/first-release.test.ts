@@ -28,7 +28,12 @@ async function outcomeWith(programs: readonly (keyof typeof ANSWERS)[]): Promise
   } as unknown as NodeStorage;
   const waiting = awaitUpgradedMajority({
     storage,
-    transport: { handshake: ({ id }) => Promise.resolve(ANSWERS[programs[id - 2] ?? 'silent']) },
+    // The members have moved, and only --members knows where to.
+    members: [1, 2, 3, 4].map((id) => ({ ...member(id), address: `moved-${id}:7401` })),
+    transport: {
+      handshake: ({ id, address }) =>
+        Promise.resolve(ANSWERS[address === `moved-${id}:7401` ? (programs[id - 2] ?? 'silent') : 'silent']),
+    },
     clock: new ManualClock(),
     logger: silentLogger,
     signal: new AbortController().signal,

@@ -70,6 +70,7 @@ class Cluster {
       members: () => [...this.members.keys()],
       featureLevel: () => FEATURE_LEVEL,
       logWriteMs: () => LOG_WRITE_MS,
+      appliedIndex: () => 0,
       send: (to, item) => {
         this.#send(id, to, item);
       },

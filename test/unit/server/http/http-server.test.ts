@@ -154,7 +154,7 @@ describe('/metrics', () => {
         sessions: { lagMax: 12, awaited: 2, waitingPurges: 5, stillSentTo: 2 },
         purge: { ...CALM_PURGES, stopKind: 'stateInDoubt', oldestPendingAgeMs: 90_000 },
       }),
-      alarms: () => ALARMS,
+      alarms: async () => ALARMS,
       storageSizeBytes: () => Promise.resolve(4096),
       diskSpace: () => Promise.resolve({ freeBytes: 1e9, totalBytes: 1e12 }),
     });
@@ -306,7 +306,7 @@ describe('/metrics', () => {
         sessions: undefined,
         purge: undefined,
       }),
-      alarms: () => [],
+      alarms: async () => [],
       storageSizeBytes: () => Promise.reject(new Error('closed')),
       diskSpace: () => Promise.reject(new Error('no file system')),
     });

@@ -22,6 +22,10 @@ it('shows a viewer the guards and streams within its present limits', async () =
   cluster.leader.cluster.alarms = [
     { kind: 'STREAM_REBORN', memberId: undefined, message: 'payments', raisedMs: undefined },
   ];
+  const query = { tenant: '', namePrefix: 'staging', states: [], pageSize: 1, after: undefined };
+  const call = { signal: new AbortController().signal, deadlineMs: 10_000 };
+  const [stream] = (await cluster.leader.streams.listStreams(query, 'local', call)).streams;
+  cluster.leader.cluster.nextPurge = { stream, streamCount: 1 };
   const headers = { authorization: String(bearer('eve').get('authorization')[0]) };
   const { body } = await fetch(`${cluster.url}status/events`, { headers });
   const lines = createInterface({ input: Readable.fromWeb(body!) })[Symbol.asyncIterator]();
@@ -42,6 +46,7 @@ it('shows a viewer the guards and streams within its present limits', async () =
     awaitingApproval: 2,
   });
   expect(whole.guards!.receipts[0]).toMatchObject({ name: 'search', approvedBy: 'alice', countsExact: true });
+  expect(whole.leader!.purges.next?.stream).toMatchObject({ name: 'staging' });
   expect(named(whole)).toEqual(others);
 
   await change({ eve: { role: 'reader', tenants: ['acme'] } });

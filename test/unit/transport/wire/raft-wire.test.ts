@@ -199,6 +199,8 @@ const item: fc.Arbitrary<PeerItem> = fc.oneof(
         runningMs: milliseconds(1),
         featureLevel: fc.nat({ max: 255 }).map(unlessZero),
         logWriteMs: milliseconds(1),
+        appliedIndex: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
+        httpAddress: fc.constantFrom('sexton-1:7411', '[::1]:80'),
       },
       { requiredKeys: ['sequence', 'wallMs', 'echo', 'echoHeldMs', 'heard', 'featureLevel'] },
     ),

@@ -47,6 +47,14 @@ export interface PeerReport {
    * one. 0 if the sender's version does not have this field.
    */
   'logWriteUs'?: (number | string | Long);
+  /**
+   * The highest log index that the sender has applied. Only for the status. 0 if not reported.
+   */
+  'appliedIndex'?: (number | string | Long);
+  /**
+   * The `host:port` of the sender's metrics and status page. Only for the status. Empty if not reported.
+   */
+  'httpAddress'?: (string);
 }
 
 /**
@@ -93,4 +101,12 @@ export interface PeerReport__Output {
    * one. 0 if the sender's version does not have this field.
    */
   'logWriteUs': (number);
+  /**
+   * The highest log index that the sender has applied. Only for the status. 0 if not reported.
+   */
+  'appliedIndex': (number);
+  /**
+   * The `host:port` of the sender's metrics and status page. Only for the status. Empty if not reported.
+   */
+  'httpAddress': (string);
 }

@@ -1,0 +1,128 @@
+/**
+ * What the cluster is about to destroy, read from the purge queue. It is derived and not stored, so it needs no feature level and
+ * also covers deletes that an older version applied.
+ */
+import { type PrincipalCount, readGuards } from '../../catalog/guard-state.js';
+import { purgeObstacleOf } from '../../catalog/guards.js';
+import { decodePurgeQueueKey, purgeQueueRange, streamKey } from '../../catalog/keys.js';
+import { COUNTED_PRINCIPALS_MAX } from '../../catalog/limits.js';
+import { firstDeadlineOf, tombstoneOf } from '../../catalog/milestones.js';
+import { decodeStream, readSummary } from '../../catalog/queries.js';
+import type { Revision, StreamRecord } from '../../catalog/types.js';
+import type { Term } from '../../raft/types.js';
+import { assertDefined } from '../../shared/assert.js';
+import type { Clock } from '../../shared/clock.js';
+import type { Logger } from '../../shared/logger.js';
+import type { CatalogView, NodeStorage } from '../../storage/node-storage.js';
+import type { NextPurge } from '../api/cluster-api.js';
+
+/** Streams in one read. A caller waits for a queue of this length, and a longer one is read in the background. */
+const PAGE_STREAMS = 1_000;
+/** The pause after reading a long queue. It keeps the reading to a few percent of the event loop. */
+const REST_MS_PER_STREAM = 0.25;
+
+export interface PendingPurges extends NextPurge {
+  /** DELETED streams with less than the policy's default grace period, to which nobody has reacted. */
+  readonly shortGrace: readonly PrincipalCount[];
+}
+
+const NOTHING_PENDING: PendingPurges = { stream: undefined, streamCount: 0, shortGrace: [] };
+
+export interface PendingPurgeReaderDeps {
+  readonly storage: Pick<NodeStorage, 'catalog' | 'openCatalogView'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface Reading {
+  readonly term: Term;
+  readonly revision: Revision;
+  readonly pending: PendingPurges;
+}
+
+export class PendingPurgeReader {
+  readonly #deps: PendingPurgeReaderDeps;
+  #last: Reading | undefined;
+  /** Monotonic. Infinity while a long queue is being read. */
+  #restUntilMs = 0;
+
+  constructor(deps: PendingPurgeReaderDeps) {
+    this.#deps = deps;
+  }
+
+  /** For a long queue, the result of the previous reading in this term. Undefined: the first one has not ended. */
+  async read(term: Term): Promise<PendingPurges | undefined> {
+    const { storage, clock, logger } = this.#deps;
+    const { revision, streams } = readSummary(storage.catalog);
+    const queued = streams.DELETED + streams.PURGING;
+    if (queued === 0) return this.#keep({ term, revision, pending: NOTHING_PENDING });
+    const last = this.#last?.term === term ? this.#last : undefined;
+    if (last?.revision === revision) return last.pending;
+    if (queued <= PAGE_STREAMS) return this.#readAgain(term);
+    if (clock.monotonicMs() >= this.#restUntilMs) {
+      this.#restUntilMs = Infinity;
+      void this.#readAgain(term)
+        .catch((err: unknown) => logger.warn({ err }, 'could not read the pending purges for the status'))
+        .finally(() => (this.#restUntilMs = clock.monotonicMs() + queued * REST_MS_PER_STREAM));
+    }
+    return last?.pending;
+  }
+
+  async #readAgain(term: Term): Promise<PendingPurges> {
+    const view = await this.#deps.storage.openCatalogView();
+    try {
+      const pending = await readPendingPurges(view);
+      return this.#keep({ term, revision: readSummary(view).revision, pending });
+    } finally {
+      await view.close();
+    }
+  }
+
+  #keep(reading: Reading): PendingPurges {
+    if (reading.revision >= (this.#last?.revision ?? 0)) this.#last = reading;
+    return reading.pending;
+  }
+}
+
+async function readPendingPurges(view: CatalogView): Promise<PendingPurges> {
+  const defaultMs = readGuards(view).policy?.defaultGracePeriodMs ?? 0;
+  const shortGrace = new Map<string, number>();
+  let next: StreamRecord | undefined;
+  let streamCount = 0;
+  for await (const streams of queuePages(view)) {
+    for (const stream of streams) {
+      if (hasShortGrace(stream, defaultMs)) {
+        const { deletedBy = '' } = stream;
+        const principal =
+          shortGrace.has(deletedBy) || shortGrace.size < COUNTED_PRINCIPALS_MAX ? deletedBy : '';
+        shortGrace.set(principal, (shortGrace.get(principal) ?? 0) + 1);
+      }
+      if (purgeObstacleOf(stream) !== undefined) continue;
+      streamCount++;
+      // A long purge must not hide the stream that can still be saved.
+      if (next === undefined || (next.state === 'PURGING' && stream.state === 'DELETED')) next = stream;
+    }
+  }
+  return {
+    stream: next,
+    streamCount,
+    shortGrace: [...shortGrace].map(([principal, streams]) => ({ principal, streams })),
+  };
+}
+
+/** A grace period that was raised to the minimum has an alarm of its own. */
+function hasShortGrace(stream: StreamRecord, defaultMs: number): boolean {
+  const { state, approval, hold, gracePeriodRaised } = stream;
+  if (state !== 'DELETED' || (approval ?? hold ?? gracePeriodRaised) !== undefined) return false;
+  return firstDeadlineOf(stream) - tombstoneOf(stream).deleteTimeMs < defaultMs;
+}
+
+/** The DELETED and PURGING streams, earliest deadline first. */
+async function* queuePages(view: CatalogView): AsyncGenerator<readonly StreamRecord[]> {
+  let keys: readonly Uint8Array[] = [];
+  do {
+    keys = await view.keys({ ...purgeQueueRange(keys.at(-1)), limit: PAGE_STREAMS });
+    const records = await view.getMany(keys.map((key) => streamKey(decodePurgeQueueKey(key).incarnation)));
+    yield records.map((bytes) => decodeStream(assertDefined(bytes, 'a queued stream has no record')));
+  } while (keys.length === PAGE_STREAMS);
+}

@@ -1,0 +1,87 @@
+/** What the leader says will be destroyed next, and its alarm about deletes that stay within the policy. */
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import type { Command } from '../../../src/catalog/types.js';
+import type { SextonNode } from '../../../src/node/node.js';
+import { NodeCluster } from '../../support/node-cluster.js';
+import {
+  approve,
+  beginDrain,
+  create,
+  hold,
+  markDeleted,
+  pause,
+  release,
+  setPolicy,
+  undelete,
+} from '../catalog/support/memory-catalog.js';
+
+const CALL = { requestId: undefined, deadlineMs: 10_000, signal: new AbortController().signal };
+const DAY_MS = 86_400_000;
+
+let cluster: NodeCluster;
+let leader: SextonNode;
+beforeEach(async () => {
+  cluster = await NodeCluster.start(1);
+  leader = await cluster.leader();
+});
+afterEach(() => cluster.stop());
+
+const propose = (command: Command) => leader.streams.propose(command, CALL);
+
+async function remove(name: string, days: number, by = 'bob'): Promise<void> {
+  await propose(create(name));
+  await propose(markDeleted(name, { gracePeriodMs: days * DAY_MS, by }));
+}
+
+/** As the metrics get it. */
+const alarm = async () =>
+  (await leader.alarms(undefined)).find(({ kind }) => kind === 'GRACE_PERIOD_SHORT')?.message;
+
+async function next(): Promise<unknown> {
+  const { stream, streamCount } = (await leader.cluster.leaderView())?.nextPurge ?? {};
+  return [stream?.name, streamCount];
+}
+
+it("a delete below the policy's default raises an alarm until somebody reacts", async () => {
+  await propose(setPolicy({ defaultGracePeriodMs: 7 * DAY_MS, minGracePeriodMs: DAY_MS }));
+  await remove('usual', 7);
+  await remove('raised', 0);
+  expect(await alarm()).toBeUndefined();
+  await remove('a', 1);
+  await remove('b', 1);
+  await remove('c', 6, 'ci');
+  await expect.poll(alarm).toMatch(/^3 streams are deleted .* default \(2 deleted by bob, 1 deleted by ci\)/);
+
+  await propose(undelete('a'));
+  await propose(approve('b', { by: 'alice' }));
+  await propose(hold('c'));
+  expect(await alarm()).toBeUndefined();
+  await propose(release('c'));
+  expect(await alarm()).toMatch(/^1 stream is/);
+});
+
+it('the next purge is the first one that nothing stops and that can still be undone', async () => {
+  expect(await next()).toEqual([undefined, 0]);
+  await remove('begun', 0);
+  const begun = (await leader.cluster.leaderView())!.nextPurge!.stream!;
+  await propose(beginDrain(begun.incarnation));
+  expect(await next()).toEqual(['begun', 1]);
+
+  await remove('late', 9);
+  await remove('held', 1);
+  await remove('paused', 2);
+  await remove('soon', 3);
+  await propose(hold('held'));
+  await propose(pause('paused', true));
+  await propose(setPolicy({ purgesPerHourMax: 0 }));
+  await remove('unapproved', 1);
+  expect(await next()).toEqual(['soon', 3]);
+});
+
+it('a long queue is read whole, in the background', async () => {
+  await propose(setPolicy({ defaultGracePeriodMs: 7 * DAY_MS }));
+  await Promise.all(Array.from({ length: 1_001 }, (_, at) => remove(`s${at}`, 1 + (at % 2))));
+  await expect.poll(alarm, { timeout: 30_000 }).toMatch(/^1001 streams/);
+  await remove('sooner', 0.5);
+  await expect.poll(next, { timeout: 30_000 }).toEqual(['sooner', 1_002]);
+});
