@@ -108,10 +108,10 @@ it('status says what is destroyed next, when, and on whose order', async () => {
   expect(await line()).toBe('none');
   await sexton('stream delete web --grace-period 1d');
   const web = readCurrent(world.node.catalog, '', 'web')!;
-  const stream = { ...web, deletedBy: 'bob', deleteTimeMs: 0, purgeAfterMs: Date.UTC(2999, 0) };
+  const stream = { ...web, deletedBy: 'bob', deleteTimeMs: 1_000, purgeAfterMs: Date.UTC(2999, 0) };
   world.node.cluster.nextPurge = { stream, streamCount: 20 };
   expect(await line()).toMatch(
-    /^web, in \d+d.*, at 2999-01-01T00:00:00Z; deleted by bob at 1970-01-01T00:00:00Z; 19 more pending$/,
+    /^web, in \d+d.*, at 2999-01-01T00:00:00Z; deleted by bob at 1970-01-01T00:00:01Z; 19 more pending$/,
   );
   world.node.cluster.nextPurge = { stream: undefined, streamCount: 0 };
   expect(await line()).toMatch(/^none; every deleted stream is held/);
