@@ -40,6 +40,8 @@ export const LOG_EVENTS = {
   'store.failed': 'the object store does not answer; nothing is purged',
   'store.foreign': 'the bucket is not the one of this cluster; nothing is purged',
   'store.taken_over': 'the cluster has taken over a bucket, as a flag requested',
+  'storage.healed':
+    'records of the journal had lost one of their two copies, and got it back; unless the node crashed, check the disk',
   'storage.repaired': 'the last write before a crash was incomplete and was cut off',
   'snapshot.installed': 'this node caught up from a snapshot',
   'snapshot.failed': 'a follower could not be given a snapshot; it is sent again',

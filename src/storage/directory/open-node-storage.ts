@@ -9,6 +9,7 @@
 import { randomBytes } from 'node:crypto';
 import type { LogIndex } from '../../raft/types.js';
 import { errorText } from '../../shared/error-text.js';
+import type { Logger } from '../../shared/logger.js';
 import { CHAIN_ORIGIN } from '../log/chain.js';
 import { DurableNodeStorage } from '../durable-node-storage.js';
 import {
@@ -20,7 +21,7 @@ import {
 } from '../files/identity-file.js';
 import type { IdentityRecord } from '../files/identity-file.js';
 import { Journal } from '../journal/journal.js';
-import { scanJournal } from '../journal/scan.js';
+import { scanJournal, type ScannedJournal } from '../journal/scan.js';
 import { DEFAULT_SIZES, type StorageSizes } from '../sizes.js';
 import { ACTIVE_GENERATION_KEY, appliedKey, DIRECTORY_KEY, HARD_STATE_KEY, JOURNAL_KEY } from '../keys.js';
 import { localEnvironment, unusable } from './local-environment.js';
@@ -195,7 +196,9 @@ async function openExisting(
     const recovered = await recover({ ...input, witness: { kind: 'journal', contents } });
     // The node may acknowledge everything that it reads from here on. Therefore all of it must be durable twice: in the journal, and then
     // in the database.
+    await Journal.heal(files, contents);
     await Journal.rewriteLast(files, contents);
+    logHealed(contents, options.logger);
     const { hardState, log, journalSequence } = recovered;
     await store.batch(
       [
@@ -221,6 +224,18 @@ async function openExisting(
     await store.close();
     throw error;
   }
+}
+
+function logHealed(journal: ScannedJournal, logger: Logger): void {
+  const records = journal.withOneCopy();
+  if (records.length === 0) return;
+  const { unreadable, last } = journal;
+  const isTornWrite = unreadable === undefined && records.length === 1 && records[0] === last;
+  logger.warn(
+    { event: 'storage.healed', records: records.length, file: unreadable?.name, err: unreadable?.error },
+    'restored the lost copy of records in the journal from the other copy; ' +
+      (isTornWrite ? 'this is expected after a crash during a write' : 'check the disk'),
+  );
 }
 
 /**

@@ -84,13 +84,15 @@ export class Journal {
    * (https://wiki.postgresql.org/wiki/Fsync_Errors). All earlier records are durable.
    */
   static async rewriteLast(files: DurableFiles, { identity, last }: ScannedJournal): Promise<void> {
-    if (last === undefined) return;
-    const slots = await openSlots(files);
-    try {
-      await writeCopies(slots, last, identity);
-    } finally {
-      for (const file of slots) await file.close();
-    }
+    await rewrite(files, last === undefined ? [] : [last], identity);
+  }
+
+  /** Gives the records before the last one their second copy back. An unreadable file is replaced, and therefore gets new blocks. */
+  static async heal(files: DurableFiles, found: ScannedJournal): Promise<void> {
+    const { identity, unreadable, last } = found;
+    if (unreadable !== undefined) await files.replace(unreadable.name, new Uint8Array(identity.fileBytes));
+    const records = found.withOneCopy().filter((record) => record !== last);
+    await rewrite(files, records, identity);
   }
 
   /** Continues after what was found. The database must have all of that durably, up to the record `lastSequence`. */
@@ -156,6 +158,21 @@ export class Journal {
 
 async function openSlots(files: DurableFiles): Promise<SlotFiles> {
   return [await files.openSlots(JOURNAL_FILES[0]), await files.openSlots(JOURNAL_FILES[1])];
+}
+
+/** An intact copy gets the bytes that it has, so a crash cannot tear it. */
+async function rewrite(
+  files: DurableFiles,
+  records: readonly PlacedRecord[],
+  identity: JournalIdentity,
+): Promise<void> {
+  if (records.length === 0) return;
+  const slots = await openSlots(files);
+  try {
+    for (const record of records) await writeCopies(slots, record, identity);
+  } finally {
+    for (const file of slots) await file.close();
+  }
 }
 
 /** Adjacent copies take one write. Mirrored ones take two, at the same time. */

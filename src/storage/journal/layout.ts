@@ -7,7 +7,8 @@
  *   adjacent    journal-0   | 7 7 8 8 9 9 . . |        each file is one segment; the second copy follows the first
  *               journal-1   | 4 4 5 5 6 6 6 6 |
  *
- * Mirrored records survive any damage to one file, and damage to the same range of both, up to half of their length. A few bad
+ * Mirrored records survive any damage to the contents of one file, a read error included, and damage to the same range of both, up to
+ * half of their length. A file that is missing or has another size is refused, because no fault of a block explains that. A few bad
  * blocks in a row destroy both copies of an adjacent record. That layout is written only below the feature level `mirroredJournal`,
  * because older programs read no other.
  */

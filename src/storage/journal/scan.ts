@@ -2,6 +2,7 @@
  * Reads the journal at a start: every record that has an intact copy, in either layout. The record with the highest sequence
  * number is the last one. Records of earlier rounds may still lie behind it; they are older, and no less true.
  */
+import { errorText } from '../../shared/error-text.js';
 import { FatalError, programTooOld } from '../../shared/fatal.js';
 import type { DurableFiles } from '../files/durable-file.js';
 import { damageError, type DirectoryOwner } from '../files/rejoin-advice.js';
@@ -24,16 +25,27 @@ export interface JournalIdentity {
   readonly fileBytes: number;
 }
 
+export interface UnreadableFile {
+  readonly name: string;
+  readonly error: Error;
+}
+
 /** The journal as it was found. */
 export class ScannedJournal {
   readonly identity: JournalIdentity;
   /** Undefined: there has been none. */
   readonly last: PlacedRecord | undefined;
+  /** A file that the disk cannot read. The other one has every record. */
+  readonly unreadable: UnreadableFile | undefined;
   readonly #records = new Map<number, PlacedRecord>();
+  readonly #foundTwice = new Set<number>();
 
-  constructor(identity: JournalIdentity, records: readonly PlacedRecord[]) {
+  /** `records`: one for each intact copy. */
+  constructor(identity: JournalIdentity, records: readonly PlacedRecord[], unreadable?: UnreadableFile) {
     this.identity = identity;
+    this.unreadable = unreadable;
     for (const record of records) {
+      if (this.#records.has(record.sequence)) this.#foundTwice.add(record.sequence);
       this.#records.set(record.sequence, record);
       if (record.sequence > this.lastSequence) this.last = record;
     }
@@ -42,6 +54,23 @@ export class ScannedJournal {
   /** 0: there has been no record. */
   get lastSequence(): number {
     return this.last?.sequence ?? 0;
+  }
+
+  /**
+   * The records that have lost a copy, newest first. It looks only at the latest round of each segment: later records have
+   * overwritten parts of earlier rounds.
+   */
+  withOneCopy(): readonly PlacedRecord[] {
+    const found: PlacedRecord[] = [];
+    let segmentsLeft = 2;
+    let record = this.last;
+    while (record !== undefined && record.place.layout === this.last?.place.layout && segmentsLeft > 0) {
+      if (!this.#foundTwice.has(record.sequence)) found.push(record);
+      const earlier = this.#records.get(record.sequence - 1);
+      if (earlier?.place.segment !== record.place.segment) segmentsLeft--;
+      record = earlier;
+    }
+    return found;
   }
 
   /**
@@ -78,12 +107,19 @@ export async function scanJournal(
 ): Promise<ScannedJournal> {
   const records: PlacedRecord[] = [];
   const newer: Location[] = [];
+  const unreadable: UnreadableFile[] = [];
+  const headerSequences = new Set<number>();
   for (const file of [0, 1] as const) {
-    const bytes = await readChecked(files, file, identity, owner);
+    const bytes = await readChecked(files, file, identity, owner).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'EIO') throw error;
+      unreadable.push({ name: JOURNAL_FILES[file], error });
+      return new Uint8Array();
+    });
     for (let block = 0; block < bytes.length / BLOCK_BYTES; block++) {
       const header = decodeHeader(bytes.subarray(block * BLOCK_BYTES));
       if (header?.directoryId !== identity.directoryId) continue;
       if (header.version > LAYOUT.mirrored) newer.push({ file, block });
+      headerSequences.add(header.sequence);
       const record = recordAt(bytes, { file, block }, header);
       if (record === undefined) continue;
       records.push(record);
@@ -97,7 +133,17 @@ export async function scanJournal(
       `${owner.directory}: a newer version of the program wrote the file ${JOURNAL_FILES[first.file]}: use that version`,
     );
   }
-  return new ScannedJournal(identity, records);
+  const [lost] = unreadable;
+  const journal = new ScannedJournal(identity, records, lost);
+  // One file is enough only if it has a copy of every record. A broken copy behind the last record may be a torn write or the
+  // damaged copy of an acknowledged record, and only the other file could show which.
+  const isOneFileEnough =
+    journal.last?.place.layout === LAYOUT.mirrored && !headerSequences.has(journal.lastSequence + 1);
+  if (lost !== undefined && !isOneFileEnough) {
+    const what = `the disk cannot read it: ${errorText(lost.error)}`;
+    throw damageError(owner, { file: lost.name, what }, lost.error);
+  }
+  return journal;
 }
 
 async function readChecked(
