@@ -31,7 +31,7 @@ export async function checkStream(
 ): Promise<StreamCheck> {
   const { incarnation } = stream;
   const previous = memo?.incarnation === incarnation ? memo : undefined;
-  const context = contextOf(deps, stream);
+  const context = contextOf(deps, stream, previous);
   const { report } = context;
   const format = liveFormatOf(stream);
   const comparison = format && new Comparison({ ...context, format }, { ...deps, previous, stream });
@@ -64,6 +64,7 @@ export async function checkStream(
       incarnation,
       ...(retention && { retention }),
       ...(seen && { seen }),
+      ...report.times(deps.storeNowMs()),
       days: comparison?.fingerprints ?? {},
     },
   };
@@ -107,7 +108,11 @@ export function liveFormatOf(stream: CheckedStream): LiveFormat | undefined {
   return layoutOf(stream).liveFormat;
 }
 
-export function contextOf(deps: CheckDeps, { tenant, name, prefix }: CheckedStream): Context {
+export function contextOf(
+  deps: CheckDeps,
+  { tenant, name, prefix }: CheckedStream,
+  previous?: CheckMemo,
+): Context {
   const { lister, storeNowMs, signal, takeTurn = nextTurn } = deps;
   const limits = { ...CHECK_LIMITS, ...deps.limits };
   return {
@@ -116,7 +121,7 @@ export function contextOf(deps: CheckDeps, { tenant, name, prefix }: CheckedStre
     owner: { tenant, name, prefix },
     share: deps.share ?? new Share(new CheckBudget(IN_PROCESS_PARSER), signal, false),
     limits,
-    report: new Report(limits.sampleMax),
+    report: new Report(limits.sampleMax, previous),
     storeNowMs,
     settledMs: storeNowMs() - limits.settleMs,
     takeTurn: async () => {

@@ -95,6 +95,10 @@ export interface CheckMemo {
   readonly retention?: { readonly days: number; readonly sinceMs?: number; readonly lostMs?: number };
   /** Absent: no check has seen an object. */
   readonly seen?: Seen;
+  /** The time of the last complete check (store's clock). */
+  readonly completeMs?: number;
+  /** For each kind of present damage: `completeMs` before it began. Damage that heals and returns therefore has other ids. */
+  readonly damagedAfterMs?: Readonly<Partial<Record<CheckFindingKind, number>>>;
   /** Fingerprints of the days in which nothing was wrong. Their manifests are not read again while they match. */
   readonly days: Readonly<Record<Day, string>>;
 }

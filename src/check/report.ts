@@ -15,6 +15,7 @@ import {
   SEVERITIES,
   type CheckFinding,
   type CheckFindingKind,
+  type CheckMemo,
   type FindingFile,
 } from './findings.js';
 
@@ -107,9 +108,12 @@ export class Report {
   readonly incomplete = new Reasons();
   readonly leftOut = { youngFiles: 0, days: 0 };
   readonly #sampleMax: number;
+  readonly #previous: CheckMemo | undefined;
+  readonly #damagedAfterMs: Partial<Record<CheckFindingKind, number>> = {};
   readonly #sums = new Map<string, Sum>();
 
-  constructor(sampleMax: number) {
+  constructor(sampleMax: number, previous?: CheckMemo) {
+    this.#previous = previous;
     this.#sampleMax = sampleMax;
   }
 
@@ -129,7 +133,11 @@ export class Report {
     if (circumstance !== undefined)
       sum.circumstances[circumstance] = (sum.circumstances[circumstance] ?? 0) + 1;
     if (SEVERITIES[kind] !== 'DAMAGE' || ONGOING_DAMAGE.has(kind)) return;
-    const hash = createHash('sha256').update(`${kind} ${day} ${objects} ${surplusRows} ${file.key}`).digest();
+    const afterMs = this.#previous?.damagedAfterMs?.[kind] ?? this.#previous?.completeMs ?? 0;
+    this.#damagedAfterMs[kind] = afterMs;
+    const hash = createHash('sha256')
+      .update(`${kind} ${afterMs} ${day} ${objects} ${surplusRows} ${file.key}`)
+      .digest();
     const before = sum.hashes.get(day ?? '') ?? 0n;
     sum.hashes.set(day ?? '', BigInt.asUintN(64, before + hash.readBigUInt64BE()));
   }
@@ -138,6 +146,14 @@ export class Report {
   overLimit(key: string, reason: string): void {
     this.add({ kind: 'OVERSIZED_METADATA', file: { key, sizeBytes: 0, note: reason } });
     this.incomplete.addLasting(reason);
+  }
+
+  /** For the memo. Only a complete check shows that damage has healed. */
+  times(nowMs: number): Pick<CheckMemo, 'completeMs' | 'damagedAfterMs'> {
+    if (this.incomplete.first.length === 0)
+      return { completeMs: nowMs, damagedAfterMs: this.#damagedAfterMs };
+    const { completeMs = 0, damagedAfterMs } = this.#previous ?? {};
+    return { completeMs, damagedAfterMs: { ...damagedAfterMs, ...this.#damagedAfterMs } };
   }
 
   get damageIds(): string[] {

@@ -13,11 +13,13 @@ const isListOf = (value: unknown, isValid: (item: unknown) => boolean): boolean 
 
 export function isCheckMemo(value: unknown): value is CheckMemo {
   if (!isObject(value)) return false;
-  const { incarnation, retention, seen, days } = value;
+  const { incarnation, retention, seen, completeMs, damagedAfterMs, days } = value;
   return (
     isCount(incarnation) &&
     isAbsentOr(retention, isPolicy) &&
     isAbsentOr(seen, isSeen) &&
+    isAbsentOr(completeMs, Number.isFinite) &&
+    isAbsentOr(damagedAfterMs, (times) => isObject(times) && Object.values(times).every(Number.isFinite)) &&
     isObject(days) &&
     Object.values(days).every(isText)
   );

@@ -14,6 +14,7 @@ import {
   checkRow,
   checkSummaryText,
   findingText,
+  type StreamCounts,
 } from './render/check.js';
 import { counted } from './render/cluster.js';
 import { ProgressLine } from './render/progress-line.js';
@@ -35,7 +36,7 @@ export class CheckPrinter {
   readonly #rows: RowBuffer;
   readonly #explained = { damage: [] as string[], notices: [] as string[] };
   #unexplained = 0;
-  #onlyCounted = 0;
+  readonly #counts: StreamCounts = { onlyCounted: 0, acknowledged: 0 };
   #header: CheckHeader | undefined;
 
   /** `writeKeys` receives the list of hidden files. */
@@ -66,7 +67,7 @@ export class CheckPrinter {
         this.#write(
           "No stream is ACTIVE or DELETED. 'sexton adopt --all' finds the streams in the bucket.\n",
         );
-      this.#write(checkSummaryText(item, this.#header, this.#onlyCounted));
+      this.#write(checkSummaryText(item, this.#header, this.#counts));
     } else {
       this.#add(item);
     }
@@ -83,7 +84,8 @@ export class CheckPrinter {
 
   #add(result: StreamCheck | PurgedStreamCheck): void {
     this.#rows.add(checkRow(result));
-    if (result.kind === 'stream' && result.scope === 'USAGE_ONLY') this.#onlyCounted++;
+    if (result.kind === 'stream' && result.scope === 'USAGE_ONLY') this.#counts.onlyCounted++;
+    if (result.findings.some(({ acknowledged }) => acknowledged)) this.#counts.acknowledged++;
     for (const finding of result.findings) {
       const list = finding.severity === 'NOTICE' ? 'notices' : 'damage';
       if (this.#explained[list].length >= EXPLAINED_MAX[list]) this.#unexplained++;

@@ -123,11 +123,22 @@ function wrapped(text: string, width: number): string[] {
   return lines;
 }
 
-/** `onlyCounted`: the number of streams without a snapshot. */
+export function noDamageText(acknowledgedStreams: number): string {
+  return acknowledgedStreams === 0
+    ? 'none found'
+    : `nothing new; acknowledged in ${counted(acknowledgedStreams, 'stream')}`;
+}
+
+/** The numbers of streams without a snapshot, and with acknowledged damage. */
+export interface StreamCounts {
+  onlyCounted: number;
+  acknowledged: number;
+}
+
 export function checkSummaryText(
   summary: CheckSummary,
   header: CheckHeader | undefined,
-  onlyCounted: number,
+  { onlyCounted, acknowledged }: StreamCounts,
 ): string {
   const { damageCount, damagedStreams, leftOut } = summary;
   const young = `${counted(leftOut.youngFiles, 'file')} younger than ${formatDuration(header?.settleTimeMs ?? 0)}`;
@@ -141,7 +152,7 @@ export function checkSummaryText(
     [
       'damage',
       damageCount === 0
-        ? 'none found'
+        ? noDamageText(acknowledged)
         : `${counted(damageCount, 'finding')} in ${counted(damagedStreams, 'stream')}`,
     ],
     ['notices', count(summary.noticeCount)],

@@ -8,7 +8,7 @@ import type {
   UsageTrend,
 } from '../../client/index.js';
 import { formatDuration } from '../duration.js';
-import { amountText, findingText } from './check.js';
+import { amountText, findingText, noDamageText } from './check.js';
 import { bytes, count, counted, qualifiedName, time } from './cluster.js';
 import { type Column, renderFields, renderTable, type TableLook } from './table.js';
 
@@ -74,7 +74,9 @@ export function totalsText(
     ['residue', residue.objectCount === 0 ? 'none' : `${amountText(residue)}; see 'sexton audit'`],
     [
       'damage',
-      damagedStreams === 0 ? 'none found' : `in ${counted(damagedStreams, 'stream')}; see 'sexton check'`,
+      damagedStreams === 0
+        ? noDamageText(totals.acknowledgedStreams)
+        : `in ${counted(damagedStreams, 'stream')}; see 'sexton check'`,
     ],
     ['growth', trendText(totals)],
     ...optional(fastest.length > 0, 'fastest growing', fastest.join(', ')),
@@ -103,7 +105,12 @@ export function streamUsageText(
     ['stored', storedText(stream.stored)],
     ['growth', trendText(stream)],
     ...optional(retentionDays !== undefined, 'retention', counted(retentionDays ?? 0, 'day')),
-    ['damage', stream.damaged ? `found; 'sexton check ${name}' has the present state` : 'none found'],
+    [
+      'damage',
+      stream.damaged
+        ? `found; 'sexton check ${name}' has the present state`
+        : noDamageText(Number(findings.some((one) => one.acknowledged))),
+    ],
   ]);
   const rows = history.map((point, at) => [
     time(wholeSeconds(point.timeMs)),

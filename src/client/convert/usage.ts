@@ -66,6 +66,7 @@ function toTotals(wire: UsageTotals__Output): UsageTotals {
     residue: wire.residue ?? NOTHING,
     streamCount: wire.streamCount,
     damagedStreams: wire.damagedStreams,
+    acknowledgedStreams: wire.acknowledgedStreams,
     willFree: wire.willFree ?? NOTHING,
     freed: wire.freed ?? undefined,
     ...toTrend(wire),

@@ -75,6 +75,8 @@ export interface UsageTotals extends UsageTrend {
   /** Streams of the catalog that have objects. */
   readonly streamCount: number;
   readonly damagedStreams: number;
+  /** Streams with damage that was acknowledged. It does not count in `damagedStreams`. */
+  readonly acknowledgedStreams: number;
   /** What the purges of the streams that are DELETED or PURGING now have yet to delete. */
   readonly willFree: Amount;
   /** What all purges have deleted. Undefined unless the totals are those of the whole bucket. */

@@ -141,6 +141,7 @@ export function toUsageTotals(
   { totals, history }: Pick<ScanReport, 'totals' | 'history'>,
   willFree: Amount,
   freed: Amount | undefined,
+  acknowledgedStreams: number,
 ): UsageTotals__Output {
   return {
     live: toStoredAmount(totals.live),
@@ -150,6 +151,7 @@ export function toUsageTotals(
     residue: toAmount(totals.residue),
     streamCount: totals.streams,
     damagedStreams: totals.damagedStreams,
+    acknowledgedStreams,
     willFree: toAmount(willFree),
     freed: toAmount(freed),
     history: toPoints(history),

@@ -98,11 +98,16 @@ export async function listUsage(
             views.within(limits),
             scans.waitingPurges(limits && isVisible),
             limits === undefined ? freedBy(view.summary) : undefined,
+            report.streams.filter((stream) => hasAcknowledged(stream) && isVisible(stream)).length,
           )
         : null,
     streams: rest.slice(0, pageSize).map((stream) => toStreamUsage(stream, scans.stateOf(stream), list)),
     nextPageToken: last ? list.nextToken({ scanNumber: report.number, incarnation: last.incarnation }) : '',
   };
+}
+
+function hasAcknowledged({ findings }: ScannedStream): boolean {
+  return findings.some(({ isAcknowledged }) => isAcknowledged);
 }
 
 function scansOf({ scans }: Pick<UsageDeps, 'scans'>): Scans | undefined {

@@ -132,7 +132,7 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'overdue-at-once',
     'Retention runs only once a day, at local midnight.',
-    edit('retention', 'settledMs - format.retentionPeriodMs', 'settledMs'),
+    edit('retention', 'lastRunMs = settledMs - format.retentionPeriodMs', 'lastRunMs = settledMs'),
   ),
   mutant(
     'deleted-day-overdue',

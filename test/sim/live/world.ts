@@ -131,6 +131,9 @@ class World {
     this.#lostSinceMs = kinds.includes('RETENTION_LOST')
       ? Math.min(this.#lostSinceMs, timeline.nowMs)
       : Infinity;
+    for (const known of this.#acknowledged)
+      if (result.complete && !kinds.some((kind) => known.startsWith(`${kind} `)))
+        this.#acknowledged.delete(known);
     if (prng.chance(0.3)) this.#acknowledge(result);
     return result;
   }

@@ -1,11 +1,13 @@
 /** What the simulated writer does not cover: other layouts, the texts, the choice of streams, and the limits of a memo. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { acknowledge } from '../../../src/check/acknowledged.js';
 import { DAY_MS, dayAt, decodeDays, encodeDays, isEncodedDays } from '../../../src/check/day-set.js';
+import type { CheckMemo } from '../../../src/check/findings.js';
 import { isCheckMemo } from '../../../src/check/stored.js';
 import { dataKey, manifestJson, manifestKey, snapshotKey } from '../../sim/live/files.js';
 import { NOW_MS } from '../audit/world.js';
-import { Streams } from './streams.js';
+import { signal, Streams } from './streams.js';
 
 const DAYS = ['2026-05-30', '2026-05-31'] as const;
 
@@ -55,6 +57,30 @@ describe('a stream that an earlier check saw', () => {
       expect((await streams.checkOne(stream, {}, memo)).findings).toMatchObject([{ kind: 'MISSING_DATA' }]);
     },
   );
+});
+
+describe('an acknowledgement', () => {
+  it('holds from a check on request to the next scans, and ends when the damage has healed', async () => {
+    const streams = new Streams();
+    const web = streams.world.create('web');
+    let memo: CheckMemo | undefined;
+    let nowMs = NOW_MS;
+    const scan = async (): Promise<string[]> => {
+      const result = await streams.checkOne(web, { storeNowMs: () => nowMs++ }, memo);
+      ({ memo } = result);
+      return result.findings.map(({ severity }) => severity);
+    };
+    const fillAndEmpty = async (): Promise<void> => {
+      streams.put(`${web.prefix}a`, 1);
+      expect(await scan()).toEqual([]);
+      removeAll(streams, web.prefix);
+    };
+    await fillAndEmpty();
+    await acknowledge(streams.deps, { ...(await streams.checkOne(web, {}, memo)), by: undefined }, signal);
+    expect([await scan(), await scan()]).toEqual([['NOTICE'], ['NOTICE']]);
+    await fillAndEmpty();
+    expect(await scan()).toEqual(['DAMAGE']);
+  });
 });
 
 describe('manifests without a snapshot', () => {

@@ -83,7 +83,7 @@ describe('sexton check', () => {
     expect((await sexton('check web --acknowledge --yes')).status).toBe(0);
     expect(await sexton('check')).toMatchObject({
       status: 0,
-      stdout: expect.stringMatching(/^web +NOTICE.*DANGLING_ENTRY \(acknowledged\)/m),
+      stdout: expect.stringMatching(/^web +NOTICE.*DANGLING_ENTRY \(acknowledged\).*^damage +nothing new/ms),
     });
 
     const entries = ['01', '02'].map((day) => ({ manifest_path: `web/date=2020-01-${day}/h.manifest.json` }));
@@ -118,11 +118,7 @@ describe('sexton check', () => {
     const { sexton, bucket } = await served();
     bucket.put('.parseable/.parseable.json', '{"deployment_id":"D","server_mode":"All"}');
     bucket.put('pstats/.stream/.stream.json', '{}');
-    for (const args of [
-      'adopt pstats --yes',
-      'stream create pstats',
-      'stream create other --prefix pstats/',
-    ])
+    for (const args of ['adopt pstats --yes', 'stream create pstats', 'stream create other --prefix pstats/'])
       expect((await sexton(args)).stderr, args).toContain('internal stream of Parseable');
     expect((await sexton('check pstats')).stdout).toMatch(/^pstats +OK/m);
   });

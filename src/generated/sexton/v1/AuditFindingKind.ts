@@ -47,10 +47,10 @@ export const AuditFindingKind = {
   AUDIT_FINDING_KIND_GONE_NODE_METADATA: 'AUDIT_FINDING_KIND_GONE_NODE_METADATA',
   /**
    * A stream is ACTIVE in the catalog, but Parseable has no metadata that makes it a stream there:
-   * it was deleted through Parseable's own API, or never created. Reported only for streams that
-   * have existed for at least `minimum_age`, under the prefix that Parseable derives from the name,
-   * in a bucket that a Parseable deployment uses. The data that remains under the prefix is
-   * counted, but is not a leftover: it is removed when the stream is deleted in the catalog.
+   * it was deleted through Parseable's own API, was never created, or has lost only that metadata.
+   * Reported only for streams that have existed for at least `minimum_age`, under the prefix that
+   * Parseable derives from the name, in a bucket that a Parseable deployment uses. The data that
+   * remains under the prefix is counted, but is not a leftover: it may be the only copy.
    */
   AUDIT_FINDING_KIND_MISSING_METADATA: 'AUDIT_FINDING_KIND_MISSING_METADATA',
 } as const;
@@ -111,10 +111,10 @@ export type AuditFindingKind =
   | 8
   /**
    * A stream is ACTIVE in the catalog, but Parseable has no metadata that makes it a stream there:
-   * it was deleted through Parseable's own API, or never created. Reported only for streams that
-   * have existed for at least `minimum_age`, under the prefix that Parseable derives from the name,
-   * in a bucket that a Parseable deployment uses. The data that remains under the prefix is
-   * counted, but is not a leftover: it is removed when the stream is deleted in the catalog.
+   * it was deleted through Parseable's own API, was never created, or has lost only that metadata.
+   * Reported only for streams that have existed for at least `minimum_age`, under the prefix that
+   * Parseable derives from the name, in a bucket that a Parseable deployment uses. The data that
+   * remains under the prefix is counted, but is not a leftover: it may be the only copy.
    */
   | 'AUDIT_FINDING_KIND_MISSING_METADATA'
   | 9

@@ -55,6 +55,10 @@ export interface UsageTotals {
    * The streams that Parseable keeps for itself, such as `pstats`. They are never adopted.
    */
   'internal'?: (_sexton_v1_Amount | null);
+  /**
+   * Streams with damage that was acknowledged. It does not count in `damaged_streams`.
+   */
+  'acknowledgedStreams'?: (number | string | Long);
 }
 
 /**
@@ -106,4 +110,8 @@ export interface UsageTotals__Output {
    * The streams that Parseable keeps for itself, such as `pstats`. They are never adopted.
    */
   'internal': (_sexton_v1_Amount__Output | null);
+  /**
+   * Streams with damage that was acknowledged. It does not count in `damaged_streams`.
+   */
+  'acknowledgedStreams': (number);
 }
