@@ -9,7 +9,8 @@ import { DELETE_EXPIRY_MS } from '../limits.js';
 import { ObjectStoreError } from '../object-store.js';
 import type { CallOptions, Capabilities, DeleteTarget, VersionInfo } from '../object-store.js';
 import { checkListings, HARD_NAME, type Listings } from '../probe-listings.js';
-import { LOCK_NOTE_KEY, SCRATCH_PREFIX, SCRATCH_STALE_MS } from '../reserved-keys.js';
+import { LOCK_NOTE_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
+import { isStaleScratch } from '../stale-scratch.js';
 import { blobOf, describe, type AzureAccount } from './account.js';
 import { BATCH_KEYS_MAX, prepareDelete, type DeletePlan } from './delete.js';
 import { listBlobs } from './listing.js';
@@ -165,9 +166,8 @@ async function removeScratch(key: string, plan: DeletePlan, call: CallOptions): 
       undefined,
       `${account.what('probing')}: a deleted blob is still listed`,
     );
-  const staleMs = account.time.nowMs() - SCRATCH_STALE_MS;
-  const stale = (await list(account, SCRATCH_PREFIX, call)).filter(
-    ({ lastModifiedMs }) => lastModifiedMs < staleMs,
+  const stale = (await list(account, SCRATCH_PREFIX, call)).filter((blob) =>
+    isStaleScratch(blob, account.time.nowMs()),
   );
   await tryDelete(stale, plan, call);
   return 'gone';

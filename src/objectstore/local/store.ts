@@ -9,7 +9,8 @@
  * the process stops or dies (see `conditional-delete.ts`). A prefix can therefore be reused here as on any store.
  */
 import { HARD_NAME, checkListings } from '../probe-listings.js';
-import { OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX, SCRATCH_STALE_MS } from '../reserved-keys.js';
+import { OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
+import { isStaleScratch } from '../stale-scratch.js';
 import { randomUUID } from 'node:crypto';
 import { lstat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
@@ -128,9 +129,9 @@ export class LocalStore implements ObjectStore {
       await files.remove(path);
       await files.removeEmptied(dirname(path));
     }
-    for (const { key, lastModifiedMs } of (await objects({ prefix: SCRATCH_PREFIX })).items) {
-      if (lastModifiedMs >= this.#clock.wallMs() - SCRATCH_STALE_MS) continue;
-      const stale = await files.pathOf(key);
+    for (const object of (await objects({ prefix: SCRATCH_PREFIX })).items) {
+      if (!isStaleScratch(object, this.#clock.wallMs())) continue;
+      const stale = await files.pathOf(object.key);
       await files.remove(stale);
       await files.removeEmptied(dirname(stale));
     }
