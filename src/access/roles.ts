@@ -60,6 +60,7 @@ const METHODS = [
   ['StorageService/ListUsage', 'read'],
   ['StorageService/StartScan', 'operate'],
   ['StorageService/ListReceipts', 'read'],
+  ['StorageService/AmendReceipt', 'operate'],
   ['StorageService/GetPolicy', 'read'],
   ['StorageService/SetPolicy', 'administer'],
   ['StorageService/ApprovePurge', 'administer'],

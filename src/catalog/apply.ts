@@ -13,6 +13,7 @@
 import { assert, assertDefined } from '../shared/assert.js';
 import { rollDigest } from './digest.js';
 import { execute } from './execute.js';
+import { representedNodeWrites } from './given-up-nodes.js';
 import { guardWrites } from './guard-state.js';
 import { restartsDigest } from './feature-level.js';
 import {
@@ -228,7 +229,7 @@ function effectsOf(context: ExecutionContext, meta: CatalogMeta, outcome: Outcom
         result,
         meta: countSession({ ...meta, revision: index }, outcome.before, outcome.after),
         event: undefined,
-        writes: writeSession(context.reader, outcome.before, outcome.after),
+        writes: writeSession(context, outcome.before, outcome.after),
       };
     case 'changed':
       return {
@@ -276,7 +277,7 @@ function write(
 }
 
 function writeSession(
-  reader: CatalogReader,
+  { reader, index }: ExecutionContext,
   before: SessionRecord | undefined,
   after: SessionRecord | undefined,
 ): readonly CatalogWrite[] {
@@ -285,6 +286,7 @@ function writeSession(
   return [
     { key: sessionKey(session.id), value: after === undefined ? undefined : encodeSession(after) },
     ...sessionCountWrites(reader, session, Number(after !== undefined) - Number(before !== undefined)),
+    ...representedNodeWrites(reader, before, after, index),
   ];
 }
 

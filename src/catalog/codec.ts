@@ -22,10 +22,12 @@ import {
 import { hasExtension, isExtensible, readExtension, writeExtension } from './command-extension.js';
 import { COMMAND_TAGS, NEWEST_LEVEL } from './features.js';
 import {
+  readAmendment,
   readChoice,
   readLabels,
   readOptional,
   readPolicy,
+  writeAmendment,
   writeLabels,
   writeOptional,
   writePolicy,
@@ -79,6 +81,7 @@ const COMMAND_VERSIONS: Readonly<Record<CommandKind, number>> = {
   releaseHold: 2,
   approvePurge: 2,
   setPolicy: 2,
+  amendReceipt: 2,
 };
 
 /**
@@ -98,6 +101,7 @@ const VERSIONS_WITHOUT_PRINCIPAL: Readonly<Partial<Record<CommandKind, number>>>
   releaseHold: 1,
   approvePurge: 1,
   setPolicy: 1,
+  amendReceipt: 1,
 };
 
 const COMMAND_VERSION_MAX = Math.max(...Object.values(COMMAND_VERSIONS)) + 1;
@@ -246,6 +250,10 @@ export function encodeCommand(command: Command): Uint8Array {
     case 'releaseHold':
       writeTarget(writer, command);
       break;
+    case 'amendReceipt':
+      writeTarget(writer, command);
+      writeAmendment(writer, command);
+      break;
     case 'setPolicy':
       writeOptional(writer, command.policy, (policy) => {
         writePolicy(writer, policy);
@@ -388,6 +396,10 @@ function readFields(reader: BinaryReader, kind: CommandKind, version: number): C
       return { kind, ...readTarget(reader), reason: reader.string() };
     case 'releaseHold':
       return { kind, ...readTarget(reader) };
+    case 'amendReceipt': {
+      const { incarnation = 0, ...target } = readTarget(reader);
+      return { kind, ...target, incarnation, ...readAmendment(reader) };
+    }
     case 'setPolicy':
       return {
         kind,

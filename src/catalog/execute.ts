@@ -10,6 +10,7 @@ import { executeGuardCommand } from './guard-commands.js';
 import { refusedWithoutAdmin } from './guards.js';
 import type { ExecutionContext, Outcome } from './outcome.js';
 import {
+  amendReceipt,
   beginDrain,
   beginPurge,
   beginPurgeUndrained,
@@ -51,6 +52,8 @@ export function execute(context: ExecutionContext, command: Command): Outcome {
       return command.name === undefined
         ? (refusedWithoutAdmin(context, command) ?? pauseCluster(context, command.paused))
         : pauseStream(context, command, command.name);
+    case 'amendReceipt':
+      return amendReceipt(context, command);
     case 'beginSweep':
       return beginSweep(context, command);
     case 'recordSweep':

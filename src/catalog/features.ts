@@ -33,6 +33,7 @@ export const COMMAND_TAGS: Readonly<Record<CommandKind, number>> = {
   releaseHold: 26,
   approvePurge: 27,
   setPolicy: 28,
+  amendReceipt: 31,
 };
 
 /**

@@ -1,7 +1,14 @@
 /** The encoding of fields that several commands and records share. Readers throw DecodeError. */
 import { unlessEmpty, unlessZero } from '../shared/absent.js';
 import { type BinaryReader, type BinaryWriter, DecodeError } from '../shared/binary.js';
-import { type Policy, type Remainder, REMAINDERS, type Signature, type StreamSweep } from './guard-types.js';
+import {
+  type Amendment,
+  type Policy,
+  type Remainder,
+  REMAINDERS,
+  type Signature,
+  type StreamSweep,
+} from './guard-types.js';
 import type { StreamScope } from './scope.js';
 
 export function writeLabels(writer: BinaryWriter, labels: readonly (readonly [string, string])[]): void {
@@ -96,6 +103,18 @@ export function writeRemainders(writer: BinaryWriter, remainders: readonly Remai
 
 export function readRemainders(reader: BinaryReader): readonly Remainder[] {
   return readList(reader, () => readChoice(reader, REMAINDERS, 'remainder'));
+}
+
+export function writeAmendment(writer: BinaryWriter, { deletedByNode, mayRemain }: Amendment): void {
+  writeOptional(writer, deletedByNode, ({ objects, bytes }) => writer.varint(objects).varint(bytes));
+  writeRemainders(writer, mayRemain);
+}
+
+export function readAmendment(reader: BinaryReader): Amendment {
+  return {
+    deletedByNode: readOptional(reader, () => ({ objects: reader.varint(), bytes: reader.varint() })),
+    mayRemain: readRemainders(reader),
+  };
 }
 
 export function writeSweep(writer: BinaryWriter, sweep: StreamSweep): void {

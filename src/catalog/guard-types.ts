@@ -27,6 +27,8 @@ export interface GuardFields {
   readonly postponedMs?: number | undefined;
   /** PURGED: the receipt that sweeps update. Absent: purged before the cluster kept receipts. */
   readonly receiptNumber?: number | undefined;
+  /** PURGING: what its receipt will say beyond the findings of the purger. */
+  readonly amendment?: Amendment | undefined;
 }
 
 export interface Policy {
@@ -104,6 +106,10 @@ export const REMAINDERS = [
   'SOFT_DELETE_NOT_CHECKED',
   /** The latest sweep was skipped, because another stream had taken over the prefix. */
   'LATE_OBJECTS_NOT_CHECKED',
+  /** A node that was given up may have events of the stream on its disk. */
+  'STAGED_EVENTS',
+  /** A query node has missed the delete, and may have copies of the stream's files on its disk. */
+  'HOT_TIER',
 ] as const;
 export type Remainder = (typeof REMAINDERS)[number];
 
@@ -114,6 +120,19 @@ export interface PurgeFindings {
   /** Absent or false: the counts are a lower bound. */
   readonly countsExact?: boolean | undefined;
   readonly mayRemain?: readonly Remainder[] | undefined;
+}
+
+/** What the bucket does not show about a purge. */
+export interface Amendment {
+  /** The contents of the prefix right before a node was asked to empty it. Undefined: no node was. */
+  readonly deletedByNode: { readonly objects: number; readonly bytes: number } | undefined;
+  readonly mayRemain: readonly Remainder[];
+}
+
+/** Adds to the receipt of a purge that has passed its point of no return. Counts only grow, so a repetition changes nothing. */
+export interface AmendReceipt extends StreamTarget, Amendment {
+  readonly kind: 'amendReceipt';
+  readonly incarnation: Incarnation;
 }
 
 /** The sweeps after PURGED. They find what nodes wrote that no session covered. */

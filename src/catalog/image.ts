@@ -6,6 +6,7 @@ import { DecodeError } from '../shared/binary.js';
 import { decodeLostRevisions, type LostRevisions } from './after-restore.js';
 import { decodeClusterUid } from './cluster-uid.js';
 import { decodeFeatureLevel, type FeatureLevel } from './feature-level.js';
+import { decodeRepresentedNodes } from './given-up-nodes.js';
 import { decodeGuards, type Guards, NO_GUARDS } from './guard-state.js';
 import type { PurgeReceipt } from './guard-types.js';
 import { decodeQueued, decodeRequest, type QueuedRequest } from './idempotency.js';
@@ -142,6 +143,9 @@ function readEntry(image: CatalogImage, key: Uint8Array, value: Uint8Array): voi
       return;
     case KEY_SPACE.SESSION_COUNT:
       image.sessionCounts.set(decodeSessionCountKey(key), decodeSessionCount(value));
+      return;
+    case KEY_SPACE.REPRESENTED_NODES:
+      decodeRepresentedNodes(value);
       return;
     case KEY_SPACE.GUARDS:
       image.guards = decodeGuards(value);

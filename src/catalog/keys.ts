@@ -19,7 +19,8 @@
  *   10                                     the numbers of the first and the next receipt
  *   11 number:u64                          receipt of a purge
  *   12 principal                           the number of its sessions that have a scope
- *   13 to 1f                               free
+ *   13                                     the nodes that the helper represents, and which of them are given up
+ *   14 to 1f                               free
  *
  * Texts are UTF-8 and contain no 00 (C6), so that no key is accidentally a prefix of another.
  * Decoders throw DecodeError on any key that this file did not create. They also decode page tokens, which are such keys.
@@ -47,6 +48,7 @@ export const KEY_SPACE = {
   RECEIPT_NUMBERS: 0x10,
   RECEIPT: 0x11,
   SESSION_COUNT: 0x12,
+  REPRESENTED_NODES: 0x13,
 } as const;
 
 /** Keys in unsigned byte order; gte inclusive, lt exclusive. Never gte > lt. */
@@ -66,6 +68,7 @@ export const LOST_REVISIONS_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.LOST_REVIS
 export const FEATURE_LEVEL_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.FEATURE_LEVEL);
 export const GUARDS_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.GUARDS);
 export const RECEIPT_NUMBERS_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.RECEIPT_NUMBERS);
+export const REPRESENTED_NODES_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.REPRESENTED_NODES);
 
 /** All keys of the catalog, present and future. */
 export const CATALOG_RANGE: CatalogRange = { gte: Uint8Array.of(0x01), lt: Uint8Array.of(0x20) };

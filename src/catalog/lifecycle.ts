@@ -87,6 +87,7 @@ export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommand
     holdStream: NOT_FOUND,
     releaseHold: NOT_FOUND,
     approvePurge: NOT_FOUND,
+    amendReceipt: NOT_FOUND,
   },
   ACTIVE: {
     createStream: EXISTS,
@@ -107,6 +108,7 @@ export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommand
     holdStream: UPDATE,
     releaseHold: UPDATE,
     approvePurge: NOT_DELETED,
+    amendReceipt: NOT_DELETED,
   },
   DELETED: {
     createStream: CREATE,
@@ -126,6 +128,7 @@ export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommand
     holdStream: UPDATE,
     releaseHold: UPDATE,
     approvePurge: UPDATE,
+    amendReceipt: NOT_BEGUN,
   },
   DRAINING: {
     createStream: CREATE,
@@ -146,6 +149,7 @@ export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommand
     holdStream: UPDATE,
     releaseHold: UPDATE,
     approvePurge: UNCHANGED,
+    amendReceipt: UPDATE,
   },
   PURGING: {
     createStream: CREATE,
@@ -165,6 +169,7 @@ export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommand
     holdStream: UPDATE,
     releaseHold: UPDATE,
     approvePurge: UNCHANGED,
+    amendReceipt: UPDATE,
   },
   PURGED: {
     createStream: CREATE,
@@ -186,6 +191,7 @@ export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommand
     holdStream: refuse('PURGE_STARTED', 'is PURGED; its objects are gone, and a pause stops its sweeps'),
     releaseHold: UNCHANGED,
     approvePurge: UNCHANGED,
+    amendReceipt: UPDATE,
   },
 };
 

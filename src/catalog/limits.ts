@@ -65,5 +65,7 @@ export const RECEIPT_RETENTION_MS_MIN = DAY_MS;
 export const RECEIPT_RETENTION_MS_MAX = 10 * 365 * DAY_MS;
 /** Beyond it the oldest receipt is removed, whatever its age. It has room for 100 purges an hour over 400 days. */
 export const RECEIPTS_MAX = 1_000_000;
+/** Nodes that are remembered for receipts, see `given-up-nodes.ts`. Beyond it, the one with the oldest change is dropped. */
+export const REPRESENTED_NODES_MAX = 1_000;
 /** More than the one receipt that a purge adds, so that removal catches up. */
 export const RECEIPTS_EVICTED_PER_PURGE_MAX = 4;

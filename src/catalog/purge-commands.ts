@@ -5,9 +5,12 @@
 import { readLostRevisions } from './after-restore.js';
 import { mayHaveLostUndelete } from './deleted-before-restore.js';
 import { hasFeature } from './feature-level.js';
+import { mayBeStaged } from './given-up-nodes.js';
+import type { AmendReceipt } from './guard-types.js';
 import { refusedWhileHeld, stoppedByBudget } from './guards.js';
 import { tombstoneOf } from './milestones.js';
 import {
+  annotated,
   changed,
   moved,
   refused,
@@ -20,9 +23,9 @@ import {
 } from './outcome.js';
 import { releasePrefix } from './ownership.js';
 import { readMeta, readStream, readStreamByIncarnation } from './queries.js';
-import { addReceipt } from './receipts.js';
+import { addReceipt, amendStoredReceipt, mergeAmendments } from './receipts.js';
 import { NO_SWEEP } from './record-codec.js';
-import { refuseStream } from './refusals.js';
+import { amendmentsNotEnabled, refuseStream } from './refusals.js';
 import type {
   BeginDrain,
   BeginPurge,
@@ -71,6 +74,13 @@ export function beginPurge(context: ExecutionContext, command: BeginPurge): Outc
     refusedWhilePaused(context, before) ??
     moved(context, before, transition, {
       purge: { ...before.purge, phase: 'RUNNING', beginTimeMs: context.nowMs },
+      // A node that returns from now on finds no metadata, and does not remove what it has staged.
+      ...(mayBeStaged(context.reader, before) && {
+        amendment: mergeAmendments(before.amendment, {
+          deletedByNode: undefined,
+          mayRemain: ['STAGED_EVENTS'],
+        }),
+      }),
     })
   );
 }
@@ -141,12 +151,17 @@ export function markPurged(context: ExecutionContext, command: MarkPurged): Outc
   // A held stream keeps its prefix. Otherwise another stream could adopt what arrives there, and have it purged.
   const held = refusedWhileHeld(before);
   if (held !== undefined) return held;
+  const totals = totalsAfter(before, command);
+  const { objects = 0, bytes = 0 } = before.amendment?.deletedByNode ?? {};
   // Allowed while paused: the listing is empty, and recording that deletes nothing.
   const purge: PurgeProgress = {
     ...before.purge,
     phase: 'DONE',
     blockedReason: 'NONE',
-    ...totalsAfter(before, command),
+    ...totals,
+    // Not the sum: the purge counts again what a node has failed to delete, or has left as an old version.
+    objectsDeleted: Math.max(totals.objectsDeleted, objects),
+    bytesDeleted: Math.max(totals.bytesDeleted, bytes),
     lastError: undefined,
     lastErrorTimeMs: undefined,
     nextAttemptTimeMs: undefined,
@@ -168,12 +183,28 @@ export function markPurged(context: ExecutionContext, command: MarkPurged): Outc
   const { receiptNumber, writes } = addReceipt(reader, change.after, command);
   return changed({
     ...change,
-    after: { ...change.after, receiptNumber },
+    after: { ...change.after, receiptNumber, ...(before.amendment && { amendment: undefined }) },
     writes: [...change.writes, ...writes],
   });
 }
 
 // ---------------------------------------------------------------------------------------- operators
+
+/** A hold or a pause does not refuse it, because it destroys nothing. */
+export function amendReceipt({ reader }: ExecutionContext, command: AmendReceipt): Outcome {
+  if (!hasFeature(reader, 'amendReceipt')) return refused(amendmentsNotEnabled());
+  const found = readStream(reader, command);
+  if (!found.ok) return refused(found.refusal);
+  const before = found.stream;
+  const transition = transitionOf(before, 'amendReceipt');
+  if (transition.kind !== 'update') return settled(transition, before);
+  if (before.state !== 'PURGED')
+    return annotated(before, { amendment: mergeAmendments(before.amendment, command) });
+  if (command.deletedByNode !== undefined)
+    return refused(refuseStream('PURGE_STARTED', before, 'is PURGED; its counts are final'));
+  const writes = amendStoredReceipt(reader, before, command);
+  return changed({ before, after: before, event: undefined, current: undefined, writes });
+}
 
 export function retryPurge(context: ExecutionContext, command: RetryPurge): Outcome {
   const found = readStream(context.reader, command);

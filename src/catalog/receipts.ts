@@ -17,7 +17,7 @@ import {
   writeSweep,
 } from './field-codec.js';
 import { readGuards } from './guard-state.js';
-import type { PurgeFindings, PurgeReceipt } from './guard-types.js';
+import type { Amendment, PurgeFindings, PurgeReceipt } from './guard-types.js';
 import { RECEIPT_NUMBERS_KEY, receiptKey } from './keys.js';
 import { RECEIPT_RETENTION_MS_DEFAULT, RECEIPTS_EVICTED_PER_PURGE_MAX, RECEIPTS_MAX } from './limits.js';
 import { purgeEndOf, tombstoneOf } from './milestones.js';
@@ -65,7 +65,7 @@ export function addReceipt(
   findings: PurgeFindings,
   countMax = RECEIPTS_MAX,
 ): { readonly receiptNumber: number; readonly writes: readonly CatalogWrite[] } {
-  const receipt = receiptOf(purged, findings);
+  const receipt = amended(receiptOf(purged, findings), purged.amendment);
   const oldestMs = oldestReceiptTimeMs(reader, receipt.purgeTimeMs);
   const { first, end } = readReceiptNumbers(reader);
   const writes: CatalogWrite[] = [];
@@ -101,6 +101,38 @@ export function updateReceipt(
     mayRemain: isSkipped ? [...others, 'LATE_OBJECTS_NOT_CHECKED'] : others,
   });
   return [{ key: receiptKey(receiptNumber), value }];
+}
+
+/** For a PURGED stream. Without effect if its receipt is not stored. */
+export function amendStoredReceipt(
+  reader: CatalogReader,
+  { receiptNumber }: StreamRecord,
+  amendment: Amendment,
+): readonly CatalogWrite[] {
+  if (receiptNumber === undefined || receiptNumber < readReceiptNumbers(reader).first) return [];
+  const value = encodeReceipt(amended(readReceipt(reader, receiptNumber), amendment));
+  return [{ key: receiptKey(receiptNumber), value }];
+}
+
+export function mergeAmendments(first: Amendment | undefined, second: Amendment): Amendment {
+  const [one, other] = [first?.deletedByNode, second.deletedByNode];
+  return {
+    deletedByNode:
+      one === undefined || other === undefined
+        ? (one ?? other)
+        : { objects: Math.max(one.objects, other.objects), bytes: Math.max(one.bytes, other.bytes) },
+    mayRemain: [...new Set([...(first?.mayRemain ?? []), ...second.mayRemain])],
+  };
+}
+
+/** The record of the stream already has the counts. A node may also delete objects that arrive after them. */
+function amended(receipt: PurgeReceipt, amendment: Amendment | undefined): PurgeReceipt {
+  if (amendment === undefined) return receipt;
+  return {
+    ...receipt,
+    countsExact: receipt.countsExact && amendment.deletedByNode === undefined,
+    mayRemain: [...new Set([...receipt.mayRemain, ...amendment.mayRemain])],
+  };
 }
 
 function receiptOf(

@@ -7,10 +7,12 @@ import { unlessEmpty, unlessZero } from '../shared/absent.js';
 import { BinaryReader, BinaryWriter, readVersion } from '../shared/binary.js';
 import type { CatalogDigest } from './digest.js';
 import {
+  readAmendment,
   readChoice,
   readLabels,
   readScope,
   readSweep,
+  writeAmendment,
   writeLabels,
   writeScope,
   writeSweep,
@@ -37,9 +39,10 @@ import { asIncarnation, asRevision, type LogIndex } from '../shared/ids.js';
 
 /**
  * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. 6: guards.
+ * 7: the amendment of its receipt.
  * A record gets the lowest version from 4 on that holds its fields: members of all versions must write the same bytes (S7).
  */
-const RECORD_VERSION = 6;
+const RECORD_VERSION = 7;
 const EVENT_VERSION = 1;
 /** 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`. */
 const META_VERSION = 7;
@@ -54,11 +57,11 @@ export const NO_VALUE: Uint8Array = new Uint8Array(0);
 // ------------------------------------------------------------------------------------------ streams
 
 export function encodeStream(stream: StreamRecord): Uint8Array {
-  const { createdBy, deletedBy } = stream;
-  const isGuarded = hasGuardFields(stream);
+  const { createdBy, deletedBy, amendment } = stream;
+  const isGuarded = amendment !== undefined || hasGuardFields(stream);
   const hasNames = isGuarded || createdBy !== undefined || deletedBy !== undefined;
   const writer = new BinaryWriter(160)
-    .u8(isGuarded ? RECORD_VERSION : hasNames ? 5 : 4)
+    .u8(amendment !== undefined ? 7 : isGuarded ? 6 : hasNames ? 5 : 4)
     .string(stream.tenant)
     .string(stream.name)
     .varint(stream.incarnation)
@@ -93,6 +96,7 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
     .bool(stream.purge.discardNewWrites);
   if (hasNames) writer.string(createdBy ?? '').string(deletedBy ?? '');
   if (isGuarded) writeGuardFields(writer, stream);
+  if (amendment !== undefined) writeAmendment(writer, amendment);
   return writer.finish();
 }
 
@@ -146,7 +150,8 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
   }
   const createdBy = version >= 5 ? reader.string() : '';
   const deletedBy = version >= 5 ? reader.string() : '';
-  const record = version >= 6 ? readGuardFields(reader, stream) : stream;
+  const guarded = version >= 6 ? readGuardFields(reader, stream) : stream;
+  const record = version >= 7 ? { ...guarded, amendment: readAmendment(reader) } : guarded;
   reader.end();
   if (createdBy === '' && deletedBy === '') return record;
   return {

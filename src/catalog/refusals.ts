@@ -147,6 +147,15 @@ export function guardsNotEnabled(): Refusal {
   };
 }
 
+export function amendmentsNotEnabled(): Refusal {
+  const level = levelOf('amendReceipt');
+  return {
+    reason: 'FEATURE_NOT_ENABLED',
+    message: `a receipt can be amended only from feature level ${level} on`,
+    metadata: { feature_level: String(level) },
+  };
+}
+
 /** `because` completes "stream 'x' …". */
 export function refuseStream(reason: Refusal['reason'], stream: StreamRecord, because: string): Refusal {
   return { reason, message: `stream ${describeName(stream)} ${because}`, metadata: streamMetadata(stream) };

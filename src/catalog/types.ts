@@ -11,7 +11,14 @@
 import * as api from '../shared/enum-names.js';
 import type { FieldViolation, Reason } from '../shared/errors.js';
 import type { Incarnation, MemberId, Revision, SessionId } from '../shared/ids.js';
-import type { GuardCommand, GuardFields, PurgeFindings, SetPolicy, StreamSweep } from './guard-types.js';
+import type {
+  AmendReceipt,
+  GuardCommand,
+  GuardFields,
+  PurgeFindings,
+  SetPolicy,
+  StreamSweep,
+} from './guard-types.js';
 import type { StreamScope } from './scope.js';
 
 export type { Incarnation, Revision, SessionId, StreamSweep };
@@ -372,6 +379,7 @@ export type Command =
   | BeginSweep
   | RecordSweep
   | AdoptStream
+  | AmendReceipt
   | GuardCommand
   | SessionCommand
   | ClusterCommand;

@@ -7,7 +7,7 @@
 import { assertNever } from '../shared/assert.js';
 import type { FieldViolation } from '../shared/errors.js';
 import { LEVEL_BEFORE_AGREEMENT } from './features.js';
-import { type Policy, REMAINDERS } from './guard-types.js';
+import { type Policy, type Remainder, REMAINDERS } from './guard-types.js';
 import {
   LAST_ERROR_BYTES_MAX,
   RECEIPT_RETENTION_MS_MAX,
@@ -68,6 +68,15 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
         ...(command.policy === undefined ? [] : policyViolations(command.policy)),
         ...count('etag', command.ifRevision),
       ];
+    case 'amendReceipt':
+      return [
+        ...tenantViolations(command.tenant),
+        ...nameViolations(command.name, alphabet),
+        ...incarnationViolations(command.incarnation),
+        ...count('deleted_by_node.object_count', command.deletedByNode?.objects),
+        ...count('deleted_by_node.byte_count', command.deletedByNode?.bytes),
+        ...remainderViolations(command.mayRemain),
+      ];
     case 'releaseHold':
     case 'retryPurge':
       return targetViolations(command, alphabet);
@@ -106,11 +115,7 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
       return [
         ...incarnationViolations(command.incarnation),
         ...totalsViolations(command),
-        ...(command.mayRemain?.every(
-          (one, at, all) => REMAINDERS.includes(one) && all.indexOf(one) === at,
-        ) === false
-          ? [{ field: 'may_remain', description: 'must name known kinds, each once' }]
-          : []),
+        ...remainderViolations(command.mayRemain),
         ...time('reusable_after', command.reusableAfterMs),
         ...time('next_sweep_time', command.nextSweepTimeMs),
       ];
@@ -211,6 +216,11 @@ function totalsViolations(command: {
     ...count('bytes_deleted', command.bytesDeleted),
     ...count('uploads_aborted', command.uploadsAborted),
   ];
+}
+
+function remainderViolations(remainders: readonly Remainder[] = []): FieldViolation[] {
+  if (remainders.every((one, at) => REMAINDERS.includes(one) && remainders.indexOf(one) === at)) return [];
+  return [{ field: 'may_remain', description: 'must name known kinds, each once' }];
 }
 
 function policyViolations(policy: Policy): FieldViolation[] {

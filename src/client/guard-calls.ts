@@ -11,7 +11,15 @@ import {
   type StreamSelector,
 } from './convert/requests.js';
 import { toStream } from './convert/streams.js';
-import type { Policy, PolicyAnswer, PolicyRules, PurgeReceipt, ReceiptPage, Stream } from './types.js';
+import type {
+  Policy,
+  PolicyAnswer,
+  PolicyRules,
+  PurgeReceipt,
+  ReceiptPage,
+  Remainder,
+  Stream,
+} from './types.js';
 
 /** The stream to hold, and why. */
 export interface HoldInput extends StreamSelector {
@@ -23,6 +31,14 @@ export interface HoldInput extends StreamSelector {
 export interface ApproveInput extends StreamSelector {
   /** The last known `Stream.etag`. If the stream has changed since, the approval fails with ETAG_MISMATCH. */
   readonly etag?: string;
+}
+
+/** What to add to the receipt of a purge. */
+export interface AmendReceiptInput extends StreamSelector {
+  readonly incarnation: number;
+  /** A node is asked to empty the prefix, which contains at least this. The counts of the receipt become a lower bound. */
+  readonly deletedByNode?: { readonly objects: number; readonly bytes: number };
+  readonly mayRemain?: readonly Exclude<Remainder, 'UNKNOWN'>[];
 }
 
 /** The options of a change of the policy. */
@@ -136,6 +152,21 @@ export class GuardCalls {
       from: input.pageToken,
     });
     for await (const page of pages) yield* page.receipts;
+  }
+
+  /**
+   * Adds to the receipt of a PURGING or PURGED stream what only the nodes of the log system show. The Parseable helper uses it.
+   * STREAM_NOT_FOUND, INCARNATION_MISMATCH, STREAM_NOT_DELETED, PURGE_PENDING, PURGE_STARTED (counts for a PURGED stream).
+   */
+  async amendReceipt(input: AmendReceiptInput, options: WriteOptions = {}): Promise<void> {
+    const { deletedByNode = null } = input;
+    const request = {
+      ...selector(input),
+      deletedByNode: deletedByNode && { objectCount: deletedByNode.objects, byteCount: deletedByNode.bytes },
+      mayRemain: (input.mayRemain ?? []).map((each) => `REMAINDER_${each}` as const),
+      requestId: this.#requestId(options),
+    };
+    await this.#calls.write('AmendReceipt', request, options);
   }
 
   async #change(

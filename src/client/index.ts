@@ -6,7 +6,14 @@
  */
 export { SextonClient } from './sexton-client.js';
 export type { CreateOptions, ReadOptions, ValidatedWriteOptions, WriteOptions } from './calls/options.js';
-export type { ApproveInput, GuardCalls, HoldInput, ListReceiptsInput, PolicyOptions } from './guard-calls.js';
+export type {
+  AmendReceiptInput,
+  ApproveInput,
+  GuardCalls,
+  HoldInput,
+  ListReceiptsInput,
+  PolicyOptions,
+} from './guard-calls.js';
 export type { CheckInput, ListUsageInput, RepairInput, StorageCalls } from './storage-calls.js';
 export type { CallOptions } from './calls/call-runner.js';
 export { parseEndpoints } from './options.js';

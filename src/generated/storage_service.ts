@@ -7,6 +7,8 @@ import type { AcknowledgeDamageRequest as _sexton_v1_AcknowledgeDamageRequest, A
 import type { AcknowledgeDamageResponse as _sexton_v1_AcknowledgeDamageResponse, AcknowledgeDamageResponse__Output as _sexton_v1_AcknowledgeDamageResponse__Output } from './sexton/v1/AcknowledgeDamageResponse.js';
 import type { AdoptStreamRequest as _sexton_v1_AdoptStreamRequest, AdoptStreamRequest__Output as _sexton_v1_AdoptStreamRequest__Output } from './sexton/v1/AdoptStreamRequest.js';
 import type { AdoptStreamResponse as _sexton_v1_AdoptStreamResponse, AdoptStreamResponse__Output as _sexton_v1_AdoptStreamResponse__Output } from './sexton/v1/AdoptStreamResponse.js';
+import type { AmendReceiptRequest as _sexton_v1_AmendReceiptRequest, AmendReceiptRequest__Output as _sexton_v1_AmendReceiptRequest__Output } from './sexton/v1/AmendReceiptRequest.js';
+import type { AmendReceiptResponse as _sexton_v1_AmendReceiptResponse, AmendReceiptResponse__Output as _sexton_v1_AmendReceiptResponse__Output } from './sexton/v1/AmendReceiptResponse.js';
 import type { Amount as _sexton_v1_Amount, Amount__Output as _sexton_v1_Amount__Output } from './sexton/v1/Amount.js';
 import type { Approval as _sexton_v1_Approval, Approval__Output as _sexton_v1_Approval__Output } from './sexton/v1/Approval.js';
 import type { ApprovePurgeRequest as _sexton_v1_ApprovePurgeRequest, ApprovePurgeRequest__Output as _sexton_v1_ApprovePurgeRequest__Output } from './sexton/v1/ApprovePurgeRequest.js';
@@ -90,6 +92,8 @@ export interface ProtoGrpcType {
       AdoptAs: EnumTypeDefinition
       AdoptStreamRequest: MessageTypeDefinition<_sexton_v1_AdoptStreamRequest, _sexton_v1_AdoptStreamRequest__Output>
       AdoptStreamResponse: MessageTypeDefinition<_sexton_v1_AdoptStreamResponse, _sexton_v1_AdoptStreamResponse__Output>
+      AmendReceiptRequest: MessageTypeDefinition<_sexton_v1_AmendReceiptRequest, _sexton_v1_AmendReceiptRequest__Output>
+      AmendReceiptResponse: MessageTypeDefinition<_sexton_v1_AmendReceiptResponse, _sexton_v1_AmendReceiptResponse__Output>
       Amount: MessageTypeDefinition<_sexton_v1_Amount, _sexton_v1_Amount__Output>
       Approval: MessageTypeDefinition<_sexton_v1_Approval, _sexton_v1_Approval__Output>
       ApprovePurgeRequest: MessageTypeDefinition<_sexton_v1_ApprovePurgeRequest, _sexton_v1_ApprovePurgeRequest__Output>

@@ -164,6 +164,9 @@ Closes the sessions of these nodes as unsettled. Purges then wait for one more -
 the last uploads of such a node may still arrive. A running helper detects the release, and opens a new session if the node
 answers again. Also remove the node from the flags of the helper, or purges wait for it again after the next start.
 
+The node keeps the events that it has staged, and receipts name them as STAGED_EVENTS. Before it ever starts again, remove the
+folders of purged streams from its P_STAGING_DIR. Otherwise it uploads their events into the next stream of the same name.
+
 Example:
   sexton parseable release http://ingest-2:8000`,
     )
@@ -219,6 +222,13 @@ async function sync(io: CliIo, flags: SyncFlags): Promise<number> {
   return EXIT_STATUS.OK;
 }
 
+function stagingWarning(nodeId: string): string {
+  return (
+    `warning: ${printable(nodeId)} keeps its staged events, and would upload them into later streams of the same names. ` +
+    "Before it starts again, remove the folders of purged streams ('sexton purge history') from its P_STAGING_DIR\n"
+  );
+}
+
 async function release(
   io: CliIo,
   flags: ClientFlags,
@@ -235,7 +245,10 @@ async function release(
     for (const sessionId of sessionIds) await client.sessions.close(sessionId, { settled: false });
     if (flags.output === 'json') io.stdout(`${JSON.stringify({ nodeId, released: sessionIds })}\n`);
     else if (sessionIds.length > 0) io.stdout(`released ${printable(nodeId)}\n`);
-    if (sessionIds.length > 0) continue;
+    if (sessionIds.length > 0) {
+      io.stderr(stagingWarning(nodeId));
+      continue;
+    }
     status = EXIT_STATUS.REFUSED;
     io.stderr(
       `error: there is no open session with node id ${printable(nodeId)}; 'sexton session list' shows all node ids\n`,

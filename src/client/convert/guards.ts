@@ -16,6 +16,8 @@ const REMAINDERS: readonly Remainder[] = [
   'UNLISTED_UPLOADS',
   'PARSEABLE_FIELD_STATS',
   'NEW_INCARNATION',
+  'STAGED_EVENTS',
+  'HOT_TIER',
 ];
 
 /** Throws INVALID_ARGUMENT for a value that the message cannot represent. */

@@ -12,6 +12,8 @@ import type { AddMemberRequest } from '../../generated/sexton/v1/AddMemberReques
 import type { AddMemberResponse__Output } from '../../generated/sexton/v1/AddMemberResponse.js';
 import type { AdoptStreamRequest } from '../../generated/sexton/v1/AdoptStreamRequest.js';
 import type { AdoptStreamResponse__Output } from '../../generated/sexton/v1/AdoptStreamResponse.js';
+import type { AmendReceiptRequest } from '../../generated/sexton/v1/AmendReceiptRequest.js';
+import type { AmendReceiptResponse__Output } from '../../generated/sexton/v1/AmendReceiptResponse.js';
 import type { ApprovePurgeRequest } from '../../generated/sexton/v1/ApprovePurgeRequest.js';
 import type { ApprovePurgeResponse__Output } from '../../generated/sexton/v1/ApprovePurgeResponse.js';
 import type { AuditStorageRequest } from '../../generated/sexton/v1/AuditStorageRequest.js';
@@ -106,6 +108,7 @@ export interface UnaryCalls {
   readonly GetPolicy: Exchange<GetPolicyRequest, GetPolicyResponse__Output>;
   readonly SetPolicy: Exchange<SetPolicyRequest, SetPolicyResponse__Output>;
   readonly ListReceipts: Exchange<ListReceiptsRequest, ListReceiptsResponse__Output>;
+  readonly AmendReceipt: Exchange<AmendReceiptRequest, AmendReceiptResponse__Output>;
   readonly RepairStream: Exchange<RepairStreamRequest, RepairStreamResponse__Output>;
   readonly AcknowledgeDamage: Exchange<AcknowledgeDamageRequest, AcknowledgeDamageResponse__Output>;
   readonly ListUsage: Exchange<ListUsageRequest, ListUsageResponse__Output>;

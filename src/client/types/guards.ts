@@ -54,6 +54,8 @@ export interface PolicyAnswer {
  * - UNLISTED_UPLOADS: the store does not list all unfinished multipart uploads.
  * - PARSEABLE_FIELD_STATS: Parseable keeps values of the stream's fields in its stream `pstats`.
  * - NEW_INCARNATION: a later incarnation uses the prefix, and its objects were left alone.
+ * - STAGED_EVENTS: a node that was given up may have events of the stream in its staging folder.
+ * - HOT_TIER: a query node has missed the delete, and may have files of the stream in its hot tier.
  */
 export type Remainder =
   | 'REPLICAS'
@@ -64,6 +66,8 @@ export type Remainder =
   | 'UNLISTED_UPLOADS'
   | 'PARSEABLE_FIELD_STATS'
   | 'NEW_INCARNATION'
+  | 'STAGED_EVENTS'
+  | 'HOT_TIER'
   | 'UNKNOWN';
 
 /** The lasting record of one purge. It outlives the record of its stream, and is part of every backup. */

@@ -1,9 +1,10 @@
 /** Changes of the catalog, as calls: checked before they are proposed, answered once they are applied here. */
 import { forAgreedLevel, isGuardCommand, withoutPrincipal } from '../../catalog/agreed-command.js';
 import { encodeCommand } from '../../catalog/codec.js';
+import { hasFeature } from '../../catalog/feature-level.js';
 import { levelOf } from '../../catalog/features.js';
 import { readMeta } from '../../catalog/queries.js';
-import { guardsNotEnabled } from '../../catalog/refusals.js';
+import { amendmentsNotEnabled, guardsNotEnabled } from '../../catalog/refusals.js';
 import type { Command, StreamRecord } from '../../catalog/types.js';
 import { validateAgainst } from '../../catalog/validate-against.js';
 import { validateCommand } from '../../catalog/validate-command.js';
@@ -54,6 +55,7 @@ export class CommandCalls implements CommandsApi {
     const needsGuards =
       isGuardCommand(command) || (command.kind === 'openSession' && command.scope !== undefined);
     if (needsGuards && !this.#hasGuards()) await this.#awaitGuards(command, options);
+    if (command.kind === 'amendReceipt') await this.#requireAmendments(options);
     // A node that is behind must not leave out the role: the others may have a policy already.
     if ('isNotAdmin' in command && !this.#hasGuards()) await this.readable('linearizable', options);
     const { proposals, driver } = this.running();
@@ -115,6 +117,12 @@ export class CommandCalls implements CommandsApi {
     // This node may be behind.
     await this.readable('linearizable', context);
     if (!this.#hasGuards()) throw refusalError(guardsNotEnabled());
+  }
+
+  /** An older member stops at a command that it does not know. This node may be behind. */
+  async #requireAmendments(context: CallContext): Promise<void> {
+    const { current } = await this.readable('linearizable', context);
+    if (!hasFeature(current, 'amendReceipt')) throw refusalError(amendmentsNotEnabled());
   }
 
   /** Leaves out the fields that some member cannot read yet. */

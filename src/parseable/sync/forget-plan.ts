@@ -41,7 +41,7 @@ const FAILING_MAX = 5;
 const DRAINED_MAX = 100_000;
 
 /**
- * Why a node is asked. `drain`: a purge waits for it. `window`: a query node may be asked until `expiresMs`;
+ * Why a node is asked. `drain`: a purge waits for it. `window`: the stream is PURGED, and the node may be asked until `expiresMs`;
  * afterwards the stream counts as missed and is handled as `stale`. `stale`: the node is asked only if the bucket has
  * no metadata of the stream.
  */
@@ -93,7 +93,7 @@ export interface PlanCounts {
   /** The part of both that the node has taken up again. */
   readonly takenUp: number;
   /**
-   * Streams that a query node could not be asked about in their window, and those that did not fit into a full plan.
+   * Streams that the node could not be asked about in their window, and those that did not fit into a full plan.
    */
   readonly missed: number;
   /** How often the node held a stream again after it had forgotten it. */
@@ -119,6 +119,7 @@ export class ForgetPlan {
   #overflowWhileListing = Infinity;
   #listed: Set<string> | undefined;
   #missed = 0;
+  #closedWindows: Tombstone[] = [];
   #heldAgain = 0;
 
   constructor(options: ForgetPlanOptions, random: Random) {
@@ -132,6 +133,8 @@ export class ForgetPlan {
     const { kind } = requirement;
     this.#listed?.add(prefix);
     const known = this.#tasks.get(prefix);
+    // A listing contains PURGED lives beside the one that drains. They must not replace it.
+    if (known !== undefined && known.tombstone.incarnation > tombstone.incarnation) return;
     // A listing repeats earlier events.
     const isKnown = known?.tombstone.incarnation === tombstone.incarnation;
     if (isKnown && (known.kind === 'drain') === (kind === 'drain')) return; // A window turns into `stale` when it expires.
@@ -140,6 +143,7 @@ export class ForgetPlan {
     if (!this.#makeRoom(kind)) {
       if (kind === 'drain') this.#overflow(tombstone.drainRevision);
       else this.#missed += 1;
+      if (kind === 'window') this.#closedWindows.push(tombstone);
       return;
     }
     const task: Task = {
@@ -329,6 +333,11 @@ export class ForgetPlan {
     return { pending, settling, takenUp, missed: this.#missed, heldAgain: this.#heldAgain, failing };
   }
 
+  /** The streams whose window was missed since the last call. */
+  takeMissed(): readonly Tombstone[] {
+    return this.#closedWindows.splice(0);
+  }
+
   /** At least one stream has failed since its last answer. */
   get hasFailing(): boolean {
     return this.#failing.size > 0;
@@ -367,6 +376,7 @@ export class ForgetPlan {
   /** The window is over. The node is still checked for a stale entry. */
   #miss(task: Task, atMs: number): void {
     this.#missed += 1;
+    this.#closedWindows.push(task.tombstone);
     task.isMissed = true;
     task.kind = 'stale';
     task.expiresMs = Infinity;

@@ -30,6 +30,8 @@ import { WakeUp } from '../../shared/wake-up.js';
 
 /** How long an identification is valid. */
 const IDENTITY_MS = 30_000;
+/** A node that failed within this time may have restarted during the end of a purge. */
+const RESTARTED_WITHIN_MS = 300_000;
 
 export interface NodeWorkerOptions {
   readonly uploadDeadlineMs: number;
@@ -46,6 +48,8 @@ export interface NodeWorkerDeps {
   readonly check: (request: ForgetRequest, signal: AbortSignal, onHeld: () => void) => Promise<Permission>;
   /** Called when the node has answered or a stream may have drained. */
   readonly onChange: () => void;
+  /** Called when the node was not made to forget a PURGED stream within its window. */
+  readonly onMissed: (tombstone: Tombstone) => void;
 }
 
 export type WorkerStatus = Omit<NodeStatus, 'session' | 'sessionId' | 'drainedRevision'>;
@@ -59,6 +63,7 @@ export class NodeWorker {
   #identity: NodeIdentity | undefined;
   #identifiedMs = -Infinity;
   #failures = 0;
+  #failedMs = -Infinity;
   #restUntilMs = -Infinity;
   #acknowledged = 0;
   #lastAcknowledgedTimeMs: number | undefined;
@@ -150,6 +155,7 @@ export class NodeWorker {
     try {
       while (!signal.aborted) {
         const waitMs = await this.#turn(signal);
+        for (const tombstone of this.#plan.takeMissed()) this.#deps.onMissed(tombstone);
         this.#deps.onChange();
         if (waitMs > 0) await this.#wake.wait(waitMs, signal);
       }
@@ -191,7 +197,14 @@ export class NodeWorker {
     const { prefix, incarnation } = tombstone;
     const askedMs = clock.monotonicMs();
     const permission = await check(request, signal, () => this.#plan.seenHeld(request, clock.wallMs()));
+    if (permission === 'again') {
+      this.#plan.withdrawn(request, clock.monotonicMs());
+      return;
+    }
     if (permission === 'over') {
+      // A node that starts after the purge does not hold the stream, and keeps what it has of it on its disk.
+      if (request.kind === 'window' && askedMs - this.#failedMs < RESTARTED_WITHIN_MS)
+        this.#deps.onMissed(tombstone);
       this.#plan.release(prefix, incarnation);
       return;
     }
@@ -249,7 +262,9 @@ export class NodeWorker {
   #nodeFailed(request: ForgetRequest | undefined, error: NodeProblem): void {
     const { clock, node, logger, random } = this.#deps;
     if (request !== undefined) this.#plan.withdrawn(request, clock.monotonicMs());
+    this.#plan.advance(clock.monotonicMs());
     this.#failures += 1;
+    this.#failedMs = clock.monotonicMs();
     this.#identifiedMs = -Infinity; // The next process that answers must identify itself first.
     this.#restUntilMs = clock.monotonicMs() + backoffMs(this.#options.backoff, this.#failures, random);
     if (this.#state !== 'DOWN' || this.#lastError !== error.message) {

@@ -17,6 +17,7 @@ import type { ComparisonClient } from '../compare/stream-actions.js';
 import { CatalogComparison } from '../compare/catalog-comparison.js';
 import { BACKOFF, CatalogFollower } from '../catalog-follower.js';
 import { Discovery } from './discovery.js';
+import type { Requirement } from './forget-plan.js';
 import type { HttpPort } from '../http-call.js';
 import { NodeWorker } from './node-worker.js';
 import {
@@ -28,13 +29,14 @@ import {
 } from './options.js';
 import { ParseableNode, type NodeKind } from '../parseable-node.js';
 import { queryWindowEndMs } from './query-window.js';
+import { ReceiptAmender, type AmenderClient } from './receipt-amender.js';
 import { SessionKeeper, type SessionPort } from '../session-keeper.js';
 import type { NodeStatus, SyncStatus } from './status.js';
 import { stepOf, type CatalogStep } from '../catalog-step.js';
 import { onAbort } from '../../shared/abort.js';
 
 export interface ParseableSyncDeps {
-  readonly client: Pick<SextonClient, 'watchStreams' | 'listPurgesPage'> & ComparisonClient;
+  readonly client: Pick<SextonClient, 'watchStreams' | 'listPurgesPage'> & ComparisonClient & AmenderClient;
   readonly sessions: SessionPort;
   /** Called once for each node. */
   readonly openHttp: () => HttpPort;
@@ -59,6 +61,7 @@ export class ParseableSync {
   readonly #deps: ParseableSyncDeps;
   readonly #members = new Map<string, Member>();
   readonly #follower: CatalogFollower;
+  readonly #amender: ReceiptAmender;
   readonly #discovery: Discovery | undefined;
   readonly #comparison: CatalogComparison | undefined;
   #revision: number | undefined;
@@ -69,6 +72,7 @@ export class ParseableSync {
     this.#settings = checkedSettings(settings);
     this.#deps = deps;
     const { client, clock, random, logger } = deps;
+    this.#amender = new ReceiptAmender({ client, clock, random, logger, backoff: BACKOFF });
     this.#follower = new CatalogFollower(
       { client, clock, random, logger, backoff: BACKOFF },
       {
@@ -119,6 +123,7 @@ export class ParseableSync {
     this.#each(this.#start);
     if (this.#discovery !== undefined) begin(this.#discovery.run(scope.signal));
     if (this.#comparison !== undefined) begin(this.#comparison.run(scope.signal));
+    begin(this.#amender.run(scope.signal));
     begin(this.#follower.run(scope.signal));
     // The list grows while it is awaited: nodes that are discovered later stop with the same signal.
     for (let at = 0; at < running.length; at++) await running[at];
@@ -149,7 +154,8 @@ export class ParseableSync {
     const { uploadDeadlineMs, callTimeoutMs } = this.#settings;
     const node = new ParseableNode(url, kind, this.#settings, openHttp());
     const queryNode = (): ParseableNode | undefined => this.#queryNodeBeside(node);
-    const requestCheck = new RequestCheck({ node, client, clock, callTimeoutMs, queryNode });
+    const amender = this.#amender;
+    const requestCheck = new RequestCheck({ node, client, clock, callTimeoutMs, queryNode, amender });
     const worker: NodeWorker = new NodeWorker(
       {
         node,
@@ -158,6 +164,9 @@ export class ParseableSync {
         logger,
         check: (...args) => requestCheck.check(...args),
         onChange: () => keeper?.notify(),
+        onMissed: (tombstone) => {
+          if (kind === 'query') amender.queryNodeMissed(url, tombstone);
+        },
       },
       { uploadDeadlineMs, backoff: BACKOFF, tombstonesMax: TOMBSTONES_MAX },
     );
@@ -223,27 +232,25 @@ export class ParseableSync {
   #onStep(step: CatalogStep | undefined, clusterTimeMs: number | undefined): void {
     if (step === undefined) return;
     this.#comparison?.diff.onStep(step);
-    this.#each((to) =>
-      to.kind === 'query'
-        ? this.#planForQueryNode(to, step, clusterTimeMs)
-        : this.#planForIngestNode(to, step),
-    );
+    this.#each((member) => this.#plan(member, step, clusterTimeMs));
   }
 
-  /** For a node that accepts events. Purges wait for it (P3). */
-  #planForIngestNode({ worker }: Member, step: CatalogStep): void {
+  #plan({ kind, worker }: Member, step: CatalogStep, clusterTimeMs: number | undefined): void {
     switch (step.kind) {
       case 'owned':
       case 'purging':
         worker.release(step.prefix);
         return;
       case 'draining':
-        worker.require(step.tombstone, { kind: 'drain' });
+        // Purges wait for the nodes that accept events (P3).
+        if (kind === 'query') worker.release(step.tombstone.prefix);
+        else worker.require(step.tombstone, { kind: 'drain' });
         return;
       case 'purged':
-        // The name may live again from now on, and the node may have staged events of the new life. A listing contains
-        // PURGED streams too, but does not show whether a node holds a stale entry.
-        worker.release(step.tombstone.prefix, step.tombstone.incarnation, 'drain');
+        // An ingest node is asked again, because a restart after its drain loads the stream from the bucket. The drain of a
+        // standalone node has left nothing to load.
+        if (kind === 'standalone') worker.release(step.tombstone.prefix, step.tombstone.incarnation, 'drain');
+        else worker.require(step.tombstone, this.#requirementUntil(step.reusableAfterMs, clusterTimeMs));
         return;
       case 'stale':
         worker.require(step.tombstone, { kind: 'stale' });
@@ -253,30 +260,18 @@ export class ParseableSync {
     }
   }
 
-  #planForQueryNode({ worker }: Member, step: CatalogStep, clusterTimeMs: number | undefined): void {
-    switch (step.kind) {
-      case 'owned':
-      case 'purging':
-        worker.release(step.prefix);
-        return;
-      case 'draining':
-        worker.release(step.tombstone.prefix);
-        return;
-      case 'stale':
-      case 'purged': {
-        const reusableAfterMs = step.kind === 'purged' ? step.reusableAfterMs : 0;
-        const nowMs = this.#deps.clock.monotonicMs();
-        const { callTimeoutMs } = this.#settings;
-        // An estimate, because the delay of the watch message is unknown. RequestCheck decides before each request.
-        const window = { nowMs, clusterTimeMs, reportAgeMs: 0, reusableAfterMs, callTimeoutMs };
-        const expiresMs = queryWindowEndMs(window);
-        const isOpen = expiresMs > nowMs;
-        worker.require(step.tombstone, isOpen ? { kind: 'window', expiresMs } : { kind: 'stale' });
-        return;
-      }
-      case 'gone':
-        worker.release(step.prefix, step.incarnation);
-    }
+  /** An estimate, because the delay of the watch message is unknown. RequestCheck decides before each request. */
+  #requirementUntil(reusableAfterMs: number, clusterTimeMs: number | undefined): Requirement {
+    const nowMs = this.#deps.clock.monotonicMs();
+    const { callTimeoutMs } = this.#settings;
+    const expiresMs = queryWindowEndMs({
+      nowMs,
+      clusterTimeMs,
+      reportAgeMs: 0,
+      reusableAfterMs,
+      callTimeoutMs,
+    });
+    return expiresMs > nowMs ? { kind: 'window', expiresMs } : { kind: 'stale' };
   }
 
   /** Only a node of the same deployment can list the streams of its bucket. */

@@ -1,5 +1,6 @@
 /**
- * The time window in which a query node may be asked to forget a stream. Pure.
+ * The time window in which a query node may be asked to forget a stream. An ingest node is asked again by the same rules,
+ * because it must not drop events of the next life. Pure.
  *
  * A query node forgets a stream only by the delete that its users call. That delete also removes every object below the
  * stream's prefix from the bucket, and the node derives the prefix from the name. Before PURGED it would delete too

@@ -10,7 +10,7 @@
  *   the deleted incarnation or a later one (P12). A restored catalog, for example, still drains a stream that was
  *   purged and created again after the backup.
  * - After PURGED a node's memory may be stale, and only the bucket shows a later incarnation. query-window.ts has the
- *   rules for query nodes.
+ *   rules for that time.
  */
 import { lifeOfMetadata } from '../../bucket-layout/life-of-metadata.js';
 import type { SextonClient, Stream, StreamAnswer, Timed } from '../../client/index.js';
@@ -24,12 +24,14 @@ import { NodeProblem, StreamProblem, type ParseableNode } from '../parseable-nod
 import { readName } from '../read-name.js';
 import type { ForgetRequest } from './forget-plan.js';
 import { queryWindowEndMs } from './query-window.js';
+import type { ReceiptAmender } from './receipt-amender.js';
 
 /**
  * A clearance: the delete may be sent now. `absent`: the node does not hold this incarnation. `over`: the node need not
- * forget the stream any more. `late`: it should, but the window for the request has closed.
+ * forget the stream any more. `late`: it should, but the window for the request has closed. `again`: time has passed, and the
+ * check must be repeated.
  */
-export type Permission = Clearance<'forget'> | 'absent' | 'over' | 'late';
+export type Permission = Clearance<'forget'> | 'absent' | 'over' | 'late' | 'again';
 
 export interface RequestCheckDeps {
   readonly node: ParseableNode;
@@ -38,6 +40,7 @@ export interface RequestCheckDeps {
   readonly callTimeoutMs: number;
   /** A query node that answers and belongs to the same deployment. Undefined: none is known. */
   readonly queryNode: () => ParseableNode | undefined;
+  readonly amender: Pick<ReceiptAmender, 'recordContents'>;
 }
 
 interface CatalogFacts {
@@ -58,6 +61,8 @@ export class RequestCheck {
    * on an ingest node. A pause or a hold ends this rule, because the name may be in real use by the time it is lifted.
    */
   readonly #emptied = new WeakSet<Tombstone>();
+  /** Streams whose objects were counted for the receipt. The purge finds none after the delete of a standalone node. */
+  readonly #counted = new WeakSet<Tombstone>();
 
   constructor(deps: RequestCheckDeps) {
     this.#deps = deps;
@@ -100,7 +105,14 @@ export class RequestCheck {
     // The purge spares a later incarnation too, and adopts it.
     if (occupant === 'other') return 'absent';
     const permission = this.#passGate(tombstone, facts, occupant);
-    if (this.#deps.node.kind === 'standalone' && entry !== undefined) this.#emptied.add(tombstone);
+    if (permission === 'over' || this.#deps.node.kind !== 'standalone' || entry === undefined)
+      return permission;
+    if (!this.#counted.has(tombstone)) {
+      await this.#deps.amender.recordContents(tombstone, signal);
+      this.#counted.add(tombstone);
+      return 'again';
+    }
+    this.#emptied.add(tombstone);
     return permission;
   }
 

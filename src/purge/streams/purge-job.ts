@@ -9,6 +9,7 @@
  * stream's phase changes, into one log entry. Nothing here waits for a retry: the stream releases its slot, and the
  * scheduler starts it again later (P5).
  */
+import { layoutOf } from '../../bucket-layout/layouts.js';
 import { SKEW_MS } from '../../bucket-layout/life-of-metadata.js';
 import { lifeStateOf, type LifeState } from '../../catalog/lifecycle.js';
 import { drainRevisionOf } from '../../catalog/milestones.js';
@@ -144,7 +145,8 @@ async function markPurged(attempt: PurgeAttempt, isReborn: boolean): Promise<voi
     versionsDeleted: progress.versions,
     bytesDeleted: progress.bytes,
     uploadsAborted: progress.uploads,
-    countsExact: progress.isExact,
+    // Every stream of Parseable has metadata. If nothing was there, a node has emptied the prefix, perhaps without a count.
+    countsExact: progress.isExact && (progress.objects > 0 || layoutOf(stream).deployment === undefined),
     mayRemain: isReborn ? [...remainders, 'NEW_INCARNATION'] : remainders,
     reusableAfterMs,
     // The next sweep handles a new life as soon as the catalog may reassign the prefix.

@@ -58,6 +58,7 @@ const LIMIT_RULES: Readonly<Record<Method, LimitRule>> = {
   'ClusterService/Backup': wholeCluster('make a backup, which contains all streams'),
   'StorageService/ListPurges': requireListedTenant,
   'StorageService/ListReceipts': requireListedTenant,
+  'StorageService/AmendReceipt': requireStream,
   'StorageService/RetryPurge': requireStream,
   'StorageService/ApprovePurge': requireStream,
   'StorageService/PausePurges': requirePurgeTarget,

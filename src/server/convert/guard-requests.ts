@@ -1,10 +1,12 @@
 /** Checks the requests about holds, approvals, the policy and receipts, and converts them to the node's types. */
 import type {
+  AmendReceipt,
   ApprovePurge,
   HoldStream,
   Policy,
   PurgeReceipt,
   ReleaseHold,
+  Remainder,
   SetPolicy,
 } from '../../catalog/guard-types.js';
 import {
@@ -13,6 +15,7 @@ import {
   RECEIPT_RETENTION_MS_MIN,
 } from '../../catalog/limits.js';
 import { nameViolations } from '../../catalog/names.js';
+import type { AmendReceiptRequest__Output } from '../../generated/sexton/v1/AmendReceiptRequest.js';
 import type { ApprovePurgeRequest__Output } from '../../generated/sexton/v1/ApprovePurgeRequest.js';
 import type { GetPolicyRequest__Output } from '../../generated/sexton/v1/GetPolicyRequest.js';
 import type { HoldStreamRequest__Output } from '../../generated/sexton/v1/HoldStreamRequest.js';
@@ -66,6 +69,24 @@ export function fromApprovePurge(request: ApprovePurgeRequest__Output): WriteReq
     ifRevision: fromEtag(request.etag, checks),
   };
   return finish(command, requestId, validateOnly, checks);
+}
+
+export function fromAmendReceipt(request: AmendReceiptRequest__Output): WriteRequest<AmendReceipt> {
+  const { tenant, name, incarnation, deletedByNode, requestId } = request;
+  const command: AmendReceipt = {
+    kind: 'amendReceipt',
+    tenant,
+    name,
+    incarnation,
+    deletedByNode: deletedByNode
+      ? { objects: deletedByNode.objectCount, bytes: deletedByNode.byteCount }
+      : undefined,
+    // The check of the command refuses unknown kinds, which arrive as numbers.
+    mayRemain: request.mayRemain.map(
+      (each: string | number) => String(each).replace(/^REMAINDER_/, '') as Remainder,
+    ),
+  };
+  return finish(command, requestId, false, new Checks());
 }
 
 export function fromGetPolicy(request: GetPolicyRequest__Output): Consistency {

@@ -3,6 +3,8 @@ import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import { hasPermission } from '../../access/roles.js';
 import { isInScope } from '../../catalog/scope.js';
 import type { RetryPurge, SetPurgePaused } from '../../catalog/types.js';
+import type { AmendReceiptRequest__Output } from '../../generated/sexton/v1/AmendReceiptRequest.js';
+import type { AmendReceiptResponse } from '../../generated/sexton/v1/AmendReceiptResponse.js';
 import type { ApprovePurgeRequest__Output } from '../../generated/sexton/v1/ApprovePurgeRequest.js';
 import type { GetPolicyRequest__Output } from '../../generated/sexton/v1/GetPolicyRequest.js';
 import type { ListReceiptsRequest__Output } from '../../generated/sexton/v1/ListReceiptsRequest.js';
@@ -13,6 +15,7 @@ import type { ListReceiptsResponse } from '../../generated/sexton/v1/ListReceipt
 import type { SetPolicyResponse } from '../../generated/sexton/v1/SetPolicyResponse.js';
 import type { PurgesApi } from '../../node/api/purges-api.js';
 import {
+  fromAmendReceipt,
   fromApprovePurge,
   fromGetPolicy,
   fromListReceipts,
@@ -40,6 +43,13 @@ export function guardMethods(purges: PurgesApi, calls: Calls): UntypedServiceImp
         await write(purges, fromSetPolicy(request), call);
         // A write returns when this node has applied it.
         return { policy: toPolicy((await purges.getGuards('local', call)).policy) };
+      },
+    ),
+    AmendReceipt: calls.unary<AmendReceiptRequest__Output, AmendReceiptResponse>(
+      'StorageService/AmendReceipt',
+      async (request, call) => {
+        await write(purges, fromAmendReceipt(request), call);
+        return {};
       },
     ),
     ListReceipts: calls.unary<ListReceiptsRequest__Output, ListReceiptsResponse>(

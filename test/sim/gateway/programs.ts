@@ -140,6 +140,7 @@ export function followingHelper(deps: ProgramDeps): ParseableSync {
     {
       ...deps,
       client: {
+        guards: client.guards,
         watchStreams: (...args) => client.watchStreams(...args),
         listStreams: (...args) => client.listStreams(...args),
         listPurgesPage: (...args) => client.listPurgesPage(...args),

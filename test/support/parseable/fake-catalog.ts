@@ -4,6 +4,7 @@
  */
 import type {
   AdoptStreamInput,
+  AmendReceiptInput,
   AuditFinding,
   AuditInput,
   AuditItem,
@@ -79,6 +80,12 @@ export class FakeCatalog {
       const stream = this.streams.get(`${tenant}/${name}`) ?? streamOf({ name });
       return { stream, executed: true, objectCount: 1, byteCount: 1, newestWriteTimeMs: undefined };
     },
+    guards: {
+      amendReceipt: async (input) => {
+        if (this.amendProblem !== undefined) throw this.amendProblem;
+        this.amendments.push(input);
+      },
+    },
     auditStorage: (input) => this.#audit(input ?? {}),
     deleteStream: async (input) => {
       this.deletions.push(input);
@@ -91,6 +98,8 @@ export class FakeCatalog {
   /** What was asked for, in order. */
   readonly adoptions: AdoptStreamInput[] = [];
   readonly deletions: DeleteStreamInput[] = [];
+  readonly amendments: AmendReceiptInput[] = [];
+  amendProblem: SextonError | undefined;
   /** By prefix. */
   readonly adoptionRefusals = new Map<string, SextonError>();
   readonly findings = new Map<string, AuditFinding>();

@@ -7,6 +7,7 @@ import { LIFE_STATES, lifeStateOf, type LifeState } from '../../../src/catalog/l
 import type { Command, StreamCommandKind, StreamRecord } from '../../../src/catalog/types.js';
 import {
   adopt,
+  amend,
   approve,
   beginDrain,
   beginPurge,
@@ -49,6 +50,7 @@ const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
     holdStream: '! STREAM_NOT_FOUND',
     releaseHold: '! STREAM_NOT_FOUND',
     approvePurge: '! STREAM_NOT_FOUND',
+    amendReceipt: '! STREAM_NOT_FOUND',
   },
   ACTIVE: {
     createStream: '! STREAM_EXISTS',
@@ -68,6 +70,7 @@ const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
     holdStream: 'ACTIVE (no event)',
     releaseHold: '=',
     approvePurge: '! STREAM_NOT_DELETED',
+    amendReceipt: '! STREAM_NOT_DELETED',
   },
   DELETED: {
     createStream: 'new life',
@@ -87,6 +90,7 @@ const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
     holdStream: 'DELETED (no event)',
     releaseHold: '=',
     approvePurge: 'DELETED (no event)',
+    amendReceipt: '! PURGE_PENDING',
   },
   DRAINING: {
     createStream: 'new life',
@@ -107,6 +111,7 @@ const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
     holdStream: 'DRAINING (no event)',
     releaseHold: '=',
     approvePurge: '=',
+    amendReceipt: 'DRAINING (no event)',
   },
   PURGING: {
     createStream: 'new life',
@@ -127,6 +132,7 @@ const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
     holdStream: 'PURGING (no event)',
     releaseHold: '=',
     approvePurge: '=',
+    amendReceipt: 'PURGING (no event)',
   },
   PURGED: {
     createStream: 'new life',
@@ -147,6 +153,7 @@ const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
     holdStream: '! PURGE_STARTED',
     releaseHold: '=',
     approvePurge: '=',
+    amendReceipt: 'PURGED (no event)',
   },
 };
 
@@ -171,6 +178,7 @@ const COMMANDS: Record<
   holdStream: () => hold('app'),
   releaseHold: () => release('app'),
   approvePurge: () => approve('app'),
+  amendReceipt: (incarnation) => amend('app', incarnation),
 };
 
 const NOTHING: Pick<StreamRecord, 'incarnation' | 'drainRevision'> = {

@@ -6,11 +6,15 @@ import { readImage } from '../../../src/catalog/image.js';
 import { RECEIPT_RETENTION_MS_DEFAULT, RECEIPT_RETENTION_MS_MIN } from '../../../src/catalog/limits.js';
 import { addReceipt, readReceipt, readReceiptNumbers } from '../../../src/catalog/receipts.js';
 import {
+  amend,
   approve,
+  beginPurge,
+  closeSession,
   create,
   forget,
   markDeleted,
   markPurged,
+  openSession,
   progress,
   RAISE_LEVEL,
   recordSweep,
@@ -103,6 +107,73 @@ describe('a receipt', () => {
     catalog.stream(create('web', { prefix: 'web/' }));
     catalog.stream(recordSweep(incarnation));
     expect(readReceipt(catalog.store, 1)).toMatchObject(expected);
+  });
+
+  it('has at least what a node deleted, and what was added before or after PURGED', () => {
+    const catalog = TestCatalog.guarded();
+    const { incarnation } = catalog.streamIn('DRAINING', 'web');
+    catalog.stream(amend('web', incarnation, { deletedByNode: { objects: 30, bytes: 300 } }));
+    catalog.stream(amend('web', incarnation, { deletedByNode: { objects: 0, bytes: 0 } }));
+    catalog.stream(beginPurge(incarnation, catalog.stream(amend('web', incarnation)).drainRevision!));
+    const own = { objectsDeleted: 2, bytesDeleted: 400, countsExact: true, mayRemain: ['REPLICAS' as const] };
+    catalog.stream(markPurged(incarnation, own));
+    const late = amend('web', incarnation, { deletedByNode: { objects: 99, bytes: 0 } });
+    expect(catalog.refusal(late).reason).toBe('PURGE_STARTED');
+    for (let times = 0; times < 2; times++)
+      catalog.stream(amend('web', incarnation, { mayRemain: ['HOT_TIER'] }));
+    expect(readReceipt(catalog.store, 1)).toMatchObject({
+      objectsDeleted: 30,
+      bytesDeleted: 400,
+      countsExact: false,
+      mayRemain: ['REPLICAS', 'HOT_TIER'],
+    });
+  });
+
+  describe('names staged events', () => {
+    const open = (catalog: TestCatalog, coversEarlier = true) =>
+      catalog.session(openSession('http://ingest-1', { coversEarlier })).id;
+    const giveUp = (catalog: TestCatalog, id: number) => catalog.session(closeSession(id, false));
+
+    function remainsAfter(act: (catalog: TestCatalog) => unknown, catalog = TestCatalog.guarded()) {
+      const { incarnation } = catalog.stream(create('web', { prefix: 'web/' }));
+      act(catalog);
+      catalog.stream(markDeleted('web'));
+      catalog.purging(incarnation);
+      // Too late: the node would find no metadata.
+      open(catalog);
+      catalog.stream(markPurged(incarnation));
+      return readReceipt(catalog.store, 1).mayRemain;
+    }
+
+    it('of a node that was given up during the life of the stream', () => {
+      expect(remainsAfter((catalog) => giveUp(catalog, open(catalog)))).toEqual(['STAGED_EVENTS']);
+    });
+
+    it.each<[string, (catalog: TestCatalog) => unknown]>([
+      ['has returned', (catalog) => [giveUp(catalog, open(catalog)), open(catalog)]],
+      ['has a newer session', (catalog) => giveUp(catalog, [open(catalog), open(catalog)][0]!)],
+      ['has ended in order', (catalog) => catalog.session(closeSession(open(catalog), true))],
+      ['has no helper', (catalog) => giveUp(catalog, open(catalog, false))],
+    ])('not of a node that %s', (_, act) => {
+      expect(remainsAfter(act)).toEqual([]);
+    });
+
+    it('not of a node that was given up before the stream was created', () => {
+      const catalog = TestCatalog.guarded();
+      giveUp(catalog, open(catalog));
+      expect(remainsAfter(() => undefined, catalog)).toEqual([]);
+    });
+
+    it('only from its level on, like an amendment', () => {
+      const catalog = new TestCatalog();
+      catalog.apply({
+        kind: 'raiseFeatureLevel',
+        level: levelOf('amendReceipt') - 1,
+        programVersion: '0.0.0',
+      });
+      expect(remainsAfter(() => giveUp(catalog, open(catalog)), catalog)).toEqual([]);
+      expect(catalog.refusal(amend('web', 2)).reason).toBe('FEATURE_NOT_ENABLED');
+    });
   });
 
   it('makes room for a new one at the limit of the count', () => {

@@ -215,6 +215,7 @@ describe('the methods', () => {
         "IngestService/OpenSession": "ingest operator admin",
         "StorageService/AcknowledgeDamage": "operator admin",
         "StorageService/AdoptStream": "operator admin",
+        "StorageService/AmendReceipt": "operator admin",
         "StorageService/ApprovePurge": "admin",
         "StorageService/AuditStorage": "operator admin",
         "StorageService/CheckStreams": "operator admin",

@@ -61,7 +61,7 @@ export interface PurgeReceipt {
    */
   'discardedNewWrites'?: (boolean);
   /**
-   * Data of the stream that may still exist, as far as the bucket shows it.
+   * Data of the stream that may still exist, as far as Sexton knows.
    */
   'mayRemain'?: (_sexton_v1_Remainder)[];
   /**
@@ -130,7 +130,7 @@ export interface PurgeReceipt__Output {
    */
   'discardedNewWrites': (boolean);
   /**
-   * Data of the stream that may still exist, as far as the bucket shows it.
+   * Data of the stream that may still exist, as far as Sexton knows.
    */
   'mayRemain': (_sexton_v1_Remainder__Output)[];
   /**

@@ -38,6 +38,14 @@ export const Remainder = {
    * arrived late were not looked for.
    */
   REMAINDER_LATE_OBJECTS_NOT_CHECKED: 'REMAINDER_LATE_OBJECTS_NOT_CHECKED',
+  /**
+   * A node that was given up may have events of the stream in its staging folder.
+   */
+  REMAINDER_STAGED_EVENTS: 'REMAINDER_STAGED_EVENTS',
+  /**
+   * A query node has missed the delete, and may have files of the stream in its hot tier.
+   */
+  REMAINDER_HOT_TIER: 'REMAINDER_HOT_TIER',
 } as const;
 
 /**
@@ -87,6 +95,16 @@ export type Remainder =
    */
   | 'REMAINDER_LATE_OBJECTS_NOT_CHECKED'
   | 8
+  /**
+   * A node that was given up may have events of the stream in its staging folder.
+   */
+  | 'REMAINDER_STAGED_EVENTS'
+  | 9
+  /**
+   * A query node has missed the delete, and may have files of the stream in its hot tier.
+   */
+  | 'REMAINDER_HOT_TIER'
+  | 10
 
 /**
  * Data that a purge cannot remove, or cannot see. New kinds may be added.

@@ -6,6 +6,8 @@ import type { AcknowledgeDamageRequest as _sexton_v1_AcknowledgeDamageRequest, A
 import type { AcknowledgeDamageResponse as _sexton_v1_AcknowledgeDamageResponse, AcknowledgeDamageResponse__Output as _sexton_v1_AcknowledgeDamageResponse__Output } from '../../sexton/v1/AcknowledgeDamageResponse.js';
 import type { AdoptStreamRequest as _sexton_v1_AdoptStreamRequest, AdoptStreamRequest__Output as _sexton_v1_AdoptStreamRequest__Output } from '../../sexton/v1/AdoptStreamRequest.js';
 import type { AdoptStreamResponse as _sexton_v1_AdoptStreamResponse, AdoptStreamResponse__Output as _sexton_v1_AdoptStreamResponse__Output } from '../../sexton/v1/AdoptStreamResponse.js';
+import type { AmendReceiptRequest as _sexton_v1_AmendReceiptRequest, AmendReceiptRequest__Output as _sexton_v1_AmendReceiptRequest__Output } from '../../sexton/v1/AmendReceiptRequest.js';
+import type { AmendReceiptResponse as _sexton_v1_AmendReceiptResponse, AmendReceiptResponse__Output as _sexton_v1_AmendReceiptResponse__Output } from '../../sexton/v1/AmendReceiptResponse.js';
 import type { ApprovePurgeRequest as _sexton_v1_ApprovePurgeRequest, ApprovePurgeRequest__Output as _sexton_v1_ApprovePurgeRequest__Output } from '../../sexton/v1/ApprovePurgeRequest.js';
 import type { ApprovePurgeResponse as _sexton_v1_ApprovePurgeResponse, ApprovePurgeResponse__Output as _sexton_v1_ApprovePurgeResponse__Output } from '../../sexton/v1/ApprovePurgeResponse.js';
 import type { AuditStorageRequest as _sexton_v1_AuditStorageRequest, AuditStorageRequest__Output as _sexton_v1_AuditStorageRequest__Output } from '../../sexton/v1/AuditStorageRequest.js';
@@ -107,6 +109,33 @@ export interface StorageServiceClient extends grpc.Client {
   adoptStream(argument: _sexton_v1_AdoptStreamRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_AdoptStreamResponse__Output>): grpc.ClientUnaryCall;
   adoptStream(argument: _sexton_v1_AdoptStreamRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_AdoptStreamResponse__Output>): grpc.ClientUnaryCall;
   adoptStream(argument: _sexton_v1_AdoptStreamRequest, callback: grpc.requestCallback<_sexton_v1_AdoptStreamResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Adds to the receipt of a purge what only the nodes of the log system show. The Parseable helper
+   * calls it. The stream must be PURGING or PURGED. Nothing is ever taken from a receipt, so a
+   * repetition changes nothing.
+   * FAILED_PRECONDITION  STREAM_NOT_DELETED
+   * FAILED_PRECONDITION  PURGE_PENDING        the stream is in its grace period
+   * FAILED_PRECONDITION  PURGE_STARTED        with `deleted_by_node`: the stream is PURGED
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   */
+  AmendReceipt(argument: _sexton_v1_AmendReceiptRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_AmendReceiptResponse__Output>): grpc.ClientUnaryCall;
+  AmendReceipt(argument: _sexton_v1_AmendReceiptRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_AmendReceiptResponse__Output>): grpc.ClientUnaryCall;
+  AmendReceipt(argument: _sexton_v1_AmendReceiptRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_AmendReceiptResponse__Output>): grpc.ClientUnaryCall;
+  AmendReceipt(argument: _sexton_v1_AmendReceiptRequest, callback: grpc.requestCallback<_sexton_v1_AmendReceiptResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * Adds to the receipt of a purge what only the nodes of the log system show. The Parseable helper
+   * calls it. The stream must be PURGING or PURGED. Nothing is ever taken from a receipt, so a
+   * repetition changes nothing.
+   * FAILED_PRECONDITION  STREAM_NOT_DELETED
+   * FAILED_PRECONDITION  PURGE_PENDING        the stream is in its grace period
+   * FAILED_PRECONDITION  PURGE_STARTED        with `deleted_by_node`: the stream is PURGED
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   */
+  amendReceipt(argument: _sexton_v1_AmendReceiptRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_AmendReceiptResponse__Output>): grpc.ClientUnaryCall;
+  amendReceipt(argument: _sexton_v1_AmendReceiptRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_sexton_v1_AmendReceiptResponse__Output>): grpc.ClientUnaryCall;
+  amendReceipt(argument: _sexton_v1_AmendReceiptRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_sexton_v1_AmendReceiptResponse__Output>): grpc.ClientUnaryCall;
+  amendReceipt(argument: _sexton_v1_AmendReceiptRequest, callback: grpc.requestCallback<_sexton_v1_AmendReceiptResponse__Output>): grpc.ClientUnaryCall;
   
   /**
    * Exempts the purge of one DELETED stream from the policy's budget. Only for admins. The approval
@@ -424,6 +453,17 @@ export interface StorageServiceHandlers extends grpc.UntypedServiceImplementatio
   AdoptStream: grpc.handleUnaryCall<_sexton_v1_AdoptStreamRequest__Output, _sexton_v1_AdoptStreamResponse>;
   
   /**
+   * Adds to the receipt of a purge what only the nodes of the log system show. The Parseable helper
+   * calls it. The stream must be PURGING or PURGED. Nothing is ever taken from a receipt, so a
+   * repetition changes nothing.
+   * FAILED_PRECONDITION  STREAM_NOT_DELETED
+   * FAILED_PRECONDITION  PURGE_PENDING        the stream is in its grace period
+   * FAILED_PRECONDITION  PURGE_STARTED        with `deleted_by_node`: the stream is PURGED
+   * FAILED_PRECONDITION  FEATURE_NOT_ENABLED
+   */
+  AmendReceipt: grpc.handleUnaryCall<_sexton_v1_AmendReceiptRequest__Output, _sexton_v1_AmendReceiptResponse>;
+  
+  /**
    * Exempts the purge of one DELETED stream from the policy's budget. Only for admins. The approval
    * applies to the current deletion only, and does not shorten its grace period. For a stream past
    * the point of no return, the call succeeds and changes nothing.
@@ -537,6 +577,7 @@ export interface StorageServiceHandlers extends grpc.UntypedServiceImplementatio
 export interface StorageServiceDefinition extends grpc.ServiceDefinition {
   AcknowledgeDamage: MethodDefinition<_sexton_v1_AcknowledgeDamageRequest, _sexton_v1_AcknowledgeDamageResponse, _sexton_v1_AcknowledgeDamageRequest__Output, _sexton_v1_AcknowledgeDamageResponse__Output>
   AdoptStream: MethodDefinition<_sexton_v1_AdoptStreamRequest, _sexton_v1_AdoptStreamResponse, _sexton_v1_AdoptStreamRequest__Output, _sexton_v1_AdoptStreamResponse__Output>
+  AmendReceipt: MethodDefinition<_sexton_v1_AmendReceiptRequest, _sexton_v1_AmendReceiptResponse, _sexton_v1_AmendReceiptRequest__Output, _sexton_v1_AmendReceiptResponse__Output>
   ApprovePurge: MethodDefinition<_sexton_v1_ApprovePurgeRequest, _sexton_v1_ApprovePurgeResponse, _sexton_v1_ApprovePurgeRequest__Output, _sexton_v1_ApprovePurgeResponse__Output>
   AuditStorage: MethodDefinition<_sexton_v1_AuditStorageRequest, _sexton_v1_AuditStorageResponse, _sexton_v1_AuditStorageRequest__Output, _sexton_v1_AuditStorageResponse__Output>
   CheckStreams: MethodDefinition<_sexton_v1_CheckStreamsRequest, _sexton_v1_CheckStreamsResponse, _sexton_v1_CheckStreamsRequest__Output, _sexton_v1_CheckStreamsResponse__Output>

@@ -35,6 +35,7 @@ export function anyCommands(): fc.Arbitrary<Command> {
     holdStream: { by },
     releaseHold: { by },
     approvePurge: { by },
+    amendReceipt: { by },
     setPolicy: { by },
   };
   const policy = fc.record({
@@ -45,6 +46,13 @@ export function anyCommands(): fc.Arbitrary<Command> {
   });
   const required: fc.Arbitrary<Command> = fc.oneof(
     fc.record({ kind: fc.constant('holdStream' as const), ...target, reason: text }),
+    fc.record({
+      kind: fc.constant('amendReceipt' as const),
+      ...target,
+      incarnation: count,
+      deletedByNode: maybe(fc.record({ objects: count, bytes: count })),
+      mayRemain: fc.subarray([...REMAINDERS]),
+    }),
     fc.record({ kind: fc.constant('releaseHold' as const), ...target }),
     fc.record({ kind: fc.constant('approvePurge' as const), ...target, ifRevision: count.map(unlessZero) }),
     fc.record({

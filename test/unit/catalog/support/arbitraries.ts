@@ -288,6 +288,7 @@ function aim(command: Command, model: ModelCatalog, pick: number): Command {
   // Usually the existing drain, because any other is refused.
   if (command.kind === 'beginPurge' && pick % 8 !== 0)
     return { ...command, incarnation: which, drainRevision: life.drain };
+  if (command.kind === 'amendReceipt') return { ...command, tenant, name: of, incarnation: which };
   if (!('name' in command)) return { ...command, incarnation: which };
   return { ...command, tenant, name: of, incarnation: pick % 2 === 0 ? undefined : which };
 }

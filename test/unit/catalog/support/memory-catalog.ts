@@ -280,6 +280,18 @@ export function release(name: string, fields: Fields<'releaseHold'> = {}): Comma
   return { kind: 'releaseHold', tenant: '', name, incarnation: undefined, ...fields };
 }
 
+export function amend(name: string, incarnation: number, fields: Fields<'amendReceipt'> = {}): Command {
+  return {
+    kind: 'amendReceipt',
+    tenant: '',
+    name,
+    incarnation,
+    deletedByNode: undefined,
+    mayRemain: [],
+    ...fields,
+  };
+}
+
 export function approve(name: string, fields: Fields<'approvePurge'> = {}): Command {
   return { kind: 'approvePurge', tenant: '', name, incarnation: undefined, ifRevision: undefined, ...fields };
 }

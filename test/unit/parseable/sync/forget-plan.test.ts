@@ -48,6 +48,12 @@ function stayQuiet(plan: ForgetPlan, untilMs: number): number {
 const drained = (plan: ForgetPlan): number | undefined => plan.report(90, 0)?.drainedRevision;
 
 describe('a stream that drains', () => {
+  it('is not replaced by an earlier, purged life of its prefix', () => {
+    const plan = planWith(['web/', 50]);
+    plan.require(tombstoneOf('web/', 4, 3), STALE, 0);
+    expect(drained(plan)).toBe(49);
+  });
+
   it('has drained when the node does not hold it one upload deadline after it forgot it', () => {
     const plan = planWith(['web/', 50]);
     expect(drained(plan)).toBe(49);

@@ -20,14 +20,16 @@ import {
 useSyncWorld();
 
 describe('an ingest node with a stale entry', () => {
-  /** A node that holds a purged stream, and what it has uploaded since was swept. */
+  /** A node that has loaded a purged stream after the helper's last request, and what it has uploaded since was swept. */
   async function staleWorld(withQueryNode: boolean) {
     const [ingest, query] = [await node(), await node('Distributed (Query)')];
-    ingest.streams.add('web');
     catalog.purged('web', clock.wallMs());
     const sync = run({ ingestNodes: [ingest.url], queryNodes: withQueryNode ? [query.url] : [] });
     await clock.runUntil(() => statusOf(sync, ingest).state === 'UP' && sync.status().revision !== undefined);
     if (withQueryNode) await clock.runUntil(() => statusOf(sync, query).state === 'UP');
+    await clock.advance(1_000);
+    ingest.streams.add('web');
+    ingest.requests.length = 0;
     return { ingest, query, sync };
   }
 
@@ -102,7 +104,7 @@ describe('an ingest node with a stale entry', () => {
     expect(statusOf(sync, ingest).lastError).toMatch(/^no query node answers/);
   });
 
-  it('keeps its pending entry during a new listing, because listings do not contain stale entries', async () => {
+  it('keeps its pending entry during a new listing', async () => {
     const { ingest, query, sync } = await staleWorld(true);
     await query.stop();
     await clock.runUntil(() => statusOf(sync, query).state === 'DOWN');
@@ -135,8 +137,8 @@ describe('a standalone node', () => {
     expect(sessions.holdsUp(logs.url, revision)).toBe(true);
     await clock.advance(DEADLINE_MS + 1_000);
     expect(sessions.holdsUp(logs.url, revision)).toBe(false);
-    // The call empties the prefix: the catalog is read before each of them.
-    expect(catalog.reads).toBe(logs.deletes.length);
+    // The call empties the prefix: the catalog is read before each of them, and before the count.
+    expect(catalog.reads).toBe(logs.deletes.length + 1);
   });
 
   it('is not asked because of a watch that lags behind: the name may live again', async () => {
