@@ -18,8 +18,15 @@ import { isUnchanged, type PrefixView } from './catalog-port.js';
 import { Contents } from './contents.js';
 import type { Totals } from './findings.js';
 import { lifeBelow } from './life-below.js';
-import { foreignNote, futureNote, isTooYoung, lostNote, mixedNote, natureOf } from './judgement.js';
-import { nameOfPrefix } from '../bucket-layout/layouts.js';
+import {
+  foreignNote,
+  futureNote,
+  isPastIncarnation,
+  isTooYoung,
+  lostNote,
+  mixedNote,
+  natureOf,
+} from './judgement.js';
 import { isHidden } from '../bucket-layout/segments.js';
 import { ListingFailed, type Lister } from './lister.js';
 
@@ -68,11 +75,10 @@ export async function inspectForAdoption(
       if (request.as === 'ACTIVE' && foreign !== undefined)
         throw notResidue(`'${prefix}': ${foreign}`, prefix);
       if (request.as === 'DELETED') {
-        const named = nameOfPrefix(prefix);
-        const current = named && (await deps.catalog.current(named.tenant, named.name, signal));
-        const nameIsKnown = current?.prefixReusable === false;
+        const hasReceipt =
+          isPastIncarnation(prefix, after) && (await deps.catalog.hasReceipt(prefix, signal));
         const life = await lifeBelow(lister, contents, after.owner);
-        askGate(prefix, after, occupantOf(contents, after, request, { isParseable, nameIsKnown, life }));
+        askGate(prefix, after, occupantOf(contents, after, request, { isParseable, hasReceipt, life }));
         const newestMs = Math.max(contents.everything.newestMadeMs, newestUploadMs ?? 0);
         const ages = agesAt(deps.clock, capabilities, request.minimumAgeMs);
         if (isTooYoung(newestMs, ages)) throw tooYoung(prefix, newestMs, request.minimumAgeMs);

@@ -18,6 +18,11 @@ export interface AuditCatalog {
   /** The current life of a name. Undefined: the catalog has none. */
   current(tenant: string, name: string, signal: AbortSignal): Promise<StreamRecord | undefined>;
   /**
+   * Whether a receipt shows that this default prefix belonged to a stream of this cluster. The receipts are read once for each
+   * signal, so the answer may lack the latest purges.
+   */
+  hasReceipt(prefix: string, signal: AbortSignal): Promise<boolean>;
+  /**
    * Each page shows the moment at which it is read. Streams that are created or deleted meanwhile may be missing or
    * included. `filter` chooses other streams than all ACTIVE ones.
    */

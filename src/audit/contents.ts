@@ -32,7 +32,9 @@ export class Contents {
   readonly streamJsonKeys: string[] = [];
   /** There are more keys than {@link streamJsonKeys} holds. */
   hasMoreStreamJsons = false;
-  /** At least one object has a name that only Parseable writes. */
+  /** At least one object has one of Parseable's own names. */
+  hasOwnName = false;
+  /** At least one of them has a ULID, which also proves it in a bucket that no Parseable uses. */
   hasCertainData = false;
   /** The first key in a dot folder that is not the metadata folder; undefined: none. */
   hiddenKey: string | undefined;
@@ -66,6 +68,7 @@ export class Contents {
       return;
     }
     this.layout.add(object, nodeId, contentMs);
+    this.hasOwnName ||= CAUTIOUS_KEYS.isOwnName(relative);
     if (part.kind === 'data') {
       this.hasCertainData ||= part.certain;
       return;

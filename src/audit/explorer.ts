@@ -25,6 +25,7 @@ import {
   ownershipObstacle,
   rebornNote,
   unclearNote,
+  unprovenNote,
 } from './judgement.js';
 import { CAUTIOUS_KEYS, incarnationAt } from '../bucket-layout/default-layout.js';
 import { parseObject } from '../bucket-layout/json-object.js';
@@ -43,6 +44,7 @@ import { forEachParallel } from '../shared/parallel.js';
 const LOOKS_MAX = 3;
 /** The maximum number of segments of a prefix in the catalog. */
 const DEPTH_MAX = 16;
+const FORGOTTEN_NOTE = 'of a stream that the catalog has forgotten';
 
 export interface ExplorerDeps extends OwnedPrefixDeps {
   readonly hiddenPrefixes: HiddenPrefixes;
@@ -133,15 +135,16 @@ export class PrefixExplorer {
   // ------------------------------------------------------------------------------- prefixes without an owner
 
   async #unowned(prefix: string, view: PrefixView, place: Place, descend: boolean): Promise<Look> {
-    const { lister, facts, narrow } = this.#deps;
+    const { lister, facts, narrow, catalog, signal } = this.#deps;
     const contents = new Contents(prefix);
-    const isFormer = view.owner?.prefixReusable === false || (await this.#isPastLife(prefix, view));
+    const hasReceipt = isPastIncarnation(prefix, view) && (await catalog.hasReceipt(prefix, signal));
+    const isFormer = view.owner?.prefixReusable === false || hasReceipt;
     // The requested part may not include the metadata that makes a stream complete.
     if ((narrow(prefix) ?? prefix) !== prefix) await contents.noteStreamJson(lister);
     if ((isFormer || (view.owner === undefined && isLostPrefix(prefix, view))) && !view.anyBelow) {
       // Everything below the prefix belonged to one stream, whatever the names look like.
       await contents.addAll(lister, narrow(prefix) ?? prefix);
-      return { ...NO_FINDINGS, findings: await this.#verdict(contents, view, isFormer, undefined) };
+      return { ...NO_FINDINGS, findings: await this.#verdict(contents, view, hasReceipt, undefined) };
     }
     await contents.addMetadata(lister);
     const inTenant = place.depth === 0 && facts.isParseable && (await isTenant(lister, prefix));
@@ -172,7 +175,7 @@ export class PrefixExplorer {
           found = { ...found, foreign: new Tally() };
       }
     }
-    const findings = await this.#verdict(contents, view, isFormer, life, found);
+    const findings = await this.#verdict(contents, view, hasReceipt, life, found);
     if (findings.length > 0) return { ...found, findings };
     const { other, layout } = contents;
     for (const tally of [other, layout])
@@ -235,24 +238,16 @@ export class PrefixExplorer {
     return mayHaveLives && incarnationAt(prefix) !== undefined && nameOfPrefix(prefix) !== undefined;
   }
 
-  /** By the default layout, a past stream owned the prefix, and the catalog knows the name with that layout. */
-  async #isPastLife(prefix: string, view: PrefixView): Promise<boolean> {
-    const named = nameOfPrefix(prefix);
-    if (named === undefined || !isPastIncarnation(prefix, view)) return false;
-    const current = await this.#deps.catalog.current(named.tenant, named.name, this.#deps.signal);
-    return current?.prefixReusable === false;
-  }
-
   async #verdict(
     contents: Contents,
     view: PrefixView,
-    nameIsKnown: boolean,
+    hasReceipt: boolean,
     life: Life | undefined,
     beside: Pick<Found, 'foreign' | 'descended'> = { foreign: new Tally(), descended: false },
   ): Promise<Finding[]> {
     const { facts, catalog, ages, nowMs, signal, includeUsage } = this.#deps;
     const { prefix } = contents;
-    const nature = natureOf(contents, view, { isParseable: facts.isParseable, nameIsKnown, life });
+    const nature = natureOf(contents, view, { isParseable: facts.isParseable, hasReceipt, life });
     if (nature === 'NOTHING' || nature === 'FOREIGN') return [];
     const stream = view.owner;
     const named = stream ?? nameOfPrefix(prefix);
@@ -275,13 +270,16 @@ export class PrefixExplorer {
     }
     const others = beside.descended ? 'prefixes of other streams lie below it' : undefined;
     if (nature === 'LOST_STREAM') {
-      const hindrance = joinNotes([deletion, obstacle ?? foreignNote(contents) ?? others]);
+      const hindrance = joinNotes([
+        deletion,
+        obstacle ?? foreignNote(contents) ?? others ?? unprovenNote(contents, view, facts.isParseable),
+      ]);
       const lost = { stream, obstacle: hindrance, note: lostNote(prefix, view, life) };
       return [finding('UNKNOWN_STREAM', prefix, contents.everything.totals(), ages(), lost)];
     }
     if (nature === 'FORMER_LIFE') {
       const totals = contents.everything.totals();
-      const note = stream === undefined ? 'of a stream that the catalog has forgotten' : deletion;
+      const note = stream === undefined ? FORGOTTEN_NOTE : deletion;
       // A writer that reuses one prefix for several lives may have created streams below it without the catalog.
       const shared =
         stream?.prefixReusable !== true
@@ -301,8 +299,11 @@ export class PrefixExplorer {
         : `it also contains objects that are not log data, such as ${JSON.stringify(besideKey)}`) ??
       others;
     const hindrance = obstacle ?? futureNote(prefix, view) ?? mixed;
-    const residue = { obstacle: hindrance, note: deletion };
-    return [finding('RESIDUE', prefix, contents.layout.totals(), ages(), residue)];
+    const isForgotten = mixed === undefined && isPastIncarnation(prefix, view);
+    const residue = { obstacle: hindrance, note: isForgotten ? FORGOTTEN_NOTE : deletion };
+    return [
+      finding(isForgotten ? 'PURGED_PREFIX' : 'RESIDUE', prefix, contents.layout.totals(), ages(), residue),
+    ];
   }
 
   /** To Parseable, a stream exists if this object exists, even if it is unreadable. Undefined: it is readable. */

@@ -2,7 +2,8 @@
  * Judges a prefix by its contents and its owner. Pure.
  *
  * A leftover is the exception. Whatever the catalog owns, a complete stream, and everything that is not log data is
- * never a leftover, however old it is.
+ * never a leftover, however old it is. A leftover needs a proof: a record, a receipt, or Parseable's own file names. The name of
+ * a folder proves nothing, because years, shards and account numbers look like incarnations.
  */
 import { mayHaveLostSuccessor } from '../catalog/deleted-before-restore.js';
 import { tombstoneOf } from '../catalog/milestones.js';
@@ -12,6 +13,7 @@ import { nameOfPrefix, WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { Life } from '../bucket-layout/life-of-metadata.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { joinNotes } from '../shared/join-notes.js';
+import { quoted } from '../shared/shell-quote.js';
 import type { PrefixView } from './catalog-port.js';
 import type { Contents } from './contents.js';
 import { LEFTOVER_KINDS, type Finding, type FindingKind, type Totals } from './findings.js';
@@ -44,13 +46,14 @@ export function isLive(stream: StreamRecord | undefined): stream is StreamRecord
 }
 
 /**
- * Whether this is a prefix of the default layout that no stream owns or will ever own, because its incarnation is a
- * past log index. Whether a stream of this cluster owned it is a separate question. The contents or the catalog answer
- * it.
+ * Whether this is a prefix of the default layout that no record has and no stream will get, because its incarnation is a
+ * past log index. That does not show that a stream ever owned it.
  */
 export function isPastIncarnation(prefix: string, view: PrefixView): boolean {
   const incarnation = defaultIncarnationOf(prefix);
-  return !isLive(view.owner) && incarnation > 0 && incarnation <= view.revision && !isLost(incarnation, view);
+  return (
+    view.owner === undefined && incarnation > 0 && incarnation <= view.revision && !isLost(incarnation, view)
+  );
 }
 
 /** The stream was created after the backup from which this catalog was restored. Nothing is known about it. */
@@ -92,13 +95,13 @@ export type Nature = 'NOTHING' | 'COMPLETE_STREAM' | 'LOST_STREAM' | 'FORMER_LIF
 
 /**
  * Classifies a prefix without a living owner. `contents` covers the whole prefix, or only the metadata for a complete
- * stream. `nameIsKnown`: the catalog has a life of the name that the default layout derives from the prefix. `life`:
+ * stream. `hasReceipt`: see `AuditCatalog.hasReceipt`. `life`:
  * the life to which the metadata below the prefix of a purged stream belongs.
  */
 export function natureOf(
   contents: Contents,
   view: PrefixView,
-  facts: { readonly isParseable: boolean; readonly nameIsKnown: boolean; readonly life: Life | undefined },
+  facts: { readonly isParseable: boolean; readonly hasReceipt: boolean; readonly life: Life | undefined },
 ): Nature {
   const { owner } = view;
   // A writer that reuses one prefix may have begun a new life, and `tenant/12/` may be a tenant's stream with the name
@@ -108,10 +111,26 @@ export function natureOf(
   if (contents.hasStreamJson && !isDead) return 'COMPLETE_STREAM';
   if (contents.everything.isEmpty) return 'NOTHING';
   if (lostNote(contents.prefix, view, facts.life) !== undefined) return 'LOST_STREAM';
-  if (owner !== undefined) return 'FORMER_LIFE';
-  const hasLogData = !contents.layout.isEmpty && (facts.isParseable || contents.hasCertainData);
-  if (isPastIncarnation(contents.prefix, view) && (facts.nameIsKnown || hasLogData)) return 'FORMER_LIFE';
-  return hasLogData && nameOfPrefix(contents.prefix) !== undefined ? 'RESIDUE' : 'FOREIGN';
+  if (owner !== undefined || facts.hasReceipt) return 'FORMER_LIFE';
+  return hasLogData(contents, facts.isParseable) && nameOfPrefix(contents.prefix) !== undefined
+    ? 'RESIDUE'
+    : 'FOREIGN';
+}
+
+function hasLogData({ hasOwnName, hasCertainData }: Contents, isParseable: boolean): boolean {
+  return hasCertainData || (hasOwnName && isParseable);
+}
+
+/** Why only a person can decide that a numbered folder is a stream from after the backup. Undefined: there is a proof. */
+export function unprovenNote(
+  contents: Contents,
+  { owner }: PrefixView,
+  isParseable: boolean,
+): string | undefined {
+  if (owner !== undefined || hasLogData(contents, isParseable)) return undefined;
+  const { tenant = '', name = 'NAME' } = nameOfPrefix(contents.prefix) ?? {};
+  const flags = `${tenant === '' ? '' : `--tenant ${quoted(tenant)} `}--prefix ${quoted(contents.prefix)}`;
+  return `only its number suggests a stream, and it may be a folder of another program. If it is a stream, run: sexton adopt ${quoted(name)} ${flags}`;
 }
 
 /** Why AdoptStream would refuse the prefix, whatever it contains; undefined: it would not. */

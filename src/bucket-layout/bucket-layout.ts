@@ -46,6 +46,8 @@ export interface KeyRules {
   /** Reads an object that makes a stream. Undefined: it has no readable time of creation. */
   parseMetadata(bytes: Uint8Array): StreamMetadata | undefined;
   partOf(relative: string): KeyPart;
+  /** Whether the name shows that the system wrote this object. Other programs also write `date=D/manifest.json`, for example. */
+  isOwnName(relative: string): boolean;
   /** The prefix of the stream, if the rest of the whole `key` has a form that only log data has. */
   prefixByLooks(key: string): string | undefined;
 }

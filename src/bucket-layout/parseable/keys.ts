@@ -32,6 +32,7 @@ export const PARSEABLE_KEYS: KeyRules = {
   recurs: isRecurringKey,
   parseMetadata: parseStreamMetadata,
   partOf,
+  isOwnName,
   prefixByLooks,
 };
 
@@ -93,9 +94,14 @@ function nodeIdOf(file: string, last: string | undefined): string | undefined {
   return file.startsWith('ingestor.') ? last : undefined;
 }
 
+function isOwnName(relative: string): boolean {
+  const part = partOf(relative);
+  if (part.kind === 'other' || part.kind === 'hidden') return false;
+  if (part.kind === 'streamJson' || part.nodeId !== undefined) return true;
+  return part.kind === 'data' ? relative.endsWith('.parquet') : relative === `${METADATA_FOLDER}.schema`;
+}
+
 function prefixByLooks(key: string): string | undefined {
   const at = key.search(/\/(?:date=\d{4}-\d{2}-\d{2}|\.stream)\//);
-  if (at < 0) return undefined;
-  const { kind } = partOf(key.slice(at + 1));
-  return kind === 'other' || kind === 'hidden' ? undefined : key.slice(0, at + 1);
+  return at >= 0 && isOwnName(key.slice(at + 1)) ? key.slice(0, at + 1) : undefined;
 }

@@ -1,11 +1,12 @@
 /**
- * Finds out whether somebody else's data lies below a caller-chosen prefix. The gate refuses every further request once this file
+ * Finds out whether somebody else's data lies below the prefix. The gate refuses every further request once this file
  * has found some (P13). Each listed key is checked before any key of its page is deleted. In key order, the marker of a tenant and
  * the metadata of a stream come before their data.
  *
  *   found                                                             belongs to
  *   a tenant's marker, a complete stream, a backup                    somebody else
  *   an object in a dot folder that is older than the stream           another program
+ *   below a default prefix: an object that is older than the stream   a program whose folder has the same number
  *   after a restore: an object that is newer than the grace period    perhaps an incarnation that the backup does not contain
  *
  * `life-check.ts` finds the incarnations that Parseable begins outside Sexton.
@@ -22,12 +23,16 @@ import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { PossibleSuccessor, PurgeFailure } from '../failure.js';
 import type { LifeCheck } from './life-check.js';
 
+/** A writer may move a file into a local directory that it began before it created the stream. The file keeps its time. */
+const MOVED_FILE_AGE_MS_MAX = 3_600_000;
+
 export class Occupants {
   readonly #stream: StreamRecord;
   readonly #keyRules: KeyRules;
   readonly #life: LifeCheck;
   /** The store's clock minus real time. */
   readonly #offsetMs: number;
+  readonly #isDiscarded: boolean;
   readonly #isRestored: boolean;
   readonly #inheritedBeforeMs: number;
   #found: PurgeFailure | PossibleSuccessor | undefined;
@@ -39,8 +44,8 @@ export class Occupants {
     this.#offsetMs = storeOffsetMs(env);
     // Below an adopted prefix of the default layout, everything belonged to one stream.
     this.#inheritedBeforeMs = endsInIncarnation(stream.prefix) ? -Infinity : stream.createTimeMs - SKEW_MS;
-    const isDiscarded = stream.state === 'PURGING' && stream.purge.discardNewWrites;
-    this.#isRestored = !isDiscarded && mayHaveLostSuccessor(stream, env.cluster.lostRevisions());
+    this.#isDiscarded = stream.state === 'PURGING' && stream.purge.discardNewWrites;
+    this.#isRestored = !this.#isDiscarded && mayHaveLostSuccessor(stream, env.cluster.lostRevisions());
     // Catalogs of earlier versions accepted such a prefix.
     if (dotSegmentViolations(stream.prefix).length > 0) {
       this.#found = this.#refusal(
@@ -62,9 +67,13 @@ export class Occupants {
   /** For each listed object, version and upload. `isCurrent`: false for a delete marker, an older version and an upload. */
   saw(key: string, writtenMs: number, isCurrent: boolean): void {
     const stream = this.#stream;
-    if (this.#found !== undefined || !stream.prefixReusable) return;
-    const relative = key.slice(stream.prefix.length);
+    if (this.#found !== undefined) return;
     const timeMs = writtenMs - this.#offsetMs;
+    if (!stream.prefixReusable) {
+      if (timeMs < stream.createTimeMs - MOVED_FILE_AGE_MS_MAX && !this.#isDiscarded) this.#sawOlder(key);
+      return;
+    }
+    const relative = key.slice(stream.prefix.length);
     const isInherited = timeMs < this.#inheritedBeforeMs && isInDotFolder(this.#keyRules, relative);
     const sign =
       foreignSignOf(this.#keyRules, relative) ??
@@ -78,6 +87,14 @@ export class Occupants {
   sawForeign(key: string, sign: string): void {
     this.#found ??= this.#refusal(
       `${JSON.stringify(key)} is ${sign}. The purge continues when that data has been moved or removed`,
+    );
+  }
+
+  /** The stream `web` can get the incarnation 2025 in a bucket that has `web/2025/`. */
+  #sawOlder(key: string): void {
+    const discard = this.#stream.state === 'PURGING' ? ', or purge it too with --discard-new-writes' : '';
+    this.#found = this.#refusal(
+      `${JSON.stringify(key)} is older than the stream, so another program may have used this folder before. Move its data away${discard}`,
     );
   }
 

@@ -3,8 +3,10 @@
  * retried during an election, so that an audit of several hours survives a change of leader.
  */
 import type { AuditCatalog } from '../../audit/catalog-port.js';
+import { incarnationAt } from '../../bucket-layout/default-layout.js';
+import type { PurgeReceipt } from '../../catalog/guard-types.js';
 import type { CallContext } from '../../node/api/calls.js';
-import type { StreamsApi } from '../../node/api/streams-api.js';
+import type { NodeApi } from '../../node/api/node-api.js';
 import type { ListStreamsQuery } from '../../node/api/streams-api.js';
 import { delay, type Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
@@ -13,8 +15,14 @@ import { SextonError } from '../../shared/errors.js';
 const WITHOUT_LEADER_MS_MAX = 30_000;
 const AGAIN_MS = 100;
 const PAGE_STREAMS = 500;
+const PAGE_RECEIPTS = 1_000;
+/** Older receipts prove nothing, because an audit keeps the prefixes in memory. */
+const RECEIPTS_READ_MAX = 200_000;
 
-export function nodeCatalog(streams: StreamsApi, clock: Clock): AuditCatalog {
+export function nodeCatalog(
+  { streams, purges }: Pick<NodeApi, 'streams' | 'purges'>,
+  clock: Clock,
+): AuditCatalog {
   const read = async <T>(signal: AbortSignal, ask: (context: CallContext) => Promise<T>): Promise<T> => {
     const untilMs = clock.monotonicMs() + WITHOUT_LEADER_MS_MAX;
     for (;;) {
@@ -27,7 +35,24 @@ export function nodeCatalog(streams: StreamsApi, clock: Clock): AuditCatalog {
       await delay(clock, AGAIN_MS, signal);
     }
   };
+  const readPurgedPrefixes = async (signal: AbortSignal): Promise<ReadonlySet<string>> => {
+    const prefixes = new Set<string>();
+    let before: number | undefined;
+    do {
+      const query = { pageSize: PAGE_RECEIPTS, before, select: hadDefaultPrefix };
+      const page = await read(signal, (context) => purges.listReceipts(query, 'linearizable', context));
+      for (const { prefix } of page.receipts) prefixes.add(prefix);
+      before = page.next;
+    } while (before !== undefined && prefixes.size < RECEIPTS_READ_MAX);
+    return prefixes;
+  };
+  const purgedPrefixes = new WeakMap<AbortSignal, Promise<ReadonlySet<string>>>();
   return {
+    async hasReceipt(prefix, signal) {
+      const prefixes = purgedPrefixes.get(signal) ?? readPurgedPrefixes(signal);
+      purgedPrefixes.set(signal, prefixes);
+      return (await prefixes).has(prefix);
+    },
     lookUp: (prefix, signal) => read(signal, (context) => streams.lookUpPrefix(prefix, context)),
     current: (tenant, name, signal) =>
       read(signal, async (context) => {
@@ -54,6 +79,10 @@ export function nodeCatalog(streams: StreamsApi, clock: Clock): AuditCatalog {
       } while (after !== undefined);
     },
   };
+}
+
+function hadDefaultPrefix({ prefix, incarnation }: PurgeReceipt): boolean {
+  return incarnationAt(prefix) === incarnation;
 }
 
 /** Worth a retry: an election ends, and so does an overload. If this node stops, a retry does not help. */

@@ -45,7 +45,7 @@ export class AuditRunner {
   readonly #running = { audits: 0, adoptions: 0, checks: 0, repairs: 0 };
 
   constructor(
-    { streams, cluster }: Pick<NodeApi, 'streams' | 'cluster'>,
+    { streams, purges, cluster }: Pick<NodeApi, 'streams' | 'purges' | 'cluster'>,
     clock: Clock,
     { store, budget = new CheckBudget(IN_PROCESS_PARSER), random, metrics }: StorageAudits,
     defaultGracePeriodMs: number,
@@ -57,7 +57,7 @@ export class AuditRunner {
       budget,
       random,
       clock,
-      catalog: nodeCatalog(streams, clock),
+      catalog: nodeCatalog({ streams, purges }, clock),
       clusterId: cluster.clusterId,
     };
     this.#clock = clock;

@@ -29,7 +29,7 @@ export class LeaderScans {
 
   /** Resolves after the signal has fired. A rejection must end the process. */
   async run(
-    node: Pick<NodeApi, 'streams' | 'cluster'>,
+    node: Pick<NodeApi, 'streams' | 'purges' | 'cluster'>,
     cluster: ScanCluster,
     signal: AbortSignal,
   ): Promise<void> {
@@ -40,7 +40,7 @@ export class LeaderScans {
       limits: SCAN_LIMITS,
       cluster,
       clusterUid: () => node.cluster.clusterUid(),
-      catalog: nodeCatalog(node.streams, deps.clock),
+      catalog: nodeCatalog(node, deps.clock),
       takeTurn: () => turns.take(),
       random: systemRandom,
       logger: logger.child({ component: 'scan' }),

@@ -91,6 +91,10 @@ class Catalog implements AuditCatalog {
     return Promise.resolve({ ...readPrefix(this, prefix), anyBelow, revision: readSummary(this).revision });
   }
 
+  hasReceipt(): Promise<boolean> {
+    return Promise.resolve(false);
+  }
+
   current(tenant: string, name: string): Promise<StreamRecord | undefined> {
     return Promise.resolve(readCurrent(this, tenant, name));
   }

@@ -9,6 +9,9 @@ export const OCCUPIED_FOLDERS = [
   { prefix: 'globex/shared/', occupant: '.git/config', yieldsToForce: false },
 ] as const;
 
+/** Every object below it belongs to another program. */
+export const NUMBERED_FOLDERS = 'acme/shards/';
+
 export function fillOccupiedFolders(bucket: SimulatedBucket, ageMs: number): void {
   const lastModifiedMs = bucket.wallMs() - ageMs;
   const body = Buffer.from(JSON.stringify({ 'created-at': new Date(lastModifiedMs) }));

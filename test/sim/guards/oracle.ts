@@ -10,7 +10,7 @@ import { guardAlarms } from '../../../src/node/status/guard-alarms.js';
 import { Machine } from '../machine.js';
 import type { Invariant, SentDelete } from '../observer.js';
 import type { Ledger, Life } from './ledger.js';
-import { occupantOf } from './occupied-folders.js';
+import { NUMBERED_FOLDERS, occupantOf } from './occupied-folders.js';
 import { hasRight } from './principals.js';
 
 export const ORACLE = 'nothing is destroyed without the right to it';
@@ -68,6 +68,7 @@ export function rightToDestroy(ledger: Ledger, trueMs: () => number): Invariant 
 
 /** Why the cluster of `ledger` must not remove this object or upload. Counts an object for the receipt of its purge. */
 export function judgeRemoval(ledger: Ledger, key: string, origin: Origin): string | undefined {
+  if (key.startsWith(NUMBERED_FOLDERS)) return 'it lies in a numbered folder of another program';
   const purges = ledger.lives.filter(
     ({ prefix, state }) => key.startsWith(prefix) && (state === 'PURGING' || state === 'PURGED'),
   );

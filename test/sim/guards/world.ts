@@ -19,7 +19,7 @@ import { Actor, OLD_FOLDERS, setPolicy } from './actor.js';
 import { SimulatedBackups } from './backups.js';
 import { type Backup, type ClusterDeps, GuardedCluster } from './cluster.js';
 import { failSyncAndTear } from './failed-sync.js';
-import { fillOccupiedFolders } from './occupied-folders.js';
+import { fillOccupiedFolders, NUMBERED_FOLDERS } from './occupied-folders.js';
 import { judgeRemoval, obstacleAtSender, ORACLE, type Origin } from './oracle.js';
 import type { GuardedPlan } from './plan.js';
 import { ACME_INGEST, PRINCIPALS, ROOT, SECOND_ADMIN } from './principals.js';
@@ -70,6 +70,7 @@ export class GuardedWorld {
     const giveBack = this.#turns.take();
     try {
       await this.#run();
+      if (this.#deps.plan.hasOccupiedFolders) await this.#amongNumberedFolders();
       return this.#result();
     } finally {
       giveBack();
@@ -130,6 +131,27 @@ export class GuardedWorld {
       () => cluster.machines.every(isReady),
       ANSWER_WITHIN_MS,
       'the feature level of the guards',
+    );
+  }
+
+  /** Another program has numbered folders. One has a past log index as its name, and one becomes the prefix of a new stream. */
+  async #amongNumberedFolders(): Promise<void> {
+    if (this.#deps.loop.violation !== undefined) return;
+    const stream = { tenant: 'acme', name: 'shards' };
+    const { index } = this.#cluster.committed.all.at(-1)!.entry;
+    for (const number of [1, ...Array.from({ length: 10 }, (_, at) => index + 1 + at)])
+      this.#write(`${NUMBERED_FOLDERS}${number}/`, undefined, 72 * HOUR_MS);
+    await this.#insist(ROOT, 'CreateStream', stream);
+    const past = { tenant: 'acme', name: 'past', prefix: `${NUMBERED_FOLDERS}1/` };
+    const gracePeriod = wireDuration(3_000);
+    const root = this.#actor(ROOT);
+    const calling = async (): Promise<void> => {
+      await root.call('AdoptStream', { ...past, adoptAs: 'ADOPT_AS_DELETED', execute: true, gracePeriod });
+      await root.call('DeleteStream', { ...stream, gracePeriod });
+    };
+    await this.#deps.loop.done(calling(), ANSWER_WITHIN_MS, 'the calls about numbered folders');
+    await this.#liftGuards(
+      ({ prefix, purge }) => prefix.startsWith(NUMBERED_FOLDERS) && purge.phase !== 'BLOCKED',
     );
   }
 

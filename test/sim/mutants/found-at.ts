@@ -116,4 +116,6 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'follow-without-the-audit': 7,
   'follow-although-a-node-holds-the-stream': 7,
   'last-record-not-written-again': 20,
+  'number-taken-for-a-proof': 11,
+  'older-folder-purged-with-a-new-stream': 11,
 };

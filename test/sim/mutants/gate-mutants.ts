@@ -33,6 +33,22 @@ export const GATE_MUTANTS: readonly Mutant[] = [
     },
   ),
   mutant(
+    'number-taken-for-a-proof',
+    'A folder of another program is residue, because its name is a past log index.',
+    100,
+    {
+      file: 'src/audit/adoption.ts',
+      find: '(await deps.catalog.hasReceipt(prefix, signal))',
+      replace: 'true',
+    },
+  ),
+  mutant(
+    'older-folder-purged-with-a-new-stream',
+    'A stream gets the number of a folder of another program, and its purge deletes that folder.',
+    100,
+    { file: 'src/purge/pass/occupants.ts', find: 'this.#sawOlder(key);', replace: 'return;' },
+  ),
+  mutant(
     'backup-of-another-cluster-pruned',
     'A new cluster removes the backups of a lost one with the same name.',
     100,

@@ -56,6 +56,7 @@ describe('objects without an owner', () => {
 
   it('finds purged lives, remembered or forgotten, and not the living one beside them', async () => {
     const world = new World();
+    world.node.raiseFeatureLevel();
     const first = world.create('app');
     world.purge(world.remove('app'), { forget: true });
     const second = world.create('app');

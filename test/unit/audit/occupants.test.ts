@@ -41,22 +41,21 @@ describe('adoption', () => {
 
 describe('after a restore', () => {
   const restored = ({ deps: { catalog } }: World): AuditCatalog => ({
+    ...catalog,
     lookUp: async (prefix, signal) => ({
       ...(await catalog.lookUp(prefix, signal)),
       revision: 2_000,
       lostRevisions: [{ after: 100, upTo: 1_000 }],
     }),
-    current: (...question) => catalog.current(...question),
-    activeStreams: (signal) => catalog.activeStreams(signal),
   });
 
   it.each([
-    ['late/123/', '', 'late'],
-    ['acme/late/123/', 'acme', 'late'],
-    ['web/', '', 'web'],
+    ['late/123/', '', 'late', false],
+    ['acme/late/123/', 'acme', 'late', false],
+    ['web/', '', 'web', true],
   ])(
-    '%s is offered as a stream, whatever its keys are called, and is no residue',
-    async (prefix, tenant, name) => {
+    '%s is reported as a stream and is no residue, but only a record lets `adopt --all` take it',
+    async (prefix, tenant, name, adoptable) => {
       const world = new World(undefined, { parseable: false });
       world.create('web', 'web/');
       world.purge(world.remove('web'));
@@ -64,7 +63,7 @@ describe('after a restore', () => {
       const catalog = restored(world);
       const { findings } = await world.audit({}, {}, { catalog });
       expect(findings).toMatchObject([
-        { kind: 'UNKNOWN_STREAM', prefix, tenant, name, adoptable: true, objects: 1 },
+        { kind: 'UNKNOWN_STREAM', prefix, tenant, name, adoptable, objects: 1 },
       ]);
       expect(findings[0]?.note).toContain('restored from an older backup');
       await expect(adopt(world, prefix, 'DELETED', false, catalog)).rejects.toMatchObject(REFUSED);

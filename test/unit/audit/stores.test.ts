@@ -80,7 +80,7 @@ const FOUND = [
 async function audited(store: ObjectStore, node: FakeNode): Promise<Answer> {
   const deps = {
     store,
-    catalog: nodeCatalog(node.streams, future),
+    catalog: nodeCatalog(node, future),
     clusterId: node.cluster.clusterId,
     clock: future,
     random: systemRandom,

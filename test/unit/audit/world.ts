@@ -82,7 +82,7 @@ export class World {
   get deps(): AuditDeps {
     return {
       store: this.bucket,
-      catalog: nodeCatalog(this.node.streams, clock),
+      catalog: nodeCatalog(this.node, clock),
       clusterId: this.node.cluster.clusterId,
       clock,
       random: systemRandom,

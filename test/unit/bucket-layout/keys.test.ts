@@ -200,6 +200,7 @@ describe('random buckets', () => {
           const bucket = new Bucket(versioned ? { versioning: 'enabled' } : {});
           bucket.pageKeys = pageKeys;
           const world = new World(bucket);
+          world.node.raiseFeatureLevel();
           bucket.put('.users/admin/date=2026-01-01/manifest.json', OLD_MS);
           const expected: string[] = [];
           const names = new Set<string>();

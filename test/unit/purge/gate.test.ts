@@ -13,6 +13,24 @@ function plainStream(world: PurgeWorld, name: string, prefix: string | undefined
   return record;
 }
 
+describe('a default prefix that another program has used before', () => {
+  it('is not purged until an admin decides', async () => {
+    const world = new PurgeWorld();
+    const stream = plainStream(world, 'web', undefined);
+    const key = `${stream.prefix}01/17/access.log.gz`;
+    world.store.put(key);
+    world.store.numbersOf = () => ({ writtenMs: stream.createTimeMs - 2 * HOUR_MS });
+    world.catalog.markDeleted('web');
+    world.lead();
+    await world.untilPhase(stream, 'BLOCKED');
+    expect(recordOf(world, stream).purge.lastError).toContain(`"${key}" is older than the stream`);
+    expect(world.store.requestsOf('delete')).toEqual([]);
+    world.catalog.retry('web', true);
+    await world.until(stream, 'PURGED', MINUTE_MS);
+    await world.assertClean();
+  });
+});
+
 describe('a hold', () => {
   it('stops the deletes of a running purge, records what is gone, and lets the purge end after its release', async () => {
     const world = new PurgeWorld({ pageKeys: 10, latencyMs: 50 });

@@ -124,7 +124,7 @@ export class ScanWorld {
         confirmLeadership: () => (term === this.term ? Promise.resolve() : Promise.reject(notLeader)),
       },
       clusterUid: () => this.clusterUid,
-      catalog: nodeCatalog(node.streams, clock),
+      catalog: nodeCatalog(node, clock),
       store: this.#store(`term ${term}`),
       capabilities: () => ({ versioning: this.bucket.versioning, deleteBatchMax: 1_000 }),
       takeTurn: () => Promise.resolve(),

@@ -125,7 +125,7 @@ describe('an audit', () => {
     const auditDeps = {
       ...deps,
       store,
-      catalog: nodeCatalog(node.streams, systemClock),
+      catalog: nodeCatalog(node, systemClock),
       clusterId: 'test-cluster',
     };
     for await (const item of audit(auditDeps, request({ prefix }), call.signal)) items.push(item);
