@@ -35,6 +35,8 @@ export class Comparison {
   snapshots: Snapshots | undefined;
   policy: CheckMemo['retention'];
   dangling: readonly DanglingEntry[] = [];
+  /** Also set if another file than that of the policy is unusable. */
+  #withPolicy: Snapshots | undefined;
   #isRetentionBlocked = false;
   readonly #inventory: Inventory;
   /** The days of the policy when it was read once more, after the listing. */
@@ -79,7 +81,7 @@ export class Comparison {
   }
 
   get #policies(): readonly (number | undefined)[] {
-    return [this.#options.previous?.retention?.days, this.snapshots?.retentionDays, this.#latestDays];
+    return [this.#options.previous?.retention?.days, this.#withPolicy?.retentionDays, this.#latestDays];
   }
 
   /** Why the next retention run would not remove the entries of a day that has a folder. Undefined: it would. */
@@ -123,10 +125,10 @@ export class Comparison {
   async findLosses(isEmpty: boolean): Promise<void> {
     const inventory = this.#inventory;
     // Without the policy, a loss cannot be told from retention.
-    if (this.#isAbandoned || (this.hasSnapshots && this.snapshots === undefined)) return;
+    if (this.#isAbandoned || (this.hasSnapshots && this.#withPolicy === undefined)) return;
     if (!isEmpty) await inventory.judgeSnapshots(this.#options.stream.state === 'ACTIVE');
     if (inventory.hasLostDays(this.#policies)) {
-      const latest = await latestPolicy(this.#context, this.snapshots);
+      const latest = await latestPolicy(this.#context, this.#withPolicy);
       if (latest === 'unknown') return;
       this.#latestDays = latest;
     }
@@ -170,13 +172,17 @@ export class Comparison {
     const context = this.#context;
     const { previous, stream, entriesOnly, onHiddenFiles } = this.#options;
     this.#hasBegun = true;
-    if (this.hasSnapshots) this.snapshots = await Snapshots.read(context, this.#snapshotFiles);
-    if (this.snapshots === undefined) return;
-    if (entriesOnly !== true) this.#days = new Days(context, this.snapshots, previous, onHiddenFiles);
-    this.policy = await judgePolicy(context, this.snapshots, this.policy, stream.hold !== undefined);
-    for (const day of this.snapshots.days)
-      for (const entry of this.snapshots.entriesOf(day))
-        if (!this.snapshots.isInside(entry)) context.report.add(leadsOutside(day, entry.snapshot, entry));
+    if (!this.hasSnapshots) return;
+    const snapshots = await Snapshots.read(context, this.#snapshotFiles);
+    if (!snapshots.isWhole && snapshots.policy === undefined) return;
+    this.#withPolicy = snapshots;
+    this.policy = await judgePolicy(context, snapshots, this.policy, stream.hold !== undefined);
+    if (!snapshots.isWhole) return;
+    this.snapshots = snapshots;
+    if (entriesOnly !== true) this.#days = new Days(context, snapshots, previous, onHiddenFiles);
+    for (const day of snapshots.days)
+      for (const entry of snapshots.entriesOf(day))
+        if (!snapshots.isInside(entry)) context.report.add(leadsOutside(day, entry.snapshot, entry));
   }
 
   /** Judges the day that has ended in the listing, and begins the next. */

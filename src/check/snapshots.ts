@@ -20,12 +20,14 @@ export class Snapshots {
   /** The file that has the policy, or would have it. */
   policy: { readonly file: Listed; readonly retention: Snapshot['retention'] } | undefined;
   oldestDay: Day | undefined;
+  /** False: one of the files cannot be used, so nothing can be said about any manifest. */
+  isWhole = false;
   #basesInside: ReadonlySet<string> = new Set();
   readonly #byDay = new Map<Day, Entry[]>();
   readonly #times = new Map<string, number>();
 
-  /** Undefined: one of the files cannot be used, so nothing can be said about any manifest. Throws ListingFailed. */
-  static async read(context: CheckContext, files: readonly SnapshotFile[]): Promise<Snapshots | undefined> {
+  /** Throws ListingFailed. */
+  static async read(context: CheckContext, files: readonly SnapshotFile[]): Promise<Snapshots> {
     const { limits, report } = context;
     const snapshots = new Snapshots();
     let entries = 0;
@@ -33,6 +35,7 @@ export class Snapshots {
     await forEachParallel<SnapshotFile>([files], READS_AT_ONCE, async (file) => {
       const read = await readSnapshot(context, file);
       if (typeof read === 'string') return;
+      if (file.hasPolicy) snapshots.policy = { file, retention: read.retention };
       entries += read.entries.length;
       if (entries > limits.entriesMax) return;
       snapshots.#add(file, read);
@@ -40,7 +43,7 @@ export class Snapshots {
     });
     if (entries > limits.entriesMax)
       report.overLimit(context.prefix, `the snapshots have more than ${limits.entriesMax} entries`);
-    if (usable < files.length) return undefined;
+    snapshots.isWhole = usable === files.length;
     const bases = new Set([...snapshots.#byDay.values()].flat().map(({ base }) => base));
     snapshots.#basesInside = await basesInside(context.lister, context.prefix, bases);
     return snapshots;
@@ -68,8 +71,7 @@ export class Snapshots {
     return this.#times.get(manifestId) ?? 0;
   }
 
-  #add(file: SnapshotFile, { entries, retention }: Snapshot): void {
-    if (file.hasPolicy) this.policy = { file, retention };
+  #add(file: SnapshotFile, { entries }: Snapshot): void {
     for (const entry of entries) {
       const ofDay = this.#byDay.get(entry.day) ?? [];
       ofDay.push({ ...entry, snapshot: file });

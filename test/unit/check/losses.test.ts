@@ -59,6 +59,22 @@ describe('a stream that an earlier check saw', () => {
   );
 });
 
+describe("a snapshot that is beyond the check's limits", () => {
+  it('hides neither a lost day nor the retention of a held stream', async () => {
+    const streams = new Streams();
+    const web = streams.create('web', DAYS, 30);
+    const { memo } = await streams.checkOne(web);
+    streams.removeDay(web, DAYS[0]);
+    const held = { ...web, hold: {} } as typeof web;
+    const { findings } = await streams.checkOne(held, { limits: { entriesMax: 1 } }, memo);
+    expect(findings.map(({ kind }) => kind)).toEqual([
+      'MISSING_DATA',
+      'RETENTION_ON_HOLD',
+      'OVERSIZED_METADATA',
+    ]);
+  });
+});
+
 describe('an acknowledgement', () => {
   it('holds from a check on request to the next scans, and ends when the damage has healed', async () => {
     const streams = new Streams();
