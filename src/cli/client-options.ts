@@ -9,7 +9,7 @@ import { errorText } from '../shared/error-text.js';
 import { SextonError } from '../shared/errors.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { parseDuration } from './duration.js';
-import { adviceLine, localAdviceLine, NEXT_COMMAND, nextForFile } from './error-advice.js';
+import { adviceLine, forCaller, localAdviceLine, nextCommandFor, nextForFile } from './error-advice.js';
 import { EXIT_STATUS_HELP, exitStatusOf } from './exit-status.js';
 import type { CliIo } from './io.js';
 import { printable } from '../shared/printable.js';
@@ -124,7 +124,7 @@ export function reportError(
 ): number {
   const status = exitStatusOf(error);
   if (output === 'json') {
-    io.stderr(`${JSON.stringify({ error: describeError(error, nextCommand) })}\n`);
+    io.stderr(`${JSON.stringify({ error: describeError(io, error, nextCommand) })}\n`);
     return status;
   }
   const text = errorText(error);
@@ -138,8 +138,9 @@ export function reportError(
   return status;
 }
 
-function describeError(error: unknown, nextCommand: string | undefined): object {
-  if (!(error instanceof SextonError)) return { message: errorText(error), nextCommand };
+function describeError(io: CliIo, error: unknown, nextCommand: string | undefined): object {
+  if (!(error instanceof SextonError))
+    return { message: errorText(error), nextCommand: nextCommand && forCaller(io, nextCommand) };
   const { reason, rawMessage: message, metadata, violations, retryAfterMs } = error;
-  return { reason, message, metadata, violations, retryAfterMs, nextCommand: NEXT_COMMAND[reason] };
+  return { reason, message, metadata, violations, retryAfterMs, nextCommand: nextCommandFor(io, error) };
 }

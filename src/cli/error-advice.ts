@@ -1,5 +1,6 @@
-/** The next command to try after an error, by its reason. The message says what went wrong; this is where an operator looks next. */
+/** The next command to try after an error. The message says what went wrong; this is where an operator looks next. */
 import { dirname } from 'node:path';
+import type { Command } from 'commander';
 import type { ObjectStoreError, VendorCommand } from '../objectstore/object-store.js';
 import { DecodeError, NewerVersionError } from '../shared/binary.js';
 import { errorText } from '../shared/error-text.js';
@@ -31,17 +32,58 @@ export const VERSION = 'sexton --version';
 export const CHECK_BUCKET = 'sexton doctor --object-store URL';
 
 /** The last line after an invalid argument. */
-export function seeHelp({ commandName = 'sexton' }: Pick<CliIo, 'commandName'>): string {
-  return `Next: ${commandName} --help`;
+export function seeHelp({ command }: Pick<CliIo, 'command'>): string {
+  return `Next: ${command === undefined ? 'sexton' : nameOf(command)} --help`;
 }
 
-/** Undefined: the command itself has to be corrected, or the caller has ended it. */
-export const NEXT_COMMAND: Readonly<Record<Reason, string | undefined>> = {
+/** Without arguments: `sexton stream create`. */
+function nameOf(command: Command): string {
+  return command.parent === null ? command.name() : `${nameOf(command.parent)} ${command.name()}`;
+}
+
+/** The flags that say which cluster is called, and by whom. */
+const CONNECTION_FLAGS = [
+  '--endpoints',
+  '--tls',
+  '--tls-ca-file',
+  '--tls-cert-file',
+  '--tls-key-file',
+  '--token-file',
+];
+
+/**
+ * Adds the connection flags of the caller's command line to `next`, if it takes them. Without them it would ask another cluster,
+ * or be refused. Variables of the environment apply to `next` anyway.
+ */
+export function forCaller({ command }: Pick<CliIo, 'command'>, next: string): string {
+  const [program, ...words] = next.split(' ');
+  if (command === undefined || program !== 'sexton' || words.includes('--help')) return next;
+  let advised = command;
+  while (advised.parent !== null) advised = advised.parent;
+  for (const word of words) advised = advised.commands.find((child) => child.name() === word) ?? advised;
+  // A node has TLS flags too, but with another meaning.
+  if (![command, advised].every((each) => hasFlag(each, '--endpoints'))) return next;
+  const flags = command.options.flatMap((option) => {
+    const { long = '' } = option;
+    const key = option.attributeName();
+    if (!CONNECTION_FLAGS.includes(long) || command.getOptionValueSource(key) !== 'cli') return [];
+    if (words.includes(long) || !hasFlag(advised, long)) return [];
+    return option.isBoolean() ? [long] : [long, shellWord(String(command.getOptionValue(key)))];
+  });
+  return [next, ...flags].join(' ');
+}
+
+function hasFlag(command: Command | undefined, flag: string): boolean {
+  return command?.options.some(({ long }) => long === flag) ?? false;
+}
+
+/** For the usual case of each reason. Undefined: the command itself has to be corrected, or the caller has ended it. */
+const NEXT_COMMAND: Readonly<Record<Reason, string | undefined>> = {
   NOT_LEADER: DOCTOR,
   NO_LEADER: DOCTOR,
   NODE_STOPPING: MEMBERS,
   UNREACHABLE: DOCTOR,
-  // Only for changes without a request id, for example of the members. Otherwise the same command is repeated with it.
+  // Only for commands without --request-id, for example for members. Otherwise the same command is repeated with it.
   OUTCOME_UNKNOWN: 'sexton status',
   STREAM_EXISTS: STREAMS,
   STREAM_NOT_FOUND: STREAMS,
@@ -79,20 +121,66 @@ export const NEXT_COMMAND: Readonly<Record<Reason, string | undefined>> = {
   INTERNAL: DOCTOR,
 };
 
+/** The next command after `error`, ready for this caller. */
+export function nextCommandFor(io: CliIo, error: SextonError): string | undefined {
+  const next = nextForCase(io, error) ?? NEXT_COMMAND[error.reason];
+  return next && forCaller(io, next);
+}
+
+/** Undefined: the usual command of the reason fits. */
+function nextForCase({ command }: CliIo, { reason, rawMessage, metadata }: SextonError): string | undefined {
+  const isPolicy = command?.parent?.name() === 'policy';
+  if (isPolicy && (reason === 'ETAG_MISMATCH' || reason === 'OUTCOME_UNKNOWN')) return 'sexton policy get';
+  const stream = /^stream '([^']+)'/.exec(rawMessage)?.[1];
+  if (
+    stream !== undefined &&
+    (reason === 'STREAM_EXISTS' || reason === 'STREAM_HELD' || reason === 'ETAG_MISMATCH')
+  )
+    return `sexton stream get ${shellWord(stream)}`;
+  if (reason === 'OUTCOME_UNKNOWN' && command?.name() === 'adopt') return STREAMS;
+  // A caller with limits may audit only its own folders.
+  const { prefix } = metadata;
+  if (prefix !== undefined && NEXT_COMMAND[reason] === 'sexton audit')
+    return `sexton audit --prefix ${shellWord(prefix)}`;
+  const role = neededRole(rawMessage);
+  if (reason === 'PERMISSION_DENIED' && role !== undefined)
+    return `sexton token create --name NAME --role ${role}`;
+  return undefined;
+}
+
+/** The weakest role that a refusal asks for. Nodes of every release say it in these words. */
+function neededRole(message: string): string | undefined {
+  return /needs the role (\w+)/.exec(message)?.[1];
+}
+
+/** What to change before the same command is repeated. Undefined: the remedy is another command. */
+function repeatAdvice(
+  { command }: CliIo,
+  { reason, rawMessage, metadata, retryAfterMs }: SextonError,
+): string | undefined {
+  const requestId = metadata['request_id'];
+  if (requestId !== undefined && hasFlag(command, '--request-id'))
+    return `To find out whether it took effect, repeat the command with --request-id ${requestId}`;
+  if (reason === 'TOO_MANY_REQUESTS' && retryAfterMs !== undefined)
+    return `Repeat the command in ${Math.max(1, Math.ceil(retryAfterMs / 1000))} s.`;
+  const credentials = '--token-file FILE, or --tls-cert-file FILE and --tls-key-file FILE';
+  if (reason === 'UNAUTHENTICATED' || reason === 'CREDENTIALS_EXPIRED')
+    return `Repeat the command with valid credentials: ${credentials}.`;
+  if (reason !== 'PERMISSION_DENIED') return undefined;
+  const role = neededRole(rawMessage);
+  return `Repeat the command as a principal ${role === undefined ? 'that may do this' : `with the role ${role}`}: ${credentials}.`;
+}
+
 /** The last line of an error for people; undefined: there is no next command, or the message already names one. */
 export function adviceLine(io: CliIo, error: SextonError): string | undefined {
-  const { reason, rawMessage, metadata } = error;
-  const requestId = metadata['request_id'];
-  if (requestId !== undefined)
-    return `To find out whether it took effect, repeat the command with --request-id ${requestId}`;
-  if (reason === 'INVALID_ARGUMENT') return localAdviceLine(io, error, nextForFile(error));
-  const command = NEXT_COMMAND[reason];
-  return command === undefined || rawMessage.includes("'sexton ") ? undefined : `Next: ${command}`;
+  if (error.reason === 'INVALID_ARGUMENT') return localAdviceLine(io, error, nextForFile(error));
+  const command = error.rawMessage.includes("'sexton ") ? undefined : nextCommandFor(io, error);
+  return repeatAdvice(io, error) ?? (command && `Next: ${command}`);
 }
 
 /** Like {@link adviceLine}, for an error without a reason. `command`: the next command, if the caller knows one. */
 export function localAdviceLine(io: CliIo, error: unknown, command: string | undefined): string | undefined {
-  if (command !== undefined) return `Next: ${command}`;
+  if (command !== undefined) return `Next: ${forCaller(io, command)}`;
   if (exitStatusOf(error) === EXIT_STATUS.BUG)
     return `Please report this bug with the output of '${VERSION}'.`;
   return /(?:'|\n\s*)sexton /.test(errorText(error)) ? undefined : seeHelp(io);

@@ -1,3 +1,5 @@
+import type { Command } from 'commander';
+
 /**
  * The parts of the process that a command may use. They are arguments, so that tests can run commands without a
  * process.
@@ -12,8 +14,8 @@ export interface CliIo {
   readonly drained: () => Promise<void>;
   /** Writes bytes unchanged to stdout. Resolves when more can be written. */
   readonly stdoutBytes: (bytes: Uint8Array) => Promise<void>;
-  /** The command that runs, without its arguments: `sexton stream create`. `runCli` sets it. */
-  readonly commandName?: string;
+  /** The command that runs, with its flags. `runCli` sets it. */
+  command?: Command;
   readonly env: NodeJS.ProcessEnv;
   /** stdout is a terminal. Colours and in-place updates are used only there. */
   readonly isTerminal: boolean;

@@ -36,7 +36,6 @@ export async function runCli(args: readonly string[], outer: CliIo): Promise<num
     // For every command: a text from the cluster or the bucket must not reverse or hide others. JSON keeps its value.
     stdout: (text: string) => outer.stdout(printableJson(text)),
     stderr: (text: string) => outer.stderr(printableJson(text)),
-    commandName: 'sexton',
     get columns() {
       return outer.columns;
     },
@@ -58,7 +57,7 @@ export async function runCli(args: readonly string[], outer: CliIo): Promise<num
 }
 
 /** All commands with their flags. A command reports its exit status through `exit`. */
-export function createProgram(io: CliIo & { commandName: string }, exit: (status: number) => void): Command {
+export function createProgram(io: CliIo, exit: (status: number) => void): Command {
   const program: Command = new Command('sexton')
     .description('Keeps the lifecycle of log streams, and purges deleted streams from object storage.')
     .version(packageVersion(), '-V, --version')
@@ -66,7 +65,7 @@ export function createProgram(io: CliIo & { commandName: string }, exit: (status
     .exitOverride()
     .configureHelp({ optionDescription })
     .hook('preAction', (_program, command) => {
-      io.commandName = nameOf(command);
+      io.command = command;
       for (const warning of unknownVariables(program, io.env)) io.stderr(`warning: ${warning}\n`);
       applyEnvironment(command, io.env);
     })
@@ -112,11 +111,7 @@ function optionDescription(option: Option): string {
  */
 function inherit(command: Command): void {
   for (const child of command.commands) {
-    child.copyInheritedSettings(command).showHelpAfterError(seeHelp({ commandName: nameOf(child) }));
+    child.copyInheritedSettings(command).showHelpAfterError(seeHelp({ command: child }));
     inherit(child);
   }
-}
-
-function nameOf(command: Command): string {
-  return command.parent === null ? command.name() : `${nameOf(command.parent)} ${command.name()}`;
 }

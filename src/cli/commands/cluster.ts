@@ -3,7 +3,7 @@ import { type Command, Option } from 'commander';
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
-import { DOCTOR } from '../error-advice.js';
+import { DOCTOR, forCaller } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { healthLine } from '../render/cluster.js';
 import { paintFor } from '../render/style.js';
@@ -59,6 +59,6 @@ async function health(io: CliIo, flags: ClientFlags, client: SextonClient): Prom
     for (const answer of answers) io.stdout(healthLine(answer, paintFor(io)));
   }
   if (answers.every(({ healthy }) => healthy)) return EXIT_STATUS.OK;
-  if (flags.output === 'table' && !io.interrupt.aborted) io.stderr(`Next: ${DOCTOR}\n`);
+  if (flags.output === 'table' && !io.interrupt.aborted) io.stderr(`Next: ${forCaller(io, DOCTOR)}\n`);
   return EXIT_STATUS.UNAVAILABLE;
 }

@@ -8,9 +8,9 @@ import { judgeDeployment } from '../doctor/deployment.js';
 import type { TlsPaths } from '../doctor/examine.js';
 import { type Finding, ok, type Severity, warning, worstFirst } from '../doctor/finding.js';
 import { examinePolicy } from '../doctor/policy.js';
-import { PURGES } from '../error-advice.js';
+import { forCaller, PURGES } from '../error-advice.js';
 import type { CliIo } from '../io.js';
-import { paintFor, type Paint } from '../render/style.js';
+import { paintFor } from '../render/style.js';
 import { retryingText } from '../render/verdict.js';
 import { printable } from '../../shared/printable.js';
 import { type ReportStep, withStepProgress } from '../progress/steps.js';
@@ -63,7 +63,7 @@ async function doctor(io: CliIo, flags: DoctorFlags, client: SextonClient): Prom
   );
   const worst = forJson[0]?.severity ?? 'ok';
   if (flags.output === 'json') io.stdout(`${JSON.stringify({ worst, findings: forJson }, undefined, 2)}\n`);
-  else for (const finding of sorted) io.stdout(findingText(finding, paintFor(io)));
+  else for (const finding of sorted) io.stdout(findingText(finding, io));
   return STATUS_OF[worst];
 }
 
@@ -99,8 +99,9 @@ async function examine(
 
 const INDENT = ' '.repeat(9);
 
-function findingText(finding: Finding, paint: Paint): string {
+function findingText(finding: Finding, io: CliIo): string {
+  const paint = paintFor(io);
   const headline = `${paint(finding.severity.toUpperCase().padEnd(7))}  ${printable(finding.message)}\n`;
   if (finding.severity === 'ok') return headline;
-  return `${headline}${INDENT}${printable(finding.advice)}\n${INDENT}Next: ${printable(finding.next)}\n`;
+  return `${headline}${INDENT}${printable(finding.advice)}\n${INDENT}Next: ${printable(forCaller(io, finding.next))}\n`;
 }

@@ -104,7 +104,7 @@ it.each([...advised])('%s', async (_where, command) => {
 /** Parses the command, its flags and their values, and stops before the command begins. */
 async function parse(args: readonly string[]): Promise<{ status: number; stderr: string }> {
   let stderr = '';
-  const io = { ...testIo({ stderr: (text) => (stderr += text) }), commandName: 'sexton' };
+  const io = testIo({ stderr: (text) => (stderr += text) });
   const program = createProgram(io, () => undefined).hook('preAction', () => {
     throw new CommanderError(EXIT_STATUS.OK, 'parsed', 'the command is valid');
   });
@@ -119,7 +119,7 @@ const withSubcommands = (command: Command): readonly Command[] => [
 ];
 
 it('a flag that is named with a number, but without its command, accepts that number', () => {
-  const program = createProgram({ ...testIo(), commandName: 'sexton' }, () => undefined);
+  const program = createProgram(testIo(), () => undefined);
   const options = withSubcommands(program).flatMap((command) => command.options);
   const named = FILES.flatMap((path) =>
     Array.from(proseOf(path).matchAll(/(?<![\w-])(--[a-z-]+)[ =](\d[\d.]*[a-zA-Z]*)(?<!\.)(?![\w=:-]|\.\d)/g))

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { reportError } from '../../../src/cli/client-options.js';
+import { createProgram } from '../../../src/cli/run-cli.js';
 import { REASONS, SextonError, type SextonErrorDetails } from '../../../src/shared/errors.js';
 import { FatalError } from '../../../src/shared/fatal.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
@@ -18,7 +19,16 @@ function lastLine(error: Error): string {
 const failed = (reason: (typeof REASONS)[number], message = 'it failed', details: SextonErrorDetails = {}) =>
   lastLine(new SextonError(reason, message, details));
 
-it.each(REASONS.filter((reason) => reason !== 'CANCELLED' && reason !== 'INVALID_ARGUMENT'))(
+/** No other command helps against these. */
+const WITHOUT_COMMAND = [
+  'CANCELLED',
+  'INVALID_ARGUMENT',
+  'UNAUTHENTICATED',
+  'CREDENTIALS_EXPIRED',
+  'PERMISSION_DENIED',
+];
+
+it.each(REASONS.filter((reason) => !WITHOUT_COMMAND.includes(reason)))(
   '%s ends with a command that can be run',
   async (reason) => {
     const [, command = ''] = /^Next: sexton (.+)$/.exec(failed(reason)) ?? [];
@@ -28,14 +38,61 @@ it.each(REASONS.filter((reason) => reason !== 'CANCELLED' && reason !== 'INVALID
   },
 );
 
-it('an invalid argument points to --help, an unknown outcome to the request id, and an interrupt to nothing', () => {
+it('an invalid argument points to --help, and an interrupt to nothing', () => {
   expect(failed('INVALID_ARGUMENT')).toBe('Next: sexton --help');
-  expect(failed('OUTCOME_UNKNOWN', 'unclear', { metadata: { request_id: 'r1' } })).toMatch(
-    /--request-id r1$/,
-  );
   expect(failed('CANCELLED')).toBe('error: [CANCELLED] it failed');
   const message = "see 'sexton purge list'";
   expect(failed('PURGE_PENDING', message)).toBe(`error: [PURGE_PENDING] ${message}`);
+});
+
+/** The last line and the JSON field, if the command in `line` fails with `error`. */
+async function adviceAfter(line: string, error: SextonError, env = {}): Promise<readonly unknown[]> {
+  let stderr = '';
+  const io = testIo({ stderr: (text) => (stderr += text), env });
+  const program = createProgram(io, () => undefined).hook('preAction', () => Promise.reject(error));
+  await expect(program.parseAsync(line.split(' '), { from: 'user' })).rejects.toBe(error);
+  reportError(io, error);
+  reportError(io, error, 'json');
+  const [advice, json = ''] = stderr.trimEnd().split('\n').slice(-2);
+  return [advice, (JSON.parse(json) as { error: { nextCommand?: string } }).error.nextCommand];
+}
+
+const unknown = new SextonError('OUTCOME_UNKNOWN', 'unclear', { metadata: { request_id: 'r1' } });
+
+it.each([
+  ['stream delete web', new SextonError('STREAM_HELD', "stream 'acme/web' is held"), 'stream get acme/web'],
+  ['policy remove', new SextonError('ETAG_MISMATCH', 'the policy has changed'), 'policy get'],
+  ['policy remove', unknown, 'policy get'],
+  ['adopt web --as deleted', unknown, 'stream list --all'],
+  [
+    'adopt web --as deleted',
+    new SextonError('PREFIX_TOO_YOUNG', '', { metadata: { prefix: 'a b/' } }),
+    "audit --prefix 'a b/'",
+  ],
+  [
+    'stream get web --endpoints=a:1,b:1 --tls --token-file=$x --timeout=1s',
+    new SextonError('NO_LEADER', 'no leader'),
+    "doctor --endpoints a:1,b:1 --tls --token-file '$x'",
+  ],
+])('the advice after `%s` fits the case and the caller: %s', async (line, error, next) => {
+  const advice = await adviceAfter(line, error, { SEXTON_TLS_CA_FILE: 'ca.crt' });
+  expect(advice).toEqual([`Next: sexton ${next}`, `sexton ${next}`]);
+});
+
+it.each([
+  [unknown, /repeat the command with --request-id r1$/],
+  [new SextonError('UNAUTHENTICATED', 'send a token'), /^Repeat .* --token-file FILE/],
+  [
+    new SextonError('PERMISSION_DENIED', 'bob may not, which needs the role admin'),
+    /with the role admin: --token-file/,
+  ],
+  [
+    new SextonError('PERMISSION_DENIED', 'another admin must approve'),
+    /^Repeat the command as a principal that may/,
+  ],
+  [new SextonError('TOO_MANY_REQUESTS', 'slow down', { retryAfterMs: 1_200 }), /^Repeat the command in 2 s/],
+])('says how to repeat the command after %s', async (error, advice) => {
+  expect((await adviceAfter('stream delete web', error))[0]).toMatch(advice);
 });
 
 it.each([

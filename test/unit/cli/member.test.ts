@@ -148,7 +148,7 @@ describe('member promote and remove', () => {
     const { status, stderr } = await ask(node, 'remove', '2');
     expect([status, stderr]).toEqual([
       4,
-      'error: [QUORUM_AT_RISK] the fake says QUORUM_AT_RISK\nNext: sexton member list\n',
+      `error: [QUORUM_AT_RISK] the fake says QUORUM_AT_RISK\nNext: sexton member list --endpoints ${node.address}\n`,
     ]);
   });
 
@@ -168,7 +168,7 @@ describe('member promote and remove', () => {
     const { status, stderr } = await ask(node, 'promote', '4', '--timeout=3s');
     expect([status, stderr]).toEqual([
       4,
-      'error: [LEARNER_NOT_READY] the fake says LEARNER_NOT_READY\nNext: sexton member list\n',
+      `error: [LEARNER_NOT_READY] the fake says LEARNER_NOT_READY\nNext: sexton member list --endpoints ${node.address}\n`,
     ]);
   });
 });
