@@ -50,7 +50,10 @@ const ANY_COMMAND =
 
 function proseOf(path: string): string {
   const text = readFileSync(path, 'utf8');
-  return isCode(path) ? messagesOf(text) : text;
+  // A value in quotes becomes one word.
+  const unquoted = (_: string, flag: string, value: string): string =>
+    flag + value.slice(1, -1).replaceAll(' ', '_');
+  return isCode(path) ? messagesOf(text) : text.replaceAll(/(--[a-z-]+ )('[^'\n`]*'|"[^"\n`]*")/g, unquoted);
 }
 
 function commandsIn(path: string): readonly string[] {
@@ -69,6 +72,7 @@ function withValues(command: string): readonly string[] {
     .replaceAll(/--members \$\{[^}]*\}/g, '--members 4=host:7401')
     .replaceAll('URL', 'http://host:8000')
     .replaceAll('${verb}', 'pause')
+    .replaceAll('${role}', 'admin')
     .replaceAll(/\$\{[^}]*\}|\b(NEW|ID)\b/g, '4')
     .split(' ');
 }
