@@ -38,7 +38,7 @@ const FILTERS = `allTenants namePrefix pageSize pageToken showDeleted states pha
 /** Fields that cannot reach another stream. The catalog accepts an incarnation only together with its own name. */
 const SETTINGS = `incarnation etag requestId validateOnly labels prefixPerLife checkPrefix gracePeriod allowMissing reason
   discardNewWrites minimumAge includeUsage adoptAs force execute nodeId ttl uploadDeadline coversEarlier settled settleTime
-  listHiddenFiles deletedByNode mayRemain days`;
+  listHiddenFiles retentionOnly damageIds includeCheckMemos deletedByNode mayRemain days`;
 /** The owner and the scope of the session limit these. */
 const OF_SESSION =
   'sessionId sequence drainedRevision takenUp renewOnly countsDeletes nodeDown countsDeletesUpTo';
