@@ -93,9 +93,9 @@ export function findRequest(
   return derived.known?.by === by || plain.known?.by !== undefined ? derived : plain;
 }
 
-/** Changes the first 32 and the last 32 bits of the UUID. */
-function derivedId(requestId: string, by: string): string {
-  const { high, low } = digestBytes(new BinaryWriter(32).string(by).finish());
+/** Another id for each `salt`. Changes the first 32 and the last 32 bits of the UUID. */
+export function derivedId(requestId: string, salt: string): string {
+  const { high, low } = digestBytes(new BinaryWriter(32).string(salt).finish());
   const mixed = (digits: string, word: number): string =>
     ((Number.parseInt(digits, 16) ^ word) >>> 0).toString(16).padStart(8, '0');
   return mixed(requestId.slice(0, 8), high) + requestId.slice(8, -8) + mixed(requestId.slice(-8), low);

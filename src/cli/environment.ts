@@ -45,19 +45,12 @@ function valueOf(option: Option, text: string): unknown {
   return option.parseArg === undefined ? text : option.parseArg(text, option.defaultValue);
 }
 
+export function isSwitchedOn(text: string | undefined): boolean {
+  return /^(true|1|yes|on)$/i.test(text ?? '');
+}
+
 function booleanOf(text: string): boolean {
-  switch (text.toLowerCase()) {
-    case 'true':
-    case '1':
-    case 'yes':
-    case 'on':
-      return true;
-    case 'false':
-    case '0':
-    case 'no':
-    case 'off':
-      return false;
-    default:
-      throw new InvalidArgumentError('It must be true or false (or 1, yes, on, 0, no, off).');
-  }
+  if (isSwitchedOn(text)) return true;
+  if (/^(false|0|no|off)$/i.test(text)) return false;
+  throw new InvalidArgumentError('It must be true or false (or 1, yes, on, 0, no, off).');
 }

@@ -25,6 +25,7 @@ import { addUsage } from './commands/usage.js';
 import { reportError } from './client-options.js';
 import { seeHelp } from './error-advice.js';
 import { applyEnvironment, variableOf } from './environment.js';
+import { checkTargetVariables } from './target-variables.js';
 import { unknownVariables } from './unknown-variables.js';
 import type { CliIo } from './io.js';
 import { printableJson } from '../shared/printable.js';
@@ -68,6 +69,7 @@ export function createProgram(io: CliIo, exit: (status: number) => void): Comman
       io.command = command;
       for (const warning of unknownVariables(program, io.env)) io.stderr(`warning: ${warning}\n`);
       applyEnvironment(command, io.env);
+      checkTargetVariables(command, io.commandName.slice('sexton '.length), io);
     })
     .configureOutput({ writeOut: io.stdout, writeErr: io.stderr })
     .addHelpText(

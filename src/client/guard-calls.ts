@@ -67,6 +67,8 @@ export interface ListReceiptsInput {
   readonly pageToken?: string;
 }
 
+type ListIncarnations = (name: StreamSelector, options: ReadOptions) => Promise<readonly Stream[]>;
+
 /**
  * What protects streams from being destroyed by mistake: `SextonClient.guards`. Until an upgrade to a version with guards has
  * finished, changes fail with FEATURE_NOT_ENABLED. A node of an older version answers UNIMPLEMENTED.
@@ -74,23 +76,49 @@ export interface ListReceiptsInput {
 export class GuardCalls {
   readonly #calls: UnaryCaller;
   readonly #requestId: (options: ValidatedWriteOptions) => string;
+  readonly #listIncarnations: ListIncarnations;
 
   /** Called by `SextonClient`. */
-  constructor(calls: UnaryCaller, requestId: (options: ValidatedWriteOptions) => string) {
+  constructor(
+    calls: UnaryCaller,
+    requestId: (options: ValidatedWriteOptions) => string,
+    listIncarnations: ListIncarnations,
+  ) {
+    this.#listIncarnations = listIncarnations;
     this.#calls = calls;
     this.#requestId = requestId;
   }
 
   /**
    * Keeps a stream and its data until an admin releases it. An ACTIVE stream cannot be deleted, the grace period of a DELETED
-   * one stops running, and the deletes of a PURGING one stop. A second hold changes nothing.
+   * one stops running, and the deletes of a PURGING one stop. A second hold changes nothing. Without `incarnation` it holds
+   * every incarnation of the name that is not PURGED, and returns the current one of them, or else the newest.
    * STREAM_NOT_FOUND, INCARNATION_MISMATCH, PURGE_STARTED (the stream is PURGED).
    */
-  hold(input: HoldInput, options: ValidatedWriteOptions = {}): Promise<Stream> {
-    return this.#change('HoldStream', input, { reason: input.reason }, options);
+  async hold(input: HoldInput, options: ValidatedWriteOptions = {}): Promise<Stream> {
+    const request = { ...this.#request(input, options), reason: input.reason };
+    const answer = await this.#calls.write('HoldStream', request, options, !request.validateOnly);
+    const held = toStream(present(answer.stream));
+    // An answer without a hold repeats a request whose hold has been released since.
+    const isDone =
+      answer.allIncarnations || request.incarnation !== 0 || request.validateOnly || held.hold === undefined;
+    if (!isDone) await this.#holdOthers(input, options);
+    return held;
   }
 
-  /** Ends a hold. Only for admins. Succeeds for a stream without a hold. STREAM_NOT_FOUND, INCARNATION_MISMATCH. */
+  /** A node of version 0.3.0 has held only the current incarnation. */
+  async #holdOthers(
+    input: HoldInput,
+    { requestId: _used, ...options }: ValidatedWriteOptions,
+  ): Promise<void> {
+    for (const { incarnation, state, hold } of await this.#listIncarnations(input, options))
+      if (state !== 'PURGED' && hold === undefined) await this.hold({ ...input, incarnation }, options);
+  }
+
+  /**
+   * Ends a hold. Only for admins. Succeeds for a stream without a hold. Needs `incarnation` if several of the name are held.
+   * STREAM_NOT_FOUND, INCARNATION_MISMATCH.
+   */
   release(input: StreamSelector, options: ValidatedWriteOptions = {}): Promise<Stream> {
     return this.#change('ReleaseHold', input, {}, options);
   }
@@ -170,15 +198,22 @@ export class GuardCalls {
   }
 
   async #change(
-    method: 'HoldStream' | 'ReleaseHold' | 'ApprovePurge',
+    method: 'ReleaseHold' | 'ApprovePurge',
     target: StreamSelector,
-    fields: { readonly reason?: string; readonly etag?: string },
+    fields: { readonly etag?: string },
     options: ValidatedWriteOptions,
   ): Promise<Stream> {
-    const validateOnly = options.validateOnly ?? false;
-    const request = { ...selector(target), ...fields, requestId: this.#requestId(options), validateOnly };
-    const answer = await this.#calls.write(method, request, options, !validateOnly);
+    const request = { ...this.#request(target, options), ...fields };
+    const answer = await this.#calls.write(method, request, options, !request.validateOnly);
     return toStream(present(answer.stream));
+  }
+
+  #request(target: StreamSelector, options: ValidatedWriteOptions) {
+    return {
+      ...selector(target),
+      requestId: this.#requestId(options),
+      validateOnly: options.validateOnly ?? false,
+    };
   }
 
   #policyChange(options: PolicyOptions): { readonly etag: string; readonly requestId: string } {

@@ -145,7 +145,10 @@ export class SextonClient {
     return validateOnly ? stream : this.#shown(stream);
   }
 
-  /** Returns a stream in any state. A purged stream can be read until the cluster forgets it. STREAM_NOT_FOUND. */
+  /**
+   * Returns a stream in any state. A purged stream can be read until the cluster forgets it. Without `incarnation` it is the
+   * current one; {@link listIncarnations} shows whether the name has others. STREAM_NOT_FOUND.
+   */
   async getStream(input: StreamSelector, options: ReadOptions = {}): Promise<Timed<StreamAnswer>> {
     const consistency = options.consistency ?? 'linearizable';
     const request = { ...selector(input), consistency: WIRE_CONSISTENCY[consistency] };
@@ -155,6 +158,26 @@ export class SextonClient {
       revision: answer.revision,
       clusterTimeMs: timeMs(answer.clusterTime),
     };
+  }
+
+  /** Returns every incarnation of a name that the cluster has not forgotten, oldest first. Several of them may have data. */
+  async listIncarnations(
+    { tenant = '', name }: Pick<StreamSelector, 'tenant' | 'name'>,
+    options: ReadOptions = {},
+  ): Promise<readonly Stream[]> {
+    const input = { tenant, namePrefix: name, showDeleted: true };
+    const pages = pagesOf((pageToken) => this.listStreamsPage({ ...input, pageToken }, options), {
+      from: '',
+    });
+    const incarnations: Stream[] = [];
+    for await (const { streams } of pages) {
+      for (const stream of streams) {
+        // The name itself comes before every longer name that begins with it.
+        if (stream.name !== name) return incarnations;
+        incarnations.push(stream);
+      }
+    }
+    return incarnations;
   }
 
   /** Returns one page, ordered by tenant, name, incarnation. */
@@ -218,7 +241,7 @@ export class SextonClient {
   }
 
   /**
-   * Restores a deleted stream. Possible until its grace period ends.
+   * Restores a deleted stream. Possible until its grace period ends. Needs `incarnation` if several of the name are DELETED.
    * STREAM_NOT_FOUND, STREAM_EXISTS, PURGE_STARTED, INCARNATION_MISMATCH, ETAG_MISMATCH.
    */
   async undeleteStream(
@@ -346,7 +369,11 @@ export class SextonClient {
 
   /** Holds, the policy, approvals of purges, and the receipts of finished ones. */
   get guards(): GuardCalls {
-    return new GuardCalls(this.#calls, (options) => this.#requestId(options));
+    return new GuardCalls(
+      this.#calls,
+      (options) => this.#requestId(options),
+      (name, options) => this.listIncarnations(name, options),
+    );
   }
 
   /** Checks and repairs of live streams, and their storage use. */

@@ -168,7 +168,7 @@ export interface ProtoGrpcType {
        * and the size and health of live streams.
        * Any node accepts any call; the leader answers, except where a method says otherwise.
        * StreamService describes the errors common to all calls, and `request_id`. Where a request names a
-       * stream, `incarnation` 0 means the current life (see StreamService), and these errors are
+       * stream, `incarnation` 0 means the only life that fits (see StreamService), and these errors are
        * possible:
        * NOT_FOUND            STREAM_NOT_FOUND
        * FAILED_PRECONDITION  INCARNATION_MISMATCH

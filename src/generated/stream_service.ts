@@ -138,11 +138,20 @@ export interface ProtoGrpcType {
        * new request. The same id with different content is INVALID_ARGUMENT. Without a `request_id`, a
        * call that ended with OUTCOME_UNKNOWN cannot be repeated safely.
        * 
-       * The *current* life of a name is the one that a request without `incarnation` refers to. It is the
+       * The *current* life of a name is the one that GetStream and DeleteStream refer to by default. It is the
        * ACTIVE life, or if there is none, the life that was created, adopted or undeleted last. It does
        * not always have the highest incarnation, because an older life can be undeleted while no other is
        * ACTIVE. When the current life is forgotten, the name alone finds nothing. Older lives that remain
        * can still be listed, and addressed by their incarnation.
+       * 
+       * A name can have several lives with data, for example after a wrong delete, when a writer has
+       * created the name again. Without `incarnation`, HoldStream holds all of them. UndeleteStream,
+       * ReleaseHold and the calls about one purge first find the only life that they can apply to, with a
+       * linearizable read, and then change that life. An `etag` selects the life that has it. If there are
+       * several, nothing changes:
+       * FAILED_PRECONDITION INCARNATION_MISMATCH  metadata `candidates`: the ten newest of them, separated
+       * by commas
+       * A node of version 0.3.0 or older always takes the current life.
        * 
        * `validate_only` (AIP-163): the node makes every check against the current state and proposes
        * nothing. The answer is what the call would have returned, except that a new incarnation is 0, and

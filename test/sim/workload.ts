@@ -178,7 +178,12 @@ export class WorkloadClient {
       if (NOT_PROPOSED.has(error.reason)) return { kind: 'not-done' };
       if (UNKNOWN.has(error.reason)) return { kind: 'unknown' };
       if (error.reason === 'INTERNAL') throw error;
-      return { kind: 'refused', reason: error.reason };
+      const { incarnation } = error.metadata;
+      return {
+        kind: 'refused',
+        reason: error.reason,
+        ...(incarnation && { incarnation: Number(incarnation) }),
+      };
     }
   }
 }

@@ -4,6 +4,8 @@
  */
 import { type Command, Option } from 'commander';
 import { type DurationBounds, parseDuration } from '../duration.js';
+import { variableOf } from '../environment.js';
+import { isFromVariable } from '../target-variables.js';
 import { labelFlag, parseStreamName, timeFlag, wholeNumberFlag } from './parse.js';
 
 const HOUR_MS = 3_600_000;
@@ -15,8 +17,8 @@ export interface StreamSelectionFlags {
   readonly etag?: string;
 }
 
-export const incarnationOption = (): Option =>
-  new Option('--incarnation <number>', 'incarnation of the stream; default: the current one').argParser(
+export const incarnationOption = (byDefault = 'the only one that the command can apply to'): Option =>
+  new Option('--incarnation <number>', `incarnation of the stream; default: ${byDefault}`).argParser(
     wholeNumberFlag(1, Number.MAX_SAFE_INTEGER),
   );
 
@@ -77,7 +79,7 @@ export const timeOption = (flag: string, description: string): Option =>
 
 /**
  * Ends the command unless it names either one stream or, by one of `selectors`, many. `filters` only narrow many. Only the command
- * line counts: a variable that was set for a listing must never turn a command into one for many streams.
+ * line selects many: a variable that was set for a listing must never turn a command into one for many streams.
  */
 export function requireOneOrMany(
   command: Command,
@@ -92,13 +94,20 @@ export function requireOneOrMany(
   if (name === undefined && given(selectors).length === 0) {
     command.error(`error: name a stream, or select many with ${flagsOf(selectors).join(' or ')}`);
   }
-  const [misplaced] = given(
-    name === undefined ? ['incarnation', 'etag', 'requestId', 'wait'] : [...selectors, ...filters],
-  );
-  if (misplaced !== undefined) {
-    command.error(
-      `error: ${misplaced} cannot be used ${name === undefined ? 'without' : 'with'} the name of a stream`,
-    );
+  if (name === undefined) refuseFlags(command, ['incarnation', 'etag', 'requestId', 'wait'], 'without');
+  else refuseFlags(command, [...selectors, ...filters], 'with');
+}
+
+/** Ends the command if a flag or its variable sets one of these options. */
+export function refuseFlags(command: Command, keys: readonly string[], when: 'with' | 'without'): void {
+  for (const option of command.options) {
+    const key = option.attributeName();
+    if (!keys.includes(key)) continue;
+    const text = `cannot be used ${when} the name of a stream`;
+    if (command.getOptionValueSource(key) === 'cli') command.error(`error: ${option.long} ${text}`);
+    // A name has been compared with these two variables already.
+    if (isFromVariable(command, option) && key !== 'tenant' && key !== 'namePrefix')
+      command.error(`error: ${variableOf(option)} is set, and ${option.long} ${text}: unset the variable`);
   }
 }
 

@@ -4,6 +4,7 @@ import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
 import type { CliIo } from '../io.js';
+import { printChange } from '../other-incarnations.js';
 import { asListed, changeEach, confirmMany, previewOf, selectStreams } from '../many-streams.js';
 import { counted } from '../render/cluster.js';
 import {
@@ -20,7 +21,6 @@ import {
   validateOnlyOption,
   writeOptions,
 } from './flags.js';
-import { printStream } from './print-stream.js';
 
 interface ApproveFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
   readonly deletedBy?: string;
@@ -57,7 +57,12 @@ export function addPurgeApprove(purge: Command, io: CliIo, exit: (status: number
         await withClient(io, flags, async (client) => {
           if (name === undefined) return approveMany(io, flags, client);
           const options = { ...writeOptions(flags), validateOnly: flags.validateOnly };
-          printStream(io, flags, await client.guards.approve(selectedStream(name, flags), options));
+          await printChange(
+            io,
+            flags,
+            client,
+            await client.guards.approve(selectedStream(name, flags), options),
+          );
           return EXIT_STATUS.OK;
         }),
       );

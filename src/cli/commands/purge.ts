@@ -8,20 +8,20 @@ import { EXIT_STATUS } from '../../shared/fatal.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
 import { seeHelp } from '../error-advice.js';
 import { tableColumns, type CliIo } from '../io.js';
+import { printChange } from '../other-incarnations.js';
 import { LiveView } from '../render/live.js';
-import { streamDetails } from '../render/cluster.js';
 import { printPages } from '../print-pages.js';
 import { PURGE_COLUMNS, purgeHeader, purgeRow, purgeTable } from '../render/purge.js';
 import { isResumeConfirmed } from '../resume-preview.js';
 import { paintFor } from '../render/style.js';
 import { listFlag } from './parse.js';
-import { printStream } from './print-stream.js';
 import { addPurgeApprove } from './purge-approve.js';
 import { addPurgeHistory } from './purge-history.js';
 import {
   incarnationOption,
   intervalOption,
   limitOption,
+  refuseFlags,
   type RequestIdFlag,
   requestIdOption,
   selectedStream,
@@ -99,7 +99,7 @@ export function addPurge(program: Command, io: CliIo, exit: (status: number) => 
             { ...selectedStream(name, flags), discardNewWrites },
             writeOptions(flags),
           );
-          printStream(io, flags, stream);
+          await printChange(io, flags, client, stream);
         }),
       );
     });
@@ -124,7 +124,9 @@ export function addPurge(program: Command, io: CliIo, exit: (status: number) => 
         async (
           name: string | undefined,
           flags: TargetFlags & { readonly all: boolean; readonly yes?: boolean },
+          command: Command,
         ) => {
+          if (flags.all) refuseFlags(command, ['incarnation'], 'without');
           if ((name === undefined) !== flags.all) {
             io.stderr(
               `error: either name one stream, or use --all to ${verb} the purges of the whole cluster\n${seeHelp(io)}\n`,
@@ -144,9 +146,9 @@ export function addPurge(program: Command, io: CliIo, exit: (status: number) => 
               const answer = await (verb === 'pause'
                 ? client.pausePurges(target, writeOptions(flags))
                 : client.resumePurges(target, writeOptions(flags)));
-              io.stdout(
-                flags.output === 'json' ? `${JSON.stringify(answer, undefined, 2)}\n` : pauseText(answer),
-              );
+              if (answer.stream !== undefined) await printChange(io, flags, client, answer.stream, answer);
+              else if (flags.output === 'json') io.stdout(`${JSON.stringify(answer, undefined, 2)}\n`);
+              else io.stdout(pauseText(answer));
               return EXIT_STATUS.OK;
             }),
           );
@@ -155,8 +157,7 @@ export function addPurge(program: Command, io: CliIo, exit: (status: number) => 
   }
 }
 
-function pauseText({ stream, summary }: PauseAnswer): string {
-  if (stream !== undefined) return streamDetails(stream);
+function pauseText({ summary }: PauseAnswer): string {
   return summary.clusterPaused
     ? "all purges of the cluster are paused; 'sexton purge resume --all' resumes them\n"
     : 'purges of the cluster are resumed\n';

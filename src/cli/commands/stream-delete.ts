@@ -7,8 +7,9 @@ import { addClientOptions, type ClientFlags, withClient } from '../client-option
 import { deletePreview, gracePeriodText } from '../delete-preview.js';
 import { parseDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
+import { printChange } from '../other-incarnations.js';
 import { asListed, changeEach, confirmMany, isYes, previewOf, selectStreams } from '../many-streams.js';
-import { counted, qualifiedName, streamDetails, validatedLine } from '../render/cluster.js';
+import { counted, qualifiedName } from '../render/cluster.js';
 import { printable } from '../../shared/printable.js';
 import { waitForPurge } from '../progress/wait-for-purge.js';
 import {
@@ -45,7 +46,7 @@ export function addStreamDelete(stream: Command, io: CliIo, exit: (status: numbe
         'mark a stream or many as deleted, on a terminal after a question; objects are removed after the grace period',
       ),
   )
-    .addOption(incarnationOption())
+    .addOption(incarnationOption('the current one'))
     .addOption(gracePeriodOption())
     .addOption(etagOption())
     .option('--name-prefix <text>', 'instead of one stream: all whose names start with this text')
@@ -98,9 +99,8 @@ async function run(io: CliIo, name: string, flags: DeleteFlags, client: SextonCl
   let deleted = await client.deleteStream(input, { ...writeOptions(flags), validateOnly });
   if (deleted !== undefined && wait !== undefined && !validateOnly)
     deleted = await waitForPurge(io, client, deleted, { limitMs: wait });
-  const asText = validateOnly ? validatedLine : streamDetails;
-  if (flags.output === 'json') io.stdout(`${JSON.stringify(deleted ?? null, undefined, 2)}\n`);
-  else io.stdout(deleted === undefined ? `there is no stream '${printable(name)}'\n` : asText(deleted));
+  if (deleted !== undefined) await printChange(io, flags, client, deleted);
+  else io.stdout(flags.output === 'json' ? 'null\n' : `there is no stream '${printable(name)}'\n`);
   return EXIT_STATUS.OK;
 }
 

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { invalidArgument } from '../../shared/errors.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
 import type { CliIo } from '../io.js';
+import { printChange } from '../other-incarnations.js';
 import { bytes, counted } from '../render/cluster.js';
 import {
   incarnationOption,
@@ -12,7 +13,6 @@ import {
   type StreamSelectionFlags,
   writeOptions,
 } from './flags.js';
-import { printStream } from './print-stream.js';
 
 interface HoldFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
   readonly reason?: string;
@@ -20,6 +20,7 @@ interface HoldFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
 
 const HOLD_HELP = `
 A held stream cannot be deleted. The grace period of a deleted one stops running, and the deletes of a purge stop.
+The hold covers every incarnation of the name that still has data, also a deleted one whose name is in use again.
 
 Example:
   sexton stream hold web --reason case-2041`;
@@ -29,7 +30,7 @@ export function addStreamHold(stream: Command, io: CliIo, exit: (status: number)
     stream.command('hold <stream>').description('keep a stream and its data until an admin releases it'),
   )
     .option('--reason <text>', 'why it is held; required')
-    .addOption(incarnationOption())
+    .addOption(incarnationOption('all that still have data'))
     .addOption(requestIdOption())
     .addHelpText('after', HOLD_HELP)
     .action(async (name: string, flags: HoldFlags) => {
@@ -41,7 +42,7 @@ export function addStreamHold(stream: Command, io: CliIo, exit: (status: number)
             { ...selectedStream(name, flags), reason },
             writeOptions(flags),
           );
-          printStream(io, flags, held);
+          await printChange(io, flags, client, held);
           if (held.purge?.beginTimeMs === undefined) return;
           const gone = `${counted(held.purge.objectsDeleted, 'object')}, ${bytes(held.purge.bytesDeleted)}`;
           io.stderr(
@@ -57,9 +58,10 @@ export function addStreamHold(stream: Command, io: CliIo, exit: (status: number)
     .action(async (name: string, flags: HoldFlags) => {
       exit(
         await withClient(io, flags, async (client) => {
-          printStream(
+          await printChange(
             io,
             flags,
+            client,
             await client.guards.release(selectedStream(name, flags), writeOptions(flags)),
           );
         }),

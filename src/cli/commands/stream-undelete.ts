@@ -5,6 +5,8 @@ import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
 import type { CliIo } from '../io.js';
+import { othersWithData, printChange } from '../other-incarnations.js';
+import { qualifiedName } from '../render/cluster.js';
 import { asListed, changeEach, selectStreams } from '../many-streams.js';
 import {
   deletedByOption,
@@ -21,7 +23,7 @@ import {
   validateOnlyOption,
   writeOptions,
 } from './flags.js';
-import { printStream } from './print-stream.js';
+import { parseStreamName } from './parse.js';
 
 interface UndeleteFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
   readonly validateOnly: boolean;
@@ -60,12 +62,40 @@ export function addStreamUndelete(stream: Command, io: CliIo, exit: (status: num
       exit(
         await withClient(io, flags, async (client) => {
           if (name === undefined) return undeleteMany(io, flags, client);
-          const options = { ...writeOptions(flags), validateOnly: flags.validateOnly };
-          printStream(io, flags, await client.undeleteStream(selectedStream(name, flags), options));
+          await printChange(io, flags, client, await undeleteOne(name, flags, client));
           return EXIT_STATUS.OK;
         }),
       );
     });
+}
+
+async function undeleteOne(name: string, flags: UndeleteFlags, client: SextonClient): Promise<Stream> {
+  const target = selectedStream(name, flags);
+  try {
+    return await client.undeleteStream(target, { ...writeOptions(flags), validateOnly: flags.validateOnly });
+  } catch (error) {
+    if (!(error instanceof SextonError) || error.reason !== 'STREAM_EXISTS') throw error;
+    const deleted = (await othersWithData(client, parseStreamName(name))).find(
+      ({ state, incarnation }) => state === 'DELETED' && incarnation === (flags.incarnation ?? incarnation),
+    );
+    throw deleted === undefined ? error : nameInUse(error, deleted);
+  }
+}
+
+/** The usual state after a wrong delete. The caller must learn that the deleted data is still on its way to a purge. */
+function nameInUse({ reason, rawMessage, metadata }: SextonError, deleted: Stream): SextonError {
+  const name = qualifiedName(deleted);
+  const target = `${name} --incarnation ${deleted.incarnation}`;
+  const fate =
+    deleted.hold === undefined
+      ? `, and will be purged: 'sexton stream hold ${target} --reason TEXT' keeps its data`
+      : ' and held';
+  return new SextonError(
+    reason,
+    `${rawMessage}. Incarnation ${deleted.incarnation} stays DELETED${fate}. ` +
+      `To restore it, stop the writers, delete the ACTIVE one, and run 'sexton stream undelete ${target}'`,
+    { metadata },
+  );
 }
 
 async function undeleteMany(io: CliIo, flags: UndeleteFlags, client: SextonClient): Promise<number> {

@@ -4,16 +4,17 @@
  */
 import { type Command, Option } from 'commander';
 import { STREAM_STATES } from '../../shared/enum-names.js';
-import type { SextonClient, Stream, StreamPage, WatchItem } from '../../client/index.js';
+import type { SextonClient, Stream, WatchItem } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
 import { seeHelp } from '../error-advice.js';
 import type { CliIo } from '../io.js';
+import { HiddenIncarnations, othersWithData, printChange, printWithOthers } from '../other-incarnations.js';
 import { printPages } from '../print-pages.js';
 import { qualifiedName, STREAM_COLUMNS, streamRow, time } from '../render/cluster.js';
 import { paintFor } from '../render/style.js';
 import { printable } from '../../shared/printable.js';
-import { printStream } from './print-stream.js';
 import { addStreamDelete } from './stream-delete.js';
 import { addStreamHold } from './stream-hold.js';
 import { addStreamUndelete } from './stream-undelete.js';
@@ -43,6 +44,10 @@ interface CreateFlags extends StreamFlags {
   readonly prefixPerLife: boolean;
   readonly wait?: number;
   readonly label: Readonly<Record<string, string>>;
+}
+
+interface GetFlags extends StreamFlags {
+  readonly local: boolean;
 }
 
 interface ListFlags extends ClientFlags {
@@ -110,23 +115,17 @@ export function addStream(program: Command, io: CliIo, exit: (status: number) =>
           };
           const onNote = (note: string): void => io.stderr(`${printable(note)}\n`);
           const create = (): Promise<Stream> => client.createStream(input, { ...writing(flags), onNote });
-          printStream(io, flags, await whenPrefixIsFree(io, wait, create));
+          await printChange(io, flags, client, await whenPrefixIsFree(io, wait, create));
         }),
       );
     });
 
   addClientOptions(stream.command('get <stream>').description('show one stream, even if it is deleted'))
-    .addOption(incarnationOption())
+    .addOption(incarnationOption('the current one'))
     .addOption(localOption())
     .addHelpText('after', '\nExample:\n  sexton stream get web -o json')
-    .action(async (name: string, flags: StreamFlags & { readonly local: boolean }) => {
-      exit(
-        await withClient(io, flags, async (client) => {
-          const consistency = flags.local ? 'local' : 'linearizable';
-          const answer = await client.getStream(selectedStream(name, flags), { consistency });
-          printStream(io, flags, answer.stream);
-        }),
-      );
+    .action(async (name: string, flags: GetFlags) => {
+      exit(await withClient(io, flags, (client) => get(io, name, flags, client)));
     });
 
   addClientOptions(stream.command('list').description('list streams, by tenant and name'))
@@ -177,25 +176,44 @@ export function addStream(program: Command, io: CliIo, exit: (status: number) =>
     });
 }
 
-async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<void> {
-  const input = {
-    namePrefix: flags.namePrefix,
-    showDeleted: flags.all,
-    states: flags.state,
-    held: flags.held,
-    awaitsApproval: flags.awaitsApproval,
-    ...(flags.deletedBy === undefined ? {} : { deletedBy: flags.deletedBy }),
-    ...(flags.tenant === undefined ? {} : { tenant: flags.tenant }),
-  };
-  const consistency = flags.local ? 'local' : 'linearizable';
-  await printPages(io, flags.output, streamsOf(client.listStreamPages(input, { consistency })), {
-    columns: STREAM_COLUMNS,
-    row: streamRow,
-  });
+async function get(io: CliIo, name: string, flags: GetFlags, client: SextonClient): Promise<void> {
+  const options = { consistency: flags.local ? 'local' : 'linearizable' } as const;
+  const target = selectedStream(name, flags);
+  let stream: Stream | undefined;
+  try {
+    ({ stream } = await client.getStream(target, options));
+  } catch (error) {
+    if (!(error instanceof SextonError) || error.reason !== 'STREAM_NOT_FOUND') throw error;
+    // The current incarnation may be forgotten while an older one is still held.
+    if (flags.incarnation === undefined) stream = (await othersWithData(client, target, options)).at(-1);
+    if (stream === undefined) throw error;
+  }
+  printWithOthers(io, flags, stream, await othersWithData(client, stream, options));
 }
 
-async function* streamsOf(pages: AsyncIterable<StreamPage>): AsyncGenerator<readonly Stream[]> {
-  for await (const { streams } of pages) yield streams;
+async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<void> {
+  const { namePrefix, held, awaitsApproval, deletedBy, tenant } = flags;
+  const hasGuardFilter = held || awaitsApproval || deletedBy !== undefined;
+  const byDefault = flags.all || hasGuardFilter ? STREAM_STATES : (['ACTIVE'] as const);
+  const shown: readonly Stream['state'][] = flags.state.length > 0 ? flags.state : byDefault;
+  const showsAll = shown === STREAM_STATES;
+  const input = {
+    namePrefix,
+    showDeleted: flags.all,
+    // The same listing also brings the other states that have data, for the note.
+    states: showsAll ? [] : STREAM_STATES.filter((state) => state !== 'PURGED' || shown.includes(state)),
+    held,
+    awaitsApproval,
+    ...(deletedBy === undefined ? {} : { deletedBy }),
+    ...(tenant === undefined ? {} : { tenant }),
+  };
+  const pages = client.listStreamPages(input, { consistency: flags.local ? 'local' : 'linearizable' });
+  const hidden = new HiddenIncarnations(({ state }) => showsAll || shown.includes(state));
+  async function* shownPages(): AsyncGenerator<readonly Stream[]> {
+    for await (const { streams } of pages) yield hidden.shownOf(streams);
+  }
+  await printPages(io, flags.output, shownPages(), { columns: STREAM_COLUMNS, row: streamRow });
+  if (hidden.note() !== '') io.stderr(hidden.note());
 }
 
 async function watch(io: CliIo, flags: WatchFlags, client: SextonClient): Promise<void> {

@@ -62,7 +62,8 @@ async function run(
   const named = name === undefined ? undefined : parseStreamName(name);
   const stream = named && { ...named, tenant: named.tenant || (tenant ?? '') };
   // A misspelt name is an error, and not a stream without a size.
-  if (stream !== undefined) await client.getStream(stream);
+  if (stream !== undefined && (await client.listIncarnations(stream)).length === 0)
+    await client.getStream(stream);
   if (flags.scan) await scanAndWait(io, client);
   const ofTenant = tenant === undefined ? {} : { tenant };
   const order = USAGE_ORDERS.find((each) => each.toLowerCase() === flags.sort) ?? 'SIZE';

@@ -27,7 +27,10 @@ export interface StreamName {
 
 /** One incarnation of a stream. */
 export interface StreamSelector extends StreamName {
-  /** One incarnation of the name. Default: the current one. */
+  /**
+   * One incarnation of the name. Default: the current one for a read or a delete, and all that have data for a hold. Any other
+   * change takes the only one that it can apply to, or fails with INCARNATION_MISMATCH and the metadata `candidates`.
+   */
   readonly incarnation?: number;
 }
 

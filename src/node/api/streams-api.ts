@@ -14,6 +14,8 @@ export interface ListStreamsQuery {
   /** Undefined = every tenant. */
   readonly tenant: string | undefined;
   readonly namePrefix: string;
+  /** With a tenant: only the incarnations of the name `namePrefix`. */
+  readonly isWholeName?: boolean;
   /** Empty = no filter. */
   readonly states: readonly StreamState[];
   /** A further filter. Default: none. */

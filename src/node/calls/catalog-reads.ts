@@ -15,7 +15,7 @@ import {
   streamListRange,
 } from '../../catalog/keys.js';
 import { prefixesBelow, readPrefix } from '../../catalog/prefix-queries.js';
-import { decodeEvent, decodeStream, readStream, readSummary } from '../../catalog/queries.js';
+import { decodeEvent, decodeStream, readCurrent, readStream, readSummary } from '../../catalog/queries.js';
 import type { CatalogReader, Incarnation, Revision, StreamEvent, StreamRecord } from '../../catalog/types.js';
 import { SextonError } from '../../shared/errors.js';
 import { asRevision } from '../../shared/ids.js';
@@ -64,9 +64,16 @@ interface Scanned {
   readonly next: Uint8Array | undefined;
 }
 
+export interface Incarnations {
+  readonly streams: readonly StreamRecord[];
+  readonly current: StreamRecord | undefined;
+}
+
 export class CatalogReads {
   readonly #storage: Storage;
   readonly #lists = new Semaphore(LISTS);
+  /** Separate from the lists, so that no number of readers can delay a hold. */
+  readonly #lookUps = new Semaphore(LISTS);
   /** The answers of {@link get} since the last entry was applied. Many ingest nodes ask for the same streams, and entries are rare. */
   #found = { appliedIndex: 0, reads: new Map<string, StreamRead>() };
 
@@ -114,6 +121,28 @@ export class CatalogReads {
       ...(await this.#scan(view, streamScan(query))),
       revision: asRevision(view.appliedIndex),
     }));
+  }
+
+  /** The first `countMax` incarnations of a name that match, oldest first, and its current one. All belong to one revision. */
+  incarnations(
+    { tenant, name }: Omit<StreamSelector, 'incarnation'>,
+    countMax: number,
+    select?: (record: StreamRecord) => boolean,
+  ): Promise<Incarnations> {
+    return this.#lookUps.run('look-ups by name', () =>
+      this.#view(async (view) => {
+        const streams: StreamRecord[] = [];
+        let after: Uint8Array | undefined;
+        do {
+          const pageSize = countMax - streams.length;
+          const query = { tenant, namePrefix: name, isWholeName: true, states: [], pageSize, after, select };
+          const found = await this.#scan(view, streamScan(query));
+          streams.push(...found.streams);
+          after = found.next;
+        } while (after !== undefined && streams.length < countMax);
+        return { streams, current: readCurrent(view, tenant, name) };
+      }),
+    );
   }
 
   purges({ tenant, pageSize, from, withPurged, select }: PurgeListQuery): Promise<PurgeListPage> {
@@ -232,6 +261,7 @@ function queuedIncarnation(key: Uint8Array): Incarnation {
 function streamScan({
   tenant,
   namePrefix,
+  isWholeName,
   states,
   after,
   pageSize,
@@ -239,7 +269,8 @@ function streamScan({
   select,
 }: ListStreamsQuery): Scan {
   return {
-    range: streamListRange({ tenant, namePrefix, after }),
+    // In a key, a zero byte ends the name.
+    range: streamListRange({ tenant, namePrefix: isWholeName ? `${namePrefix}\0` : namePrefix, after }),
     pageSize,
     bytesMax,
     incarnationOf: (key) =>

@@ -1,8 +1,9 @@
 /** Changes of the catalog, as calls: checked before they are proposed, answered once they are applied here. */
 import { forAgreedLevel, isGuardCommand, withoutPrincipal } from '../../catalog/agreed-command.js';
 import { encodeCommand } from '../../catalog/codec.js';
-import { hasFeature } from '../../catalog/feature-level.js';
+import { hasFeature, readFeatureLevel } from '../../catalog/feature-level.js';
 import { levelOf } from '../../catalog/features.js';
+import { needsChoice } from '../../catalog/incarnations.js';
 import { readMeta } from '../../catalog/queries.js';
 import { amendmentsNotEnabled, guardsNotEnabled } from '../../catalog/refusals.js';
 import type { Command, StreamRecord } from '../../catalog/types.js';
@@ -19,6 +20,7 @@ import type { Proposals } from '../driver/proposals.js';
 import type { Reads } from '../driver/reads.js';
 import { refusalError } from '../driver/refusals.js';
 import type { FeatureLevels } from '../monitoring/feature-levels.js';
+import { type ByNameDeps, proposeByName, withIncarnation } from './by-name.js';
 import type { CatalogReads } from './catalog-reads.js';
 import type { WatchHub } from './watch-hub.js';
 
@@ -58,6 +60,12 @@ export class CommandCalls implements CommandsApi {
     if (command.kind === 'amendReceipt') await this.#requireAmendments(options);
     // A node that is behind must not leave out the role: the others may have a policy already.
     if ('isNotAdmin' in command && !this.#hasGuards()) await this.readable('linearizable', options);
+    if (!needsChoice(command)) return this.#submit(command, options);
+    this.#checked(command);
+    return proposeByName(this.#byName(options), command, options);
+  }
+
+  async #submit(command: Command, options: ProposeOptions): Promise<ProposeResult> {
     const { proposals, driver } = this.running();
     const { metrics } = this.#deps;
     const commandBytes = this.#checked(this.#forAgreedLevel(command));
@@ -81,9 +89,10 @@ export class CommandCalls implements CommandsApi {
 
   async validate(command: Command, context: CallContext): Promise<StreamRecord | undefined> {
     this.#checked(command);
-    await this.readable('linearizable', context);
+    const reads = await this.readable('linearizable', context);
+    const chosen = needsChoice(command) ? await withIncarnation(reads, command) : command;
     const { catalogReads, clusterClock } = this.running();
-    const result = validateAgainst(catalogReads.current, command, clusterClock.wallMs());
+    const result = validateAgainst(catalogReads.current, chosen, clusterClock.wallMs());
     if (!result.ok) throw refusalError(result.refusal);
     return result.stream;
   }
@@ -97,6 +106,18 @@ export class CommandCalls implements CommandsApi {
     const { catalogReads, reads } = this.running();
     if (consistency === 'linearizable') await reads.read(callTimeoutMs(this.#deps.options, context));
     return catalogReads;
+  }
+
+  #byName(options: ProposeOptions): ByNameDeps {
+    const { span, deadlineMs, signal } = options;
+    const level = readFeatureLevel(this.running().catalogReads.current)?.level;
+    return {
+      read: () => this.readable('linearizable', options),
+      submit: (command, requestId) => this.#submit(command, { span, deadlineMs, signal, requestId }),
+      // Programs that make no choice know no level above that of the guards. Without an agreed level, the cluster is new or comes
+      // from the first release, which never runs beside later ones.
+      mayHaveOlderMembers: level !== undefined && level <= levelOf('guards'),
+    };
   }
 
   /** The catalog shows a new level up to a tick before `featureLevels` does. */

@@ -66,7 +66,11 @@ export function streamService(deps: StreamServiceDeps): UntypedServiceImplementa
     ),
     HoldStream: calls.unary<HoldStreamRequest__Output, HoldStreamResponse>(
       'StreamService/HoldStream',
-      async (request, call) => answerWith(await write(streams, fromHoldStream(request), call)),
+      async (request, call) => {
+        const hold = fromHoldStream(request);
+        const allIncarnations = hold.command.incarnation === undefined;
+        return { ...answerWith(await write(streams, hold, call)), allIncarnations };
+      },
     ),
     ReleaseHold: calls.unary<ReleaseHoldRequest__Output, ReleaseHoldResponse>(
       'StreamService/ReleaseHold',

@@ -1,7 +1,9 @@
 /** Changes of the fake catalog. */
+import { needsChoice } from '../../../src/catalog/incarnations.js';
 import type { Command, StreamRecord } from '../../../src/catalog/types.js';
 import { validateAgainst } from '../../../src/catalog/validate-against.js';
 import type { CallContext, CommandsApi, ProposeOptions, ProposeResult } from '../../../src/node/api/calls.js';
+import { type ByNameDeps, proposeByName, withIncarnation } from '../../../src/node/calls/by-name.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import { contextOf, type FakeNodeState } from './state.js';
 
@@ -13,13 +15,22 @@ export class FakeCommands implements CommandsApi {
   }
 
   propose(command: Command, options: ProposeOptions): Promise<ProposeResult> {
-    return this.node.propose(command, options);
+    if (!needsChoice(command)) return this.node.propose(command, options);
+    this.node.check(command);
+    const { signal, deadlineMs, span } = options;
+    const deps: ByNameDeps = {
+      read: () => Promise.resolve(this.node.reads),
+      submit: (chosen, requestId) => this.node.propose(chosen, { signal, deadlineMs, span, requestId }),
+      mayHaveOlderMembers: false,
+    };
+    return proposeByName(deps, command, options);
   }
 
   async validate(command: Command, context: CallContext): Promise<StreamRecord | undefined> {
     this.node.note('validate', { command, ...contextOf(context) });
     this.node.check(command);
-    const result = validateAgainst(this.node.catalog, command, this.node.clock.wallMs());
+    const chosen = needsChoice(command) ? await withIncarnation(this.node.reads, command) : command;
+    const result = validateAgainst(this.node.catalog, chosen, this.node.clock.wallMs());
     if (result.ok) return result.stream;
     throw new SextonError(result.refusal.reason, result.refusal.message, {
       metadata: result.refusal.metadata,

@@ -6,7 +6,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { CommandResult } from '../../../src/catalog/types.js';
-import { readStream, readStreamByIncarnation } from '../../../src/catalog/queries.js';
+import { candidatesFor, needsChoice } from '../../../src/catalog/incarnations.js';
+import { readCurrent, readStream, readStreamByIncarnation } from '../../../src/catalog/queries.js';
 import {
   create,
   markDeleted,
@@ -101,6 +102,17 @@ function record(actions: readonly Action[], withUnknown: boolean): StreamCall[] 
     }
     const prefix = each.ownPrefix ? { prefix: `own/${NAME}/` } : {};
     const allowMissing = each.allowMissing ? { allowMissing: true } : {};
+    const byName = undelete(NAME, { ...named, ...condition });
+    let chosen = {};
+    if (each.kind === 'undelete' && needsChoice(byName)) {
+      const all = incarnations.flatMap((one) => readStreamByIncarnation(catalog.store, one) ?? []);
+      const [only, second] = candidatesFor(byName, all, readCurrent(catalog.store, '', NAME));
+      if (second !== undefined) {
+        answered({ kind: 'undelete', ...condition }, { kind: 'refused', reason: 'INCARNATION_MISMATCH' }, at);
+        return;
+      }
+      chosen = { incarnation: only?.incarnation };
+    }
     const [command, input] =
       each.kind === 'create'
         ? [create(NAME, prefix), { kind: 'create' as const, ...prefix }]
@@ -110,7 +122,7 @@ function record(actions: readonly Action[], withUnknown: boolean): StreamCall[] 
               { kind: 'delete' as const, ...named, ...condition, ...allowMissing },
             ]
           : [
-              undelete(NAME, { ...named, ...condition }),
+              { ...byName, ...chosen },
               { kind: 'undelete' as const, ...named, ...condition },
             ];
     const requestId = `${REQUEST}${String(step).padStart(12, '0')}`;

@@ -296,7 +296,7 @@ describe('rejected', () => {
     expect(streams).toBe(2);
     expect(violations.map(({ name }) => name)).toEqual(['orders']);
     expect(violations[0]?.counterexample.text).toMatchInlineSnapshot(`
-      "3 of 7 operations cannot be put in any order:
+      "3 of 8 operations cannot be put in any order:
         at-0  create -> done, incarnation 5            |-|           [0, 1]
         at-2  delete -> done, incarnation 5                |--|      [2, 3]
         at-6  get -> incarnation 5 ACTIVE, revision 5           |-|  [6, 7]

@@ -25,8 +25,8 @@ export type StreamCallOutcome =
     }
   /** A delete with `allowMissing` that found no stream. */
   | { readonly kind: 'nothing' }
-  /** The catalog refused the call: STREAM_EXISTS, STREAM_NOT_FOUND, PURGE_STARTED, … */
-  | { readonly kind: 'refused'; readonly reason: string }
+  /** The catalog refused the call: STREAM_EXISTS, STREAM_NOT_FOUND, PURGE_STARTED, … `incarnation`: from the metadata. */
+  | { readonly kind: 'refused'; readonly reason: string; readonly incarnation?: number }
   /** A write that may have been done, or may still be; a read that failed. */
   | { readonly kind: 'unknown' }
   /** Certainly not proposed: NO_LEADER, UNREACHABLE, TOO_MANY_REQUESTS, … */
@@ -96,8 +96,30 @@ export function streamOperations(calls: readonly StreamCall[]): StreamOperation[
   return calls.flatMap(operationsOf);
 }
 
-function operationsOf({ client, input, outcome, callAt, returnAt }: StreamCall): StreamOperation[] {
-  const base = { client, input, callAt, returnAt };
+/** An undelete by name is a read that chooses a life, and then a change of that life. */
+function operationsOf(call: StreamCall): StreamOperation[] {
+  const { client, input, outcome, callAt, returnAt } = call;
+  const isByName = input.kind === 'undelete' && !input.incarnation && !input.ifRevision;
+  const namesLife =
+    outcome.kind === 'stream' ||
+    (outcome.kind === 'refused' && ['STREAM_NOT_DELETED', 'PURGE_STARTED'].includes(outcome.reason));
+  const incarnation = isByName && namesLife ? outcome.incarnation : undefined;
+  if (incarnation === undefined) return stepsOf(call, {});
+  const choice: StreamOperation = {
+    client,
+    input: { kind: 'choose' },
+    output: { kind: 'done', incarnation },
+    callAt,
+    returnAt,
+  };
+  return [choice, ...stepsOf({ ...call, input: { kind: 'undelete', incarnation } }, { after: choice })];
+}
+
+function stepsOf(
+  { client, input, outcome, callAt, returnAt }: StreamCall,
+  order: Pick<StreamOperation, 'after'>,
+): StreamOperation[] {
+  const base = { client, input, callAt, returnAt, ...order };
   switch (outcome.kind) {
     case 'not-done':
       return [];

@@ -27,7 +27,9 @@ export type StreamInput =
       readonly ifRevision?: number;
       readonly allowMissing?: boolean;
     }
-  | { readonly kind: 'undelete'; readonly incarnation?: number; readonly ifRevision?: number };
+  | { readonly kind: 'undelete'; readonly incarnation?: number; readonly ifRevision?: number }
+  /** The first half of an undelete by name: a read that finds no DELETED life except the one of its answer. */
+  | { readonly kind: 'choose' };
 
 export type StreamOutput =
   /** A read: the record. */
@@ -105,9 +107,11 @@ export function streamModel(
           return stepDelete(state, input, output, forgets);
         case 'undelete':
           return stepUndelete(state, input, output, forgets);
+        case 'choose':
+          return output?.kind === 'done' ? stepChoose(state, output.incarnation) : NONE;
       }
     },
-    isRead: ({ kind }) => kind === 'get',
+    isRead: ({ kind }) => kind === 'get' || kind === 'choose',
     key: ({ lives, current, floor }) =>
       `${floor},${current};${lives
         .map(
@@ -228,7 +232,7 @@ function stepDelete(
   }
   if (output?.kind === 'refused') {
     const { reason } = output;
-    if (reason === 'ETAG_MISMATCH') return etagMismatches(state, wanted, input.ifRevision ?? 0);
+    if (reason === 'ETAG_MISMATCH') return etagMismatches(livesOf(state, wanted), input.ifRevision ?? 0);
     if (reason === 'STREAM_NOT_FOUND') {
       return input.allowMissing === true ? NONE : missing(state, wanted, reason, forgets);
     }
@@ -275,6 +279,16 @@ function toDelete(
   });
 }
 
+function stepChoose(state: StreamModelState, incarnation: number): States {
+  return livesOf(state, incarnation).map(([chosen, each]) => ({
+    ...each,
+    lives: each.lives.map((life, at) =>
+      at === chosen || life.state !== 'DELETED' ? life : advance(life, 'DRAINING'),
+    ),
+  }));
+}
+
+/** Without an incarnation it is an undelete by name whose answer does not say which life was chosen. */
 function stepUndelete(
   state: StreamModelState,
   input: Extract<StreamInput, { kind: 'undelete' }>,
@@ -282,13 +296,19 @@ function stepUndelete(
   forgets: boolean,
 ): States {
   const wanted = input.incarnation ?? 0;
+  const lives = wanted === 0 ? everyLife(state) : livesOf(state, wanted);
   if (output?.kind === 'refused') {
     const { reason } = output;
-    if (reason === 'ETAG_MISMATCH') return etagMismatches(state, wanted, input.ifRevision ?? 0);
+    if (reason === 'ETAG_MISMATCH') return etagMismatches(lives, input.ifRevision ?? 0);
+    if (reason === 'INCARNATION_MISMATCH' && wanted === 0) {
+      const isAmbiguous = state.lives.filter((life) => life.state === 'DELETED').length > 1;
+      // Or the chosen life was forgotten before the change.
+      return isAmbiguous || (forgets && state.lives.length > 1) ? [state] : NONE;
+    }
     if (reason === 'STREAM_NOT_FOUND' || reason === 'INCARNATION_MISMATCH') {
       return missing(state, wanted, reason, forgets);
     }
-    return livesOf(state, wanted).flatMap(([at, before]) =>
+    return lives.flatMap(([at, before]) =>
       withRevision(before, at, input.ifRevision ?? 0).flatMap((each): States => {
         const life = each.lives[at];
         if (life === undefined) return [];
@@ -306,7 +326,7 @@ function stepUndelete(
     );
   }
   if (output !== undefined && output.kind !== 'done') return NONE;
-  return livesOf(state, wanted).flatMap(([at, before]) => {
+  return lives.flatMap(([at, before]) => {
     const settled = output === undefined ? before : settle(before, at, output.incarnation);
     if (settled === undefined) return [];
     if (at !== settled.current && settled.lives[settled.current]?.state === 'ACTIVE') return [];
@@ -330,6 +350,10 @@ function livesOf(
     const settled = settle(state, at, wanted);
     return settled === undefined ? [] : [[at, settled] as const];
   });
+}
+
+function everyLife(state: StreamModelState): ReturnType<typeof livesOf> {
+  return state.lives.flatMap((life, at) => (life.state === 'FORGOTTEN' ? [] : [[at, state] as const]));
 }
 
 /** The same state, knowing that the life at `at` has this incarnation; undefined when it has another. */
@@ -376,9 +400,9 @@ function forget(state: StreamModelState, at: number): StreamModelState | undefin
 }
 
 /** A life whose revision is not `ifRevision`, or no longer. */
-function etagMismatches(state: StreamModelState, wanted: number, ifRevision: number): States {
+function etagMismatches(lives: ReturnType<typeof livesOf>, ifRevision: number): States {
   if (ifRevision === 0) return NONE;
-  return livesOf(state, wanted).flatMap(([at, before]): States => {
+  return lives.flatMap(([at, before]): States => {
     const life = before.lives[at];
     if (life === undefined) return [];
     if (life.revision !== ifRevision) return [before];

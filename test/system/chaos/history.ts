@@ -76,7 +76,9 @@ export class History {
   #outcomeOf(error: unknown, input: StreamInput): StreamCallOutcome {
     if (!(error instanceof SextonError)) throw error;
     const { reason } = error;
-    if (RULES.has(reason)) return { kind: 'refused', reason };
+    const { incarnation } = error.metadata;
+    if (RULES.has(reason))
+      return { kind: 'refused', reason, ...(incarnation && { incarnation: Number(incarnation) }) };
     if (NOT_DONE.has(reason)) return { kind: 'not-done' };
     if (reason === 'OUTCOME_UNKNOWN') return { kind: 'unknown' };
     if (input.kind !== 'get' || reason !== 'DEADLINE_EXCEEDED') {

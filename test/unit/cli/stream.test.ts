@@ -124,7 +124,8 @@ describe('stream', () => {
       tenant: '',
       allTenants: false,
       showDeleted: true,
-      states: ['STREAM_STATE_ACTIVE', 'STREAM_STATE_DELETED'],
+      // The list does not show the last state, and asks for it only to find other incarnations with data.
+      states: ['STREAM_STATE_ACTIVE', 'STREAM_STATE_DELETED', 'STREAM_STATE_PURGING'],
     });
     expect(`\n${stdout}`).toMatchInlineSnapshot(`
       "
@@ -185,6 +186,7 @@ describe('stream', () => {
       const [node] = (await cluster(1)) as [ScriptedNode];
       const violations = [{ field: 'name', description: 'is odd' }];
       node.on('GetStream', () => refuse(reason, reason === 'INVALID_ARGUMENT' ? { violations } : {}));
+      node.on('ListStreams', () => ({}));
       const { status, stdout, stderr } = await ask([node], ['stream', 'get', 'x']);
       expect([status, stdout]).toEqual([expected, '']);
       expect(stderr).toMatch(new RegExp(`^error: \\[${reason}\\] the fake says`));

@@ -12,7 +12,7 @@ export interface HoldStreamRequest {
    */
   'name'?: (string);
   /**
-   * 0: the current life.
+   * 0: every life that is not PURGED. A life that begins after the call is not held.
    */
   'incarnation'?: (number | string | Long);
   /**
@@ -33,7 +33,7 @@ export interface HoldStreamRequest__Output {
    */
   'name': (string);
   /**
-   * 0: the current life.
+   * 0: every life that is not PURGED. A life that begins after the call is not held.
    */
   'incarnation': (number);
   /**

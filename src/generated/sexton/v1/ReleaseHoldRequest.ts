@@ -12,7 +12,7 @@ export interface ReleaseHoldRequest {
    */
   'name'?: (string);
   /**
-   * 0: the current life.
+   * 0: the only life that is held.
    */
   'incarnation'?: (number | string | Long);
   'requestId'?: (string);
@@ -29,7 +29,7 @@ export interface ReleaseHoldRequest__Output {
    */
   'name': (string);
   /**
-   * 0: the current life.
+   * 0: the only life that is held.
    */
   'incarnation': (number);
   'requestId': (string);

@@ -40,7 +40,7 @@ import type { StartScanResponse as _sexton_v1_StartScanResponse, StartScanRespon
  * and the size and health of live streams.
  * Any node accepts any call; the leader answers, except where a method says otherwise.
  * StreamService describes the errors common to all calls, and `request_id`. Where a request names a
- * stream, `incarnation` 0 means the current life (see StreamService), and these errors are
+ * stream, `incarnation` 0 means the only life that fits (see StreamService), and these errors are
  * possible:
  * NOT_FOUND            STREAM_NOT_FOUND
  * FAILED_PRECONDITION  INCARNATION_MISMATCH
@@ -419,7 +419,7 @@ export interface StorageServiceClient extends grpc.Client {
  * and the size and health of live streams.
  * Any node accepts any call; the leader answers, except where a method says otherwise.
  * StreamService describes the errors common to all calls, and `request_id`. Where a request names a
- * stream, `incarnation` 0 means the current life (see StreamService), and these errors are
+ * stream, `incarnation` 0 means the only life that fits (see StreamService), and these errors are
  * possible:
  * NOT_FOUND            STREAM_NOT_FOUND
  * FAILED_PRECONDITION  INCARNATION_MISMATCH

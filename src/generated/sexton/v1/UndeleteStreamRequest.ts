@@ -12,7 +12,7 @@ export interface UndeleteStreamRequest {
    */
   'name'?: (string);
   /**
-   * 0: the current life.
+   * 0: the only life that is DELETED.
    */
   'incarnation'?: (number | string | Long);
   /**
@@ -33,7 +33,7 @@ export interface UndeleteStreamRequest__Output {
    */
   'name': (string);
   /**
-   * 0: the current life.
+   * 0: the only life that is DELETED.
    */
   'incarnation': (number);
   /**

@@ -1,0 +1,231 @@
+/** Commands with only a name, on the real catalog. A test can change the catalog between the node's read and its proposal. */
+import { beforeEach, describe, expect, it } from 'vitest';
+import { needsChoice } from '../../../src/catalog/incarnations.js';
+import { readStreamByIncarnation } from '../../../src/catalog/queries.js';
+import type { Command, StreamRecord } from '../../../src/catalog/types.js';
+import type { ProposeResult } from '../../../src/node/api/calls.js';
+import { type ByNameDeps, proposeByName } from '../../../src/node/calls/by-name.js';
+import { assert } from '../../../src/shared/assert.js';
+import { SextonError } from '../../../src/shared/errors.js';
+import { FakeReplica } from '../../support/fake-node/replica.js';
+import {
+  adopt,
+  approve,
+  beginDrain,
+  beginPurge,
+  create,
+  forget,
+  hold,
+  markDeleted,
+  markPurged,
+  pause,
+  progress,
+  release,
+  retryPurge,
+  setPolicy,
+  undelete,
+  uuid,
+} from '../catalog/support/memory-catalog.js';
+
+let replica: FakeReplica;
+/** Each runs before one proposal. */
+let interruptions: (() => unknown)[];
+
+beforeEach(() => {
+  replica = new FakeReplica();
+  replica.raiseFeatureLevel();
+  interruptions = [];
+});
+
+function call(command: Command, requestId?: string, mayHaveOlderMembers = false): Promise<ProposeResult> {
+  assert(needsChoice(command), 'the command has only a name');
+  const deps: ByNameDeps = {
+    read: () => Promise.resolve(replica.reads),
+    submit: async (chosen, id) => {
+      await interruptions.shift()?.();
+      return replica.apply(chosen, id);
+    },
+    mayHaveOlderMembers,
+  };
+  return proposeByName(deps, command, {
+    requestId,
+    deadlineMs: Infinity,
+    signal: new AbortController().signal,
+  });
+}
+
+const STEPS = ['ACTIVE', 'DELETED', 'PURGING', 'PURGED', 'FORGOTTEN'] as const;
+type Step = (typeof STEPS)[number];
+
+/** A new incarnation of `web`. */
+function life(step: Step, name = 'web'): number {
+  const { incarnation } = replica.apply(create(name)).stream!;
+  const moves = [
+    () => replica.apply(markDeleted(name)),
+    () => replica.apply(beginPurge(incarnation, replica.apply(beginDrain(incarnation)).index)),
+    () => replica.apply(markPurged(incarnation)),
+    () => replica.apply(forget(incarnation)),
+  ];
+  for (const move of moves.slice(0, STEPS.indexOf(step))) move();
+  return incarnation;
+}
+
+const record = (incarnation: number): StreamRecord => readStreamByIncarnation(replica.catalog, incarnation)!;
+const areHeld = (...lives: number[]): boolean[] => lives.map((each) => record(each).hold !== undefined);
+const changedBy = async (command: Command, requestId?: string): Promise<number | undefined> =>
+  (await call(command, requestId)).stream?.incarnation;
+const ambiguous = (...lives: number[]) => ({
+  reason: 'INCARNATION_MISMATCH',
+  metadata: { candidates: lives.join(',') },
+});
+
+describe.each([false, true])('a hold by name, with older members: %s', (isUpgrading) => {
+  const holdWeb = (requestId?: string) => call(hold('web'), requestId, isUpgrading);
+
+  it('covers every incarnation with data, and no longer name', async () => {
+    const lives = [life('PURGED'), life('PURGING'), life('DELETED'), life('ACTIVE'), life('ACTIVE', 'web2')];
+    expect((await holdWeb()).stream?.incarnation).toBe(lives[3]);
+    expect(areHeld(...lives)).toEqual([false, true, true, true, false]);
+  });
+
+  it.each(['PURGED', 'FORGOTTEN'] as const)(
+    'finds the data behind a current incarnation that is %s',
+    async (step) => {
+      const old = life('DELETED');
+      life(step);
+      expect((await holdWeb()).stream).toMatchObject({ incarnation: old, hold: { reason: 'case 17' } });
+    },
+  );
+
+  it('covers incarnations that appear after its read', async () => {
+    const lives = [life('ACTIVE')];
+    interruptions.push(() => {
+      replica.apply(markDeleted('web'));
+      lives.push(life('DELETED'), life('ACTIVE'));
+    });
+    await holdWeb(uuid(1));
+    expect(areHeld(...lives)).toEqual([true, true, true]);
+  });
+
+  it('holds the others if one is purged after its read, and is refused if none is left', async () => {
+    const [purging, active, alone] = [life('PURGING'), life('ACTIVE'), life('PURGING', 'api')];
+    interruptions.push(() => replica.apply(markPurged(purging)));
+    await holdWeb();
+    expect(areHeld(active)).toEqual([true]);
+    interruptions.push(() => replica.apply(markPurged(alone)));
+    await expect(call(hold('api'), undefined, isUpgrading)).rejects.toMatchObject({
+      reason: 'PURGE_STARTED',
+    });
+  });
+
+  it('has an unknown outcome if it is interrupted, and its repetition finishes it', async () => {
+    const lives = [life('DELETED'), life('ACTIVE')];
+    interruptions.push(() => Promise.reject(new SextonError('NO_LEADER', 'an election')));
+    await expect(holdWeb(uuid(1))).rejects.toMatchObject({ reason: 'OUTCOME_UNKNOWN' });
+    expect(areHeld(...lives)).toEqual([false, true]);
+    await holdWeb(uuid(1));
+    expect(areHeld(...lives)).toEqual([true, true]);
+  });
+
+  it('changes nothing when it is repeated after a release', async () => {
+    const old = life('DELETED');
+    await holdWeb(uuid(1));
+    await call(release('web'));
+    const next = life('ACTIVE');
+    expect((await holdWeb(uuid(1))).stream?.incarnation).toBe(old);
+    expect(areHeld(old, next)).toEqual([false, false]);
+  });
+});
+
+it('a hold covers more incarnations than one round takes', async () => {
+  const lives = Array.from({ length: 501 }, () => life('DELETED'));
+  await call(hold('web'));
+  expect(areHeld(...lives)).not.toContain(false);
+});
+
+describe('any other command by name', () => {
+  it('takes the only incarnation that it can apply to', async () => {
+    replica.apply(setPolicy({ purgesPerHourMax: 2 }));
+    life('PURGED');
+    const [blocked, waiting] = [life('PURGING'), life('DELETED'), life('ACTIVE')];
+    replica.apply(progress(blocked, { phase: 'BLOCKED', blockedReason: 'ACCESS_DENIED' }));
+    replica.apply(hold('web', { incarnation: waiting }));
+    replica.apply(pause('web', true, blocked));
+    expect(await changedBy(retryPurge('web'))).toBe(blocked);
+    expect(await changedBy(pause('web', false))).toBe(blocked);
+    expect(await changedBy(approve('web'))).toBe(waiting);
+    expect(await changedBy(release('web'))).toBe(waiting);
+    await expect(call(undelete('web'))).rejects.toMatchObject({ reason: 'STREAM_EXISTS' });
+  });
+
+  it('pauses a purge rather than a sweep, also for a second time', async () => {
+    replica.apply(markPurged(life('PURGING'), { nextSweepTimeMs: 1 }));
+    const [deleted] = [life('DELETED'), life('ACTIVE')];
+    expect(await changedBy(pause('web', true))).toBe(deleted);
+    expect(await call(pause('web', true))).toMatchObject({
+      changed: false,
+      stream: { incarnation: deleted },
+    });
+  });
+
+  it.each<[Command, Step, (incarnation: number) => Command | undefined]>([
+    [undelete('web'), 'DELETED', () => undefined],
+    [approve('web'), 'DELETED', () => undefined],
+    [pause('web', true), 'DELETED', () => undefined],
+    [retryPurge('web', { discardNewWrites: true }), 'PURGING', () => undefined],
+    [pause('web', false), 'DELETED', (incarnation) => pause('web', true, incarnation)],
+    [release('web'), 'DELETED', (incarnation) => hold('web', { incarnation })],
+  ])('$kind refuses to choose between two, and lists them', async (command, step, prepare) => {
+    const lives = [life(step), life(step)];
+    for (const each of lives.flatMap((one) => prepare(one) ?? [])) replica.apply(each);
+    const before = lives.map(record);
+    await expect(call(command, uuid(1))).rejects.toMatchObject(ambiguous(...lives));
+    expect(lives.map(record)).toEqual(before);
+  });
+
+  it('takes the incarnation that has the etag', async () => {
+    const [old] = [life('DELETED'), life('DELETED')];
+    expect(await changedBy(undelete('web', { ifRevision: record(old).revision }))).toBe(old);
+  });
+
+  it('keeps its choice if residue is adopted after its read', async () => {
+    const stream = life('DELETED');
+    interruptions.push(() => replica.apply(adopt('web', { prefix: 'web/0/', state: 'DELETED' })));
+    expect(await changedBy(undelete('web'))).toBe(stream);
+  });
+});
+
+describe('a request id', () => {
+  it('repeats the first choice, although another incarnation is the only candidate now', async () => {
+    const first = life('DELETED');
+    await call(pause('web', true), uuid(1));
+    const second = life('DELETED');
+    expect(await changedBy(pause('web', true), uuid(1))).toBe(first);
+    expect(record(second).purge.paused).toBe(false);
+    await expect(call(pause('web', false), uuid(1))).rejects.toMatchObject({ reason: 'INVALID_ARGUMENT' });
+  });
+
+  it('repeats a refusal, and stops an earlier try that arrives after it', async () => {
+    const [old, next] = [life('DELETED'), life('DELETED')];
+    await expect(call(undelete('web'), uuid(1))).rejects.toMatchObject(ambiguous(old, next));
+    expect(() => replica.apply(undelete('web', { incarnation: old }), uuid(1))).toThrow('request_id');
+    replica.apply(beginDrain(next));
+    await expect(call(undelete('web'), uuid(1))).rejects.toMatchObject({ reason: 'INCARNATION_MISMATCH' });
+    expect(await changedBy(undelete('web'), uuid(2))).toBe(old);
+  });
+
+  it('finds a try of an older member that is committed after its read', async () => {
+    const stream = life('DELETED');
+    interruptions.push(() => replica.apply(undelete('web'), uuid(1)));
+    expect(await changedBy(undelete('web'), uuid(1))).toBe(stream);
+  });
+
+  it('can be repeated at an older member during an upgrade', async () => {
+    const stream = life('DELETED');
+    await call(undelete('web'), uuid(1), true);
+    expect(replica.apply(undelete('web'), uuid(1))).toMatchObject({
+      changed: false,
+      stream: { incarnation: stream },
+    });
+  });
+});
