@@ -88,3 +88,8 @@ export const KEPT_GUARDED_SEEDS: readonly number[] = [
 export function predatesExtras(seed: number): boolean {
   return [14000094, 14001600, 16008800].includes(seed);
 }
+
+/** The same for calls without an incarnation. */
+export function predatesCallsByName(seed: number): boolean {
+  return [20003861, 20005279].includes(seed);
+}

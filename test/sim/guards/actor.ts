@@ -10,9 +10,12 @@ import { TransportError, type UnaryMethod } from '../../../src/client/transport/
 import { delay, type Clock } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import type { SimulatedClientTransport } from '../client-transport.js';
+import type { CommittedLog } from '../committed-log.js';
 import type { Prng } from '../prng.js';
 import type { Trace } from '../trace.js';
+import { Violation } from '../violation.js';
 import { uuid } from '../workload.js';
+import { BY_NAME, judgeByName } from './by-name.js';
 import { OCCUPIED_FOLDERS } from './occupied-folders.js';
 import { drawPolicy, type GuardedPlan } from './plan.js';
 import { TENANTS } from './principals.js';
@@ -25,8 +28,9 @@ export interface ActorDeps {
   readonly clock: Clock;
   readonly random: Prng;
   readonly trace: Trace;
-  /** The committed streams. Actors aim at them, because a random call would seldom have an effect. */
-  readonly streams: () => readonly StreamRecord[];
+  /** Actors aim at its streams, because a random call would seldom have an effect. */
+  readonly committed: CommittedLog;
+  readonly violated: (violation: Violation) => void;
   /** Shared by all actors: the request id that was made last, and the principals that have used it. */
   readonly overheard: { requestId: string; users: string[] };
   readonly count: (what: string) => void;
@@ -61,7 +65,8 @@ export class Actor {
 
   /** Returns the response. Undefined: the call was refused, or its outcome is unknown. */
   async call(method: string, fields: object): Promise<object | undefined> {
-    const { transport, endpoints, random, trace, principal, count } = this.#deps;
+    const { transport, endpoints, random, trace, principal, count, committed, violated } = this.#deps;
+    const judge = judgeByName(committed, method, fields);
     const request = { ...fields, requestId: this.#requestId() };
     const settings = { timeoutMs: TRY_MS, signal: new AbortController().signal };
     for (let tries = 0; tries < TRIES; tries++) {
@@ -69,6 +74,8 @@ export class Actor {
         const response = await transport.unary(this.#endpoint, method as UnaryMethod, request, settings);
         trace.write(principal.name, () => `${method} ${JSON.stringify(fields)}: done`);
         count(`${method} done`);
+        const verdict = judge(response);
+        if (verdict !== undefined) violated(new Violation(BY_NAME, verdict));
         return response;
       } catch (error) {
         const isAnswer = error instanceof SextonError && error.reason !== 'INTERNAL';
@@ -133,7 +140,8 @@ export class Actor {
   #claim(): object {
     const { random, principal, plan } = this.#deps;
     const tenant = random.pick(random.chance(0.9) ? (principal.streams?.tenants ?? TENANTS) : TENANTS);
-    const name = random.pick(NAMES);
+    // With one name, its incarnations meet more often.
+    const name = plan.callsByName ? NAMES[0] : random.pick(NAMES);
     if (random.chance(0.15)) return { tenant, name, prefix: random.pick(OLD_FOLDERS) };
     return { tenant, name, prefix: plan.ownPrefixes ? `${tenant}/${name}/` : '' };
   }
@@ -147,11 +155,13 @@ export class Actor {
 
   /** A stream in one of these states, or that matches, if there is one. It may be outside the limits. */
   #target(states: readonly StreamRecord['state'][], matches = (_: StreamRecord) => false): object {
-    const { random, streams } = this.#deps;
-    const fitting = streams().filter((stream) => states.includes(stream.state) || matches(stream));
+    const { random, committed, plan } = this.#deps;
+    const fitting = [...committed.streams.values()].filter(
+      (stream) => states.includes(stream.state) || matches(stream),
+    );
     if (fitting.length === 0) return { tenant: random.pick(TENANTS), name: random.pick(NAMES) };
     const { tenant, name, incarnation } = random.pick(fitting);
-    return { tenant, name, incarnation };
+    return plan.callsByName && random.chance(0.8) ? { tenant, name } : { tenant, name, incarnation };
   }
 }
 

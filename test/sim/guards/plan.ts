@@ -1,7 +1,7 @@
 /** What the seed determines about a guarded world before it begins. */
 import type { Policy } from '../../../src/catalog/guard-types.js';
 import { RECEIPT_RETENTION_MS_DEFAULT } from '../../../src/catalog/limits.js';
-import { predatesExtras } from '../kept-seeds.js';
+import { predatesCallsByName, predatesExtras } from '../kept-seeds.js';
 import { type FaultKind, type Plan, planOf } from '../plan.js';
 import { Prng } from '../prng.js';
 
@@ -18,6 +18,8 @@ export interface GuardedPlan extends Plan {
   readonly hasOccupiedFolders: boolean;
   /** The run begins with the faults of `failed-sync.ts`. */
   readonly failsSync: boolean;
+  /** Principals mostly leave out the incarnation, as people do. */
+  readonly callsByName: boolean;
 }
 
 /** Share of the seeds that are guarded worlds. */
@@ -75,7 +77,7 @@ export function guardedPlanOf(seed: number): GuardedPlan {
 function extrasOf(
   seed: number,
   restores: boolean,
-): Pick<GuardedPlan, 'backups' | 'uploads' | 'hasOccupiedFolders' | 'failsSync'> {
+): Pick<GuardedPlan, 'backups' | 'uploads' | 'hasOccupiedFolders' | 'failsSync' | 'callsByName'> {
   const random = new Prng(seed).fork('guarded extras');
   const has = (share: number): boolean => random.chance(share) && !predatesExtras(seed);
   // A run with a restore lasts minutes.
@@ -85,6 +87,7 @@ function extrasOf(
     uploads: has(0.25) ? random.pick(['some', 'only']) : 'none',
     hasOccupiedFolders: has(0.2),
     failsSync: has(0.05),
+    callsByName: has(0.4) && !predatesCallsByName(seed),
   };
 }
 

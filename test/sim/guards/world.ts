@@ -246,7 +246,8 @@ export class GuardedWorld {
       clock: this.#clock,
       random: random.fork(`actor ${this.#actors++}`),
       trace,
-      streams: () => this.#streams,
+      committed: this.#cluster.committed,
+      violated: (violation) => this.#deps.loop.violated(violation),
       overheard: this.#overheard,
       count: (what) => this.#count(what),
     });

@@ -8,6 +8,8 @@ export function mutant(name: string, about: string, withinSeeds: number, ...edit
 const GUARDS = 'src/catalog/guards.ts';
 const GUARD_COMMANDS = 'src/catalog/guard-commands.ts';
 const STREAM_COMMANDS = 'src/catalog/stream-commands.ts';
+const INCARNATIONS = 'src/catalog/incarnations.ts';
+const BY_NAME = 'src/node/calls/by-name.ts';
 
 export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
@@ -132,4 +134,39 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
     find: 'if (!readMeta(reader).hasGuards) return outcome;',
     replace: 'if (readMeta(reader).hasGuards) return outcome;',
   }),
+  mutant(
+    'hold-by-name-takes-the-current-incarnation',
+    'A deleted stream whose name is in use again is purged despite a hold.',
+    50,
+    {
+      file: INCARNATIONS,
+      find: "  'holdStream',\n",
+      replace: '',
+    },
+  ),
+  mutant(
+    'undelete-by-name-takes-the-current-incarnation',
+    'An undelete restores adopted residue, and the stream is purged.',
+    100,
+    {
+      file: INCARNATIONS,
+      find: "  'undelete',\n",
+      replace: '',
+    },
+  ),
+  mutant('release-by-name-takes-the-current-incarnation', 'A release succeeds, and the hold stays.', 50, {
+    file: INCARNATIONS,
+    find: "  'releaseHold',\n",
+    replace: '',
+  }),
+  mutant(
+    'ambiguous-name-takes-the-oldest-incarnation',
+    'A call by name guesses which incarnation is meant.',
+    50,
+    {
+      file: BY_NAME,
+      find: 'candidates.length > 1 ? SEVERAL',
+      replace: 'candidates.length > 1_000 ? SEVERAL',
+    },
+  ),
 ];
