@@ -53,10 +53,12 @@ export function candidatesFor(
   incarnations: readonly StreamRecord[],
   current: StreamRecord | undefined,
 ): readonly StreamRecord[] {
-  const allowed = incarnations.filter((stream) => {
-    const { kind } = transitionOf(stream, command.kind);
-    return kind === 'move' || kind === 'update';
-  });
+  const deleted = incarnations.filter(({ state }) => state === 'DELETED' || state === 'PURGING');
+  // After a restore, new writes can also be discarded for a DELETED stream, which the table does not show.
+  const discards = command.kind === 'retryPurge' && command.discardNewWrites;
+  const allowed = discards
+    ? deleted
+    : incarnations.filter((stream) => ['move', 'update'].includes(transitionOf(stream, command.kind).kind));
   // A revision is the index of an entry, and an entry changes one stream. An etag therefore names an incarnation.
   const ifRevision = 'ifRevision' in command ? command.ifRevision : undefined;
   const tagged = incarnations.filter(({ revision }) => revision === ifRevision);
@@ -65,7 +67,6 @@ export function candidatesFor(
     const meant = allowed.filter(isMeant);
     if (meant.length > 0) return meant;
   }
-  const deleted = incarnations.filter(({ state }) => state === 'DELETED' || state === 'PURGING');
   const nearest = [allowed.filter(hasData), deleted, incarnations].find(({ length }) => length > 0) ?? [];
   const isCurrent = ({ incarnation }: StreamRecord): boolean => incarnation === current?.incarnation;
   return nearest.some(isCurrent) ? nearest.filter(isCurrent) : nearest.slice(-1);

@@ -1,5 +1,6 @@
 /** One stream on the status page: its record and receipts as this node has applied them, and its size from the leader. */
 import type { PurgeReceipt } from '../../catalog/guard-types.js';
+import { hasData } from '../../catalog/incarnations.js';
 import { nameViolations, tenantViolations } from '../../catalog/names.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import type { NodeApi } from '../../node/api/node-api.js';
@@ -12,6 +13,7 @@ import { findStream, toStreamRow } from './stream-search.js';
 import type { StreamDetails, StreamFacts } from './usage-document.js';
 import type { UsageReader } from './usage-reader.js';
 
+const INCARNATIONS_MAX = 50;
 const RECEIPTS_MAX = 20;
 /** Receipts have no index by name, and each page reads a limited number of them. */
 const RECEIPT_PAGES_MAX = 4;
@@ -31,13 +33,28 @@ export async function streamDetails(
   if (!/^\d{0,15}$/.test(number)) checks.add('incarnation', 'must be a whole number');
   checks.throwIfAny();
   requireStream(caller.principal, { tenant, name });
-  const record = await findStream(
-    node.streams,
-    { tenant, name, incarnation: Number(number) || undefined },
+  const incarnation = Number(number) || undefined;
+  const { streams: withData, next } = await node.streams.listStreams(
+    {
+      tenant,
+      namePrefix: name,
+      isWholeName: true,
+      states: [],
+      select: hasData,
+      pageSize: INCARNATIONS_MAX,
+      after: undefined,
+    },
+    'local',
     caller,
   );
+  // The current incarnation may be forgotten while an older one is still held.
+  const record =
+    (await findStream(node.streams, { tenant, name, incarnation }, caller)) ??
+    (incarnation === undefined ? withData.at(-1) : undefined);
   return {
     stream: record === undefined ? null : toFacts(record),
+    otherIncarnations: withData.filter((each) => each.incarnation !== record?.incarnation).map(toStreamRow),
+    hasMoreIncarnations: next !== undefined,
     // No stream has the incarnation 0.
     ...(await usage.details(record?.incarnation ?? 0)),
     ...(await receiptsOf(node.purges, { tenant, name }, caller)),

@@ -74,6 +74,10 @@ export interface SizedList extends StreamList {
 export interface StreamDetails {
   /** Null: the catalog has forgotten it. Its receipts may remain. */
   readonly stream: StreamFacts | null;
+  /** Those of the name that still have data, oldest first. */
+  readonly otherIncarnations: readonly StreamRow[];
+  /** The list has reached its limit. */
+  readonly hasMoreIncarnations: boolean;
   readonly scan: ScanPart;
   /** Null: the last scan has no size for it. */
   readonly usage: DetailedUsage | null;

@@ -173,6 +173,7 @@ describe('any other command by name', () => {
     [approve('web'), 'DELETED', () => undefined],
     [pause('web', true), 'DELETED', () => undefined],
     [retryPurge('web', { discardNewWrites: true }), 'PURGING', () => undefined],
+    [retryPurge('web', { discardNewWrites: true }), 'DELETED', () => undefined],
     [pause('web', false), 'DELETED', (incarnation) => pause('web', true, incarnation)],
     [release('web'), 'DELETED', (incarnation) => hold('web', { incarnation })],
   ])('$kind refuses to choose between two, and lists them', async (command, step, prepare) => {

@@ -1,9 +1,10 @@
 /** The view of one stream: its size over time, what the last scan found in it, its record, and the receipts of its name. */
 import { bytes, count, counted, duration, exactTime, qualified, sentence } from './format.js';
-import { facts, h, section } from './elements.js';
+import { facts, h, section, streamLink, table } from './elements.js';
 import { receiptTable } from './guards.js';
 import { sizeChart } from './size-chart.js';
 import { scanAge, sizeText, trendText, withoutSizes } from './storage.js';
+import { stateCell, whenCell } from './streams.js';
 
 /** @import { FindingRow, StreamDetails, StreamFacts } from '../usage-document.js' */
 /** @import { Resource } from './resource.js' */
@@ -32,6 +33,7 @@ export function streamView(named, { value, problem }, nowMs) {
       h(
         'div',
         { key: 'wide', class: 'wide' },
+        incarnationSection(value, nowMs),
         value.stream !== null && state !== 'PURGED' && [sizeSection(value, nowMs), findingSection(value)],
         section(
           'receipts',
@@ -55,6 +57,32 @@ function holdNote({ reason, heldBy, holdTimeMs }, nowMs) {
     h('strong', {}, 'Hold'),
     h('bdi', {}, reason),
     h('small', {}, 'placed ', whenAndWho(holdTimeMs, heldBy, nowMs)),
+  );
+}
+
+/** @param {StreamDetails} details @param {number} nowMs */
+function incarnationSection({ otherIncarnations, hasMoreIncarnations }, nowMs) {
+  if (otherIncarnations.length === 0) return null;
+  return section(
+    'incarnations',
+    'Other incarnations',
+    hasMoreIncarnations
+      ? "the oldest; 'sexton stream list --all' has all"
+      : 'they have this name, and still have data',
+    table(
+      'Other incarnations',
+      ['Stream', 'Incarnation', 'State', 'Prefix', { title: 'When', class: 'number' }],
+      otherIncarnations.map((row) => ({
+        key: row.incarnation,
+        cells: [
+          streamLink(row),
+          String(row.incarnation),
+          stateCell(row),
+          h('code', {}, row.prefix),
+          whenCell(row, nowMs),
+        ],
+      })),
+    ),
   );
 }
 

@@ -2,7 +2,7 @@
 import { bytes, count, counted, duration, exactTime, growth } from './format.js';
 import { h, section, streamLink, table } from './elements.js';
 
-/** @import { StatusDocument, StreamList, StreamStateName } from '../status-document.js' */
+/** @import { StatusDocument, StreamList, StreamRow, StreamStateName } from '../status-document.js' */
 /** @import { SizedList, SizedRow } from '../usage-document.js' */
 
 /**
@@ -213,7 +213,25 @@ export class StreamBrowser {
 
 /** @param {SizedRow} row @param {number} nowMs */
 function streamCells(row, nowMs) {
-  const { state, usage, createTimeMs, deleteTimeMs, purgeAfterMs, purgeTimeMs } = row;
+  const { usage } = row;
+  return [
+    [streamLink(row), usage?.isDamaged === true && [' ', h('span', { class: 'damaged' }, 'damaged')]],
+    stateCell(row),
+    usage === null ? '-' : bytes(usage.bytes),
+    usage === null ? '-' : count(usage.objects),
+    usage?.week ? growth(usage.week, 7) : '-',
+    whenCell(row, nowMs),
+  ];
+}
+
+/** @param {StreamRow} row */
+export function stateCell({ state }) {
+  return h('span', { class: `state ${state.toLowerCase()}` }, titleOf(state));
+}
+
+/** @param {StreamRow} row @param {number} nowMs */
+export function whenCell(row, nowMs) {
+  const { state, createTimeMs, deleteTimeMs, purgeAfterMs, purgeTimeMs } = row;
   /** @param {string} what @param {number} timeMs */
   const since = (what, timeMs) =>
     h('span', { title: exactTime(timeMs) }, `${what} ${duration(nowMs - timeMs)} ago`);
@@ -226,14 +244,7 @@ function streamCells(row, nowMs) {
     PURGING: () => since('deleted', deleteTimeMs),
     PURGED: () => since('purged', purgeTimeMs),
   };
-  return [
-    [streamLink(row), usage?.isDamaged === true && [' ', h('span', { class: 'damaged' }, 'damaged')]],
-    h('span', { class: `state ${state.toLowerCase()}` }, titleOf(state)),
-    usage === null ? '-' : bytes(usage.bytes),
-    usage === null ? '-' : count(usage.objects),
-    usage?.week ? growth(usage.week, 7) : '-',
-    row.isHeld ? 'has a hold' : row.awaitsApproval ? 'waits for approval' : when[state](),
-  ];
+  return row.isHeld ? 'has a hold' : row.awaitsApproval ? 'waits for approval' : when[state]();
 }
 
 /** @param {StreamStateName} state */

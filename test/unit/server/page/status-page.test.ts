@@ -8,6 +8,7 @@ import { silentLogger } from '../../../../src/shared/logger.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { ManualClock } from '../../../support/manual-clock.js';
 import { PageCluster } from '../../../support/page-cluster.js';
+import { create, markDeleted } from '../../catalog/support/memory-catalog.js';
 
 /** A real node has getters, which spreading would lose. */
 function withGetters(node: FakeNode): FakeNode {
@@ -65,6 +66,15 @@ describe('a node', () => {
     expect(response.status).toBe(200);
     return (await response.json()) as StreamList;
   };
+
+  it('shows a stream with the other incarnations of its name that still have data', async () => {
+    for (const command of [create('web'), markDeleted('web'), create('web'), create('web2')])
+      node.apply(command);
+    expect(await (await fetch(`${url}status/stream?name=web`)).json()).toMatchObject({
+      stream: { incarnation: 3 },
+      otherIncarnations: [{ incarnation: 1, state: 'DELETED' }],
+    });
+  });
 
   it('serves one document that may load nothing, and whose own script and style are allowed', async () => {
     const response = await fetch(url);
