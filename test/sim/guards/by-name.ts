@@ -24,14 +24,15 @@ export function judgeByName(
   committed: CommittedLog,
   method: string,
   request: Target & { readonly target?: Target },
-): (response: { readonly stream?: Target | null }) => string | undefined {
+): (response: object) => string | undefined {
   const { tenant, name, incarnation } = request.target ?? request;
   const isLeft = IS_LEFT[method];
   if (isLeft === undefined || name === undefined || incarnation !== undefined) return () => undefined;
   const hasName = (stream: StreamRecord): boolean => stream.tenant === tenant && stream.name === name;
   const lives = new Map([...committed.streams].filter(([, stream]) => hasName(stream)));
   const firstIndex = committed.lastIndex + 1;
-  return ({ stream }) => {
+  return (response) => {
+    const { stream } = response as { readonly stream?: Target | null };
     const excused = new Set([stream?.incarnation]);
     const left = (): StreamRecord[] =>
       [...lives.values()].filter((each) => isLeft(each) && !excused.has(each.incarnation));
