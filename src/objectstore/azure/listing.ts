@@ -81,6 +81,7 @@ export async function listBlobs(
       // An empty listing proves a purge. The page of a proxy must not pass for one.
       if (answer.containerName !== account.config.container)
         throw new Error('the answer is not a listing of this container');
+      if (!isComplete(answer)) throw new Error('the listing has an entry without its name or its properties');
       // If a server ignored the prefix, a purge would delete live objects.
       const { blobItems, blobPrefixes = [] } = answer.segment;
       const outside = [...blobItems, ...blobPrefixes].find(({ name }) => !name.startsWith(prefix));
@@ -114,6 +115,15 @@ interface ListingAnswer {
     readonly blobItems: readonly BlobItem[];
     readonly blobPrefixes?: readonly BlobPrefix[];
   };
+}
+
+/** The SDK does not check an answer against its types. */
+function isComplete({ segment: { blobItems, blobPrefixes = [] } }: ListingAnswer): boolean {
+  const isOfType = (value: unknown, type: string): boolean => value !== null && typeof value === type;
+  return (
+    [...blobItems, ...blobPrefixes].every(({ name }) => isOfType(name, 'string')) &&
+    blobItems.every(({ properties }) => isOfType(properties, 'object'))
+  );
 }
 
 async function firstOf<T>(pages: AsyncIterable<T>): Promise<T> {

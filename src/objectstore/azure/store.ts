@@ -3,12 +3,12 @@
  * `listing.ts`, `delete.ts` and `signer.ts` (what a purge repeats), `probe.ts`, `errors.ts`.
  */
 import { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import { abortable } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
 import { Semaphore } from '../../shared/semaphore.js';
 import { checkObjectSize, deleteExpiryMs, OBJECT_BYTES_MAX } from '../limits.js';
 import { ObjectStoreError } from '../object-store.js';
+import { readBody } from '../read-body.js';
 import type {
   BucketSetting,
   CallOptions,
@@ -152,7 +152,9 @@ export class AzureStore implements ObjectStore {
         if (stream === undefined) throw new Error('the answer has no body');
         if (contentLength > maxBytes && stream instanceof Readable) stream.destroy();
         checkObjectSize(contentLength, key, maxBytes);
-        return { _response, body: await buffer(stream) };
+        const body = await readBody(stream as AsyncIterable<Buffer>, maxBytes, contentLength);
+        checkObjectSize(body?.length ?? maxBytes + 1, key, maxBytes);
+        return { _response, body };
       })
       .catch(ignoreAbsent);
     return found?.body;

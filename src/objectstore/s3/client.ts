@@ -144,7 +144,7 @@ export class S3Calls {
       if (this.#transport.failureOf(response)?.code === 'NoSuchKey') return undefined;
       this.#transport.throwIfFailed(response, doing);
     }
-    return new Uint8Array(response.body);
+    return new Uint8Array(response.body.buffer, response.body.byteOffset, response.body.length);
   }
 
   /** Succeeds if the object or version is already gone. */

@@ -24,6 +24,7 @@ import { HttpRequest } from '@smithy/protocol-http';
 import { SignatureV4 } from '@smithy/signature-v4';
 import type { Clock } from '../../shared/clock.js';
 import { ObjectStoreError, type CallOptions, type ReadOptions } from '../object-store.js';
+import { readBody } from '../read-body.js';
 import { LoopTurns } from '../pacing/loop-turns.js';
 import { openS3Account, type S3Account } from './account.js';
 import type { S3Config } from './config.js';
@@ -224,6 +225,7 @@ export class S3Transport {
       const body = await readAnswer(
         response.body as Readable,
         objectBytesMax ?? ANSWER_BYTES_MAX,
+        Number(headers['content-length']),
         controller.signal,
       );
       if (body === undefined) throw tooLong(`${doing} at ${this.where}`, objectBytesMax);
@@ -340,20 +342,14 @@ function tooLong(doing: string, objectBytesMax: number | undefined): ObjectStore
 async function readAnswer(
   stream: Readable,
   maxBytes: number,
+  declaredBytes: number,
   signal: AbortSignal,
 ): Promise<Uint8Array | undefined> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
   // Aborting only the request would end the stream without an error, with half a response.
   const forget = onAbort(signal, () => stream.destroy(new Error('aborted')));
   try {
-    for await (const chunk of stream as AsyncIterable<Buffer>) {
-      bytes += chunk.length;
-      if (bytes > maxBytes) return undefined;
-      chunks.push(chunk);
-    }
+    return await readBody(stream, maxBytes, declaredBytes);
   } finally {
     forget();
   }
-  return Buffer.concat(chunks, bytes);
 }
