@@ -58,6 +58,12 @@ export const PROGRAMS: readonly Program[] = [
     nodeArguments: [],
   },
   {
+    name: 'scan-memory',
+    summary: 'memory and pauses of a node that scans streams with manifests of 58 MiB',
+    file: 'scan-memory/main.ts',
+    nodeArguments: [],
+  },
+  {
     name: 'write-path',
     summary: 'processor time and database operations of a write in the node, without gRPC',
     file: 'write-path.ts',

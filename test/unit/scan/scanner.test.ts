@@ -1,6 +1,10 @@
 /** What a leader's scans find, when they run, and which alarms follow. */
 import { describe, expect, it } from 'vitest';
+import { CheckBudget } from '../../../src/check/budget.js';
+import { IN_PROCESS_PARSER } from '../../../src/check/parse-file.js';
 import { growthOf, pointsOf } from '../../../src/scan/history.js';
+import { SCAN_PREFIX } from '../../../src/scan/stored-files.js';
+import { AssertionError } from '../../../src/shared/assert.js';
 import { storeError } from '../../support/memory-object-store.js';
 import { alarmKinds, DAY_MS, HOUR_MS, MINUTE_MS, ScanWorld } from './world.js';
 
@@ -111,7 +115,85 @@ describe('a scan', () => {
   });
 });
 
+describe('a bug', () => {
+  it('in the check of one stream leaves the others checked', async () => {
+    const world = new ScanWorld();
+    world.budget = new CheckBudget({
+      parse: (request, ...rest) =>
+        request.stream.name === 'a'
+          ? Promise.reject(new AssertionError('a bug'))
+          : IN_PROCESS_PARSER.parse(request, ...rest),
+    });
+    for (const name of ['a', 'b']) world.createParseable(name, true);
+    await world.clock.advance(2 * HOUR_MS);
+    expect(await world.scan(world.elect())).toMatchObject({
+      incompleteReason: 'a/: the check failed: a bug',
+      streams: [{ name: 'b', isDamaged: true }],
+    });
+  });
+
+  it('elsewhere fails the scan, and the next one runs', async () => {
+    const world = new ScanWorld();
+    world.grow({ prefix: 'orphan/' }, 1);
+    world.bucket.onRequest = (request) => {
+      if (JSON.stringify(request).includes('orphan/')) throw new AssertionError('a bug');
+      return undefined;
+    };
+    const leader = world.elect();
+    await world.clock.advance(6 * MINUTE_MS);
+    expect(leader.scanner.status()).toMatchObject({ failures: 1, lastFailure: 'a bug' });
+    world.bucket.onRequest = () => undefined;
+    expect(await world.scan(leader)).toMatchObject({ incompleteReason: undefined });
+  });
+});
+
 describe('the schedule', () => {
+  it('backs off after scans that have ended their leaders', async () => {
+    const world = new ScanWorld();
+    world.create('web', 30);
+    let leader = world.elect();
+    const startsMs: number[] = [];
+    for (let deaths = 0; deaths < 4; deaths++) {
+      const { scanner } = leader;
+      const asked = (): number =>
+        world.bucket.requests.filter((each) => JSON.stringify(each).includes('web/')).length;
+      const before = asked();
+      await world.clock.runUntil(() => asked() > before, DAY_MS);
+      startsMs.push(scanner.status().running!.startMs);
+      leader = await world.failOver(leader);
+      expect(leader.scanner.status().failures).toBe([0, 2, 3, 4][deaths]);
+    }
+    const waits = startsMs.slice(1).map((ms, at) => Math.round((ms - startsMs[at]!) / MINUTE_MS));
+    expect(waits).toEqual([10, 40, 160]);
+    expect(leader.scanner.alarms()).toMatchObject([{ kind: 'SCAN_FAILING' }]);
+    await world.scan(leader);
+    expect(alarmKinds(await world.failOver(leader))).toEqual([]);
+  });
+
+  it.each(['before', 'after'])(
+    'answers a request with a new scan if the stored one can be read only %s it',
+    async (when) => {
+      const world = new ScanWorld();
+      const web = world.create('web', 1);
+      let leader = world.elect();
+      for (let scans = 0; scans < 3; scans++) await world.scan(leader);
+      world.grow(web, 1);
+      refuse(world, 'get', SCAN_PREFIX);
+      leader = await world.failOver(leader);
+      const { scanner } = leader;
+      if (when === 'before') world.bucket.onRequest = () => undefined;
+      const number = await world.clock.run(scanner.scanNow());
+      await world.clock.runUntil(() => (scanner.report()?.number ?? 0) >= number);
+      world.bucket.onRequest = () => undefined;
+      const shown = new Set<number | undefined>();
+      await world.clock.runUntil(() => {
+        shown.add(scanner.report()?.totals.live.objects);
+        return scanner.report()?.number === 4;
+      });
+      expect([...shown]).toEqual([2]);
+    },
+  );
+
   it('waits five minutes in a new term, and keeps its rhythm through failovers', async () => {
     const world = new ScanWorld();
     let leader = world.elect();
@@ -189,6 +271,28 @@ describe('the alarms', () => {
     await world.scan(leader);
     expect(alarmKinds(leader)).toEqual([]);
     expect(alarmKinds(await world.failOver(leader))).toEqual([]);
+  });
+
+  it('do not count a limit as a failure, and do not keep healed damage because of it', async () => {
+    const { world, web, leader } = await troubled();
+    world.bucket.put(`${web.prefix}.stream/.stream.json`, 65 * 2 ** 20);
+    for (let scans = 0; scans < 3; scans++) await world.scan(leader);
+    expect(leader.scanner.stream(web)?.findings).toMatchObject([{ kind: 'OVERSIZED_METADATA' }]);
+    expect(alarmKinds(leader)).toEqual(['RESIDUE_FOUND']);
+  });
+
+  it('name a stream whose folder is gone', async () => {
+    const world = new ScanWorld();
+    const web = world.createParseable('web', false);
+    world.grow(web, 2);
+    await world.clock.advance(2 * HOUR_MS);
+    const leader = world.elect();
+    await world.scan(leader);
+    for (const key of world.bucket.keys(web.prefix)) world.bucket.remove(key);
+    for (let scans = 0; scans < 2; scans++) {
+      expect((await world.scan(leader)).totals).toMatchObject({ streams: 0, damagedStreams: 1 });
+      expect(alarmKinds(leader)).toEqual(['STREAMS_DAMAGED']);
+    }
   });
 
   it('end the damage of a stream with its delete', async () => {
