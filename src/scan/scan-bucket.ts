@@ -5,6 +5,7 @@
 import { agesAt, audit, openLister, type AuditDeps } from '../audit/audit.js';
 import type { AuditSummary } from '../audit/findings.js';
 import type { StreamRecord } from '../catalog/types.js';
+import { isWorthChecking } from '../check/targets.js';
 import { assertDefined } from '../shared/assert.js';
 import { concludeScan } from './conclusion.js';
 import { forEachInTurns, type BucketScanDeps } from './options.js';
@@ -81,7 +82,7 @@ async function checkEmptied(
   const emptied: StreamRecord[] = [];
   await forEachInTurns(deps, previous.report?.streams ?? [], (entry) => {
     const stream = met.has(keyOf(entry)) ? undefined : recordOf(deps, entry);
-    if (stream?.state === 'ACTIVE' || stream?.state === 'DELETED') emptied.push(stream);
+    if (stream !== undefined && isWorthChecking(stream)) emptied.push(stream);
   });
   if (emptied.length === 0) return { requestsMade: 0, unlistedReason: undefined };
   const { lister, capabilities } = await openLister(auditDeps, signal);

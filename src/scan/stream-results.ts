@@ -4,6 +4,7 @@ import type { HookTools, StreamHook } from '../audit/stream-hook.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { liveFormatOf } from '../check/check-stream.js';
 import { containedCheck, type ContainedDeps } from '../check/contained-check.js';
+import { isWorthChecking } from '../check/targets.js';
 import { assertDefined } from '../shared/assert.js';
 import { WeightedSemaphore } from '../shared/weighted-semaphore.js';
 import type { Amount } from './history.js';
@@ -41,8 +42,7 @@ export class StreamResults implements StreamHook {
   }
 
   async listedDeleted(stream: StreamRecord, { everything, old }: Contents, tools: HookTools): Promise<void> {
-    // It may be undeleted or held, so its data still counts.
-    const isChecked = stream.state === 'DELETED' && liveFormatOf(stream) !== undefined;
+    const isChecked = isWorthChecking(stream) && liveFormatOf(stream) !== undefined;
     const checked = isChecked ? await this.check(stream, tools) : undefined;
     const { objects, bytes } = everything.totals();
     const before = this.#previous.stream(stream);

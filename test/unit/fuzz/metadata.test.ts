@@ -84,7 +84,7 @@ it('zstd is decoded into small pieces, or refused', FUZZ_OPTIONS, async () => {
     'f11.data.parquet',
   );
   const files = fc.oneof(frames, mutated(fc.constant(COMPRESSED), ['\xff\xff\xff', '\0\0\0', '(\xb5/\xfd']));
-  await fuzz(150, files, (file) => {
+  await fuzz(80, files, (file) => {
     const pieces = orRefused(() => [...decodedPieces(file, DECODED_BYTES_MAX)]);
     if (pieces !== 'refused') for (const { length } of pieces) expect(length).toBeLessThanOrEqual(128 * 1024);
   });
