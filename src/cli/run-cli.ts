@@ -69,7 +69,7 @@ export function createProgram(io: CliIo, exit: (status: number) => void): Comman
       io.command = command;
       for (const warning of unknownVariables(program, io.env)) io.stderr(`warning: ${warning}\n`);
       applyEnvironment(command, io.env);
-      checkTargetVariables(command, io.commandName.slice('sexton '.length), io);
+      checkTargetVariables(command, io);
     })
     .configureOutput({ writeOut: io.stdout, writeErr: io.stderr })
     .addHelpText(

@@ -20,8 +20,9 @@ const ABOUT_STREAMS = /^(stream .*|purge .*|adopt|check)$/;
 const NOT_NAMED =
   /^--(endpoints|output|timeout|tls.*|token-file|ca-file|credentials-file|default-grace-period)$/;
 
-/** Call it after the variables are applied. `path`: such as `stream delete`. Ends the command with an error, or prints notes. */
-export function checkTargetVariables(command: Command, path: string, io: CliIo): void {
+/** Call it after the variables are applied. Ends the command with an error, or prints notes. */
+export function checkTargetVariables(command: Command, io: CliIo): void {
+  const path = command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name();
   const names = command.args;
   const isReader = READERS.test(path) && command.getOptionValue('repair') !== true;
   if (isReader) {
