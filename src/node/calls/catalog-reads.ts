@@ -18,6 +18,7 @@ import { prefixesBelow, readPrefix } from '../../catalog/prefix-queries.js';
 import { decodeEvent, decodeStream, readCurrent, readStream, readSummary } from '../../catalog/queries.js';
 import type { CatalogReader, Incarnation, Revision, StreamEvent, StreamRecord } from '../../catalog/types.js';
 import { SextonError } from '../../shared/errors.js';
+import { FatalError } from '../../shared/fatal.js';
 import { asRevision } from '../../shared/ids.js';
 import { Semaphore } from '../../shared/semaphore.js';
 import type { CatalogView, NodeStorage } from '../../storage/node-storage.js';
@@ -88,7 +89,13 @@ export class CatalogReads {
 
   /** Calls `read` with a view in which everything belongs to one revision. */
   async #view<T>(read: (view: CatalogView) => Promise<T>): Promise<T> {
-    const view = await this.#storage.openCatalogView();
+    const view = await this.#storage.openCatalogView().catch((error: unknown) => {
+      // A view first writes what was applied. The node's next write reports the failure and ends it (S5); another node can answer.
+      if (!(error instanceof FatalError) || error.kind !== 'STORAGE_WRITE_FAILED') throw error;
+      throw new SextonError('NODE_STOPPING', 'this node cannot write to its disk, and is about to stop', {
+        cause: error,
+      });
+    });
     try {
       return await read(view);
     } finally {
