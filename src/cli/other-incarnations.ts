@@ -23,14 +23,14 @@ interface PrintFlags {
   readonly validateOnly?: boolean;
 }
 
-/** Prints the answer of a command that has changed `stream`. `json`: the answer as JSON, if it is more than the stream. */
+/** Prints the answer of a command that has changed `stream`, and returns the other incarnations. `json`: the whole answer. */
 export async function printChange(
   io: CliIo,
   flags: PrintFlags,
   client: SextonClient,
   stream: Stream,
   json: object = stream,
-): Promise<void> {
+): Promise<readonly Stream[]> {
   let others: readonly Stream[] = [];
   try {
     others = await othersWithData(client, stream);
@@ -40,6 +40,7 @@ export async function printChange(
     io.stderr(`warning: other incarnations of the name could not be listed: ${printable(error.message)}\n`);
   }
   printWithOthers(io, flags, stream, others, json);
+  return others;
 }
 
 /** Oldest first. */

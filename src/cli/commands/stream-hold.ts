@@ -1,10 +1,12 @@
 /** `sexton stream hold` and `release`. */
 import type { Command } from 'commander';
+import type { Stream } from '../../client/index.js';
 import { invalidArgument } from '../../shared/errors.js';
+import { printable } from '../../shared/printable.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-options.js';
 import type { CliIo } from '../io.js';
 import { printChange } from '../other-incarnations.js';
-import { bytes, counted } from '../render/cluster.js';
+import { bytes, counted, qualifiedName } from '../render/cluster.js';
 import {
   incarnationOption,
   type RequestIdFlag,
@@ -42,12 +44,8 @@ export function addStreamHold(stream: Command, io: CliIo, exit: (status: number)
             { ...selectedStream(name, flags), reason },
             writeOptions(flags),
           );
-          await printChange(io, flags, client, held);
-          if (held.purge?.beginTimeMs === undefined) return;
-          const gone = `${counted(held.purge.objectsDeleted, 'object')}, ${bytes(held.purge.bytesDeleted)}`;
-          io.stderr(
-            `the purge had begun, and has stopped. Already gone: at least ${gone}; 'sexton stream get NAME' shows the final count in a moment\n`,
-          );
+          const others = await printChange(io, flags, client, held);
+          for (const each of [held, ...others]) warnOfBegunPurge(io, each);
         }),
       );
     });
@@ -67,4 +65,14 @@ export function addStreamHold(stream: Command, io: CliIo, exit: (status: number)
         }),
       );
     });
+}
+
+function warnOfBegunPurge(io: CliIo, stream: Stream): void {
+  const { hold, purge, incarnation } = stream;
+  if (hold === undefined || purge?.beginTimeMs === undefined) return;
+  const gone = `${counted(purge.objectsDeleted, 'object')}, ${bytes(purge.bytesDeleted)}`;
+  const get = printable(`sexton stream get ${qualifiedName(stream)} --incarnation ${incarnation}`);
+  io.stderr(
+    `the purge had begun, and has stopped. Already gone: at least ${gone}; '${get}' shows the final count in a moment\n`,
+  );
 }

@@ -70,6 +70,11 @@ describe('a name that was created again after a wrong delete', () => {
     ]);
   });
 
+  it('hold says that the purge of the deleted incarnation had begun', async () => {
+    node.apply(beginPurge(2, node.apply(beginDrain(2)).index));
+    expect((await sexton('stream hold web --reason case-7')).stderr).toMatch(/had begun.* --incarnation 2/);
+  });
+
   it('undelete names the commands that keep and restore the data', async () => {
     const { status, stderr } = await sexton('stream undelete web');
     const [keep = '', restore = ''] = [...stderr.matchAll(/'sexton (stream [^']+)'/g)].map(
