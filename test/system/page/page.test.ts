@@ -15,6 +15,7 @@ import { createToken } from '../../../src/access/tokens.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { PageCluster } from '../../support/page-cluster.js';
+import { create, markDeleted } from '../../unit/catalog/support/memory-catalog.js';
 import {
   blocked,
   guarded,
@@ -143,6 +144,18 @@ describe.runIf(program !== undefined)('the status page', () => {
     await shows('#record', /Deleted5.h ago by bob/);
     await page.getByRole('link', { name: 'All streams' }).click();
     await shows('#streams tbody', 'payments');
+  });
+
+  it('leads from a stream to the deleted incarnation of its name', async () => {
+    await open((nodes) => {
+      for (const command of [create('web'), markDeleted('web', { gracePeriodMs: 86_400_000 }), create('web')])
+        nodes.apply(command);
+    });
+    await page.goto(`${cluster.url}#stream=web`);
+    await shows('#incarnations', /Deleted.*purge in/s);
+    await isReadable();
+    await page.locator('#incarnations').getByRole('link').click();
+    await shows('#incarnations', 'Active');
   });
 
   it('shows how far purges are, and what they wait for', async () => {
