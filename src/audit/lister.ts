@@ -14,6 +14,7 @@ import {
   type ListedPage,
 } from '../objectstore/lister.js';
 import {
+  mayHaveVersions,
   ObjectStoreError,
   type Capabilities,
   type ListOptions,
@@ -100,7 +101,7 @@ export class Lister {
   }
 
   get versioned(): boolean {
-    return this.#deps.capabilities.versioning !== 'never';
+    return mayHaveVersions(this.#deps.capabilities);
   }
 
   get mayHidePrefixes(): boolean {

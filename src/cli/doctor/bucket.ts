@@ -4,7 +4,7 @@ import type { Capabilities, ObjectStoreError } from '../../objectstore/object-st
 import { systemClock } from '../../shared/clock.js';
 import { silentLogger } from '../../shared/logger.js';
 import { DOCTOR, type NextCommand, quoted } from '../error-advice.js';
-import { type Finding, error, ok, warning } from './finding.js';
+import { type Finding, error, notice, ok, warning } from './finding.js';
 
 /** Parseable's deployment file, and the metadata of a stream that need not exist. */
 const READ_KEYS = ['.parseable/.parseable.json', 'sexton-doctor/.stream/.stream.json'];
@@ -118,8 +118,11 @@ function judgeCopies({ copies, commandToShow }: BucketInspection, again: NextCom
         commandToShow('replication') ?? again,
       ),
     );
-  if (softDelete === 'unknown')
-    found.push(ok('the store does not show whether soft delete keeps purged objects; receipts say so'));
+  if (softDelete === 'unknown') {
+    const message = 'the store does not show whether soft delete keeps purged objects; receipts say so';
+    const show = commandToShow('softDelete');
+    found.push(show === undefined ? ok(message) : notice(message, 'check it if a purge must be final', show));
+  }
   if (softDelete === 'enabled')
     found.push(
       warning(

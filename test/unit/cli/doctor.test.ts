@@ -66,7 +66,7 @@ describe('a bucket', () => {
         : undefined;
     const { status, stdout, stderr } = await examine(s3.storeUrl('logs'), s3.environment);
     expect([status, stderr]).toEqual([0, '']);
-    expect(stdout.match(/^\S+/gm)).toEqual(Array.from({ length: 9 }, () => 'OK'));
+    expect(stdout.match(/^\S+/gm)).toEqual(Array.from({ length: 10 }, () => 'OK'));
     expect(s3.buckets.get('logs')?.objects.size).toBe(0);
   });
 

@@ -61,10 +61,13 @@ it('says how to clear the warning where soft delete is the default', async () =>
   ]);
 });
 
-it('says that soft delete is unknown, without a warning', async () => {
-  expect(JSON.stringify(judgeBucket('s3://logs', await inspect(''), undefined))).toContain(
-    'does not show whether soft delete',
-  );
+it('says that soft delete is unknown, and how to find out where the vendor has a command', async () => {
+  const bucket = await inspect('');
+  const message = expect.stringContaining('does not show whether soft delete') as string;
+  expect(judgeBucket('s3://logs', bucket, undefined)).toContainEqual({ severity: 'ok', message });
+  expect(
+    judgeBucket('azure://logs', { ...bucket, commandToShow: () => 'az show' }, undefined),
+  ).toContainEqual(expect.objectContaining({ severity: 'notice', message, next: 'az show' }));
 });
 
 it.each([
