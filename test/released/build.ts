@@ -1,6 +1,7 @@
 /** Builds a released commit from the history of the repository. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdir, symlink } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Release } from './releases.js';
@@ -30,7 +31,31 @@ export async function buildRelease({ name, commit }: Release, directory: string)
   execFileSync('git', ['archive', '--output', archive, commit, ...parts], { cwd: REPOSITORY });
   execFileSync('tar', ['-xf', archive, '-C', checkout]);
   await symlink(join(REPOSITORY, 'node_modules'), join(checkout, 'node_modules'));
+  await installDropped(checkout, directory);
   const compiler = join(REPOSITORY, 'node_modules', '.bin', 'tsc');
   execFileSync(compiler, ['-p', 'tsconfig.json'], { cwd: checkout, stdio: 'inherit' });
   return checkout;
+}
+
+/** Installs the release's dependencies that this version no longer has. Node finds them in `directory`, above the checkout. */
+async function installDropped(checkout: string, directory: string): Promise<void> {
+  const { dependencies } = JSON.parse(await readFile(join(checkout, 'package.json'), 'utf8')) as {
+    dependencies: Record<string, string>;
+  };
+  const dropped = Object.entries(dependencies)
+    .filter(([name]) => !existsSync(join(REPOSITORY, 'node_modules', name)))
+    .map(([name, range]) => `${name}@${range}`);
+  if (dropped.length === 0) return;
+  const flags = [
+    '--no-save',
+    '--ignore-scripts',
+    '--no-audit',
+    '--no-fund',
+    '--prefer-offline',
+    '--loglevel=error',
+  ];
+  execFileSync('npm', ['install', `--prefix=${directory}`, ...flags, ...dropped], {
+    cwd: directory,
+    stdio: 'inherit',
+  });
 }

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { SextonClient } from '../../src/client/index.js';
 import { buildRelease } from './build.js';
-import { command, load, startMember, until } from './program.js';
+import { command, createCluster, load, startMember, until } from './program.js';
 import { listStreams, pack, recordingOf, show, type Stored } from './recording.js';
 import { type Release, RELEASES } from './releases.js';
 import { clientTypes, runningSurface, staticSurface } from './surface.js';
@@ -54,23 +54,50 @@ async function guard(run: (line: string) => Promise<string>, bucket: string): Pr
   for (const line of lines) await run(line);
 }
 
-async function record(release: Release, scratch: string): Promise<void> {
-  const checkout = await buildRelease(release, scratch);
-  const directory = join(scratch, 'member');
+async function clientOf(checkout: string, endpoints: string[]): Promise<SextonClient> {
+  const library = await load<{ SextonClient: typeof SextonClient }>(checkout, 'client/index.js');
+  return new library.SextonClient({ endpoints, requestTimeoutMs: 60_000 });
+}
+
+const levelAgreed = (client: SextonClient, { featureLevel }: Release): Promise<void> =>
+  until('the level is agreed', async () => (await client.leaderStatus()).featureLevel === featureLevel);
+
+const writeStored = (path: string, stored: Stored): Promise<void> =>
+  writeFile(path, `${JSON.stringify(stored, undefined, 2)}\n`);
+
+/** Three killed members, one of which has missed the last writes. */
+async function recordCluster(release: Release, checkout: string, directory: string): Promise<void> {
+  await mkdir(join(directory, 'bucket'), { recursive: true });
+  const cluster = await createCluster(checkout, directory);
+  const client = await clientOf(checkout, cluster.endpoints);
+  let streams: Stored['streams'];
+  cluster.start();
+  try {
+    await levelAgreed(client, release);
+    await fill(client, join(directory, 'bucket'));
+    const { memberId } = (await client.leaderStatus()).leader;
+    await cluster.member((memberId % 3) + 1).kill();
+    await client.createStream({ name: 'missed' });
+    await client.pausePurges('cluster');
+    streams = await listStreams(checkout, cluster.member(memberId));
+  } finally {
+    await cluster.kill();
+    client.close();
+  }
+  await writeStored(recordingOf(release, 'cluster.json'), { files: await pack(directory), streams });
+}
+
+async function recordMember(release: Release, checkout: string, directory: string): Promise<void> {
   await mkdir(join(directory, 'bucket'), { recursive: true });
   const member = await startMember(checkout, directory);
-  const library = await load<{ SextonClient: typeof SextonClient }>(checkout, 'client/index.js');
-  const client = new library.SextonClient({ endpoints: [member.endpoint] });
+  const client = await clientOf(checkout, [member.endpoint]);
   const endpoints = `--endpoints=${member.endpoint}`;
   const surface = await staticSurface(checkout);
   const hasGuards = surface.includes('command sexton policy');
   let streams: Stored['streams'];
   let shown: Stored['shown'];
   try {
-    await until(
-      'the level is agreed',
-      async () => (await client.leaderStatus()).featureLevel === release.featureLevel,
-    );
+    await levelAgreed(client, release);
     await fill(client, join(directory, 'bucket'));
     if (hasGuards) {
       await guard((line) => command(checkout, [...line.split(' '), endpoints]), join(directory, 'bucket'));
@@ -87,14 +114,19 @@ async function record(release: Release, scratch: string): Promise<void> {
     client.close();
   }
   const stored: Stored = { files: await pack(directory), streams, ...(shown && { shown }) };
-  await writeFile(recordingOf(release, 'stored.json'), `${JSON.stringify(stored, undefined, 2)}\n`);
+  await writeStored(recordingOf(release, 'stored.json'), stored);
   await writeFile(recordingOf(release, 'surface.txt'), `${[...new Set(surface)].sort().join('\n')}\n`);
 }
 
-for (const release of RELEASES.filter((each) => !existsSync(recordingOf(each, 'surface.txt')))) {
+for (const release of RELEASES) {
+  const hasMember = existsSync(recordingOf(release, 'surface.txt'));
+  const hasCluster = existsSync(recordingOf(release, 'cluster.json'));
+  if (hasMember && hasCluster) continue;
   const scratch = await mkdtemp(join(tmpdir(), 'sexton-release-'));
   try {
-    await record(release, scratch);
+    const checkout = await buildRelease(release, scratch);
+    if (!hasMember) await recordMember(release, checkout, join(scratch, 'member'));
+    if (!hasCluster) await recordCluster(release, checkout, join(scratch, 'cluster'));
     process.stdout.write(`recorded ${release.name}\n`);
   } finally {
     await rm(scratch, { recursive: true, force: true });

@@ -1,10 +1,10 @@
-/** Runs a built checkout of any version: its commands in this process, and a cluster of one member as a process. */
+/** Runs a built checkout of any version: its commands in this process, and its members as processes. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import type { runCli } from '../../src/cli/run-cli.js';
-import { freePorts, MemberProcess } from '../../src/demo/local-cluster.js';
+import { freePorts, LocalCluster, MemberProcess } from '../../src/demo/local-cluster.js';
 import { testIo } from '../unit/cli/run.js';
 
 /** The address is stored in the data directory, and therefore cannot be a free port. A single member never dials it. */
@@ -71,4 +71,17 @@ export async function startMember(
     return isReady(member);
   });
   return member;
+}
+
+/** Three members on `directory/node-ID`, at free ports, with the bucket `directory/bucket`. None is started yet. */
+export function createCluster(checkout: string, directory: string): Promise<LocalCluster> {
+  return LocalCluster.create({
+    clusterId: 'released',
+    directory,
+    members: 3,
+    basePort: 0,
+    objectStore: `local:${join(directory, 'bucket')}`,
+    serveArguments: [],
+    program: programOf(checkout),
+  });
 }

@@ -10,7 +10,10 @@ import type { Release } from './releases.js';
 import { documentsIn } from './surface.js';
 
 export interface Stored {
-  /** Path to gzipped content in base64: `data/` as a killed member left it, `bucket/`, and `backup` if the release could write one. */
+  /**
+   * Path to gzipped content in base64: `data/` as a killed member left it, `bucket/`, and `backup` if the release could write one.
+   * The recording of a cluster has `node-1/` to `node-3/` instead of `data/`, and no backup.
+   */
   readonly files: Readonly<Record<string, string>>;
   /** What the release listed of it. */
   readonly streams: readonly Stream[];
@@ -24,7 +27,7 @@ export interface Shown {
   readonly scan: unknown;
 }
 
-export function recordingOf({ name }: Release, kind: 'stored.json' | 'surface.txt'): string {
+export function recordingOf({ name }: Release, kind: 'stored.json' | 'cluster.json' | 'surface.txt'): string {
   return fileURLToPath(new URL(`recordings/${name}-${kind}`, import.meta.url));
 }
 
@@ -69,15 +72,19 @@ export async function pack(directory: string): Promise<Stored['files']> {
   const files: Record<string, string> = {};
   for (const entry of await readdir(directory, { recursive: true, withFileTypes: true })) {
     // The logs of the member and of LevelDB have paths of the machine.
-    if (!entry.isFile() || /^(log|LOG.*)$/.test(entry.name)) continue;
+    if (!entry.isFile() || /^(log|LOG.*|node-\d\.log)$/.test(entry.name)) continue;
     const path = join(entry.parentPath, entry.name);
     files[relative(directory, path)] = gzipSync(await readFile(path), { level: 9 }).toString('base64');
   }
   return files;
 }
 
-export async function unpack(release: Release, directory: string): Promise<Stored> {
-  const stored = JSON.parse(await readFile(recordingOf(release, 'stored.json'), 'utf8')) as Stored;
+export async function unpack(
+  release: Release,
+  directory: string,
+  kind: 'stored.json' | 'cluster.json' = 'stored.json',
+): Promise<Stored> {
+  const stored = JSON.parse(await readFile(recordingOf(release, kind), 'utf8')) as Stored;
   for (const [name, packed] of Object.entries(stored.files)) {
     await mkdir(dirname(join(directory, name)), { recursive: true });
     await writeFile(join(directory, name), gunzipSync(Buffer.from(packed, 'base64')));

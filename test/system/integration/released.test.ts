@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vit
 import { SextonClient } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { REPOSITORY } from '../../released/build.js';
-import { command, MEMBER_FLAGS, startMember } from '../../released/program.js';
+import { command, createCluster, MEMBER_FLAGS, startMember } from '../../released/program.js';
 import { listStreams, recordingOf, show, showGuards, unpack } from '../../released/recording.js';
 import { RELEASES } from '../../released/releases.js';
 import { runningSurface, staticSurface, typeChecks } from '../../released/surface.js';
@@ -53,6 +53,33 @@ describe.each(RELEASES)('release $name', (release) => {
     member = await startMember(REPOSITORY, directory);
     expect(await listStreams(REPOSITORY, member)).toEqual(before);
     expect(before).toHaveLength(streams.length + 1);
+  });
+
+  it('wrote three directories that open whole at other addresses', async () => {
+    const { streams } = await unpack(release, directory, 'cluster.json');
+    const cluster = await createCluster(REPOSITORY, directory);
+    const client = new SextonClient({ endpoints: cluster.endpoints, requestTimeoutMs: 60_000 });
+    cluster.start();
+    try {
+      const { revision } = await client.createStream({ name: 'zebra' });
+      const isEqual = async () =>
+        (await client.leaderStatus()).members.every(({ digestEqualIndex }) => digestEqualIndex >= revision);
+      await expect.poll(isEqual, { timeout: 60_000, interval: 100 }).toBe(true);
+      const addresses = cluster.members.map(({ endpoint, httpUrl }) => ({
+        address: endpoint,
+        httpAddress: new URL(httpUrl).host,
+      }));
+      for (const each of cluster.members) {
+        const listed = await listStreams(REPOSITORY, each);
+        expect(listed.filter(({ name }) => name !== 'zebra')).toMatchObject(streams);
+        await expect
+          .poll(async () => (await client.nodeStatus(each.endpoint)).members, { timeout: 60_000 })
+          .toMatchObject(addresses);
+      }
+    } finally {
+      client.close();
+      await cluster.kill();
+    }
   });
 });
 
