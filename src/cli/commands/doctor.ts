@@ -7,6 +7,7 @@ import { examineBucket, judgeBucket } from '../doctor/bucket.js';
 import { judgeDeployment } from '../doctor/deployment.js';
 import type { TlsPaths } from '../doctor/examine.js';
 import { type Finding, ok, type Severity, warning, worstFirst } from '../doctor/finding.js';
+import { examineOldPrograms } from '../doctor/old-programs.js';
 import { examinePolicy } from '../doctor/policy.js';
 import { forCaller, PURGES } from '../error-advice.js';
 import type { CliIo } from '../io.js';
@@ -83,6 +84,7 @@ async function examine(
   if (tls.usesTls && certificates.length === 0) findings.push(ok('the certificates are valid'));
   if (!(look.leader instanceof Error)) {
     findings.push(await examinePolicy(client));
+    if (look.leader.openSessions > 0) findings.push(...(await examineOldPrograms(client)));
     const retrying = retryingText(look.leader.purges);
     if (retrying !== undefined) findings.push(warning(retrying, 'remove the cause if it lasts', PURGES));
   }

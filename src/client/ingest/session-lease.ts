@@ -25,6 +25,9 @@ import { within } from '../options.js';
 import type { Session } from '../types.js';
 import { onAbort } from '../../shared/abort.js';
 
+/** Raise it when `sexton doctor` must recognise the helpers and gateways of earlier versions. Up to 0.3.0 it was 0. */
+const LIBRARY_LEVEL = 1;
+
 const HOUR_MS = 3_600_000;
 
 /** The session to hold, and where its reports come from. */
@@ -223,7 +226,7 @@ export class SessionLease {
       countsDeletes: this.#options.countsDeletes === true,
       countsDeletesUpTo: this.#countsDeletesUpTo,
     };
-    const always = { sessionId: this.sessionId, ...meaning, ...down };
+    const always = { sessionId: this.sessionId, libraryLevel: LIBRARY_LEVEL, ...meaning, ...down };
     const drained = this.#options.drainedRevision(this.#reported);
     if (drained === undefined) return { ...always, drainedRevision: this.#reported, renewOnly: true };
     this.#reported = Math.max(this.#reported, drained);

@@ -28,6 +28,8 @@ export interface Session {
   readonly waitingPurges: number;
   /** The number of deleted streams that the node holds again, as last reported. */
   readonly takenUpStreams: number;
+  /** 0: the holder uses the library of version 0.3.0 or older, or another one. Undefined: not reported to the current leader yet. */
+  readonly libraryLevel?: number | undefined;
 }
 
 /** One page of sessions, ordered by node and session. */

@@ -36,6 +36,8 @@ export interface SessionReport {
   readonly renewOnly: boolean;
   /** The holder cannot reach the node that it reports for. */
   readonly nodeDown?: boolean | undefined;
+  /** Only for the list of sessions. */
+  readonly libraryLevel?: number | undefined;
   /** The principal may report only for sessions that it opened itself. Undefined: for all. */
   readonly by?: string | undefined;
   /** The caller's present limits. SESSION_EXPIRED if they are wider than the session's scope. Undefined: no limits. */
@@ -62,6 +64,8 @@ export interface SessionView {
   readonly waitingPurges: number;
   /** Streams that it reports as taken up again. */
   readonly takenUpStreams: number;
+  /** Undefined: no keep-alive has reached this leader. */
+  readonly libraryLevel?: number | undefined;
 }
 
 export interface SessionTotals {

@@ -73,6 +73,8 @@ export class SessionService implements LeaderSessions {
   readonly #reports = new Map<SessionId, SessionReport>();
   /** Sessions whose holder could not reach its node at the last keep-alive. */
   readonly #down = new Set<SessionId>();
+  /** From the last keep-alive, also one that only renewed the lease. */
+  readonly #libraryLevels = new Map<SessionId, number | undefined>();
   /**
    * Quorum round trips that many keep-alives share. A lease may be granted only by a node that leads *after* the request arrived: a
    * deposed leader that does not know it yet would promise time beyond what its successor waits. The same holds for a refusal, which
@@ -148,6 +150,7 @@ export class SessionService implements LeaderSessions {
       if (!report.renewOnly) this.#take(held, report);
       if (report.nodeDown === true) this.#down.add(sessionId);
       else this.#down.delete(sessionId);
+      this.#libraryLevels.set(sessionId, report.libraryLevel);
       return held;
     });
     await this.renew(sessionId);
@@ -209,6 +212,7 @@ export class SessionService implements LeaderSessions {
         leaseRemainingMs: this.#leases.remainingMs(record.id, nowMs),
         waitingPurges: this.#barrier.waitingOn(record.id),
         takenUpStreams: this.#barrier.takenUpBy(record.id),
+        libraryLevel: this.#libraryLevels.get(record.id),
       });
     }
     return views.sort((a, b) => compareSessions(a.record, b.record));
@@ -273,6 +277,7 @@ export class SessionService implements LeaderSessions {
       this.#barrier.delete(id);
       this.#reports.delete(id);
       this.#down.delete(id);
+      this.#libraryLevels.delete(id);
       return;
     }
     this.#leases.learn(record, this.#deps.clock.monotonicMs());

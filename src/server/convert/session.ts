@@ -82,7 +82,7 @@ export function fromKeepAlive(
   after: number,
 ): Omit<SessionReport, 'sessionId'> {
   const checks = new Checks();
-  const { drainedRevision, renewOnly, countsDeletes, countsDeletesUpTo, nodeDown } = frame;
+  const { drainedRevision, renewOnly, countsDeletes, countsDeletesUpTo, nodeDown, libraryLevel } = frame;
   if (!renewOnly) safeInteger(drainedRevision, 'drained_revision', checks);
   safeInteger(countsDeletesUpTo, 'counts_deletes_up_to', checks);
   const takenUp = renewOnly ? [] : takenUpOf(frame, checks);
@@ -93,7 +93,7 @@ export function fromKeepAlive(
     );
   }
   checks.throwIfAny();
-  return { drainedRevision, takenUp, renewOnly, countsDeletes, countsDeletesUpTo, nodeDown };
+  return { drainedRevision, takenUp, renewOnly, countsDeletes, countsDeletesUpTo, nodeDown, libraryLevel };
 }
 
 function takenUpOf({ takenUp }: KeepAliveRequest__Output, checks: Checks): readonly TakenUpStream[] {
@@ -133,7 +133,7 @@ export function toSession(
   record: SessionRecord,
   clusterUid: string | undefined,
   leaseMs: number | undefined,
-  live?: Pick<SessionView, 'drainedRevision' | 'waitingPurges' | 'takenUpStreams'>,
+  live?: Pick<SessionView, 'drainedRevision' | 'waitingPurges' | 'takenUpStreams' | 'libraryLevel'>,
 ): Session {
   return {
     sessionId: sessionIdText(record.id, clusterUid),
@@ -147,6 +147,7 @@ export function toSession(
     openTime: toTimestamp(record.openTimeMs),
     waitingPurges: Math.min(live?.waitingPurges ?? 0, UINT32_MAX),
     takenUpStreams: live?.takenUpStreams ?? 0,
+    ...(live?.libraryLevel === undefined ? {} : { libraryLevel: live.libraryLevel }),
   };
 }
 

@@ -5,12 +5,12 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { levelOf, NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { SextonClient } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { buildRelease, isInHistory } from '../../released/build.js';
-import { isReady, load as loadModule, programOf } from '../../released/program.js';
+import { command, isReady, load as loadModule, programOf } from '../../released/program.js';
 import { RELEASES } from '../../released/releases.js';
 import {
   collect,
@@ -166,6 +166,19 @@ for (const release of RELEASES) {
       await all(old);
       await all(PROGRAM, NO_WINDOW);
       await expectUpgraded();
+
+      // The manual says which releases can still save a backup.
+      const save = [
+        'backup',
+        'save',
+        join(running.directory, 'backup'),
+        `--endpoints=${running.cluster.endpoints.join()}`,
+      ];
+      const saved = await command(checkout, save).then(
+        () => true,
+        () => false,
+      );
+      expect(saved).toBe(featureLevel >= levelOf('guards'));
 
       // Without a new level the way back stays open.
       if (!hasNewFeatures) return replace(3, old);

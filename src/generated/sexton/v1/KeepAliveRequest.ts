@@ -53,6 +53,11 @@ export interface KeepAliveRequest {
    * time to report these drains.
    */
   'countsDeletesUpTo'?: (number | string | Long);
+  /**
+   * Set by Sexton's own client library, so that `sexton doctor` can find old helpers and gateways.
+   * Other clients leave it 0. Also read with `renew_only`.
+   */
+  'libraryLevel'?: (number);
 }
 
 /**
@@ -105,4 +110,9 @@ export interface KeepAliveRequest__Output {
    * time to report these drains.
    */
   'countsDeletesUpTo': (number);
+  /**
+   * Set by Sexton's own client library, so that `sexton doctor` can find old helpers and gateways.
+   * Other clients leave it 0. Also read with `renew_only`.
+   */
+  'libraryLevel': (number);
 }

@@ -48,7 +48,13 @@ export interface Session {
    * The number of deleted streams that the node has started to hold again, as last reported.
    */
   'takenUpStreams'?: (number);
+  /**
+   * From the last keep-alive. 0: the holder uses the library of version 0.3.0 or older, or another
+   * one. Absent: no keep-alive has reached the current leader.
+   */
+  'libraryLevel'?: (number);
   '_drainedRevision'?: "drainedRevision";
+  '_libraryLevel'?: "libraryLevel";
 }
 
 /**
@@ -94,5 +100,11 @@ export interface Session__Output {
    * The number of deleted streams that the node has started to hold again, as last reported.
    */
   'takenUpStreams': (number);
+  /**
+   * From the last keep-alive. 0: the holder uses the library of version 0.3.0 or older, or another
+   * one. Absent: no keep-alive has reached the current leader.
+   */
+  'libraryLevel'?: (number);
   '_drainedRevision'?: "drainedRevision";
+  '_libraryLevel'?: "libraryLevel";
 }

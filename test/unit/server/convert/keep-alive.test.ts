@@ -14,6 +14,7 @@ function frame(fields: object = {}): KeepAliveRequest__Output {
     takenUp: [],
     renewOnly: false,
     nodeDown: false,
+    libraryLevel: 0,
     countsDeletes: false,
     countsDeletesUpTo: 0,
   };
@@ -53,6 +54,7 @@ describe('a keep-alive', () => {
       ],
       renewOnly: false,
       nodeDown: false,
+      libraryLevel: 0,
       countsDeletes: false,
       countsDeletesUpTo: 0,
     });

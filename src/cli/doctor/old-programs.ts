@@ -1,0 +1,42 @@
+/** Finds helpers and gateways of Parseable that are too old for holds. They delete by themselves, so the cluster cannot stop them. */
+import type { Session, SextonClient } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
+import { DOCTOR } from '../error-advice.js';
+import { type Finding, notice, warning } from './finding.js';
+
+const NAMED_MAX = 5;
+const SESSIONS_MAX = 20_000;
+
+/** Old versions do not say what they are. The helper names a session after its node's URL, and the gateway after itself. */
+const PROGRAMS = [
+  { name: 'helper', command: 'sexton parseable sync', nodeId: /^https?:\/\// },
+  { name: 'gateway', command: 'sexton parseable gateway', nodeId: /^gateway / },
+] as const;
+
+export async function examineOldPrograms(client: SextonClient): Promise<Finding[]> {
+  const sessions: Session[] = [];
+  try {
+    for await (const session of client.sessions.list()) {
+      if (sessions.push(session) === SESSIONS_MAX) break;
+    }
+  } catch (error) {
+    if (!(error instanceof SextonError) || error.reason === 'CANCELLED') throw error;
+    const message = `the versions of helpers and gateways were not checked: ${error.message}`;
+    return [notice(message, 'repeat the check', DOCTOR)];
+  }
+  return judgeOldPrograms(sessions);
+}
+
+function judgeOldPrograms(sessions: readonly Session[]): Finding[] {
+  const old = sessions.filter(({ state, libraryLevel }) => state === 'OPEN' && libraryLevel === 0);
+  return PROGRAMS.flatMap(({ name, command, nodeId }) => {
+    const ids = [...new Set(old.map((session) => session.nodeId))].filter((id) => nodeId.test(id));
+    if (ids.length === 0) return [];
+    const more = ids.length > NAMED_MAX ? ` and ${ids.length - NAMED_MAX} more` : '';
+    return warning(
+      `a ${name} of version 0.3.0 or older may let Parseable delete a held stream; its sessions: ${ids.slice(0, NAMED_MAX).join(', ')}${more}`,
+      `restart '${command}' with this version`,
+      'sexton session list',
+    );
+  });
+}
