@@ -1,9 +1,9 @@
-import type { Command } from 'commander';
-
 /**
  * The parts of the process that a command may use. They are arguments, so that tests can run commands without a
  * process.
  */
+import type { Command } from 'commander';
+
 export interface CliIo {
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;

@@ -104,7 +104,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
         replace: '      return this.#ledger.view.named(stream);',
       },
     ],
-    withinSeeds: 200,
+    withinSeeds: 100,
   },
   {
     name: 'old-tombstone-discards',
@@ -117,6 +117,6 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
         replace: 'throw error;',
       },
     ],
-    withinSeeds: 1_000,
+    withinSeeds: 200,
   },
 ];
