@@ -120,7 +120,7 @@ export class World {
       const isGone = (key: string): boolean => removed.some((each) => each.key === key);
       const keys = targets.filter((target) => !isSafe(target) || isGone(target.key)).map(({ key }) => key);
       this.trace.write('bucket', () => `carries out ${label}'s delete (${kind}) of ${keys.join(' ')}`);
-      this.#deployment?.oracle.deleteApplied(request, removed);
+      this.#deployment?.deleteApplied(request, removed);
       // A delete by a Parseable node is not part of a purge.
       if (kind === 'objects' && this.#deployment?.has(label) !== true) this.#checks.deleteApplied(keys);
     };
@@ -295,7 +295,7 @@ export class World {
         this.#adoptions.committed(made);
         this.#deployment?.committed(made, readSummary(this.committed).purgesPaused);
       },
-      uploadApplied: (key) => this.#deployment?.oracle.uploadApplied(key),
+      uploadApplied: (key) => this.#deployment?.uploadApplied(key),
       deleteSent: ({ targets, lookedMs }) => this.#deployment?.oracle.deleteSent(targets, lookedMs),
       proposedByPurger: ({ command }) => {
         if (command.kind === 'adoptStream') this.#adoptions.proposed(command.name);
@@ -347,6 +347,7 @@ export class World {
       clockErrorMs: CLOCK_ERROR_MAX_MS,
       isConditional: plan.fence === 'condition',
       client: this.#cast.client('caretaker').client,
+      catalog: this.committed,
       streams: () => [...this.committed.streams.values()],
       adopting: (name) => this.#adoptions.proposed(name),
       violated: (violation) => this.#loop.violated(violation),

@@ -1,19 +1,20 @@
 /**
  * The gate (P13) for the gateway and for the helper's `--follow-deletes`. Neither orders a tombstone, unless a caller whom Parseable
  * would have allowed asked for it for that stream, or Parseable has lost the stream, and no hold forbids it. No held stream gets a
- * retention.
+ * retention, and the removal of one is never refused. Whatever other incarnations a name has, the one with Parseable's prefix gets
+ * no events after its tombstone, and its purge begins only after the node has forgotten it.
  *
  * Orders are judged when they are sent, because the catalog refuses some of them too. A program cannot know what changes after
  * its reads. The oracle therefore counts only what has been true since the request or the comparison began.
  */
 import type { StreamRecord } from '../../../src/catalog/types.js';
-import type { CommittedLog } from '../committed-log.js';
+import type { Committed, CommittedLog } from '../committed-log.js';
 import { Violation } from '../violation.js';
-import type { GuardedParseable } from './parseable.js';
+import { NODE_URL, type GuardedParseable } from './parseable.js';
 
 /** A request as it reaches a gateway. */
 export interface Request {
-  readonly method: 'PUT' | 'DELETE';
+  readonly method: 'PUT' | 'DELETE' | 'POST';
   readonly name: string;
   /** The rest of the path. */
   readonly below: '' | '/retention';
@@ -36,6 +37,10 @@ export class GatewayOracle {
   /** By incarnation. */
   readonly #heldSinceMs = new Map<number, number>();
   readonly #ordered = new Set<number>();
+  /** By incarnation. */
+  readonly #deletedMs = new Map<number, number>();
+  /** The entry that opened the helper's session. Infinity: it has none. */
+  #helperSince = Infinity;
   #entriesSeen = 0;
 
   constructor(deps: GatewayOracleDeps) {
@@ -46,7 +51,9 @@ export class GatewayOracle {
   look(): void {
     const { committed, nowMs } = this.#deps;
     while (this.#entriesSeen < committed.all.length) {
-      const { after } = committed.all[this.#entriesSeen++]!;
+      const made = committed.all[this.#entriesSeen++]!;
+      this.#followPurge(made);
+      const { after } = made;
       if (after === undefined) continue;
       const { incarnation, hold, state } = after;
       if (hold === undefined) this.#heldSinceMs.delete(incarnation);
@@ -90,6 +97,25 @@ export class GatewayOracle {
     );
   }
 
+  /** A gateway that has seen the catalog up to `revision` forwards events. */
+  forwardsEvents(request: Request, revision: number): void {
+    const tenant = request.headers['x-p-tenant'];
+    const prefix = `${tenant === undefined ? '' : `${tenant}/`}${request.name}/`;
+    const isDead = [...this.#deps.committed.streams.values()].some(
+      (each) =>
+        each.name === request.name &&
+        each.prefix === prefix &&
+        each.state !== 'PURGED' &&
+        (each.tombstoneRevision ?? Infinity) <= revision,
+    );
+    this.#judge(GATEWAY, `${describe(request)} is forwarded`, isDead ? `${prefix} is deleted` : undefined);
+  }
+
+  refuses(request: Request, reason: string): void {
+    const obstacle = request.headers['content-length'] === '2' ? 'it removes a retention' : undefined;
+    this.#judge(GATEWAY, `${describe(request)} is refused with ${reason}`, obstacle);
+  }
+
   /** The helper deletes a stream in a comparison that began at `beganMs`. */
   follows(incarnation: number | undefined, beganMs: number): void {
     const stream = this.#order(incarnation);
@@ -97,6 +123,25 @@ export class GatewayOracle {
       stream === undefined || this.#deps.parseable.presentSinceMs(stream.prefix.slice(0, -1)) < beganMs;
     const obstacle = isPresent ? 'Parseable has the stream' : this.#hold(stream, beganMs);
     this.#judge(FOLLOWER, `the helper deletes ${stream?.prefix}`, obstacle);
+  }
+
+  #followPurge({ entry, command, before, after }: Committed): void {
+    const { parseable, nowMs } = this.#deps;
+    const session =
+      command?.result.ok === true && command.result.changed ? command.result.session : undefined;
+    if (session?.nodeId === NODE_URL) this.#helperSince = session.id === entry.index ? entry.index : Infinity;
+    if (before === undefined || after === undefined) return;
+    const { tenant, name, prefix, incarnation, drainRevision = 0 } = after;
+    if (before.state === 'ACTIVE' && after.state === 'DELETED') this.#deletedMs.set(incarnation, nowMs());
+    const folder = tenant === '' ? name : `${tenant}/${name}`;
+    const begins = before.purge.phase === 'DRAINING' && after.purge.phase !== 'DRAINING';
+    if (!begins || prefix !== `${folder}/` || this.#helperSince > drainRevision) return;
+    const isKept = parseable.heldSinceMs(folder) < (this.#deletedMs.get(incarnation) ?? 0);
+    this.#judge(
+      'a purge waits for the node',
+      `the purge of ${prefix} begins`,
+      isKept ? 'the node still holds it' : undefined,
+    );
   }
 
   #order(incarnation = 0): StreamRecord | undefined {

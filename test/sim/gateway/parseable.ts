@@ -82,6 +82,11 @@ export class GuardedParseable {
     return Math.min(this.#memory.get(folder) ?? Infinity, this.#stored.get(folder) ?? Infinity);
   }
 
+  /** Infinity: the stream is not in the node's memory. */
+  heldSinceMs(folder: string): number {
+    return this.#memory.get(folder) ?? Infinity;
+  }
+
   create(folder: string): void {
     const { clock, bucket } = this.#deps;
     if (this.presentSinceMs(folder) < Infinity) return;

@@ -91,8 +91,10 @@ export class People {
       ['PUT', ''],
       ['DELETE', ''],
       ['PUT', '/retention'],
+      ['POST', ''],
     ] as const);
-    return this.#send({ method, name: random.pick(NAMES), below, headers });
+    const removal = below === '/retention' && random.chance(0.3) ? { 'content-length': '2' } : {};
+    return this.#send({ method, name: random.pick(NAMES), below, headers: { ...headers, ...removal } });
   }
 
   #headers(user: User | undefined, tenant: string | undefined): Request['headers'] {
@@ -118,6 +120,8 @@ export class People {
     try {
       if (random.chance(0.1))
         await (random.chance(0.5) ? admin.pausePurges('cluster') : admin.resumePurges('cluster'));
+      else if (state !== 'ACTIVE' && random.chance(0.3))
+        await admin.createStream({ tenant, name, prefix: `after-${incarnation}/` });
       else if (state === 'DELETED') await admin.undeleteStream(stream);
       else if (hold === undefined) await admin.guards.hold({ ...stream, reason: 'simulated' });
       else if (random.chance(0.5)) await admin.guards.release(stream);

@@ -68,7 +68,13 @@ export class Gateway {
     const { method, name, below, headers } = request;
     const route = routeOf({ method, target: `${LIST_PATH}/${name}${below}`, headers });
     const rules = { unknownStreams: 'pass', trustsTenantHeader: this.#deps.plan.trustsTenantHeader } as const;
-    const outcome = await this.#execute(request, decide(route, this.#link.knowledge(), rules));
+    const decision = decide(route, this.#link.knowledge(), rules);
+    if (decision.kind === 'forward') {
+      if (method === 'POST') this.#deps.oracle.forwardsEvents(request, this.#link.states.revision);
+      return 'forwarded';
+    }
+    const outcome = await this.#execute(request, decision);
+    if ('refusal' in outcome) this.#deps.oracle.refuses(request, outcome.refusal.reason);
     if (outcome.kind === 'ready' || outcome.kind === 'allowed') this.#forward(request);
     return 'refusal' in outcome ? outcome.refusal.reason : outcome.kind;
   }

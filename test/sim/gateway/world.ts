@@ -1,6 +1,6 @@
 /**
  * A world with Parseable's gateway: callers with and without permission create and delete streams and set retentions through two
- * gateways, while an ingress fails, an admin holds and pauses, and the helper follows deletes. The cluster and its faults are
+ * gateways, while an ingress fails, an admin holds, pauses and creates deleted names elsewhere, and the helper follows deletes. The cluster and its faults are
  * those of a guarded world, with its checks. `oracle.ts` judges every order.
  */
 import type { NamedPrincipal } from '../../../src/access/roles.js';

@@ -83,6 +83,37 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
     ],
   },
   {
+    name: 'gateway-refuses-to-remove-a-retention',
+    about: 'The retention of a deleted stream cannot be removed, and Parseable keeps deleting its days.',
+    edits: [
+      { file: 'src/parseable/gateway/decide.ts', find: 'if (route.removesRetention)', replace: 'if (false)' },
+    ],
+  },
+  {
+    name: 'gateway-follows-the-current-incarnation',
+    about:
+      "A deleted name is created again with another prefix, and the gateway forwards events to the deleted stream's prefix.",
+    edits: [
+      {
+        file: 'src/parseable/gateway/stream-states.ts',
+        find: '(life) => life.hasParseablePrefix',
+        replace: '() => false',
+      },
+    ],
+  },
+  {
+    name: 'helper-follows-the-current-incarnation',
+    about:
+      'A deleted name is created again with another prefix, and the purge begins although the node holds the stream (P3).',
+    edits: [
+      {
+        file: 'src/parseable/read-name.ts',
+        find: 'current?.stream.prefix === prefix',
+        replace: 'current !== undefined',
+      },
+    ],
+  },
+  {
     name: 'follow-ignores-holds',
     about:
       'The helper orders the delete of a held stream that Parseable has lost, and only the catalog refuses it (P13).',

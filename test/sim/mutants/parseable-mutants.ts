@@ -130,4 +130,39 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
     withinSeeds: 60,
     inParseableWorlds: true,
   },
+  {
+    name: 'receipt-without-what-a-node-deleted',
+    about:
+      'A standalone node has emptied the prefix, and the receipt says that exactly 0 objects were deleted.',
+    edits: [
+      { file: CHECK, find: 'await this.#deps.amender.recordContents(tombstone, signal);', replace: '' },
+      { file: 'src/purge/streams/purge-job.ts', find: 'progress.objects > 0 ||', replace: 'true ||' },
+    ],
+    withinSeeds: 60,
+    inParseableWorlds: true,
+  },
+  {
+    name: 'receipt-without-staged-events',
+    about:
+      'A purge begins without a node that was given up, and its receipt does not name the events on that node.',
+    edits: [
+      { file: 'src/catalog/given-up-nodes.ts', find: 'incarnation < givenUpRevision', replace: 'false' },
+    ],
+    withinSeeds: 60,
+    inParseableWorlds: true,
+  },
+  {
+    name: 'ingest-node-not-asked-again',
+    about:
+      'An ingest node restarts after its drain and keeps the stream. It cannot record the events of the next one.',
+    edits: [
+      {
+        file: 'src/parseable/sync/parseable-sync.ts',
+        find: "if (kind === 'standalone')",
+        replace: "if (kind !== 'query')",
+      },
+    ],
+    withinSeeds: 200,
+    inParseableWorlds: true,
+  },
 ];

@@ -2,19 +2,21 @@
  * A Parseable deployment beside the cluster: ingest nodes and a query node, or a single process for both; clients that send
  * events and queries; the helper; and the faults that affect them.
  */
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { CatalogReader, StreamRecord } from '../../../src/catalog/types.js';
 import type { SextonClient } from '../../../src/client/sexton-client.js';
 import { HttpFailure } from '../../../src/parseable/http-call.js';
 import type { SimulatedClientTransport } from '../client-transport.js';
 import type { Committed } from '../committed-log.js';
 import type { Network } from '../network.js';
-import type { SimulatedBucket } from '../object-store.js';
+import type { DeleteRecord, Removed, SimulatedBucket } from '../object-store.js';
 import type { Prng } from '../prng.js';
 import type { ProcessScope } from '../process-scope.js';
 import type { Scheduler } from '../scheduler.js';
 import type { Trace } from '../trace.js';
 import type { Violation } from '../violation.js';
+import { AftermathOracle } from './aftermath-oracle.js';
 import { Caretaker, CARETAKER } from './caretaker.js';
+import { DrainFaults } from './drain-faults.js';
 import { EventClient } from './event-client.js';
 import { ForgetOracle } from './forget-oracle.js';
 import { GuardFaults } from './guard-faults.js';
@@ -41,6 +43,7 @@ export interface DeploymentDeps {
   /** The bucket supports If-Match on deletes. */
   readonly isConditional: boolean;
   readonly client: SextonClient;
+  readonly catalog: CatalogReader;
   readonly streams: () => readonly StreamRecord[];
   /** Called before an adoption is requested. */
   readonly adopting: (name: string) => void;
@@ -66,6 +69,8 @@ export class Deployment {
   readonly #quietNodes: QuietNodes;
   readonly #forgets: ForgetOracle;
   readonly #guardFaults: GuardFaults;
+  readonly #drainFaults: DrainFaults;
+  readonly #aftermath: AftermathOracle;
   readonly #clients: EventClient[] = [];
   readonly #stubborn: EventClient[] = [];
   #running: readonly Promise<void>[] = [];
@@ -154,6 +159,16 @@ export class Deployment {
       nodes: this.#nodes,
       helper: this.#helper,
     });
+    const lives = this.#lives;
+    const ingestNodes = this.#nodes.filter(({ kind }) => kind === 'ingest');
+    this.#drainFaults = new DrainFaults({ ...deps, random: random.fork('drains'), ingestNodes, lives });
+    this.#aftermath = new AftermathOracle({
+      ...deps,
+      nodes: this.#nodes,
+      isAway: (each) => this.#drainFaults.isAway(each),
+      lives,
+      nowMs: () => scheduler.nowMs,
+    });
   }
 
   /** Called for each committed entry. `isClusterPaused`: after it. */
@@ -161,6 +176,19 @@ export class Deployment {
     this.#quietNodes.committed(made);
     this.#forgets.committed(made, isClusterPaused);
     if (made.after !== undefined) this.oracle.committed(made.after);
+    this.#aftermath.committed(made);
+    this.#drainFaults.committed(made);
+  }
+
+  uploadApplied(key: string): void {
+    this.oracle.uploadApplied(key);
+    this.#aftermath.uploadApplied(key);
+  }
+
+  deleteApplied(request: DeleteRecord, removed: readonly Removed[]): void {
+    this.oracle.deleteApplied(request, removed);
+    if (this.#nodes.some(({ host }) => host === request.label))
+      for (const { key } of removed) this.#aftermath.removedByNode(key);
   }
 
   /** All hosts of the deployment on the network. */
@@ -177,6 +205,7 @@ export class Deployment {
   begin(course: string): void {
     const { plan, names, surprised } = this.#deps;
     this.#active = true;
+    this.#aftermath.healedMs = Infinity;
     for (const node of this.#nodes) node.start();
     this.#helper.start();
     if (plan.caretakerEveryMs > 0) this.#caretaker.start(plan.caretakerEveryMs);
@@ -208,6 +237,7 @@ export class Deployment {
   /** Ends all faults, and stops all clients except the stubborn ones. */
   heal(): void {
     this.#active = false;
+    this.#aftermath.healedMs = this.#deps.scheduler.nowMs;
     this.#caretaker.start(AFTER_HEAL_MS);
     for (const client of this.#clients) client.stop();
     for (const end of [...this.#undo]) end();
@@ -235,6 +265,7 @@ export class Deployment {
     return {
       ...this.#faults,
       ...this.#guardFaults.counts,
+      ...this.#drainFaults.counts,
       ...this.#caretaker.counts,
       'events acknowledged': this.#lives.events.length,
       'exposed: began since the helper looked': asked,
@@ -300,7 +331,9 @@ export class Deployment {
     switch (kind) {
       case 'crash':
         node.kill();
-        this.#for(random.between(10, 4_000), () => node.start());
+        this.#for(random.between(10, 4_000), () => {
+          if (!this.#drainFaults.isAway(node)) node.start();
+        });
         return;
       case 'pause':
         node.pause();

@@ -43,12 +43,14 @@ export interface ParseablePlan {
   /** Interval at which an operator checks for waiting purges. 0: only after the heal. */
   readonly caretakerEveryMs: number;
   readonly guardFaults: readonly GuardFault[];
+  /** See `drain-faults.ts`. */
+  readonly drainFault: 'none' | 'restart' | 'give up';
 }
 
 export function parseablePlanOf(random: Prng): ParseablePlan {
   const flushMs = random.between(200, 1_000);
   const cycleMaxMs = random.between(1_000, 2_000);
-  return {
+  const plan = {
     ingestNodes: random.pick([0, 1, 2, 2, 3]),
     deletesInBackground: random.fork('job').chance(0.3),
     times: {
@@ -68,4 +70,7 @@ export function parseablePlanOf(random: Prng): ParseablePlan {
     caretakerEveryMs: random.pick([0, 500, 2_000]),
     guardFaults: random.shuffle(GUARD_FAULTS).slice(0, random.between(0, 2)),
   };
+  const drainFault = random.fork('drain').pick(['none', 'none', 'restart', 'give up'] as const);
+  // Purges wait for one more TTL after a release.
+  return { ...plan, drainFault, sessionTtlMs: drainFault === 'give up' ? 60_000 : plan.sessionTtlMs };
 }
