@@ -5,6 +5,8 @@ import { compileFunction } from 'node:vm';
 import { transformSync } from 'esbuild';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import * as library from '../../../../src/client/index.js';
+import { GrpcTransport } from '../../../../src/client/transport/grpc-transport.js';
+import { openCredentials } from '../../../../src/client/transport/credentials.js';
 import { createGrpcServer, type GrpcServer } from '../../../../src/server/grpc/grpc-server.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
@@ -29,7 +31,14 @@ afterAll(async () => {
   await nodes.stop();
 });
 
-/** Only the addresses of the program are changed. Its bucket is `stored`. */
+/** Each message of a watch arrives after the answer to the call that caused it, as from a follower. */
+class LateWatches extends GrpcTransport {
+  override async *watchStreams(...call: Parameters<GrpcTransport['watchStreams']>) {
+    for await (const message of super.watchStreams(...call)) yield await timers.setTimeout(50, message);
+  }
+}
+
+/** The program gets a client of the test's node. Its bucket is `stored`. */
 function load(source: string, stored: string[]) {
   const s3 = {
     PutObjectCommand: Object,
@@ -37,15 +46,18 @@ function load(source: string, stored: string[]) {
       send = async ({ Key }: { readonly Key: string }) => stored.push(Key);
     },
   };
+  class SextonClient extends library.SextonClient {
+    constructor() {
+      const credentials = openCredentials({}, silentLogger);
+      super({ endpoints, transport: new LateWatches(undefined, credentials, undefined) });
+    }
+  }
   const modules: Record<string, unknown> = {
     '@aws-sdk/client-s3': s3,
-    'sexton-client': library,
+    'sexton-client': { ...library, SextonClient },
     'node:timers/promises': timers,
   };
-  const { code } = transformSync(source.replace(/sexton-1:7401[^']*/, endpoints), {
-    loader: 'ts',
-    format: 'cjs',
-  });
+  const { code } = transformSync(source, { loader: 'ts', format: 'cjs' });
   const start = compileFunction(`${code}; return { client, ingest };`, ['require']) as (require: unknown) => {
     readonly client: library.SextonClient;
     readonly ingest: (files: AsyncIterable<object>) => Promise<void>;
