@@ -22,7 +22,12 @@ export interface Origin {
   readonly writtenMs: number;
   /** An unfinished upload. */
   readonly isUpload: boolean;
+  /** Its stream was ACTIVE, in the cluster of that time. */
+  readonly isLive: boolean;
 }
+
+/** A restored cluster cannot tell a write so soon after the delete from an upload that was in flight. Includes the clocks' error. */
+const IN_FLIGHT_MS = 7_000;
 
 /** Judges the log and the requests of one cluster. */
 export function rightToDestroy(ledger: Ledger, trueMs: () => number): Invariant {
@@ -79,6 +84,12 @@ export function judgeRemoval(ledger: Ledger, key: string, origin: Origin): strin
   const ordered = purges.filter(
     ({ incarnation, order }) => origin.incarnation === incarnation || origin.writtenMs <= order!.orderedMs,
   );
+  if (
+    origin.isLive &&
+    ordered.length > 0 &&
+    ordered.every(({ order }) => origin.writtenMs > order!.orderedMs + IN_FLIGHT_MS)
+  )
+    return 'its stream was undeleted after the backup, and nobody has deleted it since';
   if (ordered.length === 0)
     return `it belongs to incarnation ${origin.incarnation}, which nobody has deleted`;
   const [folder] = key.split('/');

@@ -20,6 +20,8 @@ export interface GuardedPlan extends Plan {
   readonly failsSync: boolean;
   /** Principals mostly leave out the incarnation, as people do. */
   readonly callsByName: boolean;
+  /** With a restore, a stream is undeleted after the backup. Without one, owners copy purged streams back. */
+  readonly recovers: boolean;
 }
 
 /** Share of the seeds that are guarded worlds. */
@@ -77,7 +79,10 @@ export function guardedPlanOf(seed: number): GuardedPlan {
 function extrasOf(
   seed: number,
   restores: boolean,
-): Pick<GuardedPlan, 'backups' | 'uploads' | 'hasOccupiedFolders' | 'failsSync' | 'callsByName'> {
+): Pick<
+  GuardedPlan,
+  'backups' | 'uploads' | 'hasOccupiedFolders' | 'failsSync' | 'callsByName' | 'recovers'
+> {
   const random = new Prng(seed).fork('guarded extras');
   const has = (share: number): boolean => random.chance(share) && !predatesExtras(seed);
   // A run with a restore lasts minutes.
@@ -88,6 +93,7 @@ function extrasOf(
     hasOccupiedFolders: has(0.2),
     failsSync: has(0.05),
     callsByName: has(0.4) && !predatesCallsByName(seed),
+    recovers: has(0.3),
   };
 }
 

@@ -24,6 +24,7 @@ import { judgeRemoval, obstacleAtSender, ORACLE, type Origin } from './oracle.js
 import type { GuardedPlan } from './plan.js';
 import { ACME_INGEST, PRINCIPALS, ROOT, SECOND_ADMIN } from './principals.js';
 import { cleanUpAfterProbe } from './probe.js';
+import { decideBlocked, Replica, undeleteAfter } from './recovery.js';
 import { surroundingsOf } from './surroundings.js';
 
 const BODY = Uint8Array.of(1, 2, 3);
@@ -44,6 +45,7 @@ export class GuardedWorld {
   readonly #origins = new Map<string, Origin>();
   readonly #counts: Record<string, number> = {};
   readonly #overheard = { requestId: '', users: [] };
+  readonly #replica: Replica | undefined;
   #actors = 0;
 
   constructor(plan: GuardedPlan, options: RunOptions) {
@@ -62,6 +64,7 @@ export class GuardedWorld {
       new SimulatedBackups(plan.backups, { bucket, random: random.fork('backups'), trace, loop, count });
     this.#deps = { ...surroundings, backups };
     this.#clock = new SimulatedClock(scheduler, new ProcessScope('people'));
+    this.#replica = plan.recovers && !plan.restores ? new Replica(bucket, random.fork('replica')) : undefined;
     for (const folder of OLD_FOLDERS) this.#write(folder, undefined, 72 * HOUR_MS);
     if (plan.hasOccupiedFolders) fillOccupiedFolders(bucket, 72 * HOUR_MS);
   }
@@ -102,9 +105,9 @@ export class GuardedWorld {
     }
     await this.#act(plan.safetyMs);
     // An early backup has streams in every state. A late one has sweeps to come.
-    const early = random.chance(0.5) ? this.#cluster.backUp() : undefined;
+    const early = random.chance(0.5) ? await this.#backUp() : undefined;
     await this.#liftGuards(() => true);
-    const backup = early ?? this.#cluster.backUp();
+    const backup = early ?? (await this.#backUp());
     await loop.advance(REUSE_AFTER_MS);
     await this.#act(3_000);
     if (loop.violation !== undefined) return;
@@ -114,6 +117,15 @@ export class GuardedWorld {
     // A purge that meets a later stream's objects needs a decision that this world does not make.
     await this.#liftGuards(({ purge }) => purge.phase !== 'BLOCKED');
     await loop.advance(SWEPT_WITHIN_MS);
+  }
+
+  async #backUp(): Promise<Backup> {
+    const { plan, random, loop } = this.#deps;
+    const backUp = (): Backup => this.#cluster.backUp();
+    if (!plan.recovers) return backUp();
+    const call = (method: string, request: object): Promise<void> =>
+      loop.done(this.#actor(ROOT).call(method, request), ANSWER_WITHIN_MS, method);
+    return undeleteAfter(backUp, call, random.fork('undelete'));
   }
 
   async #begin(backup: Backup | undefined): Promise<void> {
@@ -192,7 +204,8 @@ export class GuardedWorld {
 
   /** Admins release, approve and resume until no stream that `concerns` is left to purge. Late calls may set guards again. */
   async #liftGuards(concerns: (stream: StreamRecord) => boolean): Promise<void> {
-    const { loop } = this.#deps;
+    const { loop, random } = this.#deps;
+    const decisions = random.fork('decisions');
     const [root, second] = [this.#actor(ROOT), this.#actor(SECOND_ADMIN)];
     const pending = (): readonly StreamRecord[] =>
       this.#streams.filter(
@@ -209,6 +222,7 @@ export class GuardedWorld {
           if (awaitsApproval) await (deletedBy === ROOT.name ? second : root).call('ApprovePurge', target);
           if (purge.paused) await root.call('ResumePurges', { target });
         }
+        if (this.#clusters.length > 1) await decideBlocked(root, decisions);
         await delay(this.#clock, 500);
       }
       isDone = true;
@@ -258,7 +272,13 @@ export class GuardedWorld {
   /** Objects appear at once, because the other worlds test uploads in flight. Some arrive after PURGED, for the sweeps. */
   #writeSome(): void {
     const { random, bucket, plan } = this.#deps;
-    for (const { state, prefix, incarnation, reusableAfterMs = 0 } of this.#streams) {
+    for (const stream of this.#streams) {
+      const { state, prefix, incarnation, reusableAfterMs = 0 } = stream;
+      const copies =
+        this.#replica?.copyBack(stream, this.#cluster.ledger.life(incarnation)?.removed ?? 0) ?? 0;
+      if (copies > 0) this.#count('streams copied back');
+      // No order from before the copy covers it.
+      for (let at = 0; at < copies; at++) this.#write(prefix, undefined, 0);
       const isLate = state === 'PURGED' && bucket.wallMs() < reusableAfterMs - 10_000 && random.chance(0.2);
       if (!isLate && !(state === 'ACTIVE' && random.chance(0.8))) continue;
       const isUpload = plan.uploads !== 'none' && random.chance(0.3);
@@ -269,7 +289,9 @@ export class GuardedWorld {
   #write(prefix: string, incarnation: number | undefined, ageMs: number, isUpload = false): void {
     const { bucket, scheduler } = this.#deps;
     const key = `${prefix}date=2026-01-01/hour=00/${this.#origins.size}.parquet`;
-    this.#origins.set(key, { incarnation, writtenMs: scheduler.nowMs - ageMs, isUpload });
+    const isLive =
+      incarnation !== undefined && this.#cluster.committed.streams.get(incarnation)?.state === 'ACTIVE';
+    this.#origins.set(key, { incarnation, writtenMs: scheduler.nowMs - ageMs, isUpload, isLive });
     if (isUpload) bucket.seedUpload(key);
     else bucket.contents.put({ key, body: BODY, lastModifiedMs: Math.floor(bucket.wallMs()) - ageMs });
   }

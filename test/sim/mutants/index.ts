@@ -9,6 +9,7 @@ import { NODE_MUTANTS } from './node-mutants.js';
 import { PARSEABLE_MUTANTS } from './parseable-mutants.js';
 import { PURGE_MUTANTS } from './purge-mutants.js';
 import { RAFT_MUTANTS } from './raft-mutants.js';
+import { RECOVERY_MUTANTS } from './recovery-mutants.js';
 import { SESSION_MUTANTS } from './session-mutants.js';
 import { STORAGE_MUTANTS } from './storage-mutants.js';
 
@@ -19,6 +20,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...CATALOG_MUTANTS,
   ...GUARD_MUTANTS,
   ...GATE_MUTANTS,
+  ...RECOVERY_MUTANTS,
   ...PURGE_MUTANTS,
   ...SESSION_MUTANTS,
   ...CLIENT_MUTANTS,

@@ -105,6 +105,14 @@ describe('a restored directory', () => {
     await expect(restore(file, 'old')).rejects.toThrow(/is not empty/);
   });
 
+  it('names the setting to change if its node starts with the old cluster id', async () => {
+    await restore(await fixture.backup('old', COMMANDS), 'new');
+    const options = { directory: join(fixture.path, 'new'), memberId: 1, logger: silentLogger };
+    await expect(openNodeStorage({ ...options, clusterId: 'test' })).rejects.toThrow(
+      'restored from a backup: set --cluster-id (SEXTON_CLUSTER_ID) to "new"',
+    );
+  });
+
   it('is not touched if the backup is damaged', async () => {
     const file = await fixture.backup('old', COMMANDS);
     await truncate(file, 700);
