@@ -37,7 +37,8 @@ export class Comparison {
   dangling: readonly DanglingEntry[] = [];
   /** Also set if another file than that of the policy is unusable. */
   #withPolicy: Snapshots | undefined;
-  #isRetentionBlocked = false;
+  /** Undefined: no such folder was listed. */
+  #isRetentionBlocked: boolean | undefined;
   readonly #inventory: Inventory;
   /** The days of the policy when it was read once more, after the listing. */
   #latestDays: number | undefined;
@@ -91,7 +92,8 @@ export class Comparison {
     if (obstacle !== undefined) return obstacle;
     const days = this.snapshots?.retentionDays;
     if (days === undefined) return 'the stream has no retention policy';
-    if (this.#isRetentionBlocked) return 'a folder without a valid date makes every retention run fail';
+    if (this.#isRetentionBlocked === true)
+      return 'a folder without a valid date makes every retention run fail';
     const coveredMs = format.expiryMs(day, days) + WRITER_SKEW_MS;
     if (coveredMs <= storeNowMs()) return undefined;
     return `the retention policy covers this day only from ${new Date(coveredMs).toISOString()}`;
@@ -112,7 +114,7 @@ export class Comparison {
       }
       if (!this.#hasBegun) await this.#begin();
       if (key.kind === 'blocksRetention') {
-        this.#addBlocker(object);
+        await this.#addBlocker(object);
         continue;
       }
       if (key.day !== this.#listing?.day) await this.#turnTo(key.day);
@@ -162,9 +164,11 @@ export class Comparison {
     else if (this.#snapshotFiles.at(-1)?.key !== file.key) this.#snapshotFiles.push(file);
   }
 
-  #addBlocker({ key, sizeBytes }: Listed): void {
+  async #addBlocker({ key, sizeBytes }: Listed): Promise<void> {
     if (this.snapshots?.retentionDays === undefined) return;
-    this.#isRetentionBlocked = true;
+    // The policy may have been removed before the folder came.
+    this.#isRetentionBlocked ??= typeof (await latestPolicy(this.#context, this.snapshots)) === 'number';
+    if (!this.#isRetentionBlocked) return;
     this.#context.report.add({ kind: 'RETENTION_BLOCKED', file: { key, sizeBytes } });
   }
 

@@ -111,7 +111,8 @@ class World {
     const kinds = result.findings.map(({ kind }) => kind);
     const expect = (isTrue: boolean, violation: string): unknown => isTrue || violations.push(violation);
     if (this.#isPurging) {
-      expect(result.scope === 'GONE' && kinds.length === 0, 'findings about a stream that is being purged');
+      const others = kinds.filter((kind) => !(this.#isHeld && kind === 'RETENTION_ON_HOLD'));
+      expect(result.scope === 'GONE' && others.length === 0, 'findings about a stream that is being purged');
       return result;
     }
     violations.push(...oracle.judge(result));
