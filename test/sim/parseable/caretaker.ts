@@ -16,7 +16,7 @@ import type { Scheduler } from '../scheduler.js';
 import { SimulatedClock } from '../simulated-clock.js';
 import type { Trace } from '../trace.js';
 import { isDraining } from './guard-faults.js';
-import { nameOf } from './layout.js';
+import { isParquet, nameOf } from './layout.js';
 
 export interface CaretakerDeps {
   readonly client: SextonClient;
@@ -118,7 +118,10 @@ export class Caretaker {
       metadata: parseStreamMetadata(this.#deps.bucket.contents.current(key)?.body ?? new Uint8Array()),
     }));
     const times = { deletedMs: deleteTimeMs!, purgeBeganMs: purge.beginTimeMs, purgedMs: purgeTimeMs };
-    return lifeOfMetadata(files, times).kind === 'unclear';
+    const { kind } = lifeOfMetadata(files, times);
+    // Data beside metadata of the deleted life looks like a stream that was copied back.
+    const hasData = (): boolean => this.#deps.bucket.versions(prefix).some(({ key }) => isParquet(key));
+    return kind === 'unclear' || (kind === 'dead' && hasData());
   }
 
   async #decide({ name, prefix }: StreamRecord): Promise<void> {

@@ -9,6 +9,8 @@ import { untilTrue } from '../waiting.js';
 
 const ON_EACH = 20;
 const PLANTED = 3;
+/** Without its last digit. Its time is after the delete: an older file beside metadata counts as a stream that was copied back. */
+const LATER_ULID = '01ZZZZZZZZ000000000000000';
 const DEAD_FOR_MS = 24 * 3_600_000;
 /** A node uploads what failed again each five minutes. */
 const UPLOADED_AGAIN_MS = 330_000;
@@ -18,7 +20,7 @@ const STALE_UPLOAD_WITHIN_MS = 150_000;
 async function plant(stage: Stage, { prefix }: TestStream, withMetadata: boolean): Promise<void> {
   for (let at = 0; at < PLANTED; at++)
     await stage.world.bucket.put(
-      `${prefix}date=2026-01-01/hour=00/minute=00/gone.data.${at}.parquet`,
+      `${prefix}date=2026-01-01/hour=00/minute=00/gone.data.${withMetadata ? LATER_ULID + at : at}.parquet`,
       'late',
     );
   if (!withMetadata) return;
