@@ -20,7 +20,7 @@ const STALE_UPLOAD_WITHIN_MS = 150_000;
 async function plant(stage: Stage, { prefix }: TestStream, withMetadata: boolean): Promise<void> {
   for (let at = 0; at < PLANTED; at++)
     await stage.world.bucket.put(
-      `${prefix}date=2026-01-01/hour=00/minute=00/gone.data.${withMetadata ? LATER_ULID + at : at}.parquet`,
+      `${prefix}date=2026-01-01/hour=00/minute=00/gone.data.${withMetadata ? LATER_ULID + String(at) : at}.parquet`,
       'late',
     );
   if (!withMetadata) return;
