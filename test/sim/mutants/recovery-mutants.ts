@@ -19,7 +19,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   mutant(
     'lost-undelete-only-after-the-deadline',
     'After a restore, a stream that was revived and lost within its grace period is purged (P10).',
-    100,
+    300,
     {
       file: UNDELETE_CHECK,
       find: 'tombstoneOf(stream).deleteTimeMs',
