@@ -21,7 +21,7 @@ export interface ParserLimits {
   readonly idleMs: number;
 }
 
-export const PARSER_LIMITS: ParserLimits = { heapMibMax: 256, fileMsMax: 120_000, idleMs: 10_000 };
+export const PARSER_LIMITS: ParserLimits = { heapMibMax: 256, fileMsMax: 120_000, idleMs: 60_000 };
 
 const PIECE_BYTES = 256 * 1024;
 

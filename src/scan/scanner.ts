@@ -47,7 +47,6 @@ export class Scanner implements Scans {
   readonly #termStartMs: number;
   #loading: Promise<void> | undefined;
   #state = NO_STATE;
-  /** What readers see. It never returns to an earlier scan. */
   #view = new ReportView();
   #isLoading = true;
   /** The number that was promised to a caller of {@link scanNow}. */
@@ -132,11 +131,17 @@ export class Scanner implements Scans {
 
   async #run(): Promise<void> {
     const { signal } = this.#deps;
+    await this.#loadIfNeeded();
     while (!signal.aborted) {
-      await this.#loadIfNeeded();
+      // A request may have begun to load.
+      if (this.#loading !== undefined) await this.#loading;
       const waitMs = this.#waitMs();
-      if (waitMs === 0) await this.#scan();
-      else await this.#wakeUp.wait(this.#archive.isLoaded ? waitMs : Math.min(waitMs, RELOAD_MS), signal);
+      if (waitMs === 0) {
+        await this.#scan();
+        continue;
+      }
+      await this.#wakeUp.wait(this.#archive.isLoaded ? waitMs : Math.min(waitMs, RELOAD_MS), signal);
+      await this.#loadIfNeeded();
     }
   }
 
@@ -150,22 +155,18 @@ export class Scanner implements Scans {
     const stored = await this.#useStore('earlier results cannot be read from', () => this.#archive.load());
     if (stored !== undefined) {
       const isOfThisCatalog = stored.checkpoint?.clusterUid === this.#deps.clusterUid();
-      const state = { ...stored, checkpoint: isOfThisCatalog ? stored.checkpoint : undefined };
-      if (this.#view.report === undefined) await this.#adopt(state);
-      else if (stored.report !== undefined) {
-        // A scan that ran before the state could be read has no history, and is repeated.
-        this.#state = state;
-        this.#requestedNumber = this.#nextNumber();
-      }
+      const checkpoint = isOfThisCatalog ? stored.checkpoint : undefined;
+      const hasScanned = this.#state.report !== undefined;
+      if (stored.report !== undefined || !hasScanned) await this.#adopt({ ...stored, checkpoint });
+      // A scan that ran before the state could be read has no history, and is repeated.
+      if (stored.report !== undefined && hasScanned) this.#requestedNumber = this.#nextNumber();
     }
     if (stored !== undefined || this.#isLoading) this.#plan();
     this.#isLoading = false;
   }
 
   #nextNumber(): number {
-    return (
-      Math.max(...[this.#running, this.#state.report, this.#view.report].map((scan) => scan?.number ?? 0)) + 1
-    );
+    return (this.#running?.number ?? this.#state.report?.number ?? 0) + 1;
   }
 
   async #scan(): Promise<void> {

@@ -55,7 +55,8 @@ async function measure(
   let parserMiB = 0;
   const scan = async () => {
     const number = await client.storage.startScan();
-    for (; ; await sleep(200)) {
+    for (;;) {
+      await sleep(200);
       const children = procFile(pid, `task/${pid}/children`)
         .split(' ')
         .filter((child) => child !== '');

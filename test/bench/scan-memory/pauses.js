@@ -9,7 +9,10 @@ setInterval(() => {
   const pauseMs = performance.now() - lastMs - TICK_MS;
   const { user, system } = process.cpuUsage(lastUsage);
   if (pauseMs > TICK_MS)
-    appendFileSync(process.env.BENCH_PAUSES_FILE, `${Date.now()} ${pauseMs} ${(user + system) / 1_000}\n`);
+    appendFileSync(
+      process.env.BENCH_PAUSES_FILE,
+      `${Date.now()} ${pauseMs} ${(Number(user) + Number(system)) / 1_000}\n`,
+    );
   lastMs = performance.now();
   lastUsage = process.cpuUsage();
 }, TICK_MS).unref();

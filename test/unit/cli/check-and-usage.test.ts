@@ -1,7 +1,7 @@
 /** `sexton check` and `sexton usage` against a gRPC server with a real check, made-up scans, and limited principals. */
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { promisify } from 'node:util';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SextonClient } from '../../../src/client/index.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
 import { systemClock } from '../../../src/shared/clock.js';
@@ -146,6 +146,20 @@ describe('sexton usage', () => {
     expect(stdout).toMatch(/^fastest growing +acme\/api \+70.0 MiB in 7d, web/m);
     expect(stdout).toMatch(/^web +2,048 +2.0 GiB +- +\+7.0 MiB +\+30.0 MiB\nacme\/api .* DAMAGE$/m);
     expect((await sexton('usage acme/api')).stdout).toContain(String.raw`api/\x1b[2J  (11 rows)`);
+  });
+
+  it('asks again if the promised number belongs to a scan from before the command', async () => {
+    const { node, sexton, scans } = await served();
+    await scans.scanNow();
+    const old = scans.report()!;
+    vi.spyOn(node.cluster, 'clusterTimeMs').mockReturnValue(old.endMs);
+    const scanNow = vi.spyOn(scans, 'scanNow').mockResolvedValueOnce(1);
+    scanNow.mockImplementation(() => {
+      scans.report = () => ({ ...old, number: 2, startMs: old.endMs });
+      return Promise.resolve(2);
+    });
+    expect(await sexton('usage --scan')).toMatchObject({ status: 0 });
+    expect(scanNow).toHaveBeenCalledTimes(2);
   });
 
   it('pages without purged streams, and refuses a token of an earlier scan', async () => {

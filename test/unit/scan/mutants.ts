@@ -10,35 +10,35 @@ function mutant(foundAt: number, about: string, file: string, find: string, repl
 
 export const SCAN_MUTANTS: readonly ScanMutant[] = [
   mutant(
-    2,
+    9,
     'stores its position in the middle of a folder',
     'scan/scan-bucket.ts',
     ' || item.resumeToken === resumeToken',
     '',
   ),
   mutant(
-    1,
+    8,
     'continues behind a folder that it could not list',
     'audit/audit.ts',
     'this.#isStuck ||= this.#failed.has(step.unit);',
     '',
   ),
   mutant(
-    23,
+    15,
     'takes a stream that it could not list for empty',
     'scan/conclusion.ts',
     'if (isListed) {',
     'if (true) {',
   ),
   mutant(
-    8,
+    22,
     'forgets residue that it could not list',
     'scan/conclusion.ts',
     'isListed || previous.report === undefined',
     'true',
   ),
   mutant(
-    86,
+    12,
     'forgets damage in a stream that it could not read',
     'scan/stream-results.ts',
     'check.failure === undefined ? undefined : before',
@@ -58,4 +58,12 @@ export const SCAN_MUTANTS: readonly ScanMutant[] = [
     "capabilities.versioning !== 'never'",
     'false',
   ),
+  mutant(
+    1,
+    'ends its member with a bug',
+    'scan/scanner.ts',
+    'const cause = errorText(error);\n      this.#state',
+    "if ((error as Error).name === 'AssertionError') throw error;\n      const cause = errorText(error);\n      this.#state",
+  ),
+  mutant(1, 'keeps the large place', 'check/budget.ts', '      share.shrink();', ''),
 ];

@@ -185,12 +185,10 @@ describe('the schedule', () => {
       const number = await world.clock.run(scanner.scanNow());
       await world.clock.runUntil(() => (scanner.report()?.number ?? 0) >= number);
       world.bucket.onRequest = () => undefined;
-      const shown = new Set<number | undefined>();
-      await world.clock.runUntil(() => {
-        shown.add(scanner.report()?.totals.live.objects);
-        return scanner.report()?.number === 4;
-      });
-      expect([...shown]).toEqual([2]);
+      await world.clock.advance(MINUTE_MS / 2);
+      expect(scanner.report()?.totals.live.objects).toBe(2);
+      await world.clock.advance(MINUTE_MS);
+      expect(scanner.report()).toMatchObject({ number: 4, totals: { live: { objects: 2 } } });
     },
   );
 

@@ -33,7 +33,7 @@ beforeAll(async () => {
       {
         name: 'mutants',
         setup: ({ onLoad }) =>
-          onLoad({ filter: /[/\\](scan|audit)[/\\]/ }, ({ path }) => {
+          onLoad({ filter: /[/\\](scan|audit|check)[/\\]/ }, ({ path }) => {
             const contents = sources.get(relative(packagePath('.'), path).split(sep).join('/'));
             return contents === undefined ? undefined : { contents, loader: 'ts' };
           }),

@@ -1,12 +1,15 @@
 /**
- * The real scan under a failing store and failovers at random moments. A deposed leader runs on for a while, and its writes
+ * The real scan under a failing store, bugs, and failovers at random moments. A deposed leader runs on for a while, and its writes
  * arrive late. The bucket changes only between rounds, so each report that began in a round has one right answer.
  */
 import assert from 'node:assert/strict';
 import type { StreamRecord } from '../../../src/catalog/types.js';
+import { BUDGET_LIMITS, CheckBudget } from '../../../src/check/budget.js';
+import { IN_PROCESS_PARSER, type MetadataParser } from '../../../src/check/parse-file.js';
 import { POINTS_MAX, pointsOf } from '../../../src/scan/history.js';
 import type { ScanReport } from '../../../src/scan/report.js';
 import { SCAN_PREFIX } from '../../../src/scan/stored-files.js';
+import { AssertionError } from '../../../src/shared/assert.js';
 import { storeError } from '../../support/memory-object-store.js';
 import { seededRandom } from '../../support/virtual-clock.js';
 import { alarmKinds, MINUTE_MS, ScanWorld, type Leader } from './world.js';
@@ -34,6 +37,9 @@ class Run {
   readonly #damaged = new Set<string>();
   readonly #residue: string[] = [];
   #changedMs = 0;
+  #bugChance = 0;
+  /** It would end a real process. */
+  #fatal: unknown;
   /** The report at the end of the last round. It is certainly stored. */
   #stored: ScanReport | undefined;
 
@@ -49,6 +55,14 @@ class Run {
       prefixesAtOnce: 2,
       streamsMax: 4 + this.#below(12),
     };
+    const parser: MetadataParser = {
+      parse: (...file) =>
+        this.#chance(10 * this.#bugChance)
+          ? Promise.reject(new AssertionError('a bug'))
+          : IN_PROCESS_PARSER.parse(...file),
+    };
+    // Every check needs the large place. One that is not given back, also by a deposed leader, stops all later scans.
+    world.budget = new CheckBudget(parser, { ...BUDGET_LIMITS, storedBytesMax: 1, smallResultBytesMax: 0 });
     this.#elect();
   }
 
@@ -79,7 +93,12 @@ class Run {
     for (let step = 0; step < STEPS; step++) {
       const failing = this.#chance(0.6) ? 0 : 0.15;
       bucket.latencyMs = this.#chance(0.15) ? 2_500 : 50;
-      bucket.onRequest = () => {
+      this.#bugChance = this.#chance(0.8) ? 0 : 0.03;
+      const areSnapshotsDenied = this.#chance(0.3);
+      bucket.onRequest = (request) => {
+        if (areSnapshotsDenied && request.kind === 'get' && request.key.endsWith('stream.json'))
+          return { error: storeError('ACCESS_DENIED') };
+        if (this.#chance(this.#bugChance)) throw new AssertionError('a bug');
         if (!this.#chance(failing)) return undefined;
         const error = storeError((['TRANSIENT', 'THROTTLED', 'ACCESS_DENIED'] as const)[this.#below(3)]!);
         return this.#chance(0.5) ? { error } : { error, appliedAfterMs: this.#below(5_000) };
@@ -96,17 +115,22 @@ class Run {
     const { bucket, clock } = this.#world;
     const { scanner } = this.#leader;
     bucket.onRequest = () => undefined;
+    this.#bugChance = 0;
     bucket.latencyMs = 50;
     this.#world.writeDelayMs = () => 10;
     for (const leader of this.#leaders.slice(0, -1)) leader.stop();
     // By then the last late write has arrived, and one more scan has removed the files of the storm.
     const calmMs = clock.wallMs() + 45_000;
+    let isOverdue = false;
+    const overdue = clock.setTimer(9 * MINUTE_MS, () => (isOverdue = true));
     await clock.runUntil(() => {
       this.#judge();
+      assert.ok(!isOverdue, 'no scan ends');
       const { running, storeProblem } = scanner.status();
       const isFresh = (scanner.report()?.startMs ?? 0) > calmMs;
       return isFresh && running === undefined && storeProblem === undefined;
-    }, 10 * MINUTE_MS);
+    });
+    overdue.cancel();
     await clock.advance(1_500);
     this.#stored = scanner.report();
     assert.equal(this.#stored?.incompleteReason, undefined);
@@ -127,10 +151,13 @@ class Run {
   }
 
   #elect(): void {
-    this.#leaders.push(this.#world.elect());
+    const leader = this.#world.elect();
+    leader.scanner.done.catch((error: unknown) => (this.#fatal = error));
+    this.#leaders.push(leader);
   }
 
   #judge(): void {
+    assert.equal(this.#fatal, undefined, 'a scan has ended its member');
     const { scanner } = this.#leader;
     const { isLoading, storeProblem } = scanner.status();
     if (isLoading || storeProblem?.startsWith('earlier') === true) return;
