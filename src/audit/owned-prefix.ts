@@ -43,11 +43,12 @@ async function deletedFindings(
   stream: StreamRecord,
   narrowed: string,
 ): Promise<Finding[]> {
-  const { lister, streamHook, ages } = deps;
+  const { lister, includeUsage, streamHook, ages } = deps;
   const contents = new Contents(stream.prefix, lateAfterMs(stream, ages()));
   await contents.addAll(lister, narrowed);
   await streamHook?.listedDeleted(stream, contents, deps);
-  const findings = streamHook === undefined ? [] : [usage(stream, contents.everything.totals(), ages())];
+  const findings =
+    includeUsage || streamHook !== undefined ? [usage(stream, contents.everything.totals(), ages())] : [];
   if (contents.late.isEmpty) return findings;
   const after = `newer than the tombstone of ${new Date(tombstoneOf(stream).deleteTimeMs).toISOString()}`;
   const note = waitsForPurge(stream) ? `${after}; the purge that it waits for removes them` : after;

@@ -37,7 +37,7 @@ export function addAudit(program: Command, io: CliIo, exit: (status: number) => 
         '24h',
       ),
     )
-    .option('--include-usage', 'also count the objects of live streams; lists the whole bucket', false)
+    .option('--include-usage', 'also count the objects of each stream; lists the whole bucket', false)
     .option('--resume <file>', 'store the position in this file, and resume from it if the file exists')
     .addHelpText(
       'after',

@@ -1,5 +1,5 @@
 /** One stream of a scenario: events into it and out of it, its life in the catalog, and what the bucket holds of it. */
-import type { Purge, Stream } from '../../../src/client/index.js';
+import type { Purge, PurgeReceipt, Stream } from '../../../src/client/index.js';
 import { dataKeys } from './bucket.js';
 import type { ParseableNode } from './parseable-node.js';
 import { throughout, until, untilTrue, Wrong } from './waiting.js';
@@ -152,6 +152,13 @@ export class TestStream {
       if ((error as { reason?: string }).reason === 'STREAM_NOT_FOUND') return undefined;
       throw error;
     }
+  }
+
+  /** Of the latest purge of the name. */
+  async receipt(): Promise<PurgeReceipt> {
+    const [receipt] = (await this.#world.client.guards.listReceiptsPage({ name: this.catalogName })).receipts;
+    if (receipt === undefined) throw new Wrong(`${this.name} has no receipt`);
+    return receipt;
   }
 
   /** Undefined: no purge of it is under way or waiting. */

@@ -36,7 +36,7 @@ export const AuditFindingKind = {
    */
   AUDIT_FINDING_KIND_FOREIGN: 'AUDIT_FINDING_KIND_FOREIGN',
   /**
-   * The contents of an ACTIVE stream. Reported only with `include_usage`. Not a leftover.
+   * The contents of a stream that is not PURGED. Reported only with `include_usage`. Not a leftover.
    */
   AUDIT_FINDING_KIND_USAGE: 'AUDIT_FINDING_KIND_USAGE',
   /**
@@ -98,7 +98,7 @@ export type AuditFindingKind =
   | 'AUDIT_FINDING_KIND_FOREIGN'
   | 6
   /**
-   * The contents of an ACTIVE stream. Reported only with `include_usage`. Not a leftover.
+   * The contents of a stream that is not PURGED. Reported only with `include_usage`. Not a leftover.
    */
   | 'AUDIT_FINDING_KIND_USAGE'
   | 7

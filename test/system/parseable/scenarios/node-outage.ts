@@ -5,10 +5,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seconds, type Scenario, type Stage } from '../stage.js';
 import type { TestStream } from '../test-stream.js';
+import { untilTrue } from '../waiting.js';
 
 const ON_EACH = 50;
 const DOWN_MS = 60_000;
 const MINUTE_MS = 60_000;
+/** The helper tries the query node again within a minute, and then the ingest node. */
+const ASKED_WITHIN_MS = 3 * MINUTE_MS;
 /** Parseable turns staged events into parquet at each full minute, and uploads half a minute later. */
 const BEFORE_MINUTE_MS = 10_000;
 const AFTER_MINUTE_MS = 8_000;
@@ -66,21 +69,46 @@ export const ingestDown: Scenario = {
   },
 };
 
+/** The node loads the stream from the bucket again, while the purge waits for another session. */
+async function restartAfterDrain(stage: Stage, stream: TestStream): Promise<void> {
+  const nodeId = 'slow-node';
+  const slow = await stage.world.client.sessions.hold({ nodeId, drainedRevision: () => undefined });
+  try {
+    await stream.delete();
+    await untilTrue(
+      'the ingest nodes have drained the stream',
+      stream.purgedWithinMs,
+      async () => (await stream.purge())?.waitingNodeIds.join() === nodeId,
+    );
+    await stage.restart('ingest');
+    stage.must(await stage.switched('ingest').holds(stream.name), 'the restart must load the stream again');
+  } finally {
+    await slow.close({ settled: true });
+  }
+}
+
 export const queryKilled: Scenario = {
   name: 'query-killed',
-  about: 'the query node is down from the delete to PURGED',
+  about: 'the query node is down from the delete to PURGED, and an ingest node restarts after its drain',
   kind: 'distributed',
   turn: 'alone',
-  needs: ['query switch'],
-  run: async (stage) => {
+  needs: ['query switch', 'ingest switch'],
+  run: async (stage: Stage) => {
     const stream = await stage.filledStream(ON_EACH);
     await stage.whileDown('query', async () => {
-      await stream.delete();
+      await restartAfterDrain(stage, stream);
       await stream.untilPurged();
     });
+    await untilTrue(
+      'no node knows the stream',
+      ASKED_WITHIN_MS,
+      async () => (await stream.holders()).length === 0,
+    );
     await stream.mustBeGone('when the query node is back');
     const purged = await stream.inCatalog();
     if (purged !== undefined) await stream.mustStayGoneUntil(stream.sweptByMs(purged, 1), 'after PURGED');
-    stage.note('PURGED without the query node, 0 objects, and it does not know the stream when it is back');
+    const { mayRemain } = await stream.receipt();
+    stage.must(mayRemain.includes('HOT_TIER'), `the receipt must name the hot tier: ${mayRemain.join()}`);
+    stage.note('PURGED without the query node, 0 objects, and no node knows the stream when it is back');
   },
 };

@@ -8,9 +8,13 @@ const STAGED = 20;
 async function healthy(stage: Stage): Promise<void> {
   const stream = await stage.filledStream(UPLOADED);
   await stream.sendToEach(STAGED);
+  const objects = (await stream.keys()).length;
   await stream.delete();
   const purged = await stream.untilPurged();
   await stream.mustBePurged();
+  const { objectsDeleted } = await stream.receipt();
+  stage.must(objectsDeleted >= objects, `the receipt must count ${objects} objects, not ${objectsDeleted}`);
+  stage.note(`the receipt counts ${objectsDeleted} of ${objects} objects`);
   await stream.mustStayGoneUntil(stream.sweptByMs(purged), 'after PURGED');
   // As in healthy-delete: a life whose last sweep found nothing is forgotten.
   const late = (await stream.inCatalog())?.purge?.lateObjectsDeleted ?? 0;

@@ -18,6 +18,7 @@ import { createGrpcServer, type GrpcServer } from '../../../../src/server/grpc/g
 import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';
+import { NEWEST_LEVEL } from '../../../../src/catalog/features.js';
 import { run as runCommand } from '../../cli/run.js';
 import { MemoryObjectStore } from '../../../support/memory-object-store.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
@@ -308,6 +309,21 @@ describe('sexton parseable sync', () => {
     expect(await alarm()).toBeUndefined();
   });
 
+  it('counts the objects for the receipt before a standalone node deletes them', async () => {
+    const logs = await node('Standalone');
+    await until(async () => ((await client.leaderStatus()).featureLevel === NEWEST_LEVEL ? true : undefined));
+    help([], [], undefined, [logs]);
+    await untilHeld([logs]);
+    await createWeb();
+    await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
+    await until(() => (logs.streams.size === 0 ? true : undefined));
+    for (const key of store.keys('web/')) store.remove(key);
+    await untilPurged();
+    expect((await client.guards.listReceiptsPage()).receipts).toMatchObject([
+      { objectsDeleted: OBJECTS + 1, countsExact: false },
+    ]);
+  });
+
   it('no longer waits for a node that an operator has released', async () => {
     const gone = await node();
     await gone.stop();
@@ -318,6 +334,7 @@ describe('sexton parseable sync', () => {
     const leader = servers.get(`host-${(await cluster.leader()).memberId}:7401`)?.address ?? '';
     const released = await runCommand(['parseable', 'release', gone.url, '--endpoints', leader]);
     expect(released).toMatchObject({ status: 0, stdout: `released ${gone.url}\n` });
+    expect(released.stderr).toContain('P_STAGING_DIR');
     await untilPurged();
     await until(() => (sync.status().nodes[0]?.session === 'RELEASED' ? true : undefined));
     expect(sync.status().nodes[0]?.state).toBe('DOWN');
