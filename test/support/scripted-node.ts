@@ -105,7 +105,12 @@ export class ScriptedNode {
     );
     this.#server.addService(
       storageServiceDefinition,
-      this.#unaryMethods(Object.keys(storageServiceDefinition)),
+      // The server itself answers UNIMPLEMENTED to the others.
+      this.#unaryMethods(
+        Object.entries(storageServiceDefinition).flatMap(([name, { responseStream }]) =>
+          responseStream ? [] : [name],
+        ),
+      ),
     );
     this.#port = await new Promise<number>((resolve, reject) => {
       this.#server.bindAsync(`127.0.0.1:${this.#port}`, ServerCredentials.createInsecure(), (error, port) => {

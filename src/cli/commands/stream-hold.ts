@@ -15,6 +15,7 @@ import {
   type StreamSelectionFlags,
   writeOptions,
 } from './flags.js';
+import { warnOfRetention } from './retention-warning.js';
 
 interface HoldFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
   readonly reason?: string;
@@ -23,6 +24,7 @@ interface HoldFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
 const HOLD_HELP = `
 A held stream cannot be deleted. The grace period of a deleted one stops running, and the deletes of a purge stop.
 The hold covers every incarnation of the name that still has data, also a deleted one whose name is in use again.
+A hold does not stop Parseable's retention. The command warns if the stream has one.
 
 Example:
   sexton stream hold web --reason case-2041`;
@@ -46,6 +48,7 @@ export function addStreamHold(stream: Command, io: CliIo, exit: (status: number)
           );
           const others = await printChange(io, flags, client, held);
           for (const each of [held, ...others]) warnOfBegunPurge(io, each);
+          await warnOfRetention(io, client, held);
         }),
       );
     });

@@ -106,6 +106,18 @@ describe('sexton check', () => {
     expect((await sexton('check')).stdout).toMatch(/^web +DAMAGE.*\(acknowledged\), RETENTION_ON_HOLD$/m);
   });
 
+  it('is asked by a hold, which warns of the retention of a deleted stream', async () => {
+    const { node, create, sexton } = await withDanglingEntry();
+    node.raiseFeatureLevel();
+    create('app');
+    await sexton('stream delete web --grace-period 1h --yes');
+    expect(await sexton('stream hold web --reason case')).toMatchObject({
+      status: 0,
+      stderr: expect.stringMatching(/warning: web: Parseable deletes events after 2 days.*web\/retention/),
+    });
+    expect(await sexton('stream hold app --reason case')).toMatchObject({ status: 0, stderr: '' });
+  });
+
   it('does not call a stream OK while a file is left out', async () => {
     const { create, sexton, bucket } = await served();
     create('web');

@@ -111,8 +111,19 @@ async function heldAtGateway(stage: Stage): Promise<void> {
     'Parseable must have no retention for the held stream',
   );
   await client.guards.release({ name });
+  await expect('a retention after the release', 200, gateway.node.setRetention(name, RETENTION));
   await expect('the delete after the release', 200, gateway.node.remove(name));
-  stage.note('409 for delete and retention during the hold, 200 after it');
+  const { stderr } = await stage.world.program('stream', 'hold', name, '--reason=test');
+  stage.must(stderr.includes(`${name}/retention`), `the hold must warn of the retention; it says ${stderr}`);
+  await expect('the removal of the retention of a deleted stream', 200, gateway.node.setRetention(name, []));
+  stage.must(
+    (await query.retention(name)).length === 0,
+    'Parseable must have no retention for the deleted stream',
+  );
+  await client.guards.release({ name });
+  stage.note(
+    '409 for delete and retention during the hold, 200 after it; a deleted stream loses its retention',
+  );
 }
 
 export const gatewayHold: Scenario = {
