@@ -176,6 +176,19 @@ describe.runIf(program !== undefined)('the status page', () => {
     await isReadable();
   });
 
+  it.each([1280, 390])('says what is purged next, when, and on whose order: %d px', async (width) => {
+    await open((started) => {
+      healthy(started);
+      started.apply(create('shop'));
+      const { stream } = started.apply(markDeleted('shop', { gracePeriodMs: 90_000_000, by: 'bob' }));
+      started.leader.cluster.nextPurge = { stream, streamCount: 20 };
+    });
+    await page.setViewportSize({ width, height: 800 });
+    await shows('.figures', /Next purgeshop in 1.d.*, deleted by bob, 19 more pending/);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
+    await isReadable();
+  });
+
   it('shows holds, purges that wait for approval, and receipts', async () => {
     await open(guarded);
     await shows('#holds tr', /audit.*<b>Case 17<\/b>.*alice/s);
