@@ -119,7 +119,7 @@ export function figures({ leader, leaderProblem, timeMs }) {
     [
       'Swept after purges',
       counted(purges.lateObjects, 'object'),
-      purges.lateObjects === 0 ? 'sweeps found no late uploads' : 'written after the purge',
+      purges.lateObjects === 0 ? 'no late uploads found' : 'written after the purge',
     ],
     ['Next purge', ...nextPurge(leader, timeMs)],
   ];
