@@ -55,7 +55,11 @@ export class PendingPurgeReader {
     const { storage, clock, logger } = this.#deps;
     const { revision, streams } = readSummary(storage.catalog);
     const queued = streams.DELETED + streams.PURGING;
-    if (queued === 0) return this.#keep({ term, revision, pending: NOTHING_PENDING });
+    if (queued === 0) {
+      // Not kept: after a mass delete, "not known yet" is true and "nothing" is not.
+      this.#last = undefined;
+      return NOTHING_PENDING;
+    }
     const last = this.#last?.term === term ? this.#last : undefined;
     if (last?.revision === revision) return last.pending;
     if (queued <= PAGE_STREAMS) return this.#readAgain(term);
@@ -72,15 +76,12 @@ export class PendingPurgeReader {
     const view = await this.#deps.storage.openCatalogView();
     try {
       const pending = await readPendingPurges(view);
-      return this.#keep({ term, revision: readSummary(view).revision, pending });
+      const { revision } = readSummary(view);
+      if (revision >= (this.#last?.revision ?? 0)) this.#last = { term, revision, pending };
+      return pending;
     } finally {
       await view.close();
     }
-  }
-
-  #keep(reading: Reading): PendingPurges {
-    if (reading.revision >= (this.#last?.revision ?? 0)) this.#last = reading;
-    return reading.pending;
   }
 }
 
