@@ -10,42 +10,42 @@ function mutant(foundAt: number, about: string, file: string, find: string, repl
 
 export const SCAN_MUTANTS: readonly ScanMutant[] = [
   mutant(
-    9,
+    1,
     'stores its position in the middle of a folder',
     'scan/scan-bucket.ts',
     ' || item.resumeToken === resumeToken',
     '',
   ),
   mutant(
-    8,
+    17,
     'continues behind a folder that it could not list',
     'audit/audit.ts',
     'this.#isStuck ||= this.#failed.has(step.unit);',
     '',
   ),
   mutant(
-    15,
+    6,
     'takes a stream that it could not list for empty',
     'scan/conclusion.ts',
     'if (isListed) {',
     'if (true) {',
   ),
   mutant(
-    22,
+    7,
     'forgets residue that it could not list',
     'scan/conclusion.ts',
     'isListed || previous.report === undefined',
     'true',
   ),
   mutant(
-    12,
+    4,
     'forgets damage in a stream that it could not read',
     'scan/stream-results.ts',
     'check.failure === undefined ? undefined : before',
     'undefined',
   ),
   mutant(
-    1,
+    2,
     'deletes old files after it was deposed',
     'scan/stored-files.ts',
     'await cluster.confirmLeadership();',

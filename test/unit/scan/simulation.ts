@@ -78,6 +78,7 @@ class Run {
       world.delete(stream);
       this.#deleted.add(stream);
     }
+    this.#streams.push(world.createParseable(name(), false));
     const damaged = world.createParseable(name(), true);
     this.#streams.push(damaged);
     this.#damaged.add(damaged.name);
