@@ -87,7 +87,7 @@ async function measure(
       `together ${(nodeMiB + parserMiB).toFixed(0)} MiB; the limit is ${MEMORY_MIB_MAX}`,
   );
   say(
-    `longest pause of the event loop: ${pauseMs.toFixed(0)} ms, and ${busyMs.toFixed(0)} ms without waits for a processor; ` +
+    `longest pause of the event loop: ${pauseMs.toFixed(0)} ms (at most ${busyMs.toFixed(0)} ms of work, in all threads); ` +
       `the limit is ${PAUSE_MS_MAX}`,
   );
   return nodeMiB + parserMiB < MEMORY_MIB_MAX && pauseMs <= PAUSE_MS_MAX;
