@@ -42,8 +42,11 @@ export class AzureEndpoint {
   /** Changes the text of a listing. */
   distortListing: (text: string, query: URLSearchParams) => string = (listing) => listing;
   ignoresConditions = false;
+  /** So many requests get no answer, because their connection is closed. */
+  connectionsToCut = 0;
   #writes = 0;
   readonly #server = createServer((request, response) => {
+    if (this.connectionsToCut-- > 0) return void request.socket.destroy();
     void text(request).then((body) => {
       const answer = this.#answer(
         request.method ?? '',
@@ -119,7 +122,8 @@ export class AzureEndpoint {
     const name = decodeURIComponent(segments.join('/'));
     const current = this.blobs.find((blob) => blob.name === name && blob.isCurrent);
     if (method === 'PUT') {
-      if (current !== undefined && header('if-none-match') === '*') return refusal(409, 'BlobAlreadyExists');
+      if (!this.ignoresConditions && current !== undefined && header('if-none-match') === '*')
+        return refusal(409, 'BlobAlreadyExists');
       const { version } = this.put(name, body);
       return { status: 201, headers: version === undefined ? {} : { 'x-ms-version-id': version } };
     }

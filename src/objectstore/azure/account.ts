@@ -17,6 +17,8 @@ import type { AzureConfig } from './config.js';
 import { azureError } from './errors.js';
 
 const DEADLINE_MS = 60_000;
+/** A server may close a kept connection without notice. A request that fails so soon for that reason is sent once more. */
+const RESEND_WITHIN_MS = 1_000;
 
 /** No request of the store is repeated by the SDK: the purger paces and retries. */
 export const ONE_TRY: StoragePipelineOptions = { retryOptions: { maxTries: 1 } };
@@ -106,7 +108,13 @@ export class AzureAccount {
     );
     const sentMs = this.clock.monotonicMs();
     try {
-      const result = await abortable(send({ abortSignal: stop.signal }), stop.signal);
+      const sendOnce = (): Promise<T> => abortable(send({ abortSignal: stop.signal }), stop.signal);
+      const result = await sendOnce().catch((error: unknown) => {
+        stop.signal.throwIfAborted();
+        const isClosed = ['ECONNRESET', 'EPIPE'].includes((error as NodeJS.ErrnoException).code ?? '');
+        if (!isClosed || this.clock.monotonicMs() - sentMs >= RESEND_WITHIN_MS) throw error;
+        return sendOnce();
+      });
       const { _response: response } = result;
       this.time.answered(response.headers.get('date'), sentMs);
       return result;

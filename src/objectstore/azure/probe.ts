@@ -31,6 +31,7 @@ export interface ProbeResult {
 interface Findings {
   readonly isVersioned: boolean;
   readonly conditionalDelete: boolean;
+  readonly conditionalCreate: boolean;
   readonly requestExpiry: boolean;
   /** An immutability policy keeps scratch blobs. It blocks only the purges of streams that are too young. */
   readonly isLocked: boolean;
@@ -74,7 +75,7 @@ export async function probe(
     hasSnapshots: true,
     conditionalDelete: found.conditionalDelete,
     conditionalBatches: found.conditionalDelete,
-    conditionalCreate: true,
+    conditionalCreate: found.conditionalCreate,
     requestExpiry: found.requestExpiry,
     deleteBatchMax: BATCH_KEYS_MAX,
     multipartUploads: false,
@@ -125,10 +126,11 @@ async function findWithBlob(plan: DeletePlan, hasVersions: boolean, call: CallOp
   try {
     await refuseFolderBlob(account, call);
     const limits = await checkListings(listings, base, call);
+    const conditionalCreate = await refusesToCreate(account, key, call);
     const refusal = await tryDelete([{ key, ifMatch: '0x0' }], plan, call);
     const conditionalDelete = refusal?.kind === 'PRECONDITION_FAILED' && Boolean((await kept())?.etag);
     const requestExpiry = (await refusesExpired(key, plan, call)) && (await kept()) !== undefined;
-    found = { isVersioned, limits, conditionalDelete, requestExpiry };
+    found = { isVersioned, limits, conditionalCreate, conditionalDelete, requestExpiry };
   } catch (error) {
     // The first failure is the one to report. A later probe removes what stays.
     await Promise.allSettled([removeScratch(key, plan, call)]);
@@ -141,6 +143,7 @@ async function findWithoutBlob(plan: DeletePlan, call: CallOptions): Promise<Fin
   return {
     isVersioned: false,
     conditionalDelete: false,
+    conditionalCreate: false,
     requestExpiry: await refusesExpired(ABSENT_KEY, plan, call),
     isLocked: true,
     limits: ['conditions are not checked and not used, because the store would retain the scratch blob'],
@@ -178,6 +181,23 @@ async function refusesExpired(key: string, plan: DeletePlan, call: CallOptions):
   if (plan.sign === undefined || !plan.account.time.isReported) return false;
   const refusal = await tryDelete([{ key }], { ...plan, isSignedExpired: true }, call);
   return refusal !== undefined && refusal.kind !== 'OBJECT_LOCKED';
+}
+
+/** P9. The blob exists. */
+async function refusesToCreate(account: AzureAccount, key: string, call: CallOptions): Promise<boolean> {
+  try {
+    await account.request(`creating ${JSON.stringify(key)} again`, call, (abort) =>
+      blobOf(account.container, key).upload('again', 5, { conditions: { ifNoneMatch: '*' }, ...abort }),
+    );
+    return false;
+  } catch (error) {
+    if (
+      !(error instanceof ObjectStoreError) ||
+      !['PRECONDITION_FAILED', 'OBJECT_LOCKED'].includes(error.kind)
+    )
+      throw error;
+    return true;
+  }
 }
 
 /** Returns whether the blob got a version. */

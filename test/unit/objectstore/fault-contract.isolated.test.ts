@@ -82,6 +82,11 @@ faultContract('S3', openS3, {
   ),
   signedDeletesForbidden: answerIf(({ expiresAtMs }) => expiresAtMs !== undefined, DENIED),
   conditionsIgnored: quirk({ ignoreConditions: true }),
+  createOnlyIgnored: quirk({ ignoreCreateOnly: true }),
+  keptConnectionClosed: ({ endpoint }) => {
+    const actions: Action[] = [{ kind: 'cut', when: 'before' }];
+    endpoint.onRequest = () => actions.pop();
+  },
   emptyBatchAnswer: quirk({ emptyBatchAnswer: 'ignores' }),
   keysChanged: quirk({ versionEncodingElement: 'Unknown' }, 'Enabled'),
   etagsOmitted: quirk({ omitListedEtags: true }),
@@ -136,6 +141,8 @@ faultContract('Azure', openAzure, {
     'AuthenticationFailed',
   ),
   conditionsIgnored: ({ endpoint }) => (endpoint.ignoresConditions = true),
+  createOnlyIgnored: ({ endpoint }) => (endpoint.ignoresConditions = true),
+  keptConnectionClosed: ({ endpoint }) => (endpoint.connectionsToCut = 1),
   emptyBatchAnswer: ({ endpoint }) => {
     const headers = { 'content-type': 'multipart/mixed; boundary=b' };
     endpoint.intercept = (method) =>
@@ -191,10 +198,12 @@ faultContract('local directory', openLocal, {
       return result;
     };
   },
-  // The store itself makes the listings and checks the conditions. It has no versions, retention, signatures or answers.
+  // The store itself makes the listings and checks the conditions. It has no versions, retention, signatures or connections.
   newObjectsRetained: undefined,
   signedDeletesForbidden: undefined,
   conditionsIgnored: undefined,
+  createOnlyIgnored: undefined,
+  keptConnectionClosed: undefined,
   emptyBatchAnswer: undefined,
   etagsOmitted: undefined,
   versionsOmitted: undefined,

@@ -12,6 +12,8 @@ export type Fault =
   | 'newObjectsRetained'
   | 'signedDeletesForbidden'
   | 'conditionsIgnored'
+  | 'createOnlyIgnored'
+  | 'keptConnectionClosed'
   | 'emptyBatchAnswer'
   | 'keysChanged'
   | 'etagsOmitted'
@@ -138,6 +140,18 @@ export function faultContract<S extends FaultyStore>(
         expect(await store.probe(call)).toMatchObject({ conditionalDelete: false });
         expect(subject.keys()).toEqual([]);
       });
+
+    under('createOnlyIgnored', 'the probe does not claim it', async (begin) => {
+      begin();
+      expect(await store.probe(call)).toMatchObject({ conditionalCreate: false });
+    });
+
+    under('keptConnectionClosed', 'the request is sent again', async (begin) => {
+      subject.put('web/a');
+      await list();
+      begin();
+      expect((await list()).items).toHaveLength(1);
+    });
 
     under('emptyBatchAnswer', 'no key counts as deleted', async (begin) => {
       await store.probe(call);

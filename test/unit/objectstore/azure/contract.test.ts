@@ -32,6 +32,7 @@ if (endpoint === '') {
       capabilities: {
         versioning: 'never',
         conditionalDelete: true,
+        conditionalCreate: true,
         requestExpiry: true,
         deleteBatchMax: 256,
         multipartUploads: false,
