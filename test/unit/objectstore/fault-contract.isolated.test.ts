@@ -152,7 +152,10 @@ faultContract('Azure', openAzure, {
   etagsOmitted: distort((text) => text.replaceAll(/<Etag>.*?<\/Etag>/g, '')),
   versionsOmitted: distort((text, query) => (query.has('include') ? '<Blobs/>' : text), true),
   prefixIgnored: ({ endpoint }) => {
-    endpoint.intercept = (_, { searchParams }) => void searchParams.delete('prefix');
+    endpoint.intercept = (_, { searchParams }) => {
+      searchParams.delete('prefix');
+      return undefined;
+    };
   },
   positionRepeated: distort(() => '<Blobs/><NextMarker>1</NextMarker>'),
 });
