@@ -19,16 +19,16 @@ export async function registeredNodes(lister: Lister): Promise<ReadonlySet<strin
 }
 
 /**
- * Those beginnings of paths that lead to the stream with this prefix. On a local disk, a path begins with the directory of the
- * store as the writer sees it, which Sexton cannot know. Throws ListingFailed.
+ * Returns a test for whether a path with this beginning leads to the stream. On a local disk, a path begins with the directory
+ * of the store as the writer sees it, which Sexton cannot know. `entryBases`: those of all entries. Throws ListingFailed.
  */
-export async function basesInside(
+export async function baseTest(
   lister: Lister,
   prefix: string,
-  bases: Iterable<string>,
-): Promise<ReadonlySet<string>> {
+  entryBases: readonly string[],
+): Promise<(base: string) => boolean> {
   const own = liveFormat.baseOf(prefix);
-  const rooted = [...bases].filter((base) => base.endsWith(`/${own}`));
-  const mayBeRooted = rooted.length > 0 && liveFormat.mayBeOnDisk(await lister.get(deployment.key));
-  return new Set([own, ...(mayBeRooted ? rooted : [])]);
+  const isOnDisk =
+    entryBases.some((base) => base !== own) && liveFormat.mayBeOnDisk(await lister.get(deployment.key));
+  return (base) => base === own || (isOnDisk && base.endsWith(`/${own}`));
 }

@@ -2,7 +2,7 @@
 import type { Listed } from '../audit/lister.js';
 import type { Day, NamedPath, Snapshot, SnapshotEntry } from '../bucket-layout/live-format.js';
 import { forEachParallel } from '../shared/parallel.js';
-import { basesInside } from './deployment.js';
+import { baseTest } from './deployment.js';
 import { readMetadata, type CheckContext } from './metadata-reader.js';
 
 const READS_AT_ONCE = 4;
@@ -22,7 +22,7 @@ export class Snapshots {
   oldestDay: Day | undefined;
   /** False: one of the files cannot be used, so nothing can be said about any manifest. */
   isWhole = false;
-  #basesInside: ReadonlySet<string> = new Set();
+  #isOwnBase: (base: string) => boolean = () => false;
   readonly #byDay = new Map<Day, Entry[]>();
   readonly #times = new Map<string, number>();
 
@@ -44,14 +44,14 @@ export class Snapshots {
     if (entries > limits.entriesMax)
       report.overLimit(context.prefix, `the snapshots have more than ${limits.entriesMax} entries`);
     snapshots.isWhole = usable === files.length;
-    const bases = new Set([...snapshots.#byDay.values()].flat().map(({ base }) => base));
-    snapshots.#basesInside = await basesInside(context.lister, context.prefix, bases);
+    const bases = [...snapshots.#byDay.values()].flat().map(({ base }) => base);
+    snapshots.#isOwnBase = await baseTest(context.lister, context.prefix, bases);
     return snapshots;
   }
 
   /** Whether a path in a snapshot or a manifest leads into the stream. */
   isInside({ base }: NamedPath): boolean {
-    return this.#basesInside.has(base);
+    return this.#isOwnBase(base);
   }
 
   get days(): Iterable<Day> {

@@ -221,7 +221,7 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'directory-in-bucket',
     'Only on a local disk do paths begin with a directory.',
-    edit('deployment', ' && liveFormat.mayBeOnDisk(await lister.get(deployment.key))', ''),
+    edit('deployment', 'liveFormat.mayBeOnDisk(await lister.get(deployment.key))', 'true'),
   ),
   mutant(
     'manifest-paths-ignored',

@@ -12,12 +12,12 @@ const FOUND_AT: Readonly<Record<string, number>> = {
   OVERSIZED_METADATA: 82,
   'expired-file-missing': 545,
   'no-skew': 197,
-  'policy-not-read-again': 988,
-  'earlier-policy-ignored': 988,
-  'shrinking-day-judged': 788,
+  'policy-not-read-again': 5299,
+  'earlier-policy-ignored': 5272,
+  'shrinking-day-judged': 1205,
   'listed-before-read': 156,
   'unread-neighbour-ignored': 69,
-  'deleted-day-overdue': 788,
+  'deleted-day-overdue': 2191,
   'late-upload-stalled': 47,
   'removed-policy-lost': 48,
   'memo-without-etags': 226,
@@ -27,9 +27,12 @@ const FOUND_AT: Readonly<Record<string, number>> = {
   'loss-forgotten': 410,
   'refilled-day-sound': 195,
   'expired-day-remembered': 191,
-  'any-folder-inside': 788,
+  'any-folder-inside': 1661,
   'directory-in-bucket': 594,
 };
+
+/** Worlds in which the check has had a false finding. */
+const ONCE_WRONG = [263, 1206];
 
 describe('the check of a stream that is being written', () => {
   let hunter: Hunter;
@@ -39,7 +42,11 @@ describe('the check of a stream that is being written', () => {
   });
 
   it('reports no false finding, and all damage that stood still', async () => {
-    const seeds = [...Array.from({ length: 200 }, (_, at) => at + 1), ...Object.values(FOUND_AT)];
+    const seeds = [
+      ...Array.from({ length: 200 }, (_, at) => at + 1),
+      ...ONCE_WRONG,
+      ...Object.values(FOUND_AT),
+    ];
     for (const seed of seeds) expect((await hunter.runWorld(seed)).violations, `seed ${seed}`).toEqual([]);
   });
 
