@@ -19,6 +19,7 @@ import {
 import type { ScanDeps } from './options.js';
 import type { ScannedStream } from './report.js';
 import { NO_STATE, type ScanState } from './state.js';
+import { toStoredEntry } from './stored-entry.js';
 import { fileIdOf, fileKey, findNewestHead, removeOldFiles, type FileId } from './stored-files.js';
 
 /** A long scan adds a small part at each checkpoint. From this number on, they are written again as a few large ones. */
@@ -163,7 +164,7 @@ export class ScanArchive {
     let sizeBytes = 0;
     for (const stream of unsaved) {
       if (sizeBytes >= PART_JSON_BYTES) break;
-      const text = JSON.stringify(stream);
+      const text = JSON.stringify(toStoredEntry(stream));
       sizeBytes += Buffer.byteLength(text);
       texts.push(text);
       streams.push(stream);

@@ -9,6 +9,7 @@ import { errorText } from '../shared/error-text.js';
 import { NUMBERS_PER_POINT, POINTS_MAX } from './history.js';
 import type { ScannedStream, ScanReport } from './report.js';
 import type { Checkpoint, ScanState } from './state.js';
+import { fromStoredEntry, type StoredEntry } from './stored-entry.js';
 
 const VERSION = 1;
 /** A part is closed at this size of its JSON. It then fits into one request and takes a few milliseconds. */
@@ -50,7 +51,7 @@ export function decodeHead(bytes: Uint8Array): Head {
 
 /** Takes the size of the JSON from `room`. Throws {@link UnusableFile}. */
 export function decodePart(bytes: Uint8Array, room?: Room): readonly ScannedStream[] {
-  return decode(bytes, listOf(STREAM), room) as readonly ScannedStream[];
+  return (decode(bytes, listOf(STREAM), room) as readonly StoredEntry[]).map(fromStoredEntry);
 }
 
 function encode(json: string): Uint8Array {

@@ -1,10 +1,13 @@
 /** The results of scans in the bucket: what a successor finds, and what happens when the bucket cannot keep them. */
-import { gzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { encodeDays } from '../../../src/check/day-set.js';
 import { OWNERSHIP_MARKER_KEY } from '../../../src/objectstore/reserved-keys.js';
 import { ScanArchive } from '../../../src/scan/archive.js';
 import { decodePart, encodePart } from '../../../src/scan/format.js';
 import { pointsOf } from '../../../src/scan/history.js';
+import type { ScannedStream } from '../../../src/scan/report.js';
+import { toStoredEntry } from '../../../src/scan/stored-entry.js';
 import { SCAN_PREFIX } from '../../../src/scan/stored-files.js';
 import { storeError } from '../../support/memory-object-store.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS, ScanWorld } from './world.js';
@@ -121,7 +124,42 @@ describe('the stored state', () => {
       '"findings":[{"kind":"MISSING_FILE","severity":"DAMAGE","effect":"e","cause":"c","remedy":"r","days":["2026-01-01"],' +
       '"dayCount":1,"objects":1,"bytes":9,"rows":2,"files":[{"key":"k","sizeBytes":9}]}],' +
       '"memo":{"incarnation":5,"retention":{"days":7,"sinceMs":1},"days":{"2026-01-01":"f"}},"history":[1767225600000,3,300]}';
-    expect(decodePart(encodePart([entry]))).toEqual([JSON.parse(entry)]);
+    const stored = JSON.parse(entry) as ScannedStream;
+    const memo = { ...stored.memo, seen: { days: encodeDays(['2026-01-01']) } };
+    expect(decodePart(encodePart([entry]))).toEqual([{ ...stored, memo }]);
+  });
+
+  it('hides from the first reader of format 1 the findings that it would refuse', async () => {
+    const world = new ScanWorld();
+    const { leader } = await scanned(world);
+    for (const key of world.bucket.keys('web/')) world.bucket.remove(key);
+    const report = await world.scan(leader);
+    const entry = report.streams[0]!;
+    expect(entry.findings).toMatchObject([{ kind: 'MISSING_DATA' }]);
+    const part = world.written.findLast((key) => key.includes('.part.'))!;
+    const { store, signal } = world.nextTerm().deps;
+    const bytes = await world.clock.run(store.getObject(part, { signal }));
+    expect(JSON.parse(gunzipSync(bytes!).toString())).toMatchObject({
+      content: [{ isDamaged: true, findings: [] }],
+    });
+    expect((await world.failOver(leader)).scanner.report()).toEqual(report);
+
+    const old = { ...entry.findings[0]!, kind: 'MISSING_FILE' } as const;
+    const findings = [{ ...old, severity: 'NOTICE', isAcknowledged: true }, old] as const;
+    const stored = toStoredEntry({ ...entry, findings });
+    expect(stored.findings).toEqual([old]);
+    const later = { ...stored, allFindings: [{ ...old, kind: 'OF_A_LATER_RELEASE' }, ...findings] };
+    expect(decodePart(encodePart([JSON.stringify(later)]))[0]?.findings).toEqual(findings);
+  });
+
+  it('shows the loss of a stream that only an earlier release has seen', async () => {
+    const { world, leader, report } = await scanned();
+    const entry = { ...report.streams[0]!, memo: { incarnation: report.streams[0]!.incarnation, days: {} } };
+    const part = world.written.findLast((key) => key.includes('.part.'))!;
+    world.putFile(part, encodePart([JSON.stringify(entry)]));
+    for (const key of world.bucket.keys('web/')) world.bucket.remove(key);
+    const { streams } = await world.scan(await world.failOver(leader));
+    expect(streams[0]?.findings).toMatchObject([{ kind: 'MISSING_DATA' }]);
   });
 
   it('is not replaced while it cannot be read', async () => {

@@ -1,0 +1,66 @@
+/**
+ * The entry of a stream, as members of different releases store it. During an upgrade they lead in turn, and each must open what
+ * the other has written. Pure.
+ */
+import { DAY_MS, dayAt, encodeDays } from '../check/day-set.js';
+import type { CheckFinding, CheckFindingKind, CheckMemo } from '../check/findings.js';
+import { CHECK_LIMITS } from '../check/options.js';
+import { isCheckFinding } from '../check/stored.js';
+import type { ScannedStream } from './report.js';
+
+/** The first reader of format 1 drops the whole history if `findings` has another kind or an acknowledged one. Never add to this. */
+const FIRST_KINDS: ReadonlySet<CheckFindingKind> = new Set([
+  'FILE_IN_NO_MANIFEST',
+  'MANIFEST_IN_NO_SNAPSHOT',
+  'DANGLING_ENTRY',
+  'DUPLICATE_ENTRY',
+  'DUPLICATE_FILE',
+  'MISSING_FILE',
+  'WRONG_SIZE',
+  'CORRUPT_METADATA',
+  'RETENTION_STALLED',
+  'RETENTION_BLOCKED',
+  'RETENTION_LOST',
+  'RETENTION_ON_HOLD',
+  'OVERSIZED_METADATA',
+  'DAY_WITHOUT_MANIFESTS',
+  'PAST_RETENTION',
+  'STATISTICS_OF_PURGED',
+  'OLD_VERSIONS',
+  'UNFINISHED_UPLOADS',
+]);
+
+export interface StoredEntry extends ScannedStream {
+  /** Present if `findings` has only some of them. A reader takes those that it understands. */
+  readonly allFindings?: unknown;
+}
+
+export function toStoredEntry(entry: ScannedStream): StoredEntry {
+  const findings = entry.findings.filter(isReadByAll);
+  return findings.length === entry.findings.length
+    ? entry
+    : { ...entry, findings, allFindings: entry.findings };
+}
+
+export function fromStoredEntry({ allFindings, ...entry }: StoredEntry): ScannedStream {
+  return {
+    ...entry,
+    ...(Array.isArray(allFindings) && { findings: allFindings.filter(isCheckFinding) }),
+    ...(entry.memo && { memo: withSeen(entry.memo, entry) }),
+  };
+}
+
+function isReadByAll({ kind, isAcknowledged }: CheckFinding): boolean {
+  return FIRST_KINDS.has(kind) && isAcknowledged !== true;
+}
+
+/** A release that does not look for losses stores neither `seen` nor `completeMs`. Its sound days and its count show what it saw. */
+function withSeen(memo: CheckMemo, { scannedMs, usage }: ScannedStream): CheckMemo {
+  if (memo.seen !== undefined || memo.completeMs !== undefined) return memo;
+  const days = Object.keys(memo.days).filter((day) => {
+    const ageMs = scannedMs - Date.parse(day);
+    return ageMs >= 0 && ageMs <= CHECK_LIMITS.memoDaysMax * DAY_MS && dayAt(Date.parse(day)) === day;
+  });
+  if (days.length > 0) return { ...memo, seen: { days: encodeDays(days) } };
+  return usage.objects > usage.oldVersions ? { ...memo, seen: {} } : memo;
+}
