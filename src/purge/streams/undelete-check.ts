@@ -3,8 +3,11 @@
  * delete are the only trace of that. The check runs before the point of no return: the stream can still be undeleted then, and no
  * node has been asked to forget it.
  *
+ * A deleted stream that the writer keeps for itself must be undeleted too, and waits at the same place.
+ *
  * Nothing is committed about the result. A new leader checks again.
  */
+import { internalPrefixNote } from '../../bucket-layout/layouts.js';
 import { SKEW_MS } from '../../bucket-layout/life-of-metadata.js';
 import { mayHaveLostUndelete } from '../../catalog/deleted-before-restore.js';
 import { tombstoneOf } from '../../catalog/milestones.js';
@@ -13,6 +16,7 @@ import { streamArgument } from '../command-text.js';
 import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { cutText, PurgeFailure } from '../failure.js';
 import { assertNotHidden } from '../pass/hidden-prefix.js';
+import { internalStreamNote } from '../pass/internal-stream.js';
 import { listObjects, listUploads } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 import type { FailedCheck } from '../purge-status.js';
@@ -31,6 +35,11 @@ export class UndeleteCheck {
   }
 
   isNeeded(stream: StreamRecord): boolean {
+    const mayBeInternal = stream.state === 'DELETED' && internalPrefixNote(stream.prefix) !== undefined;
+    return mayBeInternal || this.#mayBeRevived(stream);
+  }
+
+  #mayBeRevived(stream: StreamRecord): boolean {
     return !stream.purge.discardNewWrites && mayHaveLostUndelete(stream, this.#env.cluster.lostRevisions());
   }
 
@@ -42,7 +51,8 @@ export class UndeleteCheck {
   /** Undefined: the stream may pass the point of no return. Throws PurgeStopped. */
   async run(deletion: PrefixDeletion): Promise<PurgeFailure | undefined> {
     try {
-      await assertUnusedSinceDelete(deletion);
+      await assertNotInternal(deletion);
+      if (this.#mayBeRevived(deletion.stream)) await assertUnusedSinceDelete(deletion);
       this.forget(deletion.stream.incarnation);
       return undefined;
     } catch (error) {
@@ -71,6 +81,13 @@ export class UndeleteCheck {
       logger.warn({ event: 'purge.blocked', ...facts }, 'purge blocked, an operator must act');
     else logger.warn({ event: 'purge.retrying', ...facts }, 'purge failed, will retry');
   }
+}
+
+async function assertNotInternal(deletion: PrefixDeletion): Promise<void> {
+  const note = await internalStreamNote(deletion);
+  if (note === undefined) return;
+  const target = `${streamArgument(deletion.stream)} --incarnation ${deletion.stream.incarnation}`;
+  throw new PurgeFailure('METADATA_UNCLEAR', `run \`sexton stream undelete ${target}\`: ${note}`);
 }
 
 async function assertUnusedSinceDelete(deletion: PrefixDeletion): Promise<void> {

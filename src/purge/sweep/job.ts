@@ -20,6 +20,7 @@ import { deleteAll, findLeft } from '../pass/delete-all.js';
 import { adoptCommand } from '../command-text.js';
 import { propose } from '../environment.js';
 import { PossibleSuccessor, PurgeFailure, PurgeStopped, StreamReborn } from '../failure.js';
+import { internalStreamNote } from '../pass/internal-stream.js';
 import { listUploads } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 import { assertNotRecovered } from './recovered-stream.js';
@@ -135,6 +136,8 @@ async function sweep(deletion: PrefixDeletion): Promise<boolean> {
     return true;
   } catch (error) {
     if (error instanceof PurgeStopped && error.because === 'gone' && !isOwn(deletion)) return false;
+    // The writer has taken the prefix back, and its stream must not be adopted.
+    if (error instanceof StreamReborn && (await internalStreamNote(deletion)) !== undefined) return false;
     throw error;
   }
 }

@@ -152,7 +152,7 @@ export class MutationPipeline {
     }
     if (remove) {
       return change('StreamService/DeleteStream', remove, async () =>
-        outcomeOf(await deleteStream(this.#deps, remove, caller)),
+        outcomeOf(await deleteStream(this.#deps, remove, caller, true)),
       );
     }
     return change('StreamService/MutateStreams', {}, () =>

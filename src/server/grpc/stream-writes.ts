@@ -1,12 +1,12 @@
 /** The handlers of CreateStream and DeleteStream. Single calls, multiplexed calls and pipelines all end here. */
 import { internalPrefixNote, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
-import type { StreamRecord } from '../../catalog/types.js';
+import type { MarkDeleted, StreamRecord } from '../../catalog/types.js';
 import type { CreateStreamRequest__Output } from '../../generated/sexton/v1/CreateStreamRequest.js';
 import type { DeleteStreamRequest__Output } from '../../generated/sexton/v1/DeleteStreamRequest.js';
 import type { CommandsApi } from '../../node/api/calls.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { joinNotes } from '../../shared/join-notes.js';
-import { fromCreateStream, fromDeleteStream } from '../convert/stream-requests.js';
+import { fromCreateStream, fromDeleteStream, type WriteRequest } from '../convert/stream-requests.js';
 import type { Caller } from './call-scope.js';
 import type { DefaultPrefixes } from './default-prefixes.js';
 import type { PrefixContents } from './prefix-contents.js';
@@ -46,11 +46,30 @@ export async function createStream(
   return { record: await write(streams, create, caller), note: joinNotes(notes) ?? '' };
 }
 
-/** Proposes before the first wait. */
+/** `keepsOrder`: propose before the first wait. Only the purger then protects an internal stream. */
 export function deleteStream(
-  { streams, defaultGracePeriodMs }: StreamWritesDeps,
+  deps: StreamWritesDeps,
   request: DeleteStreamRequest__Output,
   caller: Caller,
+  keepsOrder = false,
 ): Promise<StreamRecord | undefined> {
-  return write(streams, fromDeleteStream(request, defaultGracePeriodMs), caller);
+  const remove = fromDeleteStream(request, deps.defaultGracePeriodMs);
+  if (keepsOrder || !WRITER_LAYOUT.deployment.isInternalStream(request.name))
+    return write(deps.streams, remove, caller);
+  return refuseInternal(deps, remove, caller).then(() => write(deps.streams, remove, caller));
+}
+
+/** An earlier release let the catalog own such a stream. */
+async function refuseInternal(
+  { streams, defaultPrefixes }: StreamWritesDeps,
+  remove: WriteRequest<MarkDeleted>,
+  caller: Caller,
+): Promise<void> {
+  await defaultPrefixes?.ready();
+  if (defaultPrefixes?.current !== WRITER_LAYOUT) return;
+  // The repetition of a request would fail its own conditions.
+  const command = { ...remove.command, ifRevision: undefined, allowMissing: true };
+  const stream = await write(streams, { ...remove, command, validateOnly: true }, caller);
+  const note = stream && internalPrefixNote(stream.prefix);
+  if (note !== undefined) throw invalidArgument('name', note);
 }

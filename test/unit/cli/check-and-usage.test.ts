@@ -135,6 +135,15 @@ describe('sexton check', () => {
     expect((await sexton('check pstats')).stdout).toMatch(/^pstats +OK/m);
   });
 
+  it('refuses to delete an internal stream that an earlier release has adopted', async () => {
+    const { sexton, bucket, create } = await served();
+    bucket.put('.parseable/.parseable.json', '{"deployment_id":"D","server_mode":"All"}');
+    create('pstats');
+    expect((await sexton('stream delete pstats')).stderr).toContain('internal stream of Parseable');
+    expect((await sexton('stream create pmeta --prefix meta/')).status).toBe(0);
+    expect((await sexton('stream delete pmeta')).status).toBe(0);
+  });
+
   it('ends with 1 if it is not complete', async () => {
     const { sexton, bucket } = await withDanglingEntry();
     const error = new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'no access');
