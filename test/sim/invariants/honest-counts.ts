@@ -1,6 +1,7 @@
 /**
  * P6: some keys are missing in the store's answer or reported as failed. They count as deleted only after a listing has shown
  * that they no longer exist. The log therefore never reports more deletes than were confirmed or have happened.
+ * If a node has emptied the prefix, the helper's count may replace the purger's. It has no more keys than were ever uploaded.
  */
 import type { DeleteTarget } from '../../../src/objectstore/object-store.js';
 import type { Invariant } from '../observer.js';
@@ -12,6 +13,7 @@ export const honestCounts: Invariant = {
     const confirmed: string[] = [];
     /** Targets of sent deletes that no answer has confirmed yet. */
     const open = new Map<string, DeleteTarget>();
+    const uploaded = new Set<string>();
     const isThere = ({ key, versionId }: DeleteTarget): boolean =>
       bucket
         .versions(key)
@@ -29,6 +31,9 @@ export const honestCounts: Invariant = {
           open.delete(idOf(target));
         }
       },
+      uploadApplied: (key) => {
+        uploaded.add(key);
+      },
       uploadAborted: (key) => {
         confirmed.push(key);
       },
@@ -39,7 +44,9 @@ export const honestCounts: Invariant = {
         const vanished = [...open.values()].filter(
           (target) => target.key.startsWith(prefix) && !isThere(target),
         );
-        if (purge.objectsDeleted > known + vanished.length) {
+        const isHelpersCount = purge.objectsDeleted === before?.amendment?.deletedByNode?.objects;
+        const byNode = isHelpersCount ? [...uploaded].filter((key) => key.startsWith(prefix)).length : 0;
+        if (purge.objectsDeleted > known + vanished.length + byNode) {
           fail(
             `entry ${entry.index} counts ${purge.objectsDeleted} deletions below ${prefix}; ` +
               `${known} were confirmed, and ${vanished.length} more are gone`,
