@@ -27,6 +27,7 @@ import { etagOf, type ConditionalDelete, type DeleteIfMatch } from './conditiona
 import { isAbsent, isDiskFull, localError, nameIsNotUtf8 } from './errors.js';
 import type { LocalFiles } from './files.js';
 import { isOfParseable, removeEmptyTree } from './home.js';
+import { refuseLinkedFolder } from './links.js';
 import { noteMountPoints, readMountTable, refuseMountPoints, type MountPoint } from './mounts.js';
 import { directoryToNames, pathOf } from './paths.js';
 import { LocalRoot } from './root.js';
@@ -142,9 +143,11 @@ export class LocalStore implements ObjectStore {
   }
 
   assertPurgeable(prefix: string, call: CallOptions): Promise<void> {
-    return this.#run('looking for mount points', call, async (files) =>
-      refuseMountPoints(await this.#mountPoints(files), pathOf(files.root, directoryToNames(prefix))),
-    );
+    return this.#run('looking for mount points and links', call, async (files) => {
+      const folder = pathOf(files.root, directoryToNames(prefix));
+      refuseMountPoints(await this.#mountPoints(files), folder);
+      await refuseLinkedFolder(files.root, folder);
+    });
   }
 
   async #mountPoints(files: LocalFiles): Promise<readonly MountPoint[]> {

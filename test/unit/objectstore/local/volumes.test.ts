@@ -104,6 +104,19 @@ it('accepts a volume that appears after the start, also through a link', async (
   expect(await keys(store)).toEqual(['web/ours']);
 });
 
+it.each(['present', 'missing'])('refuses every prefix at a link whose target is %s', async (target) => {
+  await write({ 'acme/api/a': '' });
+  await write({ 'day/a': '' }, join(base, 'present'));
+  await symlink(join(base, target), join(root, 'acme/web'));
+  const store = open();
+  for (const prefix of ['acme/web/', 'acme/web/day/'])
+    await expect(store.assertPurgeable(prefix, call)).rejects.toMatchObject({
+      code: 'SymbolicLink',
+      remedy: expect.stringContaining(join(base, target)) as string,
+    });
+  for (const prefix of ['acme/api/', 'acme/api/a/b/', 'gone/day/']) await store.assertPurgeable(prefix, call);
+});
+
 it('refuses every prefix at a mount point, also after an unmount and a restart, until its note is removed', async () => {
   await write({ 'acme/web/day/a': '' });
   mounted = ['/', base, root, join(root, 'acme/web'), `${root}-2/acme`];
