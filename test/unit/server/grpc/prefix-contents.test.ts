@@ -122,7 +122,9 @@ describe('CreateStream with check_prefix', () => {
     bucket.put('web/late.parquet', OLD_MS);
     const dry = await create({ name: 'web', checkPrefix: true, validateOnly: true });
     expect(dry).toMatchObject({
-      note: expect.stringMatching(/^the Parseable deployment .*; objects already exist/) as string,
+      note: expect.stringMatching(
+        /^the Parseable deployment .*; objects already exist.* are purged with it/,
+      ) as string,
     });
     expect(await create({ name: 'other', prefix: 'web/', checkPrefix: true })).toMatchObject({ note: found });
   });
