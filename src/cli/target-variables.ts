@@ -31,7 +31,9 @@ export function checkTargetVariables(command: Command, io: CliIo): void {
     return;
   }
   const isAboutStreams = ABOUT_STREAMS.test(path);
-  const problem = isAboutStreams ? problemOf(command, path, io.env) : undefined;
+  const problem =
+    rehearsalProblem(command, path, io.env) ??
+    (isAboutStreams ? problemOf(command, path, io.env) : undefined);
   if (problem !== undefined) command.error(`error: ${printable(problem)}. Nothing was changed`);
   const hasNames = isAboutStreams && names.length > 0;
   const tenant = io.env['SEXTON_TENANT'];
@@ -53,13 +55,18 @@ export function isFromVariable(command: Command, option: Option): boolean {
   return command.getOptionValueSource(key) === 'env' && command.getOptionValue(key) !== false;
 }
 
+/** Somebody who has set the variable expects that no command changes anything. */
+function rehearsalProblem({ options }: Command, path: string, env: NodeJS.ProcessEnv): string | undefined {
+  if (!isSwitchedOn(env['SEXTON_VALIDATE_ONLY']) || SERVICES.test(path)) return undefined;
+  if (path === 'backup save' || options.some(({ long }) => long === '--validate-only')) return undefined;
+  return 'SEXTON_VALIDATE_ONLY is set, and this command has no --validate-only: unset the variable';
+}
+
 function problemOf(command: Command, path: string, env: NodeJS.ProcessEnv): string | undefined {
   const { options, args: names } = command;
   const optionOf = (flag: string): Option | undefined => options.find(({ long }) => long === flag);
   const isInherited = (flag: string): boolean =>
     options.some((option) => option.long === flag && isFromVariable(command, option));
-  if (optionOf('--validate-only') === undefined && isSwitchedOn(env['SEXTON_VALIDATE_ONLY']))
-    return 'SEXTON_VALIDATE_ONLY is set, and this command has no --validate-only: unset the variable';
   if (names.length > 0) {
     const prefix = isInherited('--name-prefix') ? (env['SEXTON_NAME_PREFIX'] ?? '') : '';
     const outside = names.find((name) => !name.slice(name.indexOf('/') + 1).startsWith(prefix));
