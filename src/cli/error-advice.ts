@@ -171,10 +171,16 @@ function repeatAdvice(
   return `Repeat the command as a principal ${role === undefined ? 'that may do this' : `with the role ${role}`}: ${credentials}.`;
 }
 
-/** The last line of an error for people; undefined: there is no next command, or the message already names one. */
+/** The last line of an error for people; undefined: there is no next command, or the message names one that works as it is. */
 export function adviceLine(io: CliIo, error: SextonError): string | undefined {
   if (error.reason === 'INVALID_ARGUMENT') return localAdviceLine(io, error, nextForFile(error));
-  const command = error.rawMessage.includes("'sexton ") ? undefined : nextCommandFor(io, error);
+  const named = /'(sexton [^']*)/.exec(error.rawMessage)?.[1];
+  if (named !== undefined) {
+    // Without the flags, the commands of the message would go to another cluster.
+    const flags = forCaller(io, named).slice(named.length);
+    return repeatAdvice(io, error) ?? (flags === '' ? undefined : `Add to each command:${flags}`);
+  }
+  const command = nextCommandFor(io, error);
   return repeatAdvice(io, error) ?? (command && `Next: ${command}`);
 }
 

@@ -35,6 +35,7 @@ interface UndeleteFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag
 
 const HELP = `
 With --deleted-by, a stream whose name is in use again cannot be restored. It gets a hold instead, so that its data stays.
+Of several deleted incarnations of a name, the oldest is restored and the others get a hold.
 
 Examples:
   sexton stream undelete web
@@ -75,25 +76,38 @@ async function undeleteOne(name: string, flags: UndeleteFlags, client: SextonCli
     return await client.undeleteStream(target, { ...writeOptions(flags), validateOnly: flags.validateOnly });
   } catch (error) {
     if (!(error instanceof SextonError) || error.reason !== 'STREAM_EXISTS') throw error;
-    const deleted = (await othersWithData(client, parseStreamName(name))).find(
+    const all = await othersWithData(client, parseStreamName(name));
+    const deleted = all.find(
       ({ state, incarnation }) => state === 'DELETED' && incarnation === (flags.incarnation ?? incarnation),
     );
-    throw deleted === undefined ? error : nameInUse(error, deleted);
+    const active = all.find(({ state }) => state === 'ACTIVE');
+    throw deleted === undefined || active === undefined ? error : nameInUse(error, deleted, active, name);
   }
 }
 
-/** The usual state after a wrong delete. The caller must learn that the deleted data is still on its way to a purge. */
-function nameInUse({ reason, rawMessage, metadata }: SextonError, deleted: Stream): SextonError {
-  const name = qualifiedName(deleted);
+/**
+ * The usual state after a wrong delete. The caller must learn that the deleted data is still on its way to a purge.
+ * `name`: as the caller wrote it, because SEXTON_TENANT may require `/web`.
+ */
+function nameInUse(
+  { reason, rawMessage, metadata }: SextonError,
+  deleted: Stream,
+  active: Stream,
+  name: string,
+): SextonError {
   const target = `${name} --incarnation ${deleted.incarnation}`;
   const fate =
     deleted.hold === undefined
       ? `, and will be purged: 'sexton stream hold ${target} --reason TEXT' keeps its data`
       : ' and held';
+  const release =
+    active.hold === undefined
+      ? ''
+      : `have an admin run 'sexton stream release ${name} --incarnation ${active.incarnation}', `;
   return new SextonError(
     reason,
     `${rawMessage}. Incarnation ${deleted.incarnation} stays DELETED${fate}. ` +
-      `To restore it, stop the writers, delete the ACTIVE one, and run 'sexton stream undelete ${target}'`,
+      `To restore it, stop the writers, ${release}delete the ACTIVE one, and run 'sexton stream undelete ${target}'`,
     { metadata },
   );
 }
@@ -107,9 +121,17 @@ async function undeleteMany(io: CliIo, flags: UndeleteFlags, client: SextonClien
     ...(tenant === undefined ? {} : { tenant }),
   };
   const { streams, hasMore } = await selectStreams(client, { ...filter, states: ['DELETED'] }, 'truncate');
-  const status = await changeEach(io, flags, streams, 'undeleted', (stream) =>
-    undeleteOrHold(client, stream, validateOnly),
+  const status = await changeEach(
+    io,
+    flags,
+    streams,
+    'undeleted',
+    validateOnly ? rehearsal(client) : (stream) => undeleteOrHold(client, stream),
   );
+  if (streams.length === 0)
+    io.stderr(
+      "no DELETED stream matches. 'sexton status' names who deleted the next one; without access control, write --deleted-by=\n",
+    );
   if (hasMore) io.stderr('more streams match: run this command again\n');
   const late = await selectStreams(client, { ...filter, states: ['PURGING', 'PURGED'] }, 'truncate');
   if (late.streams.length > 0) {
@@ -121,12 +143,28 @@ async function undeleteMany(io: CliIo, flags: UndeleteFlags, client: SextonClien
   return hasMore || late.streams.length > 0 ? EXIT_STATUS.REFUSED : status;
 }
 
+/** A node validates each call alone, and would accept several incarnations of one name. */
+function rehearsal(client: SextonClient): (stream: Stream) => Promise<Stream> {
+  const restored = new Set<string>();
+  return async (stream) => {
+    const name = qualifiedName(stream);
+    if (restored.has(name))
+      throw new SextonError(
+        'STREAM_EXISTS',
+        'an older incarnation would take the name; this one would get a hold',
+      );
+    const after = await client.undeleteStream(asListed(stream), { validateOnly: true });
+    restored.add(name);
+    return after;
+  };
+}
+
 /** Otherwise whoever deletes a stream could defeat the undelete by creating the name again. */
-async function undeleteOrHold(client: SextonClient, stream: Stream, validateOnly: boolean): Promise<Stream> {
+async function undeleteOrHold(client: SextonClient, stream: Stream): Promise<Stream> {
   try {
-    return await client.undeleteStream(asListed(stream), { validateOnly });
+    return await client.undeleteStream(asListed(stream));
   } catch (error) {
-    if (!(error instanceof SextonError) || error.reason !== 'STREAM_EXISTS' || validateOnly) throw error;
+    if (!(error instanceof SextonError) || error.reason !== 'STREAM_EXISTS') throw error;
     await client.guards.hold({
       ...asListed(stream),
       reason: 'could not be undeleted: its name is in use again',

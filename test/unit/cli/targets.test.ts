@@ -75,11 +75,23 @@ describe('a name that was created again after a wrong delete', () => {
     expect((await sexton('stream hold web --reason case-7')).stderr).toMatch(/had begun.* --incarnation 2/);
   });
 
+  it('undelete names the release that a hold by name makes necessary, in a form that SEXTON_TENANT allows', async () => {
+    const env = { SEXTON_TENANT: 'acme' };
+    await sexton('stream hold web --reason case-7');
+    const { stderr } = await sexton('stream undelete /web', env);
+    const [release = '', restore = ''] = [...stderr.matchAll(/'sexton (stream [^']+)'/g)].map(
+      ([, line]) => line,
+    );
+    for (const line of [release, 'stream delete /web', restore])
+      expect(await sexton(line, env)).toMatchObject({ status: 0 });
+  });
+
   it('undelete names the commands that keep and restore the data', async () => {
     const { status, stderr } = await sexton('stream undelete web');
     const [keep = '', restore = ''] = [...stderr.matchAll(/'sexton (stream [^']+)'/g)].map(
       ([, line]) => line,
     );
+    expect(stderr).toContain(`Add to each command: --endpoints ${server.address}\n`);
     expect([status, keep]).toEqual([4, 'stream hold web --incarnation 2 --reason TEXT']);
     for (const line of [keep, 'stream delete web', restore])
       expect(await sexton(line)).toMatchObject({ status: 0 });
@@ -125,6 +137,8 @@ describe('a variable', () => {
     ['SEXTON_INCARNATION=2', 'purge pause --all'],
     ['SEXTON_ETAG=2', 'purge approve --all --yes'],
     ['SEXTON_VALIDATE_ONLY=1', 'stream release web'],
+    ['SEXTON_VALIDATE_ONLY=1', 'policy remove'],
+    ['SEXTON_VALIDATE_ONLY=1', 'member remove 2'],
   ])('%s is not ignored: %s is refused', async (setting, line) => {
     const [variable = '', value] = setting.split('=');
     const { status, stderr } = await sexton(line, { [variable]: value });
