@@ -6,7 +6,7 @@ import { CHECK_BUCKET, CHECK_CLOCK, MEMBERS, type NextCommand, PURGES, VERSION }
 type Advice = readonly [whatToDo: string, next: NextCommand];
 
 /** The most serious alarm comes first. */
-const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
+const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string, undelete: string) => Advice>> = {
   COMMITTED_ENTRIES_LOST: (member) => [
     `keep the data directory of ${member}, do not replace it, and leave purges paused`,
     PURGES,
@@ -29,18 +29,12 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
     `repeat the undeletes, holds, pauses and policy changes from after the backup, then run 'sexton purge resume --all'`,
     'sexton stream list --all',
   ],
-  PURGES_AWAIT_APPROVAL: () => [
-    `run 'sexton stream undelete --deleted-by NAME', or have an admin run 'sexton purge approve --all'`,
+  PURGES_AWAIT_APPROVAL: (_member, undelete) => [
+    `run '${undelete}', or have an admin run 'sexton purge approve --all'`,
     'sexton stream list --awaits-approval',
   ],
-  GRACE_PERIOD_RAISED: () => [
-    `if the deletes were not meant, run 'sexton stream undelete --deleted-by NAME'`,
-    PURGES,
-  ],
-  GRACE_PERIOD_SHORT: () => [
-    `if the deletes were not meant, run 'sexton stream undelete --deleted-by NAME'`,
-    PURGES,
-  ],
+  GRACE_PERIOD_RAISED: (_member, undelete) => [`if the deletes were not meant, run '${undelete}'`, PURGES],
+  GRACE_PERIOD_SHORT: (_member, undelete) => [`if the deletes were not meant, run '${undelete}'`, PURGES],
   PURGE_BLOCKED: () => [
     `remove the cause, then run 'sexton purge retry NAME'`,
     'sexton purge list --phase BLOCKED',
@@ -87,8 +81,11 @@ export function worstFirst(alarms: readonly Alarm[]): readonly Alarm[] {
 
 export function adviceFor({ kind, memberId, message }: Alarm): Advice {
   const member = memberId === 0 ? 'the object store' : `member ${memberId}`;
+  // Without access control there is no name to put in.
+  const by = /\(\d+ deleted by unnamed callers\)/.test(message) ? '=' : ' NAME';
+  const undelete = `sexton stream undelete --deleted-by${by}`;
   return Object.hasOwn(ALARM_ADVICE, kind)
-    ? ALARM_ADVICE[kind as AlarmKind](member)
+    ? ALARM_ADVICE[kind as AlarmKind](member, undelete)
     : [`${message}; a newer version of this command has advice for it`, VERSION];
 }
 

@@ -225,7 +225,8 @@ function nextPurgeText({ nextPurge, streamCounts, purges }: LeaderStatus, nowMs:
   const { state, purgeAfterMs = 0, deleteTimeMs, deletedBy } = stream;
   const leftMs = purgeAfterMs - nowMs;
   let when = state === 'PURGING' ? 'in progress' : 'due now';
-  if (state === 'DELETED' && leftMs > 0) when = `in ${formatDuration(leftMs)}, at ${time(purgeAfterMs)}`;
+  if (stream.purge?.phase === 'BLOCKED') when = 'blocked';
+  else if (state === 'DELETED' && leftMs > 0) when = `in ${formatDuration(leftMs)}, at ${time(purgeAfterMs)}`;
   if (purges.stopReason !== undefined) when += ' if purges continue';
   const more = streamCount > 1 ? `; ${count(streamCount - 1)} more pending` : '';
   return `${qualifiedName(stream)}, ${when}; deleted${by(deletedBy)} at ${time(deleteTimeMs)}${more}`;

@@ -1,10 +1,13 @@
 /** Holds, the policy, approvals, receipts, and the commands for many streams. */
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { readGuards } from '../../../src/catalog/guard-state.js';
 import { readCurrent } from '../../../src/catalog/queries.js';
+import { adviceFor } from '../../../src/cli/alarm-advice.js';
 import { timeFlag } from '../../../src/cli/commands/parse.js';
 import type { CliIo } from '../../../src/cli/io.js';
 import { csvLine } from '../../../src/cli/render/csv.js';
 import { type PolicyAnswer, SextonClient, type Stream } from '../../../src/client/index.js';
+import { guardAlarms } from '../../../src/node/status/guard-alarms.js';
 import { type GrpcFixture, startGrpc } from '../../support/grpc-fixture.js';
 import { clock, World } from '../audit/world.js';
 import { openSession } from '../catalog/support/memory-catalog.js';
@@ -80,6 +83,18 @@ it('an undelete of many holds a stream whose name is in use again', async () => 
   expect([await listed('--held'), await listed('--name-prefix test-b')]).toEqual([['test-a'], ['test-b']]);
 });
 
+it('the rehearsal of an undelete of many restores one incarnation of a name, like the command', async () => {
+  for (const line of ['delete web', 'create web', 'delete web']) await sexton(`stream ${line}`);
+  const rehearsed = await sexton('stream undelete --deleted-by= --validate-only');
+  const done = await sexton('stream undelete --deleted-by=');
+  expect([rehearsed.status, rehearsed.stdout.replace('would be ', '')]).toEqual([done.status, done.stdout]);
+});
+
+it('an undelete of many says so if nothing matches', async () => {
+  await sexton('stream delete web');
+  expect((await sexton('stream undelete --deleted-by bob')).stderr).toContain('no DELETED stream matches');
+});
+
 it('policy set changes only the rules that it names', async () => {
   const policy = async (line: string) =>
     (JSON.parse((await sexton(`${line} -o json`)).stdout) as PolicyAnswer).policy;
@@ -114,8 +129,20 @@ it('status says what is destroyed next, when, and on whose order', async () => {
   expect(await line()).toMatch(
     /^web, in \d+d.*, at 2999-01-01T00:00:00Z; deleted by bob at 1970-01-01T00:00:01Z; 19 more pending$/,
   );
+  const blocked = { ...stream, state: 'PURGING', purge: { ...web.purge, phase: 'BLOCKED' } } as const;
+  world.node.cluster.nextPurge = { stream: blocked, streamCount: 1 };
+  expect(await line()).toMatch(/^web, blocked;/);
   world.node.cluster.nextPurge = { stream: undefined, streamCount: 0 };
   expect(await line()).toMatch(/^none; every deleted stream is held/);
+});
+
+it.each([
+  ['', '--deleted-by='],
+  ['bob', '--deleted-by NAME'],
+])('the advice for deletes by %j has %s', (principal, flag) => {
+  const [alarm] = guardAlarms(readGuards(world.node.catalog), [{ principal, streams: 2 }]);
+  const [whatToDo] = adviceFor({ ...alarm!, memberId: 0, raiseTimeMs: 0 });
+  expect(whatToDo).toContain(`'sexton stream undelete ${flag}'`);
 });
 
 it('purge approve lets the purges begin that wait for it', async () => {

@@ -145,7 +145,7 @@ function nextPurge({ purges: { next, stopMessage }, streams }, nowMs) {
   const { purgeAfterMs, deletedBy } = next.stream;
   const when =
     purgeAfterMs === null
-      ? 'in progress'
+      ? 'has begun'
       : purgeAfterMs > nowMs
         ? `in ${duration(purgeAfterMs - nowMs)}`
         : 'due now';
