@@ -134,7 +134,7 @@ describe('stream', () => {
       acme/web            7  DELETED         7  2026-01-01T00:00:00Z  2026-01-02T00:01:00Z  app/7/
       "
     `);
-    const json = await ask([node], ['stream', 'list', '-o', 'json']);
+    const json = await ask([node], ['stream', 'list', '--all', '-o', 'json']);
     const lines = json.stdout
       .trimEnd()
       .split('\n')
