@@ -87,15 +87,17 @@ async function run(
   const dangling = new Map<string, StreamName>();
   const checked: StreamCheck[] = [];
   let status: number = EXIT_STATUS.OK;
+  let hasUnreadable = false;
   try {
     for await (const item of items) {
       printer.print(item);
       if (item.kind === 'stream' && flags.acknowledge) checked.push(item);
       if (item.kind === 'stream' && item.findings.some(({ kind }) => kind === 'DANGLING_ENTRY'))
         dangling.set(qualifiedName(item), { tenant: item.tenant, name: item.name });
+      if (item.kind === 'stream') hasUnreadable ||= item.findings.some(isUnreadable);
       if (item.kind === 'summary' && !item.complete) {
         const text = `the check is not complete: ${item.incompleteReasons.join('; ')}. Correct the cause, and repeat the check`;
-        status = reportError(io, new Error(text), output, CHECK_BUCKET);
+        status = reportError(io, new Error(text), output, hasUnreadable ? undefined : CHECK_BUCKET);
       }
       if (item.kind === 'summary' && item.damageCount > 0) status = EXIT_STATUS.DAMAGE_FOUND;
       await io.drained();
@@ -110,6 +112,11 @@ async function run(
     (flags.repair ? await repairStreams(reportIo, flags, client, [...dangling.values()]) : undefined) ??
     status
   );
+}
+
+/** Such a finding has its own remedy. The store is not at fault. */
+function isUnreadable({ kind }: StreamCheck['findings'][number]): boolean {
+  return kind === 'CORRUPT_METADATA' || kind === 'OVERSIZED_METADATA';
 }
 
 /** What the last scan counted in these streams, for the estimate. Undefined: not known. */

@@ -78,6 +78,11 @@ export function totalsText(
         ? noDamageText(totals.acknowledgedStreams)
         : `in ${counted(damagedStreams, 'stream')}; see 'sexton check'`,
     ],
+    ...optional(
+      totals.oversizedStreams > 0,
+      'NOT CHECKED',
+      `files beyond a limit, in ${counted(totals.oversizedStreams, 'stream')}; see 'sexton check'`,
+    ),
     ['growth', trendText(totals)],
     ...optional(fastest.length > 0, 'fastest growing', fastest.join(', ')),
     ['purges will free', amountText(totals.willFree)],
@@ -111,6 +116,11 @@ export function streamUsageText(
         ? `found; 'sexton check ${name}' has the present state`
         : noDamageText(Number(findings.some((one) => one.acknowledged))),
     ],
+    ...optional(
+      findings.some(({ kind }) => kind === 'OVERSIZED_METADATA'),
+      'NOT CHECKED',
+      'files beyond a limit; see below',
+    ),
   ]);
   const rows = history.map((point, at) => [
     time(wholeSeconds(point.timeMs)),

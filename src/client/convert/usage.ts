@@ -67,6 +67,7 @@ function toTotals(wire: UsageTotals__Output): UsageTotals {
     streamCount: wire.streamCount,
     damagedStreams: wire.damagedStreams,
     acknowledgedStreams: wire.acknowledgedStreams,
+    oversizedStreams: wire.oversizedStreams,
     willFree: wire.willFree ?? NOTHING,
     freed: wire.freed ?? undefined,
     ...toTrend(wire),

@@ -77,6 +77,8 @@ export interface UsageTotals extends UsageTrend {
   readonly damagedStreams: number;
   /** Streams with damage that was acknowledged. It does not count in `damagedStreams`. */
   readonly acknowledgedStreams: number;
+  /** Streams with the finding OVERSIZED_METADATA. Damage beyond the limit is not found. */
+  readonly oversizedStreams: number;
   /** What the purges of the streams that are DELETED or PURGING now have yet to delete. */
   readonly willFree: Amount;
   /** What all purges have deleted. Undefined unless the totals are those of the whole bucket. */

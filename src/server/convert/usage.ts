@@ -141,7 +141,7 @@ export function toUsageTotals(
   { totals, history }: Pick<ScanReport, 'totals' | 'history'>,
   willFree: Amount,
   freed: Amount | undefined,
-  acknowledgedStreams: number,
+  counts: Pick<UsageTotals__Output, 'acknowledgedStreams' | 'oversizedStreams'>,
 ): UsageTotals__Output {
   return {
     live: toStoredAmount(totals.live),
@@ -151,7 +151,7 @@ export function toUsageTotals(
     residue: toAmount(totals.residue),
     streamCount: totals.streams,
     damagedStreams: totals.damagedStreams,
-    acknowledgedStreams,
+    ...counts,
     willFree: toAmount(willFree),
     freed: toAmount(freed),
     history: toPoints(history),

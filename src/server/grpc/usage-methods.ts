@@ -98,7 +98,11 @@ export async function listUsage(
             views.within(limits),
             scans.waitingPurges(limits && isVisible),
             limits === undefined ? freedBy(view.summary) : undefined,
-            report.streams.filter((stream) => hasAcknowledged(stream) && isVisible(stream)).length,
+            {
+              acknowledgedStreams: report.streams.filter((one) => hasAcknowledged(one) && isVisible(one))
+                .length,
+              oversizedStreams: report.streams.filter((one) => isOversized(one) && isVisible(one)).length,
+            },
           )
         : null,
     streams: rest.slice(0, pageSize).map((stream) => toStreamUsage(stream, scans.stateOf(stream), list)),
@@ -108,6 +112,10 @@ export async function listUsage(
 
 function hasAcknowledged({ findings }: ScannedStream): boolean {
   return findings.some(({ isAcknowledged }) => isAcknowledged);
+}
+
+function isOversized({ findings }: ScannedStream): boolean {
+  return findings.some(({ kind }) => kind === 'OVERSIZED_METADATA');
 }
 
 function scansOf({ scans }: Pick<UsageDeps, 'scans'>): Scans | undefined {

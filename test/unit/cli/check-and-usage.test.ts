@@ -144,6 +144,15 @@ describe('sexton check', () => {
     expect((await sexton('stream delete pmeta')).status).toBe(0);
   });
 
+  it('does not blame the store for a corrupt file', async () => {
+    const { create, sexton, bucket } = await served();
+    create('web');
+    bucket.put('web/.stream/.stream.json', '{');
+    const { status, stderr } = await sexton('check --settle-time 0s');
+    expect([status, stderr]).toEqual([6, expect.stringContaining('is not valid JSON')]);
+    expect(stderr).not.toContain('sexton doctor');
+  });
+
   it('ends with 1 if it is not complete', async () => {
     const { sexton, bucket } = await withDanglingEntry();
     const error = new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'no access');
@@ -154,6 +163,13 @@ describe('sexton check', () => {
 });
 
 describe('sexton usage', () => {
+  it('says that a limit has kept the scan from looking', async () => {
+    const { create, sexton, scans } = await served();
+    scans.add(create('web'), 1, 0, [{ ...hiddenFiles('m'), kind: 'OVERSIZED_METADATA', severity: 'NOTICE' }]);
+    expect((await sexton('usage --scan')).stdout).toMatch(/^NOT CHECKED +files beyond a limit, in 1 stream/m);
+    expect((await sexton('usage web')).stdout).toContain('NOT CHECKED');
+  });
+
   it('explains that there is no scan, and scans on request', async () => {
     const { create, sexton, scans } = await served();
     scans.state = { ...scans.state, everyMs: undefined };

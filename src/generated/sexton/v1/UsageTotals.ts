@@ -59,6 +59,10 @@ export interface UsageTotals {
    * Streams with damage that was acknowledged. It does not count in `damaged_streams`.
    */
   'acknowledgedStreams'?: (number | string | Long);
+  /**
+   * Streams with the finding OVERSIZED_METADATA. Damage beyond the limit is not found.
+   */
+  'oversizedStreams'?: (number | string | Long);
 }
 
 /**
@@ -114,4 +118,8 @@ export interface UsageTotals__Output {
    * Streams with damage that was acknowledged. It does not count in `damaged_streams`.
    */
   'acknowledgedStreams': (number);
+  /**
+   * Streams with the finding OVERSIZED_METADATA. Damage beyond the limit is not found.
+   */
+  'oversizedStreams': (number);
 }
