@@ -33,7 +33,8 @@ const WITH_ROWS: ReadonlySet<CheckFindingKind> = new Set([
 const OLD_VERSIONS: Explanation = {
   effect: 'The store bills these bytes, and no query reads them.',
   cause: 'The bucket is versioned. Every overwrite and every delete, also by retention, leaves a version.',
-  remedy: 'Add a lifecycle rule that expires noncurrent versions and delete markers.',
+  remedy:
+    'Add a lifecycle rule that expires noncurrent versions and delete markers. First restore what any stream has lost: old versions may be its only copy.',
 };
 const UNFINISHED_UPLOADS: Explanation = {
   effect: 'The store bills the parts of these uploads. A listing does not show their size.',

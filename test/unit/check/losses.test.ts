@@ -30,7 +30,7 @@ describe('a stream that an earlier check saw', () => {
           days: DAYS,
           effect: 'The stream is empty. An earlier scan saw data of 2 days in it.',
         },
-        { kind: 'OLD_VERSIONS' },
+        { kind: 'OLD_VERSIONS', remedy: expect.stringContaining('First restore') as string },
       ]);
       ({ memo } = result);
     }
