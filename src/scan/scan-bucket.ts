@@ -15,6 +15,9 @@ import { keyOf, type Checkpoint, type ScanResults } from './state.js';
 import { StreamResults } from './stream-results.js';
 import { ScanTally } from './tally.js';
 
+/** After this many streams that cannot be listed, the store is taken to be down. */
+const UNLISTED_MAX = 20;
+
 export interface ScanListener {
   progressed(totals: ScanTotals): void;
   /** Called at most once in `checkpointEveryMs`. The scan waits for it. */
@@ -60,17 +63,19 @@ export async function scanBucket(
     savedMs = clock.monotonicMs();
   }
   const { complete, incompleteReason, requestsMade } = assertDefined(summary, 'an audit without a summary');
-  if (!complete) return concludeScan(deps, previous, tally.results(requestsMade), incompleteReason);
   const emptied = await checkEmptied(deps, auditDeps, previous, tally);
   return concludeScan(
     deps,
     previous,
     tally.results(requestsMade + emptied.requestsMade),
-    emptied.unlistedReason,
+    complete ? emptied.unlistedReason : incompleteReason,
   );
 }
 
-/** The audit does not meet a stream without objects. If the last scan did, the check must say what became of them. */
+/**
+ * The audit does not meet a stream without objects. If the last scan did, the check must say what became of them. This also
+ * follows an incomplete audit: one forbidden folder must not hide the losses of all others.
+ */
 async function checkEmptied(
   deps: BucketScanDeps,
   auditDeps: AuditDeps & { readonly streamHook: StreamResults },
@@ -93,9 +98,11 @@ async function checkEmptied(
     incomplete: (reason: string) => void (unlistedReason ??= reason),
     signal,
   };
+  let unlisted = 0;
   for (const stream of emptied) {
     const result = await auditDeps.streamHook.check(stream, tools);
     if (result !== undefined) tally.addStream(result);
+    else if (++unlisted === UNLISTED_MAX) break;
   }
   return { requestsMade: lister.counts.requestsMade, unlistedReason };
 }

@@ -162,6 +162,17 @@ describe('the stored state', () => {
     expect(streams[0]?.findings).toMatchObject([{ kind: 'MISSING_DATA' }]);
   });
 
+  it('shows the loss of a stream although another folder cannot be listed', async () => {
+    const { world, leader } = await scanned();
+    world.create('locked');
+    world.bucket.onRequest = (request) =>
+      JSON.stringify(request).includes('locked/') ? { error: storeError('ACCESS_DENIED') } : undefined;
+    for (const key of world.bucket.keys('web/')) world.bucket.remove(key);
+    const { streams, incompleteReason } = await world.scan(leader);
+    expect(incompleteReason).toContain('locked/');
+    expect(streams).toMatchObject([{ name: 'web', findings: [{ kind: 'MISSING_DATA' }] }]);
+  });
+
   it('is not replaced while it cannot be read', async () => {
     const { world, leader: first } = await scanned();
     world.bucket.onRequest = (request) =>
