@@ -128,7 +128,8 @@ export class PrefixExplorer {
 
   async #look(prefix: string, view: PrefixView, place: Place, descend: boolean): Promise<Look> {
     if (isLive(view.above)) return NO_FINDINGS;
-    if (isLive(view.owner)) return { ...NO_FINDINGS, findings: await ownedFindings(this.#deps, view.owner) };
+    if (isLive(view.owner))
+      return { ...NO_FINDINGS, findings: await ownedFindings(this.#deps, view.owner, view.lostRevisions) };
     return this.#unowned(prefix, view, place, descend);
   }
 

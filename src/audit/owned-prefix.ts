@@ -1,4 +1,6 @@
 /** The findings about a prefix that a living stream owns: its size, objects that came after its tombstone, and nodes that are gone. */
+import type { LostRevisions } from '../catalog/after-restore.js';
+import { mayHaveLostUndelete } from '../catalog/deleted-before-restore.js';
 import { tombstoneOf } from '../catalog/milestones.js';
 import type { StreamRecord } from '../catalog/types.js';
 import type { BucketFacts } from './bucket-facts.js';
@@ -20,11 +22,15 @@ export interface OwnedPrefixDeps extends HookTools {
 const obstacle = 'the catalog has it';
 
 /** Throws ListingFailed. */
-export async function ownedFindings(deps: OwnedPrefixDeps, stream: StreamRecord): Promise<Finding[]> {
+export async function ownedFindings(
+  deps: OwnedPrefixDeps,
+  stream: StreamRecord,
+  lost: readonly LostRevisions[],
+): Promise<Finding[]> {
   const { lister, facts, includeUsage, streamHook, ages } = deps;
   const narrowed = deps.narrow(stream.prefix);
   if (narrowed === undefined) return [];
-  if (stream.state !== 'ACTIVE') return deletedFindings(deps, stream, narrowed);
+  if (stream.state !== 'ACTIVE') return deletedFindings(deps, stream, narrowed, lost);
   if (streamHook !== undefined) {
     const size = await streamHook.listActive(stream, deps);
     return size === undefined ? [] : [usage(stream, { ...new Tally().totals(), ...size }, ages())];
@@ -42,6 +48,7 @@ async function deletedFindings(
   deps: OwnedPrefixDeps,
   stream: StreamRecord,
   narrowed: string,
+  lost: readonly LostRevisions[],
 ): Promise<Finding[]> {
   const { lister, includeUsage, streamHook, ages } = deps;
   const contents = new Contents(stream.prefix, lateAfterMs(stream, ages()));
@@ -51,7 +58,10 @@ async function deletedFindings(
     includeUsage || streamHook !== undefined ? [usage(stream, contents.everything.totals(), ages())] : [];
   if (contents.late.isEmpty) return findings;
   const after = `newer than the tombstone of ${new Date(tombstoneOf(stream).deleteTimeMs).toISOString()}`;
-  const note = waitsForPurge(stream) ? `${after}; the purge that it waits for removes them` : after;
+  const outlook = mayHaveLostUndelete(stream, lost)
+    ? 'the stream may have been undeleted after the backup from which this cluster was restored'
+    : 'the purge that it waits for removes them';
+  const note = waitsForPurge(stream) ? `${after}; ${outlook}` : after;
   const late = finding('LATE_OBJECTS', stream.prefix, contents.late.totals(), ages(), {
     stream,
     obstacle,

@@ -12,7 +12,7 @@ export function mayHaveLostUndelete(stream: StreamRecord, lost: readonly LostRev
   return stream.state === 'DELETED' && isFromBackup(stream, lost);
 }
 
-function isFromBackup(stream: StreamRecord, lost: readonly LostRevisions[]): boolean {
+export function isFromBackup(stream: StreamRecord, lost: readonly LostRevisions[]): boolean {
   const deletedAt = stream.tombstoneRevision ?? stream.incarnation;
   return lost.some(({ upTo }) => deletedAt <= upTo);
 }

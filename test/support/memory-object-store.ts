@@ -158,10 +158,10 @@ export class MemoryObjectStore {
   }
 
   /** `content`: the text of the object, or the size of an object that contains zeros. */
-  put(key: string, content: number | string = 10): void {
+  put(key: string, content: number | string = 10, lastModifiedMs = this.clock.wallMs()): void {
     const body = typeof content === 'string' ? Buffer.from(content) : ZEROS;
     const sizeBytes = typeof content === 'string' ? body.length : content;
-    this.#contents.put({ key, body, sizeBytes, lastModifiedMs: this.clock.wallMs() });
+    this.#contents.put({ key, body, sizeBytes, lastModifiedMs });
     this.#reversed = undefined;
   }
 

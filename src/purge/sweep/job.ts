@@ -96,7 +96,8 @@ function outcomeOf(error: unknown, attempt: SweepAttempt, findings: SweepFinding
   if (error instanceof PossibleSuccessor) {
     const message =
       `nothing is deleted below ${JSON.stringify(attempt.deletion.stream.prefix)}: ${error.message}. ` +
-      `Keep it with \`${adoptCommand(attempt.deletion.stream)}\`, and delete that stream if the objects are not wanted`;
+      `Keep it with \`${adoptCommand(attempt.deletion.stream)}\`, under another name if this one is in use. ` +
+      'If the objects are not wanted, delete the adopted stream';
     return { kind: 'failed', message, storeWide: false, isUnclear: true, findings };
   }
   if (error instanceof StreamReborn)

@@ -1,14 +1,17 @@
 /**
  * P8: a sweep removes late uploads. It must not remove a stream that its owner has copied back, for example from a replica: that
- * would pass by the grace period and every guard. The copies have new times of writing, so only the contents show the difference.
+ * would pass by the grace period and every guard. Most copies have new times of writing, so the contents must show the difference.
  *
  *   found                                                       taken for
+ *   a data file from long before the delete                     a recovered stream, copied with its times
  *   metadata that makes a stream, beside a data file            a recovered stream
  *   about as many objects as the purge deleted, or a part       a recovered stream, perhaps still being copied
  *   anything else                                               late uploads
  */
+import { isFromBackup } from '../../catalog/deleted-before-restore.js';
 import { tombstoneOf } from '../../catalog/milestones.js';
 import { adoptCommand } from '../command-text.js';
+import { storeOffsetMs } from '../environment.js';
 import { PurgeFailure } from '../failure.js';
 import { listObjects } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
@@ -21,6 +24,8 @@ const COPY_OBJECTS_MAX = 1_000;
 const COPY_SHARE_MIN = 0.1;
 /** Far more objects than the stream had come from a writer that is still active. */
 const COPY_SHARE_MAX = 2;
+/** A late object can have the time at which its upload began, or at which its file was written before it was moved. */
+const LATE_OBJECT_AGE_MS_MAX = 3_600_000;
 
 /** Throws PurgeFailure, PurgeStopped. */
 export async function assertNotRecovered(deletion: PrefixDeletion): Promise<void> {
@@ -29,28 +34,31 @@ export async function assertNotRecovered(deletion: PrefixDeletion): Promise<void
   const adopt = adoptCommand(deletion.stream);
   throw new PurgeFailure(
     'METADATA_UNCLEAR',
-    `the stream seems to have been copied back. Keep it with \`${adopt}\`. If it is not wanted, ` +
-      `delete the adopted stream. Found: ${sign}`,
+    `the stream seems to have been copied back. Keep it with \`${adopt}\`, under another name if this one is in use. ` +
+      `If it is not wanted, delete the adopted stream. Found: ${sign}`,
   );
 }
 
 async function signOfRecovery(deletion: PrefixDeletion): Promise<string | undefined> {
   const { env, stream, keyRules } = deletion;
   const { deleteTimeMs } = tombstoneOf(stream);
+  const copiedBeforeMs = deleteTimeMs + storeOffsetMs(env) - LATE_OBJECT_AGE_MS_MAX;
   let metadataKey: string | undefined;
   let hasDataFile = false;
   let listed = 0;
   let count = 0;
   for await (const objects of listObjects(deletion, stream.prefix)) {
-    for (const { key } of objects) {
+    for (const { key, lastModifiedMs } of objects) {
       const relative = key.slice(stream.prefix.length);
       const part = keyRules.partOf(relative);
       // A file with a later time in its name comes from a node that has missed the delete.
       if (part.kind === 'data' && (part.namedMs ?? 0) > deleteTimeMs) continue;
       count++;
       if (keyRules.makesStream(relative)) metadataKey ??= key;
-      else if (part.kind !== 'metadata' && !key.endsWith('/') && !keyRules.recurs(relative))
+      else if (part.kind !== 'metadata' && !key.endsWith('/') && !keyRules.recurs(relative)) {
+        if (lastModifiedMs < copiedBeforeMs) return `${JSON.stringify(key)}, which is older than the delete`;
         hasDataFile = true;
+      }
     }
     if (metadataKey !== undefined && hasDataFile) return `data beside ${JSON.stringify(metadataKey)}`;
     listed += objects.length;
@@ -58,7 +66,10 @@ async function signOfRecovery(deletion: PrefixDeletion): Promise<string | undefi
   }
   const deleted = stream.purge.objectsDeleted;
   const least = Math.min(Math.max(deleted * COPY_SHARE_MIN, COPY_OBJECTS_MIN), COPY_OBJECTS_MAX);
-  const most = env.cluster.receipt(stream)?.countsExact === false ? Infinity : deleted * COPY_SHARE_MAX;
+  // A restore may have lost the record of a stream that was recovered, and that has grown since.
+  const isSizeUnknown =
+    env.cluster.receipt(stream)?.countsExact === false || isFromBackup(stream, env.cluster.lostRevisions());
+  const most = isSizeUnknown ? Infinity : deleted * COPY_SHARE_MAX;
   if (count < least || count > most) return undefined;
   return `${listed >= COPY_OBJECTS_MAX ? 'at least ' : ''}${count} objects, where the purge deleted ${deleted}`;
 }

@@ -78,6 +78,6 @@ function foundNote(prefix: string, { key, lastModifiedMs }: ObjectInfo): string 
     `objects already exist below ${JSON.stringify(prefix)}, the first is ${JSON.stringify(key)}${written}: ` +
     'they belong to this stream now, and no sweep removes them. ' +
     'If another program wrote them, move them away before you delete this stream, or they are purged with it. ' +
-    'If an earlier stream left them, delete this stream, and create it again when it is PURGED'
+    'If they are not wanted, delete this stream, and create it again when it is PURGED'
   );
 }

@@ -49,6 +49,17 @@ describe('after a restore', () => {
     }),
   });
 
+  it('takes objects from after a delete for a sign of a lost undelete', async () => {
+    const world = new World(undefined, { parseable: false });
+    world.create('web', 'web/');
+    const { deleteTimeMs } = world.remove('web');
+    world.bucket.put('web/new.log', deleteTimeMs! + 60_000, 5);
+    const { findings } = await world.audit({}, {}, { catalog: restored(world) });
+    expect(findings).toMatchObject([
+      { kind: 'LATE_OBJECTS', note: expect.stringContaining('may have been undeleted') as string },
+    ]);
+  });
+
   it.each([
     ['late/123/', '', 'late', false],
     ['acme/late/123/', 'acme', 'late', false],

@@ -1,7 +1,7 @@
 /** P8: a sweep tells a stream that its owner has copied back from late uploads. */
 import { describe, expect, it } from 'vitest';
 import { readReceipt } from '../../../src/catalog/receipts.js';
-import { MINUTE_MS } from './new-life-scene.js';
+import { DAY_MS, MINUTE_MS } from './new-life-scene.js';
 import { PurgeWorld, streamJson } from './purge-world.js';
 
 const METADATA = '.stream/.stream.json';
@@ -9,14 +9,23 @@ const files = (count: number, ulid = '01HZZZZZZZ0000000000000000'): string[] =>
   Array.from({ length: count }, (_, at) => `date=2024-06-10/hour=00/minute=00/n${at}.data.${ulid}.parquet`);
 
 /** The purge deletes `deleted` objects. `found` appears before the first sweep. */
-async function swept(prefix: string | undefined, deleted: number, found: readonly string[]) {
+async function swept(
+  prefix: string | undefined,
+  deleted: number,
+  found: readonly string[],
+  { ageMs = 0, isRestored = false } = {},
+) {
   const world = new PurgeWorld();
   world.catalog.enableGuards();
   const stream = world.stream('web', deleted - 2, prefix);
   world.catalog.markDeleted('web');
   const { purger } = world.lead({}, { sweepAfterMs: [5 * MINUTE_MS, 60 * MINUTE_MS] });
   await world.until(stream, 'PURGED');
-  for (const key of found) world.store.put(stream.prefix + key, streamJson(0));
+  for (const key of found) world.store.put(stream.prefix + key, streamJson(0), world.clock.wallMs() - ageMs);
+  if (isRestored) {
+    world.catalog.restored();
+    world.catalog.pause(undefined, false);
+  }
   await world.clock.advance(6 * MINUTE_MS);
   return { world, stream, purger };
 }
@@ -41,6 +50,21 @@ describe('a sweep', () => {
       mayRemain: expect.arrayContaining(['LATE_OBJECTS_NOT_CHECKED']),
     });
     await world.assertClean();
+  });
+
+  it.each([
+    ['a few files that were copied with their times', 'web/', files(2), { ageMs: DAY_MS }],
+    ['far more such files than the purge deleted', 'web/', files(25), { ageMs: DAY_MS }],
+    [
+      'a recovered stream that grew until a restore lost its record',
+      undefined,
+      files(25),
+      { isRestored: true },
+    ],
+  ])('keeps %s', async (_, prefix, found, options) => {
+    const { world, stream, purger } = await swept(prefix, 12, found, options);
+    expect(world.store.keys(stream.prefix)).toHaveLength(found.length);
+    expect(purger.status().rebornStreams).toHaveLength(1);
   });
 
   it.each<[string, number, readonly string[]]>([
