@@ -24,14 +24,14 @@ export const SCAN_MUTANTS: readonly ScanMutant[] = [
     '',
   ),
   mutant(
-    6,
+    10,
     'takes a stream that it could not list for empty',
     'scan/conclusion.ts',
     'if (isListed) {',
     'if (true) {',
   ),
   mutant(
-    7,
+    10,
     'forgets residue that it could not list',
     'scan/conclusion.ts',
     'isListed || previous.report === undefined',
