@@ -6,7 +6,7 @@
  *   found                                                             belongs to
  *   a tenant's marker, a complete stream, a backup                    somebody else
  *   an object in a dot folder that is older than the stream           another program
- *   below a default prefix: an object that is older than the stream   a program whose folder has the same number
+ *   an object in a numbered folder that is older than the stream      another program, which has years or shards
  *   after a restore: an object that is newer than the grace period    perhaps an incarnation that the backup does not contain
  *
  * `life-check.ts` finds the incarnations that Parseable begins outside Sexton.
@@ -14,9 +14,10 @@
 import type { KeyRules } from '../../bucket-layout/bucket-layout.js';
 import { endsInIncarnation } from '../../bucket-layout/default-layout.js';
 import { foreignSignOf, isInDotFolder } from '../../bucket-layout/foreign-data.js';
+import { layoutOf, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import { SKEW_MS } from '../../bucket-layout/life-of-metadata.js';
 import { mayHaveLostSuccessor } from '../../catalog/deleted-before-restore.js';
-import { firstDeadlineOf } from '../../catalog/milestones.js';
+import { firstDeadlineOf, tombstoneOf } from '../../catalog/milestones.js';
 import { dotSegmentViolations } from '../../catalog/names.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
@@ -25,6 +26,7 @@ import type { LifeCheck } from './life-check.js';
 
 /** A writer may move a file into a local directory that it began before it created the stream. The file keeps its time. */
 const MOVED_FILE_AGE_MS_MAX = 3_600_000;
+const NUMBERED_FOLDER = /^\d+\//;
 
 export class Occupants {
   readonly #stream: StreamRecord;
@@ -69,11 +71,10 @@ export class Occupants {
     const stream = this.#stream;
     if (this.#found !== undefined) return;
     const timeMs = writtenMs - this.#offsetMs;
-    if (!stream.prefixReusable) {
-      if (timeMs < stream.createTimeMs - MOVED_FILE_AGE_MS_MAX && !this.#isDiscarded) this.#sawOlder(key);
-      return;
-    }
     const relative = key.slice(stream.prefix.length);
+    if (timeMs < stream.createTimeMs - MOVED_FILE_AGE_MS_MAX && this.#mayBeAnothers(relative))
+      this.#sawOlder(key);
+    if (this.#found !== undefined || !stream.prefixReusable) return;
     const isInherited = timeMs < this.#inheritedBeforeMs && isInDotFolder(this.#keyRules, relative);
     const sign =
       foreignSignOf(this.#keyRules, relative) ??
@@ -90,7 +91,16 @@ export class Occupants {
     );
   }
 
-  /** The stream `web` can get the incarnation 2025 in a bucket that has `web/2025/`. */
+  /** In a bucket that has `web/2025/`, the stream `web` can get the incarnation 2025. Beside Parseable it gets all of `web/`. */
+  #mayBeAnothers(relative: string): boolean {
+    const stream = this.#stream;
+    if (this.#isDiscarded) return false;
+    if (!stream.prefixReusable) return true;
+    // An adoption as deleted has judged the contents.
+    const wasAlive = tombstoneOf(stream).deleteTimeMs > stream.createTimeMs;
+    return wasAlive && layoutOf(stream) === WRITER_LAYOUT && NUMBERED_FOLDER.test(relative);
+  }
+
   #sawOlder(key: string): void {
     const discard = this.#stream.state === 'PURGING' ? ', or purge it too with --discard-new-writes' : '';
     this.#found = this.#refusal(

@@ -13,11 +13,15 @@ function plainStream(world: PurgeWorld, name: string, prefix: string | undefined
   return record;
 }
 
-describe('a default prefix that another program has used before', () => {
-  it('is not purged until an admin decides', async () => {
+describe('a numbered folder that another program has used before', () => {
+  it.each([
+    ['the default prefix', undefined, ''],
+    ["below Parseable's prefix", 'web/', '2025/'],
+  ])('is not purged until an admin decides: %s', async (_, prefix, folder) => {
     const world = new PurgeWorld();
-    const stream = plainStream(world, 'web', undefined);
-    const key = `${stream.prefix}01/17/access.log.gz`;
+    const stream = plainStream(world, 'web', prefix);
+    await world.clock.advance(1_000);
+    const key = `${stream.prefix}${folder}01/17/access.log.gz`;
     world.store.put(key);
     world.store.numbersOf = () => ({ writtenMs: stream.createTimeMs - 2 * HOUR_MS });
     world.catalog.markDeleted('web');
