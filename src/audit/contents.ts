@@ -42,6 +42,8 @@ export class Contents {
   dotFolderKey: string | undefined;
   /** The first current key that no stream at this prefix can own, and why. */
   foreign: { readonly key: string; readonly sign: string } | undefined;
+  /** The first symbolic link. */
+  linkKey: string | undefined;
   readonly #lateAfterMs: number;
 
   /** `lateAfterMs`: in the store's time. */
@@ -56,6 +58,7 @@ export class Contents {
     const nodeId = 'nodeId' in part ? part.nodeId : undefined;
     const contentMs = madeMs(part, object.lastModifiedMs);
     this.everything.add(object, nodeId, contentMs);
+    if (object.isLink) this.linkKey ??= object.key;
     if (!object.current) this.old.add(object);
     if (object.lastModifiedMs > this.#lateAfterMs) this.late.add(object, nodeId, contentMs);
     if (part.kind === 'other' || part.kind === 'hidden') {

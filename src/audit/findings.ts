@@ -48,6 +48,8 @@ export interface Finding extends Totals {
   readonly leftover: boolean;
   /** For people: what is unusual, or why the prefix cannot be adopted. Undefined: nothing. */
   readonly note: string | undefined;
+  /** For the USAGE of a deleted stream: a symbolic link among its objects. */
+  readonly linkKey?: string;
 }
 
 export interface AuditHeader {

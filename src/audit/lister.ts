@@ -43,6 +43,7 @@ export interface Listed {
   readonly etag?: string | undefined;
   /** False for older versions and delete markers, which a plain listing does not contain. */
   readonly current: boolean;
+  readonly isLink?: true;
 }
 
 /** An entry directly below a prefix. */
@@ -211,7 +212,8 @@ export class Lister {
 
 function listedOf(item: ObjectInfo | VersionInfo): Listed {
   const { key, sizeBytes, lastModifiedMs, etag } = item;
-  if (!('versionId' in item)) return { key, sizeBytes, lastModifiedMs, etag, current: true };
+  if (!('versionId' in item))
+    return { key, sizeBytes, lastModifiedMs, etag, current: true, ...(item.isLink && { isLink: true }) };
   const { isLatest, isDeleteMarker } = item;
   return {
     key,

@@ -54,8 +54,12 @@ async function deletedFindings(
   const contents = new Contents(stream.prefix, lateAfterMs(stream, ages()));
   await contents.addAll(lister, narrowed);
   await streamHook?.listedDeleted(stream, contents, deps);
-  const findings =
-    includeUsage || streamHook !== undefined ? [usage(stream, contents.everything.totals(), ages())] : [];
+  const { linkKey } = contents;
+  const size = {
+    ...usage(stream, contents.everything.totals(), ages()),
+    ...(linkKey !== undefined && { linkKey }),
+  };
+  const findings = includeUsage || streamHook !== undefined ? [size] : [];
   if (contents.late.isEmpty) return findings;
   const after = `newer than the tombstone of ${new Date(tombstoneOf(stream).deleteTimeMs).toISOString()}`;
   const outlook = mayHaveLostUndelete(stream, lost)

@@ -15,6 +15,8 @@ export interface ObjectInfo {
   readonly lastModifiedMs: number;
   /** Undefined: the listing has none. */
   readonly etag: string | undefined;
+  /** A symbolic link in a local directory. Its data lies elsewhere. */
+  readonly isLink?: true;
 }
 
 export interface VersionInfo extends ObjectInfo {

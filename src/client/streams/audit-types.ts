@@ -61,6 +61,8 @@ export interface AuditFinding {
   /** No stream needs the objects, and no future purge will remove them. */
   readonly leftover: boolean;
   readonly note: string;
+  /** For the USAGE of a deleted stream in a local directory: a symbolic link among its objects. */
+  readonly linkKey?: string;
 }
 
 /** How far the audit has read the bucket. */

@@ -263,6 +263,7 @@ function toFinding(wire: Received<AuditFinding__Output>): AuditFinding {
     adoptable,
     leftover,
     note,
+    ...(wire.linkKey ? { linkKey: wire.linkKey } : {}),
   };
 }
 

@@ -382,6 +382,7 @@ async function statObject(key: string, path: string): Promise<ObjectInfo | undef
       sizeBytes: storeSizeBytes(stats.size, key),
       lastModifiedMs: storeTimeMs(stats.mtimeMs, key), // May have fractions, or lie before 1970.
       etag: etagOf(stats),
+      ...(stats.isSymbolicLink() && { isLink: true }),
     };
   } catch (error) {
     if (!isAbsent(error)) throw error;

@@ -11,6 +11,7 @@ import type { Random } from '../../shared/random.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
 import { WakeUp } from '../../shared/wake-up.js';
 import type { Tombstone } from '../catalog-step.js';
+import { StreamProblem } from '../parseable-node.js';
 import { TOMBSTONES_MAX } from './options.js';
 
 /** The node's other streams wait meanwhile. A count that is cut short is still a lower bound. */
@@ -43,7 +44,11 @@ export class ReceiptAmender {
     this.#wakeUp = new WakeUp(deps.clock);
   }
 
-  /** Records the contents of the prefix before a node empties it. Rejects with SextonError if a later try may succeed. */
+  /**
+   * Records the contents of the prefix before a node empties it. Rejects with SextonError if a later try may succeed, and with
+   * {@link StreamProblem} if the prefix may have a symbolic link: the node would remove only the link, and nothing would show
+   * where the data is.
+   */
   async recordContents(tombstone: Tombstone, signal: AbortSignal): Promise<void> {
     await this.#amend(tombstone, { deletedByNode: await this.#count(tombstone, signal) }, signal);
   }
@@ -95,7 +100,7 @@ export class ReceiptAmender {
     }
   }
 
-  /** What an audit lists in time. Its failure must not keep a node from forgetting the stream. */
+  /** What an audit lists in time. A cluster that refuses the audit must not keep a node from forgetting the stream. */
   async #count({ prefix, incarnation }: Tombstone, signal: AbortSignal): Promise<Contents> {
     const { client, clock, logger } = this.#deps;
     let listed = NOTHING;
@@ -106,12 +111,19 @@ export class ReceiptAmender {
         async (limited) => {
           for await (const item of client.auditStorage({ prefix, includeUsage: true }, { signal: limited })) {
             if (item.kind === 'progress') listed = { objects: item.objectsListed, bytes: item.bytesListed };
+            if (item.kind === 'summary' && !item.complete)
+              throw new StreamProblem(`the objects of the stream cannot be listed: ${item.incompleteReason}`);
             if (
-              item.kind === 'finding' &&
-              item.finding === 'USAGE' &&
-              item.stream?.incarnation === incarnation
+              item.kind !== 'finding' ||
+              item.finding !== 'USAGE' ||
+              item.stream?.incarnation !== incarnation
             )
-              return { objects: item.objectCount, bytes: item.byteCount };
+              continue;
+            if (item.linkKey !== undefined)
+              throw new StreamProblem(
+                `${JSON.stringify(item.linkKey)} is a symbolic link: remove its target if that belongs to the stream, and then the link`,
+              );
+            return { objects: item.objectCount, bytes: item.byteCount };
           }
           return NOTHING;
         },

@@ -162,5 +162,6 @@ function toFinding(finding: Finding): AuditFinding {
     adoptable: finding.adoptable,
     leftover: finding.leftover,
     note: finding.note ?? '',
+    linkKey: finding.linkKey ?? '',
   };
 }

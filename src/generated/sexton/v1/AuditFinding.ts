@@ -62,6 +62,11 @@ export interface AuditFinding {
    * `AuditSummary.leftover_objects`.
    */
   'leftover'?: (boolean);
+  /**
+   * For the USAGE of a deleted stream in a local directory: a symbolic link among its objects.
+   * Empty: it has none.
+   */
+  'linkKey'?: (string);
 }
 
 /**
@@ -121,4 +126,9 @@ export interface AuditFinding__Output {
    * `AuditSummary.leftover_objects`.
    */
   'leftover': (boolean);
+  /**
+   * For the USAGE of a deleted stream in a local directory: a symbolic link among its objects.
+   * Empty: it has none.
+   */
+  'linkKey': (string);
 }

@@ -237,6 +237,8 @@ describe('local store', () => {
     await symlink(join(base, 'elsewhere'), join(root, 'app/link'));
     await symlink(join(base, 'elsewhere/file'), join(root, 'app/file-link'));
     expect(await keys('app/')).toEqual(['app/a', 'app/file-link', 'app/link']);
+    const { items } = await store.listObjects({ prefix: 'app/' }, call);
+    expect(items.map(({ isLink }) => isLink)).toEqual([undefined, true, true]);
     const refused = { kind: 'UNSUPPORTED' };
     await expect(store.getObject('app/file-link', call)).rejects.toMatchObject(refused);
     await expect(store.getObject('app/link/file', call)).rejects.toMatchObject(refused);

@@ -13,6 +13,7 @@ import type { UnaryCalls, UnaryMethod } from '../../../../src/client/transport/t
 import { GrpcTransport } from '../../../../src/client/transport/grpc-transport.js';
 import { createParseableSync } from '../../../../src/parseable/sync/create.js';
 import type { ParseableSync } from '../../../../src/parseable/sync/parseable-sync.js';
+import { ObjectStoreError, type ObjectStore } from '../../../../src/objectstore/object-store.js';
 import { startPurger } from '../../../../src/purge/purger.js';
 import { createGrpcServer, type GrpcServer } from '../../../../src/server/grpc/grpc-server.js';
 import { systemClock } from '../../../../src/shared/clock.js';
@@ -30,11 +31,14 @@ const OBJECTS = 50;
 let cluster: NodeCluster;
 let store: MemoryObjectStore;
 let client: SextonClient;
+/** For audits, this key or folder is a symbolic link. */
+let link: string | undefined;
 const servers = new Map<string, { readonly server: GrpcServer; readonly address: string }>();
 const ends: (() => unknown)[] = [];
 
 beforeEach(async () => {
   store = new MemoryObjectStore({ clock: systemClock });
+  link = undefined;
   cluster = await NodeCluster.start(3, {}, (id) => ({
     startService: (purgeCluster, signal) =>
       startPurger({
@@ -50,7 +54,7 @@ beforeEach(async () => {
   for (const [id, node] of cluster.nodes) {
     const metrics = { requestFinished: () => undefined };
     const audits = {
-      store: store.as(`audit-${id}`),
+      store: withLink(store.as(`audit-${id}`)),
       random: systemRandom,
       metrics: { auditFinished: () => undefined },
     };
@@ -66,6 +70,20 @@ afterEach(async () => {
   servers.clear();
   await cluster.stop();
 });
+
+function withLink(plain: ObjectStore): ObjectStore {
+  return {
+    ...plain,
+    listObjects: async (options, call) => {
+      if (options.prefix === link) throw new ObjectStoreError('UNSUPPORTED', undefined, 'a symbolic link');
+      const page = await plain.listObjects(options, call);
+      return {
+        ...page,
+        items: page.items.map((item) => (item.key === link ? { ...item, isLink: true } : item)),
+      };
+    },
+  };
+}
 
 const at = (endpoint: string): string => servers.get(endpoint)?.address ?? endpoint;
 
@@ -322,6 +340,23 @@ describe('sexton parseable sync', () => {
     expect((await client.guards.listReceiptsPage()).receipts).toMatchObject([
       { objectsDeleted: OBJECTS + 1, countsExact: false },
     ]);
+  });
+
+  it('lets a standalone node delete a stream only without symbolic links', async () => {
+    const logs = await node('Standalone');
+    const { sync } = help([], [], undefined, [logs]);
+    await untilHeld([logs]);
+    await createWeb();
+    const untilError = (text: RegExp) =>
+      until(() => (text.test(sync.status().nodes[0]?.lastError ?? '') ? true : undefined));
+    link = 'web/';
+    await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
+    await untilError(/cannot be listed.*symbolic link/);
+    link = 'web/date=2026-01-01/7.parquet';
+    await untilError(/7\.parquet" is a symbolic link/);
+    expect([...logs.streams]).toEqual(['web']);
+    link = undefined;
+    await until(() => (logs.streams.size === 0 ? true : undefined));
   });
 
   it('no longer waits for a node that an operator has released', async () => {
