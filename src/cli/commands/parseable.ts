@@ -164,8 +164,9 @@ Closes the sessions of these nodes as unsettled. Purges then wait for one more -
 the last uploads of such a node may still arrive. A running helper detects the release, and opens a new session if the node
 answers again. Also remove the node from the flags of the helper, or purges wait for it again after the next start.
 
-The node keeps the events that it has staged, and receipts name them as STAGED_EVENTS. Before it ever starts again, remove the
-folders of purged streams from its P_STAGING_DIR. Otherwise it uploads their events into the next stream of the same name.
+The node keeps the events that it has staged, and receipts name them as STAGED_EVENTS. Before it ever starts again, remove from
+its P_STAGING_DIR the folders of the streams that were purged since it stopped. Otherwise it uploads their events into the next
+stream of the same name. Keep the other folders: they have events of live streams.
 
 Example:
   sexton parseable release http://ingest-2:8000`,
@@ -225,7 +226,8 @@ async function sync(io: CliIo, flags: SyncFlags): Promise<number> {
 function stagingWarning(nodeId: string): string {
   return (
     `warning: ${printable(nodeId)} keeps its staged events, and would upload them into later streams of the same names. ` +
-    "Before it starts again, remove the folders of purged streams ('sexton purge history') from its P_STAGING_DIR\n"
+    'Right before it starts again, remove from its P_STAGING_DIR the folders of the streams that were purged since it stopped, ' +
+    "and no others; 'sexton purge history' shows the times\n"
   );
 }
 

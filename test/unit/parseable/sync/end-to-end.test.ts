@@ -369,7 +369,7 @@ describe('sexton parseable sync', () => {
     const leader = servers.get(`host-${(await cluster.leader()).memberId}:7401`)?.address ?? '';
     const released = await runCommand(['parseable', 'release', gone.url, '--endpoints', leader]);
     expect(released).toMatchObject({ status: 0, stdout: `released ${gone.url}\n` });
-    expect(released.stderr).toContain('P_STAGING_DIR');
+    expect(released.stderr).toMatch(/P_STAGING_DIR .* purged since it stopped/);
     await untilPurged();
     await until(() => (sync.status().nodes[0]?.session === 'RELEASED' ? true : undefined));
     expect(sync.status().nodes[0]?.state).toBe('DOWN');
