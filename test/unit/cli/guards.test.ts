@@ -78,7 +78,7 @@ it('an undelete of many holds a stream whose name is in use again', async () => 
   const { status, stderr } = await sexton('stream undelete --deleted-by=');
   expect([status, stderr]).toEqual([
     4,
-    expect.stringMatching(/test-a.*now has a hold.*\n1 of 2 streams undeleted/),
+    expect.stringMatching(/test-a.*now has a hold.*retention.*\n1 of 2 streams undeleted/),
   ]);
   expect([await listed('--held'), await listed('--name-prefix test-b')]).toEqual([['test-a'], ['test-b']]);
 });
