@@ -82,8 +82,9 @@ export function worstFirst(alarms: readonly Alarm[]): readonly Alarm[] {
 export function adviceFor({ kind, memberId, message }: Alarm): Advice {
   const member = memberId === 0 ? 'the object store' : `member ${memberId}`;
   // Without access control there is no name to put in.
-  const by = /\(\d+ deleted by unnamed callers\)/.test(message) ? '=' : ' NAME';
-  const undelete = `sexton stream undelete --deleted-by${by}`;
+  const undelete = /\(\d+ deleted by unnamed callers\)/.test(message)
+    ? 'sexton stream undelete --deleted-by='
+    : 'sexton stream undelete --deleted-by NAME';
   return Object.hasOwn(ALARM_ADVICE, kind)
     ? ALARM_ADVICE[kind as AlarmKind](member, undelete)
     : [`${message}; a newer version of this command has advice for it`, VERSION];

@@ -1,3 +1,4 @@
+/** The rule by which the probes of Azure and of a directory remove what an earlier probe has left. */
 import { clearScratch } from '../shared/destruction-gate.js';
 import type { ObjectInfo } from './object-store.js';
 import { SCRATCH_PREFIX, SCRATCH_STALE_MS } from './reserved-keys.js';
