@@ -72,8 +72,9 @@ export class Occupants {
     if (this.#found !== undefined) return;
     const timeMs = writtenMs - this.#offsetMs;
     const relative = key.slice(stream.prefix.length);
-    if (timeMs < stream.createTimeMs - MOVED_FILE_AGE_MS_MAX && this.#mayBeAnothers(relative))
-      this.#sawOlder(key);
+    // The time 0 stands for one that the store does not know.
+    const isOlder = writtenMs > 0 && timeMs < stream.createTimeMs - MOVED_FILE_AGE_MS_MAX;
+    if (isOlder && this.#mayBeAnothers(relative)) this.#sawOlder(key);
     if (this.#found !== undefined || !stream.prefixReusable) return;
     const isInherited = timeMs < this.#inheritedBeforeMs && isInDotFolder(this.#keyRules, relative);
     const sign =
