@@ -37,6 +37,7 @@ export class Occupants {
   readonly #isDiscarded: boolean;
   readonly #isRestored: boolean;
   readonly #inheritedBeforeMs: number;
+  readonly #olderBeforeMs: number;
   #found: PurgeFailure | PossibleSuccessor | undefined;
 
   constructor(env: PurgeEnvironment, stream: StreamRecord, keyRules: KeyRules, life: LifeCheck) {
@@ -46,6 +47,7 @@ export class Occupants {
     this.#offsetMs = storeOffsetMs(env);
     // Below an adopted prefix of the default layout, everything belonged to one stream.
     this.#inheritedBeforeMs = endsInIncarnation(stream.prefix) ? -Infinity : stream.createTimeMs - SKEW_MS;
+    this.#olderBeforeMs = stream.createTimeMs - env.committedAheadMs() - MOVED_FILE_AGE_MS_MAX;
     this.#isDiscarded = stream.state === 'PURGING' && stream.purge.discardNewWrites;
     this.#isRestored = !this.#isDiscarded && mayHaveLostSuccessor(stream, env.cluster.lostRevisions());
     // Catalogs of earlier versions accepted such a prefix.
@@ -73,7 +75,7 @@ export class Occupants {
     const timeMs = writtenMs - this.#offsetMs;
     const relative = key.slice(stream.prefix.length);
     // The time 0 stands for one that the store does not know.
-    const isOlder = writtenMs > 0 && timeMs < stream.createTimeMs - MOVED_FILE_AGE_MS_MAX;
+    const isOlder = writtenMs > 0 && timeMs < this.#olderBeforeMs;
     if (isOlder && this.#mayBeAnothers(relative)) this.#sawOlder(key);
     if (this.#found !== undefined || !stream.prefixReusable) return;
     const isInherited = timeMs < this.#inheritedBeforeMs && isInDotFolder(this.#keyRules, relative);

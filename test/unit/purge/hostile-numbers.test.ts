@@ -9,7 +9,10 @@ import { unlessZero } from '../../../src/shared/absent.js';
 import { PurgeWorld, streamJson } from './purge-world.js';
 
 const HOUR_MS = 3_600_000;
-const LATE = ['app/date=2026-01-01/late-1.parquet', 'app/date=2026-01-01/late-2.parquet'];
+/** The time in their names is after the delete. Otherwise a sweep would take them for a stream that was copied back. */
+const LATE = [1, 2].map(
+  (nth) => `app/date=2026-01-01/hour=00/minute=00/host.data.0ZZZZZZZZZABCDEFGHJKMNPQRS-${nth}.parquet`,
+);
 
 const writtenMs = fc.oneof(
   fc.double(),

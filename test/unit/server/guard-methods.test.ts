@@ -91,7 +91,11 @@ describe('the policy', () => {
     const { call, outcome, node } = await securedCluster(PRINCIPALS);
     node.restore();
     const outcomes = async (name: string) => [
-      await outcome(name, 'StorageService/RetryPurge', { name: 'web', discardNewWrites: true }),
+      await outcome(name, 'StorageService/RetryPurge', {
+        name: 'web',
+        incarnation: 7,
+        discardNewWrites: true,
+      }),
       await outcome(name, 'StorageService/ResumePurges', {}),
     ];
     expect(await outcomes('bob')).toEqual(['STREAM_NOT_FOUND', 'OK']);

@@ -76,7 +76,7 @@ describe('a purge', () => {
     endpoint.quirks = quirks;
     bucket.versioning = quirks.nativeVersionListing === true ? 'Enabled' : '';
     const { prefix, until } = purge(['a+b', 'c d', 'e', 'e/f', 'g+h i'], (below) =>
-      bucket.uploads.set('u', { key: `${below}u`, uploadId: 'u', initiatedMs: 1, parts: new Map() }),
+      bucket.uploads.set('u', { key: `${below}u`, uploadId: 'u', initiatedMs: Date.now(), parts: new Map() }),
     );
     await until({ state: 'PURGED' });
     expect([bucket.keys(prefix), bucket.uploads.size]).toEqual([[], 0]);

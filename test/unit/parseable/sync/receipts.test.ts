@@ -29,9 +29,13 @@ describe('the delete of a standalone node', () => {
     expect(fake.deletes).toHaveLength(1);
   });
 
-  it('is recorded with a lower bound of 0 if the audit fails', async () => {
+  it('waits until the prefix can be listed, because it may have a link', async () => {
     catalog.auditProblem = 'the store is down';
-    expect((await drain()).deletes).toHaveLength(1);
+    const fake = await drain();
+    expect(fake.deletes).toEqual([]);
+    catalog.auditProblem = '';
+    await clock.advance(DEADLINE_MS);
+    expect(fake.deletes).toHaveLength(1);
     expect(catalog.amendments).toEqual([{ ...WEB, deletedByNode: { objects: 0, bytes: 0 } }]);
   });
 
