@@ -5,6 +5,7 @@
  *   found                                                       taken for
  *   a data file from long before the delete                     a recovered stream, copied with its times
  *   metadata that makes a stream, beside a data file            a recovered stream
+ *   nothing but Parseable's data files                          late uploads
  *   about as many objects as the purge deleted, or a part       a recovered stream, perhaps still being copied
  *   anything else                                               late uploads
  */
@@ -47,6 +48,7 @@ async function signOfRecovery(deletion: PrefixDeletion): Promise<string | undefi
   let hasDataFile = false;
   let listed = 0;
   let count = 0;
+  let ownDataFiles = 0;
   for await (const objects of listObjects(deletion, stream.prefix)) {
     for (const { key, lastModifiedMs } of objects) {
       const relative = key.slice(stream.prefix.length);
@@ -58,12 +60,15 @@ async function signOfRecovery(deletion: PrefixDeletion): Promise<string | undefi
       else if (part.kind !== 'metadata' && !key.endsWith('/') && !keyRules.recurs(relative)) {
         if (lastModifiedMs < copiedBeforeMs) return `${JSON.stringify(key)}, which is older than the delete`;
         hasDataFile = true;
+        if (keyRules.isOwnName(relative)) ownDataFiles++;
       }
     }
     if (metadataKey !== undefined && hasDataFile) return `data beside ${JSON.stringify(metadataKey)}`;
     listed += objects.length;
     if (listed >= COPY_OBJECTS_MAX) break;
   }
+  // A node that has missed the delete uploads its staged files, and cannot write a manifest. A copy has manifests or metadata.
+  if (stream.prefixReusable && ownDataFiles === count) return undefined;
   const deleted = stream.purge.objectsDeleted;
   const least = Math.min(Math.max(deleted * COPY_SHARE_MIN, COPY_OBJECTS_MIN), COPY_OBJECTS_MAX);
   // A restore may have lost the record of a stream that was recovered, and that has grown since.

@@ -5,7 +5,7 @@
  *   NAME/.stream/.stream.json                        of a query node, or of a single process for everything
  *   NAME/.stream/.ingestor.ID.stream.json            of one ingest node; lists its manifests
  *   NAME/date=D/ingestor.ID.manifest.json            of one ingest node and day; lists parquet files
- *   NAME/date=D/hour=00/minute=00/ID.data.N.parquet  events
+ *   NAME/date=D/hour=00/minute=00/ID.N.data.parquet  events
  */
 
 export interface ManifestItem {

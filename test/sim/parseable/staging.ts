@@ -31,7 +31,7 @@ export class Staging {
   convert(stream: string): void {
     const directory = this.#directories.get(stream);
     if (directory === undefined || directory.events.length === 0) return;
-    const name = `${this.#id}.data.${String(++this.#files).padStart(6, '0')}.parquet`;
+    const name = `${this.#id}.${String(++this.#files).padStart(6, '0')}.data.parquet`;
     directory.files.set(name, { name, events: directory.events });
     directory.events = [];
   }

@@ -7,6 +7,7 @@ import { PurgeWorld, streamJson } from './purge-world.js';
 const METADATA = '.stream/.stream.json';
 const files = (count: number, ulid = '01HZZZZZZZ0000000000000000'): string[] =>
   Array.from({ length: count }, (_, at) => `date=2024-06-10/hour=00/minute=00/n${at}.data.${ulid}.parquet`);
+const logs = (count: number): string[] => Array.from({ length: count }, (_, at) => `2024-06-10/${at}.log`);
 
 /** The purge deletes `deleted` objects. `found` appears before the first sweep. */
 async function swept(
@@ -34,7 +35,13 @@ describe('a sweep', () => {
   it.each<[string, string | undefined, number, readonly string[]]>([
     ["Parseable's metadata and one file", 'web/', 300, [METADATA, ...files(1)]],
     ['all objects of a default prefix', undefined, 12, files(12)],
-    ['a tenth of the objects', 'web/', 300, files(30)],
+    ['a tenth of the objects', 'web/', 300, logs(30)],
+    [
+      "as many of Parseable's files, with a manifest",
+      'web/',
+      300,
+      [...files(29), 'date=2024-06-10/n.manifest.json'],
+    ],
     ['the first thousand objects of a large stream', undefined, 10_100, files(1_000)],
   ])('keeps %s, raises an alarm, and ends with the adoption', async (_, prefix, deleted, found) => {
     const { world, stream, purger } = await swept(prefix, deleted, found);
@@ -68,11 +75,12 @@ describe('a sweep', () => {
   });
 
   it.each<[string, number, readonly string[]]>([
-    ['a few objects', 12, files(9)],
-    ['a small part of what the purge deleted', 300, files(29)],
-    ['far more than the purge deleted', 12, files(25)],
+    ['a few objects', 12, logs(9)],
+    ['a small part of what the purge deleted', 300, logs(29)],
+    ['the staged files of a node, which come without a manifest', 300, files(30)],
+    ['far more than the purge deleted', 12, logs(25)],
     ['metadata without data', 12, [METADATA, '.stream/.schema']],
-    ['files that were named after the delete', 60, files(60, '01ZZZZZZZZ0000000000000000')],
+    ['files that were named after the delete', 60, [METADATA, ...files(60, '01ZZZZZZZZ0000000000000000')]],
   ])('removes %s', async (_, deleted, found) => {
     const { world, purger } = await swept('web/', deleted, found);
     expect([world.store.keys('web/'), purger.status().rebornStreams]).toEqual([[], []]);
