@@ -110,7 +110,8 @@ export async function scanJournal(
   const unreadable: UnreadableFile[] = [];
   const headerSequences = new Set<number>();
   for (const file of [0, 1] as const) {
-    const bytes = await readChecked(files, file, identity, owner).catch((error: NodeJS.ErrnoException) => {
+    const bytes = await readChecked(files, file, identity, owner).catch((failure: unknown) => {
+      const error = failure as NodeJS.ErrnoException;
       if (error.code !== 'EIO') throw error;
       unreadable.push({ name: JOURNAL_FILES[file], error });
       return new Uint8Array();

@@ -29,7 +29,7 @@ class Transport extends FakeIngestTransport {
     if (method !== 'ListSessions') return super.unary(endpoint, method, request, settings);
     this.unaries.push({ method, request: request as Record<string, unknown> });
     const answer = { sessions: this.sessions, nextPageToken: '', revision: this.revision };
-    return answer as unknown as UnaryCalls[Method]['response'];
+    return answer;
   }
 }
 
