@@ -45,6 +45,7 @@ export interface ParseableDeps {
   readonly bucket: SimulatedBucket;
   readonly clock: Clock;
   readonly random: Prng;
+  readonly onRemoved: (key: string) => void;
 }
 
 type Headers = Readonly<Record<string, string>>;
@@ -103,8 +104,11 @@ export class GuardedParseable {
 
   /** The node still holds the stream, and its clients still send. */
   loseObjects(folder: string): void {
-    const { bucket } = this.#deps;
-    for (const key of bucket.keys(`${folder}/`)) bucket.contents.delete({ key }, bucket.wallMs());
+    const { bucket, onRemoved } = this.#deps;
+    for (const key of bucket.keys(`${folder}/`)) {
+      bucket.contents.delete({ key }, bucket.wallMs());
+      onRemoved(key);
+    }
     this.#stored.delete(folder);
   }
 

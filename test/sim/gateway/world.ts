@@ -44,7 +44,24 @@ export class GatewayWorld {
     const clock = new SimulatedClock(scheduler, new ProcessScope('people'));
     this.#clock = clock;
     this.#cluster = new GuardedCluster(this.#deps);
-    this.#parseable = new GuardedParseable({ ...plan, bucket, clock, random: random.fork('parseable') });
+    // The oracle of guarded worlds compares each receipt with these counts.
+    const purgesOf = (key: string) =>
+      this.#cluster.ledger.lives.filter(
+        ({ prefix, state }) => key.startsWith(prefix) && (state === 'DRAINING' || state === 'PURGING'),
+      );
+    bucket.onDeleteApplied = (_request, removed) => {
+      for (const life of removed.flatMap(({ key }) => purgesOf(key))) life.removed++;
+    };
+    const onRemoved = (key: string): void => {
+      for (const life of purgesOf(key)) life.removedByNode++;
+    };
+    this.#parseable = new GuardedParseable({
+      ...plan,
+      bucket,
+      clock,
+      random: random.fork('parseable'),
+      onRemoved,
+    });
     this.#oracle = new GatewayOracle({
       committed: this.#cluster.committed,
       parseable: this.#parseable,

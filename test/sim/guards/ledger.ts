@@ -32,6 +32,8 @@ export interface Life {
   isPaused: boolean;
   /** Objects and versions that its purge has removed from the bucket. */
   removed: number;
+  /** Objects that a node of the log system has removed since the point of no return. */
+  removedByNode: number;
   /** Deletes that the store confirmed without carrying them out. */
   falselyConfirmed: number;
 }
@@ -83,6 +85,7 @@ export class Ledger {
       heldSinceMs: undefined,
       isPaused: false,
       removed: 0,
+      removedByNode: 0,
       falselyConfirmed: 0,
     } as const;
     const life = this.life(incarnation) ?? { incarnation, tenant, name, prefix, createdBy: by, ...fresh };

@@ -128,7 +128,7 @@ function missingAlarm({ order }: Life, catalog: CatalogReader): string | undefin
 }
 
 function falseReceipt(
-  { incarnation, order, removed, falselyConfirmed }: Life,
+  { incarnation, order, removed, removedByNode, falselyConfirmed }: Life,
   catalog: CatalogReader,
 ): string | undefined {
   const { first, end } = readReceiptNumbers(catalog);
@@ -138,7 +138,7 @@ function falseReceipt(
   if (deletedBy !== order?.by || approval?.by !== order?.approvedBy)
     return `its receipt names ${deletedBy} and ${approval?.by}, not ${order?.by} and ${order?.approvedBy}`;
   // A later attempt cannot know that the store has confirmed a key before, and kept it. Exact counts have no such excuse.
-  if (countsExact ? objectsDeleted === removed : objectsDeleted <= removed + falselyConfirmed)
+  if (countsExact ? objectsDeleted === removed : objectsDeleted <= removed + removedByNode + falselyConfirmed)
     return undefined;
   return `its receipt counts ${countsExact ? 'exactly' : 'at least'} ${objectsDeleted} objects, and ${removed} were removed`;
 }
