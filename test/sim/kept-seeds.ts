@@ -51,7 +51,11 @@ const BEFORE_RESTS = [
 const DUPLICATE_SESSION_SEED = 9219613;
 
 /** Seeds without a Parseable that have found a bug in the product or the simulator. Every run includes them. */
-export const KEPT_SEEDS: readonly number[] = [...BEFORE_EARLY_CAMPAIGNS.plain, ...BEFORE_RESTS];
+export const KEPT_SEEDS: readonly number[] = [
+  ...BEFORE_EARLY_CAMPAIGNS.plain,
+  ...BEFORE_RESTS,
+  32000691, // A refused undelete by name was repeated after its incarnation was purged, and counted as another request.
+];
 
 /** The same for worlds with a Parseable. */
 export const KEPT_PARSEABLE_SEEDS: readonly number[] = [

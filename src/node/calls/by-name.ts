@@ -10,7 +10,7 @@ import { ambiguousName, candidatesFor, hasData, type NamedCommand } from '../../
 import { requestIdViolations } from '../../catalog/names.js';
 import { readMeta } from '../../catalog/queries.js';
 import { describeName, invalidArgumentRefusal, streamNotFound } from '../../catalog/refusals.js';
-import type { Command, Incarnation, StreamRecord } from '../../catalog/types.js';
+import type { Command, Incarnation, Refusal, StreamRecord } from '../../catalog/types.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import type { ProposeOptions, ProposeResult } from '../api/calls.js';
 import { refusalError } from '../driver/refusals.js';
@@ -136,7 +136,10 @@ function newChoice({ mayHaveOlderMembers }: ByNameDeps, command: NamedCommand, f
   return { incarnation: staysAsSent ? undefined : incarnation };
 }
 
-/** Undefined: the id is new. If it belongs to another request, the result is the command as sent, which apply refuses. */
+/**
+ * Undefined: the id is new. If it belongs to another request, the result is the command as sent, which apply refuses.
+ * Throws the earlier refusal if that does not show the choice.
+ */
 function earlierChoice(
   reads: CatalogReads,
   command: NamedCommand,
@@ -146,6 +149,9 @@ function earlierChoice(
   const known = rememberedOf(reads, command, requestId);
   if (known === undefined) return undefined;
   const { outcome } = known;
+  // This refusal names the ACTIVE incarnation. The chosen one may have been purged since, and then cannot be found.
+  if (command.kind === 'undelete' && !outcome.ok && isNameInUse(outcome.refusal, command))
+    throw refusalError(outcome.refusal);
   const subject = outcome.ok ? outcome.subject : Number(outcome.refusal.metadata['incarnation'] ?? NONE);
   const possible = [subject, NONE, SEVERAL, ...streams.map(({ incarnation }) => incarnation)];
   return {
@@ -154,6 +160,10 @@ function earlierChoice(
       return high === known.command.high && low === known.command.low;
     }),
   };
+}
+
+function isNameInUse({ reason, message }: Refusal, command: NamedCommand): boolean {
+  return reason === 'STREAM_EXISTS' && message.includes(describeName(command));
 }
 
 function rememberedOf({ current }: CatalogReads, command: NamedCommand, requestId: string | undefined) {

@@ -215,6 +215,15 @@ describe('a request id', () => {
     expect(await changedBy(undelete('web'), uuid(2))).toBe(old);
   });
 
+  it('repeats the refusal of an undelete whose incarnation has been purged since', async () => {
+    const [old] = [life('DELETED'), life('ACTIVE')];
+    await expect(call(undelete('web'), uuid(1))).rejects.toMatchObject({ reason: 'STREAM_EXISTS' });
+    replica.apply(beginDrain(old));
+    replica.apply(beginPurge(old, record(old).drainRevision!));
+    replica.apply(markPurged(old));
+    await expect(call(undelete('web'), uuid(1))).rejects.toMatchObject({ reason: 'STREAM_EXISTS' });
+  });
+
   it('finds a try of an older member that is committed after its read', async () => {
     const stream = life('DELETED');
     interruptions.push(() => replica.apply(undelete('web'), uuid(1)));
