@@ -3,6 +3,7 @@
  * allowed it. A delete over the budget raises an alarm with the name of its principal, and each purge leaves a true receipt.
  */
 import { readGuards } from '../../../src/catalog/guard-state.js';
+import { requesterOf } from '../../../src/catalog/idempotency.js';
 import { readSummary } from '../../../src/catalog/queries.js';
 import { readReceipt, readReceiptNumbers } from '../../../src/catalog/receipts.js';
 import type { CatalogReader } from '../../../src/catalog/types.js';
@@ -31,6 +32,7 @@ const IN_FLIGHT_MS = 7_000;
 
 /** Judges the log and the requests of one cluster. */
 export function rightToDestroy(ledger: Ledger, trueMs: () => number): Invariant {
+  const executed = new Set<string>();
   return {
     name: ORACLE,
     source: 'C7, C8, P10, P13',
@@ -43,9 +45,10 @@ export function rightToDestroy(ledger: Ledger, trueMs: () => number): Invariant 
           if (verdict !== undefined) fail(`entry ${entry.index}, ${JSON.stringify(command)}: ${verdict}`);
         };
         ledger.stamped(envelope.stampMs);
-        // No principal uses a request id for two different requests.
-        if (!result.ok && result.refusal.metadata['field'] === 'request_id')
-          check("it is refused for another principal's request id");
+        // No principal uses a request id for two different requests. Two tries of one by name may choose different incarnations.
+        const request = JSON.stringify([envelope.requestId, requesterOf(command), command.kind]);
+        if (result.ok || result.refusal.metadata['field'] !== 'request_id') executed.add(request);
+        else if (!executed.has(request)) check("it is refused for another principal's request id");
         if (!result.ok || !result.changed) return;
         if (command.kind === 'adoptStream') check(occupantOf(command.prefix));
         check(ledger.changed(command, after, trueMs()));
