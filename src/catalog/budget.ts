@@ -2,8 +2,7 @@
  * Counts streams over the last hour, for the policy's budget. The count is kept for each minute, so its size does not depend on
  * the budget. A minute counts until its end is an hour ago: the window is up to a minute longer than an hour, and never shorter.
  */
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
+import { HOUR_MS, MINUTE_MS } from '../shared/time-units.js';
 
 /** Minutes since the epoch, ascending. No count is 0. */
 export type HourWindow = readonly (readonly [minute: number, streams: number])[];

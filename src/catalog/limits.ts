@@ -5,6 +5,7 @@
  * A cluster of mixed versions therefore stays consistent only if the versions have the same limits. To widen a limit, add a new
  * command version; do not change the number.
  */
+import { DAY_MS } from '../shared/time-units.js';
 
 /** C6. Bytes of UTF-8. */
 export const NAME_BYTES_MAX = 255;
@@ -20,8 +21,6 @@ export const LABEL_KEY_BYTES_MAX = 63;
 export const LABEL_VALUE_BYTES_MAX = 255;
 /** All keys and values together. */
 export const LABELS_BYTES_MAX = 8 * 1024;
-
-const DAY_MS = 24 * 3600 * 1000;
 
 /** Ten years of 365 days. */
 export const GRACE_PERIOD_MS_MAX = 10 * 365 * DAY_MS;

@@ -1,7 +1,6 @@
 /** A set of days as short text: the first day, and one bit for each day from there on. Pure. */
 import type { Day } from '../bucket-layout/live-format.js';
-
-export const DAY_MS = 86_400_000;
+import { DAY_MS } from '../shared/time-units.js';
 
 export function dayAt(timeMs: number): Day {
   return new Date(timeMs).toISOString().slice(0, 10);

@@ -11,9 +11,9 @@
  */
 import { ListingFailed, type Listed } from '../audit/lister.js';
 import type { Day } from '../bucket-layout/live-format.js';
+import { DAY_MS } from '../shared/time-units.js';
 import { compareDay, leadsOutside, repeatedEntry, type Reference, type Verdict } from './compare-day.js';
 import { DayListing } from './day-listing.js';
-import { DAY_MS } from './day-set.js';
 import type { CheckFindingKind, CheckMemo, FindingFile } from './findings.js';
 import { readMetadata, type CheckContext, type Read } from './metadata-reader.js';
 import type { CheckDeps } from './options.js';

@@ -6,7 +6,8 @@
  */
 import type { Listed } from '../audit/lister.js';
 import type { Day, LiveKey } from '../bucket-layout/live-format.js';
-import { DAY_MS, dayAt, decodeDays, encodeDays } from './day-set.js';
+import { DAY_MS } from '../shared/time-units.js';
+import { dayAt, decodeDays, encodeDays } from './day-set.js';
 import type { Seen } from './findings.js';
 import type { CheckContext } from './metadata-reader.js';
 import type { Report } from './report.js';

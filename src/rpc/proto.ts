@@ -1,6 +1,6 @@
 /**
  * The API definitions, loaded from proto/ once at start. Their types are generated from the same files
- * (`src/generated`; a test keeps them equal). The options here are the flags in proto/generate-types.js.
+ * (`src/generated`, made by the build). The options here are the flags in proto/generate-types.js.
  *
  * 64-bit fields are JavaScript numbers. They are exact below 2^53. A larger number never becomes a safe
  * integer, so `Number.isSafeInteger` detects every one that was rounded.

@@ -1,5 +1,5 @@
 /** The alarms that follow from the scan's state. They are stored with it, and therefore survive a change of the leader. Pure. */
-import { HOUR_MS, MINUTE_MS } from './options.js';
+import { HOUR_MS, MINUTE_MS } from '../shared/time-units.js';
 import type { ScannedStream, ScanReport } from './report.js';
 import type { ScanState } from './state.js';
 

@@ -3,6 +3,7 @@
  * points of different streams have the same times. Pure.
  */
 import { addCounts } from '../objectstore/store-numbers.js';
+import { DAY_MS, HOUR_MS } from '../shared/time-units.js';
 
 export interface Amount {
   readonly objects: number;
@@ -24,9 +25,6 @@ export interface Growth extends Amount {
 
 export const NOTHING: Amount = { objects: 0, bytes: 0 };
 export const NUMBERS_PER_POINT = 3;
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 
 /** The first point of each period stays. Each period is a multiple of the one before it. */
 const TIERS = [

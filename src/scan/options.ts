@@ -6,9 +6,7 @@ import type { Capabilities, ObjectStore } from '../objectstore/object-store.js';
 import type { Clock } from '../shared/clock.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
-
-export const MINUTE_MS = 60_000;
-export const HOUR_MS = 60 * MINUTE_MS;
+import { HOUR_MS, MINUTE_MS } from '../shared/time-units.js';
 
 export interface ScanSettings {
   /** Time between the beginnings of two scans. Undefined: only on request. */

@@ -10,11 +10,12 @@ import { backoffMs } from '../shared/backoff.js';
 import { delay } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
 import { FatalError } from '../shared/fatal.js';
+import { MINUTE_MS } from '../shared/time-units.js';
 import { WakeUp } from '../shared/wake-up.js';
 import { scanAlarms, type ScanAlarm } from './alarms.js';
 import { isBucketMarked, ScanArchive } from './archive.js';
 import type { Amount } from './history.js';
-import { MINUTE_MS, type ScanDeps } from './options.js';
+import type { ScanDeps } from './options.js';
 import { ReportView } from './report-view.js';
 import type {
   ScannedStream,

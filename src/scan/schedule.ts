@@ -1,5 +1,6 @@
 /** When the next scan is due. The stored state decides, so the rhythm survives a change of the leader. Pure. */
-import { MINUTE_MS, type ScanLimits, type ScanSettings } from './options.js';
+import { MINUTE_MS } from '../shared/time-units.js';
+import type { ScanLimits, ScanSettings } from './options.js';
 import { allFailures, type ScanState } from './state.js';
 
 /** A scan that always fails at its end costs as much as a complete one. The wait therefore grows quickly. */

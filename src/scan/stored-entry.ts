@@ -2,10 +2,11 @@
  * The entry of a stream, as members of different releases store it. During an upgrade they lead in turn, and each must open what
  * the other has written. Pure.
  */
-import { DAY_MS, dayAt, encodeDays } from '../check/day-set.js';
+import { dayAt, encodeDays } from '../check/day-set.js';
 import type { CheckFinding, CheckFindingKind, CheckMemo } from '../check/findings.js';
 import { CHECK_LIMITS } from '../check/options.js';
 import { isCheckFinding } from '../check/stored.js';
+import { DAY_MS } from '../shared/time-units.js';
 import type { ScannedStream } from './report.js';
 
 /** The first reader of format 1 drops the whole history if `findings` has another kind or an acknowledged one. Never add to this. */

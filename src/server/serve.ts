@@ -26,6 +26,7 @@ import type { Logger } from '../shared/logger.js';
 import { systemRandom } from '../shared/random.js';
 import type { NodeStorage } from '../storage/node-storage.js';
 import { openNodeStorage } from '../storage/directory/open-node-storage.js';
+import { HOUR_MS } from '../shared/time-units.js';
 import { AccessLog } from './admission/access-log.js';
 import {
   isExempt,
@@ -96,7 +97,6 @@ export interface ServeHooks {
 
 /** After a stop was requested, calls in flight may take this long to finish. */
 const STOP_GRACE_MS = 5_000;
-const HOUR_MS = 3_600_000;
 
 /** Resolves to the exit status. Rejects with SextonError INVALID_ARGUMENT for a wrong setting, before the data directory is opened. */
 export async function runServe(settings: ServeSettings, hooks: ServeHooks): Promise<number> {

@@ -1,14 +1,13 @@
 /** The files of a live Parseable stream, and the rules of its retention, as of version 2.9.5. Pure. */
 import { parseObject } from '../json-object.js';
 import type { LiveFormat } from '../live-format.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 import { PARSEABLE_DEPLOYMENT } from './deployment.js';
 import { explainEdit, explainFinding } from './live-explanations.js';
 import { manifestParser, snapshotParser } from './live-files.js';
 import { classifyLiveKey, folderOfDay, idOf, POLICY_FILE, streamOfStatistics } from './live-keys.js';
 import { prefixOfParseableStream } from './prefix.js';
 import { isStreamJson, METADATA_KEYS_PREFIX } from './stream-metadata.js';
-
-const HOUR_MS = 3_600_000;
 
 export const PARSEABLE_LIVE_FORMAT: LiveFormat = {
   classify: classifyLiveKey,

@@ -6,9 +6,9 @@ import { type Command, Option } from 'commander';
 import { type DurationBounds, parseDuration } from '../duration.js';
 import { variableOf } from '../environment.js';
 import { isFromVariable } from '../target-variables.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 import { labelFlag, parseStreamName, timeFlag, wholeNumberFlag } from './parse.js';
 
-const HOUR_MS = 3_600_000;
 export const TEN_YEARS_MS = 3_650 * 24 * HOUR_MS;
 
 /** The stream that a command is about: its name, and what these flags add. */

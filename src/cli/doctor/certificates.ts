@@ -4,10 +4,10 @@ import { checkServerIdentity, connect, type DetailedPeerCertificate } from 'node
 import { errorText } from '../../shared/error-text.js';
 import { systemAuthorities } from '../../shared/system-authorities.js';
 import { type NextCommand, quoted } from '../error-advice.js';
+import { DAY_MS } from '../../shared/time-units.js';
 import { type Finding, error, warning } from './finding.js';
 
 export const CONNECT_MS_MAX = 3_000;
-const DAY_MS = 86_400_000;
 /** Authorities and operators need time to renew a certificate. */
 const EXPIRES_SOON_MS = 21 * DAY_MS;
 

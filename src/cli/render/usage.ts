@@ -8,13 +8,13 @@ import type {
   UsageTrend,
 } from '../../client/index.js';
 import { formatDuration } from '../duration.js';
+import { DAY_MS } from '../../shared/time-units.js';
 import { amountText, findingText, noDamageText } from './check.js';
 import { bytes, count, counted, qualifiedName, time } from './cluster.js';
 import { type Column, renderFields, renderTable, type TableLook } from './table.js';
 
 type Field = readonly [name: string, value: string];
 
-const DAY_MS = 24 * 3_600_000;
 /** A growth is shown with its real span if that differs from its title by more than this part. */
 const SPAN_ERROR_MAX = 0.15;
 

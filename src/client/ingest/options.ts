@@ -5,6 +5,7 @@
 import { invalidArgument, type SextonError } from '../../shared/errors.js';
 import { within } from '../options.js';
 import type { StreamName } from '../convert/requests.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 
 /** How a session behaves. All limits are checked when it is opened. */
 export interface IngestSessionOptions {
@@ -91,8 +92,6 @@ export interface ResolvedIngestOptions {
   /** The filter of the watch. */
   readonly filter: { readonly tenant?: string; readonly namePrefix?: string };
 }
-
-const HOUR_MS = 3_600_000;
 
 /** Throws INVALID_ARGUMENT, which names the option. */
 export function resolveIngestOptions(options: IngestSessionOptions): ResolvedIngestOptions {

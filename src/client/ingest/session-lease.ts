@@ -19,6 +19,7 @@ import type { OpenSessionResponse__Output } from '../../generated/sexton/v1/Open
 import type { CallOptions } from '../calls/call-runner.js';
 import { durationMs, wireDuration, wireTimestamp } from '../convert/streams.js';
 import { toSession } from '../convert/session.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 import { LeaseKeeper, type KeeperDeps } from './keeper.js';
 import type { Lifetime, Scope } from '../calls/lifetime.js';
 import { within } from '../options.js';
@@ -27,8 +28,6 @@ import { onAbort } from '../../shared/abort.js';
 
 /** Raise it when `sexton doctor` must recognise the helpers and gateways of earlier versions. Up to 0.3.0 it was 0. */
 const LIBRARY_LEVEL = 1;
-
-const HOUR_MS = 3_600_000;
 
 /** The session to hold, and where its reports come from. */
 export interface SessionLeaseOptions {

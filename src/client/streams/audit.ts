@@ -11,6 +11,7 @@ import { backoffMs } from '../../shared/backoff.js';
 import { delay } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import { AUDIT_FINDING_KINDS } from '../../shared/enum-names.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 import type {
   AdoptAnswer,
   AdoptStreamInput,
@@ -37,7 +38,6 @@ export type AuditDeps = CallRunnerDeps & { readonly transport: ClientTransport }
 
 /** Nodes send a message at least every 10 seconds. */
 const SILENCE_MS_MAX = 40_000;
-const HOUR_MS = 3_600_000;
 const MINIMUM_AGE_MS_MAX = 3_653 * 24 * HOUR_MS;
 const GRACE_PERIOD_MS_MAX = 3_653 * 24 * HOUR_MS;
 const ADOPT_TIMEOUT_MS = 600_000;

@@ -15,6 +15,7 @@ import { within } from '../options.js';
 import type { Timed } from '../timed.js';
 import type { Stream, StreamState, WatchItem } from '../types.js';
 import type { RetryLimits } from '../calls/retry.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 import { FirstWatch } from './first-watch.js';
 import { followStreams, type FollowDeps } from './follow.js';
 import { KnownStreams } from './known-streams.js';
@@ -66,8 +67,6 @@ export interface StreamViewDeps extends Omit<FollowDeps, 'signal' | 'tenant' | '
   /** Returns a revision that is not below any that was acknowledged before the call. */
   readonly latestRevision: (signal: AbortSignal) => Promise<number>;
 }
-
-const HOUR_MS = 3_600_000;
 
 /** Resolves when the first listing is complete. See `SextonClient.followStreams`. */
 export async function openStreamView(deps: StreamViewDeps, options: FollowOptions): Promise<StreamView> {

@@ -2,9 +2,8 @@
 import { hostname } from 'node:os';
 import { invalidArgument } from '../../shared/errors.js';
 import { isHostPort } from '../../shared/host-port.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 import { UpstreamPool } from './upstreams.js';
-
-const HOUR_MS = 3_600_000;
 
 export const GRACE_PERIOD_MS = 24 * HOUR_MS;
 

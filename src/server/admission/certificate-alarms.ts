@@ -2,8 +2,7 @@
 import type { ProcessAlarm } from '../../node/api/alarm.js';
 import { type CertificateProblem, describe, expiryMsOf } from '../../rpc/certificate-checks.js';
 import type { CertificateFiles } from '../../rpc/certificate-files.js';
-
-const DAY_MS = 86_400_000;
+import { DAY_MS } from '../../shared/time-units.js';
 
 /** The earliest end of each kind. A kind without a certificate is absent. */
 export interface CertificateExpiries {

@@ -12,12 +12,12 @@ import type { AdoptStream, StreamRecord } from '../../catalog/types.js';
 import { unlessEmpty } from '../../shared/absent.js';
 import { assertNever } from '../../shared/assert.js';
 import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
+import { DAY_MS } from '../../shared/time-units.js';
 import { Checks } from './checks.js';
 import { toStream } from './stream.js';
 import { finish, GRACE_PERIOD, type WriteRequest } from './stream-requests.js';
 import { type DurationBounds, durationMs, toDuration, toTimestamp } from './time.js';
 
-const DAY_MS = 24 * 3_600_000;
 const MINIMUM_AGE_MS = DAY_MS;
 const MINIMUM_AGE: DurationBounds = {
   minMs: 3_600_000,

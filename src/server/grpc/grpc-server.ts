@@ -25,6 +25,7 @@ import { type Clock, systemClock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Tracer } from '../../shared/tracing.js';
+import { DAY_MS } from '../../shared/time-units.js';
 import { AuditRunner, type StorageAudits } from './audit-storage.js';
 import type { AccessLog } from '../admission/access-log.js';
 import { BackupRunner } from './backup.js';
@@ -90,7 +91,6 @@ export interface GrpcServer {
 
 /** After the grace period: time for the last frames to leave. */
 const CLOSE_MS_MAX = 1_000;
-const DAY_MS = 24 * 3600 * 1000;
 
 export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   const { node, logger, metrics, clock = systemClock, defaultGracePeriodMs = DAY_MS } = options;

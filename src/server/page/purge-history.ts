@@ -5,9 +5,9 @@
 import type { StreamRecord } from '../../catalog/types.js';
 import type { CallContext } from '../../node/api/calls.js';
 import type { StreamsApi } from '../../node/api/streams-api.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 import type { HistoryHour } from './status-document.js';
 
-const HOUR_MS = 3_600_000;
 const HOURS = 24;
 const PAGE_SIZE = 500;
 /** Each page reads at most 20,000 keys. */

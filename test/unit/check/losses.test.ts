@@ -2,9 +2,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { acknowledge } from '../../../src/check/acknowledged.js';
-import { DAY_MS, dayAt, decodeDays, encodeDays, isEncodedDays } from '../../../src/check/day-set.js';
+import { dayAt, decodeDays, encodeDays, isEncodedDays } from '../../../src/check/day-set.js';
 import type { CheckMemo } from '../../../src/check/findings.js';
 import { isCheckMemo } from '../../../src/check/stored.js';
+import { DAY_MS } from '../../../src/shared/time-units.js';
 import { dataKey, manifestJson, manifestKey, snapshotKey } from '../../sim/live/files.js';
 import { NOW_MS } from '../audit/world.js';
 import { signal, Streams } from './streams.js';
