@@ -27,12 +27,12 @@ import type { WatchStreamsRequest__Output } from '../generated/sexton/v1/WatchSt
 import type { WatchStreamsResponse } from '../generated/sexton/v1/WatchStreamsResponse.js';
 import { ingestServiceDefinition, streamServiceDefinition } from '../rpc/proto.js';
 import { toCallStatus } from '../rpc/status.js';
-import { Checks } from '../server/convert/checks.js';
-import { fromKeepAlive, fromOpenSession } from '../server/convert/session.js';
-import { WIRE_STATE } from '../server/convert/stream.js';
-import { fromListStreams, fromWatchStreams } from '../server/convert/stream-requests.js';
 import { toDuration, toTimestamp } from '../server/convert/time.js';
+import { Checks } from '../server/convert/violations.js';
 import { ClusterBinding } from '../server/grpc/cluster-binding.js';
+import { fromKeepAlive, fromOpenSession } from '../server/sessions/messages.js';
+import { WIRE_STATE } from '../server/streams/messages.js';
+import { fromListStreams, fromWatchStreams } from '../server/streams/requests.js';
 import type { Clock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import type { Judge } from './judge.js';

@@ -3,30 +3,38 @@
  * closes it in reverse order, and returns the exit status (`shared/fatal.ts`).
  */
 import { statfs } from 'node:fs/promises';
+import type { LeadingNode } from '../backup/scheduled-backups.js';
 import { readFeatureLevel } from '../catalog/feature-level.js';
 import { levelOf } from '../catalog/features.js';
-import { ClusterClock } from '../node/time/cluster-clock.js';
-import { SextonNode } from '../node/node.js';
+import { CheckBudget } from '../check/budget.js';
+import { ParserProcess } from '../check/parser-process.js';
+import type { DiskSpace } from '../node/api/cluster-api.js';
 import { resolveNodeOptions, type NodeSettings } from '../node/api/options.js';
-import { GrpcTransport } from '../transport/grpc-transport.js';
-import type { ObjectStore } from '../objectstore/object-store.js';
+import { SextonNode } from '../node/node.js';
+import { ClusterClock } from '../node/time/cluster-clock.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from '../objectstore/object-store-url.js';
+import type { ObjectStore } from '../objectstore/object-store.js';
 import { openObjectStore } from '../objectstore/open-object-store.js';
 import { resolvePurgeOptions, type PurgeOptions } from '../purge/options.js';
+import { IDLE_PURGES, type PurgeStatus } from '../purge/purge-status.js';
 import { startPurger, type Purger } from '../purge/purger.js';
 import type { RebornPolicy } from '../purge/sweep/reborn-streams.js';
 import { resolveSweepAfter } from '../purge/sweep/schedule.js';
-import { IDLE_PURGES, type PurgeStatus } from '../purge/purge-status.js';
-import { raftServiceDefinition } from '../transport/wire/raft-service.js';
+import type { ScanSettings } from '../scan/options.js';
+import { aborted } from '../shared/abort.js';
 import { systemClock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import { EXIT_STATUS, FatalError, asFatal } from '../shared/fatal.js';
 import { reachableAt } from '../shared/host-port.js';
 import type { Logger } from '../shared/logger.js';
+import { packageVersion } from '../shared/package-version.js';
+import { printable } from '../shared/printable.js';
 import { systemRandom } from '../shared/random.js';
-import type { NodeStorage } from '../storage/node-storage.js';
-import { openNodeStorage } from '../storage/directory/open-node-storage.js';
 import { HOUR_MS } from '../shared/time-units.js';
+import { openNodeStorage } from '../storage/directory/open-node-storage.js';
+import type { NodeStorage } from '../storage/node-storage.js';
+import { GrpcTransport } from '../transport/grpc-transport.js';
+import { raftServiceDefinition } from '../transport/wire/raft-service.js';
 import { AccessLog } from './admission/access-log.js';
 import {
   isExempt,
@@ -36,29 +44,21 @@ import {
   onLoopback,
   recordExemption,
 } from './admission/exposure.js';
-import { AlarmLog } from './process/alarm-log.js';
+import { openSecurity, type Security, type SecuritySettings } from './admission/security.js';
 import { createGrpcServer, type GrpcServer } from './grpc/grpc-server.js';
 import { createHttpServer, type HttpServer } from './http/http-server.js';
-import type { LeadingNode } from '../backup/scheduled-backups.js';
 import { createMetrics } from './metrics/metrics.js';
-import { CheckBudget } from '../check/budget.js';
-import { ParserProcess } from '../check/parser-process.js';
-import { LeaderScans } from './process/leader-scans.js';
-import type { ScanSettings } from '../scan/options.js';
+import { AlarmLog } from './process/alarm-log.js';
 import { checkObjectStore } from './process/object-store-check.js';
-import { openSecurity, type Security, type SecuritySettings } from './admission/security.js';
 import { connectionShares, lowLimitWarning, openFilesMax } from './process/open-files.js';
-import { startTracing, type Tracing } from './process/tracing.js';
 import {
   createProcessLogger,
   type LogFormat,
   type LogLevel,
   type ProcessLogger,
 } from './process/process-logger.js';
-import type { DiskSpace } from '../node/api/cluster-api.js';
-import { aborted } from '../shared/abort.js';
-import { packageVersion } from '../shared/package-version.js';
-import { printable } from '../shared/printable.js';
+import { startTracing, type Tracing } from './process/tracing.js';
+import { LeaderScans } from './usage/leader-scans.js';
 
 export interface ServeSettings extends Listeners {
   readonly node: NodeSettings;

@@ -9,11 +9,11 @@ import type { CatalogSpace } from './catalog-space.js';
 import type { KeyValueStore } from './key-value-store.js';
 import { Serial } from './serial.js';
 import type { StorageSizes } from './sizes.js';
-import type { WriteGate } from './write-gate.js';
+import type { WriteLatch } from './write-latch.js';
 
 export interface CatalogWriterOptions {
   readonly store: KeyValueStore;
-  readonly gate: WriteGate;
+  readonly gate: WriteLatch;
   readonly catalog: CatalogSpace;
   readonly sizes: Pick<StorageSizes, 'batchBytes' | 'batchEntries'>;
 }

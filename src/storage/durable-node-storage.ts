@@ -21,10 +21,12 @@ import { assert } from '../shared/assert.js';
 import { type CatalogSpace, catalogOperations, openHistory } from './catalog-space.js';
 import { CatalogWriter } from './catalog-writer.js';
 import type { DurableFiles } from './files/durable-file.js';
-import { assertFollows, sameVote } from './log/hard-state-order.js';
-import { writeIdentity } from './files/identity-file.js';
-import type { IdentityRecord } from './files/identity-file.js';
-import type { InstallRecord } from './snapshot/install-record.js';
+import { writeIdentity, type IdentityRecord } from './files/identity-file.js';
+import { Journal } from './journal/journal.js';
+import { encodePayload, type JournalPayload } from './journal/payload-codec.js';
+import type { ScannedJournal } from './journal/scan.js';
+import { splitBatch, type BatchPart } from './journal/split-batch.js';
+import { WriteBehind } from './journal/write-behind.js';
 import type { KeyRange, KeyValueStore, Operation } from './key-value-store.js';
 import {
   ACTIVE_GENERATION_KEY,
@@ -36,11 +38,7 @@ import {
   logRange,
   otherGeneration,
 } from './keys.js';
-import { Journal } from './journal/journal.js';
-import type { ScannedJournal } from './journal/scan.js';
-import { splitBatch, type BatchPart } from './journal/split-batch.js';
-import { encodePayload, type JournalPayload } from './journal/payload-codec.js';
-import { WriteBehind } from './journal/write-behind.js';
+import { assertFollows, sameVote } from './log/hard-state-order.js';
 import type { DurableLog } from './log/log.js';
 import {
   encodeApplied,
@@ -48,8 +46,8 @@ import {
   encodeJournalPosition,
   logStartOperation,
   metaOf,
+  type LogStart,
 } from './meta-codec.js';
-import type { LogStart } from './meta-codec.js';
 import type {
   CondemnedAs,
   Bootstrap,
@@ -66,9 +64,10 @@ import { RangeSweeper } from './range-sweeper.js';
 import { Serial } from './serial.js';
 import type { StorageSizes } from './sizes.js';
 import { RECORD_LIMIT_BYTES } from './snapshot/chunk.js';
+import type { InstallRecord } from './snapshot/install-record.js';
 import { beforeFirstChunk, StoredSnapshotInstall } from './snapshot/install.js';
 import { StoredSnapshotSource } from './snapshot/source.js';
-import { WriteGate } from './write-gate.js';
+import { WriteLatch } from './write-latch.js';
 
 /** What a start found in the database and the journal. */
 export interface RecoveredState {
@@ -98,7 +97,7 @@ export class DurableNodeStorage implements NodeStorage {
   readonly #store: KeyValueStore;
   readonly #journal: Journal;
   readonly #writeBehind: WriteBehind;
-  readonly #gate: WriteGate;
+  readonly #gate: WriteLatch;
   readonly #sweeper: RangeSweeper;
   readonly #logLane = new Serial();
   readonly #log: DurableLog;
@@ -113,7 +112,7 @@ export class DurableNodeStorage implements NodeStorage {
 
   static async open(options: DurableNodeStorageOptions): Promise<DurableNodeStorage> {
     const { store, journal: contents, recovered, files } = options;
-    const gate = new WriteGate(options.directory);
+    const gate = new WriteLatch(options.directory);
     const writeBehind = new WriteBehind({
       store,
       gate,
@@ -138,7 +137,7 @@ export class DurableNodeStorage implements NodeStorage {
 
   private constructor(
     options: DurableNodeStorageOptions,
-    parts: { readonly gate: WriteGate; readonly writeBehind: WriteBehind; readonly journal: Journal },
+    parts: { readonly gate: WriteLatch; readonly writeBehind: WriteBehind; readonly journal: Journal },
   ) {
     this.#files = options.files;
     this.#store = options.store;

@@ -14,10 +14,10 @@ import { assert, assertDefined } from '../shared/assert.js';
 import { FatalError } from '../shared/fatal.js';
 import type { MemberId } from '../shared/ids.js';
 import { withoutPlaceholder, withPlaceholder } from './empty-values.js';
-import type { IterateOptions, KeyValueSnapshot, KeyValueStore, Operation } from './key-value-store.js';
 import { KeyFilter } from './key-filter.js';
+import type { IterateOptions, KeyValueSnapshot, KeyValueStore, Operation } from './key-value-store.js';
 import { catalogSpaceOf, catalogSpaceRanges } from './keys.js';
-import { WriteAheadLogGuard } from './leveldb/write-ahead-log-guard.js';
+import { WriteAheadLogSync } from './leveldb/write-ahead-log-sync.js';
 import { NativeGarbage } from './native-garbage.js';
 
 type Database = Level<Uint8Array, Uint8Array>;
@@ -77,7 +77,7 @@ export async function openLevelStore(options: LevelStoreOptions): Promise<LevelS
     if (causeCode(error) === 'LEVEL_LOCKED') throw lockedError(directory, error);
     throw error;
   }
-  return new LevelStore(database, new WriteAheadLogGuard(directory));
+  return new LevelStore(database, new WriteAheadLogSync(directory));
 }
 
 /**
@@ -126,7 +126,7 @@ class LevelSnapshot implements KeyValueSnapshot {
 
 export class LevelStore implements KeyValueStore {
   readonly #database: Database;
-  readonly #guard: WriteAheadLogGuard;
+  readonly #guard: WriteAheadLogSync;
   readonly #filters: ReadonlyMap<number | undefined, KeyFilter> = new Map(
     FILTERS.map(({ space, sizeBytes }) => [space, new KeyFilter(sizeBytes)]),
   );
@@ -134,7 +134,7 @@ export class LevelStore implements KeyValueStore {
   readonly #writing = new Set<Promise<void>>();
   #failure: Error | undefined;
 
-  constructor(database: Database, guard: WriteAheadLogGuard) {
+  constructor(database: Database, guard: WriteAheadLogSync) {
     this.#database = database;
     this.#guard = guard;
   }

@@ -6,16 +6,16 @@
  */
 import type { KeyRange, KeyValueStore, Operation } from './key-value-store.js';
 import { Serial } from './serial.js';
-import type { WriteGate } from './write-gate.js';
+import type { WriteLatch } from './write-latch.js';
 
 export class RangeSweeper {
   readonly #store: KeyValueStore;
-  readonly #gate: WriteGate;
+  readonly #gate: WriteLatch;
   readonly #batchKeys: number;
   readonly #serial = new Serial();
   #stopped = false;
 
-  constructor(store: KeyValueStore, gate: WriteGate, batchKeys: number) {
+  constructor(store: KeyValueStore, gate: WriteLatch, batchKeys: number) {
     this.#store = store;
     this.#gate = gate;
     this.#batchKeys = batchKeys;

@@ -8,14 +8,12 @@ import type { FeatureLevel } from '../catalog/feature-level.js';
 import type { ConnectResponse__Output } from '../generated/sexton/raft/v1/ConnectResponse.js';
 import type { Member, MemberId, Term } from '../raft/types.js';
 import { callErrorText } from '../rpc/connection.js';
-import { checkHelloAck, fromHandshake, refusalOf, toHandshake } from './wire/raft-handshake.js';
-import { type GuardedRaftServiceHandlers, RaftClient } from './wire/raft-service.js';
 import type { Clock } from '../shared/clock.js';
 import { deferred } from '../shared/deferred.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
 import type { SnapshotSource } from '../storage/node-storage.js';
-import { MemberGate } from './member-gate.js';
+import { MemberAuthenticator } from './member-authenticator.js';
 import { CAUSE_OF_REFUSAL } from './peer-error.js';
 import { PeerFailures } from './peer-failures.js';
 import { PeerLink } from './peer-link.js';
@@ -30,6 +28,8 @@ import type {
   Transport,
   TransportHandler,
 } from './transport.js';
+import { checkHelloAck, fromHandshake, refusalOf, toHandshake } from './wire/raft-handshake.js';
+import { type TolerantRaftServiceHandlers, RaftClient } from './wire/raft-service.js';
 
 const HANDSHAKE_TIMEOUT_MS = 2_000;
 
@@ -39,7 +39,7 @@ export interface GrpcTransportDeps {
   readonly logger: Logger;
   readonly processEpoch: number;
   /** Default: every connection counts as a member's. */
-  readonly gate?: MemberGate;
+  readonly gate?: MemberAuthenticator;
   readonly defer: (callback: () => void) => void;
   readonly info: (to: MemberId) => HandshakeInfo;
   /** What the cluster has agreed on, as far as this node knows. */
@@ -62,7 +62,7 @@ const CHANNEL_OPTIONS = {
 export class GrpcTransport implements Transport {
   readonly #deps: GrpcTransportDeps;
   readonly handlers: RaftHandlers;
-  readonly #gate: MemberGate;
+  readonly #gate: MemberAuthenticator;
   readonly #refusals: PeerRefusals;
   readonly #failures: PeerFailures;
   readonly #links = new Map<MemberId, PeerLink>();
@@ -71,7 +71,7 @@ export class GrpcTransport implements Transport {
 
   constructor(deps: GrpcTransportDeps) {
     this.#deps = deps;
-    this.#gate = deps.gate ?? new MemberGate({ clock: deps.clock });
+    this.#gate = deps.gate ?? new MemberAuthenticator({ clock: deps.clock });
     this.#failures = new PeerFailures(deps.logger);
     this.#refusals = new PeerRefusals({
       logger: deps.logger,
@@ -89,7 +89,7 @@ export class GrpcTransport implements Transport {
   }
 
   /** The handlers for the listener's server. */
-  get service(): GuardedRaftServiceHandlers {
+  get service(): TolerantRaftServiceHandlers {
     return this.#gate.guard(this.handlers.service);
   }
 

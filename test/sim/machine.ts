@@ -3,41 +3,42 @@
  * the last timer. The nemesis starts, kills and pauses the process.
  */
 import { CallAccess } from '../../src/server/admission/call-access.js';
-import { MemberGate } from '../../src/transport/member-gate.js';
+import { MemberAuthenticator } from '../../src/transport/member-authenticator.js';
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { LeadingNode } from '../../src/backup/leader-backups.js';
-import { decodeStream } from '../../src/catalog/record-codec.js';
 import { streamKey } from '../../src/catalog/keys.js';
 import { readDigest } from '../../src/catalog/queries.js';
+import { decodeStream } from '../../src/catalog/record-codec.js';
 import type { StreamRecord } from '../../src/catalog/types.js';
-import { ClusterClock } from '../../src/node/time/cluster-clock.js';
-import { SextonNode } from '../../src/node/node.js';
 import { resolveNodeOptions, type NodeSettings } from '../../src/node/api/options.js';
-import type { PeerItem } from '../../src/transport/transport.js';
+import { SextonNode } from '../../src/node/node.js';
+import { ClusterClock } from '../../src/node/time/cluster-clock.js';
 import type { PurgeOptions } from '../../src/purge/options.js';
-import { startPurger, type Purger } from '../../src/purge/purger.js';
 import { IDLE_PURGES } from '../../src/purge/purge-status.js';
+import { startPurger, type Purger } from '../../src/purge/purger.js';
 import type { RaftCore } from '../../src/raft/core.js';
 import type { MemberId } from '../../src/raft/types.js';
+import { AuditRunner } from '../../src/server/audit/audit-storage.js';
 import { Calls } from '../../src/server/grpc/calls.js';
 import { ClusterBinding } from '../../src/server/grpc/cluster-binding.js';
-import { AuditRunner } from '../../src/server/grpc/audit-storage.js';
-import { ingestService } from '../../src/server/grpc/ingest-service.js';
 import { LeaderRouter } from '../../src/server/grpc/leader-router.js';
 import { SERVER_LIMITS } from '../../src/server/limits.js';
-import { storageService } from '../../src/server/grpc/storage-service.js';
-import { streamService } from '../../src/server/grpc/stream-service.js';
+import { storageService } from '../../src/server/purges/storage-service.js';
+import { ingestService } from '../../src/server/sessions/ingest-service.js';
+import { streamService } from '../../src/server/streams/stream-service.js';
 import { assertDefined } from '../../src/shared/assert.js';
 import { SextonError } from '../../src/shared/errors.js';
 import { FatalError, asFatal } from '../../src/shared/fatal.js';
-import type { NodeStorage } from '../../src/storage/node-storage.js';
 import { openNodeStorageIn } from '../../src/storage/directory/open-node-storage.js';
-import type { SimulatedDisk } from './disk.js';
+import type { NodeStorage } from '../../src/storage/node-storage.js';
+import type { PeerItem } from '../../src/transport/transport.js';
+import type { Listener } from './client-transport.js';
 import { drawSizes } from './disk-sizes.js';
+import type { SimulatedDisk } from './disk.js';
 import { LogMirror } from './log-mirror.js';
 import type { Network } from './network.js';
-import type { SimulatedBucket } from './object-store.js';
 import type { Caller } from './object-store-wire.js';
+import type { SimulatedBucket } from './object-store.js';
 import { ObservedPurge } from './observed-purge.js';
 import { observeStorage } from './observed-storage.js';
 import type { Checks, ObservedMachine } from './observer.js';
@@ -47,7 +48,6 @@ import { ProcessScope } from './process-scope.js';
 import type { Scheduler } from './scheduler.js';
 import { SimulatedClock, type MachineClock } from './simulated-clock.js';
 import type { Trace } from './trace.js';
-import type { Listener } from './client-transport.js';
 import { Violation } from './violation.js';
 
 export interface MachineDeps {
@@ -340,7 +340,7 @@ export class Machine implements ObservedMachine {
       fatal: (error) => this.#ended(process, error),
     });
     process.node = node;
-    const gate = new MemberGate({ clock });
+    const gate = new MemberAuthenticator({ clock });
     const calls = new Calls({
       clock,
       logger,

@@ -10,9 +10,9 @@ import { createHttpServer } from '../../src/server/http/http-server.js';
 import { createMetrics } from '../../src/server/metrics/metrics.js';
 import { type Clock, systemClock } from '../../src/shared/clock.js';
 import { silentLogger } from '../../src/shared/logger.js';
-import { MemberGate } from '../../src/transport/member-gate.js';
-import { CALM_PURGES } from './fake-node/status.js';
+import { MemberAuthenticator } from '../../src/transport/member-authenticator.js';
 import { FakeNode } from './fake-node/node.js';
+import { CALM_PURGES } from './fake-node/status.js';
 import { FakeScans } from './fake-scans.js';
 import { type GrpcFixture, startGrpc } from './grpc-fixture.js';
 
@@ -36,7 +36,11 @@ export class PageCluster {
   /** With an authenticator, the page is for readers. */
   static async start(authenticator?: Authenticator): Promise<PageCluster> {
     const cluster = new PageCluster();
-    const security = { certificate: undefined, gate: new MemberGate({ clock: systemClock }), authenticator };
+    const security = {
+      certificate: undefined,
+      gate: new MemberAuthenticator({ clock: systemClock }),
+      authenticator,
+    };
     for (const node of cluster.nodes) {
       const grpc = await startGrpc(node, { security, scans: () => cluster.scans });
       cluster.#grpc.push(grpc);

@@ -18,9 +18,9 @@ import {
   type StreamLimits,
 } from '../../access/roles.js';
 import type { Clock, Timer } from '../../shared/clock.js';
-import type { MemberId } from '../../shared/ids.js';
 import { SextonError } from '../../shared/errors.js';
-import type { ConnectedCall, MemberGate } from '../../transport/member-gate.js';
+import type { MemberId } from '../../shared/ids.js';
+import type { ConnectedCall, MemberAuthenticator } from '../../transport/member-authenticator.js';
 
 /** Marks a call that another member has forwarded. Such a call is never forwarded again. */
 export const FORWARDED_KEY = 'sexton-forwarded-by';
@@ -38,14 +38,14 @@ const CHECK_AGAIN_EVERY_MS = 30_000;
 
 export interface CallAccessDeps {
   readonly clock: Clock;
-  readonly gate: MemberGate;
+  readonly gate: MemberAuthenticator;
   /** Undefined: access control is off. */
   readonly authenticator: Authenticator | undefined;
 }
 
 export class CallAccess {
   readonly #clock: Clock;
-  readonly #gate: MemberGate;
+  readonly #gate: MemberAuthenticator;
   readonly #authenticator: Authenticator | undefined;
   readonly #rateLimits: RateLimits;
 

@@ -11,7 +11,7 @@ import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import { FileProblem, linesOf } from '../../shared/user-file.js';
 import { WatchedFiles } from '../../shared/watched-files.js';
-import { MemberGate } from '../../transport/member-gate.js';
+import { MemberAuthenticator } from '../../transport/member-authenticator.js';
 import {
   certificateAlarms,
   type CertificateExpiries,
@@ -42,7 +42,7 @@ export interface SecurityDeps {
 
 export interface Security {
   readonly certificate: CertificateFiles | undefined;
-  readonly gate: MemberGate;
+  readonly gate: MemberAuthenticator;
   /** Undefined: everybody may do everything. */
   readonly authenticator: Authenticator | undefined;
   readonly alarms: () => readonly ProcessAlarm[];
@@ -75,7 +75,7 @@ export function openSecurity(settings: SecuritySettings, deps: SecurityDeps): Se
   // The node starts nevertheless: there is no other certificate, its own clock may be wrong, and it takes corrected files by itself.
   for (const { text } of certificate === undefined ? [] : relevantProblems(certificate, hasPeers()))
     logger.error({ event: 'certificate.invalid', path: tls?.certFile }, `connections will fail: ${text}`);
-  const gate = new MemberGate({
+  const gate = new MemberAuthenticator({
     clock,
     certificate,
     secrets: secrets === undefined ? undefined : () => secrets.current,

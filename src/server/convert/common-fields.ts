@@ -1,10 +1,10 @@
 /** Fields that many requests share: tenants, pages, consistency, states. */
-import type { Consistency as WireConsistency } from '../../generated/sexton/v1/Consistency.js';
 import { namePrefixViolations, tenantViolations } from '../../catalog/names.js';
 import { STREAM_STATES, type StreamState } from '../../catalog/types.js';
+import type { Consistency as WireConsistency } from '../../generated/sexton/v1/Consistency.js';
 import type { Consistency } from '../../node/api/calls.js';
-import type { Checks } from './checks.js';
-import { WIRE_STATE } from './stream.js';
+import { WIRE_STATE } from '../streams/messages.js';
+import type { Checks } from './violations.js';
 
 const PAGE_SIZE_DEFAULT = 100;
 const PAGE_SIZE_MAX = 1000;

@@ -11,8 +11,8 @@
 import { crc32c } from '@node-rs/crc32';
 import { createHash } from 'node:crypto';
 import { BinaryReader, BinaryWriter, DecodeError } from '../../shared/binary.js';
-import type { Checks } from './checks.js';
 import type { Revision } from '../../shared/ids.js';
+import type { Checks } from './violations.js';
 
 const VERSION = 1;
 const DIGEST_BYTES = 8;

@@ -4,10 +4,10 @@
  * A duration from a caller is accepted exactly or refused. A fraction of a millisecond is refused, not
  * rounded. The bounds are therefore exact, and a grace period is never shorter than requested.
  */
+import { TIME_MS_MAX } from '../../catalog/limits.js';
 import type { Duration, Duration__Output } from '../../generated/google/protobuf/Duration.js';
 import type { Timestamp__Output } from '../../generated/google/protobuf/Timestamp.js';
-import { TIME_MS_MAX } from '../../catalog/limits.js';
-import type { Checks } from './checks.js';
+import type { Checks } from './violations.js';
 
 /** The field is absent if the time is unknown. Some stores report such a time as 0. */
 export function toTimestamp(ms: number | undefined): Timestamp__Output | null {

@@ -16,21 +16,21 @@ import { randomUUID } from 'node:crypto';
 import type { Method, Principal } from '../../access/roles.js';
 import { callSpanOptions, endCallSpan, TRACEPARENT_HEADER } from '../../rpc/call-span.js';
 import { type CallStatus, toCallStatus } from '../../rpc/status.js';
+import { onAbort } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Span, Tracer } from '../../shared/tracing.js';
-import { CallScope, type SurfaceCall } from './call-scope.js';
 import type { AccessLog } from '../admission/access-log.js';
 import { accessSubject } from '../admission/access-subject.js';
 import { authorize } from '../admission/authorize.js';
 import { type CallAccess, limitsText } from '../admission/call-access.js';
-import type { ClusterBinding } from './cluster-binding.js';
-import type { Guarded } from './guarded-definition.js';
 import type { ServerLimits } from '../limits.js';
+import { CallScope, type SurfaceCall } from './call-scope.js';
+import type { ClusterBinding } from './cluster-binding.js';
 import { ResponseWriter, type Sink } from './response-writer.js';
-import { onAbort } from '../../shared/abort.js';
+import type { Guarded } from './tolerant-definition.js';
 
 export interface CallsDeps {
   readonly clock: Clock;

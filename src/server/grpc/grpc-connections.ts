@@ -17,7 +17,7 @@ import { assert } from '../../shared/assert.js';
 import type { Clock } from '../../shared/clock.js';
 import { requestFullCollection } from '../../shared/full-collection.js';
 import type { Logger } from '../../shared/logger.js';
-import type { ConnectedCall, MemberGate } from '../../transport/member-gate.js';
+import type { ConnectedCall, MemberAuthenticator } from '../../transport/member-authenticator.js';
 import { AcceptedSockets } from '../admission/accepted-sockets.js';
 import { FORWARDED_KEY } from '../admission/call-access.js';
 import { CallAdmission } from '../admission/call-admission.js';
@@ -69,7 +69,7 @@ export class GrpcConnections {
   readonly #memory: CallMemory<ServerHttp2Session>;
   readonly #admission: CallAdmission<ServerHttp2Session>;
   readonly #expelled = new WeakSet<ServerHttp2Session>();
-  readonly #gate: MemberGate;
+  readonly #gate: MemberAuthenticator;
   readonly #clock: Clock;
   readonly sockets = new AcceptedSockets();
 
@@ -77,7 +77,7 @@ export class GrpcConnections {
     clock: Clock,
     logger: Logger,
     connectionsMax: number,
-    gate: MemberGate,
+    gate: MemberAuthenticator,
     { openCallBytesMax, requestBytesMax }: ServerLimits,
   ) {
     this.#inflater = new Inflater(clock, requestBytesMax);

@@ -15,40 +15,40 @@ import {
 } from '@grpc/grpc-js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import { multiplexCallsDefinition } from '../../rpc/multiplexed-calls.js';
-import { streamMethods } from '../../rpc/stream-responses.js';
 import {
   clusterServiceDefinition,
   ingestServiceDefinition,
   storageServiceDefinition,
 } from '../../rpc/proto.js';
+import { streamMethods } from '../../rpc/stream-responses.js';
 import { type Clock, systemClock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
-import type { Tracer } from '../../shared/tracing.js';
 import { DAY_MS } from '../../shared/time-units.js';
-import { AuditRunner, type StorageAudits } from './audit-storage.js';
+import type { Tracer } from '../../shared/tracing.js';
+import { MemberAuthenticator } from '../../transport/member-authenticator.js';
 import type { AccessLog } from '../admission/access-log.js';
-import { BackupRunner } from './backup.js';
-import { bindError } from '../process/bind-error.js';
 import { CallAccess } from '../admission/call-access.js';
+import type { Security } from '../admission/security.js';
+import { AuditRunner, type StorageAudits } from '../audit/audit-storage.js';
+import { BackupRunner } from '../cluster/backup.js';
+import { clusterService } from '../cluster/cluster-service.js';
+import { SERVER_LIMITS, type ServerLimits } from '../limits.js';
+import { bindError } from '../process/bind-error.js';
+import { ReadProbe } from '../process/read-probe.js';
+import { storageService } from '../purges/storage-service.js';
+import { ingestService } from '../sessions/ingest-service.js';
+import { DefaultPrefixes } from '../streams/default-prefixes.js';
+import { PrefixContents } from '../streams/prefix-contents.js';
+import { streamService } from '../streams/stream-service.js';
+import type { CurrentScans } from '../usage/methods.js';
 import { Calls, type RequestMetrics } from './calls.js';
 import { ClusterBinding } from './cluster-binding.js';
-import { clusterService } from './cluster-service.js';
-import { DefaultPrefixes } from './default-prefixes.js';
 import { GrpcConnections, OPEN_CALLS_PER_CONNECTION_MAX } from './grpc-connections.js';
-import { guardDefinition } from './guarded-definition.js';
 import { Health } from './health.js';
-import { ingestService } from './ingest-service.js';
 import { LeaderRouter } from './leader-router.js';
-import { SERVER_LIMITS, type ServerLimits } from '../limits.js';
-import { PrefixContents } from './prefix-contents.js';
-import { ReadProbe } from '../process/read-probe.js';
 import { addReflection } from './reflection.js';
-import type { Security } from '../admission/security.js';
-import { MemberGate } from '../../transport/member-gate.js';
-import { storageService } from './storage-service.js';
-import { streamService } from './stream-service.js';
-import type { CurrentScans } from './usage-methods.js';
+import { tolerantDefinition } from './tolerant-definition.js';
 
 export interface ExtraService {
   readonly definition: ServiceDefinition;
@@ -99,7 +99,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   routeLibraryLog(logger);
   const stopping = new AbortController();
   const { certificate, gate, authenticator } = options.security ?? {
-    gate: new MemberGate({ clock }),
+    gate: new MemberAuthenticator({ clock }),
     certificate: undefined,
     authenticator: undefined,
   };
@@ -138,7 +138,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   };
   const bytesMaxOf = (method: string): number => messageBytesMax[method] ?? limits.requestBytesMax;
   const add = (definition: ServiceDefinition, implementation: UntypedServiceImplementation): void => {
-    server.addService(guardDefinition(definition, bytesMaxOf), implementation);
+    server.addService(tolerantDefinition(definition, bytesMaxOf), implementation);
   };
   const store = options.audits?.store;
   const defaultPrefixes = store === undefined ? undefined : new DefaultPrefixes(store, clock, logger);

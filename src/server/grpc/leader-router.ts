@@ -4,11 +4,11 @@
  * could go in circles. Instead the call is refused, and the caller tries again.
  */
 import type { ClientDuplexStream, MethodDefinition } from '@grpc/grpc-js';
-import { SextonError } from '../../shared/errors.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
-import { type CallScope, forwardingMetadata } from './call-scope.js';
-import type { MemberGate } from '../../transport/member-gate.js';
 import { noLeader, notLeader } from '../../node/driver/refusals.js';
+import { SextonError } from '../../shared/errors.js';
+import type { MemberAuthenticator } from '../../transport/member-authenticator.js';
+import { type CallScope, forwardingMetadata } from './call-scope.js';
 import { MemberCalls } from './member-calls.js';
 
 /** A method that only the leader can answer. */
@@ -21,7 +21,7 @@ export class LeaderRouter {
   readonly #cluster: ClusterApi;
   readonly #members: MemberCalls;
 
-  constructor(cluster: ClusterApi, gate: MemberGate) {
+  constructor(cluster: ClusterApi, gate: MemberAuthenticator) {
     this.#cluster = cluster;
     this.#members = new MemberCalls(cluster.memberId, gate);
   }

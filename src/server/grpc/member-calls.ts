@@ -5,7 +5,7 @@ import type { CallContext } from '../../node/api/calls.js';
 import { fromCallError } from '../../rpc/status.js';
 import { onAbort } from '../../shared/abort.js';
 import type { MemberId } from '../../shared/ids.js';
-import type { MemberGate } from '../../transport/member-gate.js';
+import type { MemberAuthenticator } from '../../transport/member-authenticator.js';
 import { forwardingMetadata } from './call-scope.js';
 
 /** Above this number the oldest connection is closed. A cluster has at most a few more members. */
@@ -24,11 +24,11 @@ export interface MemberMethod<Request, Response> {
 
 export class MemberCalls {
   readonly #memberId: MemberId;
-  readonly #gate: MemberGate;
+  readonly #gate: MemberAuthenticator;
   readonly #connections = new Map<string, Client>();
 
   /** `memberId`: this node's. */
-  constructor(memberId: MemberId, gate: MemberGate) {
+  constructor(memberId: MemberId, gate: MemberAuthenticator) {
     this.#memberId = memberId;
     this.#gate = gate;
   }

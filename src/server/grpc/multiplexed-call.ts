@@ -9,13 +9,13 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import type { AnswerItem, MultiplexedMethod } from '../../rpc/multiplexed-calls.js';
-import { streamMethods } from '../../rpc/stream-responses.js';
 import { type CallStatus, encodeCallStatus } from '../../rpc/status.js';
+import { streamMethods } from '../../rpc/stream-responses.js';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import type { AccessedCall } from '../admission/call-access.js';
 import type { SurfaceCall } from './call-scope.js';
-import { type Guarded, guard } from './guarded-definition.js';
+import { type Guarded, guard } from './tolerant-definition.js';
 
 /** Answers the call once: with an encoded response or an encoded google.rpc.Status. */
 type Answer = (result: AnswerItem['result'], bytes: Buffer) => void;

@@ -20,8 +20,8 @@ import { type Deferred, deferred } from '../../shared/deferred.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import type { ServerLimits } from '../limits.js';
 import type { StreamScope } from './calls.js';
-import type { Guarded } from './guarded-definition.js';
 import { MultiplexedCall, type MultiplexedHandlers } from './multiplexed-call.js';
+import type { Guarded } from './tolerant-definition.js';
 
 export interface MultiplexedCallsDeps {
   readonly handlers: MultiplexedHandlers;

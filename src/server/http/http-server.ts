@@ -19,21 +19,21 @@ import type { NodeApi } from '../../node/api/node-api.js';
 import { certificateNames } from '../../rpc/certificate-names.js';
 import { type Clock, systemClock } from '../../shared/clock.js';
 import { type Reason, SextonError } from '../../shared/errors.js';
-import type { Logger } from '../../shared/logger.js';
 import { FatalError } from '../../shared/fatal.js';
-import { MemberGate } from '../../transport/member-gate.js';
+import type { Logger } from '../../shared/logger.js';
+import { MemberAuthenticator } from '../../transport/member-authenticator.js';
 import { AcceptedSockets } from '../admission/accepted-sockets.js';
 import { type AccessLog, isRefusal } from '../admission/access-log.js';
-import { bindError } from '../process/bind-error.js';
 import { CallAccess } from '../admission/call-access.js';
 import { closedForOthers, ConnectionLimit } from '../admission/connection-limit.js';
-import type { CurrentScans } from '../grpc/usage-methods.js';
+import type { Security } from '../admission/security.js';
+import { TlsHandshakes } from '../admission/tls-handshakes.js';
 import { METADATA_BYTES_MAX, SERVER_LIMITS } from '../limits.js';
 import type { Metrics } from '../metrics/metrics.js';
 import { StatusPage } from '../page/status-page.js';
+import { bindError } from '../process/bind-error.js';
 import { ReadProbe } from '../process/read-probe.js';
-import type { Security } from '../admission/security.js';
-import { TlsHandshakes } from '../admission/tls-handshakes.js';
+import type { CurrentScans } from '../usage/methods.js';
 
 export interface HttpServerOptions {
   readonly node: NodeApi;
@@ -85,7 +85,7 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
     logger,
     clock,
     scans: options.scans,
-    gate: options.security?.gate ?? new MemberGate({ clock }),
+    gate: options.security?.gate ?? new MemberAuthenticator({ clock }),
     onAccessChanged: (check) => access?.whenChanged(check) ?? (() => undefined),
   });
 

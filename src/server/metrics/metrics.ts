@@ -7,20 +7,20 @@
  * A value that cannot be read then is shown as NaN, not as its last value.
  */
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import type { AuditMetrics } from '../../audit/metrics.js';
+import type { BackupMetrics } from '../../backup/schedule.js';
 import type { NodeMetrics } from '../../node/api/node-metrics.js';
 import type { PurgeMetrics } from '../../purge/metrics.js';
-import { auditCounters } from './audit-counters.js';
-import type { BackupMetrics } from '../../backup/schedule.js';
-import { backupCounters } from './backup-counters.js';
-import { nodeCounters } from './node-counters.js';
-import { purgeCounters } from './purge-counters.js';
 import type { ScanMetrics } from '../../scan/options.js';
 import type { Scanner } from '../../scan/scanner.js';
-import { scanMetrics } from './scan-metrics.js';
-import { ScrapeGauges, type ScrapeSources } from './scrape-gauges.js';
-import type { AuditMetrics } from '../../audit/metrics.js';
 import type { CertificateExpiries } from '../admission/certificate-alarms.js';
+import { auditCounters } from '../audit/metrics.js';
+import { backupCounters } from '../cluster/backup-counters.js';
 import type { RequestMetrics } from '../grpc/calls.js';
+import { purgeCounters } from '../purges/purge-counters.js';
+import { scanMetrics } from '../usage/metrics.js';
+import { nodeCounters } from './node-counters.js';
+import { ScrapeGauges, type ScrapeSources } from './scrape-gauges.js';
 
 export interface Metrics {
   readonly contentType: string;

@@ -3,11 +3,11 @@ import { Gauge, type Registry } from 'prom-client';
 import { PURGING_PHASES, SESSION_STATES, STREAM_STATES } from '../../catalog/types.js';
 import type { AlarmView } from '../../node/api/alarm.js';
 import type { DiskSpace } from '../../node/api/cluster-api.js';
-import { AlarmGauges } from './alarm-gauges.js';
-import { LinkGauges } from './link-gauges.js';
-import { StoreGauges } from './store-gauges.js';
 import type { NodeGauges } from '../../node/api/node-metrics.js';
 import type { MemberId } from '../../shared/ids.js';
+import { LinkGauges } from '../cluster/link-gauges.js';
+import { StoreGauges } from '../purges/store-gauges.js';
+import { AlarmGauges } from './alarm-gauges.js';
 
 export class ScrapeGauges {
   readonly #hasLeader: Gauge;

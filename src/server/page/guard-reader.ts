@@ -4,7 +4,7 @@ import type { StreamRecord } from '../../catalog/types.js';
 import type { CallContext } from '../../node/api/calls.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { Clock } from '../../shared/clock.js';
-import { countAwaitingApproval } from '../convert/guards.js';
+import { countAwaitingApproval } from '../guards/messages.js';
 import type { GuardsPart, HoldRow, ReceiptRow, UnapprovedRow } from './status-document.js';
 
 const ROWS = 20;

@@ -24,15 +24,15 @@ import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
-import type { MemberGate } from '../../transport/member-gate.js';
-import { fromListSessions } from '../convert/session.js';
-import { toLeaderStatus, toNodeStatus } from '../convert/status-views.js';
-import { fromListPurges } from '../convert/storage-requests.js';
-import { fromListUsage } from '../convert/usage.js';
-import { listSessions } from '../grpc/ingest-service.js';
+import type { MemberAuthenticator } from '../../transport/member-authenticator.js';
+import { toLeaderStatus, toNodeStatus } from '../cluster/messages.js';
 import { MemberCalls, type MemberMethod } from '../grpc/member-calls.js';
-import { listPurges } from '../grpc/storage-service.js';
-import { type CurrentScans, listUsage } from '../grpc/usage-methods.js';
+import { fromListPurges } from '../purges/requests.js';
+import { listPurges } from '../purges/storage-service.js';
+import { listSessions } from '../sessions/ingest-service.js';
+import { fromListSessions } from '../sessions/messages.js';
+import { fromListUsage } from '../usage/messages.js';
+import { type CurrentScans, listUsage } from '../usage/methods.js';
 
 const ANSWER_TIMEOUT_MS = 3_000;
 const PURGES_MAX = 60;
@@ -67,7 +67,7 @@ type Method<Request, Sent, Received> = Pick<
 export interface StatusSourcesDeps {
   readonly logger: Logger;
   readonly node: NodeApi;
-  readonly gate: MemberGate;
+  readonly gate: MemberAuthenticator;
   readonly clock: Clock;
   readonly scans?: CurrentScans | undefined;
 }

@@ -6,7 +6,7 @@ import type { StreamRecord } from '../../catalog/types.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { PurgesApi } from '../../node/api/purges-api.js';
 import { requireStream, type StreamName } from '../admission/principal-limits.js';
-import { Checks } from '../convert/checks.js';
+import { Checks } from '../convert/violations.js';
 import type { Caller } from '../grpc/call-scope.js';
 import { toReceiptRow } from './guard-reader.js';
 import { findStream, toStreamRow } from './stream-search.js';

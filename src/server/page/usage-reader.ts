@@ -10,7 +10,7 @@ import type { UsageTotals__Output } from '../../generated/sexton/v1/UsageTotals.
 import { sumOf } from '../../scan/history.js';
 import { SextonError } from '../../shared/errors.js';
 import { fromTimestamp } from '../convert/time.js';
-import { ALL_USAGE } from '../convert/usage.js';
+import { ALL_USAGE } from '../usage/messages.js';
 import { withoutPrefix } from './to-document.js';
 import type {
   DetailedUsage,

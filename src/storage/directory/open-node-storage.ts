@@ -10,22 +10,22 @@ import { randomBytes } from 'node:crypto';
 import type { LogIndex } from '../../raft/types.js';
 import { errorText } from '../../shared/error-text.js';
 import type { Logger } from '../../shared/logger.js';
-import { CHAIN_ORIGIN } from '../log/chain.js';
 import { DurableNodeStorage } from '../durable-node-storage.js';
+import type { DurableFiles } from '../files/durable-file.js';
 import {
   checkNotCondemned,
   checkOwnership,
   IDENTITY_FILE,
   readIdentity,
   writeIdentity,
+  type IdentityRecord,
 } from '../files/identity-file.js';
-import type { IdentityRecord } from '../files/identity-file.js';
+import { damageError } from '../files/rejoin-advice.js';
 import { Journal } from '../journal/journal.js';
 import { scanJournal, type ScannedJournal } from '../journal/scan.js';
-import { DEFAULT_SIZES, type StorageSizes } from '../sizes.js';
+import type { KeyValueStore, Operation } from '../key-value-store.js';
 import { ACTIVE_GENERATION_KEY, appliedKey, DIRECTORY_KEY, HARD_STATE_KEY, JOURNAL_KEY } from '../keys.js';
-import { localEnvironment, unusable } from './local-environment.js';
-import { MARK_FILE, readMark } from './mark-file.js';
+import { CHAIN_ORIGIN } from '../log/chain.js';
 import {
   encodeApplied,
   encodeDirectoryId,
@@ -34,12 +34,12 @@ import {
   encodeJournalPosition,
   logStartOperation,
 } from '../meta-codec.js';
-import type { KeyValueStore, Operation } from '../key-value-store.js';
-import type { DurableFiles } from '../files/durable-file.js';
+import { DEFAULT_SIZES, type StorageSizes } from '../sizes.js';
+import { writeFailed } from '../write-latch.js';
+import { localEnvironment, unusable } from './local-environment.js';
+import { MARK_FILE, readMark } from './mark-file.js';
 import { DATABASE, recover, type RecoveryInput } from './recovery.js';
-import { damageError } from '../files/rejoin-advice.js';
 import type { NodeStorageOptions, OpenedDatabase, StorageEnvironment } from './storage-environment.js';
-import { writeFailed } from '../write-gate.js';
 
 const BEFORE_THE_LOG: LogIndex = 0;
 /** System calls that write, as Node names them in an error. */

@@ -14,14 +14,14 @@ import { HARD_STATE_KEY, JOURNAL_KEY } from '../keys.js';
 import type { DurableLog } from '../log/log.js';
 import { encodeHardState, encodeJournalPosition } from '../meta-codec.js';
 import type { StorageSizes } from '../sizes.js';
-import type { WriteGate } from '../write-gate.js';
+import type { WriteLatch } from '../write-latch.js';
 
 /** What an entry costs in memory besides its bytes. */
 const ENTRY_OVERHEAD_BYTES = 32;
 
 export interface WriteBehindOptions {
   readonly store: KeyValueStore;
-  readonly gate: WriteGate;
+  readonly gate: WriteLatch;
   readonly log: DurableLog;
   /** The record of the journal up to which the store is complete and durable. */
   readonly sequence: number;

@@ -8,19 +8,18 @@ import { crc32c } from '@node-rs/crc32';
 import { assert } from '../../shared/assert.js';
 import { DecodeError } from '../../shared/binary.js';
 import { catalogOperations } from '../catalog-space.js';
-import { encodeInstallRecord, type InstallRecord } from './install-record.js';
 import type { KeyValueStore, Operation } from '../key-value-store.js';
 import { type Generation, INSTALL_KEY } from '../keys.js';
 import type { SnapshotHeader, SnapshotInstall, SnapshotProgress } from '../node-storage.js';
-import { decodeChunk } from './chunk.js';
-import type { CatalogRecord } from './chunk.js';
-import type { WriteGate } from '../write-gate.js';
+import type { WriteLatch } from '../write-latch.js';
+import { decodeChunk, type CatalogRecord } from './chunk.js';
+import { encodeInstallRecord, type InstallRecord } from './install-record.js';
 
 export interface SnapshotInstallOptions {
   /** The progress so far. */
   readonly received: InstallRecord;
   readonly store: KeyValueStore;
-  readonly gate: WriteGate;
+  readonly gate: WriteLatch;
   readonly commit: (install: StoredSnapshotInstall) => Promise<void>;
   readonly abort: (install: StoredSnapshotInstall) => Promise<void>;
 }

@@ -123,8 +123,8 @@ export interface RaftServiceHandlers extends UntypedServiceImplementation {
   >;
 }
 
-/** The service as members reach it: see `transport/member-gate.ts`. */
-export interface GuardedRaftServiceHandlers extends RaftServiceHandlers {
+/** The service as members reach it: see `transport/member-authenticator.ts`. */
+export interface TolerantRaftServiceHandlers extends RaftServiceHandlers {
   Authenticate: handleBidiStreamingCall<AuthenticateRequest__Output, AuthenticateResponse>;
 }
 

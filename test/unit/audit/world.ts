@@ -2,8 +2,8 @@
 import { audit, type AuditDeps } from '../../../src/audit/audit.js';
 import type { AuditItem, AuditSummary, Finding } from '../../../src/audit/findings.js';
 import type { AuditLimits, AuditRequest } from '../../../src/audit/options.js';
-import { nodeCatalog } from '../../../src/server/grpc/audit-catalog.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
+import { nodeCatalog } from '../../../src/server/audit/audit-catalog.js';
 import { systemClock, type Clock } from '../../../src/shared/clock.js';
 import { systemRandom } from '../../../src/shared/random.js';
 import { FakeNode } from '../../support/fake-node/node.js';

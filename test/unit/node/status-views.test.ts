@@ -4,7 +4,7 @@ import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import type { Command } from '../../../src/catalog/types.js';
 import type { PurgeCluster } from '../../../src/purge/purge-cluster.js';
 import { IDLE_PURGES, type PurgeStatus } from '../../../src/purge/purge-status.js';
-import { toLeaderStatus, toNodeStatus } from '../../../src/server/convert/status-views.js';
+import { toLeaderStatus, toNodeStatus } from '../../../src/server/cluster/messages.js';
 import { reachableAt } from '../../../src/shared/host-port.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 import { create } from '../catalog/support/memory-catalog.js';

@@ -8,7 +8,7 @@ import { SCAN_LIMITS, type ScanDeps, type ScanLimits, type ScanSettings } from '
 import type { ScanReport } from '../../../src/scan/report.js';
 import { Scanner } from '../../../src/scan/scanner.js';
 import { SCAN_PREFIX } from '../../../src/scan/stored-files.js';
-import { nodeCatalog } from '../../../src/server/grpc/audit-catalog.js';
+import { nodeCatalog } from '../../../src/server/audit/audit-catalog.js';
 import { abortable } from '../../../src/shared/abort.js';
 import { delay } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';

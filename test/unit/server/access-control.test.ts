@@ -14,21 +14,21 @@ import { METHOD_PERMISSION, type Role, ROLES } from '../../../src/access/roles.j
 import { createToken } from '../../../src/access/tokens.js';
 import { SextonClient, type SextonClientOptions, type SextonError } from '../../../src/client/index.js';
 import type { MultiplexCallsResponse__Output } from '../../../src/generated/sexton/v1/MultiplexCallsResponse.js';
-import type { MultiplexedCall } from '../../../src/generated/sexton/v1/MultiplexedCall.js';
 import type { MultiplexedAnswer__Output } from '../../../src/generated/sexton/v1/MultiplexedAnswer.js';
-import { packageDefinition } from '../../../src/rpc/proto.js';
+import type { MultiplexedCall } from '../../../src/generated/sexton/v1/MultiplexedCall.js';
 import { CertificateFiles } from '../../../src/rpc/certificate-files.js';
+import { packageDefinition } from '../../../src/rpc/proto.js';
 import { errorDetails, fromRpcStatus } from '../../../src/rpc/status.js';
 import { setForwarding } from '../../../src/server/admission/call-access.js';
 import { createHttpServer, type HttpServer } from '../../../src/server/http/http-server.js';
 import { createMetrics } from '../../../src/server/metrics/metrics.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
-import { MemberGate } from '../../../src/transport/member-gate.js';
 import { systemRandom } from '../../../src/shared/random.js';
-import { MemoryObjectStore } from '../../support/memory-object-store.js';
+import { MemberAuthenticator } from '../../../src/transport/member-authenticator.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { type GrpcFixture, startGrpc } from '../../support/grpc-fixture.js';
+import { MemoryObjectStore } from '../../support/memory-object-store.js';
 import { clientTls, pemPath } from '../../support/tls/files.js';
 
 const ISSUER = 'https://issuer.example';
@@ -81,7 +81,7 @@ const jwt = (
 const node = new FakeNode({ memberId: 1 });
 let authenticator: Authenticator;
 let certificate: CertificateFiles;
-let gate: MemberGate;
+let gate: MemberAuthenticator;
 let plain: GrpcFixture;
 let secure: GrpcFixture;
 const clients: SextonClient[] = [];
@@ -93,14 +93,14 @@ beforeAll(async () => {
   authenticator = new Authenticator({ accessFile, ...deps });
   const fields = { cert: '--tls-cert-file', key: '--tls-key-file', ca: '--tls-client-ca-file' };
   certificate = new CertificateFiles(clientTls('member'), fields, deps);
-  gate = new MemberGate({ clock: systemClock, certificate, memberNames: () => ['127.0.0.1'] });
+  gate = new MemberAuthenticator({ clock: systemClock, certificate, memberNames: () => ['127.0.0.1'] });
   const limits = { healthIntervalMs: 3_600_000 };
   const audits = {
     store: new MemoryObjectStore({ clock: systemClock }).as('node'),
     random: systemRandom,
     metrics: { auditFinished: () => undefined },
   };
-  const closed = new MemberGate({ clock: systemClock, secrets: () => [Buffer.alloc(32, 1)] });
+  const closed = new MemberAuthenticator({ clock: systemClock, secrets: () => [Buffer.alloc(32, 1)] });
   plain = await startGrpc(node, {
     limits,
     audits,
@@ -453,7 +453,7 @@ describe('a replaced certificate', () => {
       { cert: 'cert', key: 'key', ca: 'ca' },
       { clock: systemClock, logger: silentLogger },
     );
-    const open = new MemberGate({ clock: systemClock });
+    const open = new MemberAuthenticator({ clock: systemClock });
     const server = await startGrpc(node, {
       security: { certificate: files, gate: open, authenticator: undefined },
     });

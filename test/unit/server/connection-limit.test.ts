@@ -11,7 +11,7 @@ import { createHttpServer } from '../../../src/server/http/http-server.js';
 import { createMetrics } from '../../../src/server/metrics/metrics.js';
 import { connectionShares, lowLimitWarning, openFilesMax } from '../../../src/server/process/open-files.js';
 import { silentLogger } from '../../../src/shared/logger.js';
-import { MemberGate } from '../../../src/transport/member-gate.js';
+import { MemberAuthenticator } from '../../../src/transport/member-authenticator.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { startGrpc, unary } from '../../support/grpc-fixture.js';
 import { ManualClock } from '../../support/manual-clock.js';
@@ -164,7 +164,7 @@ describe('with idle connections of unknown clients', () => {
       { cert: 'cert', key: 'key', ca: 'ca' },
       deps,
     );
-    const gate = new MemberGate({ ...deps, certificate, memberNames: () => ['127.0.0.1'] });
+    const gate = new MemberAuthenticator({ ...deps, certificate, memberNames: () => ['127.0.0.1'] });
     const options = { ...deps, connectionsMax: 4, security: { certificate, gate, authenticator: undefined } };
     if (kind === 'gRPC') {
       const { address, server } = await startGrpc(new FakeNode(), options);

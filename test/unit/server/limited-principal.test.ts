@@ -4,14 +4,14 @@ import { describe, expect, it } from 'vitest';
 import { ANYONE } from '../../../src/access/roles.js';
 import { listingKey } from '../../../src/catalog/keys.js';
 import type { WatchStreamsResponse__Output } from '../../../src/generated/sexton/v1/WatchStreamsResponse.js';
-import type { StreamPage } from '../../../src/node/api/streams-api.js';
 import type { PurgeListPage } from '../../../src/node/api/purges-api.js';
-import { WatchQuota } from '../../../src/server/admission/watch-quota.js';
+import type { StreamPage } from '../../../src/node/api/streams-api.js';
 import {
   listVisiblePurges,
   listVisibleStreams,
   withVisibleAlarms,
 } from '../../../src/server/grpc/limited-reads.js';
+import { WatchQuota } from '../../../src/server/streams/watch-quota.js';
 import { KeepAlives } from './grpc/keep-alives.js';
 import { reasonOf, securedCluster } from './secured-cluster.js';
 

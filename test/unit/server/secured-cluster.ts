@@ -16,7 +16,7 @@ import type { GrpcServerOptions } from '../../../src/server/grpc/grpc-server.js'
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';
-import { MemberGate } from '../../../src/transport/member-gate.js';
+import { MemberAuthenticator } from '../../../src/transport/member-authenticator.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { startGrpc } from '../../support/grpc-fixture.js';
 import { MemoryObjectStore } from '../../support/memory-object-store.js';
@@ -54,7 +54,11 @@ export async function securedCluster(principals: Principals, options: Partial<Gr
   };
   write(principals);
   const authenticator = new Authenticator({ accessFile, clock: systemClock, logger: silentLogger });
-  const security = { certificate: undefined, gate: new MemberGate({ clock: systemClock }), authenticator };
+  const security = {
+    certificate: undefined,
+    gate: new MemberAuthenticator({ clock: systemClock }),
+    authenticator,
+  };
   const bucket = new MemoryObjectStore({ clock: systemClock });
   const audits = {
     store: bucket.as('node'),

@@ -6,7 +6,7 @@ import type { Operation } from '../../../src/storage/key-value-store.js';
 import { appliedKey, catalogKey } from '../../../src/storage/keys.js';
 import { encodeApplied } from '../../../src/storage/meta-codec.js';
 import { DEFAULT_SIZES } from '../../../src/storage/sizes.js';
-import { WriteGate } from '../../../src/storage/write-gate.js';
+import { WriteLatch } from '../../../src/storage/write-latch.js';
 import { bytes, put, text } from './node-fixture.js';
 import { OrderedStore } from './ordered-store.js';
 
@@ -30,7 +30,7 @@ beforeEach(async () => {
   catalog = new CatalogSpace(store, { generation: 0, appliedIndex: 0 }, await openHistory(store, 0));
   writer = new CatalogWriter({
     store,
-    gate: new WriteGate('test'),
+    gate: new WriteLatch('test'),
     catalog,
     sizes: { ...DEFAULT_SIZES, batchBytes: 1_000 },
   });

@@ -5,7 +5,10 @@ import { CertificateFiles } from '../../../src/rpc/certificate-files.js';
 import { certificateNames, matchesName } from '../../../src/rpc/certificate-names.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
-import { MemberGate, type MemberGateOptions } from '../../../src/transport/member-gate.js';
+import {
+  MemberAuthenticator,
+  type MemberAuthenticatorOptions,
+} from '../../../src/transport/member-authenticator.js';
 import {
   RaftClient,
   raftServiceDefinition,
@@ -25,16 +28,16 @@ const certificate = (name: Parameters<typeof clientTls>[0]): CertificateFiles =>
   closing.push(() => files.close());
   return files;
 };
-const gate = (options: Omit<MemberGateOptions, 'clock'>) =>
-  new MemberGate({ clock: systemClock, ...options });
+const gate = (options: Omit<MemberAuthenticatorOptions, 'clock'>) =>
+  new MemberAuthenticator({ clock: systemClock, ...options });
 
 /** Answers every method, and counts what came through. */
 class Listener {
   readonly server = new Server();
-  readonly gate: MemberGate;
+  readonly gate: MemberAuthenticator;
   reached = 0;
 
-  constructor(open: MemberGate) {
+  constructor(open: MemberAuthenticator) {
     this.gate = open;
     const answer = (_call: unknown, callback: (error: null, response: object) => void): void => {
       this.reached++;
@@ -62,7 +65,7 @@ class Listener {
   }
 }
 
-function connect(from: MemberGate, address: string): RaftClient {
+function connect(from: MemberAuthenticator, address: string): RaftClient {
   const client = from.connect(RaftClient, address, { 'grpc.use_local_subchannel_pool': 1 });
   closing.push(() => (client as Client).close());
   return client;

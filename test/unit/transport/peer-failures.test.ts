@@ -6,7 +6,7 @@ import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';
 import { GrpcTransport } from '../../../src/transport/grpc-transport.js';
-import { MemberGate } from '../../../src/transport/member-gate.js';
+import { MemberAuthenticator } from '../../../src/transport/member-authenticator.js';
 import { clientTls } from '../../support/tls/files.js';
 
 function certificatesOf(name: Parameters<typeof clientTls>[0]) {
@@ -38,7 +38,7 @@ it.each([
     random: systemRandom,
     logger: { ...silentLogger, error },
     processEpoch: 1,
-    gate: new MemberGate({ clock: systemClock, certificate: certificatesOf('member') }),
+    gate: new MemberAuthenticator({ clock: systemClock, certificate: certificatesOf('member') }),
     defer: queueMicrotask,
     info: () => info,
     featureLevel: () => undefined,

@@ -4,7 +4,7 @@ import { audit } from '../../../../src/audit/audit.js';
 import { OWNERSHIP_MARKER_KEY } from '../../../../src/objectstore/reserved-keys.js';
 import { S3Store } from '../../../../src/objectstore/s3/store.js';
 import { startPurger } from '../../../../src/purge/purger.js';
-import { nodeCatalog } from '../../../../src/server/grpc/audit-catalog.js';
+import { nodeCatalog } from '../../../../src/server/audit/audit-catalog.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';

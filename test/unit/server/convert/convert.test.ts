@@ -4,12 +4,12 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Duration__Output } from '../../../../src/generated/google/protobuf/Duration.js';
 import { decodeStreamListKey, listingKey } from '../../../../src/catalog/keys.js';
-import { Checks } from '../../../../src/server/convert/checks.js';
-import { fromEtag, toEtag } from '../../../../src/server/convert/etag.js';
+import type { Duration__Output } from '../../../../src/generated/google/protobuf/Duration.js';
 import { decodePageToken, encodePageToken } from '../../../../src/server/convert/page-token.js';
 import { durationMs, toDuration, toTimestamp } from '../../../../src/server/convert/time.js';
+import { Checks } from '../../../../src/server/convert/violations.js';
+import { fromEtag, toEtag } from '../../../../src/server/streams/etag.js';
 
 const BOUNDS = { minMs: 0, maxMs: Number.MAX_SAFE_INTEGER, text: 'anything' };
 

@@ -1,7 +1,7 @@
 /** A keep-alive frame: what it reports, its limits, and which field an error names. */
 import { describe, expect, it } from 'vitest';
 import type { KeepAliveRequest__Output } from '../../../../src/generated/sexton/v1/KeepAliveRequest.js';
-import { fromKeepAlive, sessionIdOf } from '../../../../src/server/convert/session.js';
+import { fromKeepAlive, sessionIdOf } from '../../../../src/server/sessions/messages.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 
 const YEAR_9999_S = Date.UTC(9999, 11, 31, 23, 59, 59) / 1000;

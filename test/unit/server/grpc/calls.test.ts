@@ -1,6 +1,6 @@
 /** Streaming calls: how they end, and that they leave no listeners or signals behind. */
 import { CallAccess } from '../../../../src/server/admission/call-access.js';
-import { MemberGate } from '../../../../src/transport/member-gate.js';
+import { MemberAuthenticator } from '../../../../src/transport/member-authenticator.js';
 import { Metadata, type ServerDuplexStream } from '@grpc/grpc-js';
 import { EventEmitter } from 'node:events';
 import { setFlagsFromString } from 'node:v8';
@@ -8,7 +8,7 @@ import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { Calls, type StreamScope } from '../../../../src/server/grpc/calls.js';
 import { ClusterBinding } from '../../../../src/server/grpc/cluster-binding.js';
-import type { Guarded } from '../../../../src/server/grpc/guarded-definition.js';
+import type { Guarded } from '../../../../src/server/grpc/tolerant-definition.js';
 import { SERVER_LIMITS } from '../../../../src/server/limits.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
@@ -54,7 +54,7 @@ function server(): { readonly calls: Calls; readonly stop: AbortController } {
     limits: SERVER_LIMITS,
     metrics: { requestFinished: () => undefined },
     cluster: new ClusterBinding(() => undefined),
-    access: new CallAccess({ clock, gate: new MemberGate({ clock }), authenticator: undefined }),
+    access: new CallAccess({ clock, gate: new MemberAuthenticator({ clock }), authenticator: undefined }),
     stopping: stop.signal,
   });
   return { calls, stop };

@@ -7,14 +7,14 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { CreateStreamRequest } from '../../../../src/generated/sexton/v1/CreateStreamRequest.js';
 import type { MutateStreamsResponse__Output } from '../../../../src/generated/sexton/v1/MutateStreamsResponse.js';
 import { ObjectStoreError, type ObjectStore } from '../../../../src/objectstore/object-store.js';
-import { DefaultPrefixes } from '../../../../src/server/grpc/default-prefixes.js';
+import { DefaultPrefixes } from '../../../../src/server/streams/default-prefixes.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';
-import { DEPLOYMENT, World } from '../../audit/world.js';
-import { Bucket } from '../../audit/bucket.js';
-import { run } from '../../cli/run.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
 import { VirtualClock } from '../../../support/virtual-clock.js';
+import { Bucket } from '../../audit/bucket.js';
+import { DEPLOYMENT, World } from '../../audit/world.js';
+import { run } from '../../cli/run.js';
 
 const MINUTE_MS = 60_000;
 

@@ -7,13 +7,13 @@ import {
   type ObjectPage,
   type ObjectStore,
 } from '../../../../src/objectstore/object-store.js';
-import { PrefixContents } from '../../../../src/server/grpc/prefix-contents.js';
+import { PrefixContents } from '../../../../src/server/streams/prefix-contents.js';
 import { systemRandom } from '../../../../src/shared/random.js';
+import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
+import { VirtualClock } from '../../../support/virtual-clock.js';
 import { Bucket } from '../../audit/bucket.js';
 import { OLD_MS, World } from '../../audit/world.js';
 import { run } from '../../cli/run.js';
-import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
-import { VirtualClock } from '../../../support/virtual-clock.js';
 
 const LATE = { key: 'web/late.parquet', sizeBytes: 1, lastModifiedMs: Date.UTC(2026, 0, 2), etag: '"e"' };
 

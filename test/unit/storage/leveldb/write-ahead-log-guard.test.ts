@@ -2,17 +2,16 @@ import { rm, utimes, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openLevelStore } from '../../../../src/storage/level-store.js';
-import { WriteAheadLogGuard } from '../../../../src/storage/leveldb/write-ahead-log-guard.js';
-import { temporaryDirectory } from '../temporary-directory.js';
-import type { TemporaryDirectory } from '../temporary-directory.js';
+import { WriteAheadLogSync } from '../../../../src/storage/leveldb/write-ahead-log-sync.js';
+import { temporaryDirectory, type TemporaryDirectory } from '../temporary-directory.js';
 
 let directory: TemporaryDirectory;
 let synced: string[];
-let guard: WriteAheadLogGuard;
+let guard: WriteAheadLogSync;
 beforeEach(async () => {
   directory = await temporaryDirectory();
   synced = [];
-  guard = new WriteAheadLogGuard(directory.path, (path) => {
+  guard = new WriteAheadLogSync(directory.path, (path) => {
     synced.push(basename(path));
     return Promise.resolve();
   });
@@ -65,7 +64,7 @@ test('finds the logs that LevelDB really begins, and those that are gone already
   }
   await store.close();
   await add('000001.log');
-  const real = new WriteAheadLogGuard(directory.path);
+  const real = new WriteAheadLogSync(directory.path);
   await add('000002.log');
   const racing = real.syncOlderLogs();
   await rm(join(directory.path, '000001.log'));

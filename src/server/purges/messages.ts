@@ -1,0 +1,242 @@
+/**
+ * Converts the state of a purge to its messages: the committed progress, refined by what the leader knows
+ * now. The leader deliberately commits progress only rarely.
+ */
+import { tombstoneOf } from '../../catalog/milestones.js';
+import type { BlockedReason, CatalogSummary, StreamRecord } from '../../catalog/types.js';
+import type { BlockedReason as WireBlockedReason } from '../../generated/sexton/v1/BlockedReason.js';
+import type { DrainWait__Output } from '../../generated/sexton/v1/DrainWait.js';
+import type { EstimateBasis } from '../../generated/sexton/v1/EstimateBasis.js';
+import type { PurgeEstimate } from '../../generated/sexton/v1/PurgeEstimate.js';
+import type { PurgePhase } from '../../generated/sexton/v1/PurgePhase.js';
+import type { PurgeStatus__Output } from '../../generated/sexton/v1/PurgeStatus.js';
+import type { PurgeSummary } from '../../generated/sexton/v1/PurgeSummary.js';
+import type { StopReason } from '../../generated/sexton/v1/StopReason.js';
+import type { StoreLoad } from '../../generated/sexton/v1/StoreLoad.js';
+import type { LeaderView } from '../../node/api/cluster-api.js';
+import type { LeaderSessions, WaitingSessions } from '../../node/api/session-api.js';
+import type {
+  ActivePurge,
+  PurgeStatus as LivePurges,
+  PurgeStopKind,
+  RetryingSweep,
+} from '../../purge/purge-status.js';
+import { assertNever } from '../../shared/assert.js';
+import { toDuration, toTimestamp } from '../convert/time.js';
+import { toApproval } from '../guards/messages.js';
+
+/** Only the leader has this information. */
+export interface LivePurgeView {
+  readonly purges: LivePurges;
+  readonly purgesPaused: boolean;
+  readonly nowMs: number;
+  readonly active: ReadonlyMap<number, ActivePurge>;
+  readonly retryingSweeps: ReadonlyMap<number, RetryingSweep>;
+  /** Sessions that delay the purge of a DRAINING stream (P3). */
+  readonly waitingFor: (record: StreamRecord) => WaitingSessions;
+}
+
+export function livePurgeView(
+  purges: LivePurges,
+  summary: CatalogSummary,
+  nowMs: number,
+  sessions: Pick<LeaderSessions, 'waitingFor'> | undefined,
+): LivePurgeView {
+  const active = new Map(purges.active.map((purge) => [purge.incarnation, purge]));
+  const waitingFor = (record: StreamRecord): WaitingSessions => sessions?.waitingFor(record) ?? NOBODY;
+  const retryingSweeps = new Map(purges.retryingSweeps.map((sweep) => [sweep.incarnation, sweep]));
+  return { purges, purgesPaused: summary.purgesPaused, nowMs, active, retryingSweeps, waitingFor };
+}
+
+const NOBODY: WaitingSessions = { count: 0, nodeIds: [], silentNodeIds: [], takenUp: [] };
+
+/** The sessions that a purge waits for after the point of no return. */
+export function waitingSessions(record: StreamRecord, live: LivePurgeView | undefined): WaitingSessions {
+  const phase = purgePhase(record, live);
+  return live === undefined || phase !== 'PURGE_PHASE_DRAINING' ? NOBODY : live.waitingFor(record);
+}
+
+function drainWait({ count, takenUp }: WaitingSessions): DrainWait__Output {
+  if (count > 0) return 'DRAIN_WAIT_SESSIONS';
+  return takenUp.length > 0 ? 'DRAIN_WAIT_CLIENTS_STILL_SENDING' : 'DRAIN_WAIT_UNSPECIFIED';
+}
+
+const WIRE_BLOCKED = {
+  NONE: 'BLOCKED_REASON_UNSPECIFIED',
+  ACCESS_DENIED: 'BLOCKED_REASON_ACCESS_DENIED',
+  BAD_CREDENTIALS: 'BLOCKED_REASON_BAD_CREDENTIALS',
+  OBJECT_LOCKED: 'BLOCKED_REASON_OBJECT_LOCKED',
+  BUCKET_MISSING: 'BLOCKED_REASON_BUCKET_MISSING',
+  FOREIGN_MARKER: 'BLOCKED_REASON_FOREIGN_MARKER',
+  STORE_UNSUITABLE: 'BLOCKED_REASON_STORE_UNSUITABLE',
+  NO_PROGRESS: 'BLOCKED_REASON_NO_PROGRESS',
+  LISTING_UNTRUSTED: 'BLOCKED_REASON_LISTING_UNTRUSTED',
+  STREAM_REBORN: 'BLOCKED_REASON_STREAM_REBORN',
+  METADATA_UNCLEAR: 'BLOCKED_REASON_METADATA_UNCLEAR',
+} as const satisfies Record<BlockedReason, WireBlockedReason>;
+
+const WIRE_STOP = {
+  paused: 'STOP_REASON_PAUSED',
+  restored: 'STOP_REASON_RESTORED',
+  stateInDoubt: 'STOP_REASON_STATE_IN_DOUBT',
+  storage: 'STOP_REASON_STORAGE_NOT_READY',
+  foreignMarker: 'STOP_REASON_FOREIGN_MARKER',
+  starting: 'STOP_REASON_LEADER_STARTING',
+} as const satisfies Record<PurgeStopKind, StopReason>;
+
+const WIRE_BASIS = {
+  atLeast: 'ESTIMATE_BASIS_AT_LEAST',
+  folders: 'ESTIMATE_BASIS_FOLDERS',
+  listed: 'ESTIMATE_BASIS_LISTED',
+} as const satisfies Record<NonNullable<ActivePurge['estimate']>['basis'], EstimateBasis>;
+
+export type PhaseName = Exclude<PurgePhase, number>;
+
+/** Undefined while ACTIVE, because there is nothing to purge. */
+export function purgePhase(record: StreamRecord, live: LivePurgeView | undefined): PhaseName | undefined {
+  if (record.state === 'ACTIVE') return undefined;
+  if (record.state === 'PURGED') return 'PURGE_PHASE_DONE';
+  // Holds and approvals have no phases of their own, so that programs from before them still conclude the right thing.
+  if (record.hold !== undefined || record.purge.paused || live?.purgesPaused === true)
+    return 'PURGE_PHASE_PAUSED';
+  if (record.awaitsApproval) return 'PURGE_PHASE_WAITING';
+  const check = live?.purges.failedChecks.get(record.incarnation);
+  if (check !== undefined)
+    return check.blockedReason === 'NONE' ? 'PURGE_PHASE_RETRYING' : 'PURGE_PHASE_BLOCKED';
+  // HELD applies only to purges that would run now. One that waits for its time or is blocked keeps its own
+  // phase.
+  const ready = live?.purges.stopKind === undefined ? 'PURGE_PHASE_QUEUED' : 'PURGE_PHASE_HELD';
+  switch (record.purge.phase) {
+    case 'NONE':
+    case 'WAITING':
+      return live === undefined || live.nowMs < tombstoneOf(record).purgeAfterMs
+        ? 'PURGE_PHASE_WAITING'
+        : ready;
+    case 'DRAINING': {
+      if (live === undefined) return 'PURGE_PHASE_DRAINING';
+      const { count, takenUp } = live.waitingFor(record);
+      return count + takenUp.length > 0 ? 'PURGE_PHASE_DRAINING' : ready;
+    }
+    case 'RUNNING': {
+      if (live === undefined) return 'PURGE_PHASE_RUNNING';
+      const active = live.active.get(record.incarnation);
+      if (active === undefined) return ready;
+      return active.step === 'verifying' || active.step === 'committing'
+        ? 'PURGE_PHASE_VERIFYING'
+        : 'PURGE_PHASE_RUNNING';
+    }
+    case 'RETRYING':
+      return 'PURGE_PHASE_RETRYING';
+    case 'BLOCKED':
+      return 'PURGE_PHASE_BLOCKED';
+    case 'DONE':
+      return 'PURGE_PHASE_DONE';
+    default:
+      return assertNever(record.purge.phase);
+  }
+}
+
+export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): PurgeStatus__Output | null {
+  const phase = purgePhase(record, live);
+  if (phase === undefined) return null;
+  const { purge } = record;
+  const active = live?.active.get(record.incarnation);
+  const waiting = waitingSessions(record, live);
+  const check = live?.purges.failedChecks.get(record.incarnation);
+  const failure = record.state === 'PURGED' ? live?.retryingSweeps.get(record.incarnation) : check;
+  return {
+    phase,
+    objectsDeleted: Math.max(purge.objectsDeleted, active?.objectsDeleted ?? 0),
+    bytesDeleted: Math.max(purge.bytesDeleted, active?.bytesDeleted ?? 0),
+    uploadsAborted: Math.max(purge.uploadsAborted, active?.uploadsAborted ?? 0),
+    attempts: Math.min(purge.attempts + (isTried(record, live) ? 1 : 0), 0xffff_ffff),
+    lastError: failure?.lastError ?? purge.lastError ?? '',
+    lastErrorTime: toTimestamp(failure?.failedTimeMs ?? purge.lastErrorTimeMs),
+    nextAttemptTime: toTimestamp(failure?.nextTryTimeMs ?? nextAttemptTimeMs(record)),
+    blockedReason: WIRE_BLOCKED[(check ?? purge).blockedReason],
+    beginTime: toTimestamp(purge.beginTimeMs),
+    pauseTime: toTimestamp(purge.pauseTimeMs),
+    lateObjectsDeleted: record.sweep.objectsFound,
+    waitingSessions: waiting.count,
+    drainTime: toTimestamp(purge.drainTimeMs),
+    drainWait: drainWait(waiting),
+    discardNewWrites: purge.discardNewWrites,
+    awaitsApproval: record.awaitsApproval === true,
+    approval: toApproval(record.approval),
+    gracePeriodRaised: record.gracePeriodRaised === true,
+    versionsDeleted: purge.versionsDeleted ?? 0,
+  };
+}
+
+/**
+ * The catalog counts only failed attempts. One more is running now, or was the last one, which proved the
+ * prefix empty.
+ */
+function isTried({ state, incarnation, purge }: StreamRecord, live: LivePurgeView | undefined): boolean {
+  if (state === 'PURGED') return true;
+  return live === undefined ? purge.phase === 'RUNNING' : live.active.has(incarnation);
+}
+
+function nextAttemptTimeMs({ state, purge, sweep }: StreamRecord): number | undefined {
+  return state === 'PURGED' ? sweep.nextTimeMs : purge.nextAttemptTimeMs;
+}
+
+/** Null while there is no listing. */
+export function toEstimate(active: ActivePurge | undefined): PurgeEstimate | null {
+  if (active?.estimate === undefined) return null;
+  const { basis, objectsLeft } = active.estimate;
+  const { objectsPerSecond } = active;
+  return {
+    basis: WIRE_BASIS[basis],
+    objectsLeft,
+    timeLeft: objectsPerSecond > 0 ? toDuration((objectsLeft / objectsPerSecond) * 1000) : null,
+  };
+}
+
+export function toStoreLoad(purges: LivePurges): StoreLoad {
+  return {
+    requestsInFlight: purges.requestsInFlight,
+    concurrencyLimit: purges.concurrencyLimit,
+    concurrencyMax: purges.concurrencyMax,
+    requestsPerSecondMax: purges.requestsPerSecondMax,
+    requestsPerSecond: purges.requestsPerSecond,
+    requestsWaiting: purges.requestsWaiting,
+    throttledTotal: purges.throttledTotal,
+    quiet: purges.quietMs > 0 ? toDuration(purges.quietMs) : null,
+  };
+}
+
+/** Each stream is counted once by its phase. Individually paused streams are also counted as paused. */
+export function toPurgeSummary({
+  summary,
+  purge: purges,
+  clientsStillSending,
+}: Pick<LeaderView, 'summary' | 'purge' | 'clientsStillSending'>): PurgeSummary {
+  const { blockedChecks } = purges;
+  return {
+    waiting: summary.streams.DELETED - purges.failedChecks.size,
+    running: summary.purges.RUNNING,
+    retrying: summary.purges.RETRYING + purges.failedChecks.size - blockedChecks,
+    blocked: summary.purges.BLOCKED + blockedChecks,
+    draining: summary.purges.DRAINING,
+    paused: summary.pausedStreams,
+    clusterPaused: summary.purgesPaused,
+    pauseReason: summary.purgesPaused ? pauseReason(purges) : 'PAUSE_REASON_UNSPECIFIED',
+    oldestPendingAge:
+      purges.oldestPendingAgeMs !== undefined && purges.oldestPendingAgeMs > 0
+        ? toDuration(purges.oldestPendingAgeMs)
+        : null,
+    objectsDeletedTotal: summary.objectsDeletedTotal,
+    bytesDeletedTotal: summary.bytesDeletedTotal,
+    lateObjectsTotal: summary.objectsSweptTotal,
+    stopReason: purges.stopKind === undefined ? 'STOP_REASON_UNSPECIFIED' : WIRE_STOP[purges.stopKind],
+    stopMessage: purges.notReadyReason ?? '',
+    sweepsRetrying: purges.retryingSweeps.length,
+    clientsStillSending,
+    rebornStreams: purges.rebornStreams.length,
+  };
+}
+
+function pauseReason({ stopKind }: LivePurges): 'PAUSE_REASON_OPERATOR' | 'PAUSE_REASON_RESTORED' {
+  return stopKind === 'restored' ? 'PAUSE_REASON_RESTORED' : 'PAUSE_REASON_OPERATOR';
+}

@@ -1,0 +1,159 @@
+/**
+ * IngestService: the sessions of ingest nodes, which delay purges. The leader answers OpenSession and
+ * ListSessions, because only it has the leases and drained revisions. Any node can propose the entry that
+ * closes a session.
+ */
+import type { UntypedServiceImplementation } from '@grpc/grpc-js';
+import { type Principal, sessionOwner } from '../../access/roles.js';
+import type { OpenSession } from '../../catalog/types.js';
+import type { CloseSessionRequest__Output } from '../../generated/sexton/v1/CloseSessionRequest.js';
+import type { CloseSessionResponse } from '../../generated/sexton/v1/CloseSessionResponse.js';
+import type { KeepAliveRequest__Output } from '../../generated/sexton/v1/KeepAliveRequest.js';
+import type { KeepAliveResponse } from '../../generated/sexton/v1/KeepAliveResponse.js';
+import type { ListSessionsRequest__Output } from '../../generated/sexton/v1/ListSessionsRequest.js';
+import type { ListSessionsResponse } from '../../generated/sexton/v1/ListSessionsResponse.js';
+import type { OpenSessionRequest__Output } from '../../generated/sexton/v1/OpenSessionRequest.js';
+import type { OpenSessionResponse } from '../../generated/sexton/v1/OpenSessionResponse.js';
+import type { ClusterApi } from '../../node/api/cluster-api.js';
+import type { NodeApi } from '../../node/api/node-api.js';
+import { type SessionsApi, compareSessions } from '../../node/api/session-api.js';
+import { ingestServiceDefinition } from '../../rpc/proto.js';
+import type { Clock } from '../../shared/clock.js';
+import { SextonError } from '../../shared/errors.js';
+import { asRevision } from '../../shared/ids.js';
+import { sessionScopeOf } from '../admission/principal-limits.js';
+import { Checks } from '../convert/violations.js';
+import type { CallScope } from '../grpc/call-scope.js';
+import type { Calls } from '../grpc/calls.js';
+import type { LeaderRouter } from '../grpc/leader-router.js';
+import { propose } from '../grpc/write.js';
+import { finish, type WriteRequest } from '../streams/requests.js';
+import { KeepAliveCall } from './keep-alive-call.js';
+import {
+  fromListSessions,
+  fromOpenSession,
+  type ListSessionsCall,
+  sessionIdOf,
+  toSession,
+} from './messages.js';
+
+export interface IngestServiceDeps {
+  readonly sessions: SessionsApi;
+  readonly cluster: ClusterApi;
+  readonly calls: Calls;
+  readonly leader: LeaderRouter;
+  readonly clock: Clock;
+}
+
+export function ingestService(deps: IngestServiceDeps): UntypedServiceImplementation {
+  const { sessions, cluster, calls, leader } = deps;
+  return {
+    OpenSession: calls.unary<OpenSessionRequest__Output, OpenSessionResponse>(
+      'IngestService/OpenSession',
+      (request, call) => {
+        const open = fromOpenSession(request);
+        const method = { definition: ingestServiceDefinition.OpenSession, readOnly: false };
+        return leader.call(method, request, call, () => openSession(deps, open, call));
+      },
+    ),
+    KeepAlive: calls.bidi<KeepAliveRequest__Output, KeepAliveResponse>(
+      'IngestService/KeepAlive',
+      (call, scope) => new KeepAliveCall({ sessions, cluster, leader }, call, scope).run(),
+    ),
+    CloseSession: calls.unary<CloseSessionRequest__Output, CloseSessionResponse>(
+      'IngestService/CloseSession',
+      (request, call) => closeSession(deps, request, call),
+    ),
+    ListSessions: calls.unary<ListSessionsRequest__Output, ListSessionsResponse>(
+      'IngestService/ListSessions',
+      (request, call) => {
+        const list = fromListSessions(request);
+        const method = { definition: ingestServiceDefinition.ListSessions, readOnly: true };
+        return leader.call(method, request, call, () => listSessions(deps, list, call.principal));
+      },
+    ),
+  };
+}
+
+/** Undefined when this node does not lead. */
+async function openSession(
+  { sessions, cluster }: IngestServiceDeps,
+  open: WriteRequest<OpenSession>,
+  context: CallScope,
+): Promise<OpenSessionResponse | undefined> {
+  const held = sessions.asLeader();
+  if (held === undefined) return undefined;
+  const scope = sessionScopeOf(context.principal);
+  const command = scope === undefined ? open.command : { ...open.command, scope };
+  const { session, changed } = await propose(sessions, { ...open, command }, context);
+  if (session === undefined) {
+    throw new SextonError(
+      'SESSION_EXPIRED',
+      'the session that this request_id opened has ended; open another one with a new request_id',
+    );
+  }
+  // A repetition was sent later than the request that opened the session. Its holder counts the lease from
+  // the repetition, so the leader must do the same.
+  const record = changed ? session : await held.renew(session.id);
+  return { session: toSession(record, cluster.clusterUid(), record.ttlMs) };
+}
+
+async function closeSession(
+  { sessions, cluster, clock }: IngestServiceDeps,
+  request: CloseSessionRequest__Output,
+  context: CallScope,
+): Promise<CloseSessionResponse> {
+  const { settled } = request;
+  const by = sessionOwner(context.principal);
+  const caller = by === undefined ? { operator: context.principal.name } : { by };
+  const sessionId = sessionIdOf(request.sessionId, cluster.clusterUid());
+  if (sessionId === undefined) return { session: null };
+  const write = finish(
+    { kind: 'closeSession', sessionId, settled, ...caller } as const,
+    request.requestId,
+    false,
+    new Checks(),
+  );
+  const { signal, deadlineMs, span } = context;
+  const { session } = await sessions.propose(write.command, {
+    requestId: write.requestId,
+    signal,
+    deadlineMs,
+    span,
+  });
+  if (session === undefined) return { session: null };
+  const leaseMs = settled ? undefined : Math.max(0, (session.settledAfterMs ?? 0) - clock.wallMs());
+  return { session: toSession(session, cluster.clusterUid(), leaseMs) };
+}
+
+/** Undefined when this node does not lead. */
+export async function listSessions(
+  { sessions, cluster }: Pick<NodeApi, 'sessions' | 'cluster'>,
+  { nodeId, waitingOnly, pageSize, after, nextToken }: ListSessionsCall,
+  principal: Principal,
+): Promise<ListSessionsResponse | undefined> {
+  // Confirms leadership with a majority first.
+  const view = await cluster.leaderView();
+  const held = sessions.asLeader();
+  if (view === undefined || held === undefined) return undefined;
+  // Read both in one turn of the event loop: the sessions and the applied index change in the same turn.
+  const revision = asRevision(cluster.appliedIndex());
+  const found = held
+    .list()
+    .filter(
+      ({ record, waitingPurges }) =>
+        (principal.streams === undefined || record.by === principal.name) &&
+        (after === undefined || compareSessions(record, after) > 0) &&
+        (nodeId === undefined || record.nodeId === nodeId) &&
+        (!waitingOnly || waitingPurges > 0),
+    );
+  const page = found.slice(0, pageSize);
+  const last = page.at(-1);
+  return {
+    sessions: page.map((session) =>
+      toSession(session.record, cluster.clusterUid(), session.leaseRemainingMs, session),
+    ),
+    nextPageToken: last === undefined || page.length === found.length ? '' : nextToken(last.record, revision),
+    revision,
+  };
+}

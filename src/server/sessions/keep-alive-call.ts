@@ -1,0 +1,150 @@
+/**
+ * One KeepAlive call: the frames of one session. The leader answers each frame once, in order. A node that
+ * does not lead forwards the whole call, so that all frames of one call reach the same leader.
+ *
+ * Frames are read one at a time, so a fast sender uses no memory here. Any error ends the call. The holder of
+ * the session then opens another call and loses nothing, because the lease remains valid until it expires.
+ */
+import type { ClientDuplexStream, ServerDuplexStream } from '@grpc/grpc-js';
+import { sessionOwner } from '../../access/roles.js';
+import type { KeepAliveRequest__Output } from '../../generated/sexton/v1/KeepAliveRequest.js';
+import type { KeepAliveResponse } from '../../generated/sexton/v1/KeepAliveResponse.js';
+import type { ClusterApi } from '../../node/api/cluster-api.js';
+import type { SessionsApi } from '../../node/api/session-api.js';
+import { ingestServiceDefinition } from '../../rpc/proto.js';
+import { fromCallError } from '../../rpc/status.js';
+import { onAbort } from '../../shared/abort.js';
+import { type Deferred, deferred } from '../../shared/deferred.js';
+import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { sessionScopeOf } from '../admission/principal-limits.js';
+import type { StreamScope } from '../grpc/calls.js';
+import type { LeaderRouter } from '../grpc/leader-router.js';
+import type { Guarded } from '../grpc/tolerant-definition.js';
+import { fromKeepAlive, sessionIdOf, toKeepAliveResponse } from './messages.js';
+
+export interface KeepAliveDeps {
+  readonly sessions: SessionsApi;
+  readonly cluster: ClusterApi;
+  readonly leader: LeaderRouter;
+}
+
+type IncomingCall = ServerDuplexStream<Guarded<KeepAliveRequest__Output>, KeepAliveResponse>;
+type LeaderCall = ClientDuplexStream<KeepAliveRequest__Output, KeepAliveResponse>;
+
+export class KeepAliveCall {
+  readonly #deps: KeepAliveDeps;
+  readonly #call: IncomingCall;
+  readonly #scope: StreamScope<KeepAliveResponse>;
+  readonly #ended: Deferred<void> = deferred();
+  #sessionId: string | undefined;
+  #lastSequence = 0;
+  /** The answer to the frame that the leader has not answered yet. There is at most one. */
+  #forwarded: Deferred<KeepAliveResponse> | undefined;
+  #atLeader: LeaderCall | undefined;
+
+  constructor(deps: KeepAliveDeps, call: IncomingCall, scope: StreamScope<KeepAliveResponse>) {
+    this.#deps = deps;
+    this.#call = call;
+    this.#scope = scope;
+  }
+
+  /** Resolves when the sender has half-closed the call. Rejects with the error that ends the call. */
+  async run(): Promise<void> {
+    const call = this.#call;
+    const { signal } = this.#scope;
+    const forget = onAbort(signal, () => this.#ended.reject(signal.reason));
+    call.on('data', (frame: Guarded<KeepAliveRequest__Output>) => {
+      call.pause();
+      this.#answer(frame).then(
+        () => call.resume(),
+        (error: unknown) => {
+          this.#ended.reject(error);
+        },
+      );
+    });
+    call.on('end', () => {
+      this.#ended.resolve();
+    });
+    call.on('error', (error: Error) => {
+      this.#ended.reject(error);
+    });
+    try {
+      await this.#ended.promise;
+    } finally {
+      forget();
+      this.#atLeader?.cancel();
+    }
+  }
+
+  async #answer(guarded: Guarded<KeepAliveRequest__Output>): Promise<void> {
+    if (!guarded.ok) throw guarded.error;
+    // The first released API had only this meaning of a drained revision, and its programs cannot know the header.
+    const { isForwarded, namesCluster } = this.#scope.call;
+    const frame = isForwarded || namesCluster ? guarded.request : { ...guarded.request, countsDeletes: true };
+    const sessionId = sessionIdOf(frame.sessionId, this.#deps.cluster.clusterUid());
+    this.#sessionId ??= frame.sessionId;
+    if (frame.sessionId !== this.#sessionId) {
+      throw invalidArgument('session_id', `must be ${this.#sessionId}, as in the first frame of the call`);
+    }
+    const report = fromKeepAlive(frame, this.#lastSequence);
+    this.#lastSequence = frame.sequence;
+    if (sessionId === undefined) throw neverExisted(frame.sessionId);
+
+    const sessions = this.#deps.sessions.asLeader();
+    if (sessions === undefined) {
+      await this.#scope.writer.write(await this.#forward(frame));
+      return;
+    }
+    const { principal } = this.#scope.call;
+    const lease = await sessions.keepAlive({
+      sessionId,
+      ...report,
+      by: sessionOwner(principal),
+      scope: sessionScopeOf(principal),
+    });
+    await this.#scope.writer.write(toKeepAliveResponse(frame.sequence, lease));
+  }
+
+  #forward(frame: KeepAliveRequest__Output): Promise<KeepAliveResponse> {
+    const answer = deferred<KeepAliveResponse>();
+    this.#forwarded = answer;
+    this.#atLeader ??= this.#openAtLeader();
+    this.#atLeader.write(frame);
+    return answer.promise;
+  }
+
+  #openAtLeader(): LeaderCall {
+    const call = this.#deps.leader.openAtLeader(ingestServiceDefinition.KeepAlive, this.#scope.call);
+    call.on('data', (response: KeepAliveResponse) => {
+      this.#forwarded?.resolve(response);
+      this.#forwarded = undefined;
+    });
+    // Also between two frames: the holder then has the rest of the lease to open another call.
+    const lost = (error: unknown): void => {
+      this.#forwarded?.reject(error);
+      this.#ended.reject(error);
+    };
+    call.on('error', (error) => {
+      lost(forwardingError(fromCallError(error, { readOnly: true })));
+    });
+    call.on('end', () => {
+      lost(new SextonError('NO_LEADER', 'the leader has ended the call'));
+    });
+    return call;
+  }
+}
+
+/**
+ * Leaves an error from the leader as it is. A connection that broke on the way means that there is no leader
+ * for now.
+ */
+function forwardingError(error: SextonError): SextonError {
+  if (error.metadata['grpc_code'] === undefined) return error;
+  return new SextonError('NO_LEADER', `forwarded to the leader: ${error.rawMessage}`, { cause: error });
+}
+
+function neverExisted(sessionId: string): SextonError {
+  return new SextonError('SESSION_EXPIRED', `session ${sessionId} never existed; open one first`, {
+    metadata: { session_id: sessionId },
+  });
+}

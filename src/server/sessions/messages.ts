@@ -1,0 +1,198 @@
+/**
+ * Sessions of ingest nodes: checks the requests of IngestService, and converts sessions to their messages.
+ */
+import {
+  SESSION_TTL_MS_MAX,
+  SESSION_TTL_MS_MIN,
+  TAKEN_UP_MAX,
+  TIME_MS_MAX,
+  UPLOAD_DEADLINE_MS_MAX,
+  UPLOAD_DEADLINE_MS_MIN,
+} from '../../catalog/limits.js';
+import { nodeIdViolations } from '../../catalog/names.js';
+import type { OpenSession, Revision, SessionId, SessionRecord } from '../../catalog/types.js';
+import type { KeepAliveRequest__Output } from '../../generated/sexton/v1/KeepAliveRequest.js';
+import type { KeepAliveResponse } from '../../generated/sexton/v1/KeepAliveResponse.js';
+import type { ListSessionsRequest__Output } from '../../generated/sexton/v1/ListSessionsRequest.js';
+import type { OpenSessionRequest__Output } from '../../generated/sexton/v1/OpenSessionRequest.js';
+import type { Session } from '../../generated/sexton/v1/Session.js';
+import type { SessionLease, SessionReport, SessionView, TakenUpStream } from '../../node/api/session-api.js';
+import { unlessEmpty } from '../../shared/absent.js';
+import { BinaryReader, BinaryWriter } from '../../shared/binary.js';
+import { pageSizeOf, safeInteger } from '../convert/common-fields.js';
+import { decodePageToken, encodePageToken, type KeyCheck } from '../convert/page-token.js';
+import { type DurationBounds, durationMs, fromTimestamp, toDuration, toTimestamp } from '../convert/time.js';
+import { Checks } from '../convert/violations.js';
+import { finish, type WriteRequest } from '../streams/requests.js';
+
+const TTL_DEFAULT_MS = 30_000;
+const TTL: DurationBounds = { minMs: SESSION_TTL_MS_MIN, maxMs: SESSION_TTL_MS_MAX, text: '5 s to 1 hour' };
+const UPLOAD_DEADLINE_DEFAULT_MS = 60_000;
+const UPLOAD_DEADLINE: DurationBounds = {
+  minMs: UPLOAD_DEADLINE_MS_MIN,
+  maxMs: UPLOAD_DEADLINE_MS_MAX,
+  text: '1 s to 1 hour',
+};
+const SESSION_ID_CHARACTERS_MAX = 64;
+/** Enough characters to distinguish two clusters of the same name, and few enough to type. */
+const CLUSTER_MARK_CHARACTERS = 8;
+const UINT32_MAX = 0xffff_ffff;
+
+export function fromOpenSession(request: OpenSessionRequest__Output): WriteRequest<OpenSession> {
+  const checks = new Checks();
+  const { nodeId, requestId } = request;
+  const command: OpenSession = {
+    kind: 'openSession',
+    nodeId,
+    ttlMs: durationMs(request.ttl, 'ttl', TTL, checks) ?? TTL_DEFAULT_MS,
+    uploadDeadlineMs:
+      durationMs(request.uploadDeadline, 'upload_deadline', UPLOAD_DEADLINE, checks) ??
+      UPLOAD_DEADLINE_DEFAULT_MS,
+    coversEarlier: request.coversEarlier,
+  };
+  return finish(command, requestId, false, checks);
+}
+
+/**
+ * The number of a session, followed by the start of the cluster's uid if there is one. Another cluster of the
+ * same name assigns the same numbers again, and must not mix up the reports of two nodes.
+ */
+function sessionIdText(id: SessionId, clusterUid: string | undefined): string {
+  return clusterUid === undefined ? String(id) : `${id}.${clusterUid.slice(0, CLUSTER_MARK_CHARACTERS)}`;
+}
+
+/**
+ * Undefined: the id is well-formed, but no session of this cluster has ever had it. Throws INVALID_ARGUMENT.
+ */
+export function sessionIdOf(text: string, clusterUid: string | undefined): SessionId | undefined {
+  const checks = new Checks();
+  if (text === '') checks.add('session_id', 'is required: send the id that OpenSession returned');
+  if (text.length > SESSION_ID_CHARACTERS_MAX)
+    checks.add('session_id', `is longer than ${SESSION_ID_CHARACTERS_MAX} characters`);
+  checks.throwIfAny();
+  const [, digits = '', mark = ''] = /^([1-9][0-9]{0,15})(?:\.([0-9a-f]{8}))?$/.exec(text) ?? [];
+  const id = Number(digits);
+  if (clusterUid !== undefined && !clusterUid.startsWith(mark)) return undefined;
+  return id > 0 && Number.isSafeInteger(id) ? id : undefined;
+}
+
+/** Converts a frame to its report. `after`: the sequence of the previous frame. Throws INVALID_ARGUMENT. */
+export function fromKeepAlive(
+  frame: KeepAliveRequest__Output,
+  after: number,
+): Omit<SessionReport, 'sessionId'> {
+  const checks = new Checks();
+  const { drainedRevision, renewOnly, countsDeletes, countsDeletesUpTo, nodeDown, libraryLevel } = frame;
+  if (!renewOnly) safeInteger(drainedRevision, 'drained_revision', checks);
+  safeInteger(countsDeletesUpTo, 'counts_deletes_up_to', checks);
+  const takenUp = renewOnly ? [] : takenUpOf(frame, checks);
+  if (!Number.isSafeInteger(frame.sequence) || frame.sequence <= after) {
+    checks.add(
+      'sequence',
+      `is ${frame.sequence}; it must be above the previous sequence (${after}) and below 2^53`,
+    );
+  }
+  checks.throwIfAny();
+  return { drainedRevision, takenUp, renewOnly, countsDeletes, countsDeletesUpTo, nodeDown, libraryLevel };
+}
+
+function takenUpOf({ takenUp }: KeepAliveRequest__Output, checks: Checks): readonly TakenUpStream[] {
+  if (takenUp.length > TAKEN_UP_MAX) {
+    checks.add(
+      'taken_up',
+      `has ${takenUp.length} streams; at most ${TAKEN_UP_MAX} are allowed: report a lower revision`,
+    );
+    return [];
+  }
+  const seen = new Set<number>();
+  return takenUp.map(({ incarnation, lastSeenTime }, at) => {
+    const isNew = Number.isSafeInteger(incarnation) && incarnation > 0 && !seen.has(incarnation);
+    if (!isNew)
+      checks.add(`taken_up[${at}].incarnation`, 'must be a positive number below 2^53, and must not repeat');
+    seen.add(incarnation);
+    const lastSeenTimeMs = fromTimestamp(lastSeenTime) ?? 0;
+    const isTime =
+      Number.isSafeInteger(lastSeenTimeMs) && lastSeenTimeMs >= 0 && lastSeenTimeMs <= TIME_MS_MAX;
+    if (!isTime) checks.add(`taken_up[${at}].last_seen_time`, 'must be a time from 1970 to 9999');
+    return { incarnation, lastSeenTimeMs: isTime ? lastSeenTimeMs : 0 };
+  });
+}
+
+export function toKeepAliveResponse(sequence: number, lease: SessionLease): KeepAliveResponse {
+  return {
+    sequence,
+    leaseRemaining: toDuration(lease.leaseMs),
+    drainedRevision: lease.drainedRevision,
+    awaitedRevision: lease.awaitedRevision ?? 0,
+    revision: lease.revision,
+  };
+}
+
+/** `leaseMs` undefined: the session was closed with all uploads settled, so nothing of its lease remains. */
+export function toSession(
+  record: SessionRecord,
+  clusterUid: string | undefined,
+  leaseMs: number | undefined,
+  live?: Pick<SessionView, 'drainedRevision' | 'waitingPurges' | 'takenUpStreams' | 'libraryLevel'>,
+): Session {
+  return {
+    sessionId: sessionIdText(record.id, clusterUid),
+    nodeId: record.nodeId,
+    state: leaseMs === undefined ? 'SESSION_STATE_CLOSED' : `SESSION_STATE_${record.state}`,
+    ttl: toDuration(record.ttlMs),
+    uploadDeadline: toDuration(record.uploadDeadlineMs),
+    openedRevision: record.openedRevision,
+    ...(live?.drainedRevision === undefined ? {} : { drainedRevision: live.drainedRevision }),
+    leaseRemaining: leaseMs === undefined ? null : toDuration(leaseMs),
+    openTime: toTimestamp(record.openTimeMs),
+    waitingPurges: Math.min(live?.waitingPurges ?? 0, UINT32_MAX),
+    takenUpStreams: live?.takenUpStreams ?? 0,
+    ...(live?.libraryLevel === undefined ? {} : { libraryLevel: live.libraryLevel }),
+  };
+}
+
+// --------------------------------------------------------------------------------------------- list
+
+export type SessionKey = Pick<SessionRecord, 'nodeId' | 'id'>;
+
+export interface ListSessionsCall {
+  /** Undefined: all nodes. */
+  readonly nodeId: string | undefined;
+  readonly waitingOnly: boolean;
+  readonly pageSize: number;
+  /** Continue after this session. */
+  readonly after: SessionKey | undefined;
+  readonly nextToken: (last: SessionKey, revision: Revision) => string;
+}
+
+const checkKey: KeyCheck = (after) => {
+  decodeKey(after);
+};
+
+export function fromListSessions(request: ListSessionsRequest__Output): ListSessionsCall {
+  const checks = new Checks();
+  const { nodeId, waitingOnly } = request;
+  if (nodeId !== '') checks.addAll(nodeIdViolations(nodeId));
+  const pageSize = pageSizeOf(request.pageSize, checks);
+  const bound = ['ListSessions', nodeId, waitingOnly];
+  const position = decodePageToken(request.pageToken, bound, checkKey, checks);
+  checks.throwIfAny();
+  return {
+    nodeId: unlessEmpty(nodeId),
+    waitingOnly,
+    pageSize,
+    after: position?.after === undefined ? undefined : decodeKey(position.after),
+    nextToken: (last, revision) => encodePageToken({ revision, stage: 0, after: encodeKey(last) }, bound),
+  };
+}
+
+function encodeKey({ nodeId, id }: SessionKey): Uint8Array {
+  return new BinaryWriter().varint(id).string(nodeId).finish();
+}
+
+function decodeKey(bytes: Uint8Array): SessionKey {
+  const reader = new BinaryReader(bytes);
+  const key = { id: reader.varint(), nodeId: reader.string() };
+  reader.end();
+  return key;
+}

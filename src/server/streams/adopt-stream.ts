@@ -1,0 +1,47 @@
+/**
+ * AdoptStream: asks the catalog whether it would accept the prefix, lists the prefix again, and then
+ * proposes. The catalog checks once more when the entry is applied, so changes in between are not missed.
+ */
+import { inspectForAdoption } from '../../audit/adoption.js';
+import type { Totals } from '../../audit/findings.js';
+import type { AdoptStreamRequest__Output } from '../../generated/sexton/v1/AdoptStreamRequest.js';
+import type { AdoptStreamResponse } from '../../generated/sexton/v1/AdoptStreamResponse.js';
+import type { StreamsApi } from '../../node/api/streams-api.js';
+import type { AuditRunner } from '../audit/audit-storage.js';
+import { fromAdoptStream, toAdoptAnswer } from '../audit/messages.js';
+import type { CallScope } from '../grpc/call-scope.js';
+import { write } from '../grpc/write.js';
+
+const NOTHING: Totals = {
+  objects: 0,
+  bytes: 0,
+  oldestWriteMs: undefined,
+  newestWriteMs: undefined,
+  newestMadeMs: 0,
+  sampleKeys: [],
+  writerNodeIds: [],
+};
+
+export async function adoptStream(
+  streams: StreamsApi,
+  audits: AuditRunner,
+  request: AdoptStreamRequest__Output,
+  call: CallScope,
+): Promise<AdoptStreamResponse> {
+  const adopt = fromAdoptStream(request, audits.defaultGracePeriodMs);
+  const { command, minimumAgeMs, force } = adopt;
+  const { prefix, state } = command;
+  return audits.limited('adoptions', async () => {
+    const { owner } = await streams.lookUpPrefix(prefix, call);
+    const isRepetition = owner?.tenant === command.tenant && owner.name === command.name;
+    if (!adopt.validateOnly && isRepetition && owner.state !== 'PURGED') {
+      // Already adopted, perhaps by this very request. The request id decides, so there is nothing to list.
+      return toAdoptAnswer(await write(streams, adopt, call), true, NOTHING);
+    }
+    await streams.validate(command, call);
+    const inspection = { prefix, as: state, minimumAgeMs, force };
+    const totals = await inspectForAdoption(audits.deps, inspection, call.signal);
+    const stream = await write(streams, adopt, call);
+    return toAdoptAnswer(stream, !adopt.validateOnly, totals);
+  });
+}

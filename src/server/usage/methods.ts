@@ -1,0 +1,125 @@
+/**
+ * ListUsage and StartScan. The leader answers from the report of its last scan. A principal with limits gets totals and a history
+ * that are added up from its own streams.
+ */
+import type { UntypedServiceImplementation } from '@grpc/grpc-js';
+import type { Principal } from '../../access/roles.js';
+import { isInScope } from '../../catalog/scope.js';
+import type { CatalogSummary } from '../../catalog/types.js';
+import type { ListUsageRequest__Output } from '../../generated/sexton/v1/ListUsageRequest.js';
+import type { ListUsageResponse__Output } from '../../generated/sexton/v1/ListUsageResponse.js';
+import type { StartScanResponse } from '../../generated/sexton/v1/StartScanResponse.js';
+import type { ClusterApi } from '../../node/api/cluster-api.js';
+import { storageServiceDefinition } from '../../rpc/proto.js';
+import { type Amount, sumOf } from '../../scan/history.js';
+import type { ScannedStream, Scans } from '../../scan/report.js';
+import { invalidArgument, SextonError } from '../../shared/errors.js';
+import type { CallScope } from '../grpc/call-scope.js';
+import type { Calls } from '../grpc/calls.js';
+import type { LeaderRouter } from '../grpc/leader-router.js';
+import { fromListUsage, type ListUsageCall, toScanState, toStreamUsage, toUsageTotals } from './messages.js';
+import { viewsOf } from './report-views.js';
+
+/** Returns undefined while this node does not lead. */
+export type CurrentScans = () => Scans | undefined;
+
+export interface UsageDeps {
+  readonly cluster: ClusterApi;
+  readonly leader: LeaderRouter;
+  readonly scans?: CurrentScans | undefined;
+}
+
+export function usageMethods(deps: UsageDeps, calls: Calls): UntypedServiceImplementation {
+  const start = async (): Promise<StartScanResponse | undefined> => {
+    const number = deps.leader.isLeader ? await scansOf(deps)?.scanNow() : undefined;
+    return number === undefined ? undefined : { number };
+  };
+  return {
+    ListUsage: calls.unary<ListUsageRequest__Output, ListUsageResponse__Output>(
+      'StorageService/ListUsage',
+      (request, call) => askUsage(deps, request, call),
+    ),
+    StartScan: calls.unary<object, StartScanResponse>('StorageService/StartScan', (request, call) =>
+      deps.leader.call(
+        { definition: storageServiceDefinition.StartScan, readOnly: false },
+        request,
+        call,
+        start,
+      ),
+    ),
+  };
+}
+
+/** ListUsage on any node. */
+export function askUsage(
+  deps: UsageDeps,
+  request: ListUsageRequest__Output,
+  call: CallScope,
+): Promise<ListUsageResponse__Output> {
+  const list = fromListUsage(request);
+  const method = { definition: storageServiceDefinition.ListUsage, readOnly: true };
+  return deps.leader.call(method, request, call, () => listUsage(deps, list, call.principal));
+}
+
+/** Undefined when this node does not lead. */
+export async function listUsage(
+  deps: Omit<UsageDeps, 'leader'>,
+  list: ListUsageCall,
+  principal: Principal,
+): Promise<ListUsageResponse__Output | undefined> {
+  const view = await deps.cluster.leaderView();
+  const scans = view && scansOf(deps);
+  if (view === undefined || scans === undefined) return undefined;
+  const report = scans.report();
+  const state = toScanState(scans.status(), report, principal.streams !== undefined);
+  if (report === undefined) return { scans: state, totals: null, streams: [], nextPageToken: '' };
+
+  const { tenant, position, pageSize } = list;
+  const limits = tenant === undefined ? principal.streams : { ...principal.streams, tenants: [tenant] };
+  const isVisible = (stream: ScannedStream): boolean => isInScope(limits, stream);
+  const views = viewsOf(report);
+  const listed = views.sorted(list.order).filter((stream) => isVisible(stream) && list.matches(stream));
+  const afterAt = listed.findIndex(({ incarnation }) => incarnation === position?.incarnation);
+  if (position !== undefined && (position.scanNumber !== report.number || afterAt < 0))
+    throw invalidArgument('page_token', 'belongs to an earlier scan; start again without it');
+  const rest = listed.slice(afterAt + 1).filter((stream) => scans.stateOf(stream) !== 'PURGED');
+  const last = rest.length > pageSize ? rest[pageSize - 1] : undefined;
+  return {
+    scans: state,
+    totals:
+      position === undefined
+        ? toUsageTotals(
+            views.within(limits),
+            scans.waitingPurges(limits && isVisible),
+            limits === undefined ? freedBy(view.summary) : undefined,
+            {
+              acknowledgedStreams: report.streams.filter((one) => hasAcknowledged(one) && isVisible(one))
+                .length,
+              oversizedStreams: report.streams.filter((one) => isOversized(one) && isVisible(one)).length,
+            },
+          )
+        : null,
+    streams: rest.slice(0, pageSize).map((stream) => toStreamUsage(stream, scans.stateOf(stream), list)),
+    nextPageToken: last ? list.nextToken({ scanNumber: report.number, incarnation: last.incarnation }) : '',
+  };
+}
+
+function hasAcknowledged({ findings }: ScannedStream): boolean {
+  return findings.some(({ isAcknowledged }) => isAcknowledged);
+}
+
+function isOversized({ findings }: ScannedStream): boolean {
+  return findings.some(({ kind }) => kind === 'OVERSIZED_METADATA');
+}
+
+function scansOf({ scans }: Pick<UsageDeps, 'scans'>): Scans | undefined {
+  if (scans === undefined) throw new SextonError('UNIMPLEMENTED', 'this server does not scan a bucket');
+  return scans();
+}
+
+function freedBy(summary: CatalogSummary): Amount {
+  return sumOf([
+    { objects: summary.objectsDeletedTotal, bytes: summary.bytesDeletedTotal },
+    { objects: summary.objectsSweptTotal, bytes: summary.bytesSweptTotal },
+  ]);
+}
