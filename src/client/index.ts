@@ -47,7 +47,7 @@ export type {
   SessionLeaseOptions,
   TakenUp,
 } from './ingest/session-lease.js';
-export type { BackupOptions } from './streams/backup.js';
+export type { BackupOptions } from './cluster/backup.js';
 export type { FollowOptions, StreamChange, StreamView, StreamViewState } from './streams/stream-view.js';
 export type { WatchOptions } from './streams/watch.js';
 export type { Timed } from './timed.js';
@@ -61,7 +61,7 @@ export type {
   TransportFailure,
   TrySettings,
 } from './transport/transport.js';
-export type * from './streams/audit-types.js';
+export type * from './audit/types.js';
 export type * from './types.js';
 export * from '../shared/enum-names.js';
 export type { CertificatePaths } from '../rpc/certificate-files.js';

@@ -1,33 +1,20 @@
 /** The client: each method checks its input and converts the answer; the folders beside this file do the work. */
-import { adoptStream, auditStorage } from './streams/audit.js';
-import type {
-  AdoptAnswer,
-  AdoptStreamInput,
-  AuditInput,
-  AuditItem,
-  AuditOptions,
-} from './streams/audit-types.js';
-import { backup, type BackupOptions } from './streams/backup.js';
+import type { BackupResponse__Output } from '../generated/sexton/v1/BackupResponse.js';
+import type { CloseSessionRequest } from '../generated/sexton/v1/CloseSessionRequest.js';
+import type { OpenSessionRequest } from '../generated/sexton/v1/OpenSessionRequest.js';
+import type { PausePurgesResponse__Output } from '../generated/sexton/v1/PausePurgesResponse.js';
+import { SextonError } from '../shared/errors.js';
+import { randomBelow } from '../shared/random.js';
+import { adoptStream, auditStorage } from './audit/audit.js';
+import type { AdoptAnswer, AdoptStreamInput, AuditInput, AuditItem, AuditOptions } from './audit/types.js';
 import type { CallOptions } from './calls/call-runner.js';
-import { timeMs, toPurge, toPurgeSummary, toStoreLoad, toStream } from './convert/streams.js';
-import { toLeaderStatus, toMember, toNodeStatus } from './convert/cluster.js';
-import { openCredentials } from './transport/credentials.js';
-import { GrpcTransport } from './transport/grpc-transport.js';
-import { GuardCalls } from './guard-calls.js';
-import { openIngestSession } from './ingest/open.js';
-import type { IngestSessionOptions } from './ingest/options.js';
-import type { IngestSession } from './ingest/ingest-session.js';
-import type { UnseenStreams } from './ingest/unseen-streams.js';
 import { LeaderRouting } from './calls/leader-routing.js';
 import { Lifetime } from './calls/lifetime.js';
-import {
-  mutateStreams,
-  type MutateOptions,
-  type Mutation,
-  type MutationResult,
-} from './streams/mutations.js';
-import { resolveOptions, type ResolvedOptions, type SextonClientOptions } from './options.js';
+import type { CreateOptions, ReadOptions, ValidatedWriteOptions, WriteOptions } from './calls/options.js';
 import { pagesOf } from './calls/paging.js';
+import { COOLDOWN, present, routeOf, UnaryCaller } from './calls/unary-caller.js';
+import { backup, type BackupOptions } from './cluster/backup.js';
+import { toLeaderStatus, toMember, toNodeStatus } from './convert/cluster.js';
 import {
   createRequest,
   deleteRequest,
@@ -44,16 +31,27 @@ import {
   type StreamName,
   type StreamSelector,
 } from './convert/requests.js';
+import { timeMs, toPurge, toPurgeSummary, toStoreLoad, toStream } from './convert/streams.js';
+import { GuardCalls } from './guard-calls.js';
+import type { IngestSession } from './ingest/ingest-session.js';
+import { openIngestSession } from './ingest/open.js';
+import type { IngestSessionOptions } from './ingest/options.js';
 import { SessionCalls, type SessionCallsDeps } from './ingest/session-calls.js';
-import type { CloseSessionRequest } from '../generated/sexton/v1/CloseSessionRequest.js';
-import type { BackupResponse__Output } from '../generated/sexton/v1/BackupResponse.js';
-import type { PausePurgesResponse__Output } from '../generated/sexton/v1/PausePurgesResponse.js';
-import type { OpenSessionRequest } from '../generated/sexton/v1/OpenSessionRequest.js';
-import { SextonError } from '../shared/errors.js';
-import { randomBelow } from '../shared/random.js';
+import type { UnseenStreams } from './ingest/unseen-streams.js';
+import { resolveOptions, type ResolvedOptions, type SextonClientOptions } from './options.js';
 import { StorageCalls } from './storage-calls.js';
-import type { ClientTransport } from './transport/transport.js';
+import {
+  mutateStreams,
+  type MutateOptions,
+  type Mutation,
+  type MutationResult,
+} from './streams/mutations.js';
+import { openStreamView, type FollowOptions, type StreamView } from './streams/stream-view.js';
+import { watchStreams, type WatchOptions } from './streams/watch.js';
 import type { Timed } from './timed.js';
+import { openCredentials } from './transport/credentials.js';
+import { GrpcTransport } from './transport/grpc-transport.js';
+import type { ClientTransport } from './transport/transport.js';
 import type {
   AddMemberAnswer,
   AddMemberInput,
@@ -71,10 +69,6 @@ import type {
   TransferAnswer,
   WatchItem,
 } from './types.js';
-import type { CreateOptions, ReadOptions, ValidatedWriteOptions, WriteOptions } from './calls/options.js';
-import { COOLDOWN, present, routeOf, UnaryCaller } from './calls/unary-caller.js';
-import { openStreamView, type FollowOptions, type StreamView } from './streams/stream-view.js';
-import { watchStreams, type WatchOptions } from './streams/watch.js';
 
 /**
  * The client of a Sexton cluster, for ingest nodes, tools and the command line. A process needs one client for its

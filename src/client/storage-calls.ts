@@ -9,7 +9,7 @@ import { pageRequest, type StreamName, TEN_YEARS_MS } from './convert/requests.j
 import { wireDuration } from './convert/streams.js';
 import { toUsagePage } from './convert/usage.js';
 import { within } from './options.js';
-import { fromOneNode } from './streams/from-one-node.js';
+import { fromOneNode } from './streaming/from-one-node.js';
 import type { CheckItem, RepairAnswer, StreamCheck, StreamUsage, UsagePage } from './types.js';
 
 /** Which streams to check, and how. */

@@ -4,7 +4,7 @@
  * they can request another listing.
  */
 import type { SextonClient, Timed, WatchItem, WatchOptions } from '../client/index.js';
-import { followStreams } from '../client/streams/follow.js';
+import { followStreams } from '../client/streaming/follow.js';
 import type { BackoffOptions } from '../shared/backoff.js';
 import type { Clock } from '../shared/clock.js';
 import type { SextonError } from '../shared/errors.js';

@@ -10,24 +10,37 @@
  * and refuses new ones. To continue, open another session, which starts with a new view and a new ledger. The cluster
  * waits for uploads that the old session left with the store: one upload deadline from the expiry.
  */
-import type { Clock, Timer } from '../../shared/clock.js';
-import { deferred, type Deferred } from '../../shared/deferred.js';
-import { SextonError } from '../../shared/errors.js';
-import type { Logger } from '../../shared/logger.js';
-import type { Random } from '../../shared/random.js';
 import type { CloseSessionRequest } from '../../generated/sexton/v1/CloseSessionRequest.js';
 import type { KeepAliveRequest } from '../../generated/sexton/v1/KeepAliveRequest.js';
 import type { KeepAliveResponse__Output } from '../../generated/sexton/v1/KeepAliveResponse.js';
 import type { Session__Output } from '../../generated/sexton/v1/Session.js';
+import { onAbort } from '../../shared/abort.js';
+import type { Clock, Timer } from '../../shared/clock.js';
+import { Condition } from '../../shared/condition.js';
+import { deferred, type Deferred } from '../../shared/deferred.js';
+import { SextonError } from '../../shared/errors.js';
+import type { Logger } from '../../shared/logger.js';
+import type { Random } from '../../shared/random.js';
+import type { CallOptions } from '../calls/call-runner.js';
+import type { LeaderRouting } from '../calls/leader-routing.js';
+import type { Lifetime, Scope } from '../calls/lifetime.js';
+import type { RetryLimits } from '../calls/retry.js';
+import type { StreamName } from '../convert/requests.js';
 import { durationMs } from '../convert/streams.js';
+import { within } from '../options.js';
+import { followStreams } from '../streaming/follow.js';
+import { FirstWatch } from '../streams/first-watch.js';
+import type { WatchOptions } from '../streams/watch.js';
+import type { ClientTransport } from '../transport/transport.js';
+import type { Stream, WatchItem } from '../types.js';
 import { LeaseKeeper } from './keeper.js';
 import { IngestLedger, type LedgerUpload, type Tombstone } from './ledger.js';
-import {
-  type GuardOptions,
-  type IngestSessionEnd,
-  type IngestSessionStatus,
-  type ResolvedIngestOptions,
-  type UploadTarget,
+import type {
+  GuardOptions,
+  IngestSessionEnd,
+  IngestSessionStatus,
+  ResolvedIngestOptions,
+  UploadTarget,
 } from './options.js';
 import {
   notActiveError,
@@ -42,20 +55,7 @@ import {
   type RefusingSession,
 } from './refusals.js';
 import { UnseenStreams } from './unseen-streams.js';
-import type { CallOptions } from '../calls/call-runner.js';
 import { RunningUpload, type Upload } from './upload.js';
-import type { LeaderRouting } from '../calls/leader-routing.js';
-import type { Lifetime, Scope } from '../calls/lifetime.js';
-import { within } from '../options.js';
-import type { StreamName } from '../convert/requests.js';
-import type { RetryLimits } from '../calls/retry.js';
-import type { ClientTransport } from '../transport/transport.js';
-import type { Stream, WatchItem } from '../types.js';
-import { FirstWatch } from '../streams/first-watch.js';
-import { followStreams } from '../streams/follow.js';
-import type { WatchOptions } from '../streams/watch.js';
-import { Condition } from '../../shared/condition.js';
-import { onAbort } from '../../shared/abort.js';
 
 export interface IngestSessionDeps {
   readonly transport: ClientTransport;

@@ -9,15 +9,15 @@ import { onAbort } from '../../shared/abort.js';
 import { sleep, type Clock } from '../../shared/clock.js';
 import { Condition } from '../../shared/condition.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 import type { Lifetime, Scope } from '../calls/lifetime.js';
+import type { RetryLimits } from '../calls/retry.js';
 import type { StreamSelector } from '../convert/requests.js';
 import { within } from '../options.js';
+import { followStreams, type FollowDeps } from '../streaming/follow.js';
 import type { Timed } from '../timed.js';
 import type { Stream, StreamState, WatchItem } from '../types.js';
-import type { RetryLimits } from '../calls/retry.js';
-import { HOUR_MS } from '../../shared/time-units.js';
 import { FirstWatch } from './first-watch.js';
-import { followStreams, type FollowDeps } from './follow.js';
 import { KnownStreams } from './known-streams.js';
 import type { WatchOptions } from './watch.js';
 

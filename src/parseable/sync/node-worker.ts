@@ -12,9 +12,9 @@ import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
+import { WakeUp } from '../../shared/wake-up.js';
+import type { Tombstone } from '../catalog-step.js';
 import { isTestedVersion, versionWarning } from '../node-answers.js';
-import type { Report } from '../session-keeper.js';
-import { ForgetPlan, type ForgetRequest, type Requirement } from './forget-plan.js';
 import {
   DeleteUnfinished,
   NodeProblem,
@@ -23,10 +23,10 @@ import {
   type NodeState,
   type ParseableNode,
 } from '../parseable-node.js';
-import type { Permission } from './request-check.js';
+import type { Report } from '../session-keeper.js';
+import type { Permission } from './forget-permission.js';
+import { ForgetPlan, type ForgetRequest, type Requirement } from './forget-plan.js';
 import type { NodeStatus } from './status.js';
-import type { Tombstone } from '../catalog-step.js';
-import { WakeUp } from '../../shared/wake-up.js';
 
 /** How long an identification is valid. */
 const IDENTITY_MS = 30_000;

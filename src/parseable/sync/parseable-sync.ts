@@ -8,17 +8,21 @@
  */
 import { setMaxListeners } from 'node:events';
 import type { SextonClient, Timed, WatchItem } from '../../client/index.js';
+import { onAbort } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
-import { RequestCheck } from './request-check.js';
-import type { ComparisonClient } from '../compare/stream-actions.js';
-import { CatalogComparison } from '../compare/catalog-comparison.js';
 import { BACKOFF, CatalogFollower } from '../catalog-follower.js';
-import { Discovery } from './discovery.js';
-import type { Requirement } from './forget-plan.js';
+import { stepOf, type CatalogStep } from '../catalog-step.js';
+import { CatalogComparison } from '../compare/catalog-comparison.js';
+import type { ComparisonClient } from '../compare/stream-actions.js';
 import type { HttpPort } from '../http-call.js';
+import { ParseableNode, type NodeKind } from '../parseable-node.js';
+import { SessionKeeper, type SessionPort } from '../session-keeper.js';
+import { Discovery } from './discovery.js';
+import { RequestCheck } from './forget-permission.js';
+import type { Requirement } from './forget-plan.js';
 import { NodeWorker } from './node-worker.js';
 import {
   checkedSettings,
@@ -27,13 +31,9 @@ import {
   TOMBSTONES_MAX,
   type ParseableSyncSettings,
 } from './options.js';
-import { ParseableNode, type NodeKind } from '../parseable-node.js';
 import { queryWindowEndMs } from './query-window.js';
 import { ReceiptAmender, type AmenderClient } from './receipt-amender.js';
-import { SessionKeeper, type SessionPort } from '../session-keeper.js';
 import type { NodeStatus, SyncStatus } from './status.js';
-import { stepOf, type CatalogStep } from '../catalog-step.js';
-import { onAbort } from '../../shared/abort.js';
 
 export interface ParseableSyncDeps {
   readonly client: Pick<SextonClient, 'watchStreams' | 'listPurgesPage'> & ComparisonClient & AmenderClient;

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.js';
 
-const CHECK = 'src/parseable/sync/request-check.ts';
+const CHECK = 'src/parseable/sync/forget-permission.ts';
 
 /** Bugs that harm an unpatched Parseable. */
 export const PARSEABLE_MUTANTS: readonly Mutant[] = [

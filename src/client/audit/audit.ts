@@ -9,17 +9,9 @@ import type { AuditFinding__Output } from '../../generated/sexton/v1/AuditFindin
 import type { AuditStorageResponse__Output } from '../../generated/sexton/v1/AuditStorageResponse.js';
 import { backoffMs } from '../../shared/backoff.js';
 import { delay } from '../../shared/clock.js';
-import { SextonError } from '../../shared/errors.js';
 import { AUDIT_FINDING_KINDS } from '../../shared/enum-names.js';
+import { SextonError } from '../../shared/errors.js';
 import { HOUR_MS } from '../../shared/time-units.js';
-import type {
-  AdoptAnswer,
-  AdoptStreamInput,
-  AuditFinding,
-  AuditInput,
-  AuditItem,
-  AuditOptions,
-} from './audit-types.js';
 import {
   CallRunner,
   failureOf,
@@ -27,12 +19,20 @@ import {
   type CallOptions,
   type CallRunnerDeps,
 } from '../calls/call-runner.js';
-import { enumName, timeMs, toStream, wireDuration } from '../convert/streams.js';
 import type { Scope } from '../calls/lifetime.js';
-import type { Received } from '../transport/received.js';
-import { nodeMessages } from '../transport/node-messages.js';
+import { enumName, timeMs, toStream, wireDuration } from '../convert/streams.js';
 import { within } from '../options.js';
+import { nodeMessages } from '../transport/node-messages.js';
+import type { Received } from '../transport/received.js';
 import { TransportError, type ClientTransport } from '../transport/transport.js';
+import type {
+  AdoptAnswer,
+  AdoptStreamInput,
+  AuditFinding,
+  AuditInput,
+  AuditItem,
+  AuditOptions,
+} from './types.js';
 
 export type AuditDeps = CallRunnerDeps & { readonly transport: ClientTransport };
 

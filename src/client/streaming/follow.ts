@@ -9,9 +9,9 @@ import { errorText } from '../../shared/error-text.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
+import type { WatchOptions } from '../streams/watch.js';
 import type { Timed } from '../timed.js';
 import type { WatchItem } from '../types.js';
-import type { WatchOptions } from './watch.js';
 
 export interface FollowDeps {
   readonly clock: Clock;

@@ -1,8 +1,8 @@
 /** A backup, as a stream from one node: another node would send a different state. */
 import type { BackupResponse__Output } from '../../generated/sexton/v1/BackupResponse.js';
 import type { CallRunnerDeps } from '../calls/call-runner.js';
+import { fromOneNode } from '../streaming/from-one-node.js';
 import type { ClientTransport } from '../transport/transport.js';
-import { fromOneNode } from './from-one-node.js';
 
 /** Which state to back up. */
 export interface BackupOptions {
