@@ -83,6 +83,7 @@ export const LAYERS = {
   rpc: { values: ['shared', 'generated'], types: [], packages: GRPC, builtins: true },
   // Who may do what. It knows neither gRPC nor HTTP.
   access: { values: ['shared'], types: [], packages: ['jose'], builtins: true },
+  metrics: { values: [], types: [], packages: ['prom-client'], builtins: false },
   transport: {
     values: ['shared', 'raft', 'catalog', 'rpc', 'generated'],
     types: ['storage/node-storage'],
@@ -113,6 +114,7 @@ export const LAYERS = {
       'bucket-layout',
       'backup',
       'access',
+      'metrics',
     ],
     types: [],
     packages: [
@@ -168,7 +170,7 @@ export const LAYERS = {
   },
   // A program of its own that happens to ship with the command line: what it knows of Sexton is the client.
   parseable: {
-    values: ['client', 'shared', 'bucket-layout'],
+    values: ['client', 'shared', 'bucket-layout', 'metrics'],
     types: [],
     packages: ['httpxy', 'prom-client'],
     builtins: true,
