@@ -13,8 +13,8 @@ export type {
   HoldInput,
   ListReceiptsInput,
   PolicyOptions,
-} from './guard-calls.js';
-export type { CheckInput, ListUsageInput, RepairInput, StorageCalls } from './storage-calls.js';
+} from './guards/guard-calls.js';
+export type { CheckInput, ListUsageInput, RepairInput, StorageCalls } from './storage/storage-calls.js';
 export type { CallOptions } from './calls/call-runner.js';
 export { parseEndpoints } from './options.js';
 export type { SextonClientOptions } from './options.js';

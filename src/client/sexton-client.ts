@@ -32,14 +32,14 @@ import {
   type StreamSelector,
 } from './convert/requests.js';
 import { timeMs, toPurge, toPurgeSummary, toStoreLoad, toStream } from './convert/streams.js';
-import { GuardCalls } from './guard-calls.js';
+import { GuardCalls } from './guards/guard-calls.js';
 import type { IngestSession } from './ingest/ingest-session.js';
 import { openIngestSession } from './ingest/open.js';
 import type { IngestSessionOptions } from './ingest/options.js';
 import { SessionCalls, type SessionCallsDeps } from './ingest/session-calls.js';
 import type { UnseenStreams } from './ingest/unseen-streams.js';
 import { resolveOptions, type ResolvedOptions, type SextonClientOptions } from './options.js';
-import { StorageCalls } from './storage-calls.js';
+import { StorageCalls } from './storage/storage-calls.js';
 import {
   mutateStreams,
   type MutateOptions,

@@ -7,6 +7,7 @@ import type { AdoptStreamRequest } from '../../generated/sexton/v1/AdoptStreamRe
 import type { AdoptStreamResponse__Output } from '../../generated/sexton/v1/AdoptStreamResponse.js';
 import type { AuditFinding__Output } from '../../generated/sexton/v1/AuditFinding.js';
 import type { AuditStorageResponse__Output } from '../../generated/sexton/v1/AuditStorageResponse.js';
+import type { Received } from '../../rpc/received.js';
 import { backoffMs } from '../../shared/backoff.js';
 import { delay } from '../../shared/clock.js';
 import { AUDIT_FINDING_KINDS } from '../../shared/enum-names.js';
@@ -23,7 +24,6 @@ import type { Scope } from '../calls/lifetime.js';
 import { enumName, timeMs, toStream, wireDuration } from '../convert/streams.js';
 import { within } from '../options.js';
 import { nodeMessages } from '../transport/node-messages.js';
-import type { Received } from '../transport/received.js';
 import { TransportError, type ClientTransport } from '../transport/transport.js';
 import type {
   AdoptAnswer,

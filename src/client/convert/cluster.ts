@@ -8,18 +8,8 @@ import type { Member__Output } from '../../generated/sexton/v1/Member.js';
 import type { MemberLink__Output } from '../../generated/sexton/v1/MemberLink.js';
 import type { MemberProgress__Output } from '../../generated/sexton/v1/MemberProgress.js';
 import type { ObjectStoreStatus__Output } from '../../generated/sexton/v1/ObjectStoreStatus.js';
-import {
-  durationMs,
-  enumName,
-  hex,
-  streamState,
-  timeMs,
-  toPurgeSummary,
-  toStoreLoad,
-  toStream,
-} from './streams.js';
+import type { Received } from '../../rpc/received.js';
 import { LINK_STATES, MEMBER_ROLES, NODE_ROLES, REPLICATION_STATES } from '../../shared/enum-names.js';
-import type { Received } from '../transport/received.js';
 import type {
   Alarm,
   ClockMeasurement,
@@ -30,6 +20,16 @@ import type {
   NodeStatus,
   ObjectStoreStatus,
 } from '../types.js';
+import {
+  durationMs,
+  enumName,
+  hex,
+  streamState,
+  timeMs,
+  toPurgeSummary,
+  toStoreLoad,
+  toStream,
+} from './streams.js';
 
 export function toMember(wire: Member__Output | null | undefined): Member {
   return {

@@ -12,6 +12,7 @@ import type { PurgeSummary__Output } from '../../generated/sexton/v1/PurgeSummar
 import type { StoreLoad__Output } from '../../generated/sexton/v1/StoreLoad.js';
 import type { Stream__Output } from '../../generated/sexton/v1/Stream.js';
 import type { StreamEvent__Output } from '../../generated/sexton/v1/StreamEvent.js';
+import type { Received } from '../../rpc/received.js';
 import {
   BLOCKED_REASONS,
   DRAIN_WAITS,
@@ -22,7 +23,6 @@ import {
   STREAM_EVENT_TYPES,
   STREAM_STATES,
 } from '../../shared/enum-names.js';
-import type { Received } from '../transport/received.js';
 import type {
   Approval,
   Purge,

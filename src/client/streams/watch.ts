@@ -11,22 +11,22 @@
  * - A node that sends nothing for three progress intervals is given up, even if its connection is open.
  * - A node that no longer keeps up with the cluster ends the watch itself, with NO_LEADER.
  */
+import type { WatchStreamsResponse__Output } from '../../generated/sexton/v1/WatchStreamsResponse.js';
+import type { Received } from '../../rpc/received.js';
 import { backoffMs } from '../../shared/backoff.js';
 import { delay, type Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
-import type { WatchStreamsResponse__Output } from '../../generated/sexton/v1/WatchStreamsResponse.js';
 import { failureOf, learnFrom } from '../calls/call-runner.js';
-import { timeMs, toEvent, wireDuration } from '../convert/streams.js';
 import type { LeaderRouting } from '../calls/leader-routing.js';
 import type { Lifetime, Scope } from '../calls/lifetime.js';
-import { nodeMessages } from '../transport/node-messages.js';
-import type { Received } from '../transport/received.js';
-import { within } from '../options.js';
 import type { RetryLimits, TryFailure } from '../calls/retry.js';
-import { TransportError, type ClientTransport } from '../transport/transport.js';
+import { timeMs, toEvent, wireDuration } from '../convert/streams.js';
+import { within } from '../options.js';
 import type { Timed } from '../timed.js';
+import { nodeMessages } from '../transport/node-messages.js';
+import { TransportError, type ClientTransport } from '../transport/transport.js';
 import type { StreamPage, WatchItem } from '../types.js';
 
 /** Where a watch begins, what it yields, and what it does about lost events. */

@@ -78,8 +78,8 @@ import type { UndeleteStreamRequest } from '../../generated/sexton/v1/UndeleteSt
 import type { UndeleteStreamResponse__Output } from '../../generated/sexton/v1/UndeleteStreamResponse.js';
 import type { WatchStreamsRequest } from '../../generated/sexton/v1/WatchStreamsRequest.js';
 import type { WatchStreamsResponse__Output } from '../../generated/sexton/v1/WatchStreamsResponse.js';
+import type { Received } from '../../rpc/received.js';
 import type { SextonError } from '../../shared/errors.js';
-import type { Received } from './received.js';
 
 /** Every call with one request and one answer, by its name in the service definition. */
 export interface UnaryCalls {

@@ -1,16 +1,16 @@
 /** `SextonClient.storage`: checks, repairs and storage use. `sexton-client.ts` lists the errors of every method. */
-import type { USAGE_ORDERS } from '../shared/enum-names.js';
-import { SextonError } from '../shared/errors.js';
-import type { CallOptions } from './calls/call-runner.js';
-import { pagesOf } from './calls/paging.js';
-import { UnaryCaller, type UnaryCallerDeps } from './calls/unary-caller.js';
-import { toCheckItem, toRepairAnswer } from './convert/checks.js';
-import { pageRequest, type StreamName, TEN_YEARS_MS } from './convert/requests.js';
-import { wireDuration } from './convert/streams.js';
-import { toUsagePage } from './convert/usage.js';
-import { within } from './options.js';
-import { fromOneNode } from './streaming/from-one-node.js';
-import type { CheckItem, RepairAnswer, StreamCheck, StreamUsage, UsagePage } from './types.js';
+import type { USAGE_ORDERS } from '../../shared/enum-names.js';
+import { SextonError } from '../../shared/errors.js';
+import type { CallOptions } from '../calls/call-runner.js';
+import { pagesOf } from '../calls/paging.js';
+import { UnaryCaller, type UnaryCallerDeps } from '../calls/unary-caller.js';
+import { toCheckItem, toRepairAnswer } from '../convert/checks.js';
+import { pageRequest, type StreamName, TEN_YEARS_MS } from '../convert/requests.js';
+import { wireDuration } from '../convert/streams.js';
+import { toUsagePage } from '../convert/usage.js';
+import { within } from '../options.js';
+import { fromOneNode } from '../streaming/from-one-node.js';
+import type { CheckItem, RepairAnswer, StreamCheck, StreamUsage, UsagePage } from '../types.js';
 
 /** Which streams to check, and how. */
 export interface CheckInput {

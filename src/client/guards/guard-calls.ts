@@ -1,16 +1,16 @@
 /** `SextonClient.guards`: holds, the policy, approvals and receipts. `sexton-client.ts` lists the errors of every method. */
-import type { ReadOptions, ValidatedWriteOptions, WriteOptions } from './calls/options.js';
-import { pagesOf } from './calls/paging.js';
-import { present, routeOf, type UnaryCaller } from './calls/unary-caller.js';
-import { toPolicy, toReceipt, wirePolicy } from './convert/guards.js';
+import type { ReadOptions, ValidatedWriteOptions, WriteOptions } from '../calls/options.js';
+import { pagesOf } from '../calls/paging.js';
+import { present, routeOf, type UnaryCaller } from '../calls/unary-caller.js';
+import { toPolicy, toReceipt, wirePolicy } from '../convert/guards.js';
 import {
   optionalTimestamp,
   pageRequest,
   selector,
   WIRE_CONSISTENCY,
   type StreamSelector,
-} from './convert/requests.js';
-import { toStream } from './convert/streams.js';
+} from '../convert/requests.js';
+import { toStream } from '../convert/streams.js';
 import type {
   Policy,
   PolicyAnswer,
@@ -19,7 +19,7 @@ import type {
   ReceiptPage,
   Remainder,
   Stream,
-} from './types.js';
+} from '../types.js';
 
 /** The stream to hold, and why. */
 export interface HoldInput extends StreamSelector {
