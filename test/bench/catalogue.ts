@@ -9,6 +9,7 @@ import { idleBench } from './benches/idle.js';
 import { LEADER_LOSS_BENCHES } from './benches/leader-loss.js';
 import { largeBench, listBench, memoryBench, restartBench } from './benches/many-records.js';
 import { PURGE_BENCHES } from './benches/purges.js';
+import { regressionBench } from './benches/regression.js';
 import { sessionsBench } from './benches/sessions.js';
 import { watchesBench } from './benches/watches.js';
 import type { Bench } from './suite/bench.js';
@@ -19,6 +20,7 @@ export const BENCHES: readonly Bench[] = [
   writeBench({ inFlight: 256 }),
   readBench(64),
   readBench(256),
+  regressionBench,
   bulkBench,
   ...LEADER_LOSS_BENCHES,
   listBench('list', 1),

@@ -43,12 +43,13 @@ async function settingsFor(options: BenchOptions): Promise<RunSettings> {
   const etcd = await findEtcd(options.etcd);
   if (etcd === undefined)
     console.error(`NO ETCD: only Sexton is measured. To compare, ${HOW_TO_GET_ETCD}.\n`);
-  const { rounds, seconds, scale } = options;
+  const { rounds, seconds, scale, against } = options;
   return {
     rounds,
     seconds,
     scaled: (count) => Math.max(1, Math.round(count * scale)),
     etcd,
+    against,
     unfinished,
     // Progress does not belong to the results: `npm run bench > FILE` keeps only these.
     say: (text) => console.error(`[${(performance.now() / 1_000).toFixed(0).padStart(4)} s] ${text}`),

@@ -21,6 +21,7 @@ export interface BenchOptions {
   readonly json: string | undefined;
   readonly svg: string | undefined;
   readonly etcd: string | undefined;
+  readonly against: string | undefined;
 }
 
 export const DEFAULT_SECONDS = 5;
@@ -31,13 +32,14 @@ export const USAGE = `Usage: npm run bench -- NAME... [options]         measure,
        npm run bench -- --list                    show all names
 
 Options:
-  --rounds N      how often each side is measured, in turns (1 to 1,000; default: see --list)
-  --seconds N     how long one measurement under load takes (0.5 to 3,600; default ${DEFAULT_SECONDS})
-  --scale X       multiplies the numbers of streams and objects (0.001 to 100; default 1)
-  --json FILE     write all figures of all rounds to FILE
-  --svg FILE      write the chart to FILE (default: bench-NAME.svg); for one chart
-  --etcd PATH     the etcd program to compare with (default: 'etcd' on PATH)
-  --help          show this text`;
+  --rounds N        how often each side is measured, in turns (1 to 1,000; default: see --list)
+  --seconds N       how long one measurement under load takes (0.5 to 3,600; default ${DEFAULT_SECONDS})
+  --scale X         multiplies the numbers of streams and objects (0.001 to 100; default 1)
+  --json FILE       write all figures of all rounds to FILE
+  --svg FILE        write the chart to FILE (default: bench-NAME.svg); for one chart
+  --etcd PATH       the etcd program to compare with (default: 'etcd' on PATH)
+  --against COMMIT  the commit that 'regression' compares with (default: the last release)
+  --help            show this text`;
 
 /** Throws an Error that names what is wrong and what is possible. */
 export function parseOptions(args: readonly string[], names: Names): BenchOptions {
@@ -53,6 +55,7 @@ export function parseOptions(args: readonly string[], names: Names): BenchOption
       json: { type: 'string' },
       svg: { type: 'string' },
       etcd: { type: 'string' },
+      against: { type: 'string' },
     },
   });
   const action = values.help
@@ -73,6 +76,7 @@ export function parseOptions(args: readonly string[], names: Names): BenchOption
     json: file('--json', values.json),
     svg: file('--svg', values.svg),
     etcd: file('--etcd', values.etcd),
+    against: values.against,
   };
 }
 

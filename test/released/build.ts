@@ -9,7 +9,7 @@ import type { Release } from './releases.js';
 export const REPOSITORY = fileURLToPath(new URL('../..', import.meta.url));
 
 /** False in a source archive and in a shallow clone. */
-export function isInHistory({ commit }: Release): boolean {
+export function isInHistory({ commit }: Pick<Release, 'commit'>): boolean {
   const { status } = spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], {
     cwd: REPOSITORY,
     stdio: 'ignore',
@@ -23,17 +23,19 @@ export function isInHistory({ commit }: Release): boolean {
 }
 
 /** Builds it below `directory` with the dependencies and the compiler of this version. Returns the path of the checkout. */
-export async function buildRelease({ name, commit }: Release, directory: string): Promise<string> {
+export async function buildRelease(
+  { name, commit }: Pick<Release, 'name' | 'commit'>,
+  directory: string,
+): Promise<string> {
   const checkout = join(directory, name);
   const archive = `${checkout}.tar`;
   await mkdir(checkout);
-  const parts = ['src', 'proto', 'package.json', 'tsconfig.json'];
+  const parts = ['src', 'proto', 'deploy', 'package.json', 'tsconfig.json'];
   execFileSync('git', ['archive', '--output', archive, commit, ...parts], { cwd: REPOSITORY });
   execFileSync('tar', ['-xf', archive, '-C', checkout]);
   await symlink(join(REPOSITORY, 'node_modules'), join(checkout, 'node_modules'));
   await installDropped(checkout, directory);
-  const compiler = join(REPOSITORY, 'node_modules', '.bin', 'tsc');
-  execFileSync(compiler, ['-p', 'tsconfig.json'], { cwd: checkout, stdio: 'inherit' });
+  execFileSync('npm', ['run', 'build', '--silent'], { cwd: checkout, stdio: 'inherit' });
   return checkout;
 }
 

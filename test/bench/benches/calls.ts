@@ -73,18 +73,24 @@ export function readBench(inFlight: number): Bench {
     open: async (context) => {
       const load = await buildGoLoad(context);
       const servers = (await startSystems(context)).map((system) => serverOf(system));
-      const records = { prefix: READ_PREFIX, records: READ_RECORDS, 'value-bytes': VALUE_BYTES };
-      for (const { apis, endpoint } of servers) {
-        const [api = ''] = Object.keys(apis);
-        await load({ ...records, api, endpoint: await endpoint(), 'warm-up': '0s', duration: '2m' });
-      }
+      const records = await writeRecords(load, servers);
       const flags = { ...records, operation: 'read', 'in-flight': inFlight };
       return contestants(context, load, [...servers, await emptyServer(context)], () => flags);
     },
   };
 }
 
-function serverOf(system: System): Server {
+/** Writes the records that are read. Returns the flags that name them. */
+export async function writeRecords(load: GoLoad, servers: readonly Server[]): Promise<Flags> {
+  const records = { prefix: READ_PREFIX, records: READ_RECORDS, 'value-bytes': VALUE_BYTES };
+  for (const { apis, endpoint } of servers) {
+    const [api = ''] = Object.keys(apis);
+    await load({ ...records, api, endpoint: await endpoint(), 'warm-up': '0s', duration: '2m' });
+  }
+  return records;
+}
+
+export function serverOf(system: System): Server {
   return {
     name: system.name,
     apis:

@@ -32,6 +32,8 @@ export interface Context {
   readonly scaled: (count: number) => number;
   /** Undefined: etcd was not found. Benchmarks then measure only Sexton. */
   readonly etcd: EtcdProgram | undefined;
+  /** The commit of `--against`. */
+  readonly against: string | undefined;
   /** A new directory, which is deleted after the benchmark. */
   readonly directory: string;
   readonly cleanup: Cleanup;

@@ -16,17 +16,20 @@ export interface SextonOptions {
   readonly objectStore?: string;
   readonly serveArguments?: readonly string[];
   readonly env?: NodeJS.ProcessEnv;
+  /** Another commit, built. Default: this checkout. */
+  readonly build?: { readonly name: string; readonly program: string };
 }
 
 export class SextonSystem implements System {
-  readonly name = 'Sexton';
+  readonly name: string;
   readonly members: readonly Member[];
   /** For status calls and for preparations, not for measurements. */
   readonly client: SextonClient;
   readonly #cluster: LocalCluster;
   readonly #objectStore: string;
 
-  private constructor(cluster: LocalCluster, objectStore: string) {
+  private constructor(cluster: LocalCluster, objectStore: string, name: string) {
+    this.name = name;
     this.#objectStore = objectStore;
     this.#cluster = cluster;
     this.members = cluster.members.map((process) => new SextonMember(process));
@@ -35,7 +38,8 @@ export class SextonSystem implements System {
 
   /** Resolves when the cluster has a leader. Ends with the benchmark. */
   static async start(context: Context, options: SextonOptions = {}): Promise<SextonSystem> {
-    const directory = join(context.directory, 'sexton');
+    const { name, program } = options.build ?? { name: 'Sexton', program: PROGRAM };
+    const directory = join(context.directory, `cluster-${name}`);
     const objectStore = options.objectStore ?? `local:${join(directory, 'bucket')}`;
     const cluster = await LocalCluster.create({
       clusterId: 'bench',
@@ -44,10 +48,10 @@ export class SextonSystem implements System {
       basePort: 0,
       objectStore,
       serveArguments: ['--log-level=warn', ...(options.serveArguments ?? [])],
-      program: PROGRAM,
+      program,
       ...(options.env === undefined ? {} : { env: options.env }),
     });
-    const system = new SextonSystem(cluster, objectStore);
+    const system = new SextonSystem(cluster, objectStore, name);
     context.cleanup.add(async () => {
       system.client.close();
       await cluster.kill();
