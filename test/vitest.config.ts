@@ -10,19 +10,20 @@ import './support/suite/late-optimizer.js';
  * processes with real LevelDB directories, and needs `dist/`, which `npm test` builds first. `unit` is pure code and in-process
  * endpoints. `isolated` is the same for files that replace a module (`vi.mock`).
  *
- * All projects share the workers, and start in the order below. The two files of `sim` keep two workers busy. On a small
- * machine that leaves three workers for `integration`: nodes that share two cores with much else measure the machine, not the code.
- * Unit tests, which often wait for timers, get the other two when these become free.
+ * All projects share the workers, and start in the order below. There are more workers than a small machine has cores, because many
+ * tests wait for timers. With still more, nodes that share two cores would measure the machine, not the code.
  */
 
-const WORLDS = ['test/sim/mutants.test.ts', 'test/sim/simulator.test.ts'];
+const WORLDS = ['test/sim/simulator.test.ts'];
+/** It has a configuration of its own. */
+const HUNTS = 'test/sim/mutants/hunts.test.ts';
 const ISOLATED = ['test/unit/**/*.isolated.test.ts'];
 const SUITE = join(import.meta.dirname, 'support', 'suite');
 const PROPERTY_SEED = join(SUITE, 'property-seed.ts');
 const LATE_OPTIMIZER = pathToFileURL(join(SUITE, 'late-optimizer.js')).href;
 
 const COMMON = {
-  maxWorkers: Math.max(WORLDS.length + 3, availableParallelism()),
+  maxWorkers: Math.max(5, availableParallelism()),
   execArgv: [
     // Memory for processor time: fewer collections of garbage, and no function is compiled twice.
     '--max-semi-space-size=64',
@@ -50,8 +51,6 @@ export default defineConfig({
           // They take minutes on a busy machine. A world that does not end fails by its count of events.
           testTimeout: 3_600_000,
           hookTimeout: 3_600_000,
-          // Mutants get half of the cores, and the other worlds the rest.
-          maxConcurrency: Math.ceil(availableParallelism() / 2),
         },
       },
       {
@@ -75,7 +74,7 @@ export default defineConfig({
           ...COMMON,
           name: 'unit',
           include: ['test/**/*.test.ts'],
-          exclude: ['test/system/**', ...WORLDS, ...ISOLATED, 'node_modules/**'],
+          exclude: ['test/system/**', ...WORLDS, HUNTS, ...ISOLATED, 'node_modules/**'],
           setupFiles: [PROPERTY_SEED],
           // The files of a worker share their modules: loading them anew for each file took half of the processor time.
           isolate: false,

@@ -10,8 +10,6 @@ import type {
   KeyValueStore,
   Operation,
 } from '../../src/storage/key-value-store.js';
-import { isPageKey } from '../../src/storage/history/page.js';
-import { withoutGeneration } from '../../src/storage/keys.js';
 import { lockedError } from '../../src/storage/level-store.js';
 import { unusable } from '../../src/storage/directory/local-environment.js';
 import { damageError } from '../../src/storage/files/rejoin-advice.js';
@@ -279,15 +277,12 @@ class DiskStore implements KeyValueStore {
       return found;
     };
     const disk = this.#disk;
-    const isAtOnce = disk.scansPagesAtOnce && isPageKey(withoutGeneration(lt));
     while (left > 0) {
-      const chunk = isAtOnce
-        ? perform()
-        : await disk.queue.run(this.#scope, {
-            latencyMs: disk.drawMs('read'),
-            unfinished: { kind: 'read' },
-            perform,
-          });
+      const chunk = await disk.queue.run(this.#scope, {
+        latencyMs: disk.drawMs('read'),
+        unfinished: { kind: 'read' },
+        perform,
+      });
       yield* chunk;
       if (chunk.length < CHUNK_ENTRIES) return;
       left -= chunk.length;

@@ -37,8 +37,6 @@ export interface SimulatedDiskOptions {
   readonly random: Prng;
   /** Read for every operation, so it can be changed at any time. */
   readonly faults: DiskFaults;
-  /** A scan of history pages takes no time: see `kept-seeds.ts`. Default false. */
-  readonly scansPagesAtOnce?: boolean;
 }
 
 /** The bytes belong to the disk and must not be changed. */
@@ -49,7 +47,6 @@ export class SimulatedDisk {
   readonly counts: DiskCounts = noDiskCounts();
   readonly random: Prng;
   readonly queue: DiskQueue;
-  readonly scansPagesAtOnce: boolean;
   #files: DiskFiles;
   #database: DiskDatabase | undefined;
   /** The last process that got an environment. */
@@ -60,7 +57,6 @@ export class SimulatedDisk {
   constructor(options: SimulatedDiskOptions) {
     this.faults = options.faults;
     this.random = options.random;
-    this.scansPagesAtOnce = options.scansPagesAtOnce ?? false;
     this.queue = new DiskQueue({ ...options, counts: this.counts });
     this.#files = this.#noFiles();
   }

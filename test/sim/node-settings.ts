@@ -14,8 +14,6 @@ export function nodeSettingsOf(plan: Plan, member: number, initialVoters: readon
     tickMs: plan.tickMs,
     electionTicks: plan.electionTicks,
     heartbeatTicks: plan.heartbeatTicks,
-    campaignsAtStart: plan.campaignsAtStart,
-    restsWhenIdle: plan.restsWhenIdle,
     followerApplyIntervalMs: plan.followerApplyIntervalMs,
     snapshotEntries: plan.snapshotEntries,
     keepEntries: plan.keepEntries,

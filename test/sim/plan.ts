@@ -2,7 +2,6 @@
  * The properties of a run that the seed determines before it begins. Swarm testing (Groce et al. 2012): each run has only some
  * kinds of faults, but these occur often. Runs with all kinds of faults find fewer bugs.
  */
-import { predatesEarlyCampaigns, predatesPages, predatesRests } from './kept-seeds.js';
 import { parseablePlanOf, type ParseablePlan } from './parseable/plan.js';
 import { Prng } from './prng.js';
 
@@ -44,9 +43,6 @@ export interface Plan {
   readonly tickMs: number;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  readonly campaignsAtStart: boolean;
-  readonly restsWhenIdle: boolean;
-  readonly scansPagesAtOnce: boolean;
   readonly followerApplyIntervalMs: number;
   readonly snapshotEntries: number;
   readonly keepEntries: number;
@@ -142,11 +138,8 @@ function planOfCluster(seed: number): Plan {
     tickMs: quick ? 20 : 100,
     electionTicks: quick ? 20 : 10,
     heartbeatTicks: 2,
-    campaignsAtStart: !predatesEarlyCampaigns(seed),
-    restsWhenIdle: !predatesRests(seed),
-    scansPagesAtOnce: predatesPages(seed),
     // The long interval makes it likely that entries are held when something else happens.
-    followerApplyIntervalMs: predatesRests(seed) ? 0 : new Prng(seed).fork('apply').pick([25, 25, 300]),
+    followerApplyIntervalMs: new Prng(seed).fork('apply').pick([25, 25, 300]),
     snapshotEntries: random.pick([8, 30, 200]),
     keepEntries: random.pick([2, 10, 50]),
     maxMessageBytes: random.pick([1, 1_048_576, 1_048_576]),

@@ -1,15 +1,12 @@
 /** The default run of the simulator. `npm run sim` runs any number of seeds, and shows single ones. */
 import { availableParallelism } from 'node:os';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { KEPT_GUARDED_SEEDS, KEPT_PARSEABLE_SEEDS, KEPT_SEEDS } from './kept-seeds.js';
 import { failureText } from './report.js';
 import { seedsFrom, Simulator, type RunOptions } from './runner.js';
 
 /** Every night thousands more run (`.github/workflows/soak.yaml`). */
 const DEFAULT_SEEDS = 50;
-/** In lower seeds, scans of pages take no time (`kept-seeds.ts`). */
-const FIRST_SEED = 1_101;
-/** Each thread compiles the code anew, which costs as much as twenty worlds. The other cores hunt mutants meanwhile. */
+/** Each thread compiles the code anew, which costs as much as twenty worlds. The other cores run other tests meanwhile. */
 const THREADS = Math.ceil(availableParallelism() / 2);
 
 describe('the simulator', () => {
@@ -56,17 +53,18 @@ describe('the simulator', () => {
   }
 
   it(`finds nothing in ${DEFAULT_SEEDS} worlds`, async () => {
-    expect(await failuresIn(seedsFrom(FIRST_SEED, DEFAULT_SEEDS))).toBe('');
+    expect(await failuresIn(seedsFrom(1, DEFAULT_SEEDS))).toBe('');
   });
 
   it("finds nothing in 20 worlds with Parseable's gateway", async () => {
     expect(await failuresIn(seedsFrom(1, 20), { gateway: true })).toBe('');
   });
 
-  it('finds nothing in the worlds that once revealed a bug', async () => {
-    expect(await failuresIn(KEPT_SEEDS, { parseable: false })).toBe('');
-    expect(await failuresIn(KEPT_PARSEABLE_SEEDS, { parseable: true })).toBe('');
-    expect(await failuresIn(KEPT_GUARDED_SEEDS, { guarded: true })).toBe('');
+  it.each([
+    ['a Parseable', { parseable: true }],
+    ['guards', { guarded: true }],
+  ])('finds nothing in 10 worlds with %s', async (_, world) => {
+    expect(await failuresIn(seedsFrom(1, 10), world)).toBe('');
   });
 
   // On more than one core the two run in threads of their own.

@@ -372,7 +372,6 @@ export class World {
         hostOf,
       },
       disk: new SimulatedDisk({
-        scansPagesAtOnce: plan.scansPagesAtOnce,
         scheduler,
         random: random.fork('disk'),
         faults: { ...healthyDisk(), syncMs: plan.diskSyncMs },

@@ -26,8 +26,6 @@ export interface NodeOptions {
   readonly heartbeatTicks: number;
   /** A member that starts and hears no leader campaigns before its election timeout. Default true. */
   readonly campaignsAtStart: boolean;
-  /** An idle node runs several ticks at each wake-up (`driver/ticker.ts`). */
-  readonly restsWhenIdle: boolean;
   /** How long committed entries may gather on a busy follower (`driver/apply-pacer.ts`). 0: they never wait. */
   readonly followerApplyIntervalMs: number;
 
@@ -67,7 +65,6 @@ export const NODE_DEFAULTS = {
   electionTicks: 20,
   heartbeatTicks: 4,
   campaignsAtStart: true,
-  restsWhenIdle: true,
   followerApplyIntervalMs: 25,
   proposalTimeoutMs: 10_000,
   maxPendingProposals: 10_000,

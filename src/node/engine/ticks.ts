@@ -46,8 +46,8 @@ export function openTicker(
 }
 
 /** One heartbeat interval, but at most a fifth of the election timeout: a heartbeat can be late by a whole rest. */
-function restTicksOf({ restsWhenIdle, heartbeatTicks, electionTicks }: EngineDeps['options']): number {
-  return restsWhenIdle ? Math.max(1, Math.min(heartbeatTicks, Math.floor(electionTicks / 5))) : 1;
+function restTicksOf({ heartbeatTicks, electionTicks }: EngineDeps['options']): number {
+  return Math.max(1, Math.min(heartbeatTicks, Math.floor(electionTicks / 5)));
 }
 
 function tick(parts: EngineParts): void {

@@ -8,7 +8,7 @@
  * whichever disks are wiped in between. At worst the first start stops with an error that names the directory to empty.
  *
  * A member can miss the moment at which all were reachable, while the others begin. If one of those is initialised with the same map,
- * then all have agreed on it. After a wait, that is enough: the cluster may need this member for a majority (seed 9004386).
+ * then all have agreed on it. After a wait, that is enough: the cluster may need this member for a majority.
  */
 import { createHash } from 'node:crypto';
 import { clusterUidWrite } from '../../catalog/cluster-uid.js';

@@ -312,7 +312,7 @@ export class PeerReports implements ClockReadings {
 
   /**
    * False if our own wall clock was set since the member was measured. A receiver would add the old offset to our new time. One wrong
-   * clock would then count as two, and decide the median (seed 9008601).
+   * clock would then count as two, and decide the median.
    */
   #isOffsetCurrent(member: MemberId): boolean {
     const { clock } = this.#deps;

@@ -1,7 +1,6 @@
 /** What the seed determines about a guarded world before it begins. */
 import type { Policy } from '../../../src/catalog/guard-types.js';
 import { RECEIPT_RETENTION_MS_DEFAULT } from '../../../src/catalog/limits.js';
-import { predatesCallsByName, predatesExtras } from '../kept-seeds.js';
 import { type FaultKind, type Plan, planOf } from '../plan.js';
 import { Prng } from '../prng.js';
 
@@ -57,7 +56,6 @@ export function guardedPlanOf(seed: number): GuardedPlan {
     spares: 0,
     tickMs: 200,
     electionTicks: 10,
-    restsWhenIdle: true,
     wrongClock: false,
     // Late requests to the store must land before the restore, or be refused for their age.
     encore: false,
@@ -84,16 +82,15 @@ function extrasOf(
   'backups' | 'uploads' | 'hasOccupiedFolders' | 'failsSync' | 'callsByName' | 'recovers'
 > {
   const random = new Prng(seed).fork('guarded extras');
-  const has = (share: number): boolean => random.chance(share) && !predatesExtras(seed);
   // A run with a restore lasts minutes.
   const backups = { everyMs: restores ? 12_000 : 1_500, keepCount: random.between(1, 3) };
   return {
-    backups: has(0.2) ? backups : undefined,
-    uploads: has(0.25) ? random.pick(['some', 'only']) : 'none',
-    hasOccupiedFolders: has(0.2),
-    failsSync: has(0.05),
-    callsByName: has(0.4) && !predatesCallsByName(seed),
-    recovers: has(0.3),
+    backups: random.chance(0.2) ? backups : undefined,
+    uploads: random.chance(0.25) ? random.pick(['some', 'only']) : 'none',
+    hasOccupiedFolders: random.chance(0.2),
+    failsSync: random.chance(0.05),
+    callsByName: random.chance(0.4),
+    recovers: random.chance(0.3),
   };
 }
 

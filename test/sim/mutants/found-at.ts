@@ -1,6 +1,6 @@
 /**
- * Mutant -> a seed that shows it after few events. `npm test` starts there. A mutant without one is hunted every night only.
- * Written by `npm run sim -- --mutants --record`.
+ * Mutant -> a seed that shows it after few events. `npm run test:mutants` starts there. A mutant without one is hunted every
+ * night only. Written by `npm run sim -- --mutants --record`.
  */
 export const FOUND_AT: Readonly<Record<string, number>> = {
   'vote-before-the-disk': 4,

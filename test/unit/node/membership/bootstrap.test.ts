@@ -1,5 +1,6 @@
-/** What a first start makes of a member that answers under another id than --members has for its address. */
-import { describe, expect, it } from 'vitest';
+/** The first start of a directory, when the other members do not answer as expected. */
+import { setImmediate } from 'node:timers/promises';
+import { describe, expect, it, vi } from 'vitest';
 import { bootstrap } from '../../../../src/node/membership/bootstrap.js';
 import { joinCluster } from '../../../../src/node/membership/join.js';
 import type { HandshakeInfo, HandshakeOutcome } from '../../../../src/transport/transport.js';
@@ -65,6 +66,61 @@ describe('a first start that meets another member than expected', () => {
       kind: 'CONFIG',
       message: expect.stringContaining('Check the addresses') as string,
     });
+  });
+});
+
+describe('a first start that cannot reach one member', () => {
+  async function isInitializedAfter(waitMs: number, otherHasBegun: boolean): Promise<boolean> {
+    const knownDirectories = new Map([
+      [1, OWN],
+      [2, OTHER],
+      [3, 'c'.repeat(32)],
+    ]);
+    const initialize = vi.fn(() => Promise.resolve());
+    const clock = new ManualClock();
+    const stop = new AbortController();
+    const started = bootstrap({
+      storage: {
+        identity: { clusterId: 'logs', memberId: 1, directoryId: OWN },
+        membership: { initialized: false, knownDirectories },
+        catalog: { get: () => undefined },
+        initialize,
+      } as unknown as NodeStorage,
+      transport: {
+        handshake: ({ id }) =>
+          Promise.resolve(
+            id === 2
+              ? answered({ from: 2, initialized: otherHasBegun, knownDirectories })
+              : { kind: 'unreachable', message: 'down' },
+          ),
+      },
+      members: [member(1), member(2), member(3)],
+      clock,
+      logger: silentLogger,
+      signal: stop.signal,
+      owner: { directory: '/data', memberId: 1 },
+    });
+    for (let ms = 0; ms < waitMs; ms += 200) {
+      await setImmediate();
+      clock.advance(200);
+    }
+    stop.abort(new Error('stopped'));
+    return started.then(
+      () => initialize.mock.calls.length > 0,
+      (error: unknown) => {
+        expect(error).toBe(stop.signal.reason);
+        return false;
+      },
+    );
+  }
+
+  it('ends after ten seconds if another member has begun with the same directories: the majority may need it', async () => {
+    expect(await isInitializedAfter(9_000, true)).toBe(false);
+    expect(await isInitializedAfter(11_000, true)).toBe(true);
+  });
+
+  it('keeps waiting if nobody has begun', async () => {
+    expect(await isInitializedAfter(30_000, false)).toBe(false);
   });
 });
 

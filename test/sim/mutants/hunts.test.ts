@@ -1,0 +1,40 @@
+/**
+ * Proves that the simulator can find bugs. Every known bug must be found. The search starts at the
+ * seed that found the bug last, and continues with the following seeds, because a change of the product can move it.
+ */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Simulator } from '../runner.js';
+import { FOUND_AT } from './found-at.js';
+import { hunt } from './hunt.js';
+import { MUTANTS } from './index.js';
+import { switchesFor, type Switches } from './switches.js';
+
+describe('the mutant', () => {
+  let switches: Switches;
+  let simulator: Simulator;
+
+  beforeAll(async () => {
+    switches = await switchesFor(MUTANTS);
+    simulator = await Simulator.open(switches.sources);
+  });
+
+  afterAll(() => simulator.close());
+
+  // One thread for each mutant. Nearly all of them need only one world.
+  it.concurrent.each(
+    MUTANTS.flatMap((mutant) => {
+      const from = FOUND_AT[mutant.name];
+      return from === undefined ? [] : [{ name: mutant.name, mutant, from }];
+    }),
+  )('$name is found from seed $from on', async ({ mutant, from }) => {
+    const shared = switches.mutants.has(mutant) ? simulator : undefined;
+    expect(await hunt(mutant, { from, threads: 1, shared })).toBeDefined();
+  });
+
+  // Otherwise a faulty switch, or what a failed world left in its thread, could pass for a mutant.
+  it('leaves nothing behind when it is switched off', async () => {
+    const violations: unknown[] = [];
+    await simulator.run([1], { ended: ({ violation }) => violations.push(violation) > 0 });
+    expect(violations).toEqual([undefined]);
+  });
+});
