@@ -2,7 +2,7 @@
  * An audit's questions to the catalog. Each answer is linearizable: it includes every change that was acknowledged
  * before the question.
  */
-import type { PrefixOwnership } from '../catalog/prefix-queries.js';
+import type { PrefixOwnership } from '../catalog/streams/ownership.js';
 import type { Revision, StreamRecord } from '../catalog/types.js';
 
 export interface PrefixView extends PrefixOwnership {

@@ -5,12 +5,12 @@
  * never a leftover, however old it is. A leftover needs a proof: a record, a receipt, or Parseable's own file names. The name of
  * a folder proves nothing, because years, shards and account numbers look like incarnations.
  */
-import { mayHaveLostSuccessor } from '../catalog/deleted-before-restore.js';
-import { tombstoneOf } from '../catalog/milestones.js';
-import { prefixViolations } from '../catalog/names.js';
 import { DEFAULT_LAYOUT, endsInIncarnation, incarnationAt } from '../bucket-layout/default-layout.js';
 import { nameOfPrefix, WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { Life } from '../bucket-layout/life-of-metadata.js';
+import { mayHaveLostSuccessor } from '../catalog/cluster/after-restore.js';
+import { prefixViolations } from '../catalog/names.js';
+import { tombstoneOf } from '../catalog/streams/milestones.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { joinNotes } from '../shared/join-notes.js';
 import { quoted } from '../shared/shell-quote.js';

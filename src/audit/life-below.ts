@@ -3,13 +3,13 @@
  * (`bucket-layout/life-of-metadata.ts`). A sweep therefore removes exactly what the audit calls a leftover, and spares
  * what the audit calls a stream.
  */
-import { lifeOfMetadata, type Life, type MetadataFile } from '../bucket-layout/life-of-metadata.js';
 import { CAUTIOUS_KEYS } from '../bucket-layout/default-layout.js';
-import { tombstoneOf } from '../catalog/milestones.js';
+import { lifeOfMetadata, type Life, type MetadataFile } from '../bucket-layout/life-of-metadata.js';
+import { tombstoneOf } from '../catalog/streams/milestones.js';
 import type { StreamRecord } from '../catalog/types.js';
+import { forEachParallel } from '../shared/parallel.js';
 import type { Contents } from './contents.js';
 import { ListingFailed, type Lister } from './lister.js';
-import { forEachParallel } from '../shared/parallel.js';
 
 const READS_AT_ONCE = 8;
 

@@ -1,7 +1,6 @@
 /** The findings about a prefix that a living stream owns: its size, objects that came after its tombstone, and nodes that are gone. */
-import type { LostRevisions } from '../catalog/after-restore.js';
-import { mayHaveLostUndelete } from '../catalog/deleted-before-restore.js';
-import { tombstoneOf } from '../catalog/milestones.js';
+import { type LostRevisions, mayHaveLostUndelete } from '../catalog/cluster/after-restore.js';
+import { tombstoneOf } from '../catalog/streams/milestones.js';
 import type { StreamRecord } from '../catalog/types.js';
 import type { BucketFacts } from './bucket-facts.js';
 import { Contents } from './contents.js';

@@ -3,7 +3,7 @@
  * same name as the one before it, and the backups of that one may be the only copy. Therefore each backup is read before it is
  * removed, and the gate compares its uid (P13).
  */
-import { readClusterUid } from '../catalog/cluster-uid.js';
+import { readClusterUid } from '../catalog/cluster/identity.js';
 import { DecodeError } from '../shared/binary.js';
 import { clearBackup } from '../shared/destruction-gate.js';
 import { errorText } from '../shared/error-text.js';

@@ -1,6 +1,6 @@
 /**
  * Restores a backup into the data directory of one initial member of a new cluster. The file is read twice: it must be complete
- * and undamaged before anything is written. `catalog/after-restore.ts` explains what differs from the backup.
+ * and undamaged before anything is written. `catalog/cluster/after-restore.ts` explains what differs from the backup.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -8,8 +8,8 @@ import {
   isKeptByRestore,
   valueAfterRestore,
   writesAfterRestore,
-} from '../catalog/after-restore.js';
-import { assertKnownLevel } from '../catalog/feature-level.js';
+} from '../catalog/cluster/after-restore.js';
+import { assertKnownLevel } from '../catalog/cluster/feature-level.js';
 import { readImage } from '../catalog/image.js';
 import type { CatalogReader, CatalogWrite } from '../catalog/types.js';
 import type { MemberId } from '../raft/types.js';

@@ -1,8 +1,7 @@
 /** Keeps what the feature `guards` added out of the log until the members have agreed on its level. */
 import { withoutExtension } from './command-extension.js';
 import { readMeta } from './queries.js';
-import type { GuardCommand } from './guard-types.js';
-import type { CatalogReader, Command } from './types.js';
+import type { GuardCommand, CatalogReader, Command } from './types.js';
 
 /** These commands cannot be proposed at all below the level. */
 export function isGuardCommand(command: Command): command is GuardCommand {

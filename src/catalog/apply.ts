@@ -11,11 +11,11 @@
  * Every entry changes the meta record, even a refused or repeated one, because committed time advances.
  */
 import { assert, assertDefined } from '../shared/assert.js';
+import { asRevision, type LogIndex } from '../shared/ids.js';
+import { restartsDigest } from './cluster/feature-level.js';
 import { rollDigest } from './digest.js';
 import { execute } from './execute.js';
-import { representedNodeWrites } from './given-up-nodes.js';
-import { guardWrites } from './guard-state.js';
-import { restartsDigest } from './feature-level.js';
+import { guardWrites } from './guards/state.js';
 import {
   digestCommand,
   evictRequests,
@@ -35,9 +35,10 @@ import {
   sweepQueueKey,
 } from './keys.js';
 import { EVENT_HISTORY_ENTRIES, EVENTS_TRIMMED_PER_ENTRY_MAX, TIME_MS_MAX } from './limits.js';
-import { tombstoneOf } from './milestones.js';
 import { requestIdViolations } from './names.js';
 import { resultOf, type ExecutionContext, type Outcome, type StreamChange } from './outcome.js';
+import { representedNodeWrites } from './purges/given-up-nodes.js';
+import { sweepTimeOf } from './purges/sweeps.js';
 import { readMeta, readSession, readStreamByIncarnation } from './queries.js';
 import {
   EMPTY_META,
@@ -51,8 +52,8 @@ import {
   type CatalogMeta,
 } from './record-codec.js';
 import { forgottenSince, invalidArgumentRefusal } from './refusals.js';
-import { sessionCountWrites } from './session-share.js';
-import { sweepTimeOf } from './sweep-commands.js';
+import { sessionCountWrites } from './sessions/commands.js';
+import { tombstoneOf } from './streams/milestones.js';
 import {
   type AppliedEntry,
   type CatalogReader,
@@ -68,7 +69,6 @@ import {
   type StreamRecord,
 } from './types.js';
 import { validateCommand } from './validate-command.js';
-import { asRevision, type LogIndex } from '../shared/ids.js';
 
 /**
  * Applies the entry at `index`, which must be beyond every index applied before. The writes become

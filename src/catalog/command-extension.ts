@@ -11,9 +11,8 @@ import {
   writeRemainders,
   writeScope,
 } from './field-codec.js';
-import type { PurgeFindings } from './guard-types.js';
-import type { StreamScope } from './scope.js';
-import type { Command, CommandKind } from './types.js';
+import type { StreamScope } from './sessions/scope.js';
+import type { PurgeFindings, Command, CommandKind } from './types.js';
 
 interface Extension extends PurgeFindings {
   readonly usesDefaultGrace?: true | undefined;

@@ -1,14 +1,10 @@
-/**
- * Computes the outcome of a command. It only reads. `apply.ts` converts outcomes into writes, `validate-against.ts` only returns
- * them.
- */
+/** Computes the outcome of a command. It only reads: `apply.ts` converts outcomes into writes. */
 import { assertNever } from '../shared/assert.js';
-import { bindBucket } from './bucket-commands.js';
-import { assignClusterUid } from './cluster-uid.js';
-import { raiseFeatureLevel } from './feature-level.js';
-import { executeGuardCommand } from './guard-commands.js';
-import { refusedWithoutAdmin } from './guards.js';
-import type { ExecutionContext, Outcome } from './outcome.js';
+import { raiseFeatureLevel } from './cluster/feature-level.js';
+import { bindBucket, assignClusterUid } from './cluster/identity.js';
+import { executeGuardCommand } from './guards/commands.js';
+import { refusedWithoutAdmin } from './guards/rules.js';
+import { type ExecutionContext, type Outcome, resultOf } from './outcome.js';
 import {
   amendReceipt,
   beginDrain,
@@ -19,11 +15,14 @@ import {
   pauseStream,
   recordPurgeProgress,
   retryPurge,
-} from './purge-commands.js';
-import { closeSession, expireSession, openSession } from './session-commands.js';
-import { adoptStream, createStream, markDeleted, undelete } from './stream-commands.js';
-import { beginSweep, forgetStream, recordSweep } from './sweep-commands.js';
-import type { Command } from './types.js';
+} from './purges/commands.js';
+import { beginSweep, forgetStream, recordSweep } from './purges/sweeps.js';
+import { readMeta } from './queries.js';
+import { invalidArgumentRefusal } from './refusals.js';
+import { closeSession, expireSession, openSession } from './sessions/commands.js';
+import { adoptStream, createStream, markDeleted, undelete } from './streams/commands.js';
+import type { CatalogReader, Command, CommandResult } from './types.js';
+import { validateCommand } from './validate-command.js';
 
 /** `command` has passed `validateCommand`. */
 export function execute(context: ExecutionContext, command: Command): Outcome {
@@ -80,4 +79,18 @@ export function execute(context: ExecutionContext, command: Command): Outcome {
     default:
       return assertNever(command);
   }
+}
+
+/**
+ * AIP-163: the answer that apply would give, without any effect. For `validate_only` calls, and for a proposer that refuses early.
+ * Only the answer at apply is final.
+ *
+ * `nowMs`: the wall clock; committed time is used if it is later. The incarnation of a new stream is 0, and so are the values that
+ * derive from it. Applies the full rule for names, as before a proposal.
+ */
+export function validateAgainst(reader: CatalogReader, command: Command, nowMs: number): CommandResult {
+  const violations = validateCommand(command);
+  if (violations.length > 0) return { ok: false, refusal: invalidArgumentRefusal(violations) };
+  const committedTimeMs = readMeta(reader).committedTimeMs;
+  return resultOf(execute({ reader, index: 0, nowMs: Math.max(nowMs, committedTimeMs) }, command));
 }

@@ -1,6 +1,6 @@
 /**
  * The features of the replicated format, and the level at which each may be used. One number says what a program knows: all
- * levels up to {@link NEWEST_LEVEL}. The members agree on a level by an entry of the log (`feature-level.ts`), and use nothing
+ * levels up to {@link NEWEST_LEVEL}. The members agree on a level by an entry of the log (`cluster/feature-level.ts`), and use nothing
  * above it. `docs/internals/catalog.md` has the rule and the table of levels.
  *
  * The level of a command is its tag in the log. Whatever else older programs would not understand gets a number of its own.

@@ -1,6 +1,7 @@
 /** The encoding of fields that several commands and records share. Readers throw DecodeError. */
 import { unlessEmpty, unlessZero } from '../shared/absent.js';
 import { type BinaryReader, type BinaryWriter, DecodeError } from '../shared/binary.js';
+import type { StreamScope } from './sessions/scope.js';
 import {
   type Amendment,
   type Policy,
@@ -8,8 +9,7 @@ import {
   REMAINDERS,
   type Signature,
   type StreamSweep,
-} from './guard-types.js';
-import type { StreamScope } from './scope.js';
+} from './types.js';
 
 export function writeLabels(writer: BinaryWriter, labels: readonly (readonly [string, string])[]): void {
   writer.varint(labels.length);

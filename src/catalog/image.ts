@@ -3,12 +3,10 @@
  * Throws DecodeError on anything that apply did not write.
  */
 import { DecodeError } from '../shared/binary.js';
-import { decodeLostRevisions, type LostRevisions } from './after-restore.js';
-import { decodeClusterUid } from './cluster-uid.js';
-import { decodeFeatureLevel, type FeatureLevel } from './feature-level.js';
-import { decodeRepresentedNodes } from './given-up-nodes.js';
-import { decodeGuards, type Guards, NO_GUARDS } from './guard-state.js';
-import type { PurgeReceipt } from './guard-types.js';
+import { decodeLostRevisions, type LostRevisions } from './cluster/after-restore.js';
+import { decodeFeatureLevel, type FeatureLevel } from './cluster/feature-level.js';
+import { decodeClusterUid } from './cluster/identity.js';
+import { decodeGuards, type Guards, NO_GUARDS } from './guards/state.js';
 import { decodeQueued, decodeRequest, type QueuedRequest } from './idempotency.js';
 import {
   decodeCurrentKey,
@@ -19,7 +17,14 @@ import {
   decodeSweepQueueKey,
   KEY_SPACE,
 } from './keys.js';
-import { decodeReceipt, decodeReceiptNumbers, NO_RECEIPTS, type ReceiptNumbers } from './receipts.js';
+import { decodeRepresentedNodes } from './purges/given-up-nodes.js';
+import {
+  type PurgeReceipt,
+  decodeReceipt,
+  decodeReceiptNumbers,
+  NO_RECEIPTS,
+  type ReceiptNumbers,
+} from './purges/receipts.js';
 import {
   decodeEvent,
   decodeIncarnation,
@@ -31,7 +36,7 @@ import {
   type CatalogMeta,
   type PrefixNode,
 } from './record-codec.js';
-import { decodeSessionCount } from './session-share.js';
+import { decodeSessionCount } from './sessions/commands.js';
 import type { Incarnation, SessionId, SessionRecord, StreamEvent, StreamRecord } from './types.js';
 
 /** A key space, decoded. */

@@ -97,7 +97,7 @@ export function purgeQueueKey(purgeAfterMs: number, incarnation: Incarnation): U
   return queueKey(KEY_SPACE.PURGE_QUEUE, purgeAfterMs, incarnation);
 }
 
-/** `timeMs`: see `sweepTimeOf` in `sweep-commands.ts`. */
+/** `timeMs`: see `sweepTimeOf` in `purges/sweeps.ts`. */
 export function sweepQueueKey(timeMs: number, incarnation: Incarnation): Uint8Array {
   return queueKey(KEY_SPACE.SWEEP_QUEUE, timeMs, incarnation);
 }

@@ -5,7 +5,7 @@
  * A cluster of mixed versions therefore stays consistent only if the versions have the same limits. To widen a limit, add a new
  * command version; do not change the number.
  */
-import { DAY_MS } from '../shared/time-units.js';
+import { DAY_MS, HOUR_MS, SECOND_MS } from '../shared/time-units.js';
 
 /** C6. Bytes of UTF-8. */
 export const NAME_BYTES_MAX = 255;
@@ -37,13 +37,13 @@ export const TAKEN_UP_MAX = 1_000;
 export const NODE_ID_BYTES_MAX = 255;
 /** Tenants, and name prefixes, in the scope of a session. */
 export const SCOPE_ENTRIES_MAX = 1_000;
-export const SESSION_TTL_MS_MIN = 5_000;
-export const SESSION_TTL_MS_MAX = 3_600_000;
-export const UPLOAD_DEADLINE_MS_MIN = 1_000;
-export const UPLOAD_DEADLINE_MS_MAX = 3_600_000;
+export const SESSION_TTL_MS_MIN = 5 * SECOND_MS;
+export const SESSION_TTL_MS_MAX = HOUR_MS;
+export const UPLOAD_DEADLINE_MS_MIN = SECOND_MS;
+export const UPLOAD_DEADLINE_MS_MAX = HOUR_MS;
 
 /** A request id is remembered for at least this long in committed time, unless REQUESTS_MAX is reached first. */
-export const REQUEST_RETENTION_MS = 60 * 60 * 1000;
+export const REQUEST_RETENTION_MS = HOUR_MS;
 /** Hard limit on remembered request ids. Beyond it the oldest is forgotten, whatever its age. */
 export const REQUESTS_MAX = 200_000;
 /** One entry adds at most one request, so forgetting two per entry always catches up. */
@@ -64,7 +64,7 @@ export const RECEIPT_RETENTION_MS_MIN = DAY_MS;
 export const RECEIPT_RETENTION_MS_MAX = 10 * 365 * DAY_MS;
 /** Beyond it the oldest receipt is removed, whatever its age. It has room for 100 purges an hour over 400 days. */
 export const RECEIPTS_MAX = 1_000_000;
-/** Nodes that are remembered for receipts, see `given-up-nodes.ts`. Beyond it, the one with the oldest change is dropped. */
+/** Nodes that are remembered for receipts, see `purges/given-up-nodes.ts`. Beyond it, the one with the oldest change is dropped. */
 export const REPRESENTED_NODES_MAX = 1_000;
 /** More than the one receipt that a purge adds, so that removal catches up. */
 export const RECEIPTS_EVICTED_PER_PURGE_MAX = 4;

@@ -3,7 +3,6 @@
  * a cell that changes nothing gives `settled`, a change of state `moved`, and a change of purge fields only `updated`.
  */
 import { assert } from '../shared/assert.js';
-import type { GuardFields } from './guard-types.js';
 import { LIFECYCLE, lifeStateOf, type Transition } from './lifecycle.js';
 import { incarnationNotFound, refuseStream } from './refusals.js';
 import type {
@@ -131,10 +130,12 @@ export function updated(before: StreamRecord, purge: PurgeProgress): Outcome {
   return changed({ before, after: { ...before, purge }, event: undefined, current: undefined, writes: [] });
 }
 
-/** Changes only what the guards keep in a record. As with {@link updated}, the etag stays and there is no event. */
+/** Changes only what the guards and receipts keep in a record. As with {@link updated}, the etag stays and there is no event. */
 export function annotated(
   before: StreamRecord,
-  fields: GuardFields & Partial<Pick<StreamRecord, 'purgeAfterMs'>>,
+  fields: Partial<
+    Pick<StreamRecord, 'hold' | 'awaitsApproval' | 'approval' | 'purgeAfterMs' | 'postponedMs' | 'amendment'>
+  >,
 ): Outcome {
   return changed({
     before,

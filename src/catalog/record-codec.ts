@@ -263,7 +263,7 @@ export function decodeEvent(bytes: Uint8Array): StreamEvent {
 
 // ------------------------------------------------------------------------------------- prefix nodes
 
-/** One `/`-terminated prefix that is owned, or that contains an owned prefix. See `ownership.ts`. */
+/** One `/`-terminated prefix that is owned, or that contains an owned prefix. See `streams/ownership.ts`. */
 export interface PrefixNode {
   /** Undefined: none. */
   readonly owner: Incarnation | undefined;

@@ -6,9 +6,7 @@
  */
 import type { FieldViolation } from '../shared/errors.js';
 import { levelOf } from './features.js';
-import type { Hold } from './guard-types.js';
-import { timeText } from './time-text.js';
-import type { Incarnation, Refusal, Revision, SessionRecord, StreamRecord } from './types.js';
+import type { Hold, Incarnation, Refusal, Revision, SessionRecord, StreamRecord } from './types.js';
 
 interface Named {
   readonly tenant: string;
@@ -159,4 +157,13 @@ export function amendmentsNotEnabled(): Refusal {
 /** `because` completes "stream 'x' …". */
 export function refuseStream(reason: Refusal['reason'], stream: StreamRecord, because: string): Refusal {
   return { reason, message: `stream ${describeName(stream)} ${because}`, metadata: streamMetadata(stream) };
+}
+
+/**
+ * RFC 3339 in UTC, `2026-11-30T18:25:27.960Z`: the text depends only on the number. `timeMs`: whole ms since the epoch, up to
+ * TIME_MS_MAX.
+ */
+export function timeText(timeMs: number): string {
+  // oxlint-disable-next-line no-restricted-globals -- no clock is read, and the text of an instant in UTC never changes
+  return new Date(timeMs).toISOString();
 }

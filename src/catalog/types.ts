@@ -11,17 +11,9 @@
 import * as api from '../shared/enum-names.js';
 import type { FieldViolation, Reason } from '../shared/errors.js';
 import type { Incarnation, MemberId, Revision, SessionId } from '../shared/ids.js';
-import type {
-  AmendReceipt,
-  GuardCommand,
-  GuardFields,
-  PurgeFindings,
-  SetPolicy,
-  StreamSweep,
-} from './guard-types.js';
-import type { StreamScope } from './scope.js';
+import type { StreamScope } from './sessions/scope.js';
 
-export type { Incarnation, Revision, SessionId, StreamSweep };
+export type { Incarnation, Revision, SessionId };
 
 /** The catalog stores only some values of these enums of the API, each as its position in the list here. */
 type PartOf<Names extends readonly string[]> = readonly Names[number][];
@@ -102,7 +94,65 @@ export interface PurgeProgress {
   readonly pauseTimeMs: number | undefined;
 }
 
-export interface StreamRecord extends GuardFields {
+/** The sweeps after PURGED. They find what nodes wrote that no session covered. */
+export interface StreamSweep {
+  /** Number of sweeps that have ended. */
+  readonly done: number;
+  /** The earliest time of the next sweep. Undefined: none will follow, or the stream is not PURGED. */
+  readonly nextTimeMs: number | undefined;
+  /** The total that all sweeps found and deleted. */
+  readonly objectsFound: number;
+  readonly bytesFound: number;
+  /** The time of the most recent write among them, by the store's clock. Undefined: nothing was found. */
+  readonly newestWriteMs: number | undefined;
+}
+
+/** What may still exist of a purged stream. Stored by position: only append to this list. */
+export const REMAINDERS = [
+  /** The bucket is replicated, and deletes do not reach the replicas. */
+  'REPLICAS',
+  /** The store keeps deleted objects for a while. */
+  'SOFT_DELETED_COPIES',
+  /** The store does not list every unfinished multipart upload. */
+  'UNLISTED_UPLOADS',
+  /** Parseable keeps frequent values of the stream's fields in its stream `pstats`. */
+  'PARSEABLE_FIELD_STATS',
+  /** The stream's writer created it again below the prefix. Those objects were not deleted. */
+  'NEW_INCARNATION',
+  /** The store did not say whether the bucket is replicated. */
+  'REPLICAS_NOT_CHECKED',
+  /** The store did not say whether it keeps deleted objects. */
+  'SOFT_DELETE_NOT_CHECKED',
+  /** The latest sweep was skipped, because another stream had taken over the prefix. */
+  'LATE_OBJECTS_NOT_CHECKED',
+  /** A node that was given up may have events of the stream on its disk. */
+  'STAGED_EVENTS',
+  /** A query node has missed the delete, and may have copies of the stream's files on its disk. */
+  'HOT_TIER',
+] as const;
+export type Remainder = (typeof REMAINDERS)[number];
+
+/** What the bucket does not show about a purge. */
+export interface Amendment {
+  /** The contents of the prefix right before a node was asked to empty it. Undefined: no node was. */
+  readonly deletedByNode: { readonly objects: number; readonly bytes: number } | undefined;
+  readonly mayRemain: readonly Remainder[];
+}
+
+/** Who did something, and when. */
+export interface Signature {
+  /** The principal. Absent: access control was off. */
+  readonly by?: string;
+  /** Committed time. */
+  readonly timeMs: number;
+}
+
+/** A held stream cannot be deleted, and its purge cannot advance. A PURGED stream is never held. */
+export interface Hold extends Signature {
+  readonly reason: string;
+}
+
+export interface StreamRecord {
   /** '' = no tenant. */
   readonly tenant: string;
   readonly name: string;
@@ -133,6 +183,29 @@ export interface StreamRecord extends GuardFields {
   /** Who asked for it. Absent: nobody was recognised, because access control was off. */
   readonly createdBy?: string;
   readonly deletedBy?: string | undefined;
+  readonly hold?: Hold | undefined;
+  /** The stream is DELETED and over the budget. It stays DELETED until it is approved or undeleted. */
+  readonly awaitsApproval?: true | undefined;
+  /** Exempts this delete from the budget. Undelete clears it. */
+  readonly approval?: Signature | undefined;
+  /** The caller asked for a grace period below the policy's minimum, and got the minimum. */
+  readonly gracePeriodRaised?: true | undefined;
+  /** By how much holds have moved `purgeAfterMs`. Undelete clears it. */
+  readonly postponedMs?: number | undefined;
+  /** PURGED: the receipt that sweeps update. Absent: purged before the cluster kept receipts. */
+  readonly receiptNumber?: number | undefined;
+  /** PURGING: what its receipt will say beyond the findings of the purger. */
+  readonly amendment?: Amendment | undefined;
+}
+
+export interface Policy {
+  /** For a delete that names no grace period. Undefined: the node that takes the call decides. */
+  readonly defaultGracePeriodMs: number | undefined;
+  /** A shorter grace period is raised to this one. */
+  readonly minGracePeriodMs: number;
+  /** The budget: how many streams may pass the point of no return within an hour without approval. Undefined: any number. */
+  readonly purgesPerHourMax: number | undefined;
+  readonly receiptRetentionMs: number;
 }
 
 /** P3: the replicated part of an ingest node's lease. Only the leader knows leases and drained revisions. */
@@ -157,6 +230,16 @@ export interface SessionRecord {
 
 // ---------------------------------------------------------------------------------------- commands
 
+/** A command by which a caller addresses an existing stream. */
+export interface StreamTarget {
+  readonly tenant: string;
+  readonly name: string;
+  /** Undefined: the current one. */
+  readonly incarnation: Incarnation | undefined;
+  /** As in {@link CreateStream}. */
+  readonly by?: string;
+}
+
 export interface CreateStream {
   readonly kind: 'createStream';
   readonly tenant: string;
@@ -167,12 +250,8 @@ export interface CreateStream {
   /** The principal that asked for it. Absent: access control is off, or a member runs a version that does not know this field. */
   readonly by?: string;
 }
-export interface MarkDeleted {
+export interface MarkDeleted extends StreamTarget {
   readonly kind: 'markDeleted';
-  readonly tenant: string;
-  readonly name: string;
-  /** Undefined: the current one. */
-  readonly incarnation: Incarnation | undefined;
   readonly gracePeriodMs: number;
   /** The caller named no grace period. `gracePeriodMs` is the node's default, and the policy's default replaces it. */
   readonly usesDefaultGrace?: true | undefined;
@@ -180,15 +259,10 @@ export interface MarkDeleted {
   readonly ifRevision: Revision | undefined;
   /** If the stream does not exist, the command succeeds and changes nothing. */
   readonly allowMissing: boolean;
-  readonly by?: string;
 }
-export interface Undelete {
+export interface Undelete extends StreamTarget {
   readonly kind: 'undelete';
-  readonly tenant: string;
-  readonly name: string;
-  readonly incarnation: Incarnation | undefined;
   readonly ifRevision: Revision | undefined;
-  readonly by?: string;
 }
 /** The point of no return: the grace period is over, undelete is refused from now on, and nodes may be asked to forget the stream. */
 export interface BeginDrain {
@@ -225,6 +299,14 @@ export interface RecordPurgeProgress {
   readonly lastError: string | undefined;
   readonly nextAttemptTimeMs: number | undefined;
 }
+/** What only the purger knows about a finished purge. */
+export interface PurgeFindings {
+  /** The part of `objectsDeleted` that was versions and delete markers. */
+  readonly versionsDeleted?: number | undefined;
+  /** Absent or false: the counts are a lower bound. */
+  readonly countsExact?: boolean | undefined;
+  readonly mayRemain?: readonly Remainder[] | undefined;
+}
 /** P4: only after a complete listing was empty after the last delete. */
 export interface MarkPurged extends PurgeFindings {
   readonly kind: 'markPurged';
@@ -235,6 +317,11 @@ export interface MarkPurged extends PurgeFindings {
   readonly reusableAfterMs: number;
   /** P8. Undefined: no sweep. */
   readonly nextSweepTimeMs: number | undefined;
+}
+/** Adds to the receipt of a purge that has passed its point of no return. Counts only grow, so a repetition changes nothing. */
+export interface AmendReceipt extends StreamTarget, Amendment {
+  readonly kind: 'amendReceipt';
+  readonly incarnation: Incarnation;
 }
 /**
  * P11: a sweep has found objects below the prefix of a PURGED stream and is about to delete them. No stream may own the prefix until
@@ -270,14 +357,10 @@ export interface ForgetStream {
   readonly incarnation: Incarnation;
 }
 /** By an operator: retry a BLOCKED or RETRYING purge now. */
-export interface RetryPurge {
+export interface RetryPurge extends StreamTarget {
   readonly kind: 'retryPurge';
-  readonly tenant: string;
-  readonly name: string;
-  readonly incarnation: Incarnation | undefined;
   /** Sets {@link PurgeProgress.discardNewWrites} permanently. */
   readonly discardNewWrites: boolean;
-  readonly by?: string;
   readonly isNotAdmin?: true | undefined;
 }
 /** By an operator: pause or resume purges. Without a name: for the whole cluster. */
@@ -289,6 +372,34 @@ export interface SetPurgePaused {
   readonly paused: boolean;
   readonly by?: string;
   readonly isNotAdmin?: true | undefined;
+}
+
+/** Changes nothing if the stream is held already. */
+export interface HoldStream extends StreamTarget {
+  readonly kind: 'holdStream';
+  readonly reason: string;
+}
+
+/** The grace period of a DELETED stream continues where the hold stopped it. */
+export interface ReleaseHold extends StreamTarget {
+  readonly kind: 'releaseHold';
+}
+
+/** Refused for the principal that deleted the stream. It does not shorten the grace period. */
+export interface ApprovePurge extends StreamTarget {
+  readonly kind: 'approvePurge';
+  /** The revision that the caller saw. Undefined: do not check. */
+  readonly ifRevision: Revision | undefined;
+}
+
+/** Replaces the whole policy. Deadlines and waiting streams stay as they are. */
+export interface SetPolicy {
+  readonly kind: 'setPolicy';
+  /** Undefined removes the policy. */
+  readonly policy: Policy | undefined;
+  /** The revision of the policy that the caller saw. Undefined: do not check. */
+  readonly ifRevision: Revision | undefined;
+  readonly by?: string;
 }
 
 /**
@@ -303,7 +414,7 @@ export interface BindBucket {
   readonly replaces: string | undefined;
 }
 
-/** Proposed once in the life of a cluster, see `cluster-uid.ts`. Changes nothing if there is a uid. */
+/** Proposed once for a cluster, see `cluster/identity.ts`. Changes nothing if there is a uid. */
 export interface AssignClusterUid {
   readonly kind: 'assignClusterUid';
   /** 32 lower-case hexadecimal digits. */
@@ -386,6 +497,8 @@ export type Command =
 
 /** Commands about the whole cluster, not about a stream or session. */
 export type ClusterCommand = BindBucket | AssignClusterUid | RaiseFeatureLevel | SetPolicy;
+
+export type GuardCommand = HoldStream | ReleaseHold | ApprovePurge | SetPolicy;
 
 export type SessionCommand = OpenSession | CloseSession | ExpireSession;
 
@@ -483,7 +596,7 @@ export interface CatalogSummary {
   /** Number of PURGING streams in each phase. */
   readonly purges: Readonly<Record<PurgingPhase, number>>;
   readonly purgesPaused: boolean;
-  /** P10: paused since a restore from a backup, see `after-restore.ts`. */
+  /** P10: paused since a restore from a backup, see `cluster/after-restore.ts`. */
   readonly pausedByRestore: boolean;
   /** P9: the id that the marker of the bucket must have. Undefined: no bucket has been marked yet. */
   readonly bucketId: string | undefined;

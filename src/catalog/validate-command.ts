@@ -7,7 +7,6 @@
 import { assertNever } from '../shared/assert.js';
 import type { FieldViolation } from '../shared/errors.js';
 import { LEVEL_BEFORE_AGREEMENT } from './features.js';
-import { type Policy, type Remainder, REMAINDERS } from './guard-types.js';
 import {
   LAST_ERROR_BYTES_MAX,
   RECEIPT_RETENTION_MS_MAX,
@@ -31,8 +30,15 @@ import {
   utf8Bytes,
   type Alphabet,
 } from './names.js';
-import type { StreamScope } from './scope.js';
-import type { Command, Incarnation, SessionId } from './types.js';
+import type { StreamScope } from './sessions/scope.js';
+import {
+  type Policy,
+  type Remainder,
+  REMAINDERS,
+  type Command,
+  type Incarnation,
+  type SessionId,
+} from './types.js';
 
 /** The names of principals, as in the access file. */
 const PRINCIPAL = /^[!-~]{1,128}$/;

@@ -2,8 +2,8 @@
  * What the purger needs from the node that runs it. In production `node/leader/leadership.ts` implements it, bound to one
  * term. When leadership ends, the AbortSignal fires and every later call rejects.
  */
-import type { LostRevisions } from '../catalog/after-restore.js';
-import type { PurgeReceipt } from '../catalog/guard-types.js';
+import type { LostRevisions } from '../catalog/cluster/after-restore.js';
+import type { PurgeReceipt } from '../catalog/purges/receipts.js';
 import type { CatalogSummary, Command, CommandResult, Incarnation, StreamRecord } from '../catalog/types.js';
 import type { Term } from '../shared/ids.js';
 import type { Span } from '../shared/tracing.js';

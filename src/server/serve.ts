@@ -4,7 +4,7 @@
  */
 import { statfs } from 'node:fs/promises';
 import type { LeadingNode } from '../backup/scheduled-backups.js';
-import { readFeatureLevel } from '../catalog/feature-level.js';
+import { readFeatureLevel } from '../catalog/cluster/feature-level.js';
 import { levelOf } from '../catalog/features.js';
 import { CheckBudget } from '../check/budget.js';
 import { ParserProcess } from '../check/parser-process.js';

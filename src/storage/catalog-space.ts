@@ -7,7 +7,7 @@
  *
  * C4: a batch of catalog writes carries the applied index of its generation, in the same atomic batch.
  */
-import { readFeatureLevel } from '../catalog/feature-level.js';
+import { readFeatureLevel } from '../catalog/cluster/feature-level.js';
 import { levelOf } from '../catalog/features.js';
 import { compareBytes, FEATURE_LEVEL_KEY, KEY_SPACE } from '../catalog/keys.js';
 import type { CatalogReader, CatalogWrite } from '../catalog/types.js';
@@ -23,8 +23,7 @@ import type {
   KeyValueStore,
   Operation,
 } from './key-value-store.js';
-import { ACTIVE_GENERATION_KEY, appliedKey, catalogKey, withoutGeneration } from './keys.js';
-import type { Generation } from './keys.js';
+import { ACTIVE_GENERATION_KEY, appliedKey, catalogKey, withoutGeneration, type Generation } from './keys.js';
 import { decodeApplied, decodeGeneration, encodeApplied } from './meta-codec.js';
 import type { CatalogView } from './node-storage.js';
 import type { CatalogRecord } from './snapshot/chunk.js';

@@ -12,7 +12,7 @@
  * database (`catalog-writer.ts`). A lane runs one task at a time; opening or committing a snapshot takes both. Sweeping old
  * records has no lane: it touches only keys that nothing refers to.
  */
-import { assertKnownLevel, decodeFeatureLevel } from '../catalog/feature-level.js';
+import { assertKnownLevel, decodeFeatureLevel } from '../catalog/cluster/feature-level.js';
 import { LEVEL_BEFORE_AGREEMENT, levelOf } from '../catalog/features.js';
 import { FEATURE_LEVEL_KEY, KEY_SPACE } from '../catalog/keys.js';
 import type { CatalogReader, CatalogWrite } from '../catalog/types.js';

@@ -4,7 +4,7 @@
  * `service` to it.
  */
 import { Metadata, type ServiceError } from '@grpc/grpc-js';
-import type { FeatureLevel } from '../catalog/feature-level.js';
+import type { FeatureLevel } from '../catalog/cluster/feature-level.js';
 import type { ConnectResponse__Output } from '../generated/sexton/raft/v1/ConnectResponse.js';
 import type { Member, MemberId, Term } from '../raft/types.js';
 import { callErrorText } from '../rpc/connection.js';

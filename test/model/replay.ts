@@ -6,9 +6,9 @@
  * Where a run shows less than the model knows, the step is taken for allowed: leases, deadlines and outcomes of
  * uploads are known to their holders alone, and are asked about where their effect is seen.
  */
-import type { Policy } from '../../src/catalog/guard-types.js';
 import { lifeStateOf, type LifeState } from '../../src/catalog/lifecycle.js';
 import type {
+  Policy,
   AdoptStream,
   BeginPurge,
   BeginPurgeUndrained,

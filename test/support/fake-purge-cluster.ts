@@ -3,20 +3,19 @@
  * point. One {@link FakeCatalog} outlives any number of {@link FakeLeader}s, as the log does.
  */
 import { setMaxListeners } from 'node:events';
+import { forAgreedLevel } from '../../src/catalog/agreed-command.js';
+import { applyEntry } from '../../src/catalog/apply.js';
 import {
   readLostRevisions,
   writesAfterRestore,
   type LostRevisions,
-} from '../../src/catalog/after-restore.js';
-import { forAgreedLevel } from '../../src/catalog/agreed-command.js';
-import { applyEntry } from '../../src/catalog/apply.js';
+} from '../../src/catalog/cluster/after-restore.js';
 import { decodeCommand, encodeCommand } from '../../src/catalog/codec.js';
-import type { PurgeReceipt } from '../../src/catalog/guard-types.js';
-import { readReceiptOf } from '../../src/catalog/receipts.js';
 import { NEWEST_LEVEL } from '../../src/catalog/features.js';
 import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/catalog/keys.js';
-import { maySweepPrefix } from '../../src/catalog/ownership.js';
+import { type PurgeReceipt, readReceiptOf } from '../../src/catalog/purges/receipts.js';
 import { readStreamByIncarnation, readSummary } from '../../src/catalog/queries.js';
+import { maySweepPrefix } from '../../src/catalog/streams/ownership.js';
 import type {
   CatalogReader,
   CatalogSummary,

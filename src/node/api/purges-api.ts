@@ -1,6 +1,6 @@
 /** Purges as the catalog records them. How far a purge is now, only the leader knows (`LeaderView`). */
-import type { Guards } from '../../catalog/guard-state.js';
-import type { PurgeReceipt } from '../../catalog/guard-types.js';
+import type { Guards } from '../../catalog/guards/state.js';
+import type { PurgeReceipt } from '../../catalog/purges/receipts.js';
 import type { CatalogSummary, Revision, StreamRecord } from '../../catalog/types.js';
 import type { CallContext, CommandsApi, Consistency } from './calls.js';
 

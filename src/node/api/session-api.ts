@@ -1,7 +1,7 @@
 /**
  * Sessions of ingest nodes. Their leases and drained revisions exist only on the leader (`node/leader/session-service.ts`).
  */
-import type { StreamScope } from '../../catalog/scope.js';
+import type { StreamScope } from '../../catalog/sessions/scope.js';
 import type {
   Command,
   Incarnation,

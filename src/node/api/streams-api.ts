@@ -1,5 +1,5 @@
 /** Streams and the prefixes that they own, as any node serves them. */
-import type { PrefixOwnership } from '../../catalog/prefix-queries.js';
+import type { PrefixOwnership } from '../../catalog/streams/ownership.js';
 import type { Incarnation, Revision, StreamEvent, StreamRecord, StreamState } from '../../catalog/types.js';
 import type { CallContext, CommandsApi, Consistency } from './calls.js';
 

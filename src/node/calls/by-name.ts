@@ -1,15 +1,20 @@
 /**
- * Commands that have a name and no incarnation. A linearizable read finds the incarnations (`catalog/incarnations.ts`), and the
+ * Commands that have a name and no incarnation. A linearizable read finds the incarnations (`catalog/streams/incarnations.ts`), and the
  * entry names the chosen one. A stream that takes the name in between is therefore never changed in its place.
  *
  * The catalog remembers a request id with the digest of the entry, which contains the choice. A repetition must make the same
  * choice, although the first request has changed the candidates.
  */
 import { derivedId, digestCommand, findRequest, requesterOf } from '../../catalog/idempotency.js';
-import { ambiguousName, candidatesFor, hasData, type NamedCommand } from '../../catalog/incarnations.js';
 import { requestIdViolations } from '../../catalog/names.js';
 import { readMeta } from '../../catalog/queries.js';
 import { describeName, invalidArgumentRefusal, streamNotFound } from '../../catalog/refusals.js';
+import {
+  ambiguousName,
+  candidatesFor,
+  hasData,
+  type NamedCommand,
+} from '../../catalog/streams/incarnations.js';
 import type { Command, Incarnation, Refusal, StreamRecord } from '../../catalog/types.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import type { ProposeOptions, ProposeResult } from '../api/calls.js';

@@ -14,8 +14,8 @@ import {
   streamKey,
   streamListRange,
 } from '../../catalog/keys.js';
-import { prefixesBelow, readPrefix } from '../../catalog/prefix-queries.js';
 import { decodeEvent, decodeStream, readCurrent, readStream, readSummary } from '../../catalog/queries.js';
+import { prefixesBelow, readPrefix } from '../../catalog/streams/ownership.js';
 import type { CatalogReader, Incarnation, Revision, StreamEvent, StreamRecord } from '../../catalog/types.js';
 import { SextonError } from '../../shared/errors.js';
 import { FatalError } from '../../shared/fatal.js';

@@ -1,13 +1,13 @@
 /** Changes of the catalog, as calls: checked before they are proposed, answered once they are applied here. */
 import { forAgreedLevel, isGuardCommand, withoutPrincipal } from '../../catalog/agreed-command.js';
+import { hasFeature, readFeatureLevel } from '../../catalog/cluster/feature-level.js';
 import { encodeCommand } from '../../catalog/codec.js';
-import { hasFeature, readFeatureLevel } from '../../catalog/feature-level.js';
+import { validateAgainst } from '../../catalog/execute.js';
 import { levelOf } from '../../catalog/features.js';
-import { needsChoice } from '../../catalog/incarnations.js';
 import { readMeta } from '../../catalog/queries.js';
 import { amendmentsNotEnabled, guardsNotEnabled } from '../../catalog/refusals.js';
+import { needsChoice } from '../../catalog/streams/incarnations.js';
 import type { Command, StreamRecord } from '../../catalog/types.js';
-import { validateAgainst } from '../../catalog/validate-against.js';
 import { validateCommand } from '../../catalog/validate-command.js';
 import { type Clock, delay } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';

@@ -1,5 +1,5 @@
 /** Purges, their guards and their receipts as calls, from the applied catalog. */
-import { type Guards, readGuards } from '../../catalog/guard-state.js';
+import { type Guards, readGuards } from '../../catalog/guards/state.js';
 import type { CallContext, Consistency } from '../api/calls.js';
 import type {
   PurgeListPage,

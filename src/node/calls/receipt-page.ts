@@ -1,12 +1,12 @@
 /** One page of receipts, newest first. Receipts are numbered in the order of their times, so a binary search finds a time. */
-import type { PurgeReceipt } from '../../catalog/guard-types.js';
 import { receiptKey } from '../../catalog/keys.js';
 import {
+  type PurgeReceipt,
   decodeReceipt,
   oldestReceiptTimeMs,
   readReceipt,
   readReceiptNumbers,
-} from '../../catalog/receipts.js';
+} from '../../catalog/purges/receipts.js';
 import { assertDefined } from '../../shared/assert.js';
 import { asRevision } from '../../shared/ids.js';
 import type { CatalogView } from '../../storage/node-storage.js';

@@ -6,8 +6,9 @@
  * state that an answer was based on.
  */
 import { applyEntry } from '../../catalog/apply.js';
+import { readFeatureLevel } from '../../catalog/cluster/feature-level.js';
 import { decodeEnvelope } from '../../catalog/codec.js';
-import { readFeatureLevel } from '../../catalog/feature-level.js';
+import { DIGEST_CHECKPOINT_ENTRIES, formatDigest, type StateDigest } from '../../catalog/digest.js';
 import { Overlay } from '../../catalog/overlay.js';
 import { readMeta } from '../../catalog/queries.js';
 import type {
@@ -24,7 +25,6 @@ import { deferred, type Deferred } from '../../shared/deferred.js';
 import { asRevision } from '../../shared/ids.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { PurgeProgressed } from '../api/streams-api.js';
-import { DIGEST_CHECKPOINT_ENTRIES, formatDigest, type StateDigest } from '../../catalog/digest.js';
 
 /** Entries per batch: bounds the overlay's memory and how long other work of the loop waits. */
 const BATCH_ENTRIES = 128;

@@ -1,6 +1,6 @@
 /** The first digest for the monitors, after a start or a snapshot. */
+import { readFeatureLevel } from '../../catalog/cluster/feature-level.js';
 import type { StateDigest } from '../../catalog/digest.js';
-import { readFeatureLevel } from '../../catalog/feature-level.js';
 import { readDigest } from '../../catalog/queries.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 

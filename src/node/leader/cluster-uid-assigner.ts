@@ -1,9 +1,9 @@
 /**
- * Assigns the cluster its uid (`catalog/cluster-uid.ts`). In a new cluster the leader does it at once. In a cluster from an
+ * Assigns the cluster its uid (`catalog/cluster/identity.ts`). In a new cluster the leader does it at once. In a cluster from an
  * older version it waits until every member can apply the command. A member that never returns therefore delays the uid until
  * it is removed. The cluster works without a uid meanwhile.
  */
-import { readClusterUid } from '../../catalog/cluster-uid.js';
+import { readClusterUid } from '../../catalog/cluster/identity.js';
 import type { AssignClusterUid } from '../../catalog/types.js';
 import type { Logger } from '../../shared/logger.js';
 import { randomHexId, type Random } from '../../shared/random.js';

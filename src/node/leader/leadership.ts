@@ -3,6 +3,9 @@
  * leader then knows everything that its predecessors committed (P1). Their signal fires in the same turn in which the
  * core stops leading.
  */
+import { forAgreedLevel } from '../../catalog/agreed-command.js';
+import { readLostRevisions } from '../../catalog/cluster/after-restore.js';
+import { encodeCommand } from '../../catalog/codec.js';
 import {
   decodePurgeQueueKey,
   decodeSweepQueueKey,
@@ -10,19 +13,16 @@ import {
   sweepQueueRange,
   type CatalogRange,
 } from '../../catalog/keys.js';
-import { readLostRevisions } from '../../catalog/after-restore.js';
-import { forAgreedLevel } from '../../catalog/agreed-command.js';
-import { encodeCommand } from '../../catalog/codec.js';
-import { maySweepPrefix } from '../../catalog/ownership.js';
-import { readReceiptOf } from '../../catalog/receipts.js';
+import { readReceiptOf } from '../../catalog/purges/receipts.js';
 import { readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
+import { maySweepPrefix } from '../../catalog/streams/ownership.js';
 import type { Command, CommandResult, SessionId, StreamRecord } from '../../catalog/types.js';
 import type { PurgeCluster } from '../../purge/purge-cluster.js';
 import type { LogIndex, RoleChange, Term } from '../../raft/types.js';
 import { delay, type Clock } from '../../shared/clock.js';
+import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Span } from '../../shared/tracing.js';
-import { SextonError } from '../../shared/errors.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { Driver } from '../driver/driver.js';
 import { proposalSpan } from '../driver/proposal-span.js';

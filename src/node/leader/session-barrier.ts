@@ -14,7 +14,7 @@
  * A purge must not begin if its drain is beyond `coveredIndex`: a session may have been opened just before the drain and not
  * be known here yet. Pure bookkeeping without a clock. `SessionLeases` decides when a session ends.
  */
-import { drainRevisionOf } from '../../catalog/milestones.js';
+import { drainRevisionOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, Revision, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
 import type { LogIndex } from '../../shared/ids.js';
 import type { TakenUpStream, WaitingSessions } from '../api/session-api.js';

@@ -2,7 +2,7 @@
  * Sessions that a purge waits for in the same way: they have the same scope, and their reports have the same meaning. One number,
  * the lowest watermark, therefore decides for the whole group. A cluster has about one group for each limited principal.
  */
-import { isInScope, type StreamScope } from '../../catalog/scope.js';
+import { isInScope, type StreamScope } from '../../catalog/sessions/scope.js';
 import type { Revision, SessionId } from '../../catalog/types.js';
 import type { TakenUpStream } from '../api/session-api.js';
 

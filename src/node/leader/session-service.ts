@@ -12,8 +12,8 @@
  */
 import { sessionRange } from '../../catalog/keys.js';
 import { decodeSession, readSession, readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
-import { isWithinScope } from '../../catalog/scope.js';
-import { refuseForeign } from '../../catalog/session-commands.js';
+import { refuseForeign } from '../../catalog/sessions/commands.js';
+import { isWithinScope } from '../../catalog/sessions/scope.js';
 import type {
   Command,
   CommandResult,
@@ -24,6 +24,7 @@ import type {
 } from '../../catalog/types.js';
 import { delay, type Clock } from '../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
+import type { LogIndex } from '../../shared/ids.js';
 import type { Logger } from '../../shared/logger.js';
 import { SharedRound } from '../../shared/shared-round.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
@@ -39,7 +40,6 @@ import {
 import { refusalError } from '../driver/refusals.js';
 import { SessionBarrier } from './session-barrier.js';
 import { SessionLeases } from './session-leases.js';
-import type { LogIndex } from '../../shared/ids.js';
 
 /** Interval between checks of the leases. A purge waits up to this much longer for a node that has died. */
 const LEASE_CHECK_MS = 250;

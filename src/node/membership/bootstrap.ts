@@ -11,17 +11,17 @@
  * then all have agreed on it. After a wait, that is enough: the cluster may need this member for a majority.
  */
 import { createHash } from 'node:crypto';
-import { clusterUidWrite } from '../../catalog/cluster-uid.js';
+import { clusterUidWrite } from '../../catalog/cluster/identity.js';
 import { NEWEST_LEVEL } from '../../catalog/features.js';
 import type { Member, MemberId } from '../../raft/types.js';
 import { delay, type Clock } from '../../shared/clock.js';
 import { FatalError } from '../../shared/fatal.js';
 import type { Logger } from '../../shared/logger.js';
-import type { Identity, NodeStorage } from '../../storage/node-storage.js';
 import type { DirectoryOwner } from '../../storage/files/rejoin-advice.js';
+import type { Identity, NodeStorage } from '../../storage/node-storage.js';
+import type { HandshakeInfo, HandshakeRefusal, Transport } from '../../transport/transport.js';
 import { ANYBODY, judgePeer } from './identity.js';
 import { removedError, tooOldError, wipedError } from './refusals.js';
-import type { HandshakeInfo, HandshakeRefusal, Transport } from '../../transport/transport.js';
 
 const ASK_AGAIN_MS = 200;
 /** How often a waiting start logs the members that it waits for. */

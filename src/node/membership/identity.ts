@@ -11,7 +11,7 @@
  * this entry (thesis §4.1). This is safe: a member takes part only after a committed entry has bound its directory, and a
  * wiped disk never gets that far.
  */
-import { readFeatureLevel, whyTooOld } from '../../catalog/feature-level.js';
+import { readFeatureLevel, whyTooOld } from '../../catalog/cluster/feature-level.js';
 import { highestIdOf } from '../../raft/membership.js';
 import type { Configuration, Member, MemberId } from '../../raft/types.js';
 import type { NodeStorage } from '../../storage/node-storage.js';

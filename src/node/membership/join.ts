@@ -14,17 +14,17 @@
  * Only then does the node initialise its directory, with an empty configuration. It neither votes nor campaigns, and gets
  * everything else from the leader as entries or as a snapshot.
  */
-import { whyTooOld } from '../../catalog/feature-level.js';
+import { whyTooOld } from '../../catalog/cluster/feature-level.js';
 import type { Configuration, Member, MemberId } from '../../raft/types.js';
 import { delay, type Clock } from '../../shared/clock.js';
 import { FatalError } from '../../shared/fatal.js';
 import type { Logger } from '../../shared/logger.js';
-import type { NodeStorage } from '../../storage/node-storage.js';
 import type { DirectoryOwner } from '../../storage/files/rejoin-advice.js';
+import type { NodeStorage } from '../../storage/node-storage.js';
+import type { HandshakeInfo, Transport } from '../../transport/transport.js';
 import { handshakeInfo } from './bootstrap.js';
 import { ANYBODY } from './identity.js';
 import { removedError, tooOldError, wipedError } from './refusals.js';
-import type { HandshakeInfo, Transport } from '../../transport/transport.js';
 
 const ASK_AGAIN_MS = 200;
 /** How often a waiting node logs what it waits for. */

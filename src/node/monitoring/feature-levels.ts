@@ -10,7 +10,7 @@
  *
  * Features from the time before agreement go by the reports alone, as in the versions that introduced them.
  */
-import { type FeatureLevel, readFeatureLevel } from '../../catalog/feature-level.js';
+import { type FeatureLevel, readFeatureLevel } from '../../catalog/cluster/feature-level.js';
 import { type Feature, LEVEL_BEFORE_AGREEMENT, levelOf, NEWEST_LEVEL } from '../../catalog/features.js';
 import type { RaiseFeatureLevel } from '../../catalog/types.js';
 import type { Clock } from '../../shared/clock.js';

@@ -1,5 +1,5 @@
 /** Alarms about deletes that a guard has stopped or delayed, or that are more urgent than usual. They begin with the delete, and name who ordered it. */
-import type { Guards, PrincipalCount } from '../../catalog/guard-state.js';
+import type { Guards, PrincipalCount } from '../../catalog/guards/state.js';
 import type { AlarmKind, AlarmView } from '../api/alarm.js';
 
 export function guardAlarms(

@@ -2,12 +2,12 @@
  * What the cluster is about to destroy, read from the purge queue. It is derived and not stored, so it needs no feature level and
  * also covers deletes that an older version applied.
  */
-import { type PrincipalCount, readGuards } from '../../catalog/guard-state.js';
-import { purgeObstacleOf } from '../../catalog/guards.js';
+import { purgeObstacleOf } from '../../catalog/guards/rules.js';
+import { type PrincipalCount, readGuards } from '../../catalog/guards/state.js';
 import { decodePurgeQueueKey, purgeQueueRange, streamKey } from '../../catalog/keys.js';
 import { COUNTED_PRINCIPALS_MAX } from '../../catalog/limits.js';
-import { firstDeadlineOf, tombstoneOf } from '../../catalog/milestones.js';
 import { decodeStream, readSummary } from '../../catalog/queries.js';
+import { firstDeadlineOf, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Revision, StreamRecord } from '../../catalog/types.js';
 import type { Term } from '../../raft/types.js';
 import { assertDefined } from '../../shared/assert.js';

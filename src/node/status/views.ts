@@ -1,20 +1,20 @@
 /** The status of the cluster and of this node, from the core, the storage and the purger. */
 import { NEWEST_LEVEL } from '../../catalog/features.js';
-import { readGuards } from '../../catalog/guard-state.js';
+import { readGuards } from '../../catalog/guards/state.js';
 import { readSummary } from '../../catalog/queries.js';
-import { downNodeAlarms } from './down-node-alarms.js';
-import { guardAlarms } from './guard-alarms.js';
-import type { PendingPurges } from './pending-purges.js';
-import { clockAlarms, diskAlarms, linkAlarms, timeAlarms, type TimeView } from './view-alarms.js';
 import type { PurgeStatus, PurgeStopKind, RebornStream } from '../../purge/purge-status.js';
 import type { CoreStatus, LogIndex, Member, MemberId } from '../../raft/types.js';
 import type { Clock } from '../../shared/clock.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
-import type { Engine } from '../engine/engine.js';
-import { atCurrentAddresses } from '../membership/addresses.js';
 import type { AlarmView, ProcessAlarm } from '../api/alarm.js';
 import type { DiskSpace, LeaderView, NodeView, PeerView } from '../api/cluster-api.js';
 import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
+import type { Engine } from '../engine/engine.js';
+import { atCurrentAddresses } from '../membership/addresses.js';
+import { downNodeAlarms } from './down-node-alarms.js';
+import { guardAlarms } from './guard-alarms.js';
+import type { PendingPurges } from './pending-purges.js';
+import { clockAlarms, diskAlarms, linkAlarms, timeAlarms, type TimeView } from './view-alarms.js';
 
 /** Time for a new leader to apply earlier entries and to probe the bucket for the first time. */
 const NEW_LEADER_MS = 10_000;

@@ -15,15 +15,15 @@
  */
 import type { KeyRules, StreamMetadata } from '../../bucket-layout/bucket-layout.js';
 import { lifeOfMetadata, type Life, type MetadataFile } from '../../bucket-layout/life-of-metadata.js';
-import { tombstoneOf } from '../../catalog/milestones.js';
+import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { listPages } from '../../objectstore/lister.js';
 import { ObjectStoreError, type ObjectInfo } from '../../objectstore/object-store.js';
-import type { PurgeEnvironment } from '../environment.js';
-import { failureOf, PurgeFailure, StreamReborn, type StoreAction } from '../failure.js';
-import { SharedRound } from '../../shared/shared-round.js';
 import { abortable } from '../../shared/abort.js';
 import { forEachParallel } from '../../shared/parallel.js';
+import { SharedRound } from '../../shared/shared-round.js';
+import type { PurgeEnvironment } from '../environment.js';
+import { failureOf, PurgeFailure, StreamReborn, type StoreAction } from '../failure.js';
 
 /**
  * Expiry of an unconditional delete request for keys below a caller-chosen prefix. Long enough for a round trip and a

@@ -3,8 +3,7 @@
  * answers. A request that fails counts as "may remain", and answers are shared between purges for a minute.
  */
 import { layoutOf } from '../../bucket-layout/layouts.js';
-import type { Remainder } from '../../catalog/guard-types.js';
-import type { StreamRecord } from '../../catalog/types.js';
+import type { Remainder, StreamRecord } from '../../catalog/types.js';
 import {
   ObjectStoreError,
   type CallOptions,

@@ -2,7 +2,7 @@
  * Decides when a stream's purge may be worked on, from its record alone. It is pure: the scheduler calls it for records from
  * scans and from events, and both get the same answer.
  */
-import { purgeObstacleOf } from '../../catalog/guards.js';
+import { purgeObstacleOf } from '../../catalog/guards/rules.js';
 import type { StreamRecord } from '../../catalog/types.js';
 
 /**

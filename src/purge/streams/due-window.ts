@@ -3,7 +3,7 @@
  * set. The catalog still has it, and a scan finds it again when the window is empty. Therefore memory does not grow with the
  * number of tombstones.
  */
-import { tombstoneOf } from '../../catalog/milestones.js';
+import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 
 export interface DueStream {

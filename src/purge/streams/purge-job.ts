@@ -12,19 +12,19 @@
 import { layoutOf } from '../../bucket-layout/layouts.js';
 import { SKEW_MS } from '../../bucket-layout/life-of-metadata.js';
 import { lifeStateOf, type LifeState } from '../../catalog/lifecycle.js';
-import { drainRevisionOf } from '../../catalog/milestones.js';
+import { drainRevisionOf } from '../../catalog/streams/milestones.js';
 import type { BeginDrain, BeginPurge, StreamRecord } from '../../catalog/types.js';
 import { backoffMs } from '../../shared/backoff.js';
 import { errorText } from '../../shared/error-text.js';
-import { deleteAll } from '../pass/delete-all.js';
-import { propose, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
-import { PurgeFailure, PurgeStopped, StreamReborn, type StopReason } from '../failure.js';
-import { olderLeft } from '../pass/listing.js';
-import type { PrefixDeletion } from '../pass/prefix-deletion.js';
-import type { PurgeAttempt } from './purge-attempt.js';
-import { firstSweepTimeMs } from '../sweep/schedule.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { failureName } from '../../shared/tracing.js';
+import { propose, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
+import { PurgeFailure, PurgeStopped, StreamReborn, type StopReason } from '../failure.js';
+import { deleteAll } from '../pass/delete-all.js';
+import { olderLeft } from '../pass/listing.js';
+import type { PrefixDeletion } from '../pass/prefix-deletion.js';
+import { firstSweepTimeMs } from '../sweep/schedule.js';
+import type { PurgeAttempt } from './purge-attempt.js';
 
 export type AttemptOutcome =
   | { readonly kind: 'purged' }

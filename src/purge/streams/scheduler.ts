@@ -6,24 +6,24 @@
  * The windows, the slots and the deferred streams are bounded. A scan reads the catalog in pages, ordered by `purge_after`,
  * and stops at the first tombstone whose grace period is not over.
  */
-import { purgeObstacleOf } from '../../catalog/guards.js';
-import { tombstoneOf } from '../../catalog/milestones.js';
+import { purgeObstacleOf } from '../../catalog/guards/rules.js';
+import { lifeStateOf } from '../../catalog/lifecycle.js';
+import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
+import { abortable } from '../../shared/abort.js';
 import { AssertionError } from '../../shared/assert.js';
 import { errorText } from '../../shared/error-text.js';
-import { DueWindow } from './due-window.js';
-import { dueTimeOf, type DueTime, type Lane } from './due-time.js';
-import type { PurgeEnvironment } from '../environment.js';
-import { PurgeStopped } from '../failure.js';
-import { PurgeAttempt } from './purge-attempt.js';
-import { lifeStateOf } from '../../catalog/lifecycle.js';
-import { beginDrain, beginPurge, runPurge, type AttemptOutcome } from './purge-job.js';
-import { UndeleteCheck } from './undelete-check.js';
-import type { FailedCheck } from '../purge-status.js';
-import type { StoreReadiness } from '../store/store-readiness.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { WakeUp } from '../../shared/wake-up.js';
-import { abortable } from '../../shared/abort.js';
+import type { PurgeEnvironment } from '../environment.js';
+import { PurgeStopped } from '../failure.js';
+import type { FailedCheck } from '../purge-status.js';
+import type { StoreReadiness } from '../store/store-readiness.js';
+import { dueTimeOf, type DueTime, type Lane } from './due-time.js';
+import { DueWindow } from './due-window.js';
+import { PurgeAttempt } from './purge-attempt.js';
+import { beginDrain, beginPurge, runPurge, type AttemptOutcome } from './purge-job.js';
+import { UndeleteCheck } from './undelete-check.js';
 
 /** How long a stream is deferred when its attempt ended without a commit. A failed catalog scan is retried after the same time. */
 const DEFER_MS = 1_000;

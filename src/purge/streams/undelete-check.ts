@@ -9,8 +9,8 @@
  */
 import { internalPrefixNote } from '../../bucket-layout/layouts.js';
 import { SKEW_MS } from '../../bucket-layout/life-of-metadata.js';
-import { mayHaveLostUndelete } from '../../catalog/deleted-before-restore.js';
-import { tombstoneOf } from '../../catalog/milestones.js';
+import { mayHaveLostUndelete } from '../../catalog/cluster/after-restore.js';
+import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import { streamArgument } from '../command-text.js';
 import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';

@@ -12,22 +12,22 @@
  * A node that no barrier covered wrote whatever a sweep finds. The sweep deletes it, counts it, and reports it with the time
  * of the most recent write.
  */
-import { purgeEndOf } from '../../catalog/milestones.js';
+import { purgeEndOf } from '../../catalog/streams/milestones.js';
 import { addCounts } from '../../objectstore/store-numbers.js';
 import { laterOf } from '../../shared/absent.js';
 import { errorText } from '../../shared/error-text.js';
-import { deleteAll, findLeft } from '../pass/delete-all.js';
+import { isUnrecoverable } from '../../shared/fatal.js';
+import { failureName } from '../../shared/tracing.js';
 import { adoptCommand } from '../command-text.js';
 import { propose } from '../environment.js';
 import { PossibleSuccessor, PurgeFailure, PurgeStopped, StreamReborn } from '../failure.js';
+import { deleteAll, findLeft } from '../pass/delete-all.js';
 import { internalStreamNote } from '../pass/internal-stream.js';
 import { listUploads } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 import { assertNotRecovered } from './recovered-stream.js';
-import type { SweepAttempt } from './sweep-attempt.js';
 import { nextSweepTimeMs, sweepAgainTimeMs } from './schedule.js';
-import { isUnrecoverable } from '../../shared/fatal.js';
-import { failureName } from '../../shared/tracing.js';
+import type { SweepAttempt } from './sweep-attempt.js';
 
 /** What a sweep found and deleted. */
 export interface SweepFindings {

@@ -7,20 +7,20 @@
  * last one stopped, and memory does not grow with the number of purged streams. The end of a term loses only the counts of
  * failed attempts and the times until which streams were deferred.
  */
-import { sweepTimeOf } from '../../catalog/sweep-commands.js';
+import { sweepTimeOf } from '../../catalog/purges/sweeps.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
+import { abortable, onAbort } from '../../shared/abort.js';
 import { AssertionError, assertDefined } from '../../shared/assert.js';
 import { backoffMs } from '../../shared/backoff.js';
 import { errorText } from '../../shared/error-text.js';
+import { isUnrecoverable } from '../../shared/fatal.js';
+import { WakeUp } from '../../shared/wake-up.js';
 import { propose, type PurgeEnvironment } from '../environment.js';
 import { cutText, PurgeStopped } from '../failure.js';
 import type { RetryingSweep } from '../purge-status.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
-import { SweepAttempt } from './sweep-attempt.js';
 import { NOTHING_FOUND, runSweep, type SweepFindings, type SweepOutcome } from './job.js';
-import { isUnrecoverable } from '../../shared/fatal.js';
-import { WakeUp } from '../../shared/wake-up.js';
-import { abortable, onAbort } from '../../shared/abort.js';
+import { SweepAttempt } from './sweep-attempt.js';
 
 /** The wait while sweeps are not allowed, and after a failed scan. */
 const LOOK_AGAIN_MS = 1_000;

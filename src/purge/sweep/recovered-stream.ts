@@ -9,8 +9,8 @@
  *   about as many objects as the purge deleted, or a part       a recovered stream, perhaps still being copied
  *   anything else                                               late uploads
  */
-import { isFromBackup } from '../../catalog/deleted-before-restore.js';
-import { tombstoneOf } from '../../catalog/milestones.js';
+import { isFromBackup } from '../../catalog/cluster/after-restore.js';
+import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import { adoptCommand } from '../command-text.js';
 import { storeOffsetMs } from '../environment.js';
 import { PurgeFailure } from '../failure.js';

@@ -7,7 +7,7 @@
  * It commits no progress: `recordSweep` reports the findings at the end.
  */
 import { TIME_MS_MAX } from '../../catalog/limits.js';
-import { purgeEndOf } from '../../catalog/milestones.js';
+import { purgeEndOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { DELETE_EXPIRY_MS } from '../../objectstore/limits.js';
 import { laterOf } from '../../shared/absent.js';

@@ -6,9 +6,9 @@
  * its purge destroys, so that a check of the name alone would limit nothing.
  */
 import { denied, type Principal, type StreamLimits } from '../../access/roles.js';
-import { SCOPE_ENTRIES_MAX } from '../../catalog/limits.js';
-import { isInScope, type StreamScope } from '../../catalog/scope.js';
 import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
+import { SCOPE_ENTRIES_MAX } from '../../catalog/limits.js';
+import { isInScope, type StreamScope } from '../../catalog/sessions/scope.js';
 
 export interface StreamName {
   readonly tenant: string;

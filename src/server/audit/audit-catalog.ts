@@ -4,7 +4,7 @@
  */
 import type { AuditCatalog } from '../../audit/catalog-port.js';
 import { incarnationAt } from '../../bucket-layout/default-layout.js';
-import type { PurgeReceipt } from '../../catalog/guard-types.js';
+import type { PurgeReceipt } from '../../catalog/purges/receipts.js';
 import type { CallContext } from '../../node/api/calls.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { ListStreamsQuery } from '../../node/api/streams-api.js';

@@ -4,7 +4,7 @@
  */
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import { parseObject } from '../../bucket-layout/json-object.js';
-import { isInScope } from '../../catalog/scope.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
 import { acknowledge } from '../../check/acknowledged.js';
 import { check } from '../../check/check.js';
 import type { CheckMemo } from '../../check/findings.js';

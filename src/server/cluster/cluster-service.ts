@@ -1,6 +1,6 @@
 /** ClusterService: status, leadership, membership and backups. */
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
-import { isInScope } from '../../catalog/scope.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
 import type { AddMemberRequest__Output } from '../../generated/sexton/v1/AddMemberRequest.js';
 import type { AddMemberResponse } from '../../generated/sexton/v1/AddMemberResponse.js';
 import type { BackupRequest__Output } from '../../generated/sexton/v1/BackupRequest.js';

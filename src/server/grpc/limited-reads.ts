@@ -5,7 +5,7 @@
 import type { StreamLimits } from '../../access/roles.js';
 import { decodeStreamListKey, listingKey } from '../../catalog/keys.js';
 import { tenantViolations } from '../../catalog/names.js';
-import { isInScope } from '../../catalog/scope.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import type { AlarmKind } from '../../node/api/alarm.js';
 import type { Consistency } from '../../node/api/calls.js';

@@ -1,6 +1,7 @@
 /** Converts holds, approvals, the policy and receipts from catalog records to messages. */
-import type { Guards } from '../../catalog/guard-state.js';
-import type { Hold, PolicyRecord, PurgeReceipt, Signature } from '../../catalog/guard-types.js';
+import type { PolicyRecord, Guards } from '../../catalog/guards/state.js';
+import type { PurgeReceipt } from '../../catalog/purges/receipts.js';
+import type { Hold, Signature } from '../../catalog/types.js';
 import type { Approval__Output } from '../../generated/sexton/v1/Approval.js';
 import type { GetPolicyResponse } from '../../generated/sexton/v1/GetPolicyResponse.js';
 import type { Hold__Output } from '../../generated/sexton/v1/Hold.js';

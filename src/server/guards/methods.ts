@@ -1,7 +1,7 @@
 /** The methods of StorageService about the policy, approvals and receipts. The node that receives a call answers it. */
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import { hasPermission } from '../../access/roles.js';
-import { isInScope } from '../../catalog/scope.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
 import type { RetryPurge, SetPurgePaused } from '../../catalog/types.js';
 import type { AmendReceiptRequest__Output } from '../../generated/sexton/v1/AmendReceiptRequest.js';
 import type { AmendReceiptResponse } from '../../generated/sexton/v1/AmendReceiptResponse.js';

@@ -1,20 +1,20 @@
 /** Checks the requests about holds, approvals, the policy and receipts, and converts them to the node's types. */
-import type {
-  AmendReceipt,
-  ApprovePurge,
-  HoldStream,
-  Policy,
-  PurgeReceipt,
-  ReleaseHold,
-  Remainder,
-  SetPolicy,
-} from '../../catalog/guard-types.js';
 import {
   RECEIPT_RETENTION_MS_DEFAULT,
   RECEIPT_RETENTION_MS_MAX,
   RECEIPT_RETENTION_MS_MIN,
 } from '../../catalog/limits.js';
 import { nameViolations } from '../../catalog/names.js';
+import type { PurgeReceipt } from '../../catalog/purges/receipts.js';
+import type {
+  AmendReceipt,
+  ApprovePurge,
+  HoldStream,
+  Policy,
+  ReleaseHold,
+  Remainder,
+  SetPolicy,
+} from '../../catalog/types.js';
 import type { AmendReceiptRequest__Output } from '../../generated/sexton/v1/AmendReceiptRequest.js';
 import type { ApprovePurgeRequest__Output } from '../../generated/sexton/v1/ApprovePurgeRequest.js';
 import type { GetPolicyRequest__Output } from '../../generated/sexton/v1/GetPolicyRequest.js';

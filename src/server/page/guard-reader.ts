@@ -1,5 +1,5 @@
 /** The policy, the holds, the purges that wait for approval, and the latest receipts, from what this node has applied. */
-import type { PurgeReceipt } from '../../catalog/guard-types.js';
+import type { PurgeReceipt } from '../../catalog/purges/receipts.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import type { CallContext } from '../../node/api/calls.js';
 import type { NodeApi } from '../../node/api/node-api.js';

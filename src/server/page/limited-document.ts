@@ -1,6 +1,6 @@
 /** What a viewer with limits sees of the document that all viewers share. */
 import type { StreamLimits } from '../../access/roles.js';
-import { isInScope } from '../../catalog/scope.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
 import type { StreamName } from '../admission/principal-limits.js';
 import { withVisibleAlarms } from '../grpc/limited-reads.js';
 import type { StatusDocument } from './status-document.js';

@@ -1,7 +1,7 @@
 /** One stream on the status page: its record and receipts as this node has applied them, and its size from the leader. */
-import type { PurgeReceipt } from '../../catalog/guard-types.js';
-import { hasData } from '../../catalog/incarnations.js';
 import { nameViolations, tenantViolations } from '../../catalog/names.js';
+import type { PurgeReceipt } from '../../catalog/purges/receipts.js';
+import { hasData } from '../../catalog/streams/incarnations.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { PurgesApi } from '../../node/api/purges-api.js';

@@ -2,7 +2,7 @@
  * Converts the state of a purge to its messages: the committed progress, refined by what the leader knows
  * now. The leader deliberately commits progress only rarely.
  */
-import { tombstoneOf } from '../../catalog/milestones.js';
+import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { BlockedReason, CatalogSummary, StreamRecord } from '../../catalog/types.js';
 import type { BlockedReason as WireBlockedReason } from '../../generated/sexton/v1/BlockedReason.js';
 import type { DrainWait__Output } from '../../generated/sexton/v1/DrainWait.js';

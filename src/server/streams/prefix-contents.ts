@@ -12,7 +12,7 @@ import { CAUTIOUS_KEYS } from '../../bucket-layout/default-layout.js';
 import { foreignSignOf } from '../../bucket-layout/foreign-data.js';
 import { TIME_MS_MAX } from '../../catalog/limits.js';
 import { prefixViolations } from '../../catalog/names.js';
-import { timeText } from '../../catalog/time-text.js';
+import { timeText } from '../../catalog/refusals.js';
 import { firstItems, listPages } from '../../objectstore/lister.js';
 import type { ObjectInfo, ObjectStore } from '../../objectstore/object-store.js';
 import type { Clock } from '../../shared/clock.js';

@@ -3,7 +3,7 @@
  * watch that catches up does not need one message per event. No event waits for later ones. The receiver's
  * pace controls how fast items are taken from the node's watch, so a slow receiver needs no queue.
  */
-import { isInScope } from '../../catalog/scope.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import type { StreamEvent as WireEvent } from '../../generated/sexton/v1/StreamEvent.js';
 import type { WatchStreamsRequest__Output } from '../../generated/sexton/v1/WatchStreamsRequest.js';

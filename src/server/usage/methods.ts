@@ -4,7 +4,7 @@
  */
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { Principal } from '../../access/roles.js';
-import { isInScope } from '../../catalog/scope.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
 import type { CatalogSummary } from '../../catalog/types.js';
 import type { ListUsageRequest__Output } from '../../generated/sexton/v1/ListUsageRequest.js';
 import type { ListUsageResponse__Output } from '../../generated/sexton/v1/ListUsageResponse.js';

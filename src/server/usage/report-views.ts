@@ -4,7 +4,7 @@
  */
 import type { StreamLimits } from '../../access/roles.js';
 import { internalPrefixNote } from '../../bucket-layout/layouts.js';
-import { isInScope } from '../../catalog/scope.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
 import { growthOf, sumOf, sumOfHistories } from '../../scan/history.js';
 import type { ScannedStream, ScanReport, Usage } from '../../scan/report.js';
 import { includesKeys } from '../admission/principal-limits.js';

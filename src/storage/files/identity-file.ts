@@ -7,14 +7,13 @@
  * is damage, and not a first start.
  */
 import { crc32c } from '@node-rs/crc32';
-import { assertKnownLevel, type FeatureLevel } from '../../catalog/feature-level.js';
+import { assertKnownLevel, type FeatureLevel } from '../../catalog/cluster/feature-level.js';
 import type { MemberId } from '../../raft/types.js';
 import { checkVersion, NewerVersionError } from '../../shared/binary.js';
 import { FatalError, programTooOld } from '../../shared/fatal.js';
-import type { DurableFiles } from './durable-file.js';
 import type { CondemnedAs, Identity } from '../node-storage.js';
-import { damageError, rejoinAdvice } from './rejoin-advice.js';
-import type { DirectoryOwner } from './rejoin-advice.js';
+import type { DurableFiles } from './durable-file.js';
+import { damageError, rejoinAdvice, type DirectoryOwner } from './rejoin-advice.js';
 
 export const IDENTITY_FILE = 'identity';
 /** Has no feature level. Programs that know only this format must not open a directory that has one, and refuse it by its format. */

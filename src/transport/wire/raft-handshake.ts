@@ -4,6 +4,7 @@
  * reasons are not part of the public API.
  */
 import { status } from '@grpc/grpc-js';
+import { type FeatureLevel, whyTooOld } from '../../catalog/cluster/feature-level.js';
 import type { ConnectResponse__Output } from '../../generated/sexton/raft/v1/ConnectResponse.js';
 import type {
   HandshakeRequest,
@@ -11,13 +12,12 @@ import type {
 } from '../../generated/sexton/raft/v1/HandshakeRequest.js';
 import type { HandshakeResponse__Output } from '../../generated/sexton/raft/v1/HandshakeResponse.js';
 import type { RememberedPromise__Output } from '../../generated/sexton/raft/v1/RememberedPromise.js';
-import { type FeatureLevel, whyTooOld } from '../../catalog/feature-level.js';
+import { type CallStatus, callStatusOf, errorDetails } from '../../rpc/status.js';
 import { unlessZero } from '../../shared/absent.js';
 import { asLogIndex, asMemberId, asTerm, type MemberId } from '../../shared/ids.js';
 import type { HandshakeInfo, HandshakeRefusal } from '../transport.js';
 import type { Decoded } from './decoded.js';
 import { PEER_PROTOCOL_VERSION, type PeerHello } from './raft-wire.js';
-import { type CallStatus, callStatusOf, errorDetails } from '../../rpc/status.js';
 
 const REFUSALS: Readonly<Record<HandshakeRefusal, true>> = {
   CLUSTER_MISMATCH: true,

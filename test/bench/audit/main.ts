@@ -14,8 +14,8 @@ import { audit } from '../../../src/audit/audit.js';
 import type { AuditCatalog } from '../../../src/audit/catalog-port.js';
 import { applyEntry } from '../../../src/catalog/apply.js';
 import { compareBytes, KEY_SPACE } from '../../../src/catalog/keys.js';
-import { prefixesBelow, readPrefix } from '../../../src/catalog/prefix-queries.js';
 import { readCurrent, readSummary } from '../../../src/catalog/queries.js';
+import { prefixesBelow, readPrefix } from '../../../src/catalog/streams/ownership.js';
 import type { Command, StreamRecord } from '../../../src/catalog/types.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from '../../../src/objectstore/object-store-url.js';
 import type { ObjectStore } from '../../../src/objectstore/object-store.js';
@@ -23,8 +23,8 @@ import { openObjectStore } from '../../../src/objectstore/open-object-store.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';
-import { Bucket } from '../../unit/audit/bucket.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
+import { Bucket } from '../../unit/audit/bucket.js';
 import {
   fillStreams,
   judge,

@@ -3,8 +3,7 @@
  * tenants' prefixes, deletes without a grace period, and uses the request ids of others.
  */
 import type { NamedPrincipal } from '../../../src/access/roles.js';
-import type { Policy } from '../../../src/catalog/guard-types.js';
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { Policy, StreamRecord } from '../../../src/catalog/types.js';
 import { wireDuration } from '../../../src/client/convert/streams.js';
 import { TransportError, type UnaryMethod } from '../../../src/client/transport/transport.js';
 import { delay, type Clock } from '../../../src/shared/clock.js';

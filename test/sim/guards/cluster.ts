@@ -5,7 +5,7 @@ import {
   isKeptByRestore,
   valueAfterRestore,
   writesAfterRestore,
-} from '../../../src/catalog/after-restore.js';
+} from '../../../src/catalog/cluster/after-restore.js';
 import { SextonClient } from '../../../src/client/sexton-client.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { openNodeStorageIn } from '../../../src/storage/directory/open-node-storage.js';
@@ -15,8 +15,8 @@ import { hostOf } from '../cast.js';
 import { SimulatedClientTransport } from '../client-transport.js';
 import { CommitWatch } from '../commit-watch.js';
 import { CommittedLog } from '../committed-log.js';
-import { healthyDisk, SimulatedDisk } from '../disk.js';
 import { drawSizes } from '../disk-sizes.js';
+import { healthyDisk, SimulatedDisk } from '../disk.js';
 import { dispatch } from '../dispatch.js';
 import { catalogIntegrity } from '../invariants/catalog-integrity.js';
 import { durability } from '../invariants/durability.js';
@@ -25,6 +25,7 @@ import { stateMachineSafety } from '../invariants/state-machine-safety.js';
 import { Machine } from '../machine.js';
 import { Nemesis } from '../nemesis.js';
 import type { Network, NetworkFaults } from '../network.js';
+import { nodeSettingsOf, PURGE_OPTIONS } from '../node-settings.js';
 import type { SimulatedBucket } from '../object-store.js';
 import type { Checks, Invariant } from '../observer.js';
 import { Operator } from '../operator.js';
@@ -34,7 +35,6 @@ import type { RunLoop } from '../run-loop.js';
 import type { Scheduler } from '../scheduler.js';
 import { MachineClock, SimulatedClock } from '../simulated-clock.js';
 import type { Trace } from '../trace.js';
-import { nodeSettingsOf, PURGE_OPTIONS } from '../node-settings.js';
 import type { SimulatedBackups } from './backups.js';
 import { Ledger } from './ledger.js';
 import { rightToDestroy } from './oracle.js';

@@ -2,9 +2,8 @@
  * The oracle's own account of one cluster: who ordered what, and which guards stood in the way. It is kept from the commands that
  * changed something, and not from the records that apply wrote. Each method returns why a step was not allowed, or undefined.
  */
-import type { Policy } from '../../../src/catalog/guard-types.js';
 import type { LifeState } from '../../../src/catalog/lifecycle.js';
-import type { AdoptStream, Command, MarkDeleted, StreamRecord } from '../../../src/catalog/types.js';
+import type { Policy, AdoptStream, Command, MarkDeleted, StreamRecord } from '../../../src/catalog/types.js';
 import { hasRight } from './principals.js';
 
 export interface Order {

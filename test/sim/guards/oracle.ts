@@ -2,10 +2,10 @@
  * The promise of a guarded world: no object is removed unless a principal with the right to its key ordered that and every guard
  * allowed it. A delete over the budget raises an alarm with the name of its principal, and each purge leaves a true receipt.
  */
-import { readGuards } from '../../../src/catalog/guard-state.js';
+import { readGuards } from '../../../src/catalog/guards/state.js';
 import { requesterOf } from '../../../src/catalog/idempotency.js';
+import { readReceipt, readReceiptNumbers } from '../../../src/catalog/purges/receipts.js';
 import { readSummary } from '../../../src/catalog/queries.js';
-import { readReceipt, readReceiptNumbers } from '../../../src/catalog/receipts.js';
 import type { CatalogReader } from '../../../src/catalog/types.js';
 import { guardAlarms } from '../../../src/node/status/guard-alarms.js';
 import { Machine } from '../machine.js';

@@ -74,7 +74,7 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
     about: 'A prefix can be reassigned before its last owner was purged (C1).',
     edits: [
       {
-        file: 'src/catalog/ownership.ts',
+        file: 'src/catalog/streams/ownership.ts',
         find: "if (own.ownerLive) return overlapWith(reader, claim, liveOwnerOf(own), 'equal');",
         replace: '',
       },
@@ -86,7 +86,7 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
     about: 'A purged prefix can be reassigned while delete requests for it may still land (P11).',
     edits: [
       {
-        file: 'src/catalog/ownership.ts',
+        file: 'src/catalog/streams/ownership.ts',
         find: 'if (isFenced(own.fencedUntilMs, nowMs)) return fenced(claim, claim.prefix, own.fencedUntilMs);',
         replace: '',
       },

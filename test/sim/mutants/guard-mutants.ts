@@ -5,10 +5,10 @@ export function mutant(name: string, about: string, withinSeeds: number, ...edit
   return { name, about, edits, withinSeeds, inGuardedWorlds: true };
 }
 
-const GUARDS = 'src/catalog/guards.ts';
-const GUARD_COMMANDS = 'src/catalog/guard-commands.ts';
-const STREAM_COMMANDS = 'src/catalog/stream-commands.ts';
-const INCARNATIONS = 'src/catalog/incarnations.ts';
+const GUARDS = 'src/catalog/guards/rules.ts';
+const GUARD_COMMANDS = 'src/catalog/guards/commands.ts';
+const STREAM_COMMANDS = 'src/catalog/streams/commands.ts';
+const INCARNATIONS = 'src/catalog/streams/incarnations.ts';
 const BY_NAME = 'src/node/calls/by-name.ts';
 
 export const GUARD_MUTANTS: readonly Mutant[] = [
@@ -130,7 +130,7 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
     replace: 'return isInScope(undefined, purge);',
   }),
   mutant('purge-without-a-receipt', 'A purge leaves no receipt (C8).', 50, {
-    file: 'src/catalog/purge-commands.ts',
+    file: 'src/catalog/purges/commands.ts',
     find: 'if (!readMeta(reader).hasGuards) return outcome;',
     replace: 'if (readMeta(reader).hasGuards) return outcome;',
   }),

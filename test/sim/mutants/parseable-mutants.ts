@@ -146,7 +146,11 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
     about:
       'A purge begins without a node that was given up, and its receipt does not name the events on that node.',
     edits: [
-      { file: 'src/catalog/given-up-nodes.ts', find: 'incarnation < givenUpRevision', replace: 'false' },
+      {
+        file: 'src/catalog/purges/given-up-nodes.ts',
+        find: 'incarnation < givenUpRevision',
+        replace: 'false',
+      },
     ],
     withinSeeds: 60,
     inParseableWorlds: true,

@@ -146,7 +146,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     about: 'A sweep does not check whether its prefix has a new owner (P8).',
     edits: [
       {
-        file: 'src/catalog/ownership.ts',
+        file: 'src/catalog/streams/ownership.ts',
         find: 'return readNode(reader, prefix).owner === incarnation && !isPrefixInUse(reader, prefix);',
         replace: 'return incarnation > 0 || !isPrefixInUse(reader, prefix);',
       },
@@ -163,7 +163,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: '',
       },
       {
-        file: 'src/catalog/purge-commands.ts',
+        file: 'src/catalog/purges/commands.ts',
         find: 'if (nowMs >= purgeAfterMs) return undefined;',
         replace: 'if (nowMs >= 0) return undefined;',
       },

@@ -11,7 +11,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
     'After a restore, a revived stream with a default prefix is purged (P10).',
     100,
     {
-      file: 'src/catalog/deleted-before-restore.ts',
+      file: 'src/catalog/cluster/after-restore.ts',
       find: "stream.state === 'DELETED' &&",
       replace: "stream.state === 'DELETED' && stream.prefixReusable &&",
     },

@@ -33,7 +33,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
       'Uploads that a session allowed before it expired are not waited for (P3; thesis §6.3 has no such uploads).',
     edits: [
       {
-        file: 'src/catalog/session-commands.ts',
+        file: 'src/catalog/sessions/commands.ts',
         find: 'const settledAfterMs = nowMs + leaseLeftMs + before.uploadDeadlineMs;',
         replace: 'const settledAfterMs = nowMs;',
       },

@@ -2,8 +2,8 @@
  * What a purge leaves on Parseable's nodes. Its receipt names the staged events of a node that it did not wait for, and has no
  * exact count below what a node deleted. No ingest node keeps the purged stream in its memory.
  */
-import { hasFeature } from '../../../src/catalog/feature-level.js';
-import { readReceipt } from '../../../src/catalog/receipts.js';
+import { hasFeature } from '../../../src/catalog/cluster/feature-level.js';
+import { readReceipt } from '../../../src/catalog/purges/receipts.js';
 import type { CatalogReader, Incarnation, StreamRecord } from '../../../src/catalog/types.js';
 import type { Committed } from '../committed-log.js';
 import { Violation } from '../violation.js';

@@ -1,5 +1,5 @@
 /** The invariants of the guards (C7) and of receipts (C8), computed again from the records alone. See `invariants.ts`. */
-import { hasUnapprovedShortGrace, type PrincipalCount } from '../../../src/catalog/guard-state.js';
+import { hasUnapprovedShortGrace, type PrincipalCount } from '../../../src/catalog/guards/state.js';
 import type { CatalogImage } from '../../../src/catalog/image.js';
 import { lifeStateOf } from '../../../src/catalog/lifecycle.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';

@@ -4,20 +4,20 @@
  *
  * Each violation is a sentence that starts with the id of the invariant. The list is empty if all invariants hold.
  */
-import { asRevision } from '../../../src/shared/ids.js';
 import { REQUEST_LIMITS } from '../../../src/catalog/idempotency.js';
 import { nameKey, readImage, type CatalogImage, type Entries } from '../../../src/catalog/image.js';
 import { lifeStateOf, type LifeState } from '../../../src/catalog/lifecycle.js';
 import { SESSIONS_MAX } from '../../../src/catalog/limits.js';
 import { nodeIdViolations, prefixViolations } from '../../../src/catalog/names.js';
-import { ancestorsOf } from '../../../src/catalog/ownership.js';
-import { sweepTimeOf } from '../../../src/catalog/sweep-commands.js';
+import { sweepTimeOf } from '../../../src/catalog/purges/sweeps.js';
+import { ancestorsOf } from '../../../src/catalog/streams/ownership.js';
 import {
   PURGING_PHASES,
   SESSION_STATES,
   STREAM_STATES,
   type StreamRecord,
 } from '../../../src/catalog/types.js';
+import { asRevision } from '../../../src/shared/ids.js';
 import { checkGuards, checkGuardStep, checkReceipts } from './guard-invariants.js';
 
 /** Checks the invariants of one state. `entries` in key order. Throws DecodeError. */

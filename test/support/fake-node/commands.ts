@@ -1,7 +1,7 @@
 /** Changes of the fake catalog. */
-import { needsChoice } from '../../../src/catalog/incarnations.js';
+import { validateAgainst } from '../../../src/catalog/execute.js';
+import { needsChoice } from '../../../src/catalog/streams/incarnations.js';
 import type { Command, StreamRecord } from '../../../src/catalog/types.js';
-import { validateAgainst } from '../../../src/catalog/validate-against.js';
 import type { CallContext, CommandsApi, ProposeOptions, ProposeResult } from '../../../src/node/api/calls.js';
 import { type ByNameDeps, proposeByName, withIncarnation } from '../../../src/node/calls/by-name.js';
 import { SextonError } from '../../../src/shared/errors.js';

@@ -1,4 +1,4 @@
-import { type Guards, readGuards } from '../../../src/catalog/guard-state.js';
+import { type Guards, readGuards } from '../../../src/catalog/guards/state.js';
 import type { CallContext, Consistency } from '../../../src/node/api/calls.js';
 import type {
   PurgeListPage,

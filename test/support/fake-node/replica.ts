@@ -1,6 +1,6 @@
 /** The real catalog, reads and watches of a node, in memory. Only consensus is missing: a command is applied at once. */
-import { writesAfterRestore } from '../../../src/catalog/after-restore.js';
 import { applyEntry } from '../../../src/catalog/apply.js';
+import { writesAfterRestore } from '../../../src/catalog/cluster/after-restore.js';
 import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import type { CatalogReader, CatalogWrite, Command } from '../../../src/catalog/types.js';
 import type { ProposeResult } from '../../../src/node/api/calls.js';

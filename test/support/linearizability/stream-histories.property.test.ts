@@ -5,9 +5,9 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { CommandResult } from '../../../src/catalog/types.js';
-import { candidatesFor, needsChoice } from '../../../src/catalog/incarnations.js';
 import { readCurrent, readStream, readStreamByIncarnation } from '../../../src/catalog/queries.js';
+import { candidatesFor, needsChoice } from '../../../src/catalog/streams/incarnations.js';
+import type { CommandResult } from '../../../src/catalog/types.js';
 import {
   create,
   markDeleted,
@@ -15,6 +15,7 @@ import {
   TestCatalog,
   undelete,
 } from '../../unit/catalog/support/memory-catalog.js';
+import { isLinearizableByDefinition } from './brute-force.js';
 import {
   checkLinearizable,
   checkStreamHistory,
@@ -24,7 +25,6 @@ import {
   type StreamCallOutcome,
   type StreamInput,
 } from './index.js';
-import { isLinearizableByDefinition } from './brute-force.js';
 
 const NAME = 'orders';
 const REQUEST = '00000000-0000-4000-8000-';

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { restoreBackup } from '../../../src/backup/restore.js';
+import { readReceipt, readReceiptNumbers } from '../../../src/catalog/purges/receipts.js';
 import { readSummary } from '../../../src/catalog/queries.js';
-import { readReceipt, readReceiptNumbers } from '../../../src/catalog/receipts.js';
 import type { CatalogReader, Command } from '../../../src/catalog/types.js';
 import { silentLogger as logger } from '../../../src/shared/logger.js';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';

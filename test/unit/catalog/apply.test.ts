@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { applyEntry, trimEvents } from '../../../src/catalog/apply.js';
 import { encodeCommand } from '../../../src/catalog/codec.js';
+import { validateAgainst } from '../../../src/catalog/execute.js';
 import { digestCommand } from '../../../src/catalog/idempotency.js';
-import { encodeStream } from '../../../src/catalog/record-codec.js';
 import { EVENT_HISTORY_ENTRIES, GRACE_PERIOD_MS_MAX, TIME_MS_MAX } from '../../../src/catalog/limits.js';
 import {
   readCurrent,
@@ -10,7 +10,7 @@ import {
   readStreamByIncarnation,
   readSummary,
 } from '../../../src/catalog/queries.js';
-import { validateAgainst } from '../../../src/catalog/validate-against.js';
+import { encodeStream } from '../../../src/catalog/record-codec.js';
 import { AssertionError } from '../../../src/shared/assert.js';
 import {
   beginDrain,

@@ -1,6 +1,6 @@
 /** Holds, the policy, approvals, receipts, and the commands for many streams. */
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { readGuards } from '../../../src/catalog/guard-state.js';
+import { readGuards } from '../../../src/catalog/guards/state.js';
 import { readCurrent } from '../../../src/catalog/queries.js';
 import { adviceFor } from '../../../src/cli/alarm-advice.js';
 import { timeFlag } from '../../../src/cli/commands/parse.js';

@@ -1,7 +1,7 @@
 /** Commands with only a name, on the real catalog. A test can change the catalog between the node's read and its proposal. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import { needsChoice } from '../../../src/catalog/incarnations.js';
 import { readStreamByIncarnation } from '../../../src/catalog/queries.js';
+import { needsChoice } from '../../../src/catalog/streams/incarnations.js';
 import type { Command, StreamRecord } from '../../../src/catalog/types.js';
 import type { ProposeResult } from '../../../src/node/api/calls.js';
 import { type ByNameDeps, proposeByName } from '../../../src/node/calls/by-name.js';

@@ -1,14 +1,14 @@
 /** A node's storage in a temporary directory, and short ways to say what goes into it. */
 import { join } from 'node:path';
-import type { Configuration, Entry, LogIndex, Term } from '../../../src/raft/types.js';
-import type { CatalogWrite } from '../../../src/catalog/types.js';
-import { featureLevelWrite } from '../../../src/catalog/feature-level.js';
+import { featureLevelWrite } from '../../../src/catalog/cluster/feature-level.js';
 import { levelOf } from '../../../src/catalog/features.js';
+import type { CatalogWrite } from '../../../src/catalog/types.js';
+import type { Configuration, Entry, LogIndex, Term } from '../../../src/raft/types.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
+import type { NodeStorageOptions } from '../../../src/storage/directory/storage-environment.js';
 import type { NodeStorage } from '../../../src/storage/node-storage.js';
 import { temporaryDirectory } from './temporary-directory.js';
-import type { NodeStorageOptions } from '../../../src/storage/directory/storage-environment.js';
 
 export const CLUSTER = 'test';
 export const MEMBER = 1;

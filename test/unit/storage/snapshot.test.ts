@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { Level } from 'level';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { featureLevelWrite } from '../../../src/catalog/feature-level.js';
+import { featureLevelWrite } from '../../../src/catalog/cluster/feature-level.js';
 import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { KEY_SPACE, requestKey } from '../../../src/catalog/keys.js';
 import { DecodeError } from '../../../src/shared/binary.js';
@@ -19,8 +19,8 @@ import {
   readLog,
   text,
   VOTERS,
+  type NodeFixture,
 } from './node-fixture.js';
-import type { NodeFixture } from './node-fixture.js';
 
 let leader: NodeFixture;
 let follower: NodeFixture;

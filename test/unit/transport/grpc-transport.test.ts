@@ -1,6 +1,13 @@
 import { crc32c } from '@node-rs/crc32';
 import { credentials, Metadata, Server, ServerCredentials, type ServiceError } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
+import type { FeatureLevel } from '../../../src/catalog/cluster/feature-level.js';
+import type { Member, Message } from '../../../src/raft/types.js';
+import { systemClock, type Clock } from '../../../src/shared/clock.js';
+import { deferred } from '../../../src/shared/deferred.js';
+import { silentLogger } from '../../../src/shared/logger.js';
+import { systemRandom } from '../../../src/shared/random.js';
+import type { SnapshotProgress, SnapshotSource } from '../../../src/storage/node-storage.js';
 import { GrpcTransport } from '../../../src/transport/grpc-transport.js';
 import type {
   HandshakeInfo,
@@ -8,16 +15,9 @@ import type {
   PeerItem,
   SnapshotOfferAnswer,
 } from '../../../src/transport/transport.js';
-import type { FeatureLevel } from '../../../src/catalog/feature-level.js';
-import type { Member, Message } from '../../../src/raft/types.js';
 import { RaftClient, raftServiceDefinition } from '../../../src/transport/wire/raft-service.js';
 import { PEER_PROTOCOL_VERSION, type PeerFrame } from '../../../src/transport/wire/raft-wire.js';
-import { systemClock, type Clock } from '../../../src/shared/clock.js';
-import { deferred } from '../../../src/shared/deferred.js';
-import { silentLogger } from '../../../src/shared/logger.js';
-import { systemRandom } from '../../../src/shared/random.js';
 import { ManualClock } from '../../support/manual-clock.js';
-import type { SnapshotProgress, SnapshotSource } from '../../../src/storage/node-storage.js';
 
 const directory = (id: number): string => String(id).repeat(32).slice(0, 32);
 

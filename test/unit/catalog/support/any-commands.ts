@@ -1,7 +1,6 @@
 /** Commands with arbitrary values in their fields. */
 import fc from 'fast-check';
-import { REMAINDERS } from '../../../../src/catalog/guard-types.js';
-import { BLOCKED_REASONS, type Command } from '../../../../src/catalog/types.js';
+import { REMAINDERS, BLOCKED_REASONS, type Command } from '../../../../src/catalog/types.js';
 import { unlessEmpty, unlessZero } from '../../../../src/shared/absent.js';
 
 /** Any values that the types allow, for the codec. */

@@ -3,12 +3,11 @@
  */
 import { applyEntry } from '../../../../src/catalog/apply.js';
 import { NEWEST_LEVEL } from '../../../../src/catalog/features.js';
-import type { Policy } from '../../../../src/catalog/guard-types.js';
 import { readImage } from '../../../../src/catalog/image.js';
-import { checkImage, checkStep } from '../../../support/catalog/invariants.js';
 import type { LifeState } from '../../../../src/catalog/lifecycle.js';
 import { RECEIPT_RETENTION_MS_DEFAULT } from '../../../../src/catalog/limits.js';
 import type {
+  Policy,
   AppliedEntry,
   CatalogReader,
   CatalogWrite,
@@ -19,6 +18,7 @@ import type {
   SessionRecord,
   StreamRecord,
 } from '../../../../src/catalog/types.js';
+import { checkImage, checkStep } from '../../../support/catalog/invariants.js';
 
 export const START_MS = 1_700_000_000_000;
 

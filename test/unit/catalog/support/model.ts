@@ -2,8 +2,7 @@
  * A second catalog, simple on purpose: a list of lives, prefixes that are compared with each other as text,
  * no keys, no counters, no encodings. The property tests compare the real one with it.
  */
-import type { Policy } from '../../../../src/catalog/guard-types.js';
-import type { Command, CommandEnvelope, StreamState } from '../../../../src/catalog/types.js';
+import type { Policy, Command, CommandEnvelope, StreamState } from '../../../../src/catalog/types.js';
 
 interface Life {
   readonly tenant: string;

@@ -1,7 +1,7 @@
 /** Which purges a session's report is about: the meaning of its drained revision, and the limits of its principal. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readCurrent } from '../../../../src/catalog/queries.js';
-import { isWithinScope } from '../../../../src/catalog/scope.js';
+import { isWithinScope } from '../../../../src/catalog/sessions/scope.js';
 import {
   beginDrain,
   create,

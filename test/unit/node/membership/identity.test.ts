@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { featureLevelWrite } from '../../../../src/catalog/feature-level.js';
+import { featureLevelWrite } from '../../../../src/catalog/cluster/feature-level.js';
 import { judgePeer, wasRemoved, type MemberKnowledge } from '../../../../src/node/membership/identity.js';
-import type { HandshakeInfo } from '../../../../src/transport/transport.js';
 import type { Configuration, Member } from '../../../../src/raft/types.js';
 import type { NodeStorage } from '../../../../src/storage/node-storage.js';
+import type { HandshakeInfo } from '../../../../src/transport/transport.js';
 
 const directory = (id: number): string => String(id).repeat(32);
 const member = (id: number, directoryId = directory(id)): Member => ({

@@ -1,6 +1,6 @@
 /** Pages are invisible: the catalog reads what it wrote, as if each record had its own key. */
 import { describe, expect, test, vi } from 'vitest';
-import { featureLevelWrite } from '../../../../src/catalog/feature-level.js';
+import { featureLevelWrite } from '../../../../src/catalog/cluster/feature-level.js';
 import { levelOf } from '../../../../src/catalog/features.js';
 import { eventKey, eventRange, requestKey, requestQueueKey } from '../../../../src/catalog/keys.js';
 import { decodeEvent } from '../../../../src/catalog/record-codec.js';

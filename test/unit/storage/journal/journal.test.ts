@@ -1,7 +1,7 @@
 /** The two layouts of the journal, the change from one to the other, and batches that take several records. */
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import { featureLevelWrite } from '../../../../src/catalog/feature-level.js';
+import { featureLevelWrite } from '../../../../src/catalog/cluster/feature-level.js';
 import { levelOf } from '../../../../src/catalog/features.js';
 import { openNodeStorageIn } from '../../../../src/storage/directory/open-node-storage.js';
 import { Journal } from '../../../../src/storage/journal/journal.js';

@@ -1,0 +1,90 @@
+/**
+ * The feature level that the members have agreed on (`features.ts`). It has a separate key, because members that do not know it
+ * must write the same bytes until it is raised for the first time (S7).
+ */
+import { BinaryReader, BinaryWriter, NewerVersionError, readVersion } from '../../shared/binary.js';
+import { type Feature, LEVEL_BEFORE_AGREEMENT, levelOf, NEWEST_LEVEL } from '../features.js';
+import { FEATURE_LEVEL_KEY } from '../keys.js';
+import { unchanged, type ExecutionContext, type Outcome } from '../outcome.js';
+import type { CatalogReader, CatalogWrite, Command, RaiseFeatureLevel } from '../types.js';
+
+const VERSION = 1;
+/** Programs up to this level continue the digest at the first agreement. */
+const LAST_LEVEL_WITHOUT_RESTART = 23;
+
+export interface FeatureLevel {
+  readonly level: number;
+  /** A version of the program that knows the level, for messages. */
+  readonly programVersion: string;
+}
+
+/** Undefined: the members have not agreed on a level yet. */
+export function readFeatureLevel(reader: CatalogReader): FeatureLevel | undefined {
+  const bytes = reader.get(FEATURE_LEVEL_KEY);
+  return bytes === undefined ? undefined : decodeFeatureLevel(bytes);
+}
+
+/** For apply: whether the members have agreed on the level of this feature. */
+export function hasFeature(reader: CatalogReader, feature: Feature): boolean {
+  return (readFeatureLevel(reader)?.level ?? 0) >= levelOf(feature);
+}
+
+/** Throws DecodeError. Whoever brings the record from elsewhere must call {@link assertKnownLevel}. */
+export function decodeFeatureLevel(bytes: Uint8Array): FeatureLevel {
+  const reader = new BinaryReader(bytes);
+  readVersion(reader, VERSION, 'feature level');
+  const agreed = { level: reader.varint(), programVersion: reader.string() };
+  reader.end();
+  return agreed;
+}
+
+export function featureLevelWrite({ level, programVersion }: FeatureLevel): CatalogWrite {
+  const value = new BinaryWriter().u8(VERSION).varint(level).string(programVersion).finish();
+  return { key: FEATURE_LEVEL_KEY, value };
+}
+
+/** Throws NewerVersionError for a level that this program does not know. */
+export function assertKnownLevel(agreed: FeatureLevel): void {
+  const tooOld = whyTooOld(agreed, NEWEST_LEVEL, 'this program');
+  if (tooOld !== undefined) throw new NewerVersionError(tooOld);
+}
+
+/**
+ * Why a program must not take part in the cluster. Undefined: it may. `levelMax`: the highest level that it knows. Undefined: it
+ * reports none, like the first release. That one stops at commands that every later version proposes.
+ */
+export function whyTooOld(
+  agreed: FeatureLevel | undefined,
+  levelMax: number | undefined,
+  program: string,
+): string | undefined {
+  if (agreed === undefined) {
+    if (levelMax !== undefined) return undefined;
+    return `${program} is the first release, which cannot run beside a later one: stop it, and start it with the new program`;
+  }
+  const known = levelMax ?? LEVEL_BEFORE_AGREEMENT;
+  if (agreed.level <= known) return undefined;
+  return (
+    `the cluster has agreed on feature level ${agreed.level}, but ${program} knows only levels up to ${known}: ` +
+    `use version ${agreed.programVersion} or newer`
+  );
+}
+
+/**
+ * S7: the digest begins again at the first agreed level, and members compare it only from there on. The first release wrote the
+ * same state in other bytes. The digest before therefore depends on how much a member had applied when its program was replaced.
+ */
+export function restartsDigest(reader: CatalogReader, command: Command): boolean {
+  if (command.kind !== 'raiseFeatureLevel' || command.level <= LAST_LEVEL_WITHOUT_RESTART) return false;
+  return readFeatureLevel(reader) === undefined;
+}
+
+/** The level never falls. Two leaders may each propose one. */
+export function raiseFeatureLevel(
+  { reader }: ExecutionContext,
+  { level, programVersion }: RaiseFeatureLevel,
+): Outcome {
+  if (level <= (readFeatureLevel(reader)?.level ?? 0)) return unchanged(undefined);
+  const write = featureLevelWrite({ level, programVersion });
+  return { kind: 'clusterRecordChanged', write, enablesGuards: level >= levelOf('guards') };
+}

@@ -1,0 +1,171 @@
+/**
+ * The one record of the guards: the policy, what its budget has counted, and the counters behind the alarms. The counters follow
+ * from the changes of stream records alone ({@link guardWrites}), so that no command can forget them. A cluster that never had a
+ * policy or a hold does not have this record.
+ */
+import { BinaryReader, BinaryWriter, readVersion } from '../../shared/binary.js';
+import {
+  readList,
+  readOptional,
+  readPolicy,
+  readSignature,
+  writeList,
+  writeOptional,
+  writePolicy,
+  writeSignature,
+} from '../field-codec.js';
+import { GUARDS_KEY } from '../keys.js';
+import { COUNTED_PRINCIPALS_MAX } from '../limits.js';
+import { tombstoneOf } from '../streams/milestones.js';
+import type { CatalogReader, CatalogWrite, Policy, Revision, Signature, StreamRecord } from '../types.js';
+import { addToWindow, type HourWindow, removeFromWindow } from './hour-window.js';
+
+const VERSION = 1;
+
+export interface PolicyRecord extends Policy, Signature {
+  /** The index of the entry that set it. Serves as the etag. */
+  readonly revision: Revision;
+}
+
+export interface PrincipalCount {
+  /** Who deleted the streams. '': access control was off, or the list had no room for the name. */
+  readonly principal: string;
+  /** Never 0. */
+  readonly streams: number;
+}
+
+export interface Guards {
+  readonly policy: PolicyRecord | undefined;
+  readonly heldStreams: number;
+  /** DELETED streams that are over the budget. */
+  readonly awaitingApproval: readonly PrincipalCount[];
+  /** DELETED streams without approval whose grace period was raised to the minimum. */
+  readonly gracePeriodRaised: readonly PrincipalCount[];
+  /** Deletes that the budget admitted. */
+  readonly ordered: HourWindow;
+  /** Streams that passed the point of no return without approval while there was a budget. */
+  readonly passed: HourWindow;
+}
+
+export const NO_GUARDS: Guards = {
+  policy: undefined,
+  heldStreams: 0,
+  awaitingApproval: [],
+  gracePeriodRaised: [],
+  ordered: [],
+  passed: [],
+};
+
+export function readGuards(reader: CatalogReader): Guards {
+  const bytes = reader.get(GUARDS_KEY);
+  return bytes === undefined ? NO_GUARDS : decodeGuards(bytes);
+}
+
+/** The write that brings the record up to date with a change of a stream, if it needs one. */
+export function guardWrites(
+  reader: CatalogReader,
+  before: StreamRecord | undefined,
+  after: StreamRecord | undefined,
+  nowMs: number,
+): readonly CatalogWrite[] {
+  const heldMore = Number(after?.hold !== undefined) - Number(before?.hold !== undefined);
+  if (heldMore === 0 && before?.state !== 'DELETED' && after?.state !== 'DELETED') return [];
+  const old = readGuards(reader);
+  const guards: Guards = {
+    ...old,
+    heldStreams: old.heldStreams + heldMore,
+    awaitingApproval: recount(
+      old.awaitingApproval,
+      before,
+      after,
+      (stream) => stream.awaitsApproval === true,
+    ),
+    gracePeriodRaised: recount(old.gracePeriodRaised, before, after, hasUnapprovedShortGrace),
+    ...(old.policy?.purgesPerHourMax === undefined ? {} : budgetAfter(old, before, after, nowMs)),
+  };
+  const isSame = (Object.keys(old) as (keyof Guards)[]).every((field) => guards[field] === old[field]);
+  return isSame ? [] : [guardsWrite(guards)];
+}
+
+export function hasUnapprovedShortGrace({ state, gracePeriodRaised, approval }: StreamRecord): boolean {
+  return state === 'DELETED' && gracePeriodRaised === true && approval === undefined;
+}
+
+function budgetAfter(
+  { policy, ordered, passed }: Guards,
+  before: StreamRecord | undefined,
+  after: StreamRecord | undefined,
+  nowMs: number,
+): Partial<Guards> {
+  if (before?.state !== 'DELETED')
+    return after?.state === 'DELETED' && !after.awaitsApproval
+      ? { ordered: addToWindow(ordered, nowMs) }
+      : {};
+  // A delete under an earlier policy may not have been counted.
+  const wasCounted =
+    (before.tombstoneRevision ?? 0) > (policy?.revision ?? 0) &&
+    !before.awaitsApproval &&
+    before.approval === undefined;
+  if (after?.state === 'ACTIVE' && wasCounted)
+    return { ordered: removeFromWindow(ordered, tombstoneOf(before).deleteTimeMs) };
+  if (after?.state === 'PURGING' && after.approval === undefined)
+    return { passed: addToWindow(passed, nowMs) };
+  return {};
+}
+
+function recount(
+  counts: readonly PrincipalCount[],
+  before: StreamRecord | undefined,
+  after: StreamRecord | undefined,
+  isCounted: (stream: StreamRecord) => boolean,
+): readonly PrincipalCount[] {
+  const was = before !== undefined && isCounted(before);
+  const is = after !== undefined && isCounted(after);
+  if (was === is) return counts;
+  const streamsOf = new Map(counts.map(({ principal, streams }) => [principal, streams]));
+  const name = (is ? after : before)?.deletedBy ?? '';
+  // A stream that is not counted under its principal's name is counted under ''. The sum is therefore always exact.
+  const principal = streamsOf.has(name) || (is && streamsOf.size < COUNTED_PRINCIPALS_MAX) ? name : '';
+  streamsOf.set(principal, (streamsOf.get(principal) ?? 0) + (is ? 1 : -1));
+  return [...streamsOf].flatMap(([one, streams]) => (streams > 0 ? [{ principal: one, streams }] : []));
+}
+
+// ----------------------------------------------------------------------------------------- encoding
+
+export function guardsWrite(guards: Guards): CatalogWrite {
+  const writer = new BinaryWriter(96).u8(VERSION);
+  writeOptional(writer, guards.policy, (policy) => {
+    writePolicy(writer, policy);
+    writeSignature(writer, policy);
+    writer.varint(policy.revision);
+  });
+  writer.varint(guards.heldStreams);
+  for (const counts of [guards.awaitingApproval, guards.gracePeriodRaised])
+    writeList(writer, counts, ({ principal, streams }) => writer.string(principal).varint(streams));
+  for (const window of [guards.ordered, guards.passed])
+    writeList(writer, window, ([minute, streams]) => writer.varint(minute).varint(streams));
+  return { key: GUARDS_KEY, value: writer.finish() };
+}
+
+/** Throws DecodeError. */
+export function decodeGuards(bytes: Uint8Array): Guards {
+  const reader = new BinaryReader(bytes);
+  readVersion(reader, VERSION, 'guards');
+  const readCounts = (): readonly PrincipalCount[] =>
+    readList(reader, () => ({ principal: reader.string(), streams: reader.varint() }));
+  const readWindow = (): HourWindow => readList(reader, () => [reader.varint(), reader.varint()] as const);
+  const guards: Guards = {
+    policy: readOptional(reader, () => ({
+      ...readPolicy(reader),
+      ...readSignature(reader),
+      revision: reader.varint(),
+    })),
+    heldStreams: reader.varint(),
+    awaitingApproval: readCounts(),
+    gracePeriodRaised: readCounts(),
+    ordered: readWindow(),
+    passed: readWindow(),
+  };
+  reader.end();
+  return guards;
+}

@@ -1,0 +1,274 @@
+/**
+ * C8: one receipt for each purge, written with PURGED and updated by its sweeps. They are numbered in the order of their
+ * purges, which is also the order of their times. Each new receipt removes a bounded number of the oldest ones that are past the
+ * retention or beyond the count. Readers skip expired receipts that are still stored.
+ */
+import { unlessEmpty } from '../../shared/absent.js';
+import { assertDefined } from '../../shared/assert.js';
+import { BinaryReader, BinaryWriter, readVersion } from '../../shared/binary.js';
+import {
+  readOptional,
+  readRemainders,
+  readSignature,
+  readSweep,
+  writeOptional,
+  writeRemainders,
+  writeSignature,
+  writeSweep,
+} from '../field-codec.js';
+import { readGuards } from '../guards/state.js';
+import { RECEIPT_NUMBERS_KEY, receiptKey } from '../keys.js';
+import { RECEIPT_RETENTION_MS_DEFAULT, RECEIPTS_EVICTED_PER_PURGE_MAX, RECEIPTS_MAX } from '../limits.js';
+import { purgeEndOf, tombstoneOf } from '../streams/milestones.js';
+import type {
+  Amendment,
+  PurgeFindings,
+  CatalogReader,
+  CatalogWrite,
+  Incarnation,
+  Remainder,
+  Signature,
+  StreamRecord,
+  StreamSweep,
+} from '../types.js';
+
+const RECEIPT_VERSION = 1;
+const NUMBERS_VERSION = 1;
+
+/** The record of one purge. It outlasts the record of the stream. */
+export interface PurgeReceipt {
+  readonly tenant: string;
+  readonly name: string;
+  readonly incarnation: Incarnation;
+  readonly prefix: string;
+  readonly createdBy?: string | undefined;
+  readonly createTimeMs: number;
+  readonly deletedBy?: string | undefined;
+  readonly deleteTimeMs: number;
+  /** From the delete to its deadline. It includes any time that a hold stopped the clock. */
+  readonly gracePeriodMs: number;
+  readonly approval?: Signature | undefined;
+  /** The point of no return. Undefined: the purge began in a version without drains. */
+  readonly drainTimeMs: number | undefined;
+  /** When the proof that the prefix is empty was committed. */
+  readonly purgeTimeMs: number;
+  /** Objects, versions and delete markers. */
+  readonly objectsDeleted: number;
+  readonly versionsDeleted: number;
+  readonly bytesDeleted: number;
+  readonly uploadsAborted: number;
+  /** False: the counts of the purge or of a sweep are a lower bound. */
+  readonly countsExact: boolean;
+  readonly discardedNewWrites: boolean;
+  readonly mayRemain: readonly Remainder[];
+  readonly sweep: StreamSweep;
+}
+
+/** The stored receipts: `first` inclusive, `end` exclusive. */
+export interface ReceiptNumbers {
+  readonly first: number;
+  readonly end: number;
+}
+
+export const NO_RECEIPTS: ReceiptNumbers = { first: 1, end: 1 };
+
+export function readReceiptNumbers(reader: CatalogReader): ReceiptNumbers {
+  const bytes = reader.get(RECEIPT_NUMBERS_KEY);
+  return bytes === undefined ? NO_RECEIPTS : decodeReceiptNumbers(bytes);
+}
+
+/** `number` is one of {@link readReceiptNumbers}. */
+export function readReceipt(reader: CatalogReader, number: number): PurgeReceipt {
+  return decodeReceipt(assertDefined(reader.get(receiptKey(number)), `receipt ${number} is missing`));
+}
+
+/** The receipt of a PURGED stream. Undefined: it has none, or that is no longer stored. */
+export function readReceiptOf(
+  reader: CatalogReader,
+  { receiptNumber }: StreamRecord,
+): PurgeReceipt | undefined {
+  if (receiptNumber === undefined || receiptNumber < readReceiptNumbers(reader).first) return undefined;
+  return readReceipt(reader, receiptNumber);
+}
+
+/** Receipts of purges before this time have expired. */
+export function oldestReceiptTimeMs(reader: CatalogReader, nowMs: number): number {
+  return nowMs - (readGuards(reader).policy?.receiptRetentionMs ?? RECEIPT_RETENTION_MS_DEFAULT);
+}
+
+/** `purged`: the record of a stream that this entry makes PURGED. */
+export function addReceipt(
+  reader: CatalogReader,
+  purged: StreamRecord,
+  findings: PurgeFindings,
+  countMax = RECEIPTS_MAX,
+): { readonly receiptNumber: number; readonly writes: readonly CatalogWrite[] } {
+  const receipt = amended(receiptOf(purged, findings), purged.amendment);
+  const oldestMs = oldestReceiptTimeMs(reader, receipt.purgeTimeMs);
+  const { first, end } = readReceiptNumbers(reader);
+  const writes: CatalogWrite[] = [];
+  let oldest = first;
+  for (; oldest < Math.min(end, first + RECEIPTS_EVICTED_PER_PURGE_MAX); oldest++) {
+    if (end - oldest < countMax && readReceipt(reader, oldest).purgeTimeMs >= oldestMs) break;
+    writes.push({ key: receiptKey(oldest), value: undefined });
+  }
+  const numbers = new BinaryWriter(16)
+    .u8(NUMBERS_VERSION)
+    .varint(oldest)
+    .varint(end + 1);
+  writes.push({ key: receiptKey(end), value: encodeReceipt(receipt) });
+  writes.push({ key: RECEIPT_NUMBERS_KEY, value: numbers.finish() });
+  return { receiptNumber: end, writes };
+}
+
+/** Adds the latest sweep of a stream to its receipt, if that is still stored. `isExact`: the counts of that sweep are. */
+export function updateReceipt(
+  reader: CatalogReader,
+  stream: StreamRecord,
+  { isExact, isSkipped }: { readonly isExact: boolean; readonly isSkipped: boolean },
+): readonly CatalogWrite[] {
+  const { receiptNumber, sweep } = stream;
+  const receipt = readReceiptOf(reader, stream);
+  if (receiptNumber === undefined || receipt === undefined) return [];
+  // A sweep that lists the prefix also finds what a skipped one has missed.
+  const others = receipt.mayRemain.filter((remainder) => remainder !== 'LATE_OBJECTS_NOT_CHECKED');
+  const value = encodeReceipt({
+    ...receipt,
+    sweep: { ...sweep, done: receipt.sweep.done + (isSkipped ? 0 : 1) },
+    countsExact: receipt.countsExact && isExact,
+    mayRemain: isSkipped ? [...others, 'LATE_OBJECTS_NOT_CHECKED'] : others,
+  });
+  return [{ key: receiptKey(receiptNumber), value }];
+}
+
+/** For a PURGED stream. Without effect if its receipt is not stored. */
+export function amendStoredReceipt(
+  reader: CatalogReader,
+  { receiptNumber }: StreamRecord,
+  amendment: Amendment,
+): readonly CatalogWrite[] {
+  if (receiptNumber === undefined || receiptNumber < readReceiptNumbers(reader).first) return [];
+  const value = encodeReceipt(amended(readReceipt(reader, receiptNumber), amendment));
+  return [{ key: receiptKey(receiptNumber), value }];
+}
+
+export function mergeAmendments(first: Amendment | undefined, second: Amendment): Amendment {
+  const [one, other] = [first?.deletedByNode, second.deletedByNode];
+  return {
+    deletedByNode:
+      one === undefined || other === undefined
+        ? (one ?? other)
+        : { objects: Math.max(one.objects, other.objects), bytes: Math.max(one.bytes, other.bytes) },
+    mayRemain: [...new Set([...(first?.mayRemain ?? []), ...second.mayRemain])],
+  };
+}
+
+/** The record of the stream already has the counts. A node may also delete objects that arrive after them. */
+function amended(receipt: PurgeReceipt, amendment: Amendment | undefined): PurgeReceipt {
+  if (amendment === undefined) return receipt;
+  return {
+    ...receipt,
+    countsExact: receipt.countsExact && amendment.deletedByNode === undefined,
+    mayRemain: [...new Set([...receipt.mayRemain, ...amendment.mayRemain])],
+  };
+}
+
+function receiptOf(
+  stream: StreamRecord,
+  { countsExact = false, mayRemain = [] }: PurgeFindings,
+): PurgeReceipt {
+  const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
+  const { purge } = stream;
+  return {
+    tenant: stream.tenant,
+    name: stream.name,
+    incarnation: stream.incarnation,
+    prefix: stream.prefix,
+    createdBy: stream.createdBy,
+    createTimeMs: stream.createTimeMs,
+    deletedBy: stream.deletedBy,
+    deleteTimeMs,
+    gracePeriodMs: purgeAfterMs - deleteTimeMs,
+    approval: stream.approval,
+    drainTimeMs: purge.drainTimeMs,
+    purgeTimeMs: purgeEndOf(stream).purgeTimeMs,
+    objectsDeleted: purge.objectsDeleted,
+    versionsDeleted: purge.versionsDeleted ?? 0,
+    bytesDeleted: purge.bytesDeleted,
+    uploadsAborted: purge.uploadsAborted,
+    countsExact,
+    discardedNewWrites: purge.discardNewWrites,
+    mayRemain,
+    sweep: stream.sweep,
+  };
+}
+
+// ----------------------------------------------------------------------------------------- encoding
+
+function encodeReceipt(receipt: PurgeReceipt): Uint8Array {
+  const writer = new BinaryWriter(160)
+    .u8(RECEIPT_VERSION)
+    .string(receipt.tenant)
+    .string(receipt.name)
+    .varint(receipt.incarnation)
+    .string(receipt.prefix)
+    .string(receipt.createdBy ?? '')
+    .varint(receipt.createTimeMs)
+    .string(receipt.deletedBy ?? '')
+    .varint(receipt.deleteTimeMs)
+    .varint(receipt.gracePeriodMs);
+  writeOptional(writer, receipt.approval, (approval) => {
+    writeSignature(writer, approval);
+  });
+  writeOptional(writer, receipt.drainTimeMs, (timeMs) => writer.varint(timeMs));
+  writer
+    .varint(receipt.purgeTimeMs)
+    .varint(receipt.objectsDeleted)
+    .varint(receipt.versionsDeleted)
+    .varint(receipt.bytesDeleted)
+    .varint(receipt.uploadsAborted)
+    .bool(receipt.countsExact)
+    .bool(receipt.discardedNewWrites);
+  writeRemainders(writer, receipt.mayRemain);
+  writeSweep(writer, receipt.sweep);
+  return writer.finish();
+}
+
+/** Throws DecodeError. */
+export function decodeReceipt(bytes: Uint8Array): PurgeReceipt {
+  const reader = new BinaryReader(bytes);
+  readVersion(reader, RECEIPT_VERSION, 'receipt');
+  const receipt: PurgeReceipt = {
+    tenant: reader.string(),
+    name: reader.string(),
+    incarnation: reader.varint(),
+    prefix: reader.string(),
+    createdBy: unlessEmpty(reader.string()),
+    createTimeMs: reader.varint(),
+    deletedBy: unlessEmpty(reader.string()),
+    deleteTimeMs: reader.varint(),
+    gracePeriodMs: reader.varint(),
+    approval: readOptional(reader, () => readSignature(reader)),
+    drainTimeMs: readOptional(reader, () => reader.varint()),
+    purgeTimeMs: reader.varint(),
+    objectsDeleted: reader.varint(),
+    versionsDeleted: reader.varint(),
+    bytesDeleted: reader.varint(),
+    uploadsAborted: reader.varint(),
+    countsExact: reader.bool(),
+    discardedNewWrites: reader.bool(),
+    mayRemain: readRemainders(reader),
+    sweep: readSweep(reader),
+  };
+  reader.end();
+  return receipt;
+}
+
+/** Throws DecodeError. */
+export function decodeReceiptNumbers(bytes: Uint8Array): ReceiptNumbers {
+  const reader = new BinaryReader(bytes);
+  readVersion(reader, NUMBERS_VERSION, 'receipt numbers');
+  const numbers = { first: reader.varint(), end: reader.varint() };
+  reader.end();
+  return numbers;
+}

@@ -1,0 +1,130 @@
+/**
+ * Sessions (P3): the replicated part of the barrier between uploads and purges.
+ *
+ *   openSession ---> OPEN ---(lease over, or closed unsettled)---> EXPIRED ---(uploads past their deadline)---> gone
+ *                      |                                              |
+ *                      +------------------ closed settled ------------+-----------------------------------> gone
+ *
+ * A purge waits for every existing session that was opened before the drain began, or that covers earlier drains, unless the
+ * stream is outside the session's scope. Therefore a session may be deleted only when nothing of it can reach the store any more.
+ * Either its holder reports this, or its lease is over and the deadline of every upload that it may have started has passed too.
+ * The leader decides by its monotonic clock when a lease is over. The deadline is in committed time (C3, C5), so that a failover
+ * does not shorten it.
+ */
+import { BinaryReader, BinaryWriter, readVersion } from '../../shared/binary.js';
+import { asSessionId } from '../../shared/ids.js';
+import { sessionCountKey } from '../keys.js';
+import { SESSION_LIFECYCLE, type SessionEnding } from '../lifecycle.js';
+import { SESSIONS_MAX } from '../limits.js';
+import { type ExecutionContext, type Outcome, refused } from '../outcome.js';
+import { readMeta, readSession } from '../queries.js';
+import { sessionOfAnother, sessionShareUsed, tooManySessions } from '../refusals.js';
+import type {
+  CatalogReader,
+  CatalogWrite,
+  CloseSession,
+  ExpireSession,
+  OpenSession,
+  Refusal,
+  SessionId,
+  SessionRecord,
+} from '../types.js';
+
+export function openSession({ reader, index, nowMs }: ExecutionContext, command: OpenSession): Outcome {
+  const { sessions } = readMeta(reader);
+  const free = SESSIONS_MAX - sessions.OPEN - sessions.EXPIRED;
+  if (free <= 0) return refused(tooManySessions(SESSIONS_MAX));
+  const held = heldSessions(reader, command);
+  if (held >= free) return refused(sessionShareUsed(held, free));
+  const after: SessionRecord = {
+    id: asSessionId(index),
+    nodeId: command.nodeId,
+    state: 'OPEN',
+    ttlMs: command.ttlMs,
+    uploadDeadlineMs: command.uploadDeadlineMs,
+    // If a stream drained before this entry, the holder's view shows it as deleted once the view has reached this entry. This is
+    // not enough if the holder represents a node that may have taken the stream up long before.
+    openedRevision: command.coversEarlier ? 0 : index,
+    openTimeMs: nowMs,
+    settledAfterMs: undefined,
+    ...(command.by === undefined ? {} : { by: command.by }),
+    ...(command.scope === undefined ? {} : { scope: command.scope }),
+  };
+  return { kind: 'sessionChanged', before: undefined, after };
+}
+
+export function closeSession(context: ExecutionContext, command: CloseSession): Outcome {
+  const session = readSession(context.reader, command.sessionId);
+  const refusal = session && refuseForeign(session, command.by);
+  if (refusal !== undefined) return refused(refusal);
+  return end(context, command.sessionId, command.settled ? 'closeSettled' : 'closeUnsettled');
+}
+
+/**
+ * Why a principal may not use a session. Whoever reports for a session that its uploads have ended lets purges begin (P3), so an ingest
+ * node must not do it for another one. `by` undefined: the principal may use all sessions.
+ */
+export function refuseForeign(session: SessionRecord, by: string | undefined): Refusal | undefined {
+  const isAllowed = by === undefined || session.by === undefined || session.by === by;
+  return isAllowed ? undefined : sessionOfAnother(session, by);
+}
+
+export function expireSession(context: ExecutionContext, command: ExpireSession): Outcome {
+  return end(context, command.sessionId, 'expireSession');
+}
+
+function end({ reader, nowMs }: ExecutionContext, sessionId: SessionId, ending: SessionEnding): Outcome {
+  const before = readSession(reader, sessionId);
+  if (before === undefined) return { kind: 'sessionUnchanged', session: undefined };
+  // An operator may close a session while its holder still uses it. The holder continues until its lease is over.
+  const leaseLeftMs = ending === 'closeUnsettled' ? before.ttlMs : 0;
+  switch (SESSION_LIFECYCLE[before.state][ending]) {
+    case 'expire': {
+      // An upload that `guard` has just allowed may reach the store for one more full deadline.
+      const settledAfterMs = nowMs + leaseLeftMs + before.uploadDeadlineMs;
+      return { kind: 'sessionChanged', before, after: { ...before, state: 'EXPIRED', settledAfterMs } };
+    }
+    case 'settleWhenDue':
+      if (before.settledAfterMs !== undefined && nowMs <= before.settledAfterMs)
+        return { kind: 'sessionUnchanged', session: before };
+      return { kind: 'sessionChanged', before, after: undefined };
+    case 'settle':
+      return { kind: 'sessionChanged', before, after: undefined };
+    case 'unchanged':
+      return { kind: 'sessionUnchanged', session: before };
+  }
+}
+
+// ---------------------------------------------------------------------------- share of a principal
+
+// A limited principal may open another session only while it holds fewer than are free, so that it cannot keep other tenants
+// from opening theirs.
+
+const VERSION = 1;
+
+/** The limited sessions of the principal that opens or opened this one. 0 for a session without limits. */
+function heldSessions(reader: CatalogReader, { by, scope }: OpenSession | SessionRecord): number {
+  const bytes = by === undefined || scope === undefined ? undefined : reader.get(sessionCountKey(by));
+  return bytes === undefined ? 0 : decodeSessionCount(bytes);
+}
+
+/** `more`: 1 when the session is opened, -1 when it is gone, otherwise 0. */
+export function sessionCountWrites(
+  reader: CatalogReader,
+  session: SessionRecord,
+  more: number,
+): readonly CatalogWrite[] {
+  if (more === 0 || session.by === undefined || session.scope === undefined) return [];
+  const count = heldSessions(reader, session) + more;
+  const value = count === 0 ? undefined : new BinaryWriter(4).u8(VERSION).varint(count).finish();
+  return [{ key: sessionCountKey(session.by), value }];
+}
+
+/** Throws DecodeError. */
+export function decodeSessionCount(bytes: Uint8Array): number {
+  const reader = new BinaryReader(bytes);
+  readVersion(reader, VERSION, 'session count');
+  const count = reader.varint();
+  reader.end();
+  return count;
+}

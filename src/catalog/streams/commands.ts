@@ -1,0 +1,139 @@
+/**
+ * The commands of callers about streams: create, adopt, delete, undelete.
+ *
+ * The checks have the order in which a caller can correct the errors: first the life, then the revision, then the state, and only
+ * then other lives and prefixes.
+ */
+import { asIncarnation } from '../../shared/ids.js';
+import { newTombstone, refusedWhileHeld } from '../guards/rules.js';
+import { defaultPrefix, dotSegmentViolations, normalizeLabels } from '../names.js';
+import {
+  changed,
+  moved,
+  NO_PROGRESS,
+  refused,
+  settled,
+  transitionOf,
+  unchanged,
+  type ExecutionContext,
+  type Outcome,
+} from '../outcome.js';
+import { readCurrent, readMeta, readStream } from '../queries.js';
+import { NO_SWEEP } from '../record-codec.js';
+import { etagMismatch, incarnationMismatch, invalidArgumentRefusal, streamExists } from '../refusals.js';
+import type { AdoptStream, CreateStream, MarkDeleted, Revision, StreamRecord, Undelete } from '../types.js';
+import { acquirePrefix } from './ownership.js';
+
+export function createStream(context: ExecutionContext, command: CreateStream): Outcome {
+  return beginLife(context, command, {});
+}
+
+/**
+ * Begins a life that owns existing objects in the bucket. A stream that is adopted as DELETED gets its tombstone with its first
+ * entry, so that it can never be written to.
+ */
+export function adoptStream(context: ExecutionContext, command: AdoptStream): Outcome {
+  if (command.state === 'ACTIVE') return beginLife(context, command, {});
+  return beginLife(context, command, { state: 'DELETED', ...newTombstone(context, command) });
+}
+
+function beginLife(
+  context: ExecutionContext,
+  command: CreateStream | AdoptStream,
+  fields: Partial<StreamRecord>,
+): Outcome {
+  const { reader, index, nowMs } = context;
+  const { tenant, name } = command;
+  const current = readCurrent(reader, tenant, name);
+  const transition = transitionOf(current, command.kind);
+  if (transition.kind !== 'create') return settled(transition, current);
+
+  const incarnation = asIncarnation(index);
+  const prefix = command.prefix === undefined ? defaultPrefix(tenant, name, incarnation) : command.prefix;
+  // Members without the feature `guards` accept such a prefix.
+  const hidden = dotSegmentViolations(prefix);
+  if (hidden.length > 0 && readMeta(reader).hasGuards) return refused(invalidArgumentRefusal(hidden));
+  const claim = acquirePrefix(reader, { tenant, name, incarnation, prefix }, nowMs);
+  if (!claim.ok) return refused(claim.refusal);
+
+  const after: StreamRecord = {
+    tenant,
+    name,
+    incarnation,
+    state: 'ACTIVE',
+    prefix,
+    prefixReusable: command.prefix !== undefined,
+    labels: normalizeLabels(command.labels),
+    revision: index,
+    createTimeMs: nowMs,
+    deleteTimeMs: undefined,
+    purgeAfterMs: undefined,
+    tombstoneRevision: undefined,
+    drainRevision: undefined,
+    purgeTimeMs: undefined,
+    reusableAfterMs: undefined,
+    purge: NO_PROGRESS,
+    sweep: NO_SWEEP,
+    ...(command.by === undefined ? {} : { createdBy: command.by }),
+    ...fields,
+  };
+  const event = after.state === 'ACTIVE' ? 'CREATED' : 'DELETED';
+  return changed({ before: undefined, after, event, current: incarnation, writes: claim.writes });
+}
+
+export function markDeleted(context: ExecutionContext, command: MarkDeleted): Outcome {
+  const found = readStream(context.reader, command);
+  if (!found.ok) {
+    const isMissing = found.refusal.reason === 'STREAM_NOT_FOUND';
+    return isMissing && command.allowMissing ? unchanged(undefined) : refused(found.refusal);
+  }
+  const before = found.stream;
+  if (command.incarnation !== undefined) {
+    // A program that deletes a stream that it read earlier must find out that another life has begun since.
+    const current = readCurrent(context.reader, command.tenant, command.name);
+    if (current !== undefined && current.incarnation !== command.incarnation) {
+      return refused(incarnationMismatch(command, command.incarnation, current.incarnation));
+    }
+  }
+  if (isStale(before, command)) return refused(etagMismatch(before));
+  const transition = transitionOf(before, 'markDeleted');
+  if (transition.kind !== 'move') return settled(transition, before);
+  return refusedWhileHeld(before) ?? moved(context, before, transition, newTombstone(context, command));
+}
+
+export function undelete(context: ExecutionContext, command: Undelete): Outcome {
+  const found = readStream(context.reader, command);
+  if (!found.ok) return refused(found.refusal);
+  const before = found.stream;
+  if (isStale(before, command)) return refused(etagMismatch(before));
+  const transition = transitionOf(before, 'undelete');
+  if (transition.kind !== 'move') return settled(transition, before);
+  // An older life may be restored while no other life of the name is ACTIVE. Writers that create streams automatically often create
+  // a new one before the operator notices the mistake. The older life still owns its prefix.
+  const current = readCurrent(context.reader, command.tenant, command.name);
+  if (current?.state === 'ACTIVE') return refused(streamExists(current));
+  return moved(
+    context,
+    before,
+    transition,
+    {
+      deleteTimeMs: undefined,
+      purgeAfterMs: undefined,
+      tombstoneRevision: undefined,
+      purge: NO_PROGRESS,
+      deletedBy: undefined,
+      awaitsApproval: undefined,
+      approval: undefined,
+      gracePeriodRaised: undefined,
+      postponedMs: undefined,
+    },
+    { current: before.incarnation },
+  );
+}
+
+function isStale(
+  stream: StreamRecord,
+  { ifRevision }: { readonly ifRevision: Revision | undefined },
+): boolean {
+  return ifRevision !== undefined && ifRevision !== stream.revision;
+}

@@ -1,0 +1,34 @@
+/** The fields that a stream's record has from a certain state on, for callers that know the state. Any other state is a bug. */
+import { assert, assertDefined } from '../../shared/assert.js';
+import type { Revision, StreamRecord } from '../types.js';
+
+/** For a stream that is not ACTIVE. */
+export function tombstoneOf({ deleteTimeMs, purgeAfterMs }: StreamRecord): {
+  readonly deleteTimeMs: number;
+  readonly purgeAfterMs: number;
+} {
+  assert(deleteTimeMs !== undefined && purgeAfterMs !== undefined, 'the stream has no tombstone');
+  return { deleteTimeMs, purgeAfterMs };
+}
+
+/**
+ * For a stream that is not ACTIVE: the end of its grace period before any hold moved it. No cluster has begun its purge earlier,
+ * not even the one that a restore has replaced, which may have released the hold at another time.
+ */
+export function firstDeadlineOf(stream: StreamRecord): number {
+  return tombstoneOf(stream).purgeAfterMs - (stream.postponedMs ?? 0);
+}
+
+/** For a stream that is DRAINING. */
+export function drainRevisionOf({ drainRevision }: StreamRecord): Revision {
+  return assertDefined(drainRevision, 'the stream has not begun to drain');
+}
+
+/** For a stream that is PURGED. */
+export function purgeEndOf({ purgeTimeMs, reusableAfterMs }: StreamRecord): {
+  readonly purgeTimeMs: number;
+  readonly reusableAfterMs: number;
+} {
+  assert(purgeTimeMs !== undefined && reusableAfterMs !== undefined, 'the stream is not purged');
+  return { purgeTimeMs, reusableAfterMs };
+}
