@@ -47,7 +47,7 @@ import {
 import { openSecurity, type Security, type SecuritySettings } from './admission/security.js';
 import { createGrpcServer, type GrpcServer } from './grpc/grpc-server.js';
 import { createHttpServer, type HttpServer } from './http/http-server.js';
-import { createMetrics } from './metrics/metrics.js';
+import { createMetrics } from './metrics.js';
 import { AlarmLog } from './process/alarm-log.js';
 import { checkObjectStore } from './process/object-store-check.js';
 import { connectionShares, lowLimitWarning, openFilesMax } from './process/open-files.js';

@@ -7,7 +7,7 @@ import type { Command } from '../../src/catalog/types.js';
 import type { ProposeResult } from '../../src/node/api/calls.js';
 import type { PeerView } from '../../src/node/api/cluster-api.js';
 import { createHttpServer } from '../../src/server/http/http-server.js';
-import { createMetrics } from '../../src/server/metrics/metrics.js';
+import { createMetrics } from '../../src/server/metrics.js';
 import { type Clock, systemClock } from '../../src/shared/clock.js';
 import { silentLogger } from '../../src/shared/logger.js';
 import { MemberAuthenticator } from '../../src/transport/member-authenticator.js';

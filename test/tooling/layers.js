@@ -122,7 +122,6 @@ export const LAYERS = {
       '@grpc/reflection',
       'grpc-health-check',
       '@node-rs/crc32',
-      'prom-client',
       '@opentelemetry/',
       'pino',
       'pino-pretty',

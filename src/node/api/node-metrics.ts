@@ -1,5 +1,5 @@
 /**
- * The events that a node counts. `server/metrics/metrics.ts` exports them to Prometheus; tests and the simulator ignore
+ * The events that a node counts. `server/metrics.ts` exports them to Prometheus; tests and the simulator ignore
  * them.
  */
 import type { CatalogSummary } from '../../catalog/types.js';

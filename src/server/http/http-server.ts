@@ -29,7 +29,7 @@ import { closedForOthers, ConnectionLimit } from '../admission/connection-limit.
 import type { Security } from '../admission/security.js';
 import { TlsHandshakes } from '../admission/tls-handshakes.js';
 import { METADATA_BYTES_MAX, SERVER_LIMITS } from '../limits.js';
-import type { Metrics } from '../metrics/metrics.js';
+import type { Metrics } from '../metrics.js';
 import { StatusPage } from '../page/status-page.js';
 import { bindError } from '../process/bind-error.js';
 import { ReadProbe } from '../process/read-probe.js';

@@ -3,17 +3,17 @@
  * closed set of labels was counted once.
  */
 import { status } from '@grpc/grpc-js';
-import { AUDIT_FINDING_KINDS } from '../../../src/shared/enum-names.js';
 import { readSummary } from '../../../src/catalog/queries.js';
 import { ALARM_KINDS } from '../../../src/node/api/alarm.js';
 import type { LinkView } from '../../../src/node/api/cluster-api.js';
 import { STORE_ERROR_KINDS } from '../../../src/objectstore/object-store.js';
 import type { PeerStatus } from '../../../src/raft/types.js';
 import { streamServiceDefinition } from '../../../src/rpc/proto.js';
-import { createMetrics } from '../../../src/server/metrics/metrics.js';
+import { createMetrics } from '../../../src/server/metrics.js';
+import { AUDIT_FINDING_KINDS } from '../../../src/shared/enum-names.js';
 import { PEER_REFUSAL_CAUSES } from '../../../src/transport/peer-refusals.js';
-import { CALM_PURGES } from '../../support/fake-node/status.js';
 import { FakeNode } from '../../support/fake-node/node.js';
+import { CALM_PURGES } from '../../support/fake-node/status.js';
 
 export interface Series {
   readonly metric: string;

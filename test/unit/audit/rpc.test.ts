@@ -4,12 +4,12 @@
  */
 import { status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { AuditMetrics } from '../../../src/audit/metrics.js';
 import type { AuditStorageResponse__Output } from '../../../src/generated/sexton/v1/AuditStorageResponse.js';
-import { createMetrics } from '../../../src/server/metrics/metrics.js';
+import { createMetrics } from '../../../src/server/metrics.js';
 import { systemRandom } from '../../../src/shared/random.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../support/grpc-fixture.js';
 import { clock, dataKey, DAY_MS, HOUR_MS, NODE_A, NOW_MS, OLD_MS, ulidAt, World } from './world.js';
-import type { AuditMetrics } from '../../../src/audit/metrics.js';
 
 let world: World;
 let grpc: GrpcFixture;

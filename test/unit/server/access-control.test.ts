@@ -21,7 +21,7 @@ import { packageDefinition } from '../../../src/rpc/proto.js';
 import { errorDetails, fromRpcStatus } from '../../../src/rpc/status.js';
 import { setForwarding } from '../../../src/server/admission/call-access.js';
 import { createHttpServer, type HttpServer } from '../../../src/server/http/http-server.js';
-import { createMetrics } from '../../../src/server/metrics/metrics.js';
+import { createMetrics } from '../../../src/server/metrics.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { createGrpcServer } from '../../../src/server/grpc/grpc-server.js';
 import { createHttpServer } from '../../../src/server/http/http-server.js';
-import { createMetrics } from '../../../src/server/metrics/metrics.js';
+import { createMetrics } from '../../../src/server/metrics.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { ManualClock } from '../../support/manual-clock.js';

@@ -8,7 +8,7 @@ import { CertificateFiles } from '../../../src/rpc/certificate-files.js';
 import { FORWARDED_KEY } from '../../../src/server/admission/call-access.js';
 import { ConnectionLimit } from '../../../src/server/admission/connection-limit.js';
 import { createHttpServer } from '../../../src/server/http/http-server.js';
-import { createMetrics } from '../../../src/server/metrics/metrics.js';
+import { createMetrics } from '../../../src/server/metrics.js';
 import { connectionShares, lowLimitWarning, openFilesMax } from '../../../src/server/process/open-files.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { MemberAuthenticator } from '../../../src/transport/member-authenticator.js';

@@ -7,7 +7,7 @@ import { rootCertificates } from 'node:tls';
 import { afterAll, describe, expect, it } from 'vitest';
 import { matchesName } from '../../../src/rpc/certificate-names.js';
 import { openSecurity, type SecuritySettings } from '../../../src/server/admission/security.js';
-import { createMetrics } from '../../../src/server/metrics/metrics.js';
+import { createMetrics } from '../../../src/server/metrics.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemAuthorities } from '../../../src/shared/system-authorities.js';
 import { ManualClock } from '../../support/manual-clock.js';

@@ -1,6 +1,6 @@
 /** A log with a full disk, or with a reader that is gone or has stopped reading. */
 import { describe, expect, it } from 'vitest';
-import { createMetrics } from '../../../src/server/metrics/metrics.js';
+import { createMetrics } from '../../../src/server/metrics.js';
 import { createProcessLogger, type LogFormat } from '../../../src/server/process/process-logger.js';
 
 class Disk {

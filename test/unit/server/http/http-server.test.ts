@@ -2,14 +2,14 @@
 import { connect } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readSummary } from '../../../../src/catalog/queries.js';
-import { createHttpServer, type HttpServer } from '../../../../src/server/http/http-server.js';
-import { createMetrics, type Metrics } from '../../../../src/server/metrics/metrics.js';
-import { SextonError } from '../../../../src/shared/errors.js';
-import { silentLogger } from '../../../../src/shared/logger.js';
 import { ALARM_KINDS, type AlarmView } from '../../../../src/node/api/alarm.js';
 import type { LinkView } from '../../../../src/node/api/cluster-api.js';
-import { CALM_PURGES } from '../../../support/fake-node/status.js';
+import { createHttpServer, type HttpServer } from '../../../../src/server/http/http-server.js';
+import { createMetrics, type Metrics } from '../../../../src/server/metrics.js';
+import { SextonError } from '../../../../src/shared/errors.js';
+import { silentLogger } from '../../../../src/shared/logger.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
+import { CALM_PURGES } from '../../../support/fake-node/status.js';
 
 let node: FakeNode;
 let metrics: Metrics;

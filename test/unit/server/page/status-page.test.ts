@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createHttpServer, type HttpServer } from '../../../../src/server/http/http-server.js';
-import { createMetrics } from '../../../../src/server/metrics/metrics.js';
+import { createMetrics } from '../../../../src/server/metrics.js';
 import type { StatusDocument, StreamList } from '../../../../src/server/page/status-document.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
