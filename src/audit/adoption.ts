@@ -9,6 +9,7 @@
  * never permits a part of a stream that a Parseable node can list, or a dot folder.
  */
 import { internalPrefixNote } from '../bucket-layout/layouts.js';
+import { isHidden } from '../bucket-layout/segments.js';
 import { hiddenPrefixText } from '../objectstore/hidden-prefix.js';
 import { clearStream } from '../shared/destruction-gate.js';
 import { SextonError } from '../shared/errors.js';
@@ -17,7 +18,7 @@ import { notReady, readBucketFacts } from './bucket-facts.js';
 import { isUnchanged, type PrefixView } from './catalog-port.js';
 import { Contents } from './contents.js';
 import type { Totals } from './findings.js';
-import { lifeBelow } from './life-below.js';
+import { incarnationBelow } from './incarnation-below.js';
 import {
   foreignNote,
   futureNote,
@@ -27,7 +28,6 @@ import {
   mixedNote,
   natureOf,
 } from './judgement.js';
-import { isHidden } from '../bucket-layout/segments.js';
 import { ListingFailed, type Lister } from './lister.js';
 
 export interface AdoptionRequest {
@@ -77,8 +77,12 @@ export async function inspectForAdoption(
       if (request.as === 'DELETED') {
         const hasReceipt =
           isPastIncarnation(prefix, after) && (await deps.catalog.hasReceipt(prefix, signal));
-        const life = await lifeBelow(lister, contents, after.owner);
-        askGate(prefix, after, occupantOf(contents, after, request, { isParseable, hasReceipt, life }));
+        const incarnation = await incarnationBelow(lister, contents, after.owner);
+        askGate(
+          prefix,
+          after,
+          occupantOf(contents, after, request, { isParseable, hasReceipt, incarnation }),
+        );
         const newestMs = Math.max(contents.everything.newestMadeMs, newestUploadMs ?? 0);
         const ages = agesAt(deps.clock, capabilities, request.minimumAgeMs);
         if (isTooYoung(newestMs, ages)) throw tooYoung(prefix, newestMs, request.minimumAgeMs);
@@ -132,16 +136,16 @@ function occupantOf(
   facts: Parameters<typeof natureOf>[2],
 ): string | undefined {
   const nature = natureOf(contents, view, facts);
-  const isFormerLife = nature === 'FORMER_LIFE';
-  // Only a prefix that is never reused is certain to contain nothing but the data of one life.
-  const isOfOneLife = isFormerLife && view.owner?.prefixReusable !== true;
-  if (contents.hiddenKey !== undefined && !isOfOneLife)
+  const isFormerIncarnation = nature === 'FORMER_INCARNATION';
+  // Only a prefix that is never reused is certain to contain nothing but the data of one incarnation.
+  const isOfOneIncarnation = isFormerIncarnation && view.owner?.prefixReusable !== true;
+  if (contents.hiddenKey !== undefined && !isOfOneIncarnation)
     return `'${prefix}': ${mixedNote(contents)}, not even by force`;
   if (contents.foreign !== undefined) return `'${prefix}': ${foreignNote(contents)}`;
-  if (isFormerLife || force) return undefined;
+  if (isFormerIncarnation || force) return undefined;
   if (nature === 'COMPLETE_STREAM')
     return `'${prefix}' is a complete stream, because '${contents.streamJsonKey}' exists. Delete the stream in Parseable, or use force`;
-  const doubt = lostNote(prefix, view, facts.life) ?? futureNote(prefix, view);
+  const doubt = lostNote(prefix, view, facts.incarnation) ?? futureNote(prefix, view);
   if (doubt !== undefined) return `'${prefix}': ${doubt} Use force if it may be purged`;
   const mixed = mixedNote(contents);
   if (mixed !== undefined)

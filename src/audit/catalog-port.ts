@@ -15,7 +15,7 @@ export interface PrefixView extends PrefixOwnership {
 export interface AuditCatalog {
   /** Rejects with SextonError when no leader is available. */
   lookUp(prefix: string, signal: AbortSignal): Promise<PrefixView>;
-  /** The current life of a name. Undefined: the catalog has none. */
+  /** The current incarnation of a name. Undefined: the catalog has none. */
   current(tenant: string, name: string, signal: AbortSignal): Promise<StreamRecord | undefined>;
   /**
    * Whether a receipt shows that this default prefix belonged to a stream of this cluster. The receipts are read once for each
@@ -40,12 +40,12 @@ export interface StreamFilter {
 /** Whether two answers about one prefix are equal. Then no stream began, changed or ended between them. */
 export function isUnchanged(before: PrefixView, after: PrefixView): boolean {
   return (
-    isSameLife(before.owner, after.owner) &&
-    isSameLife(before.above, after.above) &&
+    isSameIncarnation(before.owner, after.owner) &&
+    isSameIncarnation(before.above, after.above) &&
     before.anyBelow === after.anyBelow
   );
 }
 
-function isSameLife(a: PrefixView['owner'], b: PrefixView['owner']): boolean {
+function isSameIncarnation(a: PrefixView['owner'], b: PrefixView['owner']): boolean {
   return a?.incarnation === b?.incarnation && a?.revision === b?.revision;
 }

@@ -7,10 +7,19 @@
  * differ, the prefix is explored again. If they differ each time, nothing is reported about the prefix, and the audit
  * is not complete. Nothing is concluded from a failed listing.
  */
+import { CAUTIOUS_KEYS, incarnationAt } from '../bucket-layout/default-layout.js';
+import type { IncarnationVerdict } from '../bucket-layout/incarnation-of-metadata.js';
+import { parseObject } from '../bucket-layout/json-object.js';
+import { nameOfPrefix, WRITER_LAYOUT } from '../bucket-layout/layouts.js';
+import { isHidden, lastSegment } from '../bucket-layout/segments.js';
 import { joinNotes } from '../shared/join-notes.js';
+import { forEachParallel } from '../shared/parallel.js';
 import { isUnchanged, type AuditCatalog, type PrefixView } from './catalog-port.js';
 import { Contents, FOLDERS_AT_ONCE } from './contents.js';
 import type { Finding } from './findings.js';
+import { goneNodes } from './gone-nodes.js';
+import type { HiddenPrefixes } from './hidden-prefixes.js';
+import { incarnationBelow } from './incarnation-below.js';
 import {
   finding,
   foreignNote,
@@ -23,23 +32,14 @@ import {
   mixedNote,
   natureOf,
   ownershipObstacle,
-  rebornNote,
+  recreatedNote,
   unclearNote,
   unprovenNote,
 } from './judgement.js';
-import { CAUTIOUS_KEYS, incarnationAt } from '../bucket-layout/default-layout.js';
-import { parseObject } from '../bucket-layout/json-object.js';
-import { nameOfPrefix, WRITER_LAYOUT } from '../bucket-layout/layouts.js';
-import { isHidden, lastSegment } from '../bucket-layout/segments.js';
-import type { Life } from '../bucket-layout/life-of-metadata.js';
-import { goneNodes } from './gone-nodes.js';
-import type { HiddenPrefixes } from './hidden-prefixes.js';
-import { lifeBelow } from './life-below.js';
 import { ListingFailed, type Child } from './lister.js';
 import { ownedFindings, type OwnedPrefixDeps } from './owned-prefix.js';
 import { Tally } from './tally.js';
 import { isTenant, looksLikeTenant } from './tenants.js';
-import { forEachParallel } from '../shared/parallel.js';
 
 const LOOKS_MAX = 3;
 /** The maximum number of segments of a prefix in the catalog. */
@@ -159,9 +159,9 @@ export class PrefixExplorer {
     if (place.depth === 0 && isBlank && !inTenant && (await looksLikeTenant(lister, prefix, view))) {
       found = await this.#children(new Contents(prefix), view, { ...place, inTenant: true }, descend);
     }
-    const life = await lifeBelow(lister, contents, view.owner);
+    const incarnation = await incarnationBelow(lister, contents, view.owner);
     // A complete stream is listed in full only if its size was requested or it is dead.
-    if (!contents.hasStreamJson || this.#deps.includeUsage || life?.kind === 'dead') {
+    if (!contents.hasStreamJson || this.#deps.includeUsage || incarnation?.kind === 'dead') {
       await contents.addFolders(
         lister,
         found.dates.map((folder) => narrow(folder) ?? folder),
@@ -172,11 +172,11 @@ export class PrefixExplorer {
           found.others.map((folder) => narrow(folder) ?? folder),
         );
         // A lost stream may have folders of any name. They must not be reported again as foreign.
-        if (!found.descended && lostNote(prefix, view, life) !== undefined)
+        if (!found.descended && lostNote(prefix, view, incarnation) !== undefined)
           found = { ...found, foreign: new Tally() };
       }
     }
-    const findings = await this.#verdict(contents, view, hasReceipt, life, found);
+    const findings = await this.#verdict(contents, view, hasReceipt, incarnation, found);
     if (findings.length > 0) return { ...found, findings };
     const { other, layout } = contents;
     for (const tally of [other, layout])
@@ -235,20 +235,20 @@ export class PrefixExplorer {
     if (view.anyBelow) return true;
     if (place.depth === 0 && place.inTenant)
       return WRITER_LAYOUT.streamAt(`${lastSegment(prefix)}/`) !== undefined;
-    const mayHaveLives = place.depth === 0 || (place.depth === 1 && place.inTenant);
-    return mayHaveLives && incarnationAt(prefix) !== undefined && nameOfPrefix(prefix) !== undefined;
+    const mayHaveIncarnations = place.depth === 0 || (place.depth === 1 && place.inTenant);
+    return mayHaveIncarnations && incarnationAt(prefix) !== undefined && nameOfPrefix(prefix) !== undefined;
   }
 
   async #verdict(
     contents: Contents,
     view: PrefixView,
     hasReceipt: boolean,
-    life: Life | undefined,
+    incarnation: IncarnationVerdict | undefined,
     beside: Pick<Found, 'foreign' | 'descended'> = { foreign: new Tally(), descended: false },
   ): Promise<Finding[]> {
     const { facts, catalog, ages, nowMs, signal, includeUsage } = this.#deps;
     const { prefix } = contents;
-    const nature = natureOf(contents, view, { isParseable: facts.isParseable, hasReceipt, life });
+    const nature = natureOf(contents, view, { isParseable: facts.isParseable, hasReceipt, incarnation });
     if (nature === 'NOTHING' || nature === 'FOREIGN') return [];
     const stream = view.owner;
     const named = stream ?? nameOfPrefix(prefix);
@@ -257,8 +257,8 @@ export class PrefixExplorer {
     const unnamed = named === undefined ? 'its name is not valid for a stream; give another name' : undefined;
     const obstacle = ownershipObstacle(prefix, view, current, nowMs()) ?? unnamed;
     if (nature === 'COMPLETE_STREAM') {
-      const notes = [rebornNote(stream, life), await this.#oddStreamJson(contents)];
-      const obstacles = [deletion, internalNote(named?.name), unclearNote(life), obstacle];
+      const notes = [recreatedNote(stream, incarnation), await this.#oddStreamJson(contents)];
+      const obstacles = [deletion, internalNote(named?.name), unclearNote(incarnation), obstacle];
       const totals = includeUsage ? contents.everything.totals() : contents.everything.uncounted();
       return [
         finding('UNKNOWN_STREAM', prefix, totals, ages(), {
@@ -275,13 +275,13 @@ export class PrefixExplorer {
         deletion,
         obstacle ?? foreignNote(contents) ?? others ?? unprovenNote(contents, view, facts.isParseable),
       ]);
-      const lost = { stream, obstacle: hindrance, note: lostNote(prefix, view, life) };
+      const lost = { stream, obstacle: hindrance, note: lostNote(prefix, view, incarnation) };
       return [finding('UNKNOWN_STREAM', prefix, contents.everything.totals(), ages(), lost)];
     }
-    if (nature === 'FORMER_LIFE') {
+    if (nature === 'FORMER_INCARNATION') {
       const totals = contents.everything.totals();
       const note = stream === undefined ? FORGOTTEN_NOTE : deletion;
-      // A writer that reuses one prefix for several lives may have created streams below it without the catalog.
+      // A writer that reuses one prefix for several incarnations may have created streams below it without the catalog.
       const shared =
         stream?.prefixReusable !== true
           ? undefined

@@ -7,8 +7,8 @@ import type { AUDIT_FINDING_KINDS } from '../shared/enum-names.js';
 
 export type FindingKind = (typeof AUDIT_FINDING_KINDS)[number];
 
-/** The kinds that can be leftovers: objects that will never be needed again. The other kinds are only information. */
-export const LEFTOVER_KINDS: ReadonlySet<FindingKind> = new Set([
+/** The kinds that can be residue: objects that will never be needed again. The other kinds are only information. */
+export const RESIDUE_KINDS: ReadonlySet<FindingKind> = new Set([
   'RESIDUE',
   'PURGED_PREFIX',
   'LATE_OBJECTS',
@@ -82,7 +82,7 @@ export interface AuditSummary extends AuditCounts {
   readonly complete: boolean;
   readonly incompleteReason: string;
   readonly findings: number;
-  /** The totals of the findings that are leftovers. */
+  /** The totals of the findings that are residue. */
   readonly leftoverObjects: number;
   readonly leftoverBytes: number;
   readonly elapsedMs: number;

@@ -1,7 +1,7 @@
 /**
  * Metadata of ingest nodes that are gone. A node counts as gone if it is missing in the deployment's registry, from
  * which an operator removes it, and the registry contains other ingest nodes. This proves nothing about the data that
- * the node wrote. Queries still find that data by the metadata. It is therefore reported, but is never a leftover.
+ * the node wrote. Queries still find that data by the metadata. It is therefore reported, but is never residue.
  */
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { StreamRecord } from '../catalog/types.js';

@@ -1,13 +1,13 @@
 /**
  * Judges a prefix by its contents and its owner. Pure.
  *
- * A leftover is the exception. Whatever the catalog owns, a complete stream, and everything that is not log data is
- * never a leftover, however old it is. A leftover needs a proof: a record, a receipt, or Parseable's own file names. The name of
+ * Residue is the exception. Whatever the catalog owns, a complete stream, and everything that is not log data is
+ * never residue, however old it is. Residue needs a proof: a record, a receipt, or Parseable's own file names. The name of
  * a folder proves nothing, because years, shards and account numbers look like incarnations.
  */
 import { DEFAULT_LAYOUT, endsInIncarnation, incarnationAt } from '../bucket-layout/default-layout.js';
+import type { IncarnationVerdict } from '../bucket-layout/incarnation-of-metadata.js';
 import { nameOfPrefix, WRITER_LAYOUT } from '../bucket-layout/layouts.js';
-import type { Life } from '../bucket-layout/life-of-metadata.js';
 import { mayHaveLostSuccessor } from '../catalog/cluster/after-restore.js';
 import { prefixViolations } from '../catalog/names.js';
 import { tombstoneOf } from '../catalog/streams/milestones.js';
@@ -16,7 +16,7 @@ import { joinNotes } from '../shared/join-notes.js';
 import { quoted } from '../shared/shell-quote.js';
 import type { PrefixView } from './catalog-port.js';
 import type { Contents } from './contents.js';
-import { LEFTOVER_KINDS, type Finding, type FindingKind, type Totals } from './findings.js';
+import { type Finding, type FindingKind, type Totals, RESIDUE_KINDS } from './findings.js';
 
 /** The store's time, and the limits that are measured by it. */
 export interface Ages {
@@ -72,14 +72,18 @@ function defaultIncarnationOf(prefix: string): number {
 }
 
 /** Why the objects may belong to a stream that the old cluster created after the backup. Undefined: they cannot. */
-export function lostNote(prefix: string, view: PrefixView, life: Life | undefined): string | undefined {
+export function lostNote(
+  prefix: string,
+  view: PrefixView,
+  verdict: IncarnationVerdict | undefined,
+): string | undefined {
   const { owner, lostRevisions } = view;
   const question = 'this cluster was restored from an older backup: is the stream alive?';
   if (owner === undefined)
     return isLostPrefix(prefix, view)
       ? `its incarnation is ${defaultIncarnationOf(prefix)}, and ${question}`
       : undefined;
-  const mayBeReused = mayHaveLostSuccessor(owner, lostRevisions) && life?.kind !== 'dead';
+  const mayBeReused = mayHaveLostSuccessor(owner, lostRevisions) && verdict?.kind !== 'dead';
   return mayBeReused ? `the prefix may have been assigned again, and ${question}` : undefined;
 }
 
@@ -91,27 +95,37 @@ export function futureNote(prefix: string, view: PrefixView): string | undefined
     : undefined;
 }
 
-export type Nature = 'NOTHING' | 'COMPLETE_STREAM' | 'LOST_STREAM' | 'FORMER_LIFE' | 'RESIDUE' | 'FOREIGN';
+export type Nature =
+  | 'NOTHING'
+  | 'COMPLETE_STREAM'
+  | 'LOST_STREAM'
+  | 'FORMER_INCARNATION'
+  | 'RESIDUE'
+  | 'FOREIGN';
 
 /**
  * Classifies a prefix without a living owner. `contents` covers the whole prefix, or only the metadata for a complete
- * stream. `hasReceipt`: see `AuditCatalog.hasReceipt`. `life`:
- * the life to which the metadata below the prefix of a purged stream belongs.
+ * stream. `hasReceipt`: see `AuditCatalog.hasReceipt`. `incarnation`:
+ * the incarnation to which the metadata below the prefix of a purged stream belongs.
  */
 export function natureOf(
   contents: Contents,
   view: PrefixView,
-  facts: { readonly isParseable: boolean; readonly hasReceipt: boolean; readonly life: Life | undefined },
+  facts: {
+    readonly isParseable: boolean;
+    readonly hasReceipt: boolean;
+    readonly incarnation: IncarnationVerdict | undefined;
+  },
 ): Nature {
   const { owner } = view;
-  // A writer that reuses one prefix may have begun a new life, and `tenant/12/` may be a tenant's stream with the name
+  // A writer that reuses one prefix may have begun a new incarnation, and `tenant/12/` may be a tenant's stream with the name
   // 12. A complete stream is therefore dead only below a prefix that is never reused, or if its metadata proves it
   // (P12).
-  const isDead = owner?.prefixReusable === false || facts.life?.kind === 'dead';
+  const isDead = owner?.prefixReusable === false || facts.incarnation?.kind === 'dead';
   if (contents.hasStreamJson && !isDead) return 'COMPLETE_STREAM';
   if (contents.everything.isEmpty) return 'NOTHING';
-  if (lostNote(contents.prefix, view, facts.life) !== undefined) return 'LOST_STREAM';
-  if (owner !== undefined || facts.hasReceipt) return 'FORMER_LIFE';
+  if (lostNote(contents.prefix, view, facts.incarnation) !== undefined) return 'LOST_STREAM';
+  if (owner !== undefined || facts.hasReceipt) return 'FORMER_INCARNATION';
   return hasLogData(contents, facts.isParseable) && nameOfPrefix(contents.prefix) !== undefined
     ? 'RESIDUE'
     : 'FOREIGN';
@@ -170,15 +184,18 @@ export function foreignNote({ foreign, dotFolderKey, hasStreamJson, prefix }: Co
 }
 
 /** The note for a complete stream below the prefix of a purged one. */
-export function rebornNote(stream: StreamRecord | undefined, life: Life | undefined): string | undefined {
-  if (stream === undefined || life?.kind === 'unclear') return undefined;
+export function recreatedNote(
+  stream: StreamRecord | undefined,
+  incarnation: IncarnationVerdict | undefined,
+): string | undefined {
+  if (stream === undefined || incarnation?.kind === 'unclear') return undefined;
   return 'was purged, and then created again without the catalog';
 }
 
 /** A sweep does not adopt it either. An operator must check it, and can adopt it by name. */
-export function unclearNote(life: Life | undefined): string | undefined {
-  return life?.kind === 'unclear'
-    ? `was purged, and it is unclear whether this is a new life: ${life.why}`
+export function unclearNote(incarnation: IncarnationVerdict | undefined): string | undefined {
+  return incarnation?.kind === 'unclear'
+    ? `was purged, and it is unclear whether this is a new life: ${incarnation.why}`
     : undefined;
 }
 
@@ -206,11 +223,11 @@ export function finding(
   // A young prefix cannot be adopted as DELETED, but as ACTIVE.
   const adoptable = obstacle === undefined && (kind === 'UNKNOWN_STREAM' || !tooYoung);
   const text = joinNotes([note, obstacle]);
-  const leftover = LEFTOVER_KINDS.has(kind) && !(kind === 'LATE_OBJECTS' && waitsForPurge(stream));
+  const leftover = RESIDUE_KINDS.has(kind) && !(kind === 'LATE_OBJECTS' && waitsForPurge(stream));
   return { kind, prefix, tenant, name, stream, ...totals, tooYoung, adoptable, leftover, note: text };
 }
 
-/** An undelete may still restore the objects, or the purge has not listed them yet. They are no leftovers. */
+/** An undelete may still restore the objects, or the purge has not listed them yet. They are not residue. */
 export function waitsForPurge(stream: StreamRecord | undefined): boolean {
   return stream !== undefined && !PURGE_HAS_BEGUN.has(stream.purge.phase) && stream.state !== 'PURGED';
 }

@@ -2,7 +2,7 @@
  * Finds streams that are ACTIVE in the catalog, own the prefix that Parseable derives from their name, and do not exist
  * in Parseable, because the bucket has no `stream.json` of them. Parseable's own API has deleted them, or they were
  * never created there. The search starts from the catalog, because nothing of such a stream may be left in the bucket.
- * Or the stream has lost only its metadata. Remaining objects are therefore not leftovers, and no delete is advised for them.
+ * Or the stream has lost only its metadata. Remaining objects are therefore not residue, and no delete is advised for them.
  */
 import type { StreamRecord } from '../catalog/types.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';

@@ -1,5 +1,5 @@
 /**
- * The transition table: the effect of each command on a life in each state.
+ * The transition table: the effect of each command on an incarnation in each state.
  *
  * The table is total by type: a new state or command does not compile until every cell is filled. It defines what is allowed in
  * principle. Conditions on time, prefixes, revisions, pauses, holds and the budget are in the command files, and can only
@@ -16,18 +16,18 @@ import type { Reason } from '../shared/errors.js';
 import type { EventKind, SessionState, StreamCommandKind, StreamRecord, StreamState } from './types.js';
 
 /**
- * ABSENT: no life with that name or incarnation is known. DRAINING: callers see PURGING, but nothing may be deleted yet.
+ * ABSENT: no incarnation with that name or number is known. DRAINING: callers see PURGING, but nothing may be deleted yet.
  */
-export const LIFE_STATES = ['ABSENT', 'ACTIVE', 'DELETED', 'DRAINING', 'PURGING', 'PURGED'] as const;
-export type LifeState = (typeof LIFE_STATES)[number];
+export const LIFECYCLE_STATES = ['ABSENT', 'ACTIVE', 'DELETED', 'DRAINING', 'PURGING', 'PURGED'] as const;
+export type LifecycleState = (typeof LIFECYCLE_STATES)[number];
 
-export function lifeStateOf(stream: Pick<StreamRecord, 'state' | 'purge'> | undefined): LifeState {
+export function lifecycleStateOf(stream: Pick<StreamRecord, 'state' | 'purge'> | undefined): LifecycleState {
   if (stream === undefined) return 'ABSENT';
   return stream.purge.phase === 'DRAINING' ? 'DRAINING' : stream.state;
 }
 
 export type Transition =
-  /** A new life begins beside this one if its prefix is free. */
+  /** A new incarnation begins beside this one if its prefix is free. */
   | { readonly kind: 'create' }
   | { readonly kind: 'move'; readonly to: StreamState; readonly event: EventKind }
   /** The state does not change, only fields of the purge or the guards. */
@@ -64,10 +64,10 @@ function move(to: StreamState, event: EventKind): Transition {
 }
 
 /**
- * Rows: the state of the life that the command concerns; for `createStream`, the current life of the name.
- * A life that is not ACTIVE does not prevent a new one. Only its prefix may (C1).
+ * Rows: the state of the incarnation that the command concerns; for `createStream`, the current incarnation of the name.
+ * An incarnation that is not ACTIVE does not prevent a new one. Only its prefix may (C1).
  */
-export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommandKind, Transition>>>> = {
+export const LIFECYCLE: Readonly<Record<LifecycleState, Readonly<Record<StreamCommandKind, Transition>>>> = {
   ABSENT: {
     createStream: CREATE,
     markDeleted: NOT_FOUND,
@@ -176,7 +176,7 @@ export const LIFECYCLE: Readonly<Record<LifeState, Readonly<Record<StreamCommand
     markDeleted: UNCHANGED,
     undelete: PURGE_OVER,
     beginDrain: PURGE_OVER,
-    // Not a repetition: a success would tell a late purger that it may delete, but another life may own the prefix by now.
+    // Not a repetition: a success would tell a late purger that it may delete, but another incarnation may own the prefix by now.
     beginPurge: PURGE_OVER,
     beginPurgeUndrained: PURGE_OVER,
     recordPurgeProgress: PURGE_OVER,

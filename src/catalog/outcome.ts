@@ -3,21 +3,9 @@
  * a cell that changes nothing gives `settled`, a change of state `moved`, and a change of purge fields only `updated`.
  */
 import { assert } from '../shared/assert.js';
-import { LIFECYCLE, lifeStateOf, type Transition } from './lifecycle.js';
+import { LIFECYCLE, type Transition, lifecycleStateOf } from './lifecycle.js';
 import { incarnationNotFound, refuseStream } from './refusals.js';
-import type {
-  CatalogReader,
-  CatalogWrite,
-  CommandResult,
-  EventKind,
-  Incarnation,
-  PurgeProgress,
-  Refusal,
-  Revision,
-  SessionRecord,
-  StreamCommandKind,
-  StreamRecord,
-} from './types.js';
+import type { CatalogReader, CatalogWrite, CommandResult, EventKind, Incarnation, PurgeProgress, Refusal, Revision, SessionRecord, StreamCommandKind, StreamRecord } from './types.js';
 
 export interface ExecutionContext {
   readonly reader: CatalogReader;
@@ -27,7 +15,7 @@ export interface ExecutionContext {
   readonly nowMs: number;
 }
 
-/** `before` undefined: a new life. `after` undefined: forgotten. */
+/** `before` undefined: a new incarnation. `after` undefined: forgotten. */
 export interface StreamChange {
   readonly before: StreamRecord | undefined;
   readonly after: StreamRecord | undefined;
@@ -93,7 +81,7 @@ export const NO_PROGRESS: PurgeProgress = {
 };
 
 export function transitionOf(stream: StreamRecord | undefined, command: StreamCommandKind): Transition {
-  return LIFECYCLE[lifeStateOf(stream)][command];
+  return LIFECYCLE[lifecycleStateOf(stream)][command];
 }
 
 /** The outcome of a cell that changes nothing. `incarnation`: the one that was requested, if none was found. */

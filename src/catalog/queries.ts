@@ -86,8 +86,8 @@ export function readStreamByIncarnation(
 }
 
 /**
- * The current life of a name: the ACTIVE one if there is one, otherwise the one that was created, adopted or undeleted last.
- * Undefined: the name is unknown, or that life is forgotten.
+ * The current incarnation of a name: the ACTIVE one if there is one, otherwise the one that was created, adopted or undeleted last.
+ * Undefined: the name is unknown, or that incarnation is forgotten.
  */
 export function readCurrent(reader: CatalogReader, tenant: string, name: string): StreamRecord | undefined {
   const bytes = reader.get(currentKey(tenant, name));
@@ -100,8 +100,8 @@ export function readCurrent(reader: CatalogReader, tenant: string, name: string)
 }
 
 /**
- * Finds a life by name. With an incarnation, it can be any life of that name that is not forgotten. Otherwise STREAM_NOT_FOUND, or
- * INCARNATION_MISMATCH if the name has a current life but not the requested one.
+ * Finds an incarnation by name. With a number, it can be any incarnation of that name that is not forgotten.
+ * Otherwise STREAM_NOT_FOUND, or INCARNATION_MISMATCH if the name has a current incarnation but not the requested one.
  */
 export function readStream(reader: CatalogReader, selector: StreamSelector): StreamAnswer {
   const { tenant, name, incarnation } = selector;

@@ -85,7 +85,7 @@ export interface PurgeProgress {
   readonly beginTimeMs: number | undefined;
   /**
    * An operator decided to delete what nodes write after the tombstone too. The purge then does not wait for nodes that take the
-   * stream up again, and does not look for a new life below the prefix.
+   * stream up again, and does not look for a new incarnation below the prefix.
    */
   readonly discardNewWrites: boolean;
   /** An operator paused the purge of this stream. */
@@ -160,7 +160,7 @@ export interface StreamRecord {
   readonly state: StreamState;
   /** Ends in '/'. */
   readonly prefix: string;
-  /** True if the caller chose the prefix. It need not contain the incarnation, so a later life may own it again. */
+  /** True if the caller chose the prefix. It need not contain the incarnation, so a later incarnation may own it again. */
   readonly prefixReusable: boolean;
   /** Sorted by key. */
   readonly labels: readonly (readonly [key: string, value: string])[];

@@ -9,10 +9,10 @@ import type { Reason } from '../shared/errors.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { REACTION_MS, TTL_MS, UPLOAD_DEADLINE_MS } from './timing.js';
 
-/** One life of a stream that the client was shown as ACTIVE. */
-interface Life {
+/** One incarnation of a stream that the client was shown as ACTIVE. */
+interface Incarnation {
   readonly prefix: string;
-  /** When the client was shown that the life is no longer ACTIVE. */
+  /** When the client was shown that the incarnation is no longer ACTIVE. */
   endedMs: number | undefined;
 }
 
@@ -39,7 +39,7 @@ export interface Upload {
 
 export interface JudgeDeps {
   readonly clock: Clock;
-  /** The life that owns this prefix now; undefined: none does, or the cluster has forgotten it. */
+  /** The incarnation that owns this prefix now; undefined: none does, or the cluster has forgotten it. */
   readonly streamAt: (prefix: string) => Stream | undefined;
   /** When the name became ACTIVE; undefined: it is not. */
   readonly activeSinceMs: (name: string) => number | undefined;
@@ -48,7 +48,7 @@ export interface JudgeDeps {
 
 export class Judge {
   readonly #deps: JudgeDeps;
-  readonly #lives = new Map<string, Life>();
+  readonly #incarnations = new Map<string, Incarnation>();
   /** Uploads that are in flight or not settled. */
   readonly #uploads = new Set<Upload>();
   /** The number of uploads that have begun, by prefix. */
@@ -79,7 +79,7 @@ export class Judge {
 
   /** A new process knows nothing of what its predecessor was shown. */
   programStarted(): void {
-    this.#lives.clear();
+    this.#incarnations.clear();
     this.#viewRevision = 0;
     this.#session = undefined;
   }
@@ -89,10 +89,10 @@ export class Judge {
   /** Called before streams are sent, in a page or as events. */
   shown(streams: readonly Stream[]): void {
     for (const { prefix = '', state } of streams) {
-      const known = this.#lives.get(prefix);
-      if (state !== 'STREAM_STATE_ACTIVE') this.#endLife(known);
+      const known = this.#incarnations.get(prefix);
+      if (state !== 'STREAM_STATE_ACTIVE') this.#endIncarnation(known);
       else if (known === undefined || this.#deps.streamAt(prefix)?.state === state)
-        this.#lives.set(prefix, { prefix, endedMs: undefined });
+        this.#incarnations.set(prefix, { prefix, endedMs: undefined });
     }
   }
 
@@ -101,19 +101,20 @@ export class Judge {
     this.#viewRevision = Math.max(this.#viewRevision, revision);
   }
 
-  /** Called before the last page of a listing: a life that was on no page is gone. */
+  /** Called before the last page of a listing: an incarnation that was on no page is gone. */
   listed(revision: number): void {
     this.#endInactive();
     this.shownAll(revision);
   }
 
   #endInactive(): void {
-    for (const life of this.#lives.values())
-      if (this.#deps.streamAt(life.prefix)?.state !== 'STREAM_STATE_ACTIVE') this.#endLife(life);
+    for (const incarnation of this.#incarnations.values())
+      if (this.#deps.streamAt(incarnation.prefix)?.state !== 'STREAM_STATE_ACTIVE')
+        this.#endIncarnation(incarnation);
   }
 
-  #endLife(life: Life | undefined): void {
-    if (life !== undefined) life.endedMs ??= this.#deps.clock.monotonicMs();
+  #endIncarnation(incarnation: Incarnation | undefined): void {
+    if (incarnation !== undefined) incarnation.endedMs ??= this.#deps.clock.monotonicMs();
   }
 
   // ---------------------------------------------------------------------------------------- session
@@ -190,19 +191,19 @@ export class Judge {
   uploadBegan(key: string): Upload {
     const beganMs = this.#deps.clock.monotonicMs();
     const session = this.#session;
-    const life = [...this.#lives.values()].find(({ prefix }) => key.startsWith(prefix));
-    const upload = { prefix: life?.prefix ?? key, beganMs, session, isInFlight: true, isKnown: false };
+    const incarnation = [...this.#incarnations.values()].find(({ prefix }) => key.startsWith(prefix));
+    const upload = { prefix: incarnation?.prefix ?? key, beganMs, session, isInFlight: true, isKnown: false };
     this.#uploads.add(upload);
     this.#begun.set(upload.prefix, this.uploadsTo(upload.prefix) + 1);
-    if (life === undefined)
+    if (incarnation === undefined)
       this.#violate(8, `uploaded ${key}, which is below the prefix of no stream that it has seen as ACTIVE`);
-    else if (life.endedMs !== undefined && beganMs > life.endedMs + REACTION_MS)
+    else if (incarnation.endedMs !== undefined && beganMs > incarnation.endedMs + REACTION_MS)
       this.#violate(
         9,
-        `began an upload to ${life.prefix} ${this.#ago(life.endedMs)} after it could know that the stream was deleted`,
+        `began an upload to ${incarnation.prefix} ${this.#ago(incarnation.endedMs)} after it could know that the stream was deleted`,
       );
     else if (session === undefined) this.#violate(1, `uploaded ${key} without a session`);
-    else if (beganMs > session.othersUntilMs) this.#checkView(life.prefix, session);
+    else if (beganMs > session.othersUntilMs) this.#checkView(incarnation.prefix, session);
     this.#checkLease(upload, 'began');
     return upload;
   }

@@ -13,7 +13,7 @@ import { SextonError } from '../shared/errors.js';
 import { TTL_MS, UPLOAD_DEADLINE_MS } from './timing.js';
 
 /** A stream with the fields that every stream has. */
-export type Life = Stream & {
+export type ScriptedStream = Stream & {
   readonly name: string;
   readonly incarnation: number;
   readonly prefix: string;
@@ -23,13 +23,13 @@ export type Life = Stream & {
 
 type OpenedSession = Session & { readonly sessionId: string; readonly openedRevision: number };
 
-type Event = StreamEvent & { readonly revision: number; readonly stream: Life };
+type Event = StreamEvent & { readonly revision: number; readonly stream: ScriptedStream };
 
 export class ScriptedCluster {
   readonly uid = randomUUID().replaceAll('-', '');
   /** Notified with each new revision. */
   readonly changed = new Condition();
-  readonly #lives = new Map<string, Life>();
+  readonly #incarnations = new Map<string, ScriptedStream>();
   readonly #sessions = new Map<string, OpenedSession>();
   readonly #sessionsByRequest = new Map<string, OpenedSession>();
   /** When each name was last changed, by the monotonic clock. */
@@ -58,19 +58,19 @@ export class ScriptedCluster {
   // ---------------------------------------------------------------------------------------- streams
 
   /** Ordered by name and incarnation. */
-  get streams(): readonly Life[] {
-    return [...this.#lives.values()].sort(
+  get streams(): readonly ScriptedStream[] {
+    return [...this.#incarnations.values()].sort(
       (a, b) => Number(a.name > b.name) - Number(a.name < b.name) || a.incarnation - b.incarnation,
     );
   }
 
-  streamAt(prefix: string): Life | undefined {
-    return this.#lives.get(prefix);
+  streamAt(prefix: string): ScriptedStream | undefined {
+    return this.#incarnations.get(prefix);
   }
 
-  /** The life that was created last. */
-  stream(name: string): Life | undefined {
-    return this.streams.findLast((life) => life.name === name);
+  /** The incarnation that was created last. */
+  stream(name: string): ScriptedStream | undefined {
+    return this.streams.findLast((incarnation) => incarnation.name === name);
   }
 
   /** Undefined: the name is not ACTIVE. */
@@ -78,7 +78,7 @@ export class ScriptedCluster {
     return this.stream(name)?.state === 'STREAM_STATE_ACTIVE' ? this.#changedMs.get(name) : undefined;
   }
 
-  create(name: string): Life {
+  create(name: string): ScriptedStream {
     const incarnation = this.#revision + 1;
     return this.#change('STREAM_EVENT_TYPE_CREATED', {
       tenant: '',
@@ -93,7 +93,7 @@ export class ScriptedCluster {
   }
 
   /** With a grace period that does not end. */
-  tombstone(name: string): Life {
+  tombstone(name: string): ScriptedStream {
     return this.#change('STREAM_EVENT_TYPE_DELETED', {
       ...this.#existing(name),
       state: 'STREAM_STATE_DELETED',
@@ -133,16 +133,16 @@ export class ScriptedCluster {
     return this.#events.filter((event) => event.revision > revision);
   }
 
-  #existing(name: string): Life {
-    const life = this.stream(name);
-    if (life === undefined) throw new Error(`there is no stream ${name}`);
-    return life;
+  #existing(name: string): ScriptedStream {
+    const incarnation = this.stream(name);
+    if (incarnation === undefined) throw new Error(`there is no stream ${name}`);
+    return incarnation;
   }
 
-  #change(type: NonNullable<StreamEvent['type']>, life: Life): Life {
+  #change(type: NonNullable<StreamEvent['type']>, incarnation: ScriptedStream): ScriptedStream {
     this.#revision += 1;
-    const changed = { ...life, revision: this.#revision, etag: String(this.#revision) };
-    this.#lives.set(changed.prefix, changed);
+    const changed = { ...incarnation, revision: this.#revision, etag: String(this.#revision) };
+    this.#incarnations.set(changed.prefix, changed);
     this.#changedMs.set(changed.name, systemClock.monotonicMs());
     this.#events.push({ type, revision: this.#revision, stream: changed });
     this.changed.notify();

@@ -36,7 +36,7 @@ import { fromListStreams, fromWatchStreams } from '../server/streams/requests.js
 import type { Clock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import type { Judge } from './judge.js';
-import type { Life, ScriptedCluster } from './scripted-cluster.js';
+import type { ScriptedStream, ScriptedCluster } from './scripted-cluster.js';
 import { TTL_MS } from './timing.js';
 
 export type Method =
@@ -125,7 +125,7 @@ export class ScriptedNode {
   #get({ tenant, name, incarnation }: GetStreamRequest__Output): GetStreamResponse {
     const cluster = this.#deps.cluster();
     const stream = cluster.streams.findLast(
-      (life) => tenant === '' && life.name === name && [0, life.incarnation].includes(incarnation),
+      (record) => tenant === '' && record.name === name && [0, record.incarnation].includes(incarnation),
     );
     if (stream === undefined) throw new SextonError('STREAM_NOT_FOUND', `there is no stream '${name}'`);
     return { stream, revision: cluster.revision, clusterTime: toTimestamp(Date.now()) };
@@ -137,12 +137,13 @@ export class ScriptedNode {
     const { query } = fromListStreams({ ...request, pageToken: '' });
     const [revision = String(cluster.revision), after = ''] =
       request.pageToken === '' ? [] : request.pageToken.split(' ');
-    const keyOf = ({ name, incarnation }: Life): string => `${name}/${String(incarnation).padStart(16, '0')}`;
+    const keyOf = ({ name, incarnation }: ScriptedStream): string =>
+      `${name}/${String(incarnation).padStart(16, '0')}`;
     const rest = cluster.streams.filter(
-      (life) =>
-        keyOf(life) > after &&
-        (query.states.length === 0 || query.states.some((state) => WIRE_STATE[state] === life.state)) &&
-        matches(life, query),
+      (stream) =>
+        keyOf(stream) > after &&
+        (query.states.length === 0 || query.states.some((state) => WIRE_STATE[state] === stream.state)) &&
+        matches(stream, query),
     );
     const streams = rest.slice(0, PAGE_STREAMS);
     const last = streams.at(-1);
@@ -275,7 +276,7 @@ export class ScriptedNode {
 }
 
 function matches(
-  { name }: Life,
+  { name }: ScriptedStream,
   filter: { readonly tenant: string | undefined; readonly namePrefix: string },
 ): boolean {
   return (filter.tenant ?? '') === '' && name.startsWith(filter.namePrefix);

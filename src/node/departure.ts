@@ -12,9 +12,9 @@ import type { CondemnedAs, NodeStorage } from '../storage/node-storage.js';
 import type { Transport } from '../transport/transport.js';
 import { electionTimeoutMs, type NodeOptions } from './api/options.js';
 import type { Engine } from './engine/engine.js';
-import type { NodeLife } from './engine/node-life.js';
 import { removedError, wipedError } from './membership/refusals.js';
 import { describeContradiction } from './monitoring/lost-entries.js';
+import type { NodePhase } from './node-phase.js';
 
 /** Time for the leader to learn why this node leaves: a few heartbeats, and no longer than a supervisor would notice. */
 const FAREWELL_MAX_MS = 2_000;
@@ -25,7 +25,7 @@ export interface DepartureDeps {
   readonly transport: Pick<Transport, 'setPeers'>;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly life: NodeLife;
+  readonly phase: NodePhase;
   readonly owner: () => DirectoryOwner;
   readonly fatal: (error: unknown) => void;
 }
@@ -57,8 +57,8 @@ export class Departure {
    * directory of a removed member ends at once.
    */
   removed(engine: Engine, by: string, message: string): void {
-    const { logger, transport, life, owner, fatal } = this.#deps;
-    if (life.phase.kind !== 'running') return;
+    const { logger, transport, phase, owner, fatal } = this.#deps;
+    if (phase.current.kind !== 'running') return;
     const error = removedError(by, message, owner());
     if (!this.#tookPart) {
       fatal(error);
@@ -66,8 +66,8 @@ export class Departure {
     }
     logger.error({ event: 'node.halted', by }, `this node is no longer a member. ${error.message}`);
     transport.setPeers([]);
-    life.phase = { kind: 'removed', engine, ended: engine.stop().catch(fatal) };
-    life.leaderMayHaveChanged();
+    phase.current = { kind: 'removed', engine, ended: engine.stop().catch(fatal) };
+    phase.leaderMayHaveChanged();
   }
 
   wiped(by: string, message: string): void {
@@ -95,13 +95,13 @@ export class Departure {
   }
 
   async #halt(engine: Engine, { as, what, error, farewellMs }: Halt): Promise<void> {
-    const { storage, clock, logger, life, fatal } = this.#deps;
-    if (life.phase.kind !== 'running') return;
-    life.phase = { kind: 'halted', engine, what };
+    const { storage, clock, logger, phase, fatal } = this.#deps;
+    if (phase.current.kind !== 'running') return;
+    phase.current = { kind: 'halted', engine, what };
     if (as === 'COMMITTED_ENTRIES_LOST') engine.lostEntries.found(what);
     logger.error({ event: 'node.halted', as }, `this node no longer serves calls. ${error.message}`);
     engine.stopServing();
-    life.leaderMayHaveChanged();
+    phase.leaderMayHaveChanged();
     try {
       await storage.condemn(what, as);
     } catch (markFailed) {

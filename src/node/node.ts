@@ -20,17 +20,17 @@ import type { NodeOptions } from './api/options.js';
 import type { PurgesApi } from './api/purges-api.js';
 import type { SessionsApi } from './api/session-api.js';
 import type { StreamsApi } from './api/streams-api.js';
+import { PurgeCalls } from './calls/purge-calls.js';
+import { StreamCalls } from './calls/stream-calls.js';
 import { Departure } from './departure.js';
 import { openEngine, type Engine } from './engine/engine.js';
-import { NodeLife } from './engine/node-life.js';
 import type { LeadershipDeps } from './leader/leadership.js';
 import { SessionCalls } from './leader/session-calls.js';
 import { bootstrap } from './membership/bootstrap.js';
-import { HandshakeResponder } from './membership/handshake-responder.js';
 import { awaitUpgradedMajority } from './membership/first-release.js';
+import { HandshakeResponder } from './membership/handshake-responder.js';
 import { joinCluster } from './membership/join.js';
-import { PurgeCalls } from './calls/purge-calls.js';
-import { StreamCalls } from './calls/stream-calls.js';
+import { NodePhase } from './node-phase.js';
 import { ClusterCalls } from './status/cluster-calls.js';
 import type { ClusterClock } from './time/cluster-clock.js';
 
@@ -74,7 +74,7 @@ export class SextonNode implements NodeApi {
   readonly #cluster: ClusterCalls;
   readonly #deps: NodeDeps;
   readonly #metrics: NodeMetrics;
-  readonly #life: NodeLife;
+  readonly #phase: NodePhase;
   readonly #handshakes: HandshakeResponder;
   readonly #departure: Departure;
   readonly #stopping = new AbortController();
@@ -83,16 +83,16 @@ export class SextonNode implements NodeApi {
     this.#deps = deps;
     const metrics = deps.metrics ?? noMetrics;
     this.#metrics = metrics;
-    const life = new NodeLife(deps);
-    this.#life = life;
-    const handshakes = new HandshakeResponder({ ...deps, membership: () => life.engine?.membership });
+    const phase = new NodePhase(deps);
+    this.#phase = phase;
+    const handshakes = new HandshakeResponder({ ...deps, membership: () => phase.engine?.membership });
     this.#handshakes = handshakes;
-    this.#departure = new Departure({ ...deps, life, owner: () => handshakes.owner });
-    const calls = { options: deps.options, metrics, running: () => life.running() };
+    this.#departure = new Departure({ ...deps, phase, owner: () => handshakes.owner });
+    const calls = { options: deps.options, metrics, running: () => phase.running() };
     this.streams = new StreamCalls(calls);
     this.purges = new PurgeCalls(calls);
-    this.sessions = new SessionCalls(this.streams, () => life.engine?.leadership);
-    this.#cluster = new ClusterCalls({ ...deps, diskSpace: deps.diskSpace, life });
+    this.sessions = new SessionCalls(this.streams, () => phase.engine?.leadership);
+    this.#cluster = new ClusterCalls({ ...deps, diskSpace: deps.diskSpace, phase });
   }
 
   get cluster(): ClusterApi {
@@ -105,23 +105,23 @@ export class SextonNode implements NodeApi {
 
   /** For tests. Undefined until the directory is initialised, and after this node has stopped taking part. */
   get engine(): Engine | undefined {
-    return this.#life.engine;
+    return this.#phase.engine;
   }
 
   /** Takes part in the cluster, after the first start's handshakes. Rejects with FatalError. */
   async start(): Promise<void> {
     const { storage, transport, options, clock, logger } = this.#deps;
-    const life = this.#life;
+    const phase = this.#phase;
     transport.start({
       handshake: (request) => this.#handshakes.answer(request),
       receive: (from, item) => {
         this.#receive(from, item);
       },
       peerUnreachable: (member) => {
-        life.engine?.driver.feed({ kind: 'peerUnreachable', member });
+        phase.engine?.driver.feed({ kind: 'peerUnreachable', member });
       },
-      offerSnapshot: async (offer) => Promise.resolve(life.running().snapshotReceiver.offered(offer)),
-      receiveSnapshot: (snapshot) => life.running().snapshotReceiver.receive(snapshot),
+      offerSnapshot: async (offer) => Promise.resolve(phase.running().snapshotReceiver.offered(offer)),
+      receiveSnapshot: (snapshot) => phase.running().snapshotReceiver.receive(snapshot),
     });
     const { signal } = this.#stopping;
     const entry = { storage, transport, clock, logger, signal, owner: this.#handshakes.owner };
@@ -135,7 +135,7 @@ export class SextonNode implements NodeApi {
     if (options.join) await joinCluster({ ...entry, contacts: members });
     else await bootstrap({ ...entry, members });
     const engine = this.#openEngine(isFirstStart);
-    life.phase = { kind: 'running', engine };
+    phase.current = { kind: 'running', engine };
     engine.start();
   }
 
@@ -156,10 +156,10 @@ export class SextonNode implements NodeApi {
   async stop(): Promise<void> {
     this.#stopping.abort(new SextonError('NODE_STOPPING', 'this node is stopping'));
     await this.handOver();
-    const { phase } = this.#life;
+    const phase = this.#phase.current;
     if (phase.kind === 'running' || phase.kind === 'halted') await phase.engine.stop();
     if (phase.kind === 'removed') await phase.ended;
-    this.#life.phase = { kind: 'stopped' };
+    this.#phase.current = { kind: 'stopped' };
     await this.#deps.transport.close();
     await this.#deps.storage.close();
   }
@@ -205,7 +205,7 @@ export class SextonNode implements NodeApi {
       owner: () => this.#handshakes.owner,
       leaderChanged: ({ leader }) => {
         if (leader !== undefined) departure.tookPart();
-        this.#life.leaderMayHaveChanged();
+        this.#phase.leaderMayHaveChanged();
       },
       removed: (by, message) => {
         departure.removed(engine, by, message);
@@ -225,7 +225,7 @@ export class SextonNode implements NodeApi {
 
   /** Also while halted: the others must learn why this node leaves. */
   #receive(from: MemberId, item: PeerItem): void {
-    const { phase } = this.#life;
+    const phase = this.#phase.current;
     if (phase.kind === 'running' || phase.kind === 'halted') phase.engine.receive(from, item);
   }
 }

@@ -1,9 +1,9 @@
 /**
  * The meaning of a catalog change for the nodes of a Parseable deployment. Pure.
  *
- * Parseable identifies a stream by its name. It stores every life of the name under `name/` or `tenant/name/`, encoded
+ * Parseable identifies a stream by its name. It stores every incarnation of the name under `name/` or `tenant/name/`, encoded
  * for the store. Only streams that own exactly this prefix belong to Parseable, and a node is asked to forget a prefix.
- * C1 ensures that no two lives own it at once.
+ * C1 ensures that no two incarnations own it at once.
  */
 import type { Stream, StreamEventType } from '../client/index.js';
 import { prefixOfParseableStream } from '../bucket-layout/parseable/prefix.js';
@@ -25,7 +25,7 @@ export type CatalogStep =
   | { readonly kind: 'draining'; readonly tombstone: Tombstone }
   /** Every session has drained the stream. Objects are being deleted. */
   | { readonly kind: 'purging'; readonly prefix: string }
-  /** The prefix is proved empty. Another life may own it after `reusableAfterMs`, in the cluster's time. */
+  /** The prefix is proved empty. Another incarnation may own it after `reusableAfterMs`, in the cluster's time. */
   | { readonly kind: 'purged'; readonly tombstone: Tombstone; readonly reusableAfterMs: number }
   /** Purged, but a node has written data without metadata below the prefix since. It still holds the stream. */
   | { readonly kind: 'stale'; readonly tombstone: Tombstone }

@@ -4,26 +4,26 @@
  */
 import type { Command, CommandResult, StreamRecord } from '../catalog/types.js';
 import type { Capabilities, ObjectStore } from '../objectstore/object-store.js';
+import { abortable } from '../shared/abort.js';
 import { backoffMs } from '../shared/backoff.js';
 import { delay, type Clock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
+import { isUnrecoverable } from '../shared/fatal.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
+import type { SharedRound } from '../shared/shared-round.js';
 import type { Span, Tracer } from '../shared/tracing.js';
-import type { BatchSize } from './store/batch-size.js';
 import { PurgeStopped } from './failure.js';
-import type { ConfirmedKeys } from './pass/confirmed-keys.js';
-import type { NoProgressCounter } from './streams/no-progress-counter.js';
 import type { PurgeMetrics } from './metrics.js';
-import type { BucketOwnership } from './store/ownership-marker.js';
 import type { ResolvedPurgeOptions } from './options.js';
+import type { ConfirmedKeys } from './pass/confirmed-keys.js';
 import type { PurgeCluster } from './purge-cluster.js';
-import type { RebornPolicy, RebornStreams } from './sweep/reborn-streams.js';
+import type { BatchSize } from './store/batch-size.js';
+import type { BucketOwnership } from './store/ownership-marker.js';
 import type { Remainders } from './store/remainders.js';
 import type { StoreRequests } from './store/store-requests.js';
-import { isUnrecoverable } from '../shared/fatal.js';
-import type { SharedRound } from '../shared/shared-round.js';
-import { abortable } from '../shared/abort.js';
+import type { NoProgressCounter } from './streams/no-progress-counter.js';
+import type { RecreatedPolicy, RecreatedStreams } from './sweep/recreated-streams.js';
 
 export interface PurgeEnvironment {
   readonly cluster: PurgeCluster;
@@ -54,8 +54,8 @@ export interface PurgeEnvironment {
   /** P8: when a purged prefix is swept, after PURGED. */
   readonly sweepAfterMs: readonly number[];
   /** P12: what to do with a stream that its writer has created again below a purged prefix. */
-  readonly rebornPolicy: RebornPolicy;
-  readonly reborn: RebornStreams;
+  readonly recreatedPolicy: RecreatedPolicy;
+  readonly recreated: RecreatedStreams;
   /** P3: false delays `beginPurge` of a stream that is DRAINING. */
   readonly readyToBegin: (stream: StreamRecord) => boolean;
   /** The result of the last probe. Nothing starts before the first probe has succeeded. */

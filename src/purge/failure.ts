@@ -22,13 +22,13 @@ export class PurgeStopped extends Error {
 }
 
 /**
- * P12: the writer has begun a new life below the prefix without the catalog. Nothing more is deleted there.
+ * P12: the writer has begun a new incarnation below the prefix without the catalog. Nothing more is deleted there.
  */
-export class StreamReborn extends Error {
-  override readonly name: string = 'StreamReborn';
+export class StreamRecreated extends Error {
+  override readonly name: string = 'StreamRecreated';
   /** By the clock of the writer. */
   readonly createdMs: number;
-  /** The key of the metadata that shows the new life. */
+  /** The key of the metadata that shows the new incarnation. */
   readonly key: string;
 
   constructor(createdMs: number, key: string) {
@@ -39,7 +39,7 @@ export class StreamReborn extends Error {
 }
 
 /** After a restore: objects that are newer than the deleted stream, without metadata that would show whose they are. */
-export class PossibleSuccessor extends StreamReborn {
+export class PossibleSuccessor extends StreamRecreated {
   override readonly name = 'PossibleSuccessor';
 
   /** `createdMs`: the earliest possible time, by the store's clock. */

@@ -40,8 +40,8 @@ export interface FailedCheck extends Omit<RetryingSweep, 'incarnation'> {
 }
 
 /** A stream that its writer has created again below a purged prefix, without the catalog. Only this leader knows it. */
-export interface RebornStream {
-  /** The purged life that owned the prefix. */
+export interface RecreatedStream {
+  /** The purged incarnation that owned the prefix. */
   readonly incarnation: Incarnation;
   readonly tenant: string;
   readonly name: string;
@@ -72,7 +72,7 @@ export interface PurgeStatus {
   /** The number of those that need an operator. The catalog counts them as waiting. */
   readonly blockedChecks: number;
   /** At most 1,024, the most recently found. Adopted ones are shown for an hour. */
-  readonly rebornStreams: readonly RebornStream[];
+  readonly rebornStreams: readonly RecreatedStream[];
   readonly waiting: number;
   /** The present limit on parallel store requests (P6). */
   readonly concurrencyLimit: number;

@@ -6,29 +6,29 @@
  */
 import { setMaxListeners } from 'node:events';
 import type { ObjectStore } from '../objectstore/object-store.js';
+import { Throttle } from '../objectstore/pacing/throttle.js';
+import { onAbort } from '../shared/abort.js';
 import type { Clock } from '../shared/clock.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
+import { SharedRound } from '../shared/shared-round.js';
 import type { Tracer } from '../shared/tracing.js';
-import { BatchSize } from './store/batch-size.js';
-import { ConfirmedKeys } from './pass/confirmed-keys.js';
 import { propose, type PurgeEnvironment } from './environment.js';
-import { NoProgressCounter } from './streams/no-progress-counter.js';
 import { noPurgeMetrics, type PurgeMetrics } from './metrics.js';
-import { BucketOwnership } from './store/ownership-marker.js';
 import { resolvePurgeOptions, type PurgeOptions } from './options.js';
+import { ConfirmedKeys } from './pass/confirmed-keys.js';
 import type { PurgeCluster } from './purge-cluster.js';
 import type { PurgeStatus, PurgeStopKind } from './purge-status.js';
-import { RebornStreams, type RebornPolicy } from './sweep/reborn-streams.js';
-import { PurgeScheduler } from './streams/scheduler.js';
+import { BatchSize } from './store/batch-size.js';
+import { BucketOwnership } from './store/ownership-marker.js';
 import { Remainders } from './store/remainders.js';
-import { StoreRequests } from './store/store-requests.js';
 import { StoreReadiness } from './store/store-readiness.js';
+import { StoreRequests } from './store/store-requests.js';
+import { NoProgressCounter } from './streams/no-progress-counter.js';
+import { PurgeScheduler } from './streams/scheduler.js';
 import { SweepLane } from './sweep/lane.js';
+import { RecreatedStreams, type RecreatedPolicy } from './sweep/recreated-streams.js';
 import { resolveSweepAfter } from './sweep/schedule.js';
-import { Throttle } from '../objectstore/pacing/throttle.js';
-import { SharedRound } from '../shared/shared-round.js';
-import { onAbort } from '../shared/abort.js';
 
 export interface PurgerDeps {
   /** Bound to this node's term. */
@@ -53,7 +53,7 @@ export interface PurgerDeps {
   /** P9: see `--bucket-replaces`. Default: none. */
   readonly bucketReplaces?: string | undefined;
   /** P12. Default: adopt. */
-  readonly rebornPolicy?: RebornPolicy;
+  readonly recreatedPolicy?: RecreatedPolicy;
 }
 
 export interface Purger {
@@ -137,8 +137,8 @@ export function startPurger(deps: PurgerDeps): Purger {
     noProgress: new NoProgressCounter(),
     confirmed: new ConfirmedKeys(),
     sweepAfterMs: resolveSweepAfter(deps.sweepAfterMs),
-    rebornPolicy: deps.rebornPolicy ?? 'adopt',
-    reborn: new RebornStreams(clock),
+    recreatedPolicy: deps.recreatedPolicy ?? 'adopt',
+    recreated: new RecreatedStreams(clock),
     readyToBegin: (stream) => cluster.sessionsDrained(stream),
     capabilities: () => readiness.capabilities,
   };
@@ -213,7 +213,7 @@ function describe(
     retryingSweeps: sweeps.retrying,
     failedChecks: scheduler.failedChecks,
     blockedChecks,
-    rebornStreams: env.reborn.list(),
+    rebornStreams: env.recreated.list(),
     waiting: scheduler.waiting,
     concurrencyLimit: throttle.limit,
     concurrencyMax: env.options.requestConcurrencyMax,

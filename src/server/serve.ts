@@ -18,7 +18,7 @@ import { openObjectStore } from '../objectstore/open-object-store.js';
 import { resolvePurgeOptions, type PurgeOptions } from '../purge/options.js';
 import { IDLE_PURGES, type PurgeStatus } from '../purge/purge-status.js';
 import { startPurger, type Purger } from '../purge/purger.js';
-import type { RebornPolicy } from '../purge/sweep/reborn-streams.js';
+import type { RecreatedPolicy } from '../purge/sweep/recreated-streams.js';
 import { resolveSweepAfter } from '../purge/sweep/schedule.js';
 import type { ScanSettings } from '../scan/options.js';
 import { aborted } from '../shared/abort.js';
@@ -72,7 +72,7 @@ export interface ServeSettings extends Listeners {
   /** P8: see `resolveSweepAfter`. */
   readonly sweepAfterMs: readonly number[];
   /** P12. */
-  readonly rebornPolicy: RebornPolicy;
+  readonly recreatedPolicy: RecreatedPolicy;
   /**
    * P9: if this cluster's ownership marker is on the bucket, replace it with ours. Undefined: never replace a
    * marker.
@@ -238,7 +238,7 @@ class RunningNode {
       random: systemRandom,
       logger,
       processEpoch,
-      gate: security.gate,
+      authenticator: security.gate,
       defer,
       info: (to) => node.handshakeInfo(to),
       featureLevel: () => readFeatureLevel(storage.catalog),
@@ -285,7 +285,7 @@ class RunningNode {
           metrics: metrics.purge,
           tracer,
           sweepAfterMs: settings.sweepAfterMs,
-          rebornPolicy: settings.rebornPolicy,
+          recreatedPolicy: settings.recreatedPolicy,
           takeOverBucketFrom: settings.takeOverBucketFrom,
           bucketReplaces: settings.bucketReplaces,
         });

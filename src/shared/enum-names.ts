@@ -50,9 +50,12 @@ export const BLOCKED_REASONS = [
   'NO_PROGRESS',
   /** A listing contained keys that were not requested, so it cannot be used for deletes. */
   'LISTING_UNTRUSTED',
-  /** The metadata below the prefix belongs to a life that began after the tombstone, and objects of the deleted life are beside it. */
+  /**
+   * The metadata below the prefix belongs to an incarnation that began after the tombstone, and objects of the deleted
+   * incarnation are beside it.
+   */
   'STREAM_REBORN',
-  /** The metadata below the prefix cannot be read, or does not show which life it belongs to. */
+  /** The metadata below the prefix cannot be read, or does not show which incarnation it belongs to. */
   'METADATA_UNCLEAR',
 ] as const;
 

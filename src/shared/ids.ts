@@ -42,7 +42,7 @@ export type Revision = Id<'Revision'>;
 export const asRevision = (value: number): Revision => value;
 
 /**
- * The log index of the entry that created one life of a stream's name. Unique, increasing, never reused.
+ * The log index of the entry that created one incarnation of a stream's name. Unique, increasing, never reused.
  */
 export type Incarnation = Id<'Incarnation'>;
 export const asIncarnation = (value: number): Incarnation => value;

@@ -13,7 +13,7 @@ import type { WriteLatch } from './write-latch.js';
 
 export interface CatalogWriterOptions {
   readonly store: KeyValueStore;
-  readonly gate: WriteLatch;
+  readonly latch: WriteLatch;
   readonly catalog: CatalogSpace;
   readonly sizes: Pick<StorageSizes, 'batchBytes' | 'batchEntries'>;
 }
@@ -38,7 +38,7 @@ export class CatalogWriter {
     if (!reaches(1)) return;
     const written = this.written();
     if (reaches(2)) await written;
-    // Nobody waits. A failure shuts the gate, and the next write of the node reports it (S5).
+    // Nobody waits. A failure shuts the latch, and the next write of the node reports it (S5).
     else written.catch(() => undefined);
   }
 
@@ -69,10 +69,10 @@ export class CatalogWriter {
     });
   }
 
-  /** After a failure the gate is shut, and the writes that it concerned stay in memory for readers. */
+  /** After a failure the latch is shut, and the writes that it concerned stay in memory for readers. */
   #write(): Promise<void> {
-    const { gate, catalog, store } = this.#options;
-    return gate.run('applying entries', () =>
+    const { latch, catalog, store } = this.#options;
+    return latch.run('applying entries', () =>
       catalog.store((operations) => store.batch(operations, { sync: false })),
     );
   }

@@ -97,7 +97,7 @@ export class DurableNodeStorage implements NodeStorage {
   readonly #store: KeyValueStore;
   readonly #journal: Journal;
   readonly #writeBehind: WriteBehind;
-  readonly #gate: WriteLatch;
+  readonly #latch: WriteLatch;
   readonly #sweeper: RangeSweeper;
   readonly #logLane = new Serial();
   readonly #log: DurableLog;
@@ -112,10 +112,10 @@ export class DurableNodeStorage implements NodeStorage {
 
   static async open(options: DurableNodeStorageOptions): Promise<DurableNodeStorage> {
     const { store, journal: contents, recovered, files } = options;
-    const gate = new WriteLatch(options.directory);
+    const latch = new WriteLatch(options.directory);
     const writeBehind = new WriteBehind({
       store,
-      gate,
+      latch,
       log: recovered.log,
       sequence: recovered.journalSequence,
       hardState: recovered.hardState,
@@ -124,7 +124,7 @@ export class DurableNodeStorage implements NodeStorage {
     const journal = await Journal.open(files, contents, recovered.journalSequence, {
       release: (sequence) => writeBehind.synced(sequence),
     });
-    const storage = new DurableNodeStorage(options, { gate, writeBehind, journal });
+    const storage = new DurableNodeStorage(options, { latch, writeBehind, journal });
     try {
       // A crash may have come between the level and the first mirrored record.
       await storage.#mirrorJournal();
@@ -137,7 +137,7 @@ export class DurableNodeStorage implements NodeStorage {
 
   private constructor(
     options: DurableNodeStorageOptions,
-    parts: { readonly gate: WriteLatch; readonly writeBehind: WriteBehind; readonly journal: Journal },
+    parts: { readonly latch: WriteLatch; readonly writeBehind: WriteBehind; readonly journal: Journal },
   ) {
     this.#files = options.files;
     this.#store = options.store;
@@ -150,13 +150,13 @@ export class DurableNodeStorage implements NodeStorage {
     this.#catalog = options.recovered.catalog;
     this.#catalogWriter = new CatalogWriter({
       store: options.store,
-      gate: parts.gate,
+      latch: parts.latch,
       catalog: this.#catalog,
       sizes: options.sizes,
     });
     this.#hardState = options.recovered.hardState;
-    this.#gate = parts.gate;
-    this.#sweeper = new RangeSweeper(options.store, this.#gate, options.sizes.sweepKeys);
+    this.#latch = parts.latch;
+    this.#sweeper = new RangeSweeper(options.store, this.#latch, options.sizes.sweepKeys);
     const { install } = options.recovered;
     if (install !== undefined) this.#install = this.#makeInstall(install);
     // What an interrupted compaction, swap or abort left. Nothing refers to it.
@@ -254,7 +254,7 @@ export class DurableNodeStorage implements NodeStorage {
   }
 
   async #replaceIdentity(record: IdentityRecord): Promise<void> {
-    await this.#gate.run('writing the identity file', () => writeIdentity(this.#files, record));
+    await this.#latch.run('writing the identity file', () => writeIdentity(this.#files, record));
     this.#identity = record;
   }
 
@@ -314,7 +314,7 @@ export class DurableNodeStorage implements NodeStorage {
 
   /** Resolves when it is durable, with its place in the journal. */
   #writeRecord(payload: JournalPayload): Promise<number> {
-    return this.#gate.run('writing the journal', () => this.#journal.append(encodePayload(payload)));
+    return this.#latch.run('writing the journal', () => this.#journal.append(encodePayload(payload)));
   }
 
   /** Resolves when the effects can be read. Waits for the database only when too many are in memory alone. */
@@ -327,7 +327,7 @@ export class DurableNodeStorage implements NodeStorage {
     if (level !== undefined) await this.#logLane.run(() => this.#recordFeatureLevel(level.value));
     const size = writes.reduce((max, { key, value }) => Math.max(max, key.length + (value?.length ?? 0)), 0);
     assert(size <= RECORD_LIMIT_BYTES, () => `catalog record of ${size} bytes, limit ${RECORD_LIMIT_BYTES}`);
-    this.#gate.check();
+    this.#latch.check();
     this.#catalog.apply(appliedIndex, writes);
     await this.#catalogWriter.applied();
   }
@@ -401,13 +401,13 @@ export class DurableNodeStorage implements NodeStorage {
     return new StoredSnapshotInstall({
       received,
       store: this.#store,
-      gate: this.#gate,
+      latch: this.#latch,
       commit: (install) => this.#inBothLanes(() => this.#commitInstall(install)),
       abort: (install) => this.#abortInstall(install),
     });
   }
 
-  /** The record first: where it is gone, what it spoke of is leftovers. */
+  /** The record first: where it is gone, what it spoke of is residue. */
   async #abortInstall(install: StoredSnapshotInstall): Promise<void> {
     if (this.#install === install) this.#install = undefined;
     await this.#write('giving up a snapshot', [{ kind: 'delete', key: INSTALL_KEY }], false);
@@ -462,7 +462,7 @@ export class DurableNodeStorage implements NodeStorage {
   }
 
   #write(what: string, operations: readonly Operation[], sync: boolean): Promise<void> {
-    return this.#gate.run(what, () => this.#store.batch(operations, { sync }));
+    return this.#latch.run(what, () => this.#store.batch(operations, { sync }));
   }
 
   approximateSizeBytes(): Promise<number> {
@@ -473,7 +473,7 @@ export class DurableNodeStorage implements NodeStorage {
   close(): Promise<void> {
     this.#closed ??= (async () => {
       // After a failed write there is nothing to add (S5): the journal has what was acknowledged.
-      if (!this.#gate.isShut) {
+      if (!this.#latch.isShut) {
         await this.#inBothLanes(() => this.#writeBehind.flush());
       }
       await this.#sweeper.stop();

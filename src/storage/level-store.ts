@@ -126,7 +126,7 @@ class LevelSnapshot implements KeyValueSnapshot {
 
 export class LevelStore implements KeyValueStore {
   readonly #database: Database;
-  readonly #guard: WriteAheadLogSync;
+  readonly #logSync: WriteAheadLogSync;
   readonly #filters: ReadonlyMap<number | undefined, KeyFilter> = new Map(
     FILTERS.map(({ space, sizeBytes }) => [space, new KeyFilter(sizeBytes)]),
   );
@@ -134,9 +134,9 @@ export class LevelStore implements KeyValueStore {
   readonly #writing = new Set<Promise<void>>();
   #failure: Error | undefined;
 
-  constructor(database: Database, guard: WriteAheadLogSync) {
+  constructor(database: Database, logSync: WriteAheadLogSync) {
     this.#database = database;
-    this.#guard = guard;
+    this.#logSync = logSync;
   }
 
   getSync(key: Uint8Array, snapshot?: KeyValueSnapshot): Uint8Array | undefined {
@@ -217,7 +217,7 @@ export class LevelStore implements KeyValueStore {
       await written;
       this.#writing.delete(written);
       this.#garbage.add(sizeBytes);
-      if (options.sync) await this.#guard.syncOlderLogs();
+      if (options.sync) await this.#logSync.syncOlderLogs();
     } catch (error) {
       this.#failure ??= error as Error;
       throw error;

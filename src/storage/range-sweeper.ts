@@ -2,7 +2,7 @@
  * Deletes ranges of keys that nothing refers to any more (compacted entries, the old catalog after a
  * snapshot, an unfinished install), in small unsynced batches beside the node's real work.
  *
- * A crash loses nothing but the work done: recovery finds the leftovers and sweeps again.
+ * A crash loses nothing but the work done: recovery finds the residue and sweeps again.
  */
 import type { KeyRange, KeyValueStore, Operation } from './key-value-store.js';
 import { Serial } from './serial.js';
@@ -10,23 +10,23 @@ import type { WriteLatch } from './write-latch.js';
 
 export class RangeSweeper {
   readonly #store: KeyValueStore;
-  readonly #gate: WriteLatch;
+  readonly #latch: WriteLatch;
   readonly #batchKeys: number;
   readonly #serial = new Serial();
   #stopped = false;
 
-  constructor(store: KeyValueStore, gate: WriteLatch, batchKeys: number) {
+  constructor(store: KeyValueStore, latch: WriteLatch, batchKeys: number) {
     this.#store = store;
-    this.#gate = gate;
+    this.#latch = latch;
     this.#batchKeys = batchKeys;
   }
 
-  /** Resolves when the range is empty, or the sweeper was stopped. A failure shuts the gate (S5). */
+  /** Resolves when the range is empty, or the sweeper was stopped. A failure shuts the latch (S5). */
   sweep(range: KeyRange): Promise<void> {
-    return this.#serial.run(() => this.#gate.run('deleting old records', () => this.#sweep(range)));
+    return this.#serial.run(() => this.#latch.run('deleting old records', () => this.#sweep(range)));
   }
 
-  /** As {@link sweep}, for when nobody waits: a failure shows in the next write through the gate. */
+  /** As {@link sweep}, for when nobody waits: a failure shows in the next write through the latch. */
   sweepInBackground(range: KeyRange): void {
     this.sweep(range).catch(() => undefined);
   }

@@ -37,7 +37,7 @@ export class WriteLatch {
   }
 
   #fatal(what: string, error: unknown): Error {
-    // Damage found on the way, or a bug: already says all there is to say. The gate shuts all the same.
+    // Damage found on the way, or a bug: already says all there is to say. The latch shuts all the same.
     if (error instanceof FatalError || error instanceof AssertionError) return error;
     return writeFailed(this.#directory, what, error instanceof Error ? error : new Error(errorText(error)));
   }

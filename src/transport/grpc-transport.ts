@@ -39,7 +39,7 @@ export interface GrpcTransportDeps {
   readonly logger: Logger;
   readonly processEpoch: number;
   /** Default: every connection counts as a member's. */
-  readonly gate?: MemberAuthenticator;
+  readonly authenticator?: MemberAuthenticator;
   readonly defer: (callback: () => void) => void;
   readonly info: (to: MemberId) => HandshakeInfo;
   /** What the cluster has agreed on, as far as this node knows. */
@@ -62,7 +62,7 @@ const CHANNEL_OPTIONS = {
 export class GrpcTransport implements Transport {
   readonly #deps: GrpcTransportDeps;
   readonly handlers: RaftHandlers;
-  readonly #gate: MemberAuthenticator;
+  readonly #authenticator: MemberAuthenticator;
   readonly #refusals: PeerRefusals;
   readonly #failures: PeerFailures;
   readonly #links = new Map<MemberId, PeerLink>();
@@ -71,7 +71,7 @@ export class GrpcTransport implements Transport {
 
   constructor(deps: GrpcTransportDeps) {
     this.#deps = deps;
-    this.#gate = deps.gate ?? new MemberAuthenticator({ clock: deps.clock });
+    this.#authenticator = deps.authenticator ?? new MemberAuthenticator({ clock: deps.clock });
     this.#failures = new PeerFailures(deps.logger);
     this.#refusals = new PeerRefusals({
       logger: deps.logger,
@@ -90,7 +90,7 @@ export class GrpcTransport implements Transport {
 
   /** The handlers for the listener's server. */
   get service(): TolerantRaftServiceHandlers {
-    return this.#gate.guard(this.handlers.service);
+    return this.#authenticator.forMembersOnly(this.handlers.service);
   }
 
   start(handler: TransportHandler): void {
@@ -220,6 +220,6 @@ export class GrpcTransport implements Transport {
   }
 
   #connect(address: string): RaftClient {
-    return this.#gate.connect(RaftClient, address, CHANNEL_OPTIONS);
+    return this.#authenticator.connect(RaftClient, address, CHANNEL_OPTIONS);
   }
 }

@@ -100,7 +100,7 @@ export class MemberAuthenticator {
   }
 
   /** The handlers, open to members only, with the one that lets a member prove itself. */
-  guard(service: RaftServiceHandlers): TolerantRaftServiceHandlers {
+  forMembersOnly(service: RaftServiceHandlers): TolerantRaftServiceHandlers {
     const refusal = plainStatus(
       grpcStatus.UNAUTHENTICATED,
       'this method is for members of the cluster: show a certificate with the name of a member, or prove the cluster secret',

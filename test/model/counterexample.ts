@@ -3,7 +3,7 @@ import { RULES, type Rule } from './rules.js';
 import type { SearchResult } from './search.js';
 import type { Config } from './step.js';
 
-const LAYOUTS = { own: 'a prefix for each life', reused: 'one prefix for both lives' } as const;
+const LAYOUTS = { own: 'a prefix for each incarnation', reused: 'one prefix for both incarnations' } as const;
 
 export function counterexampleText(off: Rule, config: Config, result: SearchResult): string {
   const { layout, withForgettingNode } = config;
@@ -16,8 +16,8 @@ export function counterexampleText(off: Rule, config: Config, result: SearchResu
     `broken   ${broken}`,
     '',
     withForgettingNode
-      ? '     life 1 is ACTIVE, a node that is not a client holds it and a helper watches for it, A leads'
-      : '     life 1 is ACTIVE, the ingest node watches, A leads',
+      ? '     incarnation 1 is ACTIVE, a node that is not a client holds it and a helper watches for it, A leads'
+      : '     incarnation 1 is ACTIVE, the ingest node watches, A leads',
     ...steps.map(
       ({ action, description }, at) => `${String(at + 1).padStart(3)}  ${action.padEnd(19)}${description}`,
     ),

@@ -7,7 +7,7 @@
  * the helper has seen it forgotten for a whole upload deadline. What comes later is written by a node that no barrier
  * covers, and left to the sweeps.
  */
-import type { LifeState } from '../../src/catalog/lifecycle.js';
+import type { LifecycleState } from '../../src/catalog/lifecycle.js';
 import * as may from './guards.js';
 import { stopOf, UPLOADS_MAX, withUploads, type State } from './state.js';
 import type { Actions, Emit } from './step.js';
@@ -15,11 +15,11 @@ import type { Actions, Emit } from './step.js';
 export const forgettingNodeActions: Actions = (state, config, emit) => {
   if (!config.withForgettingNode) return;
   const { rules } = config;
-  const { uploads, helper, session, leadership, life1 } = state;
+  const { uploads, helper, session, leadership, incarnation1 } = state;
 
   if (state.isHeld && uploads.length < UPLOADS_MAX) {
-    const next = withUploads(state, [...uploads, { life: 1, client: 'stray', isFlying: true }]);
-    emit('uploadBegins', `the node begins an upload of life 1 (${life1})`, next);
+    const next = withUploads(state, [...uploads, { incarnation: 1, client: 'stray', isFlying: true }]);
+    emit('uploadBegins', `the node begins an upload of incarnation 1 (${incarnation1})`, next);
   }
   if (!state.isHeld && state.takeUps > 0 && helper !== 'settled') {
     const next: State = { ...state, isHeld: true, takeUps: state.takeUps - 1 };
@@ -27,7 +27,7 @@ export const forgettingNodeActions: Actions = (state, config, emit) => {
   }
 
   if (session === 'none' && leadership !== 'electing') {
-    const isAwaited = life1 === 'DRAINING' && rules.coversEarlier;
+    const isAwaited = incarnation1 === 'DRAINING' && rules.coversEarlier;
     const next: State = { ...state, session: 'OPEN', barrier: isAwaited ? 'owed' : state.barrier };
     emit('openSession', 'the helper opens a session for the node', next);
   }
@@ -46,22 +46,22 @@ export const forgettingNodeActions: Actions = (state, config, emit) => {
     }
   }
   if (helper === 'settled' && session === 'OPEN' && leadership !== 'electing' && state.barrier === 'owed') {
-    emit('keepAlive', 'the helper reports life 1 drained', { ...state, barrier: 'drained' });
+    emit('keepAlive', 'the helper reports incarnation 1 drained', { ...state, barrier: 'drained' });
   }
 };
 
 /** Whatever was under way by then may still land, until its deadline. */
 function forget(state: State, emit: Emit): void {
-  const { life1 } = state;
+  const { incarnation1 } = state;
   const uploads = state.uploads.map((upload) => ({ ...upload, client: 'unknown' as const }));
   const next = withUploads({ ...state, isHeld: false, hasForgotten: true, helper: 'waits' }, uploads);
   const stop = stopOf(state);
-  const when = life1 === 'ACTIVE' ? 'that is ACTIVE' : stop && `during a ${stop}`;
+  const when = incarnation1 === 'ACTIVE' ? 'that is ACTIVE' : stop && `during a ${stop}`;
   const broken = when && `a node is asked to forget a stream ${when}`;
-  emit('askToForget', `the helper asks the node to forget life 1 (${life1})`, next, broken);
+  emit('askToForget', `the helper asks the node to forget incarnation 1 (${incarnation1})`, next, broken);
 }
 
-function seenByHelper({ life1, pending, sees }: State): LifeState {
-  if (life1 === 'DRAINING' && !pending.includes('P1')) return 'DRAINING';
+function seenByHelper({ incarnation1, pending, sees }: State): LifecycleState {
+  if (incarnation1 === 'DRAINING' && !pending.includes('P1')) return 'DRAINING';
   return sees === 1 ? 'ACTIVE' : 'DELETED';
 }

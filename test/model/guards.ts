@@ -1,11 +1,11 @@
 /**
  * What may happen when: the predicates of the transition relation, one an action, under the action's name. The search
  * asks them about its small states, and the replay about runs of the real system, where there are any number of
- * lives, sessions and requests. So they see only the facts that they decide on, and count nothing.
+ * incarnations, sessions and requests. So they see only the facts that they decide on, and count nothing.
  *
  * Each answers undefined for "enabled", else why not.
  */
-import type { LifeState } from '../../src/catalog/lifecycle.js';
+import type { LifecycleState } from '../../src/catalog/lifecycle.js';
 import type { SessionState } from '../../src/catalog/types.js';
 import type { Rules } from './rules.js';
 
@@ -20,15 +20,15 @@ export function gate(
   { stop, mayBeSuccessor }: { readonly stop: Stop; readonly mayBeSuccessor: boolean },
   rules: Rules,
 ): Verdict {
-  if (rules.holdStopsDeletes && stop === 'hold') return 'the life is held';
+  if (rules.holdStopsDeletes && stop === 'hold') return 'the incarnation is held';
   if (rules.pauseStopsDeletes && stop === 'pause') return 'purges are paused';
-  return rules.lostSuccessor && mayBeSuccessor ? 'a later life may lie below its prefix' : undefined;
+  return rules.lostSuccessor && mayBeSuccessor ? 'a later incarnation may lie below its prefix' : undefined;
 }
 
 /** As the entries beginDrain, beginPurge and beginSweep are applied. */
 export function advance({ stop }: { readonly stop: Stop }, rules: Rules): Verdict {
   if (stop === 'pause') return 'purges are paused';
-  return rules.holdStopsDrain && stop === 'hold' ? 'the life is held' : undefined;
+  return rules.holdStopsDrain && stop === 'hold' ? 'the incarnation is held' : undefined;
 }
 
 /** P13, for a request to a node. The helper reads the catalog before each request. */
@@ -38,51 +38,54 @@ export function gateOfHelper({ stop }: { readonly stop: Stop }, rules: Rules): V
 
 // ---------------------------------------------------------------------------------------- the catalog
 
-/** `owned`: by another life that is not PURGED; `fenced`: its last owner's reusable_after has not passed. */
+/** `owned`: by another incarnation that is not PURGED; `fenced`: its last owner's reusable_after has not passed. */
 export type PrefixState = 'free' | 'owned' | 'fenced';
 
 export function createStream(
   { nameIsActive, prefix }: { readonly nameIsActive: boolean; readonly prefix: PrefixState },
   rules: Rules,
 ): Verdict {
-  if (nameIsActive) return 'a life of the name is ACTIVE';
-  if (rules.prefixOwner && prefix === 'owned') return 'a life that is not PURGED owns its prefix';
+  if (nameIsActive) return 'an incarnation of the name is ACTIVE';
+  if (rules.prefixOwner && prefix === 'owned') return 'an incarnation that is not PURGED owns its prefix';
   if (rules.reusableAfter && prefix === 'fenced') return 'reusable_after of its prefix has not passed';
   return undefined;
 }
 
-export function markDeleted({ state }: { readonly state: LifeState }): Verdict {
-  return state === 'ACTIVE' ? undefined : `the life is ${state}`;
+export function markDeleted({ state }: { readonly state: LifecycleState }): Verdict {
+  return state === 'ACTIVE' ? undefined : `the incarnation is ${state}`;
 }
 
 export function undelete(
-  { state, nameIsActive }: { readonly state: LifeState; readonly nameIsActive: boolean },
+  { state, nameIsActive }: { readonly state: LifecycleState; readonly nameIsActive: boolean },
   rules: Rules,
 ): Verdict {
   const isPast = state === 'DRAINING' || state === 'PURGING';
   const comesBack = state === 'DELETED' || (isPast && !rules.pointOfNoReturn);
-  if (!comesBack) return `the life is ${state}`;
-  return nameIsActive ? 'another life of the name is ACTIVE' : undefined;
+  if (!comesBack) return `the incarnation is ${state}`;
+  return nameIsActive ? 'another incarnation of the name is ACTIVE' : undefined;
 }
 
 /** As the entry is applied. */
 export function beginDrain(
-  { state, graceOver }: { readonly state: LifeState; readonly graceOver: boolean },
+  { state, graceOver }: { readonly state: LifecycleState; readonly graceOver: boolean },
   rules: Rules,
 ): Verdict {
-  if (state !== 'DELETED') return `the life is ${state}`;
+  if (state !== 'DELETED') return `the incarnation is ${state}`;
   return rules.gracePeriod && !graceOver ? 'its grace period is not over' : undefined;
 }
 
-/** As the entry is applied. `sameDrain`: it names the drain that the life is in. A life has one, so that no rule rests on it. */
+/**
+ * As the entry is applied. `sameDrain`: it names the drain that the incarnation is in. An incarnation has one, so that no
+ * rule rests on it.
+ */
 export function beginPurge({
   state,
   sameDrain,
 }: {
-  readonly state: LifeState;
+  readonly state: LifecycleState;
   readonly sameDrain: boolean;
 }): Verdict {
-  if (state !== 'DRAINING') return `the life is ${state}`;
+  if (state !== 'DRAINING') return `the incarnation is ${state}`;
   return sameDrain ? undefined : 'its drain is another one than was drained';
 }
 
@@ -92,7 +95,7 @@ export function beginPurgeUndrained(
     state,
     graceOver,
     sameTombstone,
-  }: { readonly state: LifeState; readonly graceOver: boolean; readonly sameTombstone: boolean },
+  }: { readonly state: LifecycleState; readonly graceOver: boolean; readonly sameTombstone: boolean },
   rules: Rules,
 ): Verdict {
   const verdict = beginDrain({ state, graceOver }, rules);
@@ -101,19 +104,19 @@ export function beginPurgeUndrained(
 }
 
 /** As the entry is applied. */
-export function markPurged({ state }: { readonly state: LifeState }): Verdict {
-  return state === 'PURGING' ? undefined : `the life is ${state}`;
+export function markPurged({ state }: { readonly state: LifecycleState }): Verdict {
+  return state === 'PURGING' ? undefined : `the incarnation is ${state}`;
 }
 
-/** As the entry is applied. Nothing of the model is left of a forgotten life but what its name and prefix allow. */
+/** As the entry is applied. Nothing of the model is left of a forgotten incarnation but what its name and prefix allow. */
 export function forgetStream({
   state,
   fencePassed,
 }: {
-  readonly state: LifeState;
+  readonly state: LifecycleState;
   readonly fencePassed: boolean;
 }): Verdict {
-  if (state !== 'PURGED') return `the life is ${state}`;
+  if (state !== 'PURGED') return `the incarnation is ${state}`;
   return fencePassed ? undefined : 'reusable_after of its prefix has not passed';
 }
 
@@ -141,7 +144,7 @@ export function guardAdmits(
   return undefined;
 }
 
-/** That the node reports a life as drained. `uploads`: those of that life that have not ended well. */
+/** That the node reports an incarnation as drained. `uploads`: those of that incarnation that have not ended well. */
 export function drained(
   { drainSeen, uploads }: { readonly drainSeen: boolean; readonly uploads: readonly UploadOutcome[] },
   rules: Rules,
@@ -193,13 +196,13 @@ export function settleSession({
 
 // ---------------------------------------------------------------------------------------- forgetting nodes
 
-/** That a helper asks its node to forget a stream. `seen`: the life as the helper's view has it. */
-export function askToForget({ seen }: { readonly seen: LifeState }, rules: Rules): Verdict {
+/** That a helper asks its node to forget a stream. `seen`: the incarnation as the helper's view has it. */
+export function askToForget({ seen }: { readonly seen: LifecycleState }, rules: Rules): Verdict {
   if (seen === 'DRAINING' || (seen === 'DELETED' && !rules.drainFirst)) return undefined;
-  return `the life is ${seen} as last seen`;
+  return `the incarnation is ${seen} as last seen`;
 }
 
-/** That a helper reports the life as drained. `isHeld`: at the last question. */
+/** That a helper reports the incarnation as drained. `isHeld`: at the last question. */
 export function forgotten(
   { uploadsAreOver, isHeld }: { readonly uploadsAreOver: boolean; readonly isHeld: boolean },
   rules: Rules,
@@ -210,8 +213,8 @@ export function forgotten(
 
 // ---------------------------------------------------------------------------------------- the purger
 
-export function proposeBeginDrain({ seen }: { readonly seen: LifeState }): Verdict {
-  return seen === 'DELETED' ? undefined : `the life is ${seen} here`;
+export function proposeBeginDrain({ seen }: { readonly seen: LifecycleState }): Verdict {
+  return seen === 'DELETED' ? undefined : `the incarnation is ${seen} here`;
 }
 
 /** A session that was open when the drain began, or covers earlier ones, and has not gone since. */
@@ -219,41 +222,41 @@ export interface WaitedFor {
   readonly state: SessionState;
   /** As reported to the leader that proposes. */
   readonly isDrained: boolean;
-  /** It names the life: its node had let it go, and holds it again. */
+  /** It names the incarnation: its node had let it go, and holds it again. */
   readonly isTakenUp: boolean;
 }
 
 export function proposeBeginPurge(
-  { seen, sessions }: { readonly seen: LifeState; readonly sessions: readonly WaitedFor[] },
+  { seen, sessions }: { readonly seen: LifecycleState; readonly sessions: readonly WaitedFor[] },
   rules: Rules,
 ): Verdict {
-  if (seen !== 'DRAINING') return `the life is ${seen} here`;
+  if (seen !== 'DRAINING') return `the incarnation is ${seen} here`;
   const holdsUp = ({ state, isDrained }: WaitedFor): boolean =>
     !isDrained && (rules.expiredUploads || state === 'OPEN');
-  if (rules.barrier && sessions.some(holdsUp)) return 'a session has not drained the life';
+  if (rules.barrier && sessions.some(holdsUp)) return 'a session has not drained the incarnation';
   const isTakenUp = rules.takenUpAgain && sessions.some((session) => session.isTakenUp);
-  return isTakenUp ? 'a node has taken the life up again' : undefined;
+  return isTakenUp ? 'a node has taken the incarnation up again' : undefined;
 }
 
 /** What a delete rests on: of a purge as of a sweep. */
 export interface DeleteFacts {
-  /** The life as applied where the purger runs. */
-  readonly seen: LifeState;
+  /** The incarnation as applied where the purger runs. */
+  readonly seen: LifecycleState;
   /**
-   * P12: a look at the metadata below the prefix has found no new life: since the keys were listed, and before the send since the
-   * quorum round trip too. True where no life can follow below the prefix.
+   * P12: a look at the metadata below the prefix has found no new incarnation: since the keys were listed, and before the
+   * send since the quorum round trip too. True where no incarnation can follow below the prefix.
    */
   readonly looksDead: boolean;
 }
 
 export function prepareDelete({ seen, looksDead }: DeleteFacts, rules: Rules): Verdict {
   const isEarly = !rules.beginFirst && (seen === 'DELETED' || seen === 'DRAINING');
-  if (seen !== 'PURGING' && !isEarly) return `the life is ${seen} here`;
-  return mayBeReborn(looksDead, rules);
+  if (seen !== 'PURGING' && !isEarly) return `the incarnation is ${seen} here`;
+  return mayBeRecreated(looksDead, rules);
 }
 
-function mayBeReborn(looksDead: boolean, rules: Rules): Verdict {
-  return rules.metadataLook && !looksDead ? 'a new life may lie below its prefix' : undefined;
+function mayBeRecreated(looksDead: boolean, rules: Rules): Verdict {
+  return rules.metadataLook && !looksDead ? 'a new incarnation may lie below its prefix' : undefined;
 }
 
 /** The second look is the same question again. */
@@ -270,9 +273,9 @@ export function sendDelete(facts: DeleteFacts & { readonly isConfirmed: boolean 
   return prepareDelete(atSend(facts, rules), rules);
 }
 
-/** P8: what a purger may know of a PURGED life whose prefix it sweeps. */
+/** P8: what a purger may know of a PURGED incarnation whose prefix it sweeps. */
 export interface SweptPrefix extends DeleteFacts {
-  /** No other life owns the prefix, as applied where the purger runs. */
+  /** No other incarnation owns the prefix, as applied where the purger runs. */
   readonly prefixIsFree: boolean;
   /** reusable_after lies beyond the request's expiry. */
   readonly isFenced: boolean;
@@ -282,10 +285,10 @@ export function prepareSweep(
   { seen, looksDead, prefixIsFree, isFenced }: SweptPrefix,
   rules: Rules,
 ): Verdict {
-  if (seen !== 'PURGED') return `the life is ${seen} here`;
-  if (!prefixIsFree) return 'another life owns its prefix here';
+  if (seen !== 'PURGED') return `the incarnation is ${seen} here`;
+  if (!prefixIsFree) return 'another incarnation owns its prefix here';
   if (rules.sweepFence && !isFenced) return 'the fence of its prefix ends before the request does';
-  return mayBeReborn(looksDead, rules);
+  return mayBeRecreated(looksDead, rules);
 }
 
 export function sendSweep(prefix: SweptPrefix & { readonly isConfirmed: boolean }, rules: Rules): Verdict {
@@ -298,24 +301,24 @@ export function beginSweep({
   state,
   prefixIsFree,
 }: {
-  readonly state: LifeState;
+  readonly state: LifecycleState;
   readonly prefixIsFree: boolean;
 }): Verdict {
-  if (state !== 'PURGED') return `the life is ${state}`;
-  return prefixIsFree ? undefined : 'another life owns its prefix';
+  if (state !== 'PURGED') return `the incarnation is ${state}`;
+  return prefixIsFree ? undefined : 'another incarnation owns its prefix';
 }
 
 /**
- * What a purger has to show for PURGED. `answered`: a delete request has ended, however; `younger`: a new life, and
+ * What a purger has to show for PURGED. `answered`: a delete request has ended, however; `younger`: a new incarnation, and
  * nothing from before it (P12).
  */
 export type Proof = 'none' | 'answered' | 'younger' | 'empty';
 
 export function proposeMarkPurged(
-  { seen, proof }: { readonly seen: LifeState; readonly proof: Proof },
+  { seen, proof }: { readonly seen: LifecycleState; readonly proof: Proof },
   rules: Rules,
 ): Verdict {
-  if (seen !== 'PURGING') return `the life is ${seen} here`;
+  if (seen !== 'PURGING') return `the incarnation is ${seen} here`;
   const isProven = proof === 'empty' || proof === 'younger' || (proof === 'answered' && !rules.emptyListing);
   return isProven ? undefined : 'no empty listing since the last delete';
 }
@@ -323,6 +326,6 @@ export function proposeMarkPurged(
 // ---------------------------------------------------------------------------------------- the promise
 
 /** Nothing deleted too early: whose object it was. Not a guard, the store does not ask. */
-export function takesLivingObject({ state }: { readonly state: LifeState }): boolean {
+export function takesLivingObject({ state }: { readonly state: LifecycleState }): boolean {
   return state === 'ACTIVE' || state === 'DELETED' || state === 'DRAINING';
 }

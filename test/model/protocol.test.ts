@@ -16,7 +16,7 @@ const FOLDER = fileURLToPath(new URL('counterexamples/', import.meta.url));
 const STATES_MAX = 100_000;
 const STEPS_MAX = 22;
 
-/** What a prefix for each life does without: that is why it is the default. */
+/** What a prefix for each incarnation does without: that is why it is the default. */
 const FOR_REUSED_PREFIXES: readonly Rule[] = [
   'prefixOwner',
   'quorumRound',
@@ -32,7 +32,7 @@ const WORST = {
   deposedPrepares: true,
   withStray: false,
   withForgettingNode: false,
-  withReborn: 'never',
+  withRecreated: 'never',
   withStop: 'never',
   withRestore: false,
   drainedAt: 'drain',
@@ -41,8 +41,8 @@ const OWN: Space = { layout: 'own', ...WORST };
 const REUSED: Space = { layout: 'reused', ...WORST };
 const STRAY: Space = { ...REUSED, withStray: true };
 const FORGETTING: Space = { ...OWN, withForgettingNode: true };
-const REBORN: Space = { ...STRAY, withReborn: 'anytime' };
-const REBORN_BETWEEN_REQUESTS: Space = { ...STRAY, withReborn: 'betweenRequests' };
+const RECREATED: Space = { ...STRAY, withRecreated: 'anytime' };
+const RECREATED_BETWEEN_REQUESTS: Space = { ...STRAY, withRecreated: 'betweenRequests' };
 const HELD: Space = { ...FORGETTING, withStop: 'hold' };
 const PAUSED: Space = { ...FORGETTING, withStop: 'pause' };
 const RESTORED: Space = { ...STRAY, withRestore: true };
@@ -57,9 +57,9 @@ const SHOWN_IN: Readonly<Partial<Record<Rule, Space>>> = {
   drainFirst: FORGETTING,
   coversEarlier: FORGETTING,
   takenUpAgain: FORGETTING,
-  metadataLook: REBORN,
-  recurringKeys: REBORN,
-  metadataLookAgain: REBORN_BETWEEN_REQUESTS,
+  metadataLook: RECREATED,
+  recurringKeys: RECREATED,
+  metadataLookAgain: RECREATED_BETWEEN_REQUESTS,
   holdStopsDrain: HELD,
   holdStopsDeletes: HELD,
   pauseStopsDeletes: PAUSED,
@@ -83,11 +83,11 @@ function explore(config: Config): SearchResult {
 const HOLDS = { counterexample: undefined, dead: undefined };
 
 describe('with every rule', () => {
-  it('a prefix for each life: nothing too early, nothing left behind, no dead end', () => {
+  it('a prefix for each incarnation: nothing too early, nothing left behind, no dead end', () => {
     expect(explore({ ...OWN, rules: ALL_RULES })).toMatchObject(HOLDS);
   });
 
-  it('one prefix for both lives: the same, and nothing of what the model can do is missing', () => {
+  it('one prefix for both incarnations: the same, and nothing of what the model can do is missing', () => {
     const result = explore({ ...REUSED, rules: ALL_RULES });
     expect(result).toMatchObject(HOLDS);
     expect([...result.actions].sort()).toMatchInlineSnapshot(`
@@ -128,7 +128,7 @@ describe('with every rule', () => {
     `);
   });
 
-  it('one prefix for both lives, and a node without a session: its write is swept, and no sweep hits life 2', () => {
+  it('one prefix for both incarnations, and a node without a session: its write is swept, and no sweep hits incarnation 2', () => {
     expect(explore({ ...STRAY, rules: ALL_RULES })).toMatchObject(HOLDS);
   });
 
@@ -144,12 +144,12 @@ describe('with every rule', () => {
   });
 
   it.each([
-    ['a store with conditions', REBORN],
-    ['a store without, and requests that die soon', REBORN_BETWEEN_REQUESTS],
-  ])('a new life behind the catalog, %s: nothing of it is deleted, and it is adopted', (_, space) => {
+    ['a store with conditions', RECREATED],
+    ['a store without, and requests that die soon', RECREATED_BETWEEN_REQUESTS],
+  ])('a new incarnation behind the catalog, %s: nothing of it is deleted, and it is adopted', (_, space) => {
     const result = explore({ ...space, rules: ALL_RULES });
     expect(result).toMatchObject(HOLDS);
-    expect(result.actions).toContain('streamReborn');
+    expect(result.actions).toContain('streamRecreated');
   });
 
   it.each([
@@ -177,12 +177,12 @@ describe('without one rule', () => {
 });
 
 describe('what a rule is not needed for', () => {
-  it('a prefix for each life needs neither the quorum round nor any fence', () => {
+  it('a prefix for each incarnation needs neither the quorum round nor any fence', () => {
     const rules = without(...FOR_REUSED_PREFIXES);
     expect(explore({ ...OWN, rules })).toMatchObject(HOLDS);
   });
 
-  it('one prefix for both lives needs no quorum round if a deposed leader prepares nothing new', () => {
+  it('one prefix for both incarnations needs no quorum round if a deposed leader prepares nothing new', () => {
     const rules = without('quorumRound');
     expect(explore({ ...REUSED, rules, deposedPrepares: false })).toMatchObject(HOLDS);
   });
@@ -193,7 +193,7 @@ describe('what a rule is not needed for', () => {
   });
 
   it('a store that honours conditions needs no second look', () => {
-    expect(explore({ ...REBORN, rules: without('metadataLookAgain') })).toMatchObject(HOLDS);
+    expect(explore({ ...RECREATED, rules: without('metadataLookAgain') })).toMatchObject(HOLDS);
   });
 
   it('the point of no return is needed without any node that forgets too: a delete takes what came back', () => {

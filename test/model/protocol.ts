@@ -22,27 +22,37 @@ export function successors(state: State, config: Config): readonly Step[] {
   return steps;
 }
 
-/** Nothing left behind: PURGED, nothing on its way, and something of the life is there. */
-export function residue(state: State, { withStray, withReborn }: Config): string | undefined {
+/** Nothing left behind: PURGED, nothing on its way, and something of the incarnation is there. */
+export function residue(state: State, { withStray, withRecreated }: Config): string | undefined {
   // No barrier covers a node without a session: what it leaves is for the sweeps.
-  if (withStray || withReborn !== 'never' || state.life1 !== 'PURGED' || !state.object1 || !isQuiet(state))
+  if (
+    withStray ||
+    withRecreated !== 'never' ||
+    state.incarnation1 !== 'PURGED' ||
+    !state.object1 ||
+    !isQuiet(state)
+  )
     return undefined;
-  return 'left behind: the object of life 1, which is PURGED, and nothing is on its way any more';
+  return 'left behind: the object of incarnation 1, which is PURGED, and nothing is on its way any more';
 }
 
-/** Where each life 1 that is given up can come to: nothing of it is left, and its prefix is free. */
+/** Where each incarnation 1 that is given up can come to: nothing of it is left, and its prefix is free. */
 export function isOver(state: State, { layout }: Config): boolean {
   const isFree = layout === 'own' || state.fencePassed;
   // What a stray write left to the next owner of the prefix is that one's.
-  const isLeft = state.object1 && !(layout === 'reused' && state.life2 !== 'ABSENT');
-  // A life that was begun behind the catalog is in it by then.
-  const isKnown = (state.reborn === 'none' && !state.isRestored) || state.life2 !== 'ABSENT';
-  return state.life1 === 'PURGED' && isFree && !isLeft && isKnown && isQuiet(state);
+  const isLeft = state.object1 && !(layout === 'reused' && state.incarnation2 !== 'ABSENT');
+  // An incarnation that was begun behind the catalog is in it by then.
+  const isKnown = (state.recreated === 'none' && !state.isRestored) || state.incarnation2 !== 'ABSENT';
+  return state.incarnation1 === 'PURGED' && isFree && !isLeft && isKnown && isQuiet(state);
 }
 
 function isQuiet({ uploads, a, b, late }: State): boolean {
   const underWay = [a, b].some(({ step }) => step === 'prepared' || step === 'confirmed' || step === 'sent');
-  return !underWay && late === 'none' && uploads.every(({ life, isFlying }) => life !== 1 || !isFlying);
+  return (
+    !underWay &&
+    late === 'none' &&
+    uploads.every(({ incarnation, isFlying }) => incarnation !== 1 || !isFlying)
+  );
 }
 
 /**

@@ -2,7 +2,7 @@
 import * as may from './guards.js';
 import { IDLE, newBarrier, stopOf, withPurger, type Leader, type State } from './state.js';
 import type { Actions, Config, Emit } from './step.js';
-import type { LifeState } from '../../src/catalog/lifecycle.js';
+import type { LifecycleState } from '../../src/catalog/lifecycle.js';
 
 const LEADERS: readonly Leader[] = ['A', 'B'];
 
@@ -23,24 +23,30 @@ const proposals: Actions = (state, config, emit) => {
   const { session, barrier, leadership, proposal } = state;
   const mayPropose = leadership !== 'electing' && proposal === 'none';
 
-  if (mayPropose && may.proposeBeginDrain({ seen: state.life1 }) === undefined) {
-    emit('proposeBeginDrain', `${leadership} proposes to drain life 1`, { ...state, proposal: 'beginDrain' });
-    drain(state, `${leadership} begins to drain life 1`);
+  if (mayPropose && may.proposeBeginDrain({ seen: state.incarnation1 }) === undefined) {
+    emit('proposeBeginDrain', `${leadership} proposes to drain incarnation 1`, {
+      ...state,
+      proposal: 'beginDrain',
+    });
+    drain(state, `${leadership} begins to drain incarnation 1`);
   }
   if (proposal === 'beginDrain') {
-    drain({ ...state, proposal: 'none' }, 'the proposed drain of life 1 begins');
-    emit('beginDrain', 'the proposed drain of life 1 is refused', { ...state, proposal: 'none' });
+    drain({ ...state, proposal: 'none' }, 'the proposed drain of incarnation 1 begins');
+    emit('beginDrain', 'the proposed drain of incarnation 1 is refused', { ...state, proposal: 'none' });
   }
 
   const isCovered = !config.withForgettingNode || session !== 'none';
-  const waits = { seen: state.life1, sessions: waitedFor(state) };
+  const waits = { seen: state.incarnation1, sessions: waitedFor(state) };
   if (mayPropose && isCovered && may.proposeBeginPurge(waits, rules) === undefined) {
-    emit('proposeBeginPurge', `${leadership} proposes to purge life 1`, { ...state, proposal: 'beginPurge' });
-    begin(state, `${leadership} begins the purge of life 1`);
+    emit('proposeBeginPurge', `${leadership} proposes to purge incarnation 1`, {
+      ...state,
+      proposal: 'beginPurge',
+    });
+    begin(state, `${leadership} begins the purge of incarnation 1`);
   }
   if (proposal === 'beginPurge') {
-    begin({ ...state, proposal: 'none' }, 'the proposed purge of life 1 begins');
-    emit('beginPurge', 'the proposed purge of life 1 is refused', { ...state, proposal: 'none' });
+    begin({ ...state, proposal: 'none' }, 'the proposed purge of incarnation 1 begins');
+    emit('beginPurge', 'the proposed purge of incarnation 1 is refused', { ...state, proposal: 'none' });
   }
 
   // What becomes of a node that no helper speaks for any more is the same as of one that has no session.
@@ -64,21 +70,26 @@ const proposals: Actions = (state, config, emit) => {
   }
 
   function drain(from: State, description: string): void {
-    const { life1, graceOver } = from;
-    if (may.beginDrain({ state: life1, graceOver }, rules) !== undefined) return;
+    const { incarnation1, graceOver } = from;
+    if (may.beginDrain({ state: incarnation1, graceOver }, rules) !== undefined) return;
     if (may.advance({ stop: stopOf(from) }, rules) !== undefined) return;
     const when = graceOver ? stopOf(from) && 'although it is held' : 'before its deadline';
     const broken = when && `a stream is past the point of no return ${when}`;
     const awaited = config.drainedAt === 'drain' ? newBarrier(from) : from.barrier;
-    const after: State = { ...from, life1: 'DRAINING', graceOver: false, pending: `${from.pending}P1` };
+    const after: State = {
+      ...from,
+      incarnation1: 'DRAINING',
+      graceOver: false,
+      pending: `${from.pending}P1`,
+    };
     emit('beginDrain', description, { ...after, barrier: awaited }, broken);
   }
 
   function begin(from: State, description: string): void {
-    if (may.beginPurge({ state: from.life1, sameDrain: true }) !== undefined) return;
+    if (may.beginPurge({ state: from.incarnation1, sameDrain: true }) !== undefined) return;
     if (may.advance({ stop: stopOf(from) }, rules) !== undefined) return;
     // The drain is not waited for any more.
-    emit('beginPurge', description, { ...from, life1: 'PURGING', barrier: 'free' });
+    emit('beginPurge', description, { ...from, incarnation1: 'PURGING', barrier: 'free' });
   }
 
   function waitedFor(from: State): readonly may.WaitedFor[] {
@@ -88,14 +99,15 @@ const proposals: Actions = (state, config, emit) => {
 };
 
 function deposed(state: State, { rules, withStray }: Config): State {
-  const sweeps = withStray && state.life1 === 'PURGED';
-  const acts = sweeps || may.prepareDelete({ seen: state.life1, looksDead: true }, rules) === undefined;
+  const sweeps = withStray && state.incarnation1 === 'PURGED';
+  const acts =
+    sweeps || may.prepareDelete({ seen: state.incarnation1, looksDead: true }, rules) === undefined;
   const { step } = state.a;
   return {
     ...state,
     leadership: 'electing',
     // A leader that has seen a stop never learns of its end.
-    frozen: acts && stopOf(state) === undefined ? state.life1 : 'ABSENT',
+    frozen: acts && stopOf(state) === undefined ? state.incarnation1 : 'ABSENT',
     // What a session has reported is known to its leader alone.
     barrier: state.barrier === 'drained' ? 'owed' : state.barrier,
     // A proof is of use to nobody who cannot propose.
@@ -110,7 +122,7 @@ function deletes(state: State, config: Config, leader: Leader, emit: Emit): void
   const leads = state.leadership === leader;
   const seen = seenBy(state, leader);
   const isSweep = config.withStray && seen === 'PURGED';
-  const prefixIsFree = !leads || state.life2 === 'ABSENT';
+  const prefixIsFree = !leads || state.incarnation2 === 'ABSENT';
   const anyObject = state.object1 || (layout === 'reused' && state.object2);
   const becomes = (step: typeof purger.step): State => withPurger(state, leader, { ...purger, step });
 
@@ -119,23 +131,23 @@ function deletes(state: State, config: Config, leader: Leader, emit: Emit): void
   const denial = may.gate({ stop, mayBeSuccessor }, rules);
 
   if (isSweep && leads && !state.sweepFenced && may.advance({ stop }, rules) === undefined) {
-    if (may.beginSweep({ state: state.life1, prefixIsFree }) === undefined) {
+    if (may.beginSweep({ state: state.incarnation1, prefixIsFree }) === undefined) {
       const next: State = { ...state, sweepFenced: true, fencePassed: false };
-      emit('beginSweep', `${leader} moves reusable_after of life 1 beyond its next request`, next);
+      emit('beginSweep', `${leader} moves reusable_after of incarnation 1 beyond its next request`, next);
     }
   }
 
   // A look shows what is there, and comes after the listing.
-  const looksDead = state.reborn === 'none';
+  const looksDead = state.recreated === 'none';
 
   if (purger.step === 'idle' || purger.step === 'answered') {
     const verdict = isSweep
       ? may.prepareSweep({ seen, looksDead, prefixIsFree, isFenced: state.sweepFenced }, rules)
       : may.prepareDelete({ seen, looksDead }, rules);
     if (anyObject && (leads || config.deposedPrepares) && (verdict ?? denial) === undefined) {
-      const isFenced = isSweep ? state.sweepFenced : state.life1 !== 'PURGED';
-      const ifLife = mayCondition(config) ? (state.object1 ? 1 : 2) : 0;
-      const next = withPurger(state, leader, { step: 'prepared', isFenced, ifLife });
+      const isFenced = isSweep ? state.sweepFenced : state.incarnation1 !== 'PURGED';
+      const ifIncarnation = mayCondition(config) ? (state.object1 ? 1 : 2) : 0;
+      const next = withPurger(state, leader, { step: 'prepared', isFenced, ifIncarnation });
       emit('prepareDelete', `${leader} lists the object and signs a delete of it`, next);
     }
     if (!anyObject && leads && seen === 'PURGING') {
@@ -147,7 +159,7 @@ function deletes(state: State, config: Config, leader: Leader, emit: Emit): void
     }
     if (leads && seen === 'PURGING' && (!looksDead || mayBeSuccessor) && !state.object1) {
       const next = withPurger(state, leader, { ...IDLE, step: 'younger' });
-      emit('list', `${leader} finds a new life below the prefix, and nothing from before it`, next);
+      emit('list', `${leader} finds a new incarnation below the prefix, and nothing from before it`, next);
     }
   }
 
@@ -169,18 +181,18 @@ function deletes(state: State, config: Config, leader: Leader, emit: Emit): void
   const { step } = purger;
   const proof = step === 'empty' || step === 'younger' || step === 'answered' ? step : 'none';
   if (leads && stop === undefined && may.proposeMarkPurged({ seen, proof }, rules) === undefined) {
-    const next: State = { ...withPurger(state, leader, IDLE), life1: 'PURGED' };
-    emit('markPurged', `${leader} commits that life 1 is PURGED`, next);
+    const next: State = { ...withPurger(state, leader, IDLE), incarnation1: 'PURGED' };
+    emit('markPurged', `${leader} commits that incarnation 1 is PURGED`, next);
   }
 }
 
 /** The store honours conditions, and the request carries them: of keys that recur, which each of the model's is. */
-function mayCondition({ withReborn, rules }: Config): boolean {
-  return withReborn === 'anytime' && rules.recurringKeys;
+function mayCondition({ withRecreated, rules }: Config): boolean {
+  return withRecreated === 'anytime' && rules.recurringKeys;
 }
 
-/** Life 1, as applied where this leader's purger runs; ABSENT where it has nothing to do with it. */
-function seenBy(state: State, leader: Leader): LifeState {
-  if (state.leadership === leader) return state.life1;
+/** Incarnation 1, as applied where this leader's purger runs; ABSENT where it has nothing to do with it. */
+function seenBy(state: State, leader: Leader): LifecycleState {
+  if (state.leadership === leader) return state.incarnation1;
   return leader === 'A' ? state.frozen : 'ABSENT';
 }

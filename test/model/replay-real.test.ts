@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { applyEntry } from '../../src/catalog/apply.js';
-import { lifeStateOf, type LifeState } from '../../src/catalog/lifecycle.js';
+import { lifecycleStateOf, type LifecycleState } from '../../src/catalog/lifecycle.js';
 import { envelopes } from '../unit/catalog/support/arbitraries.js';
 import { MemoryCatalog, START_MS } from '../unit/catalog/support/memory-catalog.js';
 import { PurgeWorld } from '../unit/purge/purge-world.js';
@@ -86,7 +86,7 @@ function replayed(world: PurgeWorld): {
     steps[step] = (steps[step] ?? 0) + 1;
     if (verdict !== undefined) verdicts.push(`${step}: ${verdict}`);
   };
-  const seen = (incarnation: number): LifeState => lifeStateOf(world.catalog.stream(incarnation));
+  const seen = (incarnation: number): LifecycleState => lifecycleStateOf(world.catalog.stream(incarnation));
   const apply = world.catalog.apply.bind(world.catalog);
   world.catalog.apply = (command) => {
     const stream =
@@ -95,7 +95,7 @@ function replayed(world: PurgeWorld): {
         : undefined;
     const isProvenEmpty = stream !== undefined && world.store.leftBelow(stream.prefix).length === 0;
     const proof = isProvenEmpty ? 'empty' : 'none';
-    note('proposed', replay.proposed({ command, seen: lifeStateOf(stream), proof, reports: undefined }));
+    note('proposed', replay.proposed({ command, seen: lifecycleStateOf(stream), proof, reports: undefined }));
     const result = apply(command);
     const { index } = world.catalog;
     note(command.kind, replay.committed({ index, stampMs: world.clock.wallMs(), command, result }));

@@ -26,7 +26,7 @@ describe('a run that keeps the rules', () => {
     expect(run.verdicts).toEqual([]);
   });
 
-  it('a life comes back from DELETED, is deleted again, and the name begins anew', () => {
+  it('an incarnation comes back from DELETED, is deleted again, and the name begins anew', () => {
     const run = new ReplayedRun();
     const web = run.create('web');
     run.delete(web);
@@ -36,7 +36,7 @@ describe('a run that keeps the rules', () => {
     expect(run.verdicts).toEqual([]);
   });
 
-  it('a new life lies below the prefix when the old one is PURGED, and is adopted when its fence has passed', () => {
+  it('a new incarnation lies below the prefix when the old one is PURGED, and is adopted when its fence has passed', () => {
     const run = new ReplayedRun();
     const web = run.create('web', 'web/');
     run.delete(web);
@@ -127,7 +127,7 @@ describe('a catalog that breaks a rule', () => {
     const run = new ReplayedRun();
     run.delete(run.create('web', 'web/'));
     run.forge({ kind: 'create', name: 'shop', prefix: 'web/2/' });
-    expect(run.verdicts).toEqual(['a life that is not PURGED owns its prefix']);
+    expect(run.verdicts).toEqual(['an incarnation that is not PURGED owns its prefix']);
   });
 
   it('P11: a prefix is reassigned before its fence has passed', () => {
@@ -147,15 +147,15 @@ describe('a catalog that breaks a rule', () => {
     run.delete(web);
     run.wait(HOUR_MS);
     run.drainBegins(web);
-    run.forge({ kind: 'move', life: web, command: 'undelete', to: 'ACTIVE' });
-    expect(run.verdicts).toEqual(['the life is DRAINING']);
+    run.forge({ kind: 'move', incarnation: web, command: 'undelete', to: 'ACTIVE' });
+    expect(run.verdicts).toEqual(['the incarnation is DRAINING']);
   });
 
   it('P13: a drain begins during a hold, or before the grace period that the policy and the hold have lengthened', () => {
     const run = new ReplayedRun();
     run.guards(HOUR_MS);
     const web = run.create('web');
-    const drain = { kind: 'move', life: web, command: 'beginDrain', to: 'DRAINING' } as const;
+    const drain = { kind: 'move', incarnation: web, command: 'beginDrain', to: 'DRAINING' } as const;
     run.delete(web);
     run.hold(web);
     run.wait(2 * HOUR_MS);
@@ -165,14 +165,14 @@ describe('a catalog that breaks a rule', () => {
     run.forge(drain);
     run.wait(HOUR_MS);
     run.purgeBegins(web);
-    expect(run.verdicts).toEqual(['the life is held', 'its grace period is not over']);
+    expect(run.verdicts).toEqual(['the incarnation is held', 'its grace period is not over']);
   });
 
   it('C5: a drain begins before its deadline', () => {
     const run = new ReplayedRun();
     const web = run.create('web');
     run.delete(web);
-    run.forge({ kind: 'move', life: web, command: 'beginDrain', to: 'DRAINING' });
+    run.forge({ kind: 'move', incarnation: web, command: 'beginDrain', to: 'DRAINING' });
     expect(run.verdicts).toEqual(['its grace period is not over']);
   });
 
@@ -181,13 +181,13 @@ describe('a catalog that breaks a rule', () => {
     const web = run.create('web');
     run.delete(web);
     run.wait(HOUR_MS);
-    run.forge({ kind: 'move', life: web, command: 'beginPurge', to: 'PURGING' });
+    run.forge({ kind: 'move', incarnation: web, command: 'beginPurge', to: 'PURGING' });
     run.drainBegins(web);
     const drain = run.drainOf(web) - 1;
-    run.forge({ kind: 'move', life: web, command: 'beginPurge', to: 'PURGING', drain });
-    run.forge({ kind: 'move', life: web, command: 'beginPurge', to: 'PURGING' });
+    run.forge({ kind: 'move', incarnation: web, command: 'beginPurge', to: 'PURGING', drain });
+    run.forge({ kind: 'move', incarnation: web, command: 'beginPurge', to: 'PURGING' });
     expect(run.verdicts).toEqual([
-      'the life is DELETED',
+      'the incarnation is DELETED',
       'its drain is another one than was drained',
       'no purger has proposed it',
     ]);
@@ -205,7 +205,7 @@ describe('a catalog that breaks a rule', () => {
   it('it ends in another state than the model', () => {
     const run = new ReplayedRun();
     const web = run.create('web');
-    run.forge({ kind: 'move', life: web, command: 'markDeleted', to: 'PURGING' });
+    run.forge({ kind: 'move', incarnation: web, command: 'markDeleted', to: 'PURGING' });
     expect(run.verdicts).toEqual(['the catalog has it PURGING, the model DELETED']);
   });
 });
@@ -224,7 +224,7 @@ describe('a purger that breaks a rule', () => {
   it.each(['DELETED', 'DRAINING'] as const)('P1: it deletes while the stream is %s there', (seen) => {
     const { run, web } = purging();
     run.sends(web, 'a', { seen });
-    expect(run.verdicts).toEqual([`delete of web/${web}/a: the life is ${seen} here`]);
+    expect(run.verdicts).toEqual([`delete of web/${web}/a: the incarnation is ${seen} here`]);
   });
 
   it('P2: it deletes without a quorum round trip', () => {
@@ -241,7 +241,7 @@ describe('a purger that breaks a rule', () => {
     run.wait(HOUR_MS);
     run.purgeBegins(web, { behind: [session] });
     run.expire(session);
-    expect(run.verdicts).toEqual(['a session has not drained the life']);
+    expect(run.verdicts).toEqual(['a session has not drained the incarnation']);
   });
 
   it('P3: it begins although it does not know a session that was open when the drain began', () => {
@@ -251,7 +251,7 @@ describe('a purger that breaks a rule', () => {
     run.delete(web);
     run.wait(HOUR_MS);
     run.purgeBegins(web);
-    expect(run.verdicts).toEqual(['a session has not drained the life']);
+    expect(run.verdicts).toEqual(['a session has not drained the incarnation']);
   });
 
   it('P3: it begins although a session covers earlier ones, and has not drained', () => {
@@ -263,7 +263,7 @@ describe('a purger that breaks a rule', () => {
     const session = run.openSession({ coversEarlier: true });
     run.proposesBegin(web, { behind: [session] });
     run.beginCommits(web);
-    expect(run.verdicts).toEqual(['a session has not drained the life']);
+    expect(run.verdicts).toEqual(['a session has not drained the incarnation']);
   });
 
   it('P3: it begins although a node has taken the stream up again', () => {
@@ -273,7 +273,7 @@ describe('a purger that breaks a rule', () => {
     run.delete(web);
     run.wait(HOUR_MS);
     run.purgeBegins(web, { drained: [session], isTakenUp: true });
-    expect(run.verdicts).toEqual(['a node has taken the life up again']);
+    expect(run.verdicts).toEqual(['a node has taken the incarnation up again']);
   });
 
   it('P3: it counts an expired session as drained', () => {
@@ -284,7 +284,7 @@ describe('a purger that breaks a rule', () => {
     run.wait(HOUR_MS);
     run.expire(session);
     run.purgeBegins(web, { behind: [session] });
-    expect(run.verdicts).toEqual(['a session has not drained the life']);
+    expect(run.verdicts).toEqual(['a session has not drained the incarnation']);
   });
 
   it('P4: it calls PURGED what no listing has shown empty', () => {
@@ -299,20 +299,20 @@ describe('a purger that breaks a rule', () => {
     run.purged(web);
     run.sweepBegins(web);
     run.sends(web, 'b', { isLookedAt: false });
-    const why = 'a new life may lie below its prefix';
+    const why = 'a new incarnation may lie below its prefix';
     expect(run.verdicts).toEqual([`delete of web/a: ${why}`, `delete of web/b: ${why}`]);
     const own = purging();
     own.run.sends(own.web, 'a', { isLookedAt: false });
     expect(own.run.verdicts).toEqual([]);
   });
 
-  it('P8: it sweeps a prefix that another life owns', () => {
+  it('P8: it sweeps a prefix that another incarnation owns', () => {
     const { run, web } = purging('web/');
     run.purged(web);
     run.wait(10 * 60_000);
     run.create('web', 'web/');
     run.sends(web, 'a');
-    expect(run.verdicts).toEqual(['delete of web/a: the life is ACTIVE here']);
+    expect(run.verdicts).toEqual(['delete of web/a: the incarnation is ACTIVE here']);
   });
 
   it('P8, P11: it sweeps a reusable prefix without a fence', () => {
@@ -326,7 +326,7 @@ describe('a purger that breaks a rule', () => {
   it('it deletes what belongs to nobody', () => {
     const { run } = purging();
     run.sendsKey('elsewhere/a');
-    expect(run.verdicts).toEqual(['delete of elsewhere/a: it belongs to no life']);
+    expect(run.verdicts).toEqual(['delete of elsewhere/a: it belongs to no incarnation']);
   });
 });
 

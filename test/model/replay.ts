@@ -1,30 +1,17 @@
 /**
- * A run of the real system as a run of the model: any number of lives, sessions and requests, each driven through
+ * A run of the real system as a run of the model: any number of incarnations, sessions and requests, each driven through
  * the states of the model by what was seen of it, each step asked of the same guards as the search asks. A step
  * that the model does not allow is answered with why; so is a catalog that ends up in another state than the model.
  *
  * Where a run shows less than the model knows, the step is taken for allowed: leases, deadlines and outcomes of
  * uploads are known to their holders alone, and are asked about where their effect is seen.
  */
-import { lifeStateOf, type LifeState } from '../../src/catalog/lifecycle.js';
-import type {
-  Policy,
-  AdoptStream,
-  BeginPurge,
-  BeginPurgeUndrained,
-  Command,
-  CommandResult,
-  CreateStream,
-  Incarnation,
-  MarkDeleted,
-  Revision,
-  SessionId,
-  StreamRecord,
-} from '../../src/catalog/types.js';
-import * as may from './guards.js';
-import { ReplayedLife, ReplayedLives } from './replayed-lives.js';
+import { lifecycleStateOf, type LifecycleState } from '../../src/catalog/lifecycle.js';
+import type { Policy, AdoptStream, BeginPurge, BeginPurgeUndrained, Command, CommandResult, CreateStream, Incarnation, MarkDeleted, Revision, SessionId, StreamRecord } from '../../src/catalog/types.js';
+import { ReplayedIncarnation, ReplayedIncarnations } from './replayed-incarnations.js';
 import { ReplayedSessions, type SeenReports } from './replayed-sessions.js';
 import { ALL_RULES } from './rules.js';
+import * as may from './guards.js';
 
 export interface SeenCommit {
   readonly index: number;
@@ -35,8 +22,8 @@ export interface SeenCommit {
 
 export interface SeenProposal {
   readonly command: Command;
-  /** The life as applied where the proposer runs. */
-  readonly seen: LifeState;
+  /** The incarnation as applied where the proposer runs. */
+  readonly seen: LifecycleState;
   /** Of markPurged: what listings since its last delete have shown. */
   readonly proof: may.Proof;
   /** What sessions have reported to this leader; undefined: not seen. */
@@ -46,8 +33,8 @@ export interface SeenProposal {
 export interface SeenDelete {
   readonly keys: readonly string[];
   readonly isConfirmed: boolean;
-  /** A life as applied where the purger runs. */
-  readonly seen: (incarnation: Incarnation) => LifeState;
+  /** An incarnation as applied where the purger runs. */
+  readonly seen: (incarnation: Incarnation) => LifecycleState;
   /**
    * P12: the metadata below its prefix was looked at since the quorum round trip, or need not be: an operator has said to
    * discard what was written since. What the look has found is the purger's to judge.
@@ -73,11 +60,11 @@ const STOPPED_BY_HOLD: ReadonlySet<Command['kind']> = new Set([
 ]);
 
 export class Replay {
-  readonly #lives = new ReplayedLives();
+  readonly #incarnations = new ReplayedIncarnations();
   readonly #sessions = new ReplayedSessions();
   /** By {@link proposalKey}: what its proposers knew. */
   readonly #proposals = new Map<string, SeenProposal[]>();
-  /** By key: the lives for which a delete of it was sent. */
+  /** By key: the incarnations for which a delete of it was sent. */
   readonly #sent = new Map<string, Set<Incarnation>>();
   #nowMs = 0;
   #policy: Policy | undefined;
@@ -97,43 +84,45 @@ export class Replay {
   #step(index: number, command: Command, stream: StreamRecord): may.Verdict {
     if (command.kind === 'createStream' || command.kind === 'adoptStream')
       return this.#create(index, command, stream);
-    const life = this.#lives.get(stream.incarnation);
-    if (life === undefined) return `incarnation ${stream.incarnation} was never created`;
-    const { state } = life;
-    const isHeld = life.heldSinceMs !== undefined;
+    const record = this.#incarnations.get(stream.incarnation);
+    if (record === undefined) return `incarnation ${stream.incarnation} was never created`;
+    const { state } = record;
+    const isHeld = record.heldSinceMs !== undefined;
     const stopped = may.advance({ stop: isHeld ? 'hold' : undefined }, ALL_RULES);
     if (stopped !== undefined && STOPPED_BY_HOLD.has(command.kind)) return stopped;
     switch (command.kind) {
       case 'holdStream':
-        return took(undefined, () => (life.heldSinceMs = this.#nowMs));
+        return took(undefined, () => (record.heldSinceMs = this.#nowMs));
       case 'releaseHold':
-        return took(undefined, () => life.released(this.#nowMs));
+        return took(undefined, () => record.released(this.#nowMs));
       case 'markDeleted':
-        return took(may.markDeleted({ state }), () => life.tombstoned(index, this.#purgeAfterMs(command)));
+        return took(may.markDeleted({ state }), () => record.tombstoned(index, this.#purgeAfterMs(command)));
       case 'undelete': {
-        const nameIsActive = this.#lives.activeOf(life) !== undefined;
-        return took(may.undelete({ state, nameIsActive }, ALL_RULES), () => life.becomes('ACTIVE', index));
+        const nameIsActive = this.#incarnations.activeOf(record) !== undefined;
+        return took(may.undelete({ state, nameIsActive }, ALL_RULES), () => record.becomes('ACTIVE', index));
       }
       case 'beginDrain': {
         // Over the budget, the entry only marks the stream.
         if (stream.state === 'DELETED' && stream.awaitsApproval) return undefined;
-        const graceOver = this.#nowMs >= life.purgeAfterMs;
-        return took(may.beginDrain({ state, graceOver }, ALL_RULES), () => life.draining(index));
+        const graceOver = this.#nowMs >= record.purgeAfterMs;
+        return took(may.beginDrain({ state, graceOver }, ALL_RULES), () => record.draining(index));
       }
       case 'beginPurge':
-        return took(this.#mayBegin(life, command), () => life.becomes('PURGING', index));
+        return took(this.#mayBegin(record, command), () => record.becomes('PURGING', index));
       case 'beginPurgeUndrained':
-        return took(this.#mayBeginUndrained(life, command), () => life.becomes('PURGING', index));
+        return took(this.#mayBeginUndrained(record, command), () => record.becomes('PURGING', index));
       case 'markPurged':
         if (!this.#proposals.has(proposalKey(command))) return 'no purger has proposed it';
-        return took(may.markPurged({ state }), () => life.purged(index, command.reusableAfterMs));
+        return took(may.markPurged({ state }), () => record.purged(index, command.reusableAfterMs));
       case 'beginSweep': {
-        const prefixIsFree = this.#lives.ownerOver(life.prefix) === undefined;
-        return took(may.beginSweep({ state, prefixIsFree }), () => life.fencedUntil(command.reusableAfterMs));
+        const prefixIsFree = this.#incarnations.ownerOver(record.prefix) === undefined;
+        return took(may.beginSweep({ state, prefixIsFree }), () =>
+          record.fencedUntil(command.reusableAfterMs),
+        );
       }
       case 'forgetStream': {
-        const fencePassed = this.#nowMs >= life.reusableAfterMs;
-        return took(may.forgetStream({ state, fencePassed }), () => life.becomes('ABSENT', index));
+        const fencePassed = this.#nowMs >= record.reusableAfterMs;
+        return took(may.forgetStream({ state, fencePassed }), () => record.becomes('ABSENT', index));
       }
       default:
         return undefined;
@@ -146,19 +135,19 @@ export class Replay {
   }
 
   #create(index: number, command: CreateStream | AdoptStream, { prefix }: StreamRecord): may.Verdict {
-    const life = new ReplayedLife(index, command, prefix);
-    const nameIsActive = this.#lives.activeOf(life) !== undefined;
+    const incarnation = new ReplayedIncarnation(index, command, prefix);
+    const nameIsActive = this.#incarnations.activeOf(incarnation) !== undefined;
     const verdict = may.createStream({ nameIsActive, prefix: this.#prefixState(prefix) }, ALL_RULES);
     return took(verdict, () => {
-      this.#lives.add(life);
-      if (command.kind === 'createStream' || command.state === 'ACTIVE') life.becomes('ACTIVE', index);
-      else life.tombstoned(index, this.#purgeAfterMs(command));
+      this.#incarnations.add(incarnation);
+      if (command.kind === 'createStream' || command.state === 'ACTIVE') incarnation.becomes('ACTIVE', index);
+      else incarnation.tombstoned(index, this.#purgeAfterMs(command));
     });
   }
 
   #prefixState(prefix: string): may.PrefixState {
-    if (this.#lives.ownerOver(prefix) !== undefined) return 'owned';
-    const isFenced = this.#lives
+    if (this.#incarnations.ownerOver(prefix) !== undefined) return 'owned';
+    const isFenced = this.#incarnations
       .overlapping(prefix)
       .some(({ state, reusableAfterMs }) => state === 'PURGED' && reusableAfterMs > this.#nowMs);
     return isFenced ? 'fenced' : 'free';
@@ -168,8 +157,8 @@ export class Replay {
    * P3 is looked at here and not where the purge was proposed: what the proposer had applied by then comes before this entry,
    * so that a session that is still there was there for the proposer too.
    */
-  #mayBegin(life: ReplayedLife, command: BeginPurge): may.Verdict {
-    const { state, drain } = life;
+  #mayBegin(incarnation: ReplayedIncarnation, command: BeginPurge): may.Verdict {
+    const { state, drain } = incarnation;
     const verdict = may.beginPurge({ state, sameDrain: command.drainRevision === drain });
     if (verdict !== undefined) return verdict;
     const proposals = this.#proposals.get(proposalKey(command));
@@ -178,7 +167,7 @@ export class Replay {
       reports === undefined
         ? undefined
         : may.proposeBeginPurge(
-            { seen: 'DRAINING', sessions: this.#sessions.waitedFor(life, reports) },
+            { seen: 'DRAINING', sessions: this.#sessions.waitedFor(incarnation, reports) },
             ALL_RULES,
           ),
     );
@@ -186,15 +175,18 @@ export class Replay {
   }
 
   /** Of an older log: whom it waited for is not known any more. */
-  #mayBeginUndrained(life: ReplayedLife, { tombstoneRevision }: BeginPurgeUndrained): may.Verdict {
-    const graceOver = this.#nowMs >= life.purgeAfterMs;
-    const sameTombstone = tombstoneRevision === undefined || tombstoneRevision === life.tombstone;
-    return may.beginPurgeUndrained({ state: life.state, graceOver, sameTombstone }, ALL_RULES);
+  #mayBeginUndrained(
+    incarnation: ReplayedIncarnation,
+    { tombstoneRevision }: BeginPurgeUndrained,
+  ): may.Verdict {
+    const graceOver = this.#nowMs >= incarnation.purgeAfterMs;
+    const sameTombstone = tombstoneRevision === undefined || tombstoneRevision === incarnation.tombstone;
+    return may.beginPurgeUndrained({ state: incarnation.state, graceOver, sameTombstone }, ALL_RULES);
   }
 
   #differs(command: Command, stream: StreamRecord): may.Verdict {
-    const here = this.#lives.get(stream.incarnation)?.state;
-    const there = lifeStateOf(stream);
+    const here = this.#incarnations.get(stream.incarnation)?.state;
+    const there = lifecycleStateOf(stream);
     if (command.kind === 'forgetStream' || here === there) return undefined;
     return `the catalog has it ${there}, the model ${here ?? 'ABSENT'}`;
   }
@@ -225,21 +217,21 @@ export class Replay {
 
   deleteSent({ keys, isConfirmed, seen, isLookedAt, expiresAtMs }: SeenDelete): may.Verdict {
     for (const key of keys) {
-      let verdict: may.Verdict = 'it belongs to no life';
-      for (const life of this.#lives.owning(key)) {
-        const looksDead = !life.prefixReusable || isLookedAt(life.incarnation);
-        const facts = { seen: seen(life.incarnation), isConfirmed, looksDead };
-        const prefixIsFree = !this.#lives
-          .overlapping(life.prefix)
-          .some((other) => other !== life && isOwner(seen(other.incarnation)));
-        const isFenced = !life.prefixReusable || life.reusableAfterMs > expiresAtMs;
+      let verdict: may.Verdict = 'it belongs to no incarnation';
+      for (const stream of this.#incarnations.owning(key)) {
+        const looksDead = !stream.prefixReusable || isLookedAt(stream.incarnation);
+        const facts = { seen: seen(stream.incarnation), isConfirmed, looksDead };
+        const prefixIsFree = !this.#incarnations
+          .overlapping(stream.prefix)
+          .some((other) => other !== stream && isOwner(seen(other.incarnation)));
+        const isFenced = !stream.prefixReusable || stream.reusableAfterMs > expiresAtMs;
         verdict =
           facts.seen === 'PURGED'
             ? may.sendSweep({ ...facts, prefixIsFree, isFenced }, ALL_RULES)
             : may.sendDelete(facts, ALL_RULES);
         if (verdict !== undefined) continue;
         const sentFor = this.#sent.get(key) ?? new Set();
-        this.#sent.set(key, sentFor.add(life.incarnation));
+        this.#sent.set(key, sentFor.add(stream.incarnation));
         break;
       }
       if (verdict !== undefined) return `delete of ${key}: ${verdict}`;
@@ -247,17 +239,17 @@ export class Replay {
     return undefined;
   }
 
-  /** At the moment in which the store carries it out. Keys that are below no life's prefix are nobody's business here. */
+  /** At the moment in which the store carries it out. Keys that are below no incarnation's prefix are nobody's business here. */
   deleteApplied(keys: readonly string[], storeMs: number): may.Verdict {
     for (const key of keys) {
-      const owners = this.#lives.owning(key);
+      const owners = this.#incarnations.owning(key);
       if (owners.length === 0) continue;
       const living = owners.find(({ state }) => may.takesLivingObject({ state }));
       if (living !== undefined)
         return `${key} of incarnation ${living.incarnation} goes, which is ${living.state}`;
       const asked = owners.filter(({ incarnation }) => this.#sent.get(key)?.has(incarnation));
       if (asked.length === 0) return `${key} goes, and no purger has sent a delete of it`;
-      // P11: what was sent for a life dies before its prefix is anybody else's.
+      // P11: what was sent for an incarnation dies before its prefix is anybody else's.
       const inTime = asked.some(
         ({ state, prefixReusable, reusableAfterMs }) =>
           state === 'PURGING' || !prefixReusable || storeMs < reusableAfterMs,
@@ -274,7 +266,7 @@ export class Replay {
     const session = this.#sessions.get(sessionId);
     if (session === undefined) return `session ${sessionId} is gone`;
     const facts = {
-      seenActive: this.#lives.get(incarnation)?.wasActiveSince(viewRevision) === true,
+      seenActive: this.#incarnations.get(incarnation)?.wasActiveSince(viewRevision) === true,
       viewReachedOpening: viewRevision >= session.openedRevision,
       // A lease that is sure is one that no leader has taken for over.
       leaseIsSure: session.state === 'OPEN',
@@ -289,8 +281,8 @@ function took(verdict: may.Verdict, effect: () => void): may.Verdict {
   return verdict;
 }
 
-/** A life that has its prefix. */
-function isOwner(state: LifeState): boolean {
+/** An incarnation that has its prefix. */
+function isOwner(state: LifecycleState): boolean {
   return state !== 'ABSENT' && state !== 'PURGED';
 }
 

@@ -3,7 +3,7 @@
  * what the replay has to say about each step is kept. `forge` plays a catalog that answers what it should not.
  */
 import { NEWEST_LEVEL } from '../../src/catalog/features.js';
-import { lifeStateOf, type LifeState } from '../../src/catalog/lifecycle.js';
+import { lifecycleStateOf, type LifecycleState } from '../../src/catalog/lifecycle.js';
 import { readStreamByIncarnation } from '../../src/catalog/queries.js';
 import type { Command, CommandResult, StreamRecord } from '../../src/catalog/types.js';
 import { assertDefined } from '../../src/shared/assert.js';
@@ -33,9 +33,9 @@ export type Forged =
   | { readonly kind: 'create'; readonly name: string; readonly prefix: string }
   | {
       readonly kind: 'move';
-      readonly life: number;
+      readonly incarnation: number;
       readonly command: 'markDeleted' | 'undelete' | 'beginDrain' | 'beginPurge';
-      readonly to: Exclude<LifeState, 'ABSENT'>;
+      readonly to: Exclude<LifecycleState, 'ABSENT'>;
       /** Of beginPurge; default: the present one. */
       readonly drain?: number;
     }
@@ -51,7 +51,7 @@ export interface Reports {
 }
 
 interface Sent {
-  readonly seen?: LifeState;
+  readonly seen?: LifecycleState;
   readonly isConfirmed?: boolean;
   readonly isLookedAt?: boolean;
 }
@@ -70,8 +70,8 @@ export class ReplayedRun {
     this.#catalog.nowMs += durationMs;
   }
 
-  drainOf(life: number): number {
-    return this.#record(life).drainRevision ?? 0;
+  drainOf(incarnation: number): number {
+    return this.#record(incarnation).drainRevision ?? 0;
   }
 
   // -------------------------------------------------------------------------------- streams
@@ -82,15 +82,15 @@ export class ReplayedRun {
     return result.ok ? (result.stream?.incarnation ?? 0) : 0;
   }
 
-  delete(life: number): void {
-    this.#commit(markDeleted(this.#record(life).name, { gracePeriodMs: GRACE_MS }));
+  delete(incarnation: number): void {
+    this.#commit(markDeleted(this.#record(incarnation).name, { gracePeriodMs: GRACE_MS }));
   }
 
-  undelete(life: number): void {
-    this.#commit(undelete(this.#record(life).name, { incarnation: life }));
+  undelete(stream: number): void {
+    this.#commit(undelete(this.#record(stream).name, { incarnation: stream }));
   }
 
-  /** A new life that was found below the prefix of a purged one. 0: refused. */
+  /** A new incarnation that was found below the prefix of a purged one. 0: refused. */
   adopted(name: string, prefix: string): number {
     const result = this.#commit(adopt(name, { prefix }));
     return result.ok ? (result.stream?.incarnation ?? 0) : 0;
@@ -107,42 +107,42 @@ export class ReplayedRun {
     });
   }
 
-  hold(life: number): void {
+  hold(stream: number): void {
     this.#commit({
       kind: 'holdStream',
       tenant: '',
-      name: this.#record(life).name,
-      incarnation: life,
+      name: this.#record(stream).name,
+      incarnation: stream,
       reason: 'r',
     });
   }
 
-  release(life: number): void {
-    this.#commit({ kind: 'releaseHold', tenant: '', name: this.#record(life).name, incarnation: life });
+  release(stream: number): void {
+    this.#commit({ kind: 'releaseHold', tenant: '', name: this.#record(stream).name, incarnation: stream });
   }
 
-  forgotten(life: number): void {
-    this.#commit(forget(life));
+  forgotten(incarnation: number): void {
+    this.#commit(forget(incarnation));
   }
 
   // -------------------------------------------------------------------------------- the purger
 
-  drainBegins(life: number): void {
-    const command = beginDrain(life);
-    const seen = this.#stateOf(life);
+  drainBegins(incarnation: number): void {
+    const command = beginDrain(incarnation);
+    const seen = this.#stateOf(incarnation);
     this.#note(this.#replay.proposed({ command, seen, proof: 'none', reports: undefined }));
     this.#commit(command);
   }
 
-  proposesBegin(life: number, { drained = [], behind = [], isTakenUp = false }: Reports = {}): void {
+  proposesBegin(incarnation: number, { drained = [], behind = [], isTakenUp = false }: Reports = {}): void {
     const all = [
       ...drained.map((id) => [id, this.lastIndex] as const),
       ...behind.map((id) => [id, 0] as const),
     ];
     this.#note(
       this.#replay.proposed({
-        command: beginPurge(life, this.drainOf(life)),
-        seen: this.#stateOf(life),
+        command: beginPurge(incarnation, this.drainOf(incarnation)),
+        seen: this.#stateOf(incarnation),
         proof: 'none',
         reports: { drained: new Map(all), isTakenUp },
       }),
@@ -150,23 +150,23 @@ export class ReplayedRun {
   }
 
   /** What {@link proposesBegin} has proposed is committed. */
-  beginCommits(life: number): void {
-    this.#commit(beginPurge(life, this.drainOf(life)));
+  beginCommits(incarnation: number): void {
+    this.#commit(beginPurge(incarnation, this.drainOf(incarnation)));
   }
 
   /** From DELETED to PURGING. */
-  purgeBegins(life: number, reports: Reports = {}): void {
-    this.drainBegins(life);
-    this.proposesBegin(life, reports);
-    this.beginCommits(life);
+  purgeBegins(incarnation: number, reports: Reports = {}): void {
+    this.drainBegins(incarnation);
+    this.proposesBegin(incarnation, reports);
+    this.beginCommits(incarnation);
   }
 
-  sends(life: number, name: string, { seen, isConfirmed = true, isLookedAt = true }: Sent = {}): void {
+  sends(incarnation: number, name: string, { seen, isConfirmed = true, isLookedAt = true }: Sent = {}): void {
     this.#note(
       this.#replay.deleteSent({
-        keys: [this.#record(life).prefix + name],
+        keys: [this.#record(incarnation).prefix + name],
         isConfirmed,
-        seen: (of) => (of === life ? (seen ?? this.#stateOf(of)) : this.#stateOf(of)),
+        seen: (of) => (of === incarnation ? (seen ?? this.#stateOf(of)) : this.#stateOf(of)),
         isLookedAt: () => isLookedAt,
         expiresAtMs: this.#catalog.nowMs,
       }),
@@ -189,28 +189,28 @@ export class ReplayedRun {
     this.#note(this.#replay.deleteApplied([key], this.#catalog.nowMs));
   }
 
-  deleteLands(life: number, name: string): void {
-    this.sends(life, name);
-    this.lands(this.#record(life).prefix + name);
+  deleteLands(incarnation: number, name: string): void {
+    this.sends(incarnation, name);
+    this.lands(this.#record(incarnation).prefix + name);
   }
 
-  purged(life: number, proof: Proof = 'empty'): void {
+  purged(incarnation: number, proof: Proof = 'empty'): void {
     const { nowMs } = this.#catalog;
-    const command = markPurged(life, {
+    const command = markPurged(incarnation, {
       reusableAfterMs: nowMs + FENCE_MS,
       nextSweepTimeMs: nowMs + SWEEP_AFTER_MS,
     });
-    const seen = this.#stateOf(life);
+    const seen = this.#stateOf(incarnation);
     this.#note(this.#replay.proposed({ command, seen, proof, reports: undefined }));
     this.#commit(command);
   }
 
-  sweepBegins(life: number): void {
-    this.#commit(beginSweep(life, this.#catalog.nowMs + FENCE_MS));
+  sweepBegins(incarnation: number): void {
+    this.#commit(beginSweep(incarnation, this.#catalog.nowMs + FENCE_MS));
   }
 
-  sweepEnds(life: number): void {
-    this.#commit(recordSweep(life));
+  sweepEnds(incarnation: number): void {
+    this.#commit(recordSweep(incarnation));
   }
 
   // -------------------------------------------------------------------------------- ingest nodes
@@ -248,13 +248,13 @@ export class ReplayedRun {
         return { command: create(name, { prefix }), stream };
       }
       case 'move': {
-        const { life, to, drain = this.drainOf(life) } = forged;
-        const record = this.#record(life);
+        const { incarnation: candidate, to, drain = this.drainOf(candidate) } = forged;
+        const record = this.#record(candidate);
         const commands = {
           markDeleted: markDeleted(record.name),
           undelete: undelete(record.name),
-          beginDrain: beginDrain(life),
-          beginPurge: beginPurge(life, drain),
+          beginDrain: beginDrain(candidate),
+          beginPurge: beginPurge(candidate, drain),
         };
         return { command: commands[forged.command], stream: inState(record, to) };
       }
@@ -277,16 +277,16 @@ export class ReplayedRun {
     if (verdict !== undefined) this.verdicts.push(verdict);
   }
 
-  #record(life: number): StreamRecord {
-    return assertDefined(readStreamByIncarnation(this.#catalog.store, life), `no incarnation ${life}`);
+  #record(stream: number): StreamRecord {
+    return assertDefined(readStreamByIncarnation(this.#catalog.store, stream), `no incarnation ${stream}`);
   }
 
-  #stateOf(life: number): LifeState {
-    return lifeStateOf(readStreamByIncarnation(this.#catalog.store, life));
+  #stateOf(incarnation: number): LifecycleState {
+    return lifecycleStateOf(readStreamByIncarnation(this.#catalog.store, incarnation));
   }
 }
 
-function inState(record: StreamRecord, state: Exclude<LifeState, 'ABSENT'>): StreamRecord {
+function inState(record: StreamRecord, state: Exclude<LifecycleState, 'ABSENT'>): StreamRecord {
   if (state === 'DRAINING')
     return { ...record, state: 'PURGING', purge: { ...record.purge, phase: 'DRAINING' } };
   return { ...record, state, purge: { ...record.purge, phase: 'NONE' } };

@@ -8,7 +8,7 @@ export interface SeenReports {
   readonly drained: ReadonlyMap<SessionId, Revision>;
   /** The reports cover every stream that was deleted by then, except those of a session that covers earlier ones. */
   readonly countDeletes?: boolean;
-  /** A session names the life as taken up again, and no operator has said to discard what its node writes. */
+  /** A session names the incarnation as taken up again, and no operator has said to discard what its node writes. */
   readonly isTakenUp: boolean;
 }
 

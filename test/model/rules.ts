@@ -7,7 +7,7 @@
  */
 export const RULES = {
   gracePeriod: 'C5: a drain begins only when the committed deadline has passed',
-  prefixOwner: 'C1: no life gets a prefix before its last owner is PURGED',
+  prefixOwner: 'C1: no incarnation gets a prefix before its last owner is PURGED',
   pointOfNoReturn: 'C2: no undelete after beginDrain',
   drainFirst: 'P3: no node is asked to forget a stream before beginDrain is applied',
   beginFirst: 'P1: no delete before beginPurge is applied',
@@ -26,9 +26,10 @@ export const RULES = {
   emptyListing: 'P4: PURGED only after an empty listing that follows the last delete',
   reusableAfter: 'P11: a purged prefix is reassigned only after reusable_after',
   sweepFence: 'P8, P11: a sweep moves reusable_after beyond its requests before it prepares them',
-  metadataLook: 'P12: nothing is deleted below a chosen prefix where the metadata is of a new life',
+  metadataLook: 'P12: nothing is deleted below a chosen prefix where the metadata is of a new incarnation',
   metadataLookAgain: 'P12: the metadata is looked at again after the quorum round trip',
-  recurringKeys: 'P12: a key that a new life writes again is deleted only if it still is what was listed',
+  recurringKeys:
+    'P12: a key that a new incarnation writes again is deleted only if it still is what was listed',
   holdStopsDrain: 'P13: a held stream does not pass the point of no return',
   holdStopsDeletes: 'P13: no delete is sent for a held stream',
   pauseStopsDeletes: 'P13: no delete is sent while purges are paused',

@@ -1,6 +1,14 @@
 /** What the ingest node does: its session, its watch, and uploads through `guard`. */
 import * as may from './guards.js';
-import { lifeOf, LIVES, UPLOADS_MAX, withUploads, type Life, type State, type Upload } from './state.js';
+import {
+  incarnationOf,
+  INCARNATIONS,
+  UPLOADS_MAX,
+  withUploads,
+  type Incarnation,
+  type State,
+  type Upload,
+} from './state.js';
 import type { Actions, Config } from './step.js';
 
 export const sessionActions: Actions = (state, config, emit) => {
@@ -9,8 +17,8 @@ export const sessionActions: Actions = (state, config, emit) => {
   const isTakenOver = leadership !== 'electing';
 
   watchActions(state, config, emit);
-  // A new life behind the catalog is begun by a node without a session.
-  if (config.withForgettingNode || config.withReborn !== 'never') return;
+  // A new incarnation behind the catalog is begun by a node without a session.
+  if (config.withForgettingNode || config.withRecreated !== 'never') return;
 
   if (session === 'none' && isTakenOver) {
     const behind = pending.length / 2;
@@ -22,10 +30,10 @@ export const sessionActions: Actions = (state, config, emit) => {
     });
   }
 
-  // With a prefix of its own life 2 has a key that no request can name: its uploads would show nothing.
-  for (const life of config.layout === 'own' ? [1 as const] : LIVES) {
+  // With a prefix of its own incarnation 2 has a key that no request can name: its uploads would show nothing.
+  for (const incarnation of config.layout === 'own' ? [1 as const] : INCARNATIONS) {
     const seen = {
-      seenActive: state.sees === life,
+      seenActive: state.sees === incarnation,
       viewReachedOpening: state.behind === 0,
       leaseIsSure: state.leaseIsSure,
     };
@@ -34,8 +42,8 @@ export const sessionActions: Actions = (state, config, emit) => {
     const client = session === 'OPEN' ? 'awaited' : 'stray';
     emit(
       'guardAdmits',
-      `an upload of life ${life} begins (${lifeOf(state, life)})`,
-      withUploads(state, [...uploads, { life, client, isFlying: true }]),
+      `an upload of incarnation ${incarnation} begins (${incarnationOf(state, incarnation)})`,
+      withUploads(state, [...uploads, { incarnation, client, isFlying: true }]),
     );
   }
 
@@ -47,7 +55,7 @@ export const sessionActions: Actions = (state, config, emit) => {
     if (may.keepAlive({ state: session, isTakenOver, isExpiring }, rules) === undefined) {
       const barrier = isTakenOver && reportsDrained(state, config) ? 'drained' : state.barrier;
       if (!state.leaseIsSure || barrier !== state.barrier) {
-        const description = barrier === state.barrier ? '' : ', and has drained life 1';
+        const description = barrier === state.barrier ? '' : ', and has drained incarnation 1';
         emit('keepAlive', `the node renews its lease${description}`, {
           ...state,
           leaseIsSure: true,
@@ -95,26 +103,28 @@ const CHANGES: Readonly<Record<string, string>> = {
 };
 
 function changeText(change: string): string {
-  return `life ${change.slice(1)} ${CHANGES[change.slice(0, 1)] ?? ''}`;
+  return `incarnation ${change.slice(1)} ${CHANGES[change.slice(0, 1)] ?? ''}`;
 }
 
-/** The tombstone fires the signal of each upload of that life: its outcome is unknown from then on. */
+/** The tombstone fires the signal of each upload of that incarnation: its outcome is unknown from then on. */
 function delivered(state: State): State {
   const change = state.pending.slice(0, 2);
-  const life: Life = change.endsWith('1') ? 1 : 2;
+  const incarnation: Incarnation = change.endsWith('1') ? 1 : 2;
   const after = { ...state, pending: state.pending.slice(2), behind: Math.max(0, state.behind - 1) };
   if (change.startsWith('P')) return after;
-  if (!change.startsWith('D')) return { ...after, sees: life };
+  if (!change.startsWith('D')) return { ...after, sees: incarnation };
   const uploads = state.uploads.map((upload): Upload =>
-    upload.life === life && upload.client === 'awaited' ? { ...upload, client: 'unknown' } : upload,
+    upload.incarnation === incarnation && upload.client === 'awaited'
+      ? { ...upload, client: 'unknown' }
+      : upload,
   );
-  return withUploads({ ...after, sees: state.sees === life ? 0 : state.sees }, uploads);
+  return withUploads({ ...after, sees: state.sees === incarnation ? 0 : state.sees }, uploads);
 }
 
 function reportsDrained(state: State, { rules, drainedAt }: Config): boolean {
   if (state.barrier !== 'owed') return false;
-  const uploads = state.uploads.flatMap(({ life, client }) =>
-    life === 1 && client !== 'stray' ? [client] : [],
+  const uploads = state.uploads.flatMap(({ incarnation, client }) =>
+    incarnation === 1 && client !== 'stray' ? [client] : [],
   );
   return (
     may.drained(

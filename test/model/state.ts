@@ -1,23 +1,23 @@
 /**
- * A state of the model, and its small bounds: one name with two lives, of which the first may be purged; one
+ * A state of the model, and its small bounds: one name with two incarnations, of which the first may be purged; one
  * session of one ingest node; two uploads at a time; two leaders, A and then B, where A may continue without knowing
  * that it is deposed; one request in the hand of each, and one more on its way; one undelete; at most one write by a node that
- * has no session, and at most one new life that such a node begins; a node that is asked to forget takes the stream up again once;
- * one hold or pause; one restore.
+ * has no session, and at most one new incarnation that such a node begins; a node that is asked to forget takes the stream
+ * up again once; one hold or pause; one restore.
  *
- * Each life has one object, the key that every upload writes: the worst case, and Parseable's `.stream/.stream.json`.
- * Where a prefix is reused both lives have the same key. Nothing counts up, so the space is finite, and
+ * Each incarnation has one object, the key that every upload writes: the worst case, and Parseable's `.stream/.stream.json`.
+ * Where a prefix is reused both incarnations have the same key. Nothing counts up, so the space is finite, and
  * uploads and requests may follow each other without end.
  */
 import { assert } from '../../src/shared/assert.js';
-import type { LifeState } from '../../src/catalog/lifecycle.js';
+import type { LifecycleState } from '../../src/catalog/lifecycle.js';
 import type { Stop, UploadOutcome } from './guards.js';
 import type { Config } from './step.js';
 
-export type Life = 1 | 2;
+export type Incarnation = 1 | 2;
 
 export interface Upload {
-  readonly life: Life;
+  readonly incarnation: Incarnation;
   /** `stray`: begun when no OPEN session covered it, which the rules forbid. */
   readonly client: UploadOutcome | 'stray';
   /** At the store: not applied yet. */
@@ -28,58 +28,60 @@ export type Leader = 'A' | 'B';
 
 export interface Purger {
   /**
-   * `empty`: a complete listing has shown nothing; `younger`: nothing but a new life; `answered`: its delete request
+   * `empty`: a complete listing has shown nothing; `younger`: nothing but a new incarnation; `answered`: its delete request
    * has ended.
    */
   readonly step: 'idle' | 'empty' | 'younger' | 'answered' | 'prepared' | 'confirmed' | 'sent';
   /** reusable_after lies beyond its expiry: prepared before PURGED was committed, or under the fence of a sweep. */
   readonly isFenced: boolean;
-  /** Its request goes through only while the key holds the object of this life. 0: whatever it holds. */
-  readonly ifLife: Life | 0;
+  /** Its request goes through only while the key holds the object of this incarnation. 0: whatever it holds. */
+  readonly ifIncarnation: Incarnation | 0;
 }
 
-export const IDLE: Purger = { step: 'idle', isFenced: true, ifLife: 0 };
+export const IDLE: Purger = { step: 'idle', isFenced: true, ifIncarnation: 0 };
 
 export interface State {
-  readonly life1: LifeState;
-  readonly life2: LifeState;
-  /** Of life 1, DELETED. */
+  readonly incarnation1: LifecycleState;
+  readonly incarnation2: LifecycleState;
+  /** Of incarnation 1, DELETED. */
   readonly graceOver: boolean;
-  /** Of life 1, PURGED. */
+  /** Of incarnation 1, PURGED. */
   readonly fencePassed: boolean;
   readonly undeletes: number;
-  /** Writes to come below the prefix of life 1, once it is PURGED, by a node that has no session. */
+  /** Writes to come below the prefix of incarnation 1, once it is PURGED, by a node that has no session. */
   readonly strays: number;
-  /** reusable_after of life 1 lies beyond every request that a sweep prepares now. */
+  /** reusable_after of incarnation 1 lies beyond every request that a sweep prepares now. */
   readonly sweepFenced: boolean;
 
-  /** Changes on their way to the node's watch, oldest first: C2 is "life 2 created", then D, U, and P for a drain that begins. */
+  /**
+   * Changes on their way to the node's watch, oldest first: C2 is "incarnation 2 created", then D, U, and P for a drain that begins.
+   */
   readonly pending: string;
-  /** The life that its view shows as ACTIVE. */
-  readonly sees: Life | 0;
+  /** The incarnation that its view shows as ACTIVE. */
+  readonly sees: Incarnation | 0;
   /** How many of the pending changes are older than the session. */
   readonly behind: number;
   readonly session: 'none' | 'OPEN' | 'EXPIRED' | 'gone';
   /** By the node's own clock. */
   readonly leaseIsSure: boolean;
-  /** Whether the drain of life 1 waits for the session. */
+  /** Whether the drain of incarnation 1 waits for the session. */
   readonly barrier: 'free' | 'owed' | 'drained';
   /** In a fixed order: which of the two is which makes no difference. */
   readonly uploads: readonly Upload[];
 
   /** `electing`: A is deposed, B has not committed an entry of its own yet. */
   readonly leadership: 'A' | 'electing' | 'B';
-  /** Life 1 as A saw it last, once A is deposed. */
-  readonly frozen: LifeState;
+  /** Incarnation 1 as A saw it last, once A is deposed. */
+  readonly frozen: LifecycleState;
   /** In the log and not committed. */
   readonly proposal: 'none' | 'beginDrain' | 'beginPurge' | 'expireSession';
   readonly a: Purger;
   readonly b: Purger;
   /** A request that its sender has given up, or that the network repeats. */
   readonly late: 'none' | 'fenced' | 'unfenced';
-  readonly lateIfLife: Life | 0;
+  readonly lateIfIncarnation: Incarnation | 0;
 
-  /** Of a forgetting node: it has life 1, and uploads what it is sent. */
+  /** Of a forgetting node: it has incarnation 1, and uploads what it is sent. */
   readonly isHeld: boolean;
   /** It has forgotten the stream once: what it uploaded before is of no use to the stream any more. */
   readonly hasForgotten: boolean;
@@ -88,8 +90,8 @@ export interface State {
   /** How often a client will still make it take the stream up. */
   readonly takeUps: number;
 
-  /** The life that a node has begun behind the catalog: metadata first, then an object under the key that recurs. */
-  readonly reborn: 'none' | 'metadata' | 'data';
+  /** The incarnation that a node has begun behind the catalog: metadata first, then an object under the key that recurs. */
+  readonly recreated: 'none' | 'metadata' | 'data';
 
   /** `over`: the one hold or pause has ended. */
   readonly stop: 'never' | 'hold' | 'pause' | 'over';
@@ -99,10 +101,10 @@ export interface State {
   readonly object2: boolean;
 }
 
-/** Life 1 exists, the ingest node watches, A leads. */
+/** Incarnation 1 exists, the ingest node watches, A leads. */
 const INITIAL: State = {
-  life1: 'ACTIVE',
-  life2: 'ABSENT',
+  incarnation1: 'ACTIVE',
+  incarnation2: 'ABSENT',
   graceOver: false,
   fencePassed: false,
   undeletes: 1,
@@ -121,12 +123,12 @@ const INITIAL: State = {
   a: IDLE,
   b: IDLE,
   late: 'none',
-  lateIfLife: 0,
+  lateIfIncarnation: 0,
   isHeld: false,
   hasForgotten: false,
   helper: 'idle',
   takeUps: 0,
-  reborn: 'none',
+  recreated: 'none',
   stop: 'never',
   isRestored: false,
   object1: false,
@@ -139,7 +141,7 @@ export function initialState({ withStray, withForgettingNode }: Config): State {
 }
 
 export const UPLOADS_MAX = 2;
-export const LIVES: readonly Life[] = [1, 2];
+export const INCARNATIONS: readonly Incarnation[] = [1, 2];
 
 /** A purge waits for the session that exists at this moment. */
 export function newBarrier({ session }: State): State['barrier'] {
@@ -150,8 +152,8 @@ export function stopOf({ stop }: State): Stop {
   return stop === 'hold' || stop === 'pause' ? stop : undefined;
 }
 
-export function lifeOf(state: State, life: Life): LifeState {
-  return life === 1 ? state.life1 : state.life2;
+export function incarnationOf(state: State, incarnation: Incarnation): LifecycleState {
+  return incarnation === 1 ? state.incarnation1 : state.incarnation2;
 }
 
 /**
@@ -160,8 +162,8 @@ export function lifeOf(state: State, life: Life): LifeState {
  */
 export function copyOf(state: State): { -readonly [Field in keyof State]: State[Field] } {
   return {
-    life1: state.life1,
-    life2: state.life2,
+    incarnation1: state.incarnation1,
+    incarnation2: state.incarnation2,
     graceOver: state.graceOver,
     fencePassed: state.fencePassed,
     undeletes: state.undeletes,
@@ -180,12 +182,12 @@ export function copyOf(state: State): { -readonly [Field in keyof State]: State[
     a: state.a,
     b: state.b,
     late: state.late,
-    lateIfLife: state.lateIfLife,
+    lateIfIncarnation: state.lateIfIncarnation,
     isHeld: state.isHeld,
     hasForgotten: state.hasForgotten,
     helper: state.helper,
     takeUps: state.takeUps,
-    reborn: state.reborn,
+    recreated: state.recreated,
     stop: state.stop,
     isRestored: state.isRestored,
     object1: state.object1,
@@ -229,12 +231,12 @@ export function encode(state: State): string {
     state.strays,
     state.sees,
     state.behind,
-    state.lateIfLife,
+    state.lateIfIncarnation,
     state.takeUps,
-    a.ifLife,
-    b.ifLife,
-    numberOf(state.life1),
-    numberOf(state.life2),
+    a.ifIncarnation,
+    b.ifIncarnation,
+    numberOf(state.incarnation1),
+    numberOf(state.incarnation2),
     numberOf(state.pending),
     numberOf(state.session),
     numberOf(state.barrier),
@@ -243,7 +245,7 @@ export function encode(state: State): string {
     numberOf(state.proposal),
     numberOf(state.late),
     numberOf(state.helper),
-    numberOf(state.reborn),
+    numberOf(state.recreated),
     numberOf(state.stop),
     numberOf(a.step),
     numberOf(b.step),
@@ -263,6 +265,6 @@ function numberOf(text: string): number {
   return numbers.size - 1;
 }
 
-function codeOf({ life, client, isFlying }: Upload): string {
-  return `${client}${life}${isFlying ? 'f' : ''}`;
+function codeOf({ incarnation, client, isFlying }: Upload): string {
+  return `${client}${incarnation}${isFlying ? 'f' : ''}`;
 }

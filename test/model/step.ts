@@ -3,7 +3,7 @@ import type { Rules } from './rules.js';
 import type { State } from './state.js';
 
 export interface Config {
-  /** `own`: a prefix for each life; `reused`: the second life gets the first one's. */
+  /** `own`: a prefix for each incarnation; `reused`: the second incarnation gets the first one's. */
   readonly layout: 'own' | 'reused';
   readonly rules: Rules;
   /** A deposed leader that has not noticed lists and prepares new requests, for any time. */
@@ -19,12 +19,14 @@ export interface Config {
    * The stray node makes the stream anew below the prefix, behind the catalog (P12). `anytime`; `betweenRequests`: not
    * while a delete is on its way that was sent, which is what a short expiry is for where the store knows no conditions.
    */
-  readonly withReborn: 'never' | 'anytime' | 'betweenRequests';
-  /** Once, at any time, a person holds life 1 or pauses purges, and later ends that. */
+  readonly withRecreated: 'never' | 'anytime' | 'betweenRequests';
+  /** Once, at any time, a person holds incarnation 1 or pauses purges, and later ends that. */
   readonly withStop: 'never' | 'hold' | 'pause';
-  /** What a session must have seen before it reports life 1 as drained. Sessions of the client library report the tombstone. */
+  /**
+   * What a session must have seen before it reports incarnation 1 as drained. Sessions of the client library report the tombstone.
+   */
   readonly drainedAt: 'drain' | 'tombstone';
-  /** Once, the catalog is restored from a backup that does not contain life 2. */
+  /** Once, the catalog is restored from a backup that does not contain incarnation 2. */
   readonly withRestore: boolean;
 }
 

@@ -36,7 +36,7 @@ export class CommittedLog implements CatalogReader {
   readonly #state = new Map<string, { readonly key: Uint8Array; readonly value: Uint8Array }>();
 
   readonly #streams = new Map<number, StreamRecord>();
-  readonly #lives = new Map<number, StreamRecord>();
+  readonly #incarnations = new Map<number, StreamRecord>();
 
   /** The log begins after this index. */
   #start: LogIndex = 0;
@@ -48,7 +48,7 @@ export class CommittedLog implements CatalogReader {
     log.#write(writes);
     for (const [incarnation, stream] of readImage(log.entries()).streams) {
       log.#streams.set(incarnation, stream);
-      log.#lives.set(incarnation, stream);
+      log.#incarnations.set(incarnation, stream);
     }
     return log;
   }
@@ -66,8 +66,8 @@ export class CommittedLog implements CatalogReader {
   /**
    * The last state of all incarnations, including forgotten ones. Objects of a forgotten stream must not be left behind either.
    */
-  get lives(): ReadonlyMap<number, StreamRecord> {
-    return this.#lives;
+  get incarnations(): ReadonlyMap<number, StreamRecord> {
+    return this.#incarnations;
   }
 
   get lastIndex(): LogIndex {
@@ -114,7 +114,7 @@ export class CommittedLog implements CatalogReader {
       const after = readStreamByIncarnation(this, changed.incarnation);
       if (after === undefined) this.#streams.delete(changed.incarnation);
       else this.#streams.set(changed.incarnation, after);
-      this.#lives.set(changed.incarnation, after ?? changed);
+      this.#incarnations.set(changed.incarnation, after ?? changed);
     }
     const command = { envelope, result };
     return { entry, appendedMs, digest: this.#digest(), command, before, after: changed };

@@ -30,7 +30,7 @@ export interface DemandsDeps extends CutOffMemberDeps {
   /** Purged prefixes are swept within the run, and their streams are forgotten. */
   readonly sweeps: boolean;
   readonly clock: Clock;
-  /** True if a life that the catalog cannot assign to a stream uses the prefix. Sweeps never delete anything below it. */
+  /** True if an incarnation that the catalog cannot assign to a stream uses the prefix. Sweeps never delete anything below it. */
   readonly isHeld: (prefix: string) => boolean;
   /** Checks the contents of the bucket at the end. Default: compares them with the upload log and the catalog. */
   readonly checkBucket?: () => void;
@@ -171,7 +171,7 @@ export class Demands {
   #checkBucket(): void {
     const { loop, bucket, watch } = this.#deps;
     const living = this.#streams.filter(({ state }) => state === 'ACTIVE');
-    for (const { prefix, incarnation, state } of this.#deps.committed.lives.values()) {
+    for (const { prefix, incarnation, state } of this.#deps.committed.incarnations.values()) {
       if (state !== 'PURGED' || living.some((other) => other.prefix === prefix)) continue;
       const left = [...bucket.versions(prefix), ...bucket.uploads(prefix)];
       if (left.length > 0) {

@@ -111,7 +111,7 @@ export class Machine implements ObservedMachine {
   durable = new LogMirror();
   durableBeforeWipe: LogMirror | undefined;
   #process: Process | undefined;
-  #lives = 0;
+  #incarnations = 0;
   /** Set if the process has ended by itself, until the next start. */
   ending: Ending | undefined;
 
@@ -195,8 +195,8 @@ export class Machine implements ObservedMachine {
   start(): void {
     if (this.#process !== undefined) return;
     this.ending = undefined;
-    const life = ++this.#lives;
-    const scope = new ProcessScope(`${this.host}.${life}`);
+    const incarnation = ++this.#incarnations;
+    const scope = new ProcessScope(`${this.host}.${incarnation}`);
     const process: Process = {
       scope,
       deathListeners: new Set(),
@@ -216,10 +216,10 @@ export class Machine implements ObservedMachine {
       }),
     };
     this.#process = process;
-    this.deps.trace.write(this.host, () => `starts, life ${life}`);
+    this.deps.trace.write(this.host, () => `starts, life ${incarnation}`);
     this.deps.scheduler.after(SPAWN_MS, () => {
       scope.enter(() => {
-        this.#run(process, life).catch((error: unknown) => this.#ended(process, error));
+        this.#run(process, incarnation).catch((error: unknown) => this.#ended(process, error));
       });
     });
   }
@@ -279,10 +279,10 @@ export class Machine implements ObservedMachine {
     );
   }
 
-  async #run(process: Process, life: number): Promise<void> {
+  async #run(process: Process, incarnation: number): Promise<void> {
     const { deps } = this;
     const { scope, transport } = process;
-    const random = deps.random.fork(`life ${life}`);
+    const random = deps.random.fork(`life ${incarnation}`);
     const logger = deps.trace.logger(this.host);
     const { clusterId, memberId } = deps.settings;
     const storage = await openNodeStorageIn(
@@ -293,7 +293,7 @@ export class Machine implements ObservedMachine {
         memberId,
         logger,
         makeDirectoryId: () => hex(deps.random, 32),
-        ...drawSizes(deps.random.fork(`storage ${life}`)),
+        ...drawSizes(deps.random.fork(`storage ${incarnation}`)),
       },
     );
     process.storage = storage;
@@ -313,7 +313,7 @@ export class Machine implements ObservedMachine {
       defer: (callback) => {
         deps.scheduler.after(0, () => scope.enter(callback));
       },
-      processEpoch: life * 1_000 + this.member,
+      processEpoch: incarnation * 1_000 + this.member,
       logger,
       version: 'simulated',
       startService: (cluster, signal) => {

@@ -96,7 +96,7 @@ export class ObservedPurge {
             objects: this.#isProvenEmpty('objects', prefix),
             versions: this.#isProvenEmpty('versions', prefix),
             uploads: this.#isProvenEmpty('uploads', prefix),
-            butNewLife: stream !== undefined && this.#isNewLifeAlone(stream),
+            butNewIncarnation: stream !== undefined && this.#isNewIncarnationAlone(stream),
           },
         });
         return cluster.propose(command);
@@ -205,10 +205,10 @@ export class ObservedPurge {
   }
 
   /**
-   * P12 accepts this instead of an empty listing (P4): everything in a complete listing is younger than a life that began after
-   * the tombstone.
+   * P12 accepts this instead of an empty listing (P4): everything in a complete listing is younger than an incarnation that
+   * began after the tombstone.
    */
-  #isNewLifeAlone({ prefix, deleteTimeMs }: StreamRecord): boolean {
+  #isNewIncarnationAlone({ prefix, deleteTimeMs }: StreamRecord): boolean {
     const walk = this.#complete.get(`objects ${prefix}`);
     if (walk === undefined || this.#isDeletedSince(walk.startedAt, prefix)) return false;
     const born = [...this.#createdMs]

@@ -71,8 +71,8 @@ export interface ProposedByPurger {
     readonly objects: boolean;
     readonly versions: boolean;
     readonly uploads: boolean;
-    /** P12: the prefix is not empty, but the metadata belongs to a new life, and a complete listing showed no older object. */
-    readonly butNewLife: boolean;
+    /** P12: the prefix is not empty, but the metadata belongs to a new incarnation, and a complete listing showed no older object. */
+    readonly butNewIncarnation: boolean;
   };
 }
 

@@ -51,7 +51,7 @@ const BODY = Uint8Array.of(1, 2, 3);
 export class SessionIngestNode {
   readonly #deps: SessionIngestDeps;
   #stopped = false;
-  #lives = 0;
+  #incarnations = 0;
   #objects = 0;
   #hasCreated = false;
 
@@ -72,7 +72,7 @@ export class SessionIngestNode {
   async #live(): Promise<void> {
     const deps = this.#deps;
     const { random, scheduler, trace, name } = deps;
-    const scope = new ProcessScope(`${name}.${++this.#lives}`);
+    const scope = new ProcessScope(`${name}.${++this.#incarnations}`);
     const transport = deps.transport(scope);
     const clock = new SimulatedClock(scheduler, scope);
     const client = new SextonClient({

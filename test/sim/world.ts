@@ -404,10 +404,10 @@ export class World {
 
   /** Counts what happened to purged prefixes. */
   #aftermath(): Record<string, number> {
-    const lives = [...this.committed.lives.values()];
-    const purged = lives.filter(({ state }) => state === 'PURGED');
+    const incarnations = [...this.committed.incarnations.values()];
+    const purged = incarnations.filter(({ state }) => state === 'PURGED');
     const owners = new Map<string, number>();
-    for (const { prefix } of lives) owners.set(prefix, (owners.get(prefix) ?? 0) + 1);
+    for (const { prefix } of incarnations) owners.set(prefix, (owners.get(prefix) ?? 0) + 1);
     return {
       'swept, something found': purged.filter(({ sweep }) => sweep.objectsFound > 0).length,
       'swept, nothing found': purged.filter(({ sweep }) => sweep.done > 0 && sweep.objectsFound === 0).length,
@@ -441,7 +441,7 @@ export class World {
       virtualMs: this.scheduler.nowMs,
       committed: this.committed.lastIndex,
       calls: this.history.length,
-      purged: [...this.committed.lives.values()].filter(({ state }) => state === 'PURGED').length,
+      purged: [...this.committed.incarnations.values()].filter(({ state }) => state === 'PURGED').length,
       undecided: this.#demands.undecided,
       faults,
     };

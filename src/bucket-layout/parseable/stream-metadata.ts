@@ -1,5 +1,5 @@
 /**
- * The metadata that Parseable writes beside a stream's data, and the part of it that shows which life of the stream it
+ * The metadata that Parseable writes beside a stream's data, and the part of it that shows which incarnation of the stream it
  * belongs to. Pure.
  *
  *   <prefix>.stream/.stream.json                     the query node's copy
@@ -28,8 +28,8 @@ export function isStreamJson(relative: string): boolean {
 }
 
 /**
- * Whether Parseable writes the same key, `relative` to the prefix, again in a later life of the stream. Metadata, schemas and
- * the manifests of a day have the same names in every life. The names of parquet files contain a ULID.
+ * Whether Parseable writes the same key, `relative` to the prefix, again in a later incarnation of the stream. Metadata, schemas and
+ * the manifests of a day have the same names in every incarnation. The names of parquet files contain a ULID.
  */
 export function isRecurringKey(relative: string): boolean {
   return (

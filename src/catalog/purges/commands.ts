@@ -1,6 +1,6 @@
 /**
  * Commands of the purger about streams, and commands of operators about purges. The purger names an incarnation. Operators name a
- * stream, and address an older life of it by its incarnation.
+ * stream, and address an older incarnation of it by its number.
  */
 import { readLostRevisions, mayHaveLostUndelete } from '../cluster/after-restore.js';
 import { hasFeature } from '../cluster/feature-level.js';

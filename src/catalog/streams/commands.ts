@@ -1,8 +1,8 @@
 /**
  * The commands of callers about streams: create, adopt, delete, undelete.
  *
- * The checks have the order in which a caller can correct the errors: first the life, then the revision, then the state, and only
- * then other lives and prefixes.
+ * The checks have the order in which a caller can correct the errors: first the incarnation, then the revision, then the
+ * state, and only then other incarnations and prefixes.
  */
 import { asIncarnation } from '../../shared/ids.js';
 import { newTombstone, refusedWhileHeld } from '../guards/rules.js';
@@ -25,19 +25,19 @@ import type { AdoptStream, CreateStream, MarkDeleted, Revision, StreamRecord, Un
 import { acquirePrefix } from './ownership.js';
 
 export function createStream(context: ExecutionContext, command: CreateStream): Outcome {
-  return beginLife(context, command, {});
+  return beginIncarnation(context, command, {});
 }
 
 /**
- * Begins a life that owns existing objects in the bucket. A stream that is adopted as DELETED gets its tombstone with its first
- * entry, so that it can never be written to.
+ * Begins an incarnation that owns existing objects in the bucket. A stream that is adopted as DELETED gets its tombstone
+ * with its first entry, so that it can never be written to.
  */
 export function adoptStream(context: ExecutionContext, command: AdoptStream): Outcome {
-  if (command.state === 'ACTIVE') return beginLife(context, command, {});
-  return beginLife(context, command, { state: 'DELETED', ...newTombstone(context, command) });
+  if (command.state === 'ACTIVE') return beginIncarnation(context, command, {});
+  return beginIncarnation(context, command, { state: 'DELETED', ...newTombstone(context, command) });
 }
 
-function beginLife(
+function beginIncarnation(
   context: ExecutionContext,
   command: CreateStream | AdoptStream,
   fields: Partial<StreamRecord>,
@@ -89,7 +89,7 @@ export function markDeleted(context: ExecutionContext, command: MarkDeleted): Ou
   }
   const before = found.stream;
   if (command.incarnation !== undefined) {
-    // A program that deletes a stream that it read earlier must find out that another life has begun since.
+    // A program that deletes a stream that it read earlier must find out that another incarnation has begun since.
     const current = readCurrent(context.reader, command.tenant, command.name);
     if (current !== undefined && current.incarnation !== command.incarnation) {
       return refused(incarnationMismatch(command, command.incarnation, current.incarnation));
@@ -108,8 +108,8 @@ export function undelete(context: ExecutionContext, command: Undelete): Outcome 
   if (isStale(before, command)) return refused(etagMismatch(before));
   const transition = transitionOf(before, 'undelete');
   if (transition.kind !== 'move') return settled(transition, before);
-  // An older life may be restored while no other life of the name is ACTIVE. Writers that create streams automatically often create
-  // a new one before the operator notices the mistake. The older life still owns its prefix.
+  // An older incarnation may be restored while no other incarnation of the name is ACTIVE. Writers that create streams
+  // automatically often create a new one before the operator notices the mistake. The older incarnation still owns its prefix.
   const current = readCurrent(context.reader, command.tenant, command.name);
   if (current?.state === 'ACTIVE') return refused(streamExists(current));
   return moved(

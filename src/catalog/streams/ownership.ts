@@ -127,7 +127,7 @@ export function fencePrefix(
   return writes;
 }
 
-/** At forgetStream: removes the last traces, unless another life has taken over the prefix since. */
+/** At forgetStream: removes the last traces, unless another incarnation has taken over the prefix since. */
 export function forgetPrefix(reader: CatalogReader, stream: StreamRecord, nowMs: number): CatalogWrite[] {
   assert(
     purgeEndOf(stream).reusableAfterMs <= nowMs,
@@ -163,7 +163,7 @@ export function isPrefixInUse(reader: CatalogReader, prefix: string): boolean {
 
 /**
  * P8: whether objects below the prefix of this PURGED stream may be deleted as its own. They may not while the prefix is in use,
- * nor after a later life of the prefix has been purged: then that life's sweeps are responsible for them.
+ * nor after a later incarnation of the prefix has been purged: then that incarnation's sweeps are responsible for them.
  */
 export function maySweepPrefix(reader: CatalogReader, { prefix, incarnation }: StreamRecord): boolean {
   return readNode(reader, prefix).owner === incarnation && !isPrefixInUse(reader, prefix);

@@ -154,7 +154,7 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
       requestsPerSecondMax: flags.purgeRequestsPerSecond,
     },
     sweepAfterMs: flags.sweepAfter,
-    rebornPolicy: flags.rebornStreams,
+    recreatedPolicy: flags.rebornStreams,
     takeOverBucketFrom: flags.takeOverBucketFrom,
     bucketReplaces: flags.bucketReplaces,
     scan: { everyMs: flags.scanEvery, requestsPerSecondMax: flags.scanRequestsPerSecond },

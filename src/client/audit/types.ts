@@ -7,7 +7,7 @@ import type { Stream } from '../types.js';
 export interface AuditInput {
   /** Only keys that start with this text. Default: the whole bucket. */
   readonly prefix?: string;
-  /** Leftovers with younger data are reported as `tooYoung`. Default 24 h. 1 hour to 10 years. */
+  /** Residue with younger data is reported as `tooYoung`. Default 24 h. 1 hour to 10 years. */
   readonly minimumAgeMs?: number;
   /** Also count the objects of live streams, which lists the whole bucket. Default false. */
   readonly includeUsage?: boolean;
@@ -26,7 +26,7 @@ export interface AuditOptions {
 }
 
 /**
- * These kinds are leftovers: RESIDUE, PURGED_PREFIX, UNFINISHED_UPLOAD, and LATE_OBJECTS after the purge has started.
+ * These kinds are residue: RESIDUE, PURGED_PREFIX, UNFINISHED_UPLOAD, and LATE_OBJECTS after the purge has started.
  * The other kinds are only information.
  */
 export type AuditFindingKind = (typeof AUDIT_FINDING_KINDS)[number] | 'UNKNOWN';

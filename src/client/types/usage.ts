@@ -70,7 +70,7 @@ export interface UsageTotals extends UsageTrend {
   readonly unknown: Amount;
   /** The streams that Parseable keeps for itself, such as `pstats`. They do not count as unknown. */
   readonly internal: Amount;
-  /** Leftovers, as an audit finds them. */
+  /** Residue, as an audit finds them. */
   readonly residue: Amount;
   /** Streams of the catalog that have objects. */
   readonly streamCount: number;

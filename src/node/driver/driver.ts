@@ -116,7 +116,7 @@ export class Driver {
     if (this.#suspended && !COMPLETIONS.has(input.kind)) {
       return { kind: 'refused', cause: 'a snapshot is being installed' };
     }
-    const outcome = this.#guard(() => this.#deps.core.step(input));
+    const outcome = this.#orFatal(() => this.#deps.core.step(input));
     // Most ticks, and most answers to heartbeats, change nothing. An idle node is spared a turn for each.
     if (this.#hasWork()) this.wake();
     return outcome ?? { kind: 'refused', cause: 'this node has failed' };
@@ -129,7 +129,7 @@ export class Driver {
     this.#deps.defer(() => {
       this.#turnAsked = false;
       if (!this.#suspended)
-        this.#guard(() => {
+        this.#orFatal(() => {
           this.#turn();
         });
     });
@@ -222,7 +222,7 @@ export class Driver {
   }
 
   /** An assertion that fails in the core is a bug: the node must not continue with the state that it left. */
-  #guard<T>(action: () => T): T | undefined {
+  #orFatal<T>(action: () => T): T | undefined {
     try {
       return action();
     } catch (error) {

@@ -1,6 +1,7 @@
 /** Members, leadership and status, as calls. */
 import type { LogIndex, MemberId, Term } from '../../raft/types.js';
 import type { Logger } from '../../shared/logger.js';
+import type { CatalogSnapshot } from '../../storage/node-storage.js';
 import type { AlarmView } from '../api/alarm.js';
 import type { CallContext } from '../api/calls.js';
 import type {
@@ -15,16 +16,15 @@ import type {
 import { callTimeoutMs, electionTimeoutMs } from '../api/options.js';
 import { noLeader, notLeader } from '../driver/refusals.js';
 import type { Engine } from '../engine/engine.js';
-import type { NodeLife } from '../engine/node-life.js';
 import { handOver, transferLeadership, type LeadershipTransferDeps } from '../leader/leadership-transfer.js';
 import { atCurrentAddresses } from '../membership/addresses.js';
 import { memberOf } from '../membership/identity.js';
-import type { CatalogSnapshot } from '../../storage/node-storage.js';
+import type { NodePhase } from '../node-phase.js';
 import { PendingPurgeReader } from './pending-purges.js';
 import { knownAlarms, leaderView, nodeView, type NodeViewSources } from './views.js';
 
 export interface ClusterCallsDeps extends Omit<NodeViewSources, 'engine' | 'removed' | 'startedMs'> {
-  readonly life: NodeLife;
+  readonly phase: NodePhase;
   readonly logger: Logger;
 }
 
@@ -48,15 +48,15 @@ export class ClusterCalls implements ClusterApi {
   }
 
   clusterUid(): string | undefined {
-    return this.#deps.life.engine?.uidAssigner.clusterUid;
+    return this.#deps.phase.engine?.uidAssigner.clusterUid;
   }
 
   clusterTimeMs(): number | undefined {
-    return this.#deps.life.engine?.clusterClock.stampMs();
+    return this.#deps.phase.engine?.clusterClock.stampMs();
   }
 
   appliedIndex(): LogIndex {
-    return this.#deps.life.engine?.applier.appliedIndex ?? 0;
+    return this.#deps.phase.engine?.applier.appliedIndex ?? 0;
   }
 
   async linearizableRead(context: CallContext): Promise<{ readonly readIndex: LogIndex }> {
@@ -82,15 +82,15 @@ export class ClusterCalls implements ClusterApi {
 
   /** See {@link knownAlarms}. */
   async alarms(space: DiskSpace | undefined): Promise<readonly AlarmView[]> {
-    const { life } = this.#deps;
-    const { engine } = life;
+    const { phase } = this.#deps;
+    const { engine } = phase;
     const pending =
       engine?.leadership.isServing === true ? await this.#pendingPurges.read(engine.core.term) : undefined;
-    return knownAlarms({ ...this.#deps, engine: life.engine }, space, pending);
+    return knownAlarms({ ...this.#deps, engine: phase.engine }, space, pending);
   }
 
   nodeView(): Promise<NodeView> {
-    const { phase } = this.#deps.life;
+    const phase = this.#deps.phase.current;
     const removed = phase.kind === 'removed';
     // A node that waits to be added cannot speak for the cluster, but it can describe itself.
     const engine =
@@ -103,14 +103,14 @@ export class ClusterCalls implements ClusterApi {
   }
 
   leaderHint(): LeaderHint | undefined {
-    const { engine } = this.#deps.life;
+    const { engine } = this.#deps.phase;
     const leader = engine?.core.leader;
     if (engine === undefined || leader === undefined) return undefined;
     return { id: leader, address: engine.membership.addressOf(leader) };
   }
 
   whyNoLeader(): string | undefined {
-    return this.#deps.life.engine?.membership.addressProblem;
+    return this.#deps.phase.engine?.membership.addressProblem;
   }
 
   async transferLeadership(
@@ -128,7 +128,7 @@ export class ClusterCalls implements ClusterApi {
 
   /** Before an orderly stop: another member takes over without waiting for an election. */
   async handOver(): Promise<void> {
-    const { engine } = this.#deps.life;
+    const { engine } = this.#deps.phase;
     if (engine !== undefined) await handOver(this.#transfer(engine));
   }
 
@@ -148,7 +148,7 @@ export class ClusterCalls implements ClusterApi {
   }
 
   onLeaderChanged(listener: () => void): () => void {
-    return this.#deps.life.onLeaderChanged(listener);
+    return this.#deps.phase.onLeaderChanged(listener);
   }
 
   /** The caller starts a new node with these addresses. */
@@ -158,12 +158,12 @@ export class ClusterCalls implements ClusterApi {
   }
 
   #running(): Engine {
-    return this.#deps.life.running();
+    return this.#deps.phase.running();
   }
 
   #transfer({ core, driver, reads }: Engine): LeadershipTransferDeps {
-    const { options, clock, logger, life } = this.#deps;
-    const onLeaderChanged = (listener: () => void): (() => void) => life.onLeaderChanged(listener);
+    const { options, clock, logger, phase } = this.#deps;
+    const onLeaderChanged = (listener: () => void): (() => void) => phase.onLeaderChanged(listener);
     return { core, driver, reads, options, clock, logger, onLeaderChanged };
   }
 }

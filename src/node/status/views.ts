@@ -2,7 +2,7 @@
 import { NEWEST_LEVEL } from '../../catalog/features.js';
 import { readGuards } from '../../catalog/guards/state.js';
 import { readSummary } from '../../catalog/queries.js';
-import type { PurgeStatus, PurgeStopKind, RebornStream } from '../../purge/purge-status.js';
+import type { PurgeStatus, PurgeStopKind, RecreatedStream } from '../../purge/purge-status.js';
 import type { CoreStatus, LogIndex, Member, MemberId } from '../../raft/types.js';
 import type { Clock } from '../../shared/clock.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
@@ -239,11 +239,18 @@ function alarms(facts: AlarmFacts): AlarmView[] {
         `('sexton purge list' names the nodes), or discard what they send with 'sexton purge retry NAME --discard-new-writes'`,
     );
   }
-  for (const reborn of purge.rebornStreams) add('STREAM_REBORN', undefined, rebornText(reborn));
+  for (const recreated of purge.rebornStreams) add('STREAM_REBORN', undefined, recreatedText(recreated));
   return found;
 }
 
-function rebornText({ tenant, name, prefix, createdTimeMs, adoptedAs, obstacle }: RebornStream): string {
+function recreatedText({
+  tenant,
+  name,
+  prefix,
+  createdTimeMs,
+  adoptedAs,
+  obstacle,
+}: RecreatedStream): string {
   const stream = tenant === '' ? name : `${tenant}/${name}`;
   if (createdTimeMs === undefined)
     return `stream ${stream} was purged, and ${prefix} has objects again: nothing below it is deleted; ${obstacle}`;

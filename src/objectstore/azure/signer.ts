@@ -19,7 +19,7 @@ const SAS_VERSION = '2020-12-06';
 const PERMISSIONS = 'wdx';
 /** An account with a SAS expiration policy refuses a SAS without a start. The start lies at least a minute in the past. */
 const SAS_SPAN_MS = 2 * DELETE_EXPIRY_MS;
-const KEY_LIFE_MS = 3_600_000;
+const KEY_LIFETIME_MS = 3_600_000;
 /** Longer than any delete lives. */
 const KEY_MARGIN_MS = 300_000;
 
@@ -67,9 +67,13 @@ export class Signer {
     if (this.#delegation !== undefined && nowMs < this.#delegation.renewAtMs) return this.#delegation.key;
     try {
       const key = await this.#account.request('getting a user delegation key', call, (abort) =>
-        service.getUserDelegationKey(new Date(nowMs - KEY_MARGIN_MS), new Date(nowMs + KEY_LIFE_MS), abort),
+        service.getUserDelegationKey(
+          new Date(nowMs - KEY_MARGIN_MS),
+          new Date(nowMs + KEY_LIFETIME_MS),
+          abort,
+        ),
       );
-      this.#delegation = { key, renewAtMs: nowMs + KEY_LIFE_MS - KEY_MARGIN_MS };
+      this.#delegation = { key, renewAtMs: nowMs + KEY_LIFETIME_MS - KEY_MARGIN_MS };
     } catch (error) {
       if (!(error instanceof ObjectStoreError) || error.kind !== 'ACCESS_DENIED') throw error;
       const remedy = "give Sexton's identity the role Storage Blob Delegator on the account";

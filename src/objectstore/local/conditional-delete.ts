@@ -12,7 +12,7 @@
  * it. Any process can complete either case: unlink the listed file, or link another file to its path.
  * {@link finishInterrupted} does this for a process that died or is stopped. The store calls it before it reads or lists
  * anything, and again before it reports a prefix as empty. A leader reads its bucket's marker each minute. This is the longest
- * time for which a file of the next life can be missing. A file written under the name in the meantime is newer and is kept.
+ * time for which a file of the next incarnation can be missing. A file written under the name in the meantime is newer and is kept.
  *
  * Why no deleted file returns: a process that completes a move first renames the file within `moved/`. Only one process can
  * do that; the calls of the others fail with ENOENT. A file that has its name back has two links until it leaves `moved/`.

@@ -11,7 +11,10 @@ import { storeTimeMs } from '../store-numbers.js';
 import type { S3Transport } from './transport.js';
 import { childText, parseXml, textOf, XmlError, type XmlElement } from './xml.js';
 
-/** About 200 keys. Such a page does not wait for a turn: the check for a new life (P12) should be fresh when its delete is sent. */
+/**
+ * About 200 keys. Such a page does not wait for a turn: the check for a new incarnation (P12) should be fresh when its
+ * delete is sent.
+ */
 const SHORT_PAGE_BYTES = 64 * 1024;
 /** The name of Google's header in requests that are signed as for AWS. */
 const INTEROP_HEADER = { 'x-amz-interop-list-objects-format': 'enabled' };

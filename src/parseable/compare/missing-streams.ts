@@ -5,16 +5,16 @@
  * - A stream is missing when, for `missingAfterMs`, no listing has contained it and every node has denied holding it
  *   each time that all were asked. A failed listing, a node that is not UP, or a node that holds the stream restarts
  *   that time.
- * - It remains missing, whatever fails meanwhile, until a node lists it or the catalog has no ACTIVE life of it.
+ * - It remains missing, whatever fails meanwhile, until a node lists it or the catalog has no ACTIVE incarnation of it.
  * - Only names that need no encoding in a key are compared. A query node looks for other names below a prefix that
  *   is encoded twice, and never lists them.
- * - The deletion of a life is followed once. An operator who undeletes it has decided.
+ * - The deletion of an incarnation is followed once. An operator who undeletes it has decided.
  */
 import { assertDefined } from '../../shared/assert.js';
 import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
 import type { Random } from '../../shared/random.js';
 import { isListable } from '../node-answers.js';
-import { isSameLife, type Owner, type StreamId } from './owned-streams.js';
+import { isSameIncarnation, type Owner, type StreamId } from './owned-streams.js';
 
 export interface MissingStreamsOptions {
   readonly missingAfterMs: number;
@@ -58,7 +58,7 @@ export interface Times {
 
 /** The interval of questions about a stream that is already missing. Each costs a query node a listing. */
 const ASK_MISSING_EVERY_MS = 3_600_000;
-/** Lives that were deleted in the catalog and may return by an undelete. */
+/** Incarnations that were deleted in the catalog and may return by an undelete. */
 const FOLLOWED_MAX = 10_000;
 
 export class MissingStreams {
@@ -106,10 +106,10 @@ export class MissingStreams {
       if (absence.stream.tenant === tenant) absence.absentSinceMs = undefined;
   }
 
-  /** Removes streams that have no ACTIVE life in the catalog any more. */
+  /** Removes streams that have no ACTIVE incarnation in the catalog any more. */
   prune(owner: (prefix: string) => Owner | undefined): void {
     for (const [prefix, { stream }] of this.#absences)
-      if (!isSameLife(owner(prefix), stream)) this.#absences.delete(prefix);
+      if (!isSameIncarnation(owner(prefix), stream)) this.#absences.delete(prefix);
   }
 
   /** The number of ACTIVE streams that no listing contains, whether they count as missing or not. */
@@ -179,7 +179,7 @@ export class MissingStreams {
 
   view(owner: (prefix: string) => Owner | undefined): readonly MissingStreamView[] {
     return [...this.#absences.values()]
-      .filter(({ isMissing, stream }) => isMissing && isSameLife(owner(stream.prefix), stream))
+      .filter(({ isMissing, stream }) => isMissing && isSameIncarnation(owner(stream.prefix), stream))
       .map(({ stream: { tenant, name, incarnation, wasListed }, sinceTimeMs, problem }) => {
         const isUndeleted = this.#followed.has(incarnation);
         const why = isUndeleted ? 'it was deleted in the catalog once, and undeleted' : problem;

@@ -1,8 +1,8 @@
 /**
- * The names that have an owner in the catalog, as the follower has seen it. A life owns its name from its creation
+ * The names that have an owner in the catalog, as the follower has seen it. An incarnation owns its name from its creation
  * until it is PURGED. Only prefixes of Parseable's layout reach this file (catalog-step.ts). Pure.
  *
- * - A PURGED life owns nothing. A listing of the catalog contains it beside the next life of the name, in any order.
+ * - A PURGED incarnation owns nothing. A listing of the catalog contains it beside the next incarnation of the name, in any order.
  * - The view is complete after the first listing. If a name does not fit, the view is unusable, because that name
  *   would look new.
  */
@@ -17,16 +17,16 @@ export interface StreamId {
 
 export interface Owner extends StreamId {
   readonly prefix: string;
-  /** Undefined: unknown; the life is past the point of no return. */
+  /** Undefined: unknown; the incarnation is past the point of no return. */
   readonly incarnation: number | undefined;
   readonly isActive: boolean;
-  /** A node has listed this life since the helper started. */
+  /** A node has listed this incarnation since the helper started. */
   wasListed: boolean;
 }
 
-/** Whether the catalog still has this life as ACTIVE. */
-export function isSameLife(owner: Owner | undefined, life: Pick<Owner, 'incarnation'>): boolean {
-  return owner?.isActive === true && owner.incarnation === life.incarnation;
+/** Whether the catalog still has this incarnation as ACTIVE. */
+export function isSameIncarnation(owner: Owner | undefined, stream: Pick<Owner, 'incarnation'>): boolean {
+  return owner?.isActive === true && owner.incarnation === stream.incarnation;
 }
 
 /** Ten times the streams of a large deployment, at about 300 bytes each. */
@@ -129,7 +129,7 @@ export class OwnedStreams {
     } else this.#hasOverflowed = true;
   }
 
-  /** For an owner without an incarnation, an event ends its life. An entry of a listing is an earlier life. */
+  /** For an owner without an incarnation, an event ends its incarnation. An entry of a listing is an earlier incarnation. */
   #disown(prefix: string, incarnation: number): void {
     const known = this.#owners.get(prefix);
     const isEnd = known?.incarnation === undefined && this.#listed === undefined;

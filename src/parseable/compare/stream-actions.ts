@@ -2,10 +2,10 @@
  * Actions on one stream that Parseable has created or deleted without the catalog, and the checks that each action
  * needs first. Nothing here repeats or waits: catalog-comparison.ts does.
  *
- * - A stream whose latest life is PURGED is adopted only if the audit reports a stream of its own. Metadata that a
- *   slow node left of the purged life also makes Parseable list the name; the sweeps remove it.
+ * - A stream whose latest incarnation is PURGED is adopted only if the audit reports a stream of its own. Metadata that a
+ *   slow node left of the purged incarnation also makes Parseable list the name; the sweeps remove it.
  * - Before a stream is deleted, all nodes are asked once more, the audit must find no object of it in the bucket,
- *   and the catalog must still have the same life, unchanged (etag). The server's grace period applies: until it ends,
+ *   and the catalog must still have the same incarnation, unchanged (etag). The server's grace period applies: until it ends,
  *   an undelete reverses the deletion.
  */
 import type { AuditFinding, SextonClient, Stream } from '../../client/index.js';
@@ -33,7 +33,7 @@ export class ClusterProblem extends Error {
   override readonly name = 'ClusterProblem';
 }
 
-/** `known`: the catalog already has this life. */
+/** `known`: the catalog already has this incarnation. */
 export type Adoption = 'adopted' | 'known' | { readonly refusal: string };
 
 /**
@@ -53,7 +53,7 @@ export async function adopt(
     signal,
     (refusal) => ({ refusal }),
     async () => {
-      const latest = await latestLife(client, { tenant, name }, signal);
+      const latest = await latestIncarnation(client, { tenant, name }, signal);
       if (isOwner(latest)) return 'known';
       if (latest?.state === 'PURGED') {
         const findings = await audited(client, prefix, AGE_MIN_MS, signal);
@@ -68,7 +68,7 @@ export async function adopt(
         await client.adoptStream({ tenant, name, prefix, as: 'ACTIVE', execute: true }, { signal });
       } catch (error) {
         const isTaken = error instanceof SextonError && error.reason === 'STREAM_EXISTS';
-        if (isTaken && isOwner(await latestLife(client, { tenant, name }, signal))) return 'known';
+        if (isTaken && isOwner(await latestIncarnation(client, { tenant, name }, signal))) return 'known';
         throw error;
       }
       return 'adopted';
@@ -88,7 +88,7 @@ export async function deleteMissing(
     signal,
     (refusal) => refusal,
     async () => {
-      const latest = await latestLife(client, { tenant, name }, signal);
+      const latest = await latestIncarnation(client, { tenant, name }, signal);
       if (latest?.incarnation !== incarnation || latest.state !== 'ACTIVE')
         return 'the catalog has no such life any more';
       const ageMs = wasListed ? AGE_MIN_MS : NEVER_LISTED_AGE_MIN_MS;
@@ -140,7 +140,7 @@ function isOwner(latest: Stream | undefined): boolean {
 }
 
 /** Undefined: no incarnation of this name has Parseable's prefix. */
-async function latestLife(
+async function latestIncarnation(
   client: ComparisonClient,
   stream: StreamId,
   signal: AbortSignal,

@@ -1,4 +1,4 @@
-/** Shared by deletes, creates and retentions: the stream's prefix, its current life, adoption, and errors as answers. */
+/** Shared by deletes, creates and retentions: the stream's prefix, its current incarnation, adoption, and errors as answers. */
 import type { SextonClient, Stream, StreamAnswer, Timed } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { prefixOfParseableStream } from '../../bucket-layout/parseable/prefix.js';
@@ -25,7 +25,7 @@ const CONFLICTS = new Set([
   'INCARNATION_MISMATCH',
 ]);
 
-/** The prefix where Parseable stores every life of the stream. */
+/** The prefix where Parseable stores every incarnation of the stream. */
 export function prefixOf({ tenant, name }: StreamKey): string {
   return prefixOfParseableStream(tenant, name);
 }
@@ -34,7 +34,7 @@ export function prefixOf({ tenant, name }: StreamKey): string {
  * The incarnation that owns Parseable's prefix, otherwise the current one. Includes every change that was acknowledged before
  * the call. Undefined: the catalog has no such name.
  */
-export async function currentLife(
+export async function currentIncarnation(
   client: CatalogClient,
   stream: StreamKey,
   signal: AbortSignal,

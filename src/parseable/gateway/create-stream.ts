@@ -13,7 +13,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Stream, StreamAnswer, Timed } from '../../client/index.js';
 import type { HttpAnswer } from '../http-call.js';
 import type { Caller } from './caller.js';
-import { adopt, catalogRefusal, currentLife, prefixOf, type CatalogClient } from './catalog-calls.js';
+import { adopt, catalogRefusal, currentIncarnation, prefixOf, type CatalogClient } from './catalog-calls.js';
 import { deadRefusal, fencedRefusal, nameOf } from './decide.js';
 import type { Refusal } from './refusal.js';
 import type { StreamKey } from './route.js';
@@ -40,7 +40,7 @@ export async function createStream(
   try {
     const allowed = await caller.mayChangeStreams(stream, headers, signal);
     if (allowed.kind !== 'allowed') return allowed;
-    const current = await currentLife(client, stream, signal);
+    const current = await currentIncarnation(client, stream, signal);
     if (current?.stream.state === 'ACTIVE') return { kind: 'ready', stream: current.stream };
     const refusal = current === undefined ? undefined : notReusable(stream, current);
     if (refusal !== undefined) return { kind: 'refused', refusal };
@@ -56,9 +56,9 @@ export async function createStream(
 
 /** Without the cluster's time nothing is refused here: the catalog refuses what comes too early. */
 function notReusable(stream: StreamKey, current: Timed<StreamAnswer>): Refusal | undefined {
-  const { stream: life, clusterTimeMs = Infinity } = current;
-  const dead = deadRefusal(stream, life, 409);
+  const { stream: incarnation, clusterTimeMs = Infinity } = current;
+  const dead = deadRefusal(stream, incarnation, 409);
   if (dead !== undefined) return dead;
-  const isFenced = life.state === 'PURGED' && (life.reusableAfterMs ?? 0) > clusterTimeMs;
-  return isFenced ? fencedRefusal(stream, life, 409, clusterTimeMs) : undefined;
+  const isFenced = incarnation.state === 'PURGED' && (incarnation.reusableAfterMs ?? 0) > clusterTimeMs;
+  return isFenced ? fencedRefusal(stream, incarnation, 409, clusterTimeMs) : undefined;
 }

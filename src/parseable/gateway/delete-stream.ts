@@ -15,7 +15,7 @@ import type { Denial } from '../../shared/destruction-gate.js';
 import type { HttpAnswer } from '../http-call.js';
 import { clearOrder, orderDelete } from '../order-delete.js';
 import type { Caller } from './caller.js';
-import { adopt, catalogRefusal, currentLife, prefixOf, type CatalogClient } from './catalog-calls.js';
+import { adopt, catalogRefusal, currentIncarnation, prefixOf, type CatalogClient } from './catalog-calls.js';
 import { heldRefusal, nameOf } from './decide.js';
 import { GRACE_PERIOD_MS } from './options.js';
 import type { Refusal } from './refusal.js';
@@ -44,16 +44,16 @@ export async function deleteStream(
   const allowed = await deps.caller.mayChangeStreams(stream, headers, signal);
   if (allowed.kind !== 'allowed') return allowed;
   try {
-    const life = await lifeToDelete(deps, stream, headers, signal);
-    if ('reason' in life) return { kind: 'refused', refusal: life };
-    if (life.state === 'DELETED' || life.state === 'PURGING')
-      return { kind: 'deleted', stream: life, isNew: false };
-    const clearance = clearOrder(life, prefixOf(stream));
+    const incarnation = await incarnationToDelete(deps, stream, headers, signal);
+    if ('reason' in incarnation) return { kind: 'refused', refusal: incarnation };
+    if (incarnation.state === 'DELETED' || incarnation.state === 'PURGING')
+      return { kind: 'deleted', stream: incarnation, isNew: false };
+    const clearance = clearOrder(incarnation, prefixOf(stream));
     if (typeof clearance === 'string')
-      return { kind: 'refused', refusal: notCleared(stream, life, clearance) };
+      return { kind: 'refused', refusal: notCleared(stream, incarnation, clearance) };
     const grace = await graceOf(deps, signal);
-    const deleted = await orderDelete(clearance, deps.client, life, grace, signal);
-    return { kind: 'deleted', stream: deleted ?? life, isNew: true };
+    const deleted = await orderDelete(clearance, deps.client, incarnation, grace, signal);
+    return { kind: 'deleted', stream: deleted ?? incarnation, isNew: true };
   } catch (error) {
     const refusal = catalogRefusal(error, stream, `stream ${nameOf(stream)} is not deleted`);
     return { kind: 'refused', refusal };
@@ -86,13 +86,13 @@ async function graceOf(
   }
 }
 
-async function lifeToDelete(
+async function incarnationToDelete(
   { client, caller, adoptTimeoutMs }: DeleteStreamDeps,
   stream: StreamKey,
   headers: IncomingHttpHeaders,
   signal: AbortSignal,
 ): Promise<Stream | Refusal> {
-  const current = (await currentLife(client, stream, signal))?.stream;
+  const current = (await currentIncarnation(client, stream, signal))?.stream;
   if (current !== undefined && current.state !== 'PURGED') {
     return current.prefix === prefixOf(stream) ? current : otherPrefix(stream, current);
   }

@@ -8,7 +8,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { ownsPartOf } from '../prefix-owners.js';
 import type { Allowed, Caller } from './caller.js';
-import { catalogRefusal, currentLife, prefixOf, type CatalogClient } from './catalog-calls.js';
+import { catalogRefusal, currentIncarnation, prefixOf, type CatalogClient } from './catalog-calls.js';
 import { heldRefusal, nameOf } from './decide.js';
 import type { StreamKey } from './route.js';
 
@@ -38,7 +38,7 @@ export async function maySetRetention(
 /** The hold protects the objects, and the catalog may have them under another name than Parseable. */
 async function isHeld(client: CatalogClient, stream: StreamKey, signal: AbortSignal): Promise<boolean> {
   const prefix = prefixOf(stream);
-  const named = (await currentLife(client, stream, signal))?.stream;
+  const named = (await currentIncarnation(client, stream, signal))?.stream;
   if (named?.prefix === prefix && named.state !== 'PURGED') return named.hold !== undefined;
   return ownsPartOf(client.listStreams({ held: true }, { signal }), prefix);
 }

@@ -1,10 +1,10 @@
 /**
  * The names that accept no writes, as the catalog has reported them. Pure.
  *
- * - If a name has several lives, the one with Parseable's prefix counts until its fence has ended. Otherwise the ACTIVE one
+ * - If a name has several incarnations, the one with Parseable's prefix counts until its fence has ended. Otherwise the ACTIVE one
  *   counts, or else the latest one.
  * - A listing replaces everything. Before the first one is complete, no state is known.
- * - A name without an entry is ACTIVE with no other life, was purged long ago, or is unknown to the catalog. All
+ * - A name without an entry is ACTIVE with no other incarnation, was purged long ago, or is unknown to the catalog. All
  *   three accept writes. Memory therefore grows with the number of streams that are being deleted, not with the number
  *   of living ones.
  * - There are at most `entriesMax` entries. Beyond that the view is incomplete and reports this, until a listing
@@ -20,12 +20,12 @@ import type { Stream, StreamEvent, StreamState, WatchItem, Timed } from '../../c
 import { keyOf, type StreamKey } from './route.js';
 
 export interface NameState {
-  /** ACTIVE only if the name has another life, or with `keepsActive`. */
+  /** ACTIVE only if the name has another incarnation, or with `keepsActive`. */
   readonly state: StreamState;
   readonly incarnation: number;
   /** For DELETED: the stream can be undeleted until then. */
   readonly purgeAfterMs: number | undefined;
-  /** For PURGED: another life may own the prefix from then on. */
+  /** For PURGED: another incarnation may own the prefix from then on. */
   readonly reusableAfterMs: number | undefined;
 }
 
@@ -35,14 +35,14 @@ export interface Tombstoned {
   readonly revision: number;
 }
 
-interface Life extends NameState {
+interface Incarnation extends NameState {
   readonly hasParseablePrefix: boolean;
-  /** Undefined: an older server does not send it, or the life is ACTIVE. */
+  /** Undefined: an older server does not send it, or the incarnation is ACTIVE. */
   readonly tombstoneRevision: number | undefined;
 }
 
-/** The lives of one name. Those whose fence has ended may be missing. */
-type Entry = readonly Life[];
+/** The incarnations of one name. Those whose fence has ended may be missing. */
+type Entry = readonly Incarnation[];
 
 export interface StreamStatesOptions {
   readonly entriesMax: number;
@@ -91,7 +91,7 @@ export class StreamStates {
   /** Undefined: the name accepts writes at this time of the cluster. */
   get(stream: StreamKey, clusterTimeMs = this.#clusterTimeMs): NameState | undefined {
     const entry = this.#entries.get(keyOf(stream));
-    return entry === undefined ? undefined : countingLife(entry, clusterTimeMs);
+    return entry === undefined ? undefined : countingIncarnation(entry, clusterTimeMs);
   }
 
   /** Applies the next item of the watch. Items must come in order. */
@@ -139,21 +139,21 @@ export class StreamStates {
     const key = keyOf(stream);
     const before = this.#entries.get(key);
     const isKnown = before?.some(({ incarnation }) => incarnation === stream.incarnation) ?? false;
-    // The event concerns a life that had already ended.
+    // The event concerns an incarnation that had already ended.
     if (!isKnown && stream.state === 'PURGED' && type !== 'PURGED') return [];
     return this.#tombstoned(key, before, this.#take(this.#entries, stream), revision);
   }
 
-  /** The tombstone of the life that counts now, unless it counted before. */
+  /** The tombstone of the incarnation that counts now, unless it counted before. */
   #tombstoned(key: string, before: Entry | undefined, after: Entry, revision: number): readonly Tombstoned[] {
-    const life = countingLife(after, this.#clusterTimeMs);
-    if (life === undefined || !isDead(life)) return [];
-    const known = countingLife(before ?? [], this.#clusterTimeMs);
+    const stream = countingIncarnation(after, this.#clusterTimeMs);
+    if (stream === undefined || !isDead(stream)) return [];
+    const known = countingIncarnation(before ?? [], this.#clusterTimeMs);
     const isKnown =
-      known?.incarnation === life.incarnation &&
+      known?.incarnation === stream.incarnation &&
       isDead(known) &&
-      known.tombstoneRevision === life.tombstoneRevision;
-    return isKnown ? [] : [{ key, revision: life.tombstoneRevision ?? revision }];
+      known.tombstoneRevision === stream.tombstoneRevision;
+    return isKnown ? [] : [{ key, revision: stream.tombstoneRevision ?? revision }];
   }
 
   #take(entries: Map<string, Entry>, stream: Stream): Entry {
@@ -164,15 +164,15 @@ export class StreamStates {
     this.#clusterTimeMs = Math.max(this.#clusterTimeMs, stream.purgeTimeMs ?? 0);
     const hasParseablePrefix = prefix === prefixOfParseableStream(tenant, name);
     const entry = [
-      ...(entries.get(key) ?? []).filter((life) => life.incarnation !== incarnation),
+      ...(entries.get(key) ?? []).filter((record) => record.incarnation !== incarnation),
       { incarnation, state, purgeAfterMs, reusableAfterMs, tombstoneRevision, hasParseablePrefix },
-    ].filter((life) => !hasFenceEnded(life, this.#clusterTimeMs));
+    ].filter((record) => !hasFenceEnded(record, this.#clusterTimeMs));
     this.#keep(entries, key, entry);
     return entry;
   }
 
   #keep(entries: Map<string, Entry>, key: string, entry: Entry): void {
-    // A listing contains the lives of one name in sequence, and an ACTIVE one decides about those after it.
+    // A listing contains the incarnations of one name in sequence, and an ACTIVE one decides about those after it.
     if (entries === this.#listing && this.#listedKey !== key) {
       this.#dropIfIdle(entries, this.#listedKey);
       this.#listedKey = key;
@@ -195,25 +195,29 @@ export class StreamStates {
   }
 
   #isIdle(entry: Entry): boolean {
-    return entry.every((life) =>
-      life.state === 'ACTIVE' ? !this.#options.keepsActive : hasFenceEnded(life, this.#clusterTimeMs),
+    return entry.every((incarnation) =>
+      incarnation.state === 'ACTIVE'
+        ? !this.#options.keepsActive
+        : hasFenceEnded(incarnation, this.#clusterTimeMs),
     );
   }
 }
 
-function countingLife(entry: Entry, clusterTimeMs: number): Life | undefined {
-  const lives = entry
-    .filter((life) => !hasFenceEnded(life, clusterTimeMs))
+function countingIncarnation(entry: Entry, clusterTimeMs: number): Incarnation | undefined {
+  const incarnations = entry
+    .filter((incarnation) => !hasFenceEnded(incarnation, clusterTimeMs))
     .sort((a, b) => b.incarnation - a.incarnation);
   return (
-    lives.find((life) => life.hasParseablePrefix) ?? lives.find(({ state }) => state === 'ACTIVE') ?? lives[0]
+    incarnations.find((incarnation) => incarnation.hasParseablePrefix) ??
+    incarnations.find(({ state }) => state === 'ACTIVE') ??
+    incarnations[0]
   );
 }
 
-function hasFenceEnded({ state, reusableAfterMs }: Life, clusterTimeMs: number): boolean {
+function hasFenceEnded({ state, reusableAfterMs }: Incarnation, clusterTimeMs: number): boolean {
   return state === 'PURGED' && (reusableAfterMs ?? 0) <= clusterTimeMs;
 }
 
-function isDead({ state }: Life): boolean {
+function isDead({ state }: Incarnation): boolean {
   return state === 'DELETED' || state === 'PURGING';
 }

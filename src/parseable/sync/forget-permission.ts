@@ -12,15 +12,15 @@
  * - After PURGED a node's memory may be stale, and only the bucket shows a later incarnation. query-window.ts has the
  *   rules for that time.
  */
-import { lifeOfMetadata } from '../../bucket-layout/life-of-metadata.js';
+import { incarnationOfMetadata } from '../../bucket-layout/incarnation-of-metadata.js';
 import type { SextonClient, Stream, StreamAnswer, Timed } from '../../client/index.js';
 import type { Clock } from '../../shared/clock.js';
 import { clearStream, type Clearance, type Occupant } from '../../shared/destruction-gate.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Tombstone } from '../catalog-step.js';
 import { isListable, type StreamEntry } from '../node-answers.js';
-import { ownsPartOf } from '../prefix-owners.js';
 import { NodeProblem, StreamProblem, type ParseableNode } from '../parseable-node.js';
+import { ownsPartOf } from '../prefix-owners.js';
 import { readName } from '../read-name.js';
 import type { ForgetRequest } from './forget-plan.js';
 import { queryWindowEndMs } from './query-window.js';
@@ -127,10 +127,10 @@ export class RequestCheck {
   ): Promise<Permission> {
     const { clock, callTimeoutMs } = this.#deps;
     if (kind === 'stale' && (await this.#hasNewOwner(tombstone, signal))) return 'over';
-    const lives = isListable(tombstone.name)
+    const incarnations = isListable(tombstone.name)
       ? this.#isListed(tombstone, signal)
       : this.#isFoundByAudit(tombstone, signal);
-    if (await lives) return 'over';
+    if (await incarnations) return 'over';
     const [readMs, readWallMs] = [clock.monotonicMs(), clock.wallMs()];
     const facts = await this.#readCatalog(tombstone, signal);
     const permission = this.#passGate(tombstone, facts, 'none');
@@ -225,7 +225,11 @@ function occupantOf({ hasMetadata, createdMs }: StreamEntry, facts: CatalogFacts
   const deletedMs = facts.stream?.deleteTimeMs;
   if (createdMs === undefined || deletedMs === undefined) return 'unknown';
   const file = { key: 'info', metadata: { createdMs, firstEventMs: undefined } };
-  const life = lifeOfMetadata([file], { deletedMs, purgeBeganMs: facts.clusterTimeMs, purgedMs: undefined });
-  if (life.kind === 'reborn') return 'other';
-  return life.kind === 'dead' ? 'none' : 'unknown';
+  const incarnation = incarnationOfMetadata([file], {
+    deletedMs,
+    purgeBeganMs: facts.clusterTimeMs,
+    purgedMs: undefined,
+  });
+  if (incarnation.kind === 'recreated') return 'other';
+  return incarnation.kind === 'dead' ? 'none' : 'unknown';
 }

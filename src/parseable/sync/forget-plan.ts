@@ -133,7 +133,7 @@ export class ForgetPlan {
     const { kind } = requirement;
     this.#listed?.add(prefix);
     const known = this.#tasks.get(prefix);
-    // A listing contains PURGED lives beside the one that drains. They must not replace it.
+    // A listing contains PURGED incarnations beside the one that drains. They must not replace it.
     if (known !== undefined && known.tombstone.incarnation > tombstone.incarnation) return;
     // A listing repeats earlier events.
     const isKnown = known?.tombstone.incarnation === tombstone.incarnation;
@@ -165,7 +165,7 @@ export class ForgetPlan {
   }
 
   /**
-   * The node need not forget the prefix any more: it has a living owner. With `incarnation`: only that life is
+   * The node need not forget the prefix any more: it has a living owner. With `incarnation`: only that incarnation is
    * released. With `kind`: only a request for that reason is released.
    */
   release(prefix: string, incarnation?: number, kind?: Requirement['kind']): void {

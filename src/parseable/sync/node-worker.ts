@@ -208,7 +208,7 @@ export class NodeWorker {
       this.#plan.release(prefix, incarnation);
       return;
     }
-    // The answer may have taken long, and the watch may have shown another life meanwhile.
+    // The answer may have taken long, and the watch may have shown another incarnation meanwhile.
     if (permission === 'late' || !this.#plan.isWanted(request, clock.monotonicMs())) {
       this.#plan.missed(request, clock.monotonicMs());
       return;

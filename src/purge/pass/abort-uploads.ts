@@ -65,9 +65,9 @@ async function abortOne(deletion: PrefixDeletion, upload: UploadInfo): Promise<O
   for (;;) {
     try {
       await env.requests.run('abort', deletion.stopSignal, async () => {
-        await deletion.life.assertNoNewIncarnation(); // P12: an upload of a new life must not be aborted.
+        await deletion.incarnation.assertNoNewIncarnation(); // P12: an upload of a new incarnation must not be aborted.
         await confirmLeadership(env); // P2
-        await deletion.life.assertNoNewIncarnation(); // P12
+        await deletion.incarnation.assertNoNewIncarnation(); // P12
         await abortUpload(deletion.clearance(), env.store, upload, { signal: env.leading }); // P1, P13
       });
       env.metrics.keysAnswered('deleted', 1, 0);

@@ -8,15 +8,15 @@
  */
 import { DELETE_EXPIRY_MS } from '../../objectstore/limits.js';
 import { ObjectStoreError, type DeleteOutcome } from '../../objectstore/object-store.js';
+import type { Permit } from '../../objectstore/pacing/throttle.js';
 import { assert } from '../../shared/assert.js';
 import { confirmLeadership } from '../environment.js';
 import { prepareDelete } from './cleared-requests.js';
-import { EXPOSED_EXPIRY_MS } from './life-check.js';
-import { totalBytes, type PassTally } from './pass-tally.js';
+import { EXPOSED_EXPIRY_MS } from './incarnation-check.js';
 import type { ListedKey } from './listed-key.js';
+import { totalBytes, type PassTally } from './pass-tally.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
 import { RequestRetry } from './request-retry.js';
-import type { Permit } from '../../objectstore/pacing/throttle.js';
 
 /** Keys per pass that the store may reject as invalid before the whole pass is abandoned. */
 const INVALID_KEYS_MAX = 16;
@@ -59,7 +59,7 @@ async function sendOnce(
   const { env } = deletion;
   const call = { signal: env.leading };
   return env.requests.run('delete', deletion.stopSignal, async (permit) => {
-    await deletion.life.assertNoNewIncarnation(); // P12: after the keys were listed.
+    await deletion.incarnation.assertNoNewIncarnation(); // P12: after the keys were listed.
     deletion.clearance(); // Before a sweep raises a fence for nothing.
     await deletion.coverRequests(); // P11
     const prepared = await prepareDelete(
@@ -70,7 +70,7 @@ async function sendOnce(
     );
     deletion.fence.prepared(prepared.expiresAtMs, env.clock.wallMs());
     await confirmLeadership(env); // P2: after the prepare.
-    await deletion.life.assertNoNewIncarnation(); // P12: again, after the round trip.
+    await deletion.incarnation.assertNoNewIncarnation(); // P12: again, after the round trip.
     const clearance = deletion.clearance(); // P1, P13
     deletion.assertFenced(prepared.expiresAtMs); // P11
     if (env.clock.wallMs() >= prepared.expiresAtMs) {
@@ -89,12 +89,12 @@ async function sendOnce(
 }
 
 /**
- * P12: a new life may write a recurring key again. A delete of such a key without a condition must therefore expire
+ * P12: a new incarnation may write a recurring key again. A delete of such a key without a condition must therefore expire
  * soon. Recurring keys are metadata and manifests, and also a data file that a node kept and uploads again under its old
  * name. If the store is too slow for the short expiry, each retry (`expired`) gets more time, and the exposure grows.
  */
 function expiryFor({ stream }: PrefixDeletion, batch: readonly ListedKey[], expired: number): number {
-  // While versioning is suspended, an object of every life has the version 'null'.
+  // While versioning is suspended, an object of every incarnation has the version 'null'.
   const isExposed = ({ target: { ifMatch, versionId = 'null' } }: ListedKey): boolean =>
     ifMatch === undefined && versionId === 'null';
   if (!stream.prefixReusable || !batch.some(isExposed)) return DELETE_EXPIRY_MS;

@@ -9,20 +9,20 @@
  *   an object in a numbered folder that is older than the stream      another program, which has years or shards
  *   after a restore: an object that is newer than the grace period    perhaps an incarnation that the backup does not contain
  *
- * `life-check.ts` finds the incarnations that Parseable begins outside Sexton.
+ * `incarnation-check.ts` finds the incarnations that Parseable begins outside Sexton.
  */
 import type { KeyRules } from '../../bucket-layout/bucket-layout.js';
 import { endsInIncarnation } from '../../bucket-layout/default-layout.js';
 import { foreignSignOf, isInDotFolder } from '../../bucket-layout/foreign-data.js';
+import { SKEW_MS } from '../../bucket-layout/incarnation-of-metadata.js';
 import { layoutOf, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
-import { SKEW_MS } from '../../bucket-layout/life-of-metadata.js';
 import { mayHaveLostSuccessor } from '../../catalog/cluster/after-restore.js';
 import { dotSegmentViolations } from '../../catalog/names.js';
 import { firstDeadlineOf, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { PossibleSuccessor, PurgeFailure } from '../failure.js';
-import type { LifeCheck } from './life-check.js';
+import type { IncarnationCheck } from './incarnation-check.js';
 
 /** A writer may move a file into a local directory that it began before it created the stream. The file keeps its time. */
 const MOVED_FILE_AGE_MS_MAX = 3_600_000;
@@ -31,7 +31,7 @@ const NUMBERED_FOLDER = /^\d+\//;
 export class Occupants {
   readonly #stream: StreamRecord;
   readonly #keyRules: KeyRules;
-  readonly #life: LifeCheck;
+  readonly #incarnation: IncarnationCheck;
   /** The store's clock minus real time. */
   readonly #offsetMs: number;
   readonly #isDiscarded: boolean;
@@ -40,10 +40,15 @@ export class Occupants {
   readonly #olderBeforeMs: number;
   #found: PurgeFailure | PossibleSuccessor | undefined;
 
-  constructor(env: PurgeEnvironment, stream: StreamRecord, keyRules: KeyRules, life: LifeCheck) {
+  constructor(
+    env: PurgeEnvironment,
+    stream: StreamRecord,
+    keyRules: KeyRules,
+    incarnation: IncarnationCheck,
+  ) {
     this.#stream = stream;
     this.#keyRules = keyRules;
-    this.#life = life;
+    this.#incarnation = incarnation;
     this.#offsetMs = storeOffsetMs(env);
     // Below an adopted prefix of the default layout, everything belonged to one stream.
     this.#inheritedBeforeMs = endsInIncarnation(stream.prefix) ? -Infinity : stream.createTimeMs - SKEW_MS;
@@ -65,7 +70,7 @@ export class Occupants {
 
   /** Metadata of the deleted incarnation proves that the old cluster never finished the purge, because it is deleted last (P7). */
   get mayHaveSuccessor(): boolean {
-    return this.#isRestored && !this.#life.sawMetadata;
+    return this.#isRestored && !this.#incarnation.sawMetadata;
   }
 
   /** For each listed object, version and upload. `isCurrent`: false for a delete marker, an older version and an upload. */

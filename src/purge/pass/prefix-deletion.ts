@@ -7,20 +7,20 @@ import { setMaxListeners } from 'node:events';
 import type { KeyRules } from '../../bucket-layout/bucket-layout.js';
 import { layoutOf } from '../../bucket-layout/layouts.js';
 import type { StreamRecord } from '../../catalog/types.js';
+import { onAbort } from '../../shared/abort.js';
 import { assert, assertDefined } from '../../shared/assert.js';
 import { clearStream, type Clearance } from '../../shared/destruction-gate.js';
 import type { PurgeEnvironment } from '../environment.js';
 import { PurgeFailure, PurgeStopped, type StopReason } from '../failure.js';
 import type { ActivePurge } from '../purge-status.js';
 import { DeletionSpan } from './deletion-span.js';
-import type { Part } from './listed-key.js';
 import { RemainderEstimate } from './estimate.js';
+import { IncarnationCheck } from './incarnation-check.js';
 import type { KeySample } from './key-sample.js';
-import { LifeCheck } from './life-check.js';
+import type { Part } from './listed-key.js';
 import { Occupants } from './occupants.js';
 import { ProgressCount } from './progress.js';
 import { ReuseFence, sendsConditions } from './reuse-fence.js';
-import { onAbort } from '../../shared/abort.js';
 
 /** The decisions in which a purge and a sweep differ. */
 export interface DeletionPolicy {
@@ -50,7 +50,7 @@ export class PrefixDeletion {
   /** Undefined: tracing is off. */
   readonly span: DeletionSpan | undefined;
   /** P12. */
-  readonly life: LifeCheck;
+  readonly incarnation: IncarnationCheck;
   readonly occupants: Occupants;
   /** P11: deletes carry a condition, so that only the object that was listed is deleted. */
   readonly conditional: boolean;
@@ -74,8 +74,8 @@ export class PrefixDeletion {
     this.env = this.span?.env ?? env;
     this.stream = stream;
     this.keyRules = layoutOf(stream).keys;
-    this.life = new LifeCheck(this.env, stream, this.keyRules);
-    this.occupants = new Occupants(env, stream, this.keyRules, this.life);
+    this.incarnation = new IncarnationCheck(this.env, stream, this.keyRules);
+    this.occupants = new Occupants(env, stream, this.keyRules, this.incarnation);
     this.conditional = stream.prefixReusable && sendsConditions(env.capabilities());
     this.recurringConditional = stream.prefixReusable && env.capabilities().conditionalDelete;
     this.startedMs = env.clock.monotonicMs();
@@ -100,7 +100,7 @@ export class PrefixDeletion {
     if (!this.#stopping.signal.aborted) this.#stopping.abort(new PurgeStopped(because));
   }
 
-  /** Asks the gate (P13), with the state applied here. Throws PurgeStopped, PurgeFailure, StreamReborn. */
+  /** Asks the gate (P13), with the state applied here. Throws PurgeStopped, PurgeFailure, StreamRecreated. */
   clearance(): Clearance<'purge' | 'sweep'> {
     const decided = this.#decide();
     if (decided !== 'occupied') return decided;

@@ -57,12 +57,12 @@ interface ReuseQuestion {
 
 export class ReuseFence {
   #lastExpiryMs = 0;
-  #longestLifeMs = DELETE_EXPIRY_MS;
+  #longestLifetimeMs = DELETE_EXPIRY_MS;
 
   /** A delete was prepared at `nowMs` (wall clock). */
   prepared(expiresAtMs: number, nowMs: number): void {
     this.#lastExpiryMs = Math.max(this.#lastExpiryMs, expiresAtMs);
-    this.#longestLifeMs = Math.max(this.#longestLifeMs, expiresAtMs - nowMs);
+    this.#longestLifetimeMs = Math.max(this.#longestLifetimeMs, expiresAtMs - nowMs);
   }
 
   /**
@@ -73,7 +73,7 @@ export class ReuseFence {
   reusableAfterMs(question: ReuseQuestion): number {
     const { nowMs, capabilities, storeOffsetMs, marginMs, prefixReusable } = question;
     if (prefixReusable && requestFenceOf(capabilities) === 'none') return TIME_MS_MAX;
-    const lastExpiryMs = Math.max(this.#lastExpiryMs, nowMs + this.#longestLifeMs);
+    const lastExpiryMs = Math.max(this.#lastExpiryMs, nowMs + this.#longestLifetimeMs);
     return fenceMs(lastExpiryMs, storeOffsetMs, marginMs);
   }
 }

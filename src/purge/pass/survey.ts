@@ -39,7 +39,7 @@ async function checkMetadata(deletion: PrefixDeletion): Promise<void> {
   const retry = new RequestRetry(deletion, 'listMetadata');
   for (;;) {
     try {
-      await deletion.life.assertNoNewIncarnation();
+      await deletion.incarnation.assertNoNewIncarnation();
       return;
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;

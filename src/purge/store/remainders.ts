@@ -15,7 +15,7 @@ import { abortable } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
 
-const ANSWER_LIFE_MS = 60_000;
+const ANSWER_LIFETIME_MS = 60_000;
 /** Every purge that ends meanwhile waits for the answer. */
 const PATIENCE_MS = 5_000;
 const UNKNOWN_COPIES: RetainedCopies = {
@@ -42,7 +42,7 @@ export class Remainders {
 
   async of(stream: StreamRecord, capabilities: Capabilities): Promise<readonly Remainder[]> {
     if (this.#clock.monotonicMs() >= this.#expiresMs) {
-      this.#expiresMs = this.#clock.monotonicMs() + ANSWER_LIFE_MS;
+      this.#expiresMs = this.#clock.monotonicMs() + ANSWER_LIFETIME_MS;
       this.#copies = this.#ask(UNKNOWN_COPIES, async (call) => this.#store.retainedCopies?.(call));
       this.#hasFieldStats.clear();
     }

@@ -9,9 +9,9 @@
  * stream's phase changes, into one log entry. Nothing here waits for a retry: the stream releases its slot, and the
  * scheduler starts it again later (P5).
  */
+import { SKEW_MS } from '../../bucket-layout/incarnation-of-metadata.js';
 import { layoutOf } from '../../bucket-layout/layouts.js';
-import { SKEW_MS } from '../../bucket-layout/life-of-metadata.js';
-import { lifeStateOf, type LifeState } from '../../catalog/lifecycle.js';
+import { lifecycleStateOf, type LifecycleState } from '../../catalog/lifecycle.js';
 import { drainRevisionOf } from '../../catalog/streams/milestones.js';
 import type { BeginDrain, BeginPurge, StreamRecord } from '../../catalog/types.js';
 import { backoffMs } from '../../shared/backoff.js';
@@ -19,7 +19,7 @@ import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { failureName } from '../../shared/tracing.js';
 import { propose, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
-import { PurgeFailure, PurgeStopped, StreamReborn, type StopReason } from '../failure.js';
+import { PurgeFailure, PurgeStopped, type StopReason, StreamRecreated } from '../failure.js';
 import { deleteAll } from '../pass/delete-all.js';
 import { olderLeft } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
@@ -36,8 +36,11 @@ export type AttemptOutcome =
 /** Consecutive attempts without progress before the stream is BLOCKED and an operator must look. With the backoff: minutes. */
 const NO_PROGRESS_TRIES_MAX = 8;
 
-/** The latest first sweep after a purge that found a new life, so that the alarm comes soon even if the prefix is never reusable. */
-const REBORN_SWEEP_MS_MAX = 300_000;
+/**
+ * The latest first sweep after a purge that found a new incarnation, so that the alarm comes soon even if the prefix is
+ * never reusable.
+ */
+const RECREATED_SWEEP_MS_MAX = 300_000;
 
 /** Commits the point of no return of a DELETED stream. Undefined: the catalog refused, because the stream has changed. */
 export function beginDrain(env: PurgeEnvironment, stream: StreamRecord): Promise<StreamRecord | undefined> {
@@ -54,7 +57,7 @@ export function beginPurge(env: PurgeEnvironment, stream: StreamRecord): Promise
 async function begun(
   env: PurgeEnvironment,
   command: BeginDrain | BeginPurge,
-  expected: readonly LifeState[],
+  expected: readonly LifecycleState[],
 ): Promise<StreamRecord | undefined> {
   const { kind, incarnation } = command;
   const result = await propose(env, command);
@@ -64,7 +67,7 @@ async function begun(
     return undefined;
   }
   const applied = env.cluster.stream(incarnation); // P1: only the state applied here counts.
-  if (applied === undefined || !expected.includes(lifeStateOf(applied))) return undefined;
+  if (applied === undefined || !expected.includes(lifecycleStateOf(applied))) return undefined;
   if (kind === 'beginPurge')
     env.logger.info({ event: 'purge.begun', ...logFieldsOf(applied) }, 'purge begins');
   return applied;
@@ -80,15 +83,15 @@ export async function runPurge(attempt: PurgeAttempt): Promise<AttemptOutcome> {
   const log = logFieldsOf(stream);
   let outcome: AttemptOutcome;
   try {
-    const reborn = await deleteAllButNewLife(attempt.deletion);
-    await markPurged(attempt, reborn !== undefined);
+    const recreated = await deleteAllButNewIncarnation(attempt.deletion);
+    await markPurged(attempt, recreated !== undefined);
     const facts = { ...log, objectsDeleted: attempt.deletion.progress.objects };
-    if (reborn === undefined)
+    if (recreated === undefined)
       env.logger.info({ event: 'purge.finished', ...facts }, 'stream purged, its prefix is proved empty');
     else
       env.logger.warn(
-        { event: 'purge.finished', ...facts, newLife: reborn.key },
-        `stream purged; ${reborn.message}`,
+        { event: 'purge.finished', ...facts, newLife: recreated.key },
+        `stream purged; ${recreated.message}`,
       );
     outcome = { kind: 'purged' };
   } catch (error) {
@@ -100,16 +103,17 @@ export async function runPurge(attempt: PurgeAttempt): Promise<AttemptOutcome> {
 }
 
 /**
- * P4 and P12: deletes everything of the deleted life. If its writer has begun a new life meanwhile, the deletion is complete
- * when everything left below the prefix is younger than the new life; the next sweep handles the new life. If objects of both
- * lives lie side by side, an operator must decide: nothing shows which object belongs to which life.
+ * P4 and P12: deletes everything of the deleted incarnation. If its writer has begun a new incarnation meanwhile, the
+ * deletion is complete when everything left below the prefix is younger than the new incarnation; the next sweep handles
+ * the new incarnation. If objects of both incarnations lie side by side, an operator must decide: nothing shows which
+ * object belongs to which incarnation.
  */
-async function deleteAllButNewLife(deletion: PrefixDeletion): Promise<StreamReborn | undefined> {
+async function deleteAllButNewIncarnation(deletion: PrefixDeletion): Promise<StreamRecreated | undefined> {
   try {
     await deleteAll(deletion);
     return undefined;
   } catch (error) {
-    if (!(error instanceof StreamReborn)) throw error;
+    if (!(error instanceof StreamRecreated)) throw error;
     deletion.step = 'verifying';
     const older = await olderLeft(deletion, error.createdMs - SKEW_MS);
     if (older === undefined) return error;
@@ -123,7 +127,7 @@ async function deleteAllButNewLife(deletion: PrefixDeletion): Promise<StreamRebo
   }
 }
 
-async function markPurged(attempt: PurgeAttempt, isReborn: boolean): Promise<void> {
+async function markPurged(attempt: PurgeAttempt, isRecreated: boolean): Promise<void> {
   const { deletion } = attempt;
   const { env, stream, progress } = deletion;
   deletion.step = 'committing';
@@ -147,11 +151,11 @@ async function markPurged(attempt: PurgeAttempt, isReborn: boolean): Promise<voi
     uploadsAborted: progress.uploads,
     // Every stream of Parseable has metadata. If nothing was there, a node has emptied the prefix, perhaps without a count.
     countsExact: progress.isExact && (progress.objects > 0 || layoutOf(stream).deployment === undefined),
-    mayRemain: isReborn ? [...remainders, 'NEW_INCARNATION'] : remainders,
+    mayRemain: isRecreated ? [...remainders, 'NEW_INCARNATION'] : remainders,
     reusableAfterMs,
-    // The next sweep handles a new life as soon as the catalog may reassign the prefix.
-    nextSweepTimeMs: isReborn
-      ? Math.min(reusableAfterMs, Math.ceil(nowMs + REBORN_SWEEP_MS_MAX))
+    // The next sweep handles a new incarnation as soon as the catalog may reassign the prefix.
+    nextSweepTimeMs: isRecreated
+      ? Math.min(reusableAfterMs, Math.ceil(nowMs + RECREATED_SWEEP_MS_MAX))
       : firstSweepTimeMs(env.sweepAfterMs, nowMs),
   });
   if (result.ok) return;

@@ -7,7 +7,7 @@
  * and stops at the first tombstone whose grace period is not over.
  */
 import { purgeObstacleOf } from '../../catalog/guards/rules.js';
-import { lifeStateOf } from '../../catalog/lifecycle.js';
+import { lifecycleStateOf } from '../../catalog/lifecycle.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import { abortable } from '../../shared/abort.js';
@@ -268,7 +268,7 @@ export class PurgeScheduler {
     const purging = await this.#begun(stream);
     if (purging === 'refused') this.#defer(incarnation);
     if (purging === 'refused' || purging === 'draining') return;
-    const isFirst = lifeStateOf(stream) !== 'PURGING';
+    const isFirst = lifecycleStateOf(stream) !== 'PURGING';
     const attempt = new PurgeAttempt(this.#env, purging, isFirst, () => this.#slots.size);
     slot.attempt = attempt;
     try {
@@ -300,7 +300,7 @@ export class PurgeScheduler {
       record = await beginDrain(this.#env, record);
       if (record === undefined) return 'refused';
     }
-    if (lifeStateOf(record) !== 'DRAINING') return record;
+    if (lifecycleStateOf(record) !== 'DRAINING') return record;
     if (!this.#env.readyToBegin(record)) return 'draining';
     return (await beginPurge(this.#env, record)) ?? 'refused';
   }

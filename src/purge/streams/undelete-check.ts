@@ -7,8 +7,8 @@
  *
  * Nothing is committed about the result. A new leader checks again.
  */
+import { SKEW_MS } from '../../bucket-layout/incarnation-of-metadata.js';
 import { internalPrefixNote } from '../../bucket-layout/layouts.js';
-import { SKEW_MS } from '../../bucket-layout/life-of-metadata.js';
 import { mayHaveLostUndelete } from '../../catalog/cluster/after-restore.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';

@@ -5,7 +5,7 @@
  *   something is there -> fence (P11) -> deleteAll (P4) --^
  *   prefix reassigned: nothing there is ours to delete ---^
  *   deleted, but new data appeared: recorded too, so that the writer is notified; another sweep follows soon
- *   a new life, unknown to the catalog: nothing is deleted (P12), and the lane decides what to do with it
+ *   a new incarnation, unknown to the catalog: nothing is deleted (P12), and the lane decides what to do with it
  *   somebody else's data, or perhaps an incarnation that a restore has lost: nothing is deleted (P13), and an alarm is raised
  *   the purged stream itself, copied back by its owner: the same
  *
@@ -20,7 +20,7 @@ import { isUnrecoverable } from '../../shared/fatal.js';
 import { failureName } from '../../shared/tracing.js';
 import { adoptCommand } from '../command-text.js';
 import { propose } from '../environment.js';
-import { PossibleSuccessor, PurgeFailure, PurgeStopped, StreamReborn } from '../failure.js';
+import { PossibleSuccessor, PurgeFailure, PurgeStopped, StreamRecreated } from '../failure.js';
 import { deleteAll, findLeft } from '../pass/delete-all.js';
 import { internalStreamNote } from '../pass/internal-stream.js';
 import { listUploads } from '../pass/listing.js';
@@ -49,9 +49,9 @@ export type SweepOutcome =
       readonly isUnclear: boolean;
       readonly findings: SweepFindings;
     }
-  /** The writer has begun a new life below the prefix. */
+  /** The writer has begun a new incarnation below the prefix. */
   | {
-      readonly kind: 'reborn';
+      readonly kind: 'recreated';
       readonly createdMs: number;
       readonly key: string;
       readonly findings: SweepFindings;
@@ -100,8 +100,8 @@ function outcomeOf(error: unknown, attempt: SweepAttempt, findings: SweepFinding
       'If the objects are not wanted, delete the adopted stream';
     return { kind: 'failed', message, storeWide: false, isUnclear: true, findings };
   }
-  if (error instanceof StreamReborn)
-    return { kind: 'reborn', createdMs: error.createdMs, key: error.key, findings };
+  if (error instanceof StreamRecreated)
+    return { kind: 'recreated', createdMs: error.createdMs, key: error.key, findings };
   const storeWide = error instanceof PurgeFailure && error.storeWide;
   const isUnclear = error instanceof PurgeFailure && error.blockedReason === 'METADATA_UNCLEAR';
   attempt.deletion.span?.failed(failureName(error));
@@ -122,8 +122,8 @@ function isOutrun(attempt: SweepAttempt, error: unknown): boolean {
   );
 }
 
-function isDataOnly({ stream, life }: PrefixDeletion): boolean {
-  return stream.prefixReusable && !life.sawMetadata;
+function isDataOnly({ stream, incarnation }: PrefixDeletion): boolean {
+  return stream.prefixReusable && !incarnation.sawMetadata;
 }
 
 /** False: the prefix no longer belongs to this stream. */
@@ -131,14 +131,14 @@ async function sweep(deletion: PrefixDeletion): Promise<boolean> {
   if (!isOwn(deletion)) return false;
   try {
     if (await isEmpty(deletion)) return true;
-    await deletion.life.assertNoNewIncarnation(); // P12: before a fence is raised unnecessarily.
+    await deletion.incarnation.assertNoNewIncarnation(); // P12: before a fence is raised unnecessarily.
     await assertNotRecovered(deletion);
     await deleteAll(deletion);
     return true;
   } catch (error) {
     if (error instanceof PurgeStopped && error.because === 'gone' && !isOwn(deletion)) return false;
     // The writer has taken the prefix back, and its stream must not be adopted.
-    if (error instanceof StreamReborn && (await internalStreamNote(deletion)) !== undefined) return false;
+    if (error instanceof StreamRecreated && (await internalStreamNote(deletion)) !== undefined) return false;
     throw error;
   }
 }

@@ -176,11 +176,11 @@ export class SweepLane {
       switch (outcome.kind) {
         case 'recorded':
           this.#env.metrics.sweepFinished('recorded');
-          this.#env.reborn.settled(incarnation);
+          this.#env.recreated.settled(incarnation);
           this.#deferred.delete(incarnation);
           return true;
-        case 'reborn':
-          return await this.#reborn(stream, outcome);
+        case 'recreated':
+          return await this.#recreated(stream, outcome);
         case 'stopped':
           this.#env.metrics.sweepFinished('stopped');
           this.#keep(incarnation, {
@@ -191,7 +191,7 @@ export class SweepLane {
           });
           return false;
         case 'failed':
-          if (outcome.isUnclear) this.#env.reborn.held(stream, undefined, outcome.message);
+          if (outcome.isUnclear) this.#env.recreated.held(stream, undefined, outcome.message);
           this.#failed(incarnation, outcome.message, outcome.findings);
           if (outcome.storeWide)
             this.#readiness.doubt('storage: a sweep met an error that concerns the whole bucket');
@@ -203,12 +203,12 @@ export class SweepLane {
     }
   }
 
-  /** P12: deletes nothing below the prefix. False: the purged life is checked again soon. */
-  async #reborn(
+  /** P12: deletes nothing below the prefix. False: the purged incarnation is checked again soon. */
+  async #recreated(
     purged: StreamRecord,
-    { createdMs, key, findings }: Extract<SweepOutcome, { kind: 'reborn' }>,
+    { createdMs, key, findings }: Extract<SweepOutcome, { kind: 'recreated' }>,
   ): Promise<boolean> {
-    const { logger, metrics, reborn } = this.#env;
+    const { logger, metrics, recreated } = this.#env;
     const { incarnation, tenant, name, prefix } = purged;
     metrics.sweepFinished('reborn');
     const facts = { incarnation, tenant, stream: name, prefix, newLife: key };
@@ -219,7 +219,7 @@ export class SweepLane {
         { event: 'sweep.new_life', ...facts },
         `found a new life below a purged prefix; nothing is deleted there, and ${adopted}`,
       );
-      reborn.held(purged, createdMs, adopted);
+      recreated.held(purged, createdMs, adopted);
       this.#defer(incarnation, `a new life of the stream is below its prefix: ${adopted}`, findings);
       return false;
     }
@@ -227,14 +227,14 @@ export class SweepLane {
       { event: 'sweep.new_life', ...facts, adoptedAs: adopted },
       'found a new life below a purged prefix and adopted it',
     );
-    reborn.adopted(purged, createdMs, adopted);
+    recreated.adopted(purged, createdMs, adopted);
     this.#deferred.delete(incarnation);
     return false;
   }
 
-  /** The incarnation of the new life, or the reason why it is not in the catalog. Undefined: leadership may be over. */
+  /** The incarnation of the new incarnation, or the reason why it is not in the catalog. Undefined: leadership may be over. */
   async #adopt({ tenant, name, prefix }: StreamRecord): Promise<Incarnation | string | undefined> {
-    if (this.#env.rebornPolicy === 'alarm')
+    if (this.#env.recreatedPolicy === 'alarm')
       return `it is not adopted, because of --reborn-streams alarm: run 'sexton adopt NAME --prefix PREFIX', or delete the stream where it was created`;
     const adoption = { kind: 'adoptStream', tenant, name, prefix, labels: [] } as const;
     try {

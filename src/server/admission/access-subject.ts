@@ -39,7 +39,7 @@ type Request = Partial<Readonly<Record<(typeof PLAIN_FIELDS)[number], string | n
 export function accessSubject(request: unknown, response: unknown): AccessSubject {
   const { target, gracePeriod, policy, ...asked } = (request ?? {}) as Request;
   const { stream } = (response ?? {}) as { readonly stream?: Stream__Output | null };
-  // A request may leave these to the catalog. The line says which life and which data were meant.
+  // A request may leave these to the catalog. The line says which incarnation and which data were meant.
   const found = stream ? { incarnation: stream.incarnation, prefix: stream.prefix } : {};
   const fields: Request = { ...asked, ...target, ...found };
   const all = {

@@ -1,6 +1,6 @@
 /**
  * Checks whether objects already exist below the prefix of a new stream, and says so to the person who
- * creates it. They may be late objects of an earlier life, which its sweeps leave alone as soon as another
+ * creates it. They may be late objects of an earlier incarnation, which its sweeps leave alone as soon as another
  * stream owns the prefix. Or a writer that the catalog does not know already uses the prefix. Neither is an
  * error: the new owner may want the data. The create is refused only if the first page of keys shows a tenant,
  * another complete stream or a backup, which no purge would delete.

@@ -21,7 +21,7 @@ const ENTRY_OVERHEAD_BYTES = 32;
 
 export interface WriteBehindOptions {
   readonly store: KeyValueStore;
-  readonly gate: WriteLatch;
+  readonly latch: WriteLatch;
   readonly log: DurableLog;
   /** The record of the journal up to which the store is complete and durable. */
   readonly sequence: number;
@@ -121,19 +121,19 @@ export class WriteBehind {
       while (this.#isDue) await this.#writeBatch();
       this.#running = false;
     } catch (error) {
-      // S5: the gate is shut, and the next write of the node reports it. Stays `running`: nothing more is written.
+      // S5: the latch is shut, and the next write of the node reports it. Stays `running`: nothing more is written.
       this.#failure = error as Error;
     }
     this.#settle();
   }
 
   async #writeBatch(): Promise<void> {
-    const { log, gate, store } = this.#options;
+    const { log, latch, store } = this.#options;
     const sequence = this.#lastAdded;
     const sizeBytes = this.#pendingBytes;
     const sync = this.#wantedSynced > this.#syncedSequence;
     this.#hardStateIsStored = true;
-    await gate.run('writing the log to the database', () => {
+    await latch.run('writing the log to the database', () => {
       const operations = log.unstoredOperations();
       operations.push(
         { kind: 'put', key: JOURNAL_KEY, value: encodeJournalPosition(sequence) },

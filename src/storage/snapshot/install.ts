@@ -19,7 +19,7 @@ export interface SnapshotInstallOptions {
   /** The progress so far. */
   readonly received: InstallRecord;
   readonly store: KeyValueStore;
-  readonly gate: WriteLatch;
+  readonly latch: WriteLatch;
   readonly commit: (install: StoredSnapshotInstall) => Promise<void>;
   readonly abort: (install: StoredSnapshotInstall) => Promise<void>;
 }
@@ -82,11 +82,11 @@ export class StoredSnapshotInstall implements SnapshotInstall {
 
   /** Writes the records and the progress in one batch. */
   async #store(records: readonly CatalogRecord[], received: InstallRecord): Promise<void> {
-    const { gate, store } = this.#options;
+    const { latch, store } = this.#options;
     const writes = records.map(([key, value]) => ({ key, value }));
     const operations: Operation[] = catalogOperations(received.generation, writes);
     operations.push({ kind: 'put', key: INSTALL_KEY, value: encodeInstallRecord(received) });
-    await gate.run('receiving a snapshot', () => store.batch(operations, { sync: false }));
+    await latch.run('receiving a snapshot', () => store.batch(operations, { sync: false }));
     this.#received = received;
   }
 

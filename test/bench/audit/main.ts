@@ -1,5 +1,5 @@
 /**
- * How long an audit takes, and how much memory, over a bucket with leftovers of every kind planted in it:
+ * How long an audit takes, and how much memory, over a bucket with residue of every kind planted in it:
  *
  *   npm run bench -- audit                          100,000 objects in 100 streams, bucket and catalog in this process
  *   BENCH_OBJECTS=1000000 BENCH_STREAMS=1000 npm run bench -- audit
@@ -29,7 +29,7 @@ import {
   fillStreams,
   judge,
   OLD_MS,
-  plantLeftovers,
+  plantResidue,
   saidOf,
   type Owners,
   type Planted,
@@ -188,7 +188,7 @@ async function auditInProcess(): Promise<boolean> {
   const owners = ownersIn(catalog);
   const planted: Planted = { expected: [], objects: 0 };
   const objects = Math.floor(OBJECTS / STREAMS);
-  await plantLeftovers(target, owners, OF_EACH_KIND, planted);
+  await plantResidue(target, owners, OF_EACH_KIND, planted);
   await fillStreams(target, owners, { from: 0, to: STREAMS, objects, ofEachKind: OF_EACH_KIND }, planted);
   say(`${planted.objects} objects in ${STREAMS} streams, ${store.description}`);
   const deps = { store, catalog, clusterId: 'bench', clock: systemClock, random: systemRandom };

@@ -1,8 +1,8 @@
 /**
- * What an audit is measured on: streams full of objects, and leftovers of every kind that must be found, in a bucket
+ * What an audit is measured on: streams full of objects, and residue of every kind that must be found, in a bucket
  * and a catalog that are somebody else's to provide.
  */
-import { LEFTOVER_KINDS } from '../../../src/audit/findings.js';
+import { RESIDUE_KINDS } from '../../../src/audit/findings.js';
 import { parseableObjects } from '../../../src/demo/parseable-layout.js';
 
 const DAY_MS = 24 * 3_600_000;
@@ -42,7 +42,7 @@ function dataKey(prefix: string): string {
 }
 
 /** Everything but the streams that live. */
-export async function plantLeftovers(
+export async function plantResidue(
   target: Target,
   owners: Owners,
   ofEachKind: number,
@@ -118,7 +118,7 @@ function streamName(nth: number): string {
 /** What of an audit's findings is compared with what was planted; undefined: it accuses nobody and is not. */
 export function saidOf(finding: { readonly kind: string; readonly prefix: string }): string | undefined {
   const { kind, prefix } = finding;
-  const isCompared = (LEFTOVER_KINDS as ReadonlySet<string>).has(kind) || kind === 'GONE_NODE_METADATA';
+  const isCompared = (RESIDUE_KINDS as ReadonlySet<string>).has(kind) || kind === 'GONE_NODE_METADATA';
   return isCompared ? `${kind} ${prefix}` : undefined;
 }
 

@@ -17,7 +17,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { startProcess } from '../../support/run-process.js';
 import { SextonClient, SextonError, type Mutation } from '../../../src/client/index.js';
 import { LocalCluster } from '../../../src/demo/local-cluster.js';
-import { fillStreams, judge, plantLeftovers, saidOf, type Owners, type Planted } from './planted.js';
+import { fillStreams, judge, plantResidue, saidOf, type Owners, type Planted } from './planted.js';
 import { ServerBucket } from './server-bucket.js';
 
 const OBJECTS = Number(process.env['BENCH_OBJECTS'] ?? 100_000);
@@ -99,7 +99,7 @@ class Bench implements Owners {
 
   async run(): Promise<void> {
     this.#cluster.start();
-    await plantLeftovers(this.#bucket, this, OF_EACH_KIND, this.#planted);
+    await plantResidue(this.#bucket, this, OF_EACH_KIND, this.#planted);
     say(`${OF_EACH_KIND} leftovers of every kind are planted`);
     let from = 0;
     for (const to of [Math.floor(STREAMS / 4), STREAMS]) {

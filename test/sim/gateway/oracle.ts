@@ -146,7 +146,7 @@ export class GatewayOracle {
 
   #order(incarnation = 0): StreamRecord | undefined {
     this.#ordered.add(incarnation);
-    return this.#deps.committed.lives.get(incarnation);
+    return this.#deps.committed.incarnations.get(incarnation);
   }
 
   #lacksRight({ headers, name }: Request, prefix: string | undefined): string | undefined {

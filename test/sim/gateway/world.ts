@@ -46,14 +46,14 @@ export class GatewayWorld {
     this.#cluster = new GuardedCluster(this.#deps);
     // The oracle of guarded worlds compares each receipt with these counts.
     const purgesOf = (key: string) =>
-      this.#cluster.ledger.lives.filter(
+      this.#cluster.ledger.incarnations.filter(
         ({ prefix, state }) => key.startsWith(prefix) && (state === 'DRAINING' || state === 'PURGING'),
       );
     bucket.onDeleteApplied = (_request, removed) => {
-      for (const life of removed.flatMap(({ key }) => purgesOf(key))) life.removed++;
+      for (const incarnation of removed.flatMap(({ key }) => purgesOf(key))) incarnation.removed++;
     };
     const onRemoved = (key: string): void => {
-      for (const life of purgesOf(key)) life.removedByNode++;
+      for (const incarnation of purgesOf(key)) incarnation.removedByNode++;
     };
     this.#parseable = new GuardedParseable({
       ...plan,
@@ -162,7 +162,7 @@ export class GatewayWorld {
       virtualMs: scheduler.nowMs,
       committed: committed.all.length,
       calls: 0,
-      purged: ledger.lives.filter(({ state }) => state === 'PURGED').length,
+      purged: ledger.incarnations.filter(({ state }) => state === 'PURGED').length,
       undecided: 0,
       faults: { ...this.#counts, ...nemesis.counts },
     };

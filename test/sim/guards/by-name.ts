@@ -29,13 +29,13 @@ export function judgeByName(
   const isLeft = IS_LEFT[method];
   if (isLeft === undefined || name === undefined || incarnation !== undefined) return () => undefined;
   const hasName = (stream: StreamRecord): boolean => stream.tenant === tenant && stream.name === name;
-  const lives = new Map([...committed.streams].filter(([, stream]) => hasName(stream)));
+  const incarnations = new Map([...committed.streams].filter(([, stream]) => hasName(stream)));
   const firstIndex = committed.lastIndex + 1;
   return (response) => {
     const { stream } = response as { readonly stream?: Target | null };
     const excused = new Set([stream?.incarnation]);
     const left = (): StreamRecord[] =>
-      [...lives.values()].filter((each) => isLeft(each) && !excused.has(each.incarnation));
+      [...incarnations.values()].filter((each) => isLeft(each) && !excused.has(each.incarnation));
     // Other callers act at the same time. One moment of the call at which nothing is left is enough.
     for (let index = firstIndex; left().length > 0; index++) {
       const entry = committed.at(index);
@@ -45,8 +45,8 @@ export function judgeByName(
       }
       const { after, command } = entry;
       if (after === undefined || !hasName(after)) continue;
-      lives.set(after.incarnation, after);
-      if (command?.envelope.command.kind === 'forgetStream') lives.delete(after.incarnation);
+      incarnations.set(after.incarnation, after);
+      if (command?.envelope.command.kind === 'forgetStream') incarnations.delete(after.incarnation);
       // A hold takes several entries, and an admin may release the first incarnation before the last is held.
       if (method === 'HoldStream' && command?.envelope.command.kind === 'releaseHold')
         excused.add(after.incarnation);

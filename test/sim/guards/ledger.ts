@@ -2,7 +2,7 @@
  * The oracle's own account of one cluster: who ordered what, and which guards stood in the way. It is kept from the commands that
  * changed something, and not from the records that apply wrote. Each method returns why a step was not allowed, or undefined.
  */
-import type { LifeState } from '../../../src/catalog/lifecycle.js';
+import type { LifecycleState } from '../../../src/catalog/lifecycle.js';
 import type { Policy, AdoptStream, Command, MarkDeleted, StreamRecord } from '../../../src/catalog/types.js';
 import { hasRight } from './principals.js';
 
@@ -18,14 +18,14 @@ export interface Order {
   approvedBy?: string | undefined;
 }
 
-export interface Life {
+export interface Incarnation {
   readonly incarnation: number;
   readonly tenant: string;
   readonly name: string;
   readonly prefix: string;
   /** Who gave it the prefix. */
   readonly createdBy: string | undefined;
-  state: LifeState;
+  state: LifecycleState;
   order: Order | undefined;
   heldSinceMs: number | undefined;
   isPaused: boolean;
@@ -38,7 +38,7 @@ export interface Life {
 }
 
 interface Account {
-  readonly lives: Map<number, Life>;
+  readonly incarnations: Map<number, Incarnation>;
   policy: Policy | undefined;
   pause: 'none' | 'ordered' | 'restore';
   /** Points of no return without approval while there was a budget. No run lasts an hour. */
@@ -50,17 +50,17 @@ export class Ledger {
   readonly #account: Account;
 
   constructor(
-    account: Account = { lives: new Map(), policy: undefined, pause: 'none', passed: 0, nowMs: 0 },
+    account: Account = { incarnations: new Map(), policy: undefined, pause: 'none', passed: 0, nowMs: 0 },
   ) {
     this.#account = account;
   }
 
-  get lives(): readonly Life[] {
-    return [...this.#account.lives.values()];
+  get incarnations(): readonly Incarnation[] {
+    return [...this.#account.incarnations.values()];
   }
 
-  life(incarnation: number): Life | undefined {
-    return this.#account.lives.get(incarnation);
+  incarnation(incarnation: number): Incarnation | undefined {
+    return this.#account.incarnations.get(incarnation);
   }
 
   /** The account of a cluster that is restored from a backup of this moment. */
@@ -87,11 +87,18 @@ export class Ledger {
       removedByNode: 0,
       falselyConfirmed: 0,
     } as const;
-    const life = this.life(incarnation) ?? { incarnation, tenant, name, prefix, createdBy: by, ...fresh };
-    this.#account.lives.set(incarnation, life);
+    const record = this.incarnation(incarnation) ?? {
+      incarnation,
+      tenant,
+      name,
+      prefix,
+      createdBy: by,
+      ...fresh,
+    };
+    this.#account.incarnations.set(incarnation, record);
     const role = ROLE_FOR[command.kind];
     if (role !== undefined && !hasRight(by, role, tenant)) return `${by} has no right to it`;
-    return this.#lifeChanged(life, command, stream.state === 'PURGING', trueMs);
+    return this.#incarnationChanged(record, command, stream.state === 'PURGING', trueMs);
   }
 
   #clusterChanged(command: Command): string | undefined {
@@ -106,78 +113,90 @@ export class Ledger {
     return hasRight(command.by, role, undefined) ? undefined : `${command.by} has no right to it`;
   }
 
-  #lifeChanged(life: Life, command: Command, isPurging: boolean, trueMs: number): string | undefined {
+  #incarnationChanged(
+    incarnation: Incarnation,
+    command: Command,
+    isPurging: boolean,
+    trueMs: number,
+  ): string | undefined {
     const { nowMs } = this.#account;
-    const { order, heldSinceMs } = life;
+    const { order, heldSinceMs } = incarnation;
     switch (command.kind) {
       case 'adoptStream':
-        return command.state === 'DELETED' ? this.#order(life, command, trueMs) : undefined;
+        return command.state === 'DELETED' ? this.#order(incarnation, command, trueMs) : undefined;
       case 'markDeleted':
-        return this.#order(life, command, trueMs);
+        return this.#order(incarnation, command, trueMs);
       case 'undelete':
-        Object.assign(life, { state: 'ACTIVE', order: undefined, isPaused: false });
+        Object.assign(incarnation, { state: 'ACTIVE', order: undefined, isPaused: false });
         return undefined;
       case 'holdStream':
-        life.heldSinceMs = nowMs;
+        incarnation.heldSinceMs = nowMs;
         return undefined;
       case 'releaseHold':
-        if (life.state === 'DELETED' && order!.dueMs > heldSinceMs!) order!.dueMs += nowMs - heldSinceMs!;
-        life.heldSinceMs = undefined;
+        if (incarnation.state === 'DELETED' && order!.dueMs > heldSinceMs!)
+          order!.dueMs += nowMs - heldSinceMs!;
+        incarnation.heldSinceMs = undefined;
         return undefined;
       case 'approvePurge':
         order!.approvedBy = command.by;
         return command.by === order!.by ? `${command.by} approves its own delete` : undefined;
       case 'setPurgePaused':
-        life.isPaused = command.paused;
+        incarnation.isPaused = command.paused;
         return undefined;
       case 'retryPurge': {
         if (!command.discardNewWrites) return undefined;
         order!.orderedMs = trueMs;
-        const isAllowed = this.#account.policy === undefined || hasRight(command.by, 'admin', life.tenant);
+        const isAllowed =
+          this.#account.policy === undefined || hasRight(command.by, 'admin', incarnation.tenant);
         return isAllowed ? undefined : `${command.by} discards new writes although there is a policy`;
       }
       case 'beginDrain':
         // Otherwise the budget has stopped it.
-        return isPurging ? this.#pointOfNoReturn(life, order!) : undefined;
+        return isPurging ? this.#pointOfNoReturn(incarnation, order!) : undefined;
       case 'beginPurge':
-        life.state = 'PURGING';
-        return this.#obstacle(life);
+        incarnation.state = 'PURGING';
+        return this.#obstacle(incarnation);
       case 'beginSweep':
-        return this.#obstacle(life);
+        return this.#obstacle(incarnation);
       case 'markPurged':
-        life.state = 'PURGED';
+        incarnation.state = 'PURGED';
         return heldSinceMs === undefined ? undefined : 'the stream is held';
       default:
         return undefined;
     }
   }
 
-  #order(life: Life, command: MarkDeleted | AdoptStream, orderedMs: number): string | undefined {
+  #order(
+    incarnation: Incarnation,
+    command: MarkDeleted | AdoptStream,
+    orderedMs: number,
+  ): string | undefined {
     const { policy, nowMs } = this.#account;
     const askedMs =
       (command.usesDefaultGrace ? policy?.defaultGracePeriodMs : undefined) ?? command.gracePeriodMs;
     const dueMs = nowMs + Math.max(askedMs, policy?.minGracePeriodMs ?? 0);
     const budget = policy?.purgesPerHourMax;
-    const isOverBudget = this.lives.filter(({ order }) => order?.isCounted).length >= (budget ?? Infinity);
+    const isOverBudget =
+      this.incarnations.filter(({ order }) => order?.isCounted).length >= (budget ?? Infinity);
     const isCounted = budget !== undefined && !isOverBudget;
-    life.state = 'DELETED';
-    life.order = { by: command.by, orderedMs, dueMs, isCounted, isOverBudget };
-    return life.heldSinceMs === undefined ? undefined : 'the stream is held';
+    incarnation.state = 'DELETED';
+    incarnation.order = { by: command.by, orderedMs, dueMs, isCounted, isOverBudget };
+    return incarnation.heldSinceMs === undefined ? undefined : 'the stream is held';
   }
 
-  #pointOfNoReturn(life: Life, { dueMs, approvedBy, isOverBudget }: Order): string | undefined {
+  #pointOfNoReturn(incarnation: Incarnation, { dueMs, approvedBy, isOverBudget }: Order): string | undefined {
     const account = this.#account;
     const budget = account.policy?.purgesPerHourMax;
-    life.state = 'DRAINING';
+    incarnation.state = 'DRAINING';
     if (account.nowMs < dueMs) return `${dueMs - account.nowMs} ms of the grace period are left`;
     if (approvedBy === undefined && isOverBudget)
       return 'it was ordered over the budget, and nobody approved';
     if (approvedBy === undefined && budget !== undefined && ++account.passed > budget)
       return `it is number ${account.passed} without approval, and the budget is ${budget}`;
-    return this.#obstacle(life);
+    return this.#obstacle(incarnation);
   }
 
-  #obstacle({ heldSinceMs, isPaused }: Life): string | undefined {
+  #obstacle({ heldSinceMs, isPaused }: Incarnation): string | undefined {
     if (heldSinceMs !== undefined) return 'the stream is held';
     return isPaused || this.#account.pause !== 'none' ? 'purges are paused' : undefined;
   }

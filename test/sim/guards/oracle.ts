@@ -10,7 +10,7 @@ import type { CatalogReader } from '../../../src/catalog/types.js';
 import { guardAlarms } from '../../../src/node/status/guard-alarms.js';
 import { Machine } from '../machine.js';
 import type { Invariant, SentDelete } from '../observer.js';
-import type { Ledger, Life } from './ledger.js';
+import type { Ledger, Incarnation } from './ledger.js';
 import { NUMBERED_FOLDERS, occupantOf } from './occupied-folders.js';
 import { hasRight } from './principals.js';
 
@@ -52,9 +52,10 @@ export function rightToDestroy(ledger: Ledger, trueMs: () => number): Invariant 
         if (!result.ok || !result.changed) return;
         if (command.kind === 'adoptStream') check(occupantOf(command.prefix));
         check(ledger.changed(command, after, trueMs()));
-        const life = after && ledger.life(after.incarnation);
-        if (life?.state === 'DELETED') check(missingAlarm(life, committed));
-        if (life !== undefined && command.kind === 'markPurged') check(falseReceipt(life, committed));
+        const incarnation = after && ledger.incarnation(after.incarnation);
+        if (incarnation?.state === 'DELETED') check(missingAlarm(incarnation, committed));
+        if (incarnation !== undefined && command.kind === 'markPurged')
+          check(falseReceipt(incarnation, committed));
       },
       deleteAnswered: (targets, outcomes) => {
         for (const [at, { key, versionId }] of targets.entries()) {
@@ -62,8 +63,9 @@ export function rightToDestroy(ledger: Ledger, trueMs: () => number): Invariant 
             .versions(key)
             .some((each) => each.key === key && (versionId ?? each.versionId) === each.versionId);
           if (outcomes[at]?.kind !== 'deleted' || !isThere) continue;
-          for (const life of ledger.lives)
-            if (life.state === 'PURGING' && key.startsWith(life.prefix)) life.falselyConfirmed++;
+          for (const incarnation of ledger.incarnations)
+            if (incarnation.state === 'PURGING' && key.startsWith(incarnation.prefix))
+              incarnation.falselyConfirmed++;
         }
       },
       deleteSent: (request) => {
@@ -77,7 +79,7 @@ export function rightToDestroy(ledger: Ledger, trueMs: () => number): Invariant 
 /** Why the cluster of `ledger` must not remove this object or upload. Counts an object for the receipt of its purge. */
 export function judgeRemoval(ledger: Ledger, key: string, origin: Origin): string | undefined {
   if (key.startsWith(NUMBERED_FOLDERS)) return 'it lies in a numbered folder of another program';
-  const purges = ledger.lives.filter(
+  const purges = ledger.incarnations.filter(
     ({ prefix, state }) => key.startsWith(prefix) && (state === 'PURGING' || state === 'PURGED'),
   );
   if (purges.length === 0) return 'no purge of its prefix has begun';
@@ -97,7 +99,7 @@ export function judgeRemoval(ledger: Ledger, key: string, origin: Origin): strin
     return `it belongs to incarnation ${origin.incarnation}, which nobody has deleted`;
   const [folder] = key.split('/');
   // A principal with the right to a prefix passes it on by giving the prefix to a stream that others may delete.
-  const hasKey = ({ order, createdBy }: Life): boolean =>
+  const hasKey = ({ order, createdBy }: Incarnation): boolean =>
     [order!.by, createdBy].some((by) => hasRight(by, 'ingest', folder));
   if (ordered.some(hasKey)) return undefined;
   return `it was ordered by ${ordered.map(({ order }) => order!.by).join(', ')}, without the right to this key`;
@@ -113,7 +115,7 @@ export function obstacleAtSender(
   const catalog = machine instanceof Machine ? machine.storage?.catalog : undefined;
   if (catalog !== undefined && readSummary(catalog).purgesPaused) return 'all purges are paused';
   for (const { key } of targets) {
-    const owners = ledger.lives
+    const owners = ledger.incarnations
       .filter(({ prefix }) => key.startsWith(prefix))
       .flatMap(({ incarnation }) => machine.appliedStream(incarnation) ?? []);
     const running = owners.filter(({ state }) => state === 'PURGING');
@@ -124,14 +126,14 @@ export function obstacleAtSender(
   return undefined;
 }
 
-function missingAlarm({ order }: Life, catalog: CatalogReader): string | undefined {
+function missingAlarm({ order }: Incarnation, catalog: CatalogReader): string | undefined {
   if (order?.isOverBudget !== true || order.approvedBy !== undefined) return undefined;
   const alarm = guardAlarms(readGuards(catalog)).find(({ kind }) => kind === 'PURGES_AWAIT_APPROVAL');
   return alarm?.message.includes(`by ${order.by}`) === true ? undefined : `no alarm names ${order.by}`;
 }
 
 function falseReceipt(
-  { incarnation, order, removed, removedByNode, falselyConfirmed }: Life,
+  { incarnation, order, removed, removedByNode, falselyConfirmed }: Incarnation,
   catalog: CatalogReader,
 ): string | undefined {
   const { first, end } = readReceiptNumbers(catalog);

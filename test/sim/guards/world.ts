@@ -275,7 +275,7 @@ export class GuardedWorld {
     for (const stream of this.#streams) {
       const { state, prefix, incarnation, reusableAfterMs = 0 } = stream;
       const copies =
-        this.#replica?.copyBack(stream, this.#cluster.ledger.life(incarnation)?.removed ?? 0) ?? 0;
+        this.#replica?.copyBack(stream, this.#cluster.ledger.incarnation(incarnation)?.removed ?? 0) ?? 0;
       if (copies > 0) this.#count('streams copied back');
       // No order from before the copy covers it.
       for (let at = 0; at < copies; at++) this.#write(prefix, undefined, 0);
@@ -342,7 +342,7 @@ export class GuardedWorld {
       virtualMs: scheduler.nowMs,
       committed: this.#clusters.reduce((sum, { committed }) => sum + committed.all.length, 0),
       calls: 0,
-      purged: this.#cluster.ledger.lives.filter(({ state }) => state === 'PURGED').length,
+      purged: this.#cluster.ledger.incarnations.filter(({ state }) => state === 'PURGED').length,
       undecided: 0,
       faults,
     };

@@ -3,11 +3,11 @@
  * that drains there. `catalog-lifecycle.ts` checks when a drain may begin, and `model-conformance.ts` checks whom a purge waits
  * for.
  */
-import { lifeStateOf, type LifeState } from '../../../src/catalog/lifecycle.js';
+import { lifecycleStateOf, type LifecycleState } from '../../../src/catalog/lifecycle.js';
 import type { Invariant } from '../observer.js';
 
 /** For each command: the state in which it has an effect, and the states in which a repeated one can arrive. */
-const ALLOWED: Readonly<Record<string, readonly LifeState[]>> = {
+const ALLOWED: Readonly<Record<string, readonly LifecycleState[]>> = {
   beginDrain: ['DELETED', 'DRAINING', 'PURGING'],
   beginPurge: ['DRAINING', 'PURGING'],
   // Only older logs contain this command. No purger proposes it.
@@ -21,7 +21,7 @@ export const beginAfterDeadline: Invariant = {
     proposedByPurger: ({ machine, command }) => {
       const allowed = ALLOWED[command.kind];
       if (allowed === undefined || !('incarnation' in command)) return;
-      const state = lifeStateOf(machine.appliedStream(command.incarnation!));
+      const state = lifecycleStateOf(machine.appliedStream(command.incarnation!));
       if (state === 'ABSENT' || allowed.includes(state)) return;
       fail(`member ${machine.member} proposes ${command.kind} of ${command.incarnation}, which is ${state}`);
     },

@@ -3,10 +3,10 @@
  * undelete from DELETED. Its drain is the point of no return and begins at the committed deadline or later, and no failover
  * changes that deadline.
  */
-import { lifeStateOf, type LifeState } from '../../../src/catalog/lifecycle.js';
+import { lifecycleStateOf, type LifecycleState } from '../../../src/catalog/lifecycle.js';
 import type { Invariant } from '../observer.js';
 
-const ALLOWED: Readonly<Record<LifeState, readonly LifeState[]>> = {
+const ALLOWED: Readonly<Record<LifecycleState, readonly LifecycleState[]>> = {
   ABSENT: [],
   ACTIVE: ['ACTIVE', 'DELETED'],
   DELETED: ['DELETED', 'ACTIVE', 'DRAINING'],
@@ -27,8 +27,8 @@ export const catalogLifecycle: Invariant = {
         }
         return;
       }
-      const was = lifeStateOf(before);
-      const is = lifeStateOf(after);
+      const was = lifecycleStateOf(before);
+      const is = lifecycleStateOf(after);
       if (!ALLOWED[was].includes(is)) {
         fail(`entry ${entry.index} takes incarnation ${after.incarnation} from ${was} to ${is}`);
       }

@@ -2,7 +2,7 @@
  * P3: an upload that `guard` has allowed appears in the bucket before the purge of its stream begins, or never. The sweeps
  * would also remove a late object, but the barrier must make them unnecessary.
  */
-import { lifeStateOf } from '../../../src/catalog/lifecycle.js';
+import { lifecycleStateOf } from '../../../src/catalog/lifecycle.js';
 import type { Incarnation } from '../../../src/catalog/types.js';
 import type { Invariant } from '../observer.js';
 
@@ -18,7 +18,7 @@ export const guardedUploadsLandFirst: Invariant = {
       uploadApplied: (key) => {
         const incarnation = admitted.get(key);
         if (incarnation === undefined) return;
-        const state = lifeStateOf(committed.lives.get(incarnation));
+        const state = lifecycleStateOf(committed.incarnations.get(incarnation));
         if (state === 'ACTIVE' || state === 'DELETED' || state === 'DRAINING') return;
         fail(`${key} of incarnation ${incarnation} appears, which is ${state}`);
       },

@@ -2,7 +2,7 @@
  * The protocol model allows every step of the real catalog, purger and client. The model replays the run while it happens. See
  * docs/internals/model.md.
  */
-import { lifeStateOf, type LifeState } from '../../../src/catalog/lifecycle.js';
+import { lifecycleStateOf, type LifecycleState } from '../../../src/catalog/lifecycle.js';
 import type { Incarnation } from '../../../src/catalog/types.js';
 import type { Proof } from '../../model/guards.js';
 import { Replay } from '../../model/replay.js';
@@ -68,15 +68,15 @@ export const modelConformance: Invariant = {
 };
 
 /** `incarnation` 0 means that there is no stream. */
-function seenBy(machine: ObservedMachine, incarnation: Incarnation): LifeState {
-  return incarnation === 0 ? 'ABSENT' : lifeStateOf(machine.appliedStream(incarnation));
+function seenBy(machine: ObservedMachine, incarnation: Incarnation): LifecycleState {
+  return incarnation === 0 ? 'ABSENT' : lifecycleStateOf(machine.appliedStream(incarnation));
 }
 
 /** If the bucket keeps versions, versions are listed instead of objects. */
 function proofOf({ provenEmpty }: ProposedByPurger, { versioning }: SimulatedBucket): Proof {
-  const { objects, versions, uploads, butNewLife } = provenEmpty;
+  const { objects, versions, uploads, butNewIncarnation } = provenEmpty;
   if (uploads && (versions || (versioning === 'never' && objects))) return 'empty';
-  return butNewLife ? 'younger' : 'none';
+  return butNewIncarnation ? 'younger' : 'none';
 }
 
 /** The reports of sessions to this leader. Only its process has them, so they must be read there. */

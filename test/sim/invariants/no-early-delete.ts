@@ -3,12 +3,12 @@
  * still be undeleted, or that has not drained yet. When the purger sends the request, the stream must be PURGING in the state
  * that this node has applied (P1), or PURGED and swept again (P8).
  */
-import { lifeStateOf, type LifeState } from '../../../src/catalog/lifecycle.js';
+import { lifecycleStateOf, type LifecycleState } from '../../../src/catalog/lifecycle.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import type { Invariant } from '../observer.js';
 
-const DYING: ReadonlySet<LifeState> = new Set<LifeState>(['PURGING', 'PURGED']);
-const LIVING: ReadonlySet<LifeState> = new Set<LifeState>(['ACTIVE', 'DELETED', 'DRAINING']);
+const DYING: ReadonlySet<LifecycleState> = new Set<LifecycleState>(['PURGING', 'PURGED']);
+const LIVING: ReadonlySet<LifecycleState> = new Set<LifecycleState>(['ACTIVE', 'DELETED', 'DRAINING']);
 
 export const noEarlyDelete: Invariant = {
   name: 'nothing is deleted too early',
@@ -16,11 +16,11 @@ export const noEarlyDelete: Invariant = {
   watch: (world, fail) => ({
     deleteSent: ({ machine, targets }) => {
       // Includes forgotten streams. A deposed leader may not know yet that they were forgotten. Other rules stop it (P2, P11).
-      const { lives } = world.committed;
+      const { incarnations } = world.committed;
       for (const { key } of targets) {
-        const owners = ownersOf(lives, key);
+        const owners = ownersOf(incarnations, key);
         const purging = owners.some(({ incarnation }) =>
-          DYING.has(lifeStateOf(machine.appliedStream(incarnation))),
+          DYING.has(lifecycleStateOf(machine.appliedStream(incarnation))),
         );
         if (!purging) {
           fail(
@@ -32,10 +32,10 @@ export const noEarlyDelete: Invariant = {
     deleteApplied: (keys) => {
       const { streams } = world.committed;
       for (const key of keys) {
-        const living = ownersOf(streams, key).find((stream) => LIVING.has(lifeStateOf(stream)));
+        const living = ownersOf(streams, key).find((stream) => LIVING.has(lifecycleStateOf(stream)));
         if (living !== undefined) {
           fail(
-            `the bucket deletes ${key} of stream ${living.name} (${living.incarnation}), which is ${lifeStateOf(living)}`,
+            `the bucket deletes ${key} of stream ${living.name} (${living.incarnation}), which is ${lifecycleStateOf(living)}`,
           );
         }
       }

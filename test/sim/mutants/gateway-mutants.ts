@@ -32,7 +32,11 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
     name: 'gateway-ignores-holds',
     about: 'The gateway orders the delete of a held stream, and only the catalog refuses it (P13).',
     edits: [
-      { file: DELETE, find: 'clearOrder(life, ', replace: 'clearOrder({ ...life, hold: undefined }, ' },
+      {
+        file: DELETE,
+        find: 'clearOrder(incarnation, ',
+        replace: 'clearOrder({ ...incarnation, hold: undefined }, ',
+      },
     ],
   },
   {
@@ -45,7 +49,11 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
         find: 'current.prefix === prefixOf(stream) ? current : otherPrefix(stream, current)',
         replace: 'current',
       },
-      { file: DELETE, find: 'clearOrder(life, prefixOf(stream))', replace: 'clearOrder(life, life.prefix)' },
+      {
+        file: DELETE,
+        find: 'clearOrder(incarnation, prefixOf(stream))',
+        replace: 'clearOrder(incarnation, incarnation.prefix)',
+      },
     ],
   },
   {
@@ -96,7 +104,7 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
     edits: [
       {
         file: 'src/parseable/gateway/stream-states.ts',
-        find: '(life) => life.hasParseablePrefix',
+        find: '(incarnation) => incarnation.hasParseablePrefix',
         replace: '() => false',
       },
     ],

@@ -30,7 +30,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
     about: 'A sweep deletes a life that the writer began after PURGED, as if it were residue (P12).',
     edits: [
       {
-        file: 'src/purge/pass/life-check.ts',
+        file: 'src/purge/pass/incarnation-check.ts',
         find: '    if (!this.#stream.prefixReusable) return;\n',
         replace: "    if (!this.#stream.prefixReusable || this.#stream.state === 'PURGED') return;\n",
       },
@@ -123,8 +123,8 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: CHECK,
-        find: "if (life.kind === 'reborn') return 'other';",
-        replace: "if (life.kind === 'reborn') return 'none';",
+        find: "if (incarnation.kind === 'recreated') return 'other';",
+        replace: "if (incarnation.kind === 'recreated') return 'none';",
       },
     ],
     withinSeeds: 60,

@@ -38,7 +38,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/purge/pass/delete-batch.ts',
-        find: 'await deletion.life.assertNoNewIncarnation(); // P12: again, after the round trip.',
+        find: 'await deletion.incarnation.assertNoNewIncarnation(); // P12: again, after the round trip.',
         replace: '',
       },
     ],

@@ -8,8 +8,8 @@ import type { CatalogReader, Incarnation, StreamRecord } from '../../../src/cata
 import type { Committed } from '../committed-log.js';
 import { Violation } from '../violation.js';
 import { isDraining } from './guard-faults.js';
+import type { Incarnations } from './incarnations.js';
 import { isStreamJson, nameOf } from './layout.js';
-import type { Lives } from './lives.js';
 import type { ParseableNode } from './node.js';
 
 export interface AftermathOracleDeps {
@@ -17,7 +17,7 @@ export interface AftermathOracleDeps {
   readonly nodes: readonly ParseableNode[];
   /** The operator has given up this node, and it is still down. */
   readonly isAway: (node: ParseableNode) => boolean;
-  readonly lives: Lives;
+  readonly incarnations: Incarnations;
   readonly nowMs: () => number;
   readonly violated: (violation: Violation) => void;
 }
@@ -78,11 +78,11 @@ export class AftermathOracle {
   }
 
   #noteStaged({ name, incarnation }: StreamRecord): void {
-    const { nodes, isAway, lives } = this.#deps;
+    const { nodes, isAway, incarnations } = this.#deps;
     for (const node of nodes.filter(isAway)) {
       const isKept = [...node.staging.pending()].some(
-        ({ stream, life }) =>
-          stream === name && life !== undefined && lives.killer(life)?.incarnation === incarnation,
+        ({ stream, incarnation: record }) =>
+          stream === name && record !== undefined && incarnations.killer(record)?.incarnation === incarnation,
       );
       if (isKept && incarnation < (this.#givenUpAt.get(node.url) ?? 0))
         this.#stagedOn.set(incarnation, node.host);
@@ -110,8 +110,8 @@ export class AftermathOracle {
 
   /** The helper leaves a node alone if the name may be in use again. */
   #checkMemories({ name, incarnation }: StreamRecord): void {
-    const { nodes, lives, nowMs, violated } = this.#deps;
-    const last = lives.owners(name).at(-1);
+    const { nodes, incarnations, nowMs, violated } = this.#deps;
+    const last = incarnations.owners(name).at(-1);
     const purgedMs = last?.incarnation === incarnation ? last.purgedMs : undefined;
     if (purgedMs === undefined || (this.#metadataMs.get(name) ?? 0) >= purgedMs) return;
     if (nowMs() < Math.max(purgedMs, this.healedMs) + ASKED_WITHIN_MS || last?.spared.size !== 0) return;

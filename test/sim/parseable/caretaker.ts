@@ -1,9 +1,9 @@
 /**
- * An operator who handles everything that waits for one: purges that found a new life or unclear metadata, and sweeps that
+ * An operator who handles everything that waits for one: purges that found a new incarnation or unclear metadata, and sweeps that
  * found metadata of an unknown owner. The operator discards data that was written after a tombstone, removes metadata of
- * deleted lives, and adopts living streams. Real operators know which streams are in use. The simulated one asks the oracle.
+ * deleted incarnations, and adopts living streams. Real operators know which streams are in use. The simulated one asks the oracle.
  */
-import { lifeOfMetadata, SKEW_MS } from '../../../src/bucket-layout/life-of-metadata.js';
+import { incarnationOfMetadata, SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
 import { parseStreamMetadata } from '../../../src/bucket-layout/parseable/stream-metadata.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import type { SextonClient } from '../../../src/client/sexton-client.js';
@@ -118,8 +118,8 @@ export class Caretaker {
       metadata: parseStreamMetadata(this.#deps.bucket.contents.current(key)?.body ?? new Uint8Array()),
     }));
     const times = { deletedMs: deleteTimeMs!, purgeBeganMs: purge.beginTimeMs, purgedMs: purgeTimeMs };
-    const { kind } = lifeOfMetadata(files, times);
-    // Data beside metadata of the deleted life looks like a stream that was copied back.
+    const { kind } = incarnationOfMetadata(files, times);
+    // Data beside metadata of the deleted incarnation looks like a stream that was copied back.
     const hasData = (): boolean => this.#deps.bucket.versions(prefix).some(({ key }) => isParquet(key));
     return kind === 'unclear' || (kind === 'dead' && hasData());
   }

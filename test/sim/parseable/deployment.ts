@@ -22,8 +22,8 @@ import { ForgetOracle } from './forget-oracle.js';
 import { GuardFaults } from './guard-faults.js';
 import { Helper, HELPER_HOST } from './helper.js';
 import { SimulatedHttp } from './http.js';
+import { Incarnations } from './incarnations.js';
 import { createdMsOf } from './ingest-process.js';
-import { Lives } from './lives.js';
 import { ParseableNode, urlOf, type ParseableKind } from './node.js';
 import { ParseableOracle } from './oracle.js';
 import type { ParseableFault, ParseablePlan } from './plan.js';
@@ -59,7 +59,7 @@ const AFTER_HEAL_MS = 2_000;
 export class Deployment {
   readonly #deps: DeploymentDeps;
   readonly #http: SimulatedHttp;
-  readonly #lives = new Lives();
+  readonly #incarnations = new Incarnations();
   readonly #nodes: readonly ParseableNode[];
   readonly #helper: Helper;
   readonly #undo = new Set<() => void>();
@@ -103,7 +103,7 @@ export class Deployment {
         trace,
         bucket,
         times: plan.times,
-        lives: this.#lives,
+        incarnations: this.#incarnations,
         clockErrorMs,
         ingestUrls: this.#ingestUrls,
         call: (url, request, scope) =>
@@ -118,7 +118,7 @@ export class Deployment {
         : [...this.#ingestHosts.map((host) => node(host, 'ingest')), node('query-1', 'query')];
     this.oracle = new ParseableOracle({
       bucket,
-      lives: this.#lives,
+      incarnations: this.#incarnations,
       names,
       isConditional: deps.isConditional,
       isNode: (label) => this.has(label),
@@ -159,14 +159,19 @@ export class Deployment {
       nodes: this.#nodes,
       helper: this.#helper,
     });
-    const lives = this.#lives;
+    const incarnations = this.#incarnations;
     const ingestNodes = this.#nodes.filter(({ kind }) => kind === 'ingest');
-    this.#drainFaults = new DrainFaults({ ...deps, random: random.fork('drains'), ingestNodes, lives });
+    this.#drainFaults = new DrainFaults({
+      ...deps,
+      random: random.fork('drains'),
+      ingestNodes,
+      incarnations,
+    });
     this.#aftermath = new AftermathOracle({
       ...deps,
       nodes: this.#nodes,
       isAway: (each) => this.#drainFaults.isAway(each),
-      lives,
+      incarnations,
       nowMs: () => scheduler.nowMs,
     });
   }
@@ -243,7 +248,7 @@ export class Deployment {
     for (const end of [...this.#undo]) end();
   }
 
-  /** True if metadata below the prefix belongs to a life that must not be deleted. */
+  /** True if metadata below the prefix belongs to an incarnation that must not be deleted. */
   isHeld(prefix: string): boolean {
     return this.oracle.metadataBelow(prefix).living.length > 0;
   }
@@ -252,22 +257,26 @@ export class Deployment {
   get isQuiet(): boolean {
     return this.#nodes.every((node) => {
       if (!node.isUp) return false;
-      for (const { life } of node.staging.pending())
-        if (life !== undefined && this.#lives.killer(life) === undefined && !this.#lives.isExposed(life))
+      for (const { incarnation } of node.staging.pending())
+        if (
+          incarnation !== undefined &&
+          this.#incarnations.killer(incarnation) === undefined &&
+          !this.#incarnations.isExposed(incarnation)
+        )
           return false;
       return true;
     });
   }
 
-  /** The number of faults, and of lives that were exposed to a known gap. */
+  /** The number of faults, and of incarnations that were exposed to a known gap. */
   get counts(): Readonly<Record<string, number>> {
-    const { asked, deleted } = this.#lives.exposures;
+    const { asked, deleted } = this.#incarnations.exposures;
     return {
       ...this.#faults,
       ...this.#guardFaults.counts,
       ...this.#drainFaults.counts,
       ...this.#caretaker.counts,
-      'events acknowledged': this.#lives.events.length,
+      'events acknowledged': this.#incarnations.events.length,
       'exposed: began since the helper looked': asked,
       'exposed: began since the purger looked': deleted,
     };

@@ -10,7 +10,7 @@ import type { Scheduler } from '../scheduler.js';
 import { SimulatedClock } from '../simulated-clock.js';
 import type { Trace } from '../trace.js';
 import { isDraining } from './guard-faults.js';
-import type { Lives } from './lives.js';
+import type { Incarnations } from './incarnations.js';
 import type { ParseableNode } from './node.js';
 import type { ParseablePlan } from './plan.js';
 
@@ -19,7 +19,7 @@ export interface DrainFaultsDeps {
   readonly client: SextonClient;
   readonly streams: () => readonly StreamRecord[];
   readonly ingestNodes: readonly ParseableNode[];
-  readonly lives: Lives;
+  readonly incarnations: Incarnations;
   readonly scheduler: Scheduler;
   readonly random: Prng;
   readonly trace: Trace;
@@ -66,7 +66,7 @@ export class DrainFaults {
 
   /** The node returns after all. As the manual says, the operator first removes the folders of purged streams. */
   async #giveUp(node: ParseableNode, { incarnation }: StreamRecord): Promise<void> {
-    const { streams, lives, trace } = this.#deps;
+    const { streams, incarnations, trace } = this.#deps;
     trace.write('operator', () => `gives up ${node.host}`);
     this.#away = node;
     node.kill();
@@ -75,8 +75,8 @@ export class DrainFaults {
     const isPurging = () =>
       streams().some((each) => each.incarnation === incarnation && each.state === 'PURGING');
     while (isPurging() && this.#clock.monotonicMs() < untilMs) await delay(this.#clock, 1_000);
-    for (const { stream, life } of [...node.staging.pending()])
-      if (life !== undefined && lives.killer(life) !== undefined) node.staging.removeAll(stream);
+    for (const { stream, incarnation: record } of [...node.staging.pending()])
+      if (record !== undefined && incarnations.killer(record) !== undefined) node.staging.removeAll(stream);
     this.#away = undefined;
     node.start();
   }

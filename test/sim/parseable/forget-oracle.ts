@@ -5,7 +5,7 @@
  * The helper cannot know what changes after its last read. Its previous request to the same node came before that read. The oracle
  * therefore counts only what has been true since that request.
  */
-import { SKEW_MS } from '../../../src/bucket-layout/life-of-metadata.js';
+import { SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import type { Committed } from '../committed-log.js';
 import { Violation } from '../violation.js';
@@ -83,8 +83,8 @@ function laterIncarnation(node: ParseableNode, record: StreamRecord, sent: Sent)
   const { name, incarnation, state, purge, deleteTimeMs = Infinity } = record;
   if (state !== 'PURGING' || purge.discardNewWrites) return undefined;
   if (node.kind === 'standalone' && sent.deleted.has(incarnation)) return undefined;
-  const { life, sinceMs = Infinity } = node.entryOf(name) ?? {};
-  if (life === undefined || sinceMs >= sent.previousMs) return undefined;
-  const isLater = Date.parse(life.createdAt) > deleteTimeMs + SKEW_MS;
-  return isLater ? `the node holds a later incarnation, created at ${life.createdAt}` : undefined;
+  const { incarnation: stream, sinceMs = Infinity } = node.entryOf(name) ?? {};
+  if (stream === undefined || sinceMs >= sent.previousMs) return undefined;
+  const isLater = Date.parse(stream.createdAt) > deleteTimeMs + SKEW_MS;
+  return isLater ? `the node holds a later incarnation, created at ${stream.createdAt}` : undefined;
 }

@@ -1,7 +1,7 @@
 /**
  * What the helper knew about the bucket when it asked a node to forget a purged stream. It first asks whether the node holds
- * the stream, then requests a list of the streams in the bucket, and then sends its request to forget. It does not notice a
- * life that begins after that list.
+ * the stream, then requests a list of the streams in the bucket, and then sends its request to forget. It does not notice an
+ * incarnation that begins after that list.
  */
 interface Look {
   readonly sinceMs: number;

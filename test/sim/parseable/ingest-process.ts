@@ -7,6 +7,7 @@
  */
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
 import { delay } from '../../../src/shared/clock.js';
+import type { BucketIncarnation } from './incarnations.js';
 import {
   decodeStreamJson,
   encodeStreamJson,
@@ -19,7 +20,6 @@ import {
   schemaKey,
   streamJsonKey,
 } from './layout.js';
-import type { Life } from './lives.js';
 import {
   about,
   FAILED,
@@ -48,16 +48,16 @@ export interface IngestProcessDeps extends ProcessDeps {
 /** A stream in the memory of a node. */
 export interface Entry {
   /** Undefined: the stream has no metadata of this node, and its events never become visible. */
-  readonly life: Life | undefined;
-  /** Without a life: the time of the node's clock at which it loaded the stream. It reports this as the time of creation. */
+  readonly incarnation: BucketIncarnation | undefined;
+  /** Without an incarnation: the time of the node's clock at which it loaded the stream. It reports this as the time of creation. */
   readonly loadedMs?: number;
   /** The true time at which it entered the memory. */
   readonly sinceMs?: number;
 }
 
 /** The time of creation that the node reports. */
-export function createdMsOf({ life, loadedMs = 0 }: Entry): number {
-  return life === undefined ? loadedMs : Date.parse(life.createdAt);
+export function createdMsOf({ incarnation, loadedMs = 0 }: Entry): number {
+  return incarnation === undefined ? loadedMs : Date.parse(incarnation.createdAt);
 }
 
 export class IngestProcess implements NodeProcess {
@@ -137,24 +137,29 @@ export class IngestProcess implements NodeProcess {
   }
 
   #info(name: string): NodeAnswer {
-    const { host, lives, nowMs } = this.#deps;
+    const { host, incarnations, nowMs } = this.#deps;
     if (this.#deleting.has(name)) return notFound(name);
     const entry = this.#memory.get(name);
     if (entry !== undefined) return ok(JSON.stringify({ createdAt: new Date(createdMsOf(entry)) }));
-    lives.notified(name, host, nowMs());
+    incarnations.notified(name, host, nowMs());
     return notFound(name);
   }
 
   async #ingest(name: string): Promise<NodeAnswer> {
-    const { lives, host, nowMs, staging, note } = this.#deps;
+    const { incarnations, host, nowMs, staging, note } = this.#deps;
     if (this.#deleting.has(name)) return { status: 409, body: 'being deleted' };
     if (!this.#memory.has(name)) await this.#takeUp(name);
     const entry = this.#memory.get(name);
     // The stream was forgotten in the meantime.
     if (entry === undefined) return FAILED;
-    const event = lives.acknowledge({ stream: name, node: host, acknowledgedMs: nowMs(), life: entry.life });
+    const event = incarnations.acknowledge({
+      stream: name,
+      node: host,
+      acknowledgedMs: nowMs(),
+      incarnation: entry.incarnation,
+    });
     staging.add(name, event);
-    note(() => `takes event ${event.id} for ${name}, life ${entry.life?.createdAt ?? 'none'}`);
+    note(() => `takes event ${event.id} for ${name}, life ${entry.incarnation?.createdAt ?? 'none'}`);
     return ok();
   }
 
@@ -172,22 +177,23 @@ export class IngestProcess implements NodeProcess {
   }
 
   async #loadOrCreate(name: string): Promise<Entry> {
-    const { bucket, clock, lives, nowMs, standalone, note } = this.#deps;
+    const { bucket, clock, incarnations, nowMs, standalone, note } = this.#deps;
     if (!standalone) {
       const keys = await bucket.list(metadataPrefix(name));
       if (keys.some(isStreamJson)) return this.#copy(name, keys.find(isIngestorJson));
     }
-    const life = lives.begin(name, clock.wallMs(), nowMs());
-    note(() => `creates ${name}, life ${life.createdAt}`);
-    await this.#write(name, life);
-    return { life };
+    const incarnation = incarnations.begin(name, clock.wallMs(), nowMs());
+    note(() => `creates ${name}, life ${incarnation.createdAt}`);
+    await this.#write(name, incarnation);
+    return { incarnation };
   }
 
   /** Loads a stream at the start of the process, from the metadata of this node or another one. */
   async #load(name: string): Promise<Entry> {
-    const { bucket, lives } = this.#deps;
+    const { bucket, incarnations } = this.#deps;
     const own = await bucket.get(streamJsonKey(name, this.#fileId));
-    if (own !== undefined) return { life: lives.lifeOf(name, decodeStreamJson(own).createdAt) };
+    if (own !== undefined)
+      return { incarnation: incarnations.incarnationOf(name, decodeStreamJson(own).createdAt) };
     const keys = await bucket.list(metadataPrefix(name));
     return this.#copy(
       name,
@@ -200,17 +206,17 @@ export class IngestProcess implements NodeProcess {
    * listed. If `from` is undefined or no longer exists, the stream gets no metadata.
    */
   async #copy(name: string, from: string | undefined): Promise<Entry> {
-    const { bucket, lives, note } = this.#deps;
+    const { bucket, incarnations, note } = this.#deps;
     const body = from === undefined ? undefined : await bucket.get(from);
-    if (body === undefined) return { life: undefined, loadedMs: this.#deps.clock.wallMs() };
+    if (body === undefined) return { incarnation: undefined, loadedMs: this.#deps.clock.wallMs() };
     const { createdAt } = decodeStreamJson(body);
-    const life = lives.lifeOf(name, createdAt);
+    const incarnation = incarnations.incarnationOf(name, createdAt);
     note(() => `loads ${name}, life ${createdAt}`);
-    if (life !== undefined) await this.#write(name, life);
-    return { life };
+    if (incarnation !== undefined) await this.#write(name, incarnation);
+    return { incarnation };
   }
 
-  async #write(name: string, { createdAt }: Life): Promise<void> {
+  async #write(name: string, { createdAt }: BucketIncarnation): Promise<void> {
     const { bucket } = this.#deps;
     await bucket.put(streamJsonKey(name, this.#fileId), encodeStreamJson({ createdAt, manifests: [] }));
     await bucket.put(schemaKey(name, this.#fileId), SCHEMA_BODY);
@@ -218,13 +224,13 @@ export class IngestProcess implements NodeProcess {
 
   /** Removes the stream from staging and memory. The bucket does not change. */
   #forget(name: string, lookedMs: number | undefined): NodeAnswer {
-    const { host, staging, lives, nowMs, note } = this.#deps;
-    lives.notified(name, host, nowMs());
+    const { host, staging, incarnations, nowMs, note } = this.#deps;
+    incarnations.notified(name, host, nowMs());
     const entry = this.#memory.get(name);
     if (entry === undefined) return notFound(name);
     this.#memory.delete(name);
     note(() => `forgets ${name}`);
-    lives.dropped(entry.life, staging.removeAll(name), nowMs(), lookedMs);
+    incarnations.dropped(entry.incarnation, staging.removeAll(name), nowMs(), lookedMs);
     return ok(`log stream ${name} deleted`);
   }
 
@@ -246,9 +252,9 @@ export class IngestProcess implements NodeProcess {
 
   /** Deletes all objects below the prefix without version ids, and then does the same as {@link #forget}. */
   async #delete(name: string, lookedMs: number | undefined): Promise<NodeAnswer> {
-    const { host, bucket, lives, note } = this.#deps;
+    const { host, bucket, incarnations, note } = this.#deps;
     if (!this.#memory.has(name)) return this.#forget(name, lookedMs);
-    lives.deletes(name, host, lookedMs);
+    incarnations.deletes(name, host, lookedMs);
     note(() => `deletes ${name}`);
     const keys = await bucket.list(prefixOf(name));
     if (keys.length > 0) await bucket.delete(keys);

@@ -1,12 +1,12 @@
 /** The common interface of all kinds of Parseable processes, and their answers to HTTP requests. */
-import { delay } from '../../../src/shared/clock.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { delay } from '../../../src/shared/clock.js';
 import type { Prng } from '../prng.js';
 import type { ProcessScope } from '../process-scope.js';
 import type { SimulatedClock } from '../simulated-clock.js';
 import type { BucketAccess } from './bucket-access.js';
+import type { Incarnations } from './incarnations.js';
 import { isStreamJson, metadataPrefix } from './layout.js';
-import type { Lives } from './lives.js';
 import type { ParseableTimes } from './plan.js';
 
 export interface NodeRequest {
@@ -38,7 +38,7 @@ export interface ProcessDeps {
   readonly clock: SimulatedClock;
   readonly random: Prng;
   readonly times: ParseableTimes;
-  readonly lives: Lives;
+  readonly incarnations: Incarnations;
   readonly nowMs: () => number;
   readonly note: (text: () => string) => void;
 }

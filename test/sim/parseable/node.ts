@@ -7,8 +7,8 @@ import type { Scheduler } from '../scheduler.js';
 import { MachineClock, SimulatedClock } from '../simulated-clock.js';
 import type { Trace } from '../trace.js';
 import { BucketAccess } from './bucket-access.js';
+import type { Incarnations } from './incarnations.js';
 import { IngestProcess, type Entry } from './ingest-process.js';
-import type { Lives } from './lives.js';
 import type { NodeAnswer, NodeProcess, NodeRequest, ProcessDeps } from './node-process.js';
 import type { ParseableTimes } from './plan.js';
 import { QueryProcess } from './query-process.js';
@@ -26,7 +26,7 @@ export interface ParseableNodeDeps {
   readonly trace: Trace;
   readonly bucket: SimulatedBucket;
   readonly times: ParseableTimes;
-  readonly lives: Lives;
+  readonly incarnations: Incarnations;
   readonly clockErrorMs: number;
   readonly ingestUrls: readonly string[];
   /** Calls another node. */

@@ -7,8 +7,8 @@ import { ProcessScope } from '../process-scope.js';
 import { Scheduler } from '../scheduler.js';
 import { Trace } from '../trace.js';
 import { SimulatedHttp } from './http.js';
+import { Incarnations } from './incarnations.js';
 import { decodeStreamJson, isStreamJson, streamJsonKey } from './layout.js';
-import { Lives } from './lives.js';
 import { ParseableNode, urlOf, type ParseableKind } from './node.js';
 import { findEvents } from './visible-events.js';
 
@@ -24,13 +24,13 @@ const UPLOADED_MS = 1_500;
 
 class Nodes {
   readonly scheduler = new Scheduler();
-  readonly lives = new Lives();
+  readonly incarnations = new Incarnations();
   readonly bucket: SimulatedBucket;
   readonly #http: SimulatedHttp;
   readonly #nodes: readonly ParseableNode[];
 
   constructor(...kinds: readonly ParseableKind[]) {
-    const { scheduler, lives } = this;
+    const { scheduler, incarnations } = this;
     const random = new Prng(1);
     this.bucket = new SimulatedBucket({ scheduler, random: random.fork('bucket'), faults: healthyBucket() });
     const faults = { latencyMs: 1, loss: 0, duplication: 0, reordering: 0 };
@@ -58,7 +58,7 @@ class Nodes {
           trace: new Trace(scheduler, false),
           bucket: this.bucket,
           times: TIMES,
-          lives,
+          incarnations,
           clockErrorMs: 0,
           ingestUrls,
           call: (url, request, scope) =>
@@ -174,7 +174,7 @@ describe('an ingest node', () => {
     expect(await nodes.ask(0, 'DELETE', FORGET)).toBe(404);
     await nodes.send(0);
     expect(await nodes.ask(0, 'DELETE', FORGET)).toBe(200);
-    expect(nodes.lives.droppedMs(0)).toBeDefined();
+    expect(nodes.incarnations.droppedMs(0)).toBeDefined();
     await nodes.pass(UPLOADED_MS);
     expect(nodes.visible()).toEqual([]);
   });
@@ -189,7 +189,7 @@ describe('an ingest node', () => {
     expect(nodes.visible()).toEqual([0]);
   });
 
-  it('keeps staged events of a deleted stream over a restart, for the next life of the name', async () => {
+  it('keeps staged events of a deleted stream over a restart, for the next incarnation of the name', async () => {
     const nodes = new Nodes('ingest');
     await nodes.pass(100);
     await nodes.send(0);

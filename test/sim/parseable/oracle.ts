@@ -1,13 +1,14 @@
 /**
  * Checks what Sexton guarantees to a Parseable that knows nothing about it. A query finds every acknowledged event, unless a
- * purge of its stream has passed the point of no return. Nothing is left of a deleted life. docs/internals/simulator.md lists the
- * events that Parseable loses by itself.
+ * purge of its stream has passed the point of no return. Nothing is left of a deleted incarnation.
+ * docs/internals/simulator.md lists the events that Parseable loses by itself.
  */
+import { SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
-import { SKEW_MS } from '../../../src/bucket-layout/life-of-metadata.js';
 import type { DeleteTarget } from '../../../src/objectstore/object-store.js';
 import type { DeleteRecord, Removed, SimulatedBucket } from '../object-store.js';
 import { Violation } from '../violation.js';
+import type { BucketIncarnation, Incarnations, StagedEvent } from './incarnations.js';
 import {
   decodeManifest,
   decodeParquet,
@@ -18,12 +19,11 @@ import {
   nameOf,
   prefixOf,
 } from './layout.js';
-import type { Life, Lives, StagedEvent } from './lives.js';
 import { findEvents } from './visible-events.js';
 
 export interface ParseableOracleDeps {
   readonly bucket: SimulatedBucket;
-  readonly lives: Lives;
+  readonly incarnations: Incarnations;
   readonly names: readonly string[];
   /** The bucket supports If-Match on deletes. */
   readonly isConditional: boolean;
@@ -44,8 +44,8 @@ const STAYS = 'what a node acknowledged stays';
 
 export class ParseableOracle {
   readonly #deps: ParseableOracleDeps;
-  /** The lives to which each version of an object belongs. */
-  readonly #contents = new Map<string, readonly Life[]>();
+  /** The incarnations to which each version of an object belongs. */
+  readonly #contents = new Map<string, readonly BucketIncarnation[]>();
   /** The time of the last upload of each event. */
   readonly #uploadedMs = new Map<number, number>();
   /** The time of the purger's last check before each delete, by the targets of the delete. */
@@ -56,25 +56,25 @@ export class ParseableOracle {
   }
 
   committed(stream: StreamRecord): void {
-    const present = (): readonly Life[] => this.#livesIn(stream.prefix);
-    this.#deps.lives.committed(stream, this.#deps.nowMs(), present);
+    const present = (): readonly BucketIncarnation[] => this.#incarnationsIn(stream.prefix);
+    this.#deps.incarnations.committed(stream, this.#deps.nowMs(), present);
   }
 
   uploadApplied(key: string): void {
-    const { bucket, lives, nowMs } = this.#deps;
+    const { bucket, incarnations, nowMs } = this.#deps;
     const version = bucket.contents.current(key);
     if (version === undefined) return;
     if (isParquet(key)) {
       const events = decodeParquet(version.body);
-      this.#contents.set(versionName(version), this.#livesOf(events));
+      this.#contents.set(versionName(version), this.#incarnationsOf(events));
       for (const id of events) this.#uploadedMs.set(id, nowMs());
     }
     if (isManifest(key))
-      this.#contents.set(versionName(version), this.#livesOf(this.#eventsListed(version.body)));
+      this.#contents.set(versionName(version), this.#incarnationsOf(this.#eventsListed(version.body)));
     if (isStreamJson(key)) {
-      const life = lives.lifeOf(nameOf(key), decodeStreamJson(version.body).createdAt);
-      this.#contents.set(versionName(version), life === undefined ? [] : [life]);
-      if (life !== undefined) lives.landed(life, nowMs());
+      const incarnation = incarnations.incarnationOf(nameOf(key), decodeStreamJson(version.body).createdAt);
+      this.#contents.set(versionName(version), incarnation === undefined ? [] : [incarnation]);
+      if (incarnation !== undefined) incarnations.landed(incarnation, nowMs());
     }
   }
 
@@ -89,13 +89,17 @@ export class ParseableOracle {
 
   /** Called for a delete by a purge, by a sweep, or by a Parseable node on request. */
   deleteApplied(request: DeleteRecord, removed: readonly Removed[]): void {
-    const { lives, isNode, violated } = this.#deps;
+    const { incarnations, isNode, violated } = this.#deps;
     const { label } = request;
     for (const version of removed) {
       if (version.isDeleteMarker) continue;
       const living = this.#contents
         .get(versionName(version))
-        ?.find((life) => lives.killer(life) === undefined && !this.#isExposedNow(life, request, version));
+        ?.find(
+          (incarnation) =>
+            incarnations.killer(incarnation) === undefined &&
+            !this.#isExposedNow(incarnation, request, version),
+        );
       if (living === undefined) continue;
       const facts = `${label} deletes ${version.key} of ${this.#describe(living)}`;
       violated(new Violation(isNode(label) ? BY_PARSEABLE : BY_SEXTON, facts));
@@ -105,17 +109,17 @@ export class ParseableOracle {
 
   /** Called when all nodes are healthy and have uploaded all events that they can. */
   checkAcknowledged(): void {
-    const { bucket, lives, names, violated } = this.#deps;
+    const { bucket, incarnations, names, violated } = this.#deps;
     for (const name of names) {
       const { visible, stored } = findEvents(bucket, name);
-      const lost = lives.events.filter(
-        (event) => event.stream === name && lives.mustStay(event) && !visible.has(event.id),
+      const lost = incarnations.events.filter(
+        (event) => event.stream === name && incarnations.mustStay(event) && !visible.has(event.id),
       );
       const [first] = lost;
-      if (first?.life === undefined) continue;
+      if (first?.incarnation === undefined) continue;
       const fate = this.#fateOf(first, stored);
       const facts =
-        `${lost.length} events of ${this.#describe(first.life)} are not found; the first, ${first.id}, ` +
+        `${lost.length} events of ${this.#describe(first.incarnation)} are not found; the first, ${first.id}, ` +
         `was acknowledged by ${first.node} at ${seconds(first.acknowledgedMs)}, and ${fate}`;
       violated(new Violation(STAYS, facts));
       return;
@@ -123,29 +127,32 @@ export class ParseableOracle {
   }
 
   /**
-   * Called after the last sweep of every purged prefix. If a name has a later life, some events of its deleted lives are not
-   * checked, because Parseable restores them itself: those that a node accepted after its last request to forget the stream,
-   * and those that landed too late. `sexton audit` finds events that nodes accepted after the last sweep. Events that landed shortly
-   * before the later life began are not checked either: the purge cannot tell whether the later life uploaded them.
+   * Called after the last sweep of every purged prefix. If a name has a later incarnation, some events of its deleted
+   * incarnations are not checked, because Parseable restores them itself: those that a node accepted after its last request
+   * to forget the stream, and those that landed too late. `sexton audit` finds events that nodes accepted after the last
+   * sweep. Events that landed shortly before the later incarnation began are not checked either: the purge cannot tell
+   * whether the later incarnation uploaded them.
    */
   checkNothingLeft(): void {
-    const { bucket, lives, names, violated } = this.#deps;
+    const { bucket, incarnations, names, violated } = this.#deps;
     for (const name of names) {
-      const back = [...findEvents(bucket, name).stored].find((id) => this.#mustBeGone(lives.event(id)));
+      const back = [...findEvents(bucket, name).stored].find((id) =>
+        this.#mustBeGone(incarnations.event(id)),
+      );
       if (back !== undefined) {
-        const { node, acknowledgedMs = 0, life } = lives.event(back) ?? {};
-        const facts = `event ${back} of ${life === undefined ? name : this.#describe(life)}, acknowledged by ${node ?? ''} at ${seconds(acknowledgedMs)}, is in the bucket`;
+        const { node, acknowledgedMs = 0, incarnation } = incarnations.event(back) ?? {};
+        const facts = `event ${back} of ${incarnation === undefined ? name : this.#describe(incarnation)}, acknowledged by ${node ?? ''} at ${seconds(acknowledgedMs)}, is in the bucket`;
         violated(new Violation('nothing of a deleted life comes back', facts));
         return;
       }
-      const owners = lives.owners(name);
+      const owners = incarnations.owners(name);
       if (owners.length === 0 || owners.some(({ state }) => state !== 'PURGED')) continue;
       const found = findEvents(bucket, name);
-      const isReborn = [...found.lives].some((createdAt) => {
-        const life = lives.lifeOf(name, createdAt);
-        return life !== undefined && lives.killer(life) === undefined;
+      const isRecreated = [...found.incarnations].some((createdAt) => {
+        const incarnation = incarnations.incarnationOf(name, createdAt);
+        return incarnation !== undefined && incarnations.killer(incarnation) === undefined;
       });
-      if (isReborn) continue;
+      if (isRecreated) continue;
       const prefix = prefixOf(name);
       const lastSweptMs = Math.max(...owners.map((owner) => owner.lastSweptMs ?? Infinity));
       const left = [...bucket.versions(prefix), ...bucket.uploads(prefix)].find(
@@ -157,26 +164,27 @@ export class ParseableOracle {
     }
   }
 
-  /** The metadata below a prefix, divided by whether its life must not be deleted or may be. */
+  /** The metadata below a prefix, divided by whether its incarnation must not be deleted or may be. */
   metadataBelow(prefix: string): { readonly living: readonly string[]; readonly dead: readonly string[] } {
-    const { bucket, lives } = this.#deps;
+    const { bucket, incarnations } = this.#deps;
     const keys = bucket.keys(prefix).filter(isStreamJson);
     const isDead = (key: string): boolean =>
-      this.#livesAt(key).every((life) => lives.killer(life) !== undefined);
+      this.#incarnationsAt(key).every((incarnation) => incarnations.killer(incarnation) !== undefined);
     return { living: keys.filter((key) => !isDead(key)), dead: keys.filter(isDead) };
   }
 
-  /** True if the life began in a documented gap of the protection (`Exposure`). */
+  /** True if the incarnation began in a documented gap of the protection (`Exposure`). */
   #isExposedNow(
-    life: Life,
+    incarnation: BucketIncarnation,
     { label, targets, sentMs }: DeleteRecord,
     { key, versionId, upload }: Removed,
   ): boolean {
-    const { lives, isNode, isConditional } = this.#deps;
-    if (lives.isExposed(life)) return true;
+    const { incarnations, isNode, isConditional } = this.#deps;
+    if (incarnations.isExposed(incarnation)) return true;
     if (isNode(label)) {
-      if (!lives.beganSince(life, lives.lookedBeforeDeleteMs(life.name, label))) return false;
-      lives.expose(life, 'asked');
+      if (!incarnations.beganSince(incarnation, incarnations.lookedBeforeDeleteMs(incarnation.name, label)))
+        return false;
+      incarnations.expose(incarnation, 'asked');
       return true;
     }
     const target = targets.find((each) => each.key === key);
@@ -185,7 +193,7 @@ export class ParseableOracle {
     // A purge whose operator has chosen to discard new writes does not look. It is blind only while the request is in flight.
     const lookedMs = this.#lookedMs.get(targets) ?? sentMs;
     if ((upload?.appliedMs ?? 0) <= lookedMs) return false;
-    lives.expose(life, 'deleted');
+    incarnations.expose(incarnation, 'deleted');
     return true;
   }
 
@@ -193,33 +201,33 @@ export class ParseableOracle {
   #cameAfter(key: string, timeMs: number): boolean {
     const version = isParquet(key) ? this.#deps.bucket.contents.current(key) : undefined;
     if (version === undefined) return false;
-    const events = decodeParquet(version.body).map((id) => this.#deps.lives.event(id));
+    const events = decodeParquet(version.body).map((id) => this.#deps.incarnations.event(id));
     return events.every((event) => (event?.acknowledgedMs ?? 0) > timeMs);
   }
 
   #mustBeGone(event: StagedEvent | undefined): boolean {
-    const { lives, uploadDeadlineMs } = this.#deps;
-    if (event?.life === undefined) return false;
+    const { incarnations, uploadDeadlineMs } = this.#deps;
+    if (event?.incarnation === undefined) return false;
     const { stream, node, acknowledgedMs } = event;
-    const killer = lives.killer(event.life);
+    const killer = incarnations.killer(event.incarnation);
     if (killer?.drainedMs === undefined) return false;
     const { drainedMs, spared } = killer;
-    const notifiedMs = lives.lastNotifiedMs(stream, node, drainedMs);
+    const notifiedMs = incarnations.lastNotifiedMs(stream, node, drainedMs);
     if (notifiedMs === undefined || acknowledgedMs > notifiedMs) return false;
     const uploadedMs = this.#uploadedMs.get(event.id) ?? Infinity;
     if (uploadedMs > notifiedMs + uploadDeadlineMs) return false;
     return [...spared].every(({ beganMs }) => uploadedMs < beganMs - SKEW_MS - CLOCKS_DIFFER_MS_MAX);
   }
 
-  /** The lives with metadata below a prefix. */
-  #livesIn(prefix: string): readonly Life[] {
+  /** The incarnations with metadata below a prefix. */
+  #incarnationsIn(prefix: string): readonly BucketIncarnation[] {
     return this.#deps.bucket
       .keys(prefix)
       .filter(isStreamJson)
-      .flatMap((key) => this.#livesAt(key));
+      .flatMap((key) => this.#incarnationsAt(key));
   }
 
-  #livesAt(streamJson: string): readonly Life[] {
+  #incarnationsAt(streamJson: string): readonly BucketIncarnation[] {
     const version = this.#deps.bucket.contents.current(streamJson);
     return version === undefined ? [] : (this.#contents.get(versionName(version)) ?? []);
   }
@@ -231,22 +239,22 @@ export class ParseableOracle {
     });
   }
 
-  #livesOf(ids: readonly number[]): readonly Life[] {
-    const { lives } = this.#deps;
-    const found = new Set(ids.map((id) => lives.event(id)?.life));
-    return [...found].filter((life) => life !== undefined);
+  #incarnationsOf(ids: readonly number[]): readonly BucketIncarnation[] {
+    const { incarnations } = this.#deps;
+    const found = new Set(ids.map((id) => incarnations.event(id)?.incarnation));
+    return [...found].filter((incarnation) => incarnation !== undefined);
   }
 
   #fateOf({ id, node }: StagedEvent, stored: ReadonlySet<number>): string {
-    const droppedMs = this.#deps.lives.droppedMs(id);
+    const droppedMs = this.#deps.incarnations.droppedMs(id);
     if (droppedMs !== undefined)
       return `was staged when ${node} was asked to forget the stream, at ${seconds(droppedMs)}`;
     return stored.has(id) ? 'is in the bucket, in no manifest' : 'is not in the bucket';
   }
 
-  #describe({ name, createdAt, beganMs }: Life): string {
-    const { lives } = this.#deps;
-    const owners = lives
+  #describe({ name, createdAt, beganMs }: BucketIncarnation): string {
+    const { incarnations } = this.#deps;
+    const owners = incarnations
       .owners(name)
       .map(({ incarnation, state, noReturnMs, purgedMs }) => {
         const begun = noReturnMs === undefined ? '' : ` purge begun at ${seconds(noReturnMs)}`;

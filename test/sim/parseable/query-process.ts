@@ -99,9 +99,9 @@ export class QueryProcess implements NodeProcess {
   }
 
   async #delete(name: string, lookedMs: number | undefined): Promise<NodeAnswer> {
-    const { host, lives, bucket, call, ingestUrls, note } = this.#deps;
+    const { host, incarnations, bucket, call, ingestUrls, note } = this.#deps;
     if (!(await this.#holds(name))) return notFound(name);
-    lives.deletes(name, host, lookedMs);
+    incarnations.deletes(name, host, lookedMs);
     note(() => `deletes ${name}`);
     const keys = await bucket.list(prefixOf(name));
     if (keys.length > 0) await bucket.delete(keys);

@@ -2,7 +2,7 @@
  * The disk of an ingest node. It survives the processes of the node. Only a delete of the node itself empties the directory of
  * a stream.
  */
-import type { StagedEvent } from './lives.js';
+import type { StagedEvent } from './incarnations.js';
 
 export interface ParquetFile {
   readonly name: string;

@@ -18,16 +18,16 @@ export interface FoundEvents {
   /** All events in the bucket, listed or not. */
   readonly stored: ReadonlySet<number>;
   /** created-at of every stream.json. */
-  readonly lives: ReadonlySet<string>;
+  readonly incarnations: ReadonlySet<string>;
 }
 
 export function findEvents(bucket: SimulatedBucket, name: string): FoundEvents {
   const bodyOf = (key: string): Uint8Array | undefined => bucket.contents.current(key)?.body;
   const visible = new Set<number>();
-  const lives = new Set<string>();
+  const incarnations = new Set<string>();
   for (const key of bucket.keys(metadataPrefix(name)).filter(isStreamJson)) {
     const { createdAt, manifests } = decodeStreamJson(bodyOf(key) ?? NOTHING);
-    lives.add(createdAt);
+    incarnations.add(createdAt);
     for (const { manifest_path: path } of manifests) {
       const manifest = bodyOf(path);
       if (manifest === undefined) continue;
@@ -40,7 +40,7 @@ export function findEvents(bucket: SimulatedBucket, name: string): FoundEvents {
   const stored = new Set<number>();
   for (const key of bucket.keys(prefixOf(name)).filter(isParquet))
     for (const id of decodeParquet(bodyOf(key) ?? NOTHING)) stored.add(id);
-  return { visible, stored, lives };
+  return { visible, stored, incarnations };
 }
 
 const NOTHING = new Uint8Array(0);

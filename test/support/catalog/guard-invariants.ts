@@ -1,7 +1,7 @@
 /** The invariants of the guards (C7) and of receipts (C8), computed again from the records alone. See `invariants.ts`. */
 import { hasUnapprovedShortGrace, type PrincipalCount } from '../../../src/catalog/guards/state.js';
 import type { CatalogImage } from '../../../src/catalog/image.js';
-import { lifeStateOf } from '../../../src/catalog/lifecycle.js';
+import { lifecycleStateOf } from '../../../src/catalog/lifecycle.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 
 export function checkGuards({ guards, streams }: CatalogImage): string[] {
@@ -78,9 +78,11 @@ export function checkGuardStep(before: CatalogImage, after: CatalogImage): strin
     const old = before.streams.get(incarnation);
     const expect = (holds: boolean, what: string): void => {
       if (!holds)
-        violations.push(`${what}: ${incarnation} went from ${lifeStateOf(old)} to ${lifeStateOf(now)}`);
+        violations.push(
+          `${what}: ${incarnation} went from ${lifecycleStateOf(old)} to ${lifecycleStateOf(now)}`,
+        );
     };
-    if (lifeStateOf(old) === lifeStateOf(now) || now.state === 'ACTIVE') continue;
+    if (lifecycleStateOf(old) === lifecycleStateOf(now) || now.state === 'ACTIVE') continue;
     expect(old?.hold === undefined, 'C7: held');
     expect(old?.awaitsApproval === undefined, 'C7: not approved');
     const graceMs = (now.purgeAfterMs ?? 0) - (now.deleteTimeMs ?? 0);

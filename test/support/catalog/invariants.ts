@@ -6,7 +6,7 @@
  */
 import { REQUEST_LIMITS } from '../../../src/catalog/idempotency.js';
 import { nameKey, readImage, type CatalogImage, type Entries } from '../../../src/catalog/image.js';
-import { lifeStateOf, type LifeState } from '../../../src/catalog/lifecycle.js';
+import { lifecycleStateOf, type LifecycleState } from '../../../src/catalog/lifecycle.js';
 import { SESSIONS_MAX } from '../../../src/catalog/limits.js';
 import { nodeIdViolations, prefixViolations } from '../../../src/catalog/names.js';
 import { sweepTimeOf } from '../../../src/catalog/purges/sweeps.js';
@@ -297,7 +297,7 @@ function checkRequests({ meta, requests, requestQueue }: CatalogImage): string[]
 }
 
 /** The states that an incarnation may reach by one entry (C2). */
-const NEXT_STATES: Readonly<Record<Exclude<LifeState, 'ABSENT'>, readonly LifeState[]>> = {
+const NEXT_STATES: Readonly<Record<Exclude<LifecycleState, 'ABSENT'>, readonly LifecycleState[]>> = {
   ACTIVE: ['ACTIVE', 'DELETED'],
   // Directly to PURGING: by an entry of an old log, from a version without drains.
   DELETED: ['DELETED', 'ACTIVE', 'DRAINING', 'PURGING'],
@@ -314,8 +314,8 @@ export function checkStep(before: CatalogImage, after: CatalogImage): readonly s
   if (after.meta.revision < before.meta.revision) violations.push('revision ran backwards');
   for (const [incarnation, old] of before.streams) {
     const now = after.streams.get(incarnation);
-    const was = lifeStateOf(old);
-    const is = lifeStateOf(now);
+    const was = lifecycleStateOf(old);
+    const is = lifecycleStateOf(now);
     if (was === 'ABSENT' || !NEXT_STATES[was].includes(is)) {
       violations.push(`C2: ${incarnation} went from ${was} to ${is}`);
     }

@@ -33,8 +33,8 @@ const STEP = 10;
 
 interface Action {
   readonly kind: 'create' | 'get' | 'delete' | 'undelete' | 'purge';
-  /** Which of the lives so far the call names; 0: none by its incarnation. */
-  readonly life: number;
+  /** Which of the incarnations so far the call names; 0: none by its number. */
+  readonly incarnation: number;
   readonly withCondition: boolean;
   readonly allowMissing: boolean;
   readonly ownPrefix: boolean;
@@ -48,7 +48,7 @@ interface Action {
 const rarely = fc.integer({ min: 0, max: 5 }).map((die) => die === 0);
 const action: fc.Arbitrary<Action> = fc.record({
   kind: fc.constantFrom('create', 'get', 'get', 'delete', 'undelete', 'purge'),
-  life: fc.oneof(fc.constant(0), fc.constant(0), fc.integer({ min: 1, max: 4 })),
+  incarnation: fc.oneof(fc.constant(0), fc.constant(0), fc.integer({ min: 1, max: 4 })),
   withCondition: rarely,
   allowMissing: rarely,
   ownPrefix: rarely,
@@ -68,7 +68,7 @@ function record(actions: readonly Action[], withUnknown: boolean): StreamCall[] 
     for (const { atStep, run } of repetitions) if (atStep === step) run();
     catalog.nowMs += 1;
     if (each.kind === 'purge') {
-      const incarnation = incarnations[each.life] ?? 0;
+      const incarnation = incarnations[each.incarnation] ?? 0;
       const drain = catalog.apply({ kind: 'beginDrain', incarnation });
       if (!drain.ok || drain.changed) return;
       const { drainRevision = 0 } = readStreamByIncarnation(catalog.store, incarnation) ?? {};
@@ -77,11 +77,12 @@ function record(actions: readonly Action[], withUnknown: boolean): StreamCall[] 
       return;
     }
     const at = (step + 1) * STEP;
-    const incarnation = each.life === 0 ? undefined : incarnations[incarnations.length - each.life];
+    const incarnation =
+      each.incarnation === 0 ? undefined : incarnations[incarnations.length - each.incarnation];
     const named = incarnation === undefined ? {} : { incarnation };
     const found = readStream(catalog.store, { tenant: '', name: NAME, incarnation });
     // The actual value, or one less.
-    const ifRevision = each.withCondition && found.ok ? found.stream.revision - (each.life % 2) : 0;
+    const ifRevision = each.withCondition && found.ok ? found.stream.revision - (each.incarnation % 2) : 0;
     const condition = ifRevision === 0 ? {} : { ifRevision };
     const base = { client: `c${step}`, tenant: '', name: NAME, callAt: at - each.early };
     const answered = (input: StreamInput, outcome: StreamCallOutcome, endAt: number): void => {
@@ -177,7 +178,7 @@ describe('histories of the real catalog', () => {
     );
   });
 
-  it('are rejected with one answer about a life that nobody made', () => {
+  it('are rejected with one answer about an incarnation that nobody made', () => {
     let rejected = 0;
     fc.assert(
       fc.property(actions, fc.nat(), (list, which) => {

@@ -9,7 +9,7 @@
 import { checkLinearizable } from './check.js';
 import {
   streamModel,
-  type LifeState,
+  type LifecycleState,
   type StreamInput,
   type StreamModelOptions,
   type StreamOutput,
@@ -21,7 +21,7 @@ export type StreamCallOutcome =
       readonly kind: 'stream';
       readonly incarnation: number;
       readonly revision: number;
-      readonly state: LifeState;
+      readonly state: LifecycleState;
     }
   /** A delete with `allowMissing` that found no stream. */
   | { readonly kind: 'nothing' }
@@ -96,14 +96,14 @@ export function streamOperations(calls: readonly StreamCall[]): StreamOperation[
   return calls.flatMap(operationsOf);
 }
 
-/** An undelete by name is a read that chooses a life, and then a change of that life. */
+/** An undelete by name is a read that chooses an incarnation, and then a change of that incarnation. */
 function operationsOf(call: StreamCall): StreamOperation[] {
   const { client, input, outcome, callAt, returnAt } = call;
   const isByName = input.kind === 'undelete' && !input.incarnation && !input.ifRevision;
-  const namesLife =
+  const namesIncarnation =
     outcome.kind === 'stream' ||
     (outcome.kind === 'refused' && ['STREAM_NOT_DELETED', 'PURGE_STARTED'].includes(outcome.reason));
-  const incarnation = isByName && namesLife ? outcome.incarnation : undefined;
+  const incarnation = isByName && namesIncarnation ? outcome.incarnation : undefined;
   if (incarnation === undefined) return stepsOf(call, {});
   const choice: StreamOperation = {
     client,
@@ -134,7 +134,7 @@ function stepsOf(
       const shown: StreamOutput = { kind: 'record', incarnation, revision, state };
       if (input.kind === 'get') return [{ ...base, output: shown }];
       const effect: StreamOperation = { ...base, output: { kind: 'done', incarnation } };
-      // An unchanged new life adds no information.
+      // An unchanged new incarnation adds no information.
       if (input.kind === 'create' && state === 'ACTIVE' && revision === incarnation) return [effect];
       const get: StreamInput = { kind: 'get', incarnation };
       return [effect, { ...base, input: get, output: shown, after: effect }];

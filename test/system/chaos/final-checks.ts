@@ -71,7 +71,7 @@ async function allStreams(client: SextonClient, consistency: 'linearizable' | 'l
   return streams;
 }
 
-/** A life is kept for hours after its purge: whatever was acknowledged as created is in the list. */
+/** An incarnation is kept for hours after its purge: whatever was acknowledged as created is in the list. */
 function acknowledgedCreates({ history, filled }: FinalState, streams: readonly Stream[]): string[] {
   const known = new Set(streams.map(({ incarnation }) => incarnation));
   const acknowledged = history.calls.flatMap(({ input, outcome }) =>

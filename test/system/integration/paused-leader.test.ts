@@ -57,7 +57,7 @@ if (!isWanted) {
 }
 
 it.runIf(isWanted)(
-  'a leader stopped before a send wakes up to a new life of the prefix, and deletes nothing of it',
+  'a leader stopped before a send wakes up to a new incarnation of the prefix, and deletes nothing of it',
   async () => {
     // Conditions are ignored: the expiry of the request is all that stands between it and the new objects.
     const s3 = (endpoint = await S3Endpoint.start({

@@ -35,7 +35,7 @@ import { gatewayHold, guardScenarios } from './scenarios/guards.js';
 import { healthyDelete } from './scenarios/healthy-delete.js';
 import { ingestDown, ingestKilled, queryKilled } from './scenarios/node-outage.js';
 import { helperKilled, leaderKilled } from './scenarios/process-deaths.js';
-import { reborn } from './scenarios/reborn.js';
+import { recreated } from './scenarios/reborn.js';
 import { residue, staleNode } from './scenarios/residue.js';
 import { standalone, standaloneHelperAway } from './scenarios/standalone.js';
 import { undelete, undeleteTooLate } from './scenarios/undelete.js';
@@ -51,7 +51,7 @@ const SCENARIOS: readonly Scenario[] = [
   undeleteTooLate,
   clientsNeverStop,
   discardNewWrites,
-  reborn,
+  recreated,
   residue,
   staleNode,
   outsideAscii,

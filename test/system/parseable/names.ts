@@ -3,4 +3,9 @@
 export const DISCARD_FLAG = '--discard-new-writes';
 
 /** Kinds of findings that accuse: what no stream owns. */
-export const LEFTOVERS: readonly string[] = ['RESIDUE', 'PURGED_PREFIX', 'LATE_OBJECTS', 'UNFINISHED_UPLOAD'];
+export const RESIDUE_KINDS: readonly string[] = [
+  'RESIDUE',
+  'PURGED_PREFIX',
+  'LATE_OBJECTS',
+  'UNFINISHED_UPLOAD',
+];

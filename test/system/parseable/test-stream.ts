@@ -1,4 +1,4 @@
-/** One stream of a scenario: events into it and out of it, its life in the catalog, and what the bucket holds of it. */
+/** One stream of a scenario: events into it and out of it, its incarnation in the catalog, and what the bucket holds of it. */
 import type { Purge, PurgeReceipt, Stream } from '../../../src/client/index.js';
 import { dataKeys } from './bucket.js';
 import type { ParseableNode } from './parseable-node.js';

@@ -216,7 +216,7 @@ export class Stage {
     await inParallel(layout, ({ key, body }) => this.bucket.put(key, body));
     if (this.isVersioned) {
       const some = layout.filter((_, at) => at % 20 === 0);
-      // Metadata keeps its contents, because they distinguish the lives of a stream.
+      // Metadata keeps its contents, because they distinguish the incarnations of a stream.
       const again = (key: string, body: string): string =>
         key.endsWith('.json') ? body : 'a second version';
       await inParallel(some, ({ key, body }) => this.bucket.put(key, again(key, body)));

@@ -54,7 +54,7 @@ describe('objects without an owner', () => {
     expect((await world.audit()).said).toEqual([]);
   });
 
-  it('finds purged lives, remembered or forgotten, and not the living one beside them', async () => {
+  it('finds purged incarnations, remembered or forgotten, and not the living one beside them', async () => {
     const world = new World();
     world.node.raiseFeatureLevel();
     const first = world.create('app');
@@ -77,7 +77,7 @@ describe('objects without an owner', () => {
     });
   });
 
-  it('finds a forgotten life of a forgotten name and tenant by its log data', async () => {
+  it('finds a forgotten incarnation of a forgotten name and tenant by its log data', async () => {
     const world = new World();
     const web = world.create('web', undefined, 'acme');
     world.purge(world.remove('web', 'acme'), { forget: true });
@@ -87,7 +87,7 @@ describe('objects without an owner', () => {
     expect(findings[0]).toMatchObject({ tenant: 'acme', name: 'web', adoptable: true });
   });
 
-  it('refuses to adopt a life with a future incarnation, because the catalog may be too old', async () => {
+  it('refuses to adopt an incarnation with a future incarnation, because the catalog may be too old', async () => {
     const world = new World();
     world.create('app');
     world.purge(world.remove('app'));
@@ -136,7 +136,7 @@ describe('objects without an owner', () => {
     });
   });
 
-  it('counts late objects as leftovers only after the purge has begun', async () => {
+  it('counts late objects as residue only after the purge has begun', async () => {
     const world = new World();
     world.create('web', 'web/');
     const deleted = world.remove('web');
@@ -240,7 +240,7 @@ describe('objects without an owner', () => {
     ]);
   });
 
-  it('reports the metadata of ingest nodes that are not registered, but not as a leftover', async () => {
+  it('reports the metadata of ingest nodes that are not registered, but not as residue', async () => {
     const world = new World();
     world.create('web', 'web/');
     world.live('web', OLD_MS, NODE_A);

@@ -15,7 +15,7 @@ describe('streams of the catalog that Parseable does not have', () => {
   ): Promise<readonly Finding[]> =>
     (await world.audit(fields, {}, LATER)).findings.filter(({ kind }) => kind === 'MISSING_METADATA');
 
-  it('are reported with the rest of their objects, not as leftovers and not as adoptable', async () => {
+  it('are reported with the rest of their objects, not as residue and not as adoptable', async () => {
     const world = new World();
     for (const [tenant, name] of [
       ['', 'payments'],

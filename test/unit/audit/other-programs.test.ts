@@ -1,4 +1,4 @@
-/** Residue needs a proof. Folders of other programs look like incarnations or like log data, and are never leftovers. */
+/** Residue needs a proof. Folders of other programs look like incarnations or like log data, and are never residue. */
 import { describe, expect, it } from 'vitest';
 import { inspectForAdoption } from '../../../src/audit/adoption.js';
 import type { AuditCatalog } from '../../../src/audit/catalog-port.js';

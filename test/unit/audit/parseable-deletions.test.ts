@@ -52,7 +52,7 @@ describe("Parseable's own deletion in progress", () => {
         error.reason === 'PREFIX_NOT_RESIDUE' &&
         error.message.includes(marker),
     );
-    // Once it has ended, the next life is like any other.
+    // Once it has ended, the next incarnation is like any other.
     world.bucket.remove(marker);
     expect((await world.audit()).findings).toMatchObject([{ prefix, adoptable: true, note: undefined }]);
     await expect(inspect(world, prefix, 'ACTIVE')).resolves.toMatchObject({ objects: 5 });

@@ -246,7 +246,7 @@ describe('AdoptStream', () => {
     expect(world.node.cluster.appliedIndex()).toBe(2);
   });
 
-  it('adopts a forgotten life by its prefix', async () => {
+  it('adopts a forgotten incarnation by its prefix', async () => {
     const { prefix } = world.create('app');
     world.purge(world.remove('app'), { forget: true });
     world.data(prefix.slice(0, -1));

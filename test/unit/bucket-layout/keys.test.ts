@@ -1,10 +1,10 @@
 /**
- * The rules of the layout, key by key, and random buckets: the audit finds all planted leftovers and reports nothing
+ * The rules of the layout, key by key, and random buckets: the audit finds all planted residue and reports nothing
  * else.
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { LEFTOVER_KINDS } from '../../../src/audit/findings.js';
+import { RESIDUE_KINDS } from '../../../src/audit/findings.js';
 import { madeMs } from '../../../src/audit/contents.js';
 import { nameOfPrefix, ownerByLooks, WRITER_LAYOUT } from '../../../src/bucket-layout/layouts.js';
 import { Bucket } from '../audit/bucket.js';
@@ -98,7 +98,7 @@ describe('the kind of a key', () => {
     // A Parseable on a local directory, and lives in Sexton's own layout, have the name as it is.
     expect(nameOfPrefix('Größe/')).toMatchObject({ name: 'Größe' });
     expect(nameOfPrefix('Größe/12/')).toMatchObject({ name: 'Größe' });
-    // Nobody writes these: lives are not encoded, letters outside ASCII are, in capitals, and only those.
+    // Nobody writes these: incarnations are not encoded, letters outside ASCII are, in capitals, and only those.
     for (const prefix of ['Gr%C3%B6%C3%9Fe/12/', 'Gr%c3%b6/', 'a%2Fb/', '%41/', '%F0%9F%9A%80/', '%C3/'])
       expect(nameOfPrefix(prefix)).toBeUndefined();
     expect(ownerByLooks(dataKey('Gr%C3%B6%C3%9Fe'))).toMatchObject({ name: 'Größe' });
@@ -110,7 +110,7 @@ describe('the kind of a key', () => {
 
 type Plant = (world: World, name: string) => readonly string[];
 
-/** What may stand under one name of the bucket, and which leftovers an audit must find of it. */
+/** What may stand under one name of the bucket, and which residue an audit must find of it. */
 const PLANTS: Readonly<Record<string, Plant>> = {
   unknownStream: (world, name) => (world.live(name), []),
   adoptedStream: (world, name) => {
@@ -151,7 +151,7 @@ const PLANTS: Readonly<Record<string, Plant>> = {
     world.data(prefix.slice(0, -1));
     return [`PURGED_PREFIX ${prefix}`];
   },
-  formerLife: (world, name) => {
+  formerIncarnation: (world, name) => {
     const { prefix } = world.create(name);
     world.purge(world.remove(name), { forget: true });
     world.data(world.create(name).prefix.slice(0, -1));
@@ -164,7 +164,7 @@ const PLANTS: Readonly<Record<string, Plant>> = {
     world.data(name);
     return [`PURGED_PREFIX ${name}/`];
   },
-  reborn: (world, name) => {
+  recreated: (world, name) => {
     world.create(name, `${name}/`);
     world.purge(world.remove(name));
     world.live(name);
@@ -211,8 +211,8 @@ describe('random buckets', () => {
           }
           const { findings, summary } = await world.audit();
           expect(summary).toMatchObject({ complete: true, incompleteReason: '' });
-          const leftovers = findings.filter(({ kind }) => LEFTOVER_KINDS.has(kind));
-          expect(leftovers.map(({ kind, prefix }) => `${kind} ${prefix}`).sort()).toEqual(expected.sort());
+          const residue = findings.filter(({ kind }) => RESIDUE_KINDS.has(kind));
+          expect(residue.map(({ kind, prefix }) => `${kind} ${prefix}`).sort()).toEqual(expected.sort());
           expect(bucket.changes).toEqual([]);
         }),
         { numRuns: Number(process.env['AUDIT_RUNS'] ?? 60) },

@@ -5,7 +5,7 @@ import { applyEntry } from '../../../src/catalog/apply.js';
 import { decodeEnvelope, encodeEnvelope } from '../../../src/catalog/codec.js';
 import { validateAgainst } from '../../../src/catalog/execute.js';
 import { readImage } from '../../../src/catalog/image.js';
-import { lifeStateOf } from '../../../src/catalog/lifecycle.js';
+import { lifecycleStateOf } from '../../../src/catalog/lifecycle.js';
 import { Overlay } from '../../../src/catalog/overlay.js';
 import { readDigest, readStreamByIncarnation, readSummary } from '../../../src/catalog/queries.js';
 import type { CatalogMeta } from '../../../src/catalog/record-codec.js';
@@ -22,7 +22,9 @@ const logs = envelopes(START_MS);
 const EITHER = '"PREFIX_OVERLAP or PURGE_PENDING"';
 
 function answerOf(result: CommandResult): ModelAnswer {
-  return result.ok ? { changed: result.changed, life: result.stream?.incarnation } : result.refusal.reason;
+  return result.ok
+    ? { changed: result.changed, incarnation: result.stream?.incarnation }
+    : result.refusal.reason;
 }
 
 function applyAll(log: readonly CommandEnvelope[]): { store: MemoryCatalog; results: CommandResult[] } {
@@ -54,17 +56,17 @@ describe('any log', () => {
             expected === EITHER && (answer === '"PREFIX_OVERLAP"' || answer === '"PURGE_PENDING"');
           if (!isEither && answer !== expected) expect(answer).toBe(expected);
 
-          const lives = model.lives.map((life) => {
-            const { incarnation, state, prefix, revision, paused, sweeps, drain, discards } = life;
+          const incarnations = model.incarnations.map((record) => {
+            const { incarnation, state, prefix, revision, paused, sweeps, drain, discards } = record;
             if (state === 'FORGOTTEN') return [incarnation];
             return [incarnation, state, prefix, revision, paused, sweeps, unlessZero(drain), discards];
           });
-          const streams = model.lives.map(({ incarnation }) => {
+          const streams = model.incarnations.map(({ incarnation }) => {
             const stream = readStreamByIncarnation(store, incarnation);
             if (stream === undefined) return [incarnation];
             const { prefix, revision, purge, sweep, drainRevision } = stream;
             const { paused, discardNewWrites } = purge;
-            const state = lifeStateOf(stream);
+            const state = lifecycleStateOf(stream);
             return [
               incarnation,
               state,
@@ -76,7 +78,7 @@ describe('any log', () => {
               discardNewWrites,
             ];
           });
-          if (JSON.stringify(streams) !== JSON.stringify(lives)) expect(streams).toEqual(lives);
+          if (JSON.stringify(streams) !== JSON.stringify(incarnations)) expect(streams).toEqual(incarnations);
 
           const after = readImage(store.entries());
           const sessions = [...after.sessions.values()].map(({ id, openedRevision, settledAfterMs }) => [

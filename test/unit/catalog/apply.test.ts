@@ -90,8 +90,8 @@ describe('C4: indexes', () => {
   });
 });
 
-describe('one life after another', () => {
-  it('a name has a current life: the ACTIVE one, otherwise the one that was ACTIVE last', () => {
+describe('one incarnation after another', () => {
+  it('a name has a current incarnation: the ACTIVE one, otherwise the one that was ACTIVE last', () => {
     const catalog = new TestCatalog();
     const current = (): number | undefined => readCurrent(catalog.store, '', 'app')?.incarnation;
     const first = catalog.stream(create('app')).incarnation;
@@ -105,7 +105,7 @@ describe('one life after another', () => {
     expect(current()).toBe(first);
   });
 
-  it('an older life cannot be undeleted while a newer one is ACTIVE', () => {
+  it('an older incarnation cannot be undeleted while a newer one is ACTIVE', () => {
     const catalog = new TestCatalog();
     const first = catalog.stream(create('app')).incarnation;
     catalog.stream(markDeleted('app', { gracePeriodMs: 9000 }));
@@ -118,7 +118,7 @@ describe('one life after another', () => {
     expect(catalog.stream(undelete('app', { incarnation: first })).incarnation).toBe(first);
   });
 
-  it('a delete that names an older life is refused and names the current one', () => {
+  it('a delete that names an older incarnation is refused and names the current one', () => {
     const catalog = new TestCatalog();
     const first = catalog.stream(create('app')).incarnation;
     catalog.stream(markDeleted('app'));
@@ -143,7 +143,7 @@ describe('one life after another', () => {
     expect(catalog.refusal(undelete('app', { incarnation: other })).reason).toBe('INCARNATION_MISMATCH');
   });
 
-  it('operators reach the purge of an older life by its incarnation', () => {
+  it('operators reach the purge of an older incarnation by its incarnation', () => {
     const catalog = new TestCatalog();
     const { incarnation } = catalog.streamIn('PURGING');
     catalog.stream(progress(incarnation, { phase: 'BLOCKED', lastError: 'AccessDenied' }));
@@ -159,7 +159,7 @@ describe('one life after another', () => {
     expect(catalog.apply(markDeleted('app', { allowMissing: true, incarnation: 5 }))).toEqual(nothing);
   });
 
-  it('reads any life until it is forgotten', () => {
+  it('reads any incarnation until it is forgotten', () => {
     const catalog = new TestCatalog();
     const first = catalog.streamIn('PURGED').incarnation;
     const second = catalog.stream(create('app')).incarnation;
@@ -173,7 +173,7 @@ describe('one life after another', () => {
     expect(readStreamByIncarnation(catalog.store, first)).toBeUndefined();
   });
 
-  it('an older life that outlives the record of the current one still answers to its incarnation', () => {
+  it('an older incarnation that outlives the record of the current one still answers to its number', () => {
     const catalog = new TestCatalog();
     const first = catalog.stream(create('app')).incarnation;
     catalog.stream(markDeleted('app', { gracePeriodMs: 9000 }));

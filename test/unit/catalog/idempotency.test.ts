@@ -41,7 +41,7 @@ describe('a repeated request id (AIP-155)', () => {
     expect(catalog.apply(create('app'), uuid(1))).toMatchObject({ ok: true, stream: { state: 'DELETED' } });
   });
 
-  it('does not delete the next life of the name', () => {
+  it('does not delete the next incarnation of the name', () => {
     const catalog = new TestCatalog();
     catalog.stream(create('app'));
     catalog.apply(markDeleted('app'), uuid(1));

@@ -3,7 +3,7 @@
  * `catalog/lifecycle.ts`, a test fails here. Each cell is run through apply.
  */
 import { describe, expect, it } from 'vitest';
-import { LIFE_STATES, lifeStateOf, type LifeState } from '../../../src/catalog/lifecycle.js';
+import { LIFECYCLE_STATES, lifecycleStateOf, type LifecycleState } from '../../../src/catalog/lifecycle.js';
 import type { Command, StreamCommandKind, StreamRecord } from '../../../src/catalog/types.js';
 import {
   adopt,
@@ -29,9 +29,9 @@ import {
 
 /** The state afterwards, with or without an event; '=' for a success that changes nothing; otherwise the reason. */
 type Expected = Shown | `${Shown} (no event)` | 'new life' | 'FORGOTTEN' | '=' | `! ${string}`;
-type Shown = Exclude<LifeState, 'ABSENT'>;
+type Shown = Exclude<LifecycleState, 'ABSENT'>;
 
-const TABLE: Record<LifeState, Record<StreamCommandKind, Expected>> = {
+const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
   ABSENT: {
     createStream: 'new life',
     markDeleted: '! STREAM_NOT_FOUND',
@@ -186,7 +186,7 @@ const NOTHING: Pick<StreamRecord, 'incarnation' | 'drainRevision'> = {
   drainRevision: undefined,
 };
 
-function observe(state: LifeState, kind: StreamCommandKind): Expected {
+function observe(state: LifecycleState, kind: StreamCommandKind): Expected {
   const catalog = TestCatalog.guarded();
   const { incarnation, drainRevision } = state === 'ABSENT' ? NOTHING : catalog.streamIn(state);
   const result = catalog.apply(COMMANDS[kind](incarnation, drainRevision));
@@ -194,14 +194,14 @@ function observe(state: LifeState, kind: StreamCommandKind): Expected {
   if (!result.ok) return `! ${result.refusal.reason}`;
   if (!result.changed) return '=';
   if (event?.kind === 'FORGOTTEN') return 'FORGOTTEN';
-  const after = lifeStateOf(result.stream);
+  const after = lifecycleStateOf(result.stream);
   if (after === 'ABSENT') throw new Error(`${kind}: no stream in the answer`);
   if (event === undefined) return `${after} (no event)`;
   return event.kind === 'CREATED' ? 'new life' : after;
 }
 
 describe('the transition table', () => {
-  for (const state of LIFE_STATES) {
+  for (const state of LIFECYCLE_STATES) {
     for (const kind of Object.keys(TABLE[state]) as StreamCommandKind[]) {
       it(`${state} x ${kind}: ${TABLE[state][kind]}`, () => {
         expect(observe(state, kind)).toBe(TABLE[state][kind]);
@@ -210,7 +210,7 @@ describe('the transition table', () => {
   }
 
   it('C2: a refusal and a repetition do not change the record', () => {
-    for (const state of LIFE_STATES) {
+    for (const state of LIFECYCLE_STATES) {
       for (const kind of Object.keys(TABLE[state]) as StreamCommandKind[]) {
         const expected = TABLE[state][kind];
         if (state === 'ABSENT' || (expected !== '=' && !expected.startsWith('!'))) continue;

@@ -22,7 +22,7 @@ const RUNS = Number(process.env['CATALOG_RUNS'] ?? 150);
 
 /** The limits of a varint and of time, and the values just beyond them. */
 const extreme = fc.constantFrom(0, 1, TIME_MS_MAX - 1, TIME_MS_MAX, TIME_MS_MAX + 1, Number.MAX_SAFE_INTEGER);
-/** Fields that select a life or a session keep their values: extreme ones would only give `not found`. */
+/** Fields that select an incarnation or a session keep their values: extreme ones would only give `not found`. */
 const TARGETS: ReadonlySet<string> = new Set([
   'incarnation',
   'sessionId',

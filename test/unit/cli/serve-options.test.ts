@@ -68,8 +68,8 @@ describe('serve settings', () => {
   it('for sweeps are a list of times, or off', () => {
     expect(settings(...REQUIRED, '--sweep-after=10m, 2h').sweepAfterMs).toEqual([600_000, 7_200_000]);
     expect(settings(...REQUIRED, '--sweep-after=off').sweepAfterMs).toEqual([]);
-    expect(settings(...REQUIRED).rebornPolicy).toBe('adopt');
-    expect(settings(...REQUIRED, '--reborn-streams=alarm').rebornPolicy).toBe('alarm');
+    expect(settings(...REQUIRED).recreatedPolicy).toBe('adopt');
+    expect(settings(...REQUIRED, '--reborn-streams=alarm').recreatedPolicy).toBe('alarm');
   });
 
   it.each([

@@ -58,7 +58,7 @@ const STEPS = ['ACTIVE', 'DELETED', 'PURGING', 'PURGED', 'FORGOTTEN'] as const;
 type Step = (typeof STEPS)[number];
 
 /** A new incarnation of `web`. */
-function life(step: Step, name = 'web'): number {
+function streamIn(step: Step, name = 'web'): number {
   const { incarnation } = replica.apply(create(name)).stream!;
   const moves = [
     () => replica.apply(markDeleted(name)),
@@ -71,44 +71,51 @@ function life(step: Step, name = 'web'): number {
 }
 
 const record = (incarnation: number): StreamRecord => readStreamByIncarnation(replica.catalog, incarnation)!;
-const areHeld = (...lives: number[]): boolean[] => lives.map((each) => record(each).hold !== undefined);
+const areHeld = (...incarnations: number[]): boolean[] =>
+  incarnations.map((each) => record(each).hold !== undefined);
 const changedBy = async (command: Command, requestId?: string): Promise<number | undefined> =>
   (await call(command, requestId)).stream?.incarnation;
-const ambiguous = (...lives: number[]) => ({
+const ambiguous = (...incarnations: number[]) => ({
   reason: 'INCARNATION_MISMATCH',
-  metadata: { candidates: lives.join(',') },
+  metadata: { candidates: incarnations.join(',') },
 });
 
 describe.each([false, true])('a hold by name, with older members: %s', (isUpgrading) => {
   const holdWeb = (requestId?: string) => call(hold('web'), requestId, isUpgrading);
 
   it('covers every incarnation with data, and no longer name', async () => {
-    const lives = [life('PURGED'), life('PURGING'), life('DELETED'), life('ACTIVE'), life('ACTIVE', 'web2')];
-    expect((await holdWeb()).stream?.incarnation).toBe(lives[3]);
-    expect(areHeld(...lives)).toEqual([false, true, true, true, false]);
+    const incarnations = [
+      streamIn('PURGED'),
+      streamIn('PURGING'),
+      streamIn('DELETED'),
+      streamIn('ACTIVE'),
+      streamIn('ACTIVE', 'web2'),
+    ];
+    expect((await holdWeb()).stream?.incarnation).toBe(incarnations[3]);
+    expect(areHeld(...incarnations)).toEqual([false, true, true, true, false]);
   });
 
   it.each(['PURGED', 'FORGOTTEN'] as const)(
     'finds the data behind a current incarnation that is %s',
     async (step) => {
-      const old = life('DELETED');
-      life(step);
+      const old = streamIn('DELETED');
+      streamIn(step);
       expect((await holdWeb()).stream).toMatchObject({ incarnation: old, hold: { reason: 'case 17' } });
     },
   );
 
   it('covers incarnations that appear after its read', async () => {
-    const lives = [life('ACTIVE')];
+    const incarnations = [streamIn('ACTIVE')];
     interruptions.push(() => {
       replica.apply(markDeleted('web'));
-      lives.push(life('DELETED'), life('ACTIVE'));
+      incarnations.push(streamIn('DELETED'), streamIn('ACTIVE'));
     });
     await holdWeb(uuid(1));
-    expect(areHeld(...lives)).toEqual([true, true, true]);
+    expect(areHeld(...incarnations)).toEqual([true, true, true]);
   });
 
   it('holds the others if one is purged after its read, and is refused if none is left', async () => {
-    const [purging, active, alone] = [life('PURGING'), life('ACTIVE'), life('PURGING', 'api')];
+    const [purging, active, alone] = [streamIn('PURGING'), streamIn('ACTIVE'), streamIn('PURGING', 'api')];
     interruptions.push(() => replica.apply(markPurged(purging)));
     await holdWeb();
     expect(areHeld(active)).toEqual([true]);
@@ -119,35 +126,35 @@ describe.each([false, true])('a hold by name, with older members: %s', (isUpgrad
   });
 
   it('has an unknown outcome if it is interrupted, and its repetition finishes it', async () => {
-    const lives = [life('DELETED'), life('ACTIVE')];
+    const incarnations = [streamIn('DELETED'), streamIn('ACTIVE')];
     interruptions.push(() => Promise.reject(new SextonError('NO_LEADER', 'an election')));
     await expect(holdWeb(uuid(1))).rejects.toMatchObject({ reason: 'OUTCOME_UNKNOWN' });
-    expect(areHeld(...lives)).toEqual([false, true]);
+    expect(areHeld(...incarnations)).toEqual([false, true]);
     await holdWeb(uuid(1));
-    expect(areHeld(...lives)).toEqual([true, true]);
+    expect(areHeld(...incarnations)).toEqual([true, true]);
   });
 
   it('changes nothing when it is repeated after a release', async () => {
-    const old = life('DELETED');
+    const old = streamIn('DELETED');
     await holdWeb(uuid(1));
     await call(release('web'));
-    const next = life('ACTIVE');
+    const next = streamIn('ACTIVE');
     expect((await holdWeb(uuid(1))).stream?.incarnation).toBe(old);
     expect(areHeld(old, next)).toEqual([false, false]);
   });
 });
 
 it('a hold covers more incarnations than one round takes', async () => {
-  const lives = Array.from({ length: 501 }, () => life('DELETED'));
+  const incarnations = Array.from({ length: 501 }, () => streamIn('DELETED'));
   await call(hold('web'));
-  expect(areHeld(...lives)).not.toContain(false);
+  expect(areHeld(...incarnations)).not.toContain(false);
 });
 
 describe('any other command by name', () => {
   it('takes the only incarnation that it can apply to', async () => {
     replica.apply(setPolicy({ purgesPerHourMax: 2 }));
-    life('PURGED');
-    const [blocked, waiting] = [life('PURGING'), life('DELETED'), life('ACTIVE')];
+    streamIn('PURGED');
+    const [blocked, waiting] = [streamIn('PURGING'), streamIn('DELETED'), streamIn('ACTIVE')];
     replica.apply(progress(blocked, { phase: 'BLOCKED', blockedReason: 'ACCESS_DENIED' }));
     replica.apply(hold('web', { incarnation: waiting }));
     replica.apply(pause('web', true, blocked));
@@ -159,8 +166,8 @@ describe('any other command by name', () => {
   });
 
   it('pauses a purge rather than a sweep, also for a second time', async () => {
-    replica.apply(markPurged(life('PURGING'), { nextSweepTimeMs: 1 }));
-    const [deleted] = [life('DELETED'), life('ACTIVE')];
+    replica.apply(markPurged(streamIn('PURGING'), { nextSweepTimeMs: 1 }));
+    const [deleted] = [streamIn('DELETED'), streamIn('ACTIVE')];
     expect(await changedBy(pause('web', true))).toBe(deleted);
     expect(await call(pause('web', true))).toMatchObject({
       changed: false,
@@ -177,20 +184,20 @@ describe('any other command by name', () => {
     [pause('web', false), 'DELETED', (incarnation) => pause('web', true, incarnation)],
     [release('web'), 'DELETED', (incarnation) => hold('web', { incarnation })],
   ])('$kind refuses to choose between two, and lists them', async (command, step, prepare) => {
-    const lives = [life(step), life(step)];
-    for (const each of lives.flatMap((one) => prepare(one) ?? [])) replica.apply(each);
-    const before = lives.map(record);
-    await expect(call(command, uuid(1))).rejects.toMatchObject(ambiguous(...lives));
-    expect(lives.map(record)).toEqual(before);
+    const incarnations = [streamIn(step), streamIn(step)];
+    for (const each of incarnations.flatMap((one) => prepare(one) ?? [])) replica.apply(each);
+    const before = incarnations.map(record);
+    await expect(call(command, uuid(1))).rejects.toMatchObject(ambiguous(...incarnations));
+    expect(incarnations.map(record)).toEqual(before);
   });
 
   it('takes the incarnation that has the etag', async () => {
-    const [old] = [life('DELETED'), life('DELETED')];
+    const [old] = [streamIn('DELETED'), streamIn('DELETED')];
     expect(await changedBy(undelete('web', { ifRevision: record(old).revision }))).toBe(old);
   });
 
   it('keeps its choice if residue is adopted after its read', async () => {
-    const stream = life('DELETED');
+    const stream = streamIn('DELETED');
     interruptions.push(() => replica.apply(adopt('web', { prefix: 'web/0/', state: 'DELETED' })));
     expect(await changedBy(undelete('web'))).toBe(stream);
   });
@@ -198,16 +205,16 @@ describe('any other command by name', () => {
 
 describe('a request id', () => {
   it('repeats the first choice, although another incarnation is the only candidate now', async () => {
-    const first = life('DELETED');
+    const first = streamIn('DELETED');
     await call(pause('web', true), uuid(1));
-    const second = life('DELETED');
+    const second = streamIn('DELETED');
     expect(await changedBy(pause('web', true), uuid(1))).toBe(first);
     expect(record(second).purge.paused).toBe(false);
     await expect(call(pause('web', false), uuid(1))).rejects.toMatchObject({ reason: 'INVALID_ARGUMENT' });
   });
 
   it('repeats a refusal, and stops an earlier try that arrives after it', async () => {
-    const [old, next] = [life('DELETED'), life('DELETED')];
+    const [old, next] = [streamIn('DELETED'), streamIn('DELETED')];
     await expect(call(undelete('web'), uuid(1))).rejects.toMatchObject(ambiguous(old, next));
     expect(() => replica.apply(undelete('web', { incarnation: old }), uuid(1))).toThrow('request_id');
     replica.apply(beginDrain(next));
@@ -216,7 +223,7 @@ describe('a request id', () => {
   });
 
   it('repeats the refusal of an undelete whose incarnation has been purged since', async () => {
-    const [old] = [life('DELETED'), life('ACTIVE')];
+    const [old] = [streamIn('DELETED'), streamIn('ACTIVE')];
     await expect(call(undelete('web'), uuid(1))).rejects.toMatchObject({ reason: 'STREAM_EXISTS' });
     replica.apply(beginDrain(old));
     replica.apply(beginPurge(old, record(old).drainRevision!));
@@ -225,13 +232,13 @@ describe('a request id', () => {
   });
 
   it('finds a try of an older member that is committed after its read', async () => {
-    const stream = life('DELETED');
+    const stream = streamIn('DELETED');
     interruptions.push(() => replica.apply(undelete('web'), uuid(1)));
     expect(await changedBy(undelete('web'), uuid(1))).toBe(stream);
   });
 
   it('can be repeated at an older member during an upgrade', async () => {
-    const stream = life('DELETED');
+    const stream = streamIn('DELETED');
     await call(undelete('web'), uuid(1), true);
     expect(replica.apply(undelete('web'), uuid(1))).toMatchObject({
       changed: false,

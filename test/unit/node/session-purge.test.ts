@@ -1,7 +1,7 @@
 /** P3 on real consensus: purges wait for the sessions of ingest nodes under every leader. */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { CatalogReader, Command, SessionRecord, StreamRecord } from '../../../src/catalog/types.js';
-import { lifeStateOf } from '../../../src/catalog/lifecycle.js';
+import { lifecycleStateOf } from '../../../src/catalog/lifecycle.js';
 import { readSession, readStreamByIncarnation } from '../../../src/catalog/queries.js';
 import type { ProposeOptions, ProposeResult } from '../../../src/node/api/calls.js';
 import type { TakenUpStream } from '../../../src/node/api/session-api.js';
@@ -96,8 +96,8 @@ function newestCatalog(nodes: NodeCluster): CatalogReader {
   return nodes.storage(newest?.memberId ?? 0).catalog;
 }
 
-function lifeOf(nodes: NodeCluster, { incarnation }: StreamRecord): string {
-  return lifeStateOf(readStreamByIncarnation(newestCatalog(nodes), incarnation));
+function incarnationOf(nodes: NodeCluster, { incarnation }: StreamRecord): string {
+  return lifecycleStateOf(readStreamByIncarnation(newestCatalog(nodes), incarnation));
 }
 
 function drainOf(nodes: NodeCluster, { incarnation }: StreamRecord): number {
@@ -113,7 +113,7 @@ async function untilWaiting(nodes: NodeCluster, count: number): Promise<void> {
 }
 
 const untilPurged = (nodes: NodeCluster, stream: StreamRecord): Promise<true> =>
-  nodes.until(() => (lifeOf(nodes, stream) === 'PURGED' ? true : undefined));
+  nodes.until(() => (incarnationOf(nodes, stream) === 'PURGED' ? true : undefined));
 
 describe('a purge', () => {
   it('waits for an open session, and begins when it has drained the stream', async () => {
@@ -122,7 +122,7 @@ describe('a purge', () => {
     const dead = await tombstone(nodes, store, 'app');
     await untilWaiting(nodes, 1);
     await keepAlive(nodes, session.id, session.openedRevision);
-    expect(lifeOf(nodes, dead)).toBe('DRAINING');
+    expect(incarnationOf(nodes, dead)).toBe('DRAINING');
     expect(store.residue(dead.prefix)).toBe(1);
     await keepAlive(nodes, session.id, drainOf(nodes, dead));
     await untilPurged(nodes, dead);
@@ -139,10 +139,10 @@ describe('a purge', () => {
     expect(helper.openedRevision).toBe(0);
     const drained = Math.max(drainOf(nodes, busy), drainOf(nodes, calm));
     await keepAlive(nodes, before.id, drained);
-    expect([lifeOf(nodes, busy), lifeOf(nodes, calm)]).toEqual(['DRAINING', 'DRAINING']);
+    expect([incarnationOf(nodes, busy), incarnationOf(nodes, calm)]).toEqual(['DRAINING', 'DRAINING']);
     await keepAlive(nodes, helper.id, drained, [{ incarnation: busy.incarnation, lastSeenTimeMs: 1_000 }]);
     await untilPurged(nodes, calm);
-    expect([lifeOf(nodes, busy), store.residue(busy.prefix)]).toEqual(['DRAINING', 1]);
+    expect([incarnationOf(nodes, busy), store.residue(busy.prefix)]).toEqual(['DRAINING', 1]);
     const leader = await leading(nodes);
     expect(leader.sessions.asLeader()?.totals()).toMatchObject({ waitingPurges: 1, stillSentTo: 1 });
     await propose(nodes, {
@@ -192,7 +192,7 @@ describe('a purge', () => {
     const closedMs = performance.now();
     await propose(nodes, expireSession(session.id));
     await nodes.until(() => {
-      if (lifeOf(nodes, dead) === 'DRAINING') return undefined;
+      if (incarnationOf(nodes, dead) === 'DRAINING') return undefined;
       expect(readSession(newestCatalog(nodes), session.id)).toBeUndefined();
       return true;
     });

@@ -112,7 +112,7 @@ describe('a node', () => {
 
 describe('the leader, of streams that live on', () => {
   it('names each that its writer has created again, and what became of it', async () => {
-    const reborn = {
+    const recreated = {
       incarnation: 7,
       tenant: 'acme',
       name: 'web',
@@ -122,7 +122,7 @@ describe('the leader, of streams that live on', () => {
       obstacle: undefined,
     };
     const held = {
-      ...reborn,
+      ...recreated,
       tenant: '',
       createdTimeMs: undefined,
       adoptedAs: undefined,
@@ -132,7 +132,7 @@ describe('the leader, of streams that live on', () => {
       ...IDLE_PURGES,
       running: true,
       stopKind: undefined,
-      rebornStreams: [reborn, held],
+      rebornStreams: [recreated, held],
     };
     cluster = await NodeCluster.start(1, {}, () => ({ purgeStatus: () => purges }));
     const view = await (await cluster.leader()).cluster.leaderView();
@@ -161,8 +161,8 @@ describe('the leader, of streams that live on', () => {
     const { incarnation } = stream!;
     const lease = { ttlMs: 60_000, uploadDeadlineMs: 60_000, coversEarlier: false };
     const { session } = await propose({ kind: 'openSession', nodeId: 'ingest-1', ...lease });
-    const life = { incarnation, gracePeriodMs: 0, ifRevision: undefined, allowMissing: false };
-    await propose({ kind: 'markDeleted', ...base, ...life });
+    const record = { incarnation, gracePeriodMs: 0, ifRevision: undefined, allowMissing: false };
+    await propose({ kind: 'markDeleted', ...base, ...record });
     const { drainRevision: drainedRevision } = (await propose({ kind: 'beginDrain', incarnation })).stream!;
     const sessions = await nodes.until(() => leader.sessions.asLeader());
     const named = { incarnation, lastSeenTimeMs: 1_000 };

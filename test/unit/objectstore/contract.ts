@@ -287,16 +287,16 @@ export function objectStoreContract(name: string, open: () => Promise<Subject>):
 
     it('expires a prepared delete after the requested time, within bounds', async () => {
       await put(['brief/a']);
-      for (const [expiryMs, livesMs] of [
+      for (const [expiryMs, lifetimeMs] of [
         [10_000, 10_000],
         [2_999, 2_000],
         [60_000, 60_000],
       ] as const) {
         const prepared = await store.prepareDelete([{ key: 'brief/a' }], { ...call, expiryMs });
         const leftMs = prepared.expiresAtMs - subject.clock.wallMs();
-        expect(leftMs).toBeLessThanOrEqual(livesMs);
+        expect(leftMs).toBeLessThanOrEqual(lifetimeMs);
         // The time of the store is known with an error of one or two seconds.
-        expect(leftMs).toBeGreaterThan(livesMs - 5_000);
+        expect(leftMs).toBeGreaterThan(lifetimeMs - 5_000);
       }
       const late = await store.prepareDelete([{ key: 'brief/a' }], { ...call, expiryMs: 10_000 });
       subject.clock.shiftMs += 11_000;

@@ -140,7 +140,7 @@ async function callsOfDelete(): Promise<number[]> {
 }
 
 /** After a process died: a successor, then a much later one, which also removes leftover files. */
-async function expectNewLife(where: string): Promise<void> {
+async function expectNewIncarnation(where: string): Promise<void> {
   expect(await listed(openStore()), where).toEqual([KEY]);
   expect(readFileSync(join(root, KEY), 'utf8'), where).toBe(NEW);
   const later = new SkewedClock();
@@ -215,7 +215,9 @@ describe('a conditional delete on a local directory, stopped at each system call
       for (let die = stop, lived = false; !lived; die++) {
         const process = new Process(stop, die, meanwhile);
         await process.run(await preparedDelete());
-        await expectNewLife(`stopped before ${stop}, killed before ${die}: ${process.calls.join(' ')}`);
+        await expectNewIncarnation(
+          `stopped before ${stop}, killed before ${die}: ${process.calls.join(' ')}`,
+        );
         lived = process.calls.length <= die;
       }
     }
@@ -242,7 +244,7 @@ describe('a conditional delete on a local directory, stopped at each system call
         if (!isMoved()) break;
         const second = new Process(Infinity, dieHelping);
         await second.run(() => listed(openStore()));
-        await expectNewLife(`stopped before ${stop}, its helper killed before ${dieHelping}`);
+        await expectNewIncarnation(`stopped before ${stop}, its helper killed before ${dieHelping}`);
         if (second.calls.length <= dieHelping) break;
       }
     }
@@ -273,7 +275,7 @@ describe('a conditional delete on a local directory, stopped at each system call
         await process.run(work);
         lookedAt = process.calls.length > look;
         expect(seen, `replaced before ${stop}, listed before ${look}`).toEqual([KEY]);
-        await expectNewLife(`replaced before ${stop}, listed before ${look}`);
+        await expectNewIncarnation(`replaced before ${stop}, listed before ${look}`);
       }
     }
   });

@@ -104,7 +104,7 @@ describe('the window of a query node', () => {
     callTimeoutMs: 10_000,
   };
 
-  it('closes early enough for each call to end 5 s before another life may own the prefix', () => {
+  it('closes early enough for each call to end 5 s before another incarnation may own the prefix', () => {
     expect(queryWindowEndMs(window)).toBe(1_000 + 60_000 - 10_000 - 5_000);
   });
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from './new-life-scene.js';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from './new-incarnation-scene.js';
 import { PurgeWorld } from './purge-world.js';
 
 describe('a cluster restored from a backup (P10)', () => {

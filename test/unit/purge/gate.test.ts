@@ -1,7 +1,7 @@
 /** P13: what stops a purge or a sweep at the gate. */
 import { describe, expect, it } from 'vitest';
 import type { StreamRecord } from '../../../src/catalog/types.js';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from './new-life-scene.js';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from './new-incarnation-scene.js';
 import { PurgeWorld, streamJson } from './purge-world.js';
 
 const recordOf = (world: PurgeWorld, { incarnation }: StreamRecord) => world.catalog.stream(incarnation)!;

@@ -1,7 +1,7 @@
 /** Parseable's own streams, which an earlier release let into the catalog. */
 import { describe, expect, it } from 'vitest';
 import { WRITER_LAYOUT } from '../../../src/bucket-layout/layouts.js';
-import { DAY_MS, MINUTE_MS } from './new-life-scene.js';
+import { DAY_MS, MINUTE_MS } from './new-incarnation-scene.js';
 import { PurgeWorld } from './purge-world.js';
 
 function deleted() {
@@ -33,7 +33,7 @@ describe('a deleted pstats', () => {
     await world.until(stream, 'PURGED');
     await world.clock.advance(10 * MINUTE_MS);
     world.store.put(WRITER_LAYOUT.deployment.key, '{}');
-    const keys = world.rebirth('pstats/');
+    const keys = world.recreate('pstats/');
     await world.clock.advance(DAY_MS);
     expect([world.catalog.count('adoptStream'), purger.status().rebornStreams]).toEqual([0, []]);
     expect(world.store.keys('pstats/')).toEqual(keys.toSorted());

@@ -96,17 +96,20 @@ describe('a leader stopped between its round trip and the send (P11)', () => {
     ['expiry, on a bucket with versions', { versioning: 'enabled' }],
     ['conditions alone', { requestExpiry: false, conditionalDelete: true }],
     ['versions alone', { requestExpiry: false, versioning: 'enabled' }],
-  ])('deletes nothing of the next life of its prefix; the fence of the store: %s', async (_name, options) => {
-    const scene = await stoppedLeader(options);
-    const { world } = scene;
-    const alive = await successor(scene);
-    const keys = world.store.keys('app/');
-    expect(keys).toHaveLength(STOPPED_KEYS + 2);
-    await wakeUp(scene);
-    await world.clock.advance(7_200_000);
-    expect(world.store.keys('app/')).toEqual(keys);
-    expect(world.state(alive)).toBe('ACTIVE');
-  });
+  ])(
+    'deletes nothing of the next incarnation of its prefix; the fence of the store: %s',
+    async (_name, options) => {
+      const scene = await stoppedLeader(options);
+      const { world } = scene;
+      const alive = await successor(scene);
+      const keys = world.store.keys('app/');
+      expect(keys).toHaveLength(STOPPED_KEYS + 2);
+      await wakeUp(scene);
+      await world.clock.advance(7_200_000);
+      expect(world.store.keys('app/')).toEqual(keys);
+      expect(world.state(alive)).toBe('ACTIVE');
+    },
+  );
 
   it('would delete it if the fence ended too early, which shows that this test can fail', async () => {
     const scene = await stoppedLeader({});
@@ -157,7 +160,7 @@ describe('a leader stopped between its round trip and the send (P11)', () => {
     const sleeper = new StoppableStore(world.store.as('leader-1'));
     const first = world.lead({}, { store: sleeper.store });
     await world.until(dead, 'PURGED');
-    // Late residue under a key that the next life also writes.
+    // Late residue under a key that the next incarnation also writes.
     world.store.put('app/.stream/.stream.json', streamJson(0));
     sleeper.stop();
     await world.clock.runUntil(() => sleeper.stopped > 0, 7_200_000);

@@ -1,13 +1,13 @@
 /**
  * A bucket, a catalog and successive leaders in virtual time, with an oracle that checks every request with
  * an effect when it is sent: was the stream PURGING (P1), did a confirmation of leadership begin after the batch
- * was prepared (P2), was all data gone before metadata (P7), is no key of a new life among them (P12). `assertClean` also proves that leaders leave
- * nothing behind: no timer, no listener.
+ * was prepared (P2), was all data gone before metadata (P7), is no key of a new incarnation among them (P12). `assertClean`
+ * also proves that leaders leave nothing behind: no timer, no listener.
  */
 import { expect } from 'vitest';
 import type { Logger } from '../../../src/shared/logger.js';
 import { startPurger, type Purger, type PurgerDeps } from '../../../src/purge/purger.js';
-import { lifeStateOf } from '../../../src/catalog/lifecycle.js';
+import { lifecycleStateOf } from '../../../src/catalog/lifecycle.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import {
   MemoryObjectStore,
@@ -90,31 +90,31 @@ export class PurgeWorld {
       const state = this.catalog.stream(incarnation)?.state;
       return state === 'ACTIVE' || state === 'DELETED';
     });
-    if (this.newLife.has(key)) this.violations.push(`P12: ${caller} deletes ${key} of a new life`);
+    if (this.newIncarnation.has(key)) this.violations.push(`P12: ${caller} deletes ${key} of a new life`);
     const owner = alive ?? owners.at(-1);
     if (owner === undefined) {
       this.violations.push(`${caller} deletes ${key}, which no stream owns`);
       return;
     }
-    const state = lifeStateOf(this.catalog.stream(owner.incarnation));
+    const state = lifecycleStateOf(this.catalog.stream(owner.incarnation));
     if (state !== 'PURGING' && state !== 'PURGED')
       this.violations.push(`P1: ${caller} deletes ${key} of a stream that is ${state}`);
     if (this.catalog.stream(owner.incarnation)?.hold !== undefined)
       this.violations.push(`P13: ${caller} deletes ${key} of a held stream`);
     const metadata = `${owner.prefix}.stream/`;
     if (!key.startsWith(metadata)) return;
-    // Allowed: data that a late writer adds after the listing without data (its keys contain `late`), or a new life after the
+    // Allowed: data that a late writer adds after the listing without data (its keys contain `late`), or a new incarnation after the
     // last look. A folder marker above the metadata is not data.
     const isData = (other: string): boolean => !other.startsWith(metadata) && !metadata.startsWith(other);
     const data = this.store
       .keys(owner.prefix)
-      .find((other) => isData(other) && !other.includes('/late') && !this.newLife.has(other));
+      .find((other) => isData(other) && !other.includes('/late') && !this.newIncarnation.has(other));
     if (data !== undefined) this.violations.push(`P7: ${caller} deletes ${key} while ${data} is there`);
   }
 
   readonly owners: StreamRecord[] = [];
-  /** Keys of a life that began without the catalog. */
-  readonly newLife = new Set<string>();
+  /** Keys of an incarnation that began without the catalog. */
+  readonly newIncarnation = new Set<string>();
 
   /** A stream with `objects` data objects and two of metadata. */
   stream(name: string, objects: number, prefix?: string): StreamRecord {
@@ -129,12 +129,12 @@ export class PurgeWorld {
   }
 
   /** Simulates an ingest node that receives an event for an unknown stream: it writes metadata first, then data. */
-  rebirth(prefix: string, objects = 2): readonly string[] {
+  recreate(prefix: string, objects = 2): readonly string[] {
     const metadata = `${prefix}.stream/.ingestor.node.stream.json`;
     this.store.put(metadata, streamJson(this.clock.wallMs()));
     const keys = Array.from({ length: objects }, (_, at) => `${prefix}date=2026-02-01/new-${at}.parquet`);
     for (const key of keys) this.store.put(key);
-    for (const key of [metadata, ...keys]) this.newLife.add(key);
+    for (const key of [metadata, ...keys]) this.newIncarnation.add(key);
     return [metadata, ...keys];
   }
 
@@ -145,7 +145,7 @@ export class PurgeWorld {
         PurgerDeps,
         | 'metrics'
         | 'sweepAfterMs'
-        | 'rebornPolicy'
+        | 'recreatedPolicy'
         | 'takeOverBucketFrom'
         | 'bucketReplaces'
         | 'store'

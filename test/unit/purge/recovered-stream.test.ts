@@ -1,7 +1,7 @@
 /** P8: a sweep tells a stream that its owner has copied back from late uploads. */
 import { describe, expect, it } from 'vitest';
 import { readReceipt } from '../../../src/catalog/purges/receipts.js';
-import { DAY_MS, MINUTE_MS } from './new-life-scene.js';
+import { DAY_MS, MINUTE_MS } from './new-incarnation-scene.js';
 import { PurgeWorld, streamJson } from './purge-world.js';
 
 const METADATA = '.stream/.stream.json';

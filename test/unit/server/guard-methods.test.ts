@@ -145,7 +145,7 @@ it('receipts are listed newest first, in pages and by filters', async () => {
   expect((await failure(list({ since: { seconds: -1 } }))).fields).toEqual(['since']);
 });
 
-it('the access log has the life, the prefix and the grace period of a delete, alone and in a pipeline', async () => {
+it('the access log has the incarnation, the prefix and the grace period of a delete, alone and in a pipeline', async () => {
   const lines: unknown[] = [];
   const accessLog = { record: (...fields: unknown[]) => lines.push(fields[3]) } as unknown as AccessLog;
   const { call, outcome, create, leader, bearer } = await securedCluster(PRINCIPALS, { accessLog });

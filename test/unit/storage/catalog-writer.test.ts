@@ -30,7 +30,7 @@ beforeEach(async () => {
   catalog = new CatalogSpace(store, { generation: 0, appliedIndex: 0 }, await openHistory(store, 0));
   writer = new CatalogWriter({
     store,
-    gate: new WriteLatch('test'),
+    latch: new WriteLatch('test'),
     catalog,
     sizes: { ...DEFAULT_SIZES, batchBytes: 1_000 },
   });

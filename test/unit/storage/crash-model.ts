@@ -10,7 +10,7 @@ import type { NodeStorage, SnapshotHeader, SnapshotInstall } from '../../../src/
 import { decodeChunk, encodeChunk } from '../../../src/storage/snapshot/chunk.js';
 import { bytes, command, readCatalog, readLog, text } from './node-fixture.js';
 
-/** Small whole numbers; what they mean depends on the state they meet, so that every list is a life. */
+/** Small whole numbers; what they mean depends on the state they meet, so that every list is an incarnation. */
 export interface Action {
   readonly kind:
     | 'append'

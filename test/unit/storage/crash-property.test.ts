@@ -83,11 +83,11 @@ describe('after a crash at any step', () => {
         fc.array(fc.tuple(fc.array(action, { maxLength: 12 }), crash), { minLength: 1, maxLength: 4 }),
         options,
         fc.nat(4),
-        async (lives, settings, adjacentLives) => {
+        async (incarnations, settings, adjacentIncarnations) => {
           const model = new CrashModel();
           let environment = new SimulatedEnvironment();
-          for (const [life, [actions, point]] of lives.entries()) {
-            if (life >= adjacentLives) await allowMirroring(environment, settings);
+          for (const [incarnation, [actions, point]] of incarnations.entries()) {
+            if (incarnation >= adjacentIncarnations) await allowMirroring(environment, settings);
             environment.plan(point);
             await live(environment, model, actions, settings);
             environment = environment.restart();

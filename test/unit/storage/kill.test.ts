@@ -9,7 +9,7 @@ import { seededRandom } from './seeded-random.js';
 import { temporaryDirectory } from './temporary-directory.js';
 import type { TemporaryDirectory } from './temporary-directory.js';
 
-const LIVES = 3;
+const INCARNATIONS = 3;
 
 interface Acknowledged {
   readonly lastIndex: number;
@@ -43,7 +43,7 @@ async function liveAndDie(directory: string, batches: number): Promise<Acknowled
 test('a killed process has everything it acknowledged', async () => {
   const directory = join(temporary.path, 'node');
   const random = seededRandom(11);
-  for (let life = 0; life < LIVES; life++) {
+  for (let incarnation = 0; incarnation < INCARNATIONS; incarnation++) {
     const acknowledged = await liveAndDie(directory, 30 + Math.floor(random() * 60));
     const storage = await openNodeStorage(nodeOptions(directory, { journalSegmentBytes: 1024 * 1024 }));
     const { log, hardState, appliedIndex } = storage;

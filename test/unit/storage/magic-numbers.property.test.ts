@@ -142,17 +142,17 @@ test.each([-1, 0])(
   'names, labels and prefixes survive restarts and a backup, %i levels from a mirrored journal',
   async (distance) => {
     const level = levelOf('mirroredJournal') + distance;
-    const lives = fc.array(fc.array(stream, { minLength: 4, maxLength: 8 }), {
+    const incarnations = fc.array(fc.array(stream, { minLength: 4, maxLength: 8 }), {
       minLength: 14,
       maxLength: 14,
     });
-    const property = fc.asyncProperty(lives, async (streamsOfLives) => {
+    const property = fc.asyncProperty(incarnations, async (streamsOfIncarnations) => {
       const node = await nodeFixture();
       try {
         let storage = await node.open(SIZES);
         await storage.initialize({ configuration: VOTERS }, new Map());
         const created: { name: string; prefix: string; labels: (readonly [string, string])[] }[] = [];
-        for (const streams of streamsOfLives) {
+        for (const streams of streamsOfIncarnations) {
           const applier = new Applier({
             storage,
             yieldToLoop: () => Promise.resolve(),

@@ -237,7 +237,7 @@ describe('a snapshot that is interrupted', () => {
     return chunks;
   };
   /** Of a closed node: keys of the catalog's second generation, and of the record of an install. */
-  const leftovers = async (node: NodeFixture): Promise<number> => {
+  const residue = async (node: NodeFixture): Promise<number> => {
     const database = new Level<Uint8Array, Uint8Array>(join(node.path, 'db'), {
       keyEncoding: 'view',
       valueEncoding: 'view',
@@ -318,7 +318,7 @@ describe('a snapshot that is interrupted', () => {
       if (end === 'begin anew') await receiver.beginSnapshotInstall(source.header);
       else await receiver.unfinishedInstall?.abort();
       await receiver.close();
-      expect(await leftovers(follower)).toBe(0);
+      expect(await residue(follower)).toBe(0);
       receiver = await follower.open();
       expect(receiver.unfinishedInstall).toBeUndefined();
     }

@@ -38,7 +38,7 @@ it.each([
     random: systemRandom,
     logger: { ...silentLogger, error },
     processEpoch: 1,
-    gate: new MemberAuthenticator({ clock: systemClock, certificate: certificatesOf('member') }),
+    authenticator: new MemberAuthenticator({ clock: systemClock, certificate: certificatesOf('member') }),
     defer: queueMicrotask,
     info: () => info,
     featureLevel: () => undefined,

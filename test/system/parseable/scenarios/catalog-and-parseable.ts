@@ -1,13 +1,13 @@
 /** Where the catalog and Parseable have to agree on a stream: its name, its prefix, and whether it exists. */
 import { readFile } from 'node:fs/promises';
 import type { AuditFinding } from '../../../../src/client/index.js';
-import { LEFTOVERS } from '../names.js';
+import { RESIDUE_KINDS } from '../names.js';
 import { seconds, type Scenario, type Stage } from '../stage.js';
 import { eventsOf, type TestStream, UPLOAD_CYCLE_MS } from '../test-stream.js';
 import { untilTrue } from '../waiting.js';
 
 const ON_EACH = 50;
-const SECOND_LIFE_ON_EACH = 250;
+const SECOND_INCARNATION_ON_EACH = 250;
 const REUSABLE_WITHIN_MS = 180_000;
 /** The helper compares once a minute: listed twice in a row, or absent for a minute. */
 const COMPARED_WITHIN_MS = 240_000;
@@ -79,7 +79,7 @@ async function findDeleted(stage: Stage): Promise<void> {
   // MISSING_METADATA is for streams that the catalog has for an hour at least: nothing to wait for here.
   const finding = await findingOf(stage, stream);
   stage.must(
-    finding === undefined || !LEFTOVERS.includes(finding.finding),
+    finding === undefined || !RESIDUE_KINDS.includes(finding.finding),
     `the catalog has ${stream.name}: the audit must not call its data ${finding?.finding}`,
   );
   const purged = await stage.deleteAndPurge(stream);
@@ -164,8 +164,8 @@ async function liveTwice(stage: Stage): Promise<void> {
   await createAgain(stage, stream);
   const status = await stage.world.query.create(stream.name);
   stage.must(status === 200, `Parseable answers ${status} to the new create`);
-  await stream.sendToEach(SECOND_LIFE_ON_EACH);
-  const expected = SECOND_LIFE_ON_EACH * stage.world.ingest.length;
+  await stream.sendToEach(SECOND_INCARNATION_ON_EACH);
+  const expected = SECOND_INCARNATION_ON_EACH * stage.world.ingest.length;
   await stream.untilCount(expected, 'in its second life');
   await stream.mustCountUntil(stream.sweptByMs(first), expected, 'while the sweeps of the first life pass');
   stage.note(`second life: ${expected} of ${expected} events after the sweeps`);

@@ -3,7 +3,7 @@
  * everything takes in each stream that Parseable lists, Parseable's own streams excepted.
  */
 import type { AuditFinding } from '../../../../src/client/index.js';
-import { LEFTOVERS } from '../names.js';
+import { RESIDUE_KINDS } from '../names.js';
 import type { Scenario, Stage } from '../stage.js';
 import { eventsOf, type TestStream } from '../test-stream.js';
 
@@ -44,7 +44,7 @@ async function run(stage: Stage): Promise<void> {
   const accused = seen.filter(
     ({ finding, prefix }) =>
       prefix.startsWith('.') ||
-      (LEFTOVERS.includes(finding) && streams.some((stream) => stream.prefix === prefix)),
+      (RESIDUE_KINDS.includes(finding) && streams.some((stream) => stream.prefix === prefix)),
   );
   stage.must(accused.length === 0, `accused wrongly: ${accused.map(({ prefix }) => prefix).join()}`);
   for (const { prefix } of streams) {

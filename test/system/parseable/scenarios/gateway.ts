@@ -39,7 +39,7 @@ async function run(stage: Stage): Promise<void> {
   });
   await stream.untilPurged();
   await stream.mustBePurged();
-  // Query nodes are still made to forget the name, by the delete that would also empty its next life.
+  // Query nodes are still made to forget the name, by the delete that would also empty its next incarnation.
   const late = await node.ingest(stream.name, eventsOf(stream.name, 1));
   stage.must(
     late === NOT_YET,

@@ -1,5 +1,5 @@
 /**
- * Clients send to a name after its purge: Parseable makes the stream again by itself, with the same prefix. That life is
+ * Clients send to a name after its purge: Parseable makes the stream again by itself, with the same prefix. That incarnation is
  * nobody's residue: the sweeps leave it alone, and the catalog takes it in as a new incarnation.
  */
 import type { Stream } from '../../../../src/client/index.js';
@@ -61,7 +61,7 @@ async function run(stage: Stage): Promise<void> {
   );
 }
 
-export const reborn: Scenario = {
+export const recreated: Scenario = {
   name: 'reborn',
   about: 'a stream that Parseable made again after the purge survives the sweeps, and is adopted',
   kind: 'distributed',

@@ -1,6 +1,6 @@
 /**
- * What appears below a purged prefix and belongs to no life is swept: data without metadata, data beside the metadata of
- * the dead life, and what a node writes again and again since it still holds the stream in memory.
+ * What appears below a purged prefix and belongs to no incarnation is swept: data without metadata, data beside the metadata of
+ * the dead incarnation, and what a node writes again and again since it still holds the stream in memory.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Scenario, Stage } from '../stage.js';
@@ -41,7 +41,7 @@ async function planted(stage: Stage): Promise<void> {
       await plant(stage, stream, withMetadata);
       await sleep(Math.max(0, stream.sweptByMs(purged, 1) - Date.now()));
       await stream.mustBeGone('after the first sweep');
-      // The catalog forgets the life, and with it the number, after the last sweep.
+      // The catalog forgets the incarnation, and with it the number, after the last sweep.
       const late = (await stream.inCatalog())?.purge?.lateObjectsDeleted ?? 0;
       stage.must(
         late >= PLANTED,

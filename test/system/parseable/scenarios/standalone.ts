@@ -16,7 +16,7 @@ async function healthy(stage: Stage): Promise<void> {
   stage.must(objectsDeleted >= objects, `the receipt must count ${objects} objects, not ${objectsDeleted}`);
   stage.note(`the receipt counts ${objectsDeleted} of ${objects} objects`);
   await stream.mustStayGoneUntil(stream.sweptByMs(purged), 'after PURGED');
-  // As in healthy-delete: a life whose last sweep found nothing is forgotten.
+  // As in healthy-delete: an incarnation whose last sweep found nothing is forgotten.
   const late = (await stream.inCatalog())?.purge?.lateObjectsDeleted ?? 0;
   stage.must(late === 0, `sweeps found ${late} objects that were written past the barrier`);
   stage.note('PURGED, 0 objects, nothing came back');

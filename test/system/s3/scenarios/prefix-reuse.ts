@@ -1,6 +1,6 @@
 /**
- * P11: a name and its prefix live twice, as in Parseable's layout. Deletes of the first life are prepared and then sleep,
- * as in a leader that was paused before the send; they are sent into the second life. None of its objects
+ * P11: a name and its prefix live twice, as in Parseable's layout. Deletes of the first incarnation are prepared and then sleep,
+ * as in a leader that was paused before the send; they are sent into the second incarnation. None of its objects
  * dies, by those or by the sweeps of the first. Says which fence the probe found on this server.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -18,7 +18,7 @@ import type { Scenario, Stage } from '../stage.js';
 
 const OBJECTS = 120;
 const PREFIX = 'app/';
-/** The second one falls into the second life: a prefix is free again 75 s and the clocks' offset after its purge. */
+/** The second one falls into the second incarnation: a prefix is free again 75 s and the clocks' offset after its purge. */
 const SWEEPS_MS = [5_000, 90_000] as const;
 const REUSABLE_WITHIN_MS = 150_000;
 
@@ -50,7 +50,7 @@ async function fallAsleep(stage: Stage): Promise<Sleeper> {
     targets.push(...items.map(({ key, versionId }) => ({ key, versionId })));
   } else {
     const { items } = await store.listObjects({ prefix: PREFIX, maxKeys: 1_000 }, call);
-    // By key alone where the expiry is the fence: nothing else may be what saves the second life.
+    // By key alone where the expiry is the fence: nothing else may be what saves the second incarnation.
     const sendsCondition = !capabilities.requestExpiry && capabilities.conditionalDelete;
     targets.push(...items.map(({ key, etag }) => (sendsCondition ? { key, ifMatch: etag! } : { key })));
   }

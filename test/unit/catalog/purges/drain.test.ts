@@ -1,6 +1,6 @@
 /** P3: the step between the point of no return and the first delete, and the entries of older logs without that step. */
 import { describe, expect, it } from 'vitest';
-import { lifeStateOf } from '../../../../src/catalog/lifecycle.js';
+import { lifecycleStateOf } from '../../../../src/catalog/lifecycle.js';
 import { readSummary } from '../../../../src/catalog/queries.js';
 import {
   beginDrain,
@@ -116,7 +116,7 @@ describe('discarding new writes', () => {
     const catalog = new TestCatalog();
     const { incarnation } = catalog.streamIn('PURGING');
     catalog.stream(
-      progress(incarnation, { phase: 'BLOCKED', blockedReason: 'STREAM_REBORN', lastError: 'reborn' }),
+      progress(incarnation, { phase: 'BLOCKED', blockedReason: 'STREAM_REBORN', lastError: 'recreated' }),
     );
     expect(catalog.stream(discard).purge).toMatchObject({ phase: 'RUNNING', discardNewWrites: true });
     expect(catalog.apply(retryPurge('app'))).toMatchObject({ ok: true, changed: false });
@@ -132,7 +132,7 @@ describe('discarding new writes', () => {
     });
   });
 
-  it('applies to one life only', () => {
+  it('applies to one incarnation only', () => {
     const catalog = new TestCatalog();
     const first = catalog.streamIn('DRAINING').incarnation;
     catalog.stream(discard);
@@ -146,7 +146,7 @@ describe('an entry of an older log', () => {
     const catalog = new TestCatalog();
     const { incarnation, tombstoneRevision } = catalog.streamIn('DELETED');
     const stream = catalog.stream(beginPurgeUndrained(incarnation, tombstoneRevision));
-    expect(lifeStateOf(stream)).toBe('PURGING');
+    expect(lifecycleStateOf(stream)).toBe('PURGING');
     expect(stream).toMatchObject({
       drainRevision: undefined,
       purge: { phase: 'RUNNING', drainTimeMs: undefined, beginTimeMs: START_MS },

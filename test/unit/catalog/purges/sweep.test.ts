@@ -131,7 +131,7 @@ describe('a sweep that deletes (P11)', () => {
     expect(catalog.refusal(forget(incarnation)).reason).toBe('PURGE_PENDING');
   });
 
-  it('is refused if another life owns the prefix, or has owned it since', () => {
+  it('is refused if another incarnation owns the prefix, or has owned it since', () => {
     const { catalog, incarnation } = purged();
     const { prefix } = readStreamByIncarnation(catalog.store, incarnation) as StreamRecord;
     catalog.nowMs = hour;

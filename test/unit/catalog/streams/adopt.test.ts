@@ -6,7 +6,7 @@ import type { Command } from '../../../../src/catalog/types.js';
 import { adopt, beginDrain, create, START_MS, TestCatalog, undelete } from '../support/memory-catalog.js';
 
 describe('adopting a stream', () => {
-  it('as ACTIVE creates it at its prefix, which a later life may own again', () => {
+  it('as ACTIVE creates it at its prefix, which a later incarnation may own again', () => {
     const catalog = new TestCatalog();
     const stream = catalog.stream(adopt('app', { labels: [['from', 'parseable']] }));
     expect(stream).toMatchObject({

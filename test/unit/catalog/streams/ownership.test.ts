@@ -85,7 +85,7 @@ describe('a prefix whose owner is being deleted', () => {
     }
   });
 
-  it('is PURGE_PENDING for the next life of its own name, also one level below', () => {
+  it('is PURGE_PENDING for the next incarnation of its own name, also one level below', () => {
     const catalog = new TestCatalog();
     catalog.streamIn('DELETED', 'app', 'app/');
     expect(catalog.refusal(create('app')).reason).toBe('PURGE_PENDING');

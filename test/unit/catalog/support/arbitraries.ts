@@ -249,7 +249,7 @@ const requestId = fc.oneof(
 );
 
 /** The state in which each command has an effect. Most commands are sent in that state, because by chance hardly any purge would end. */
-const AIMS: Readonly<Partial<Record<Command['kind'], ModelCatalog['lives'][number]['state']>>> = {
+const AIMS: Readonly<Partial<Record<Command['kind'], ModelCatalog['incarnations'][number]['state']>>> = {
   markDeleted: 'ACTIVE',
   undelete: 'DELETED',
   beginDrain: 'DELETED',
@@ -280,14 +280,14 @@ function aim(command: Command, model: ModelCatalog, pick: number): Command {
   )
     return command;
   if (command.kind === 'setPurgePaused' && command.name === undefined) return command;
-  const ready = model.lives.filter(({ state }) => state === AIMS[command.kind]);
-  const lives = ready.length > 0 ? ready : model.lives;
-  const life = lives[pick % lives.length];
-  if (life === undefined) return command;
-  const { tenant, name: of, incarnation: which } = life;
+  const ready = model.incarnations.filter(({ state }) => state === AIMS[command.kind]);
+  const incarnations = ready.length > 0 ? ready : model.incarnations;
+  const stream = incarnations[pick % incarnations.length];
+  if (stream === undefined) return command;
+  const { tenant, name: of, incarnation: which } = stream;
   // Usually the existing drain, because any other is refused.
   if (command.kind === 'beginPurge' && pick % 8 !== 0)
-    return { ...command, incarnation: which, drainRevision: life.drain };
+    return { ...command, incarnation: which, drainRevision: stream.drain };
   if (command.kind === 'amendReceipt') return { ...command, tenant, name: of, incarnation: which };
   if (!('name' in command)) return { ...command, incarnation: which };
   return { ...command, tenant, name: of, incarnation: pick % 2 === 0 ? undefined : which };

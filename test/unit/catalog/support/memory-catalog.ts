@@ -4,20 +4,9 @@
 import { applyEntry } from '../../../../src/catalog/apply.js';
 import { NEWEST_LEVEL } from '../../../../src/catalog/features.js';
 import { readImage } from '../../../../src/catalog/image.js';
-import type { LifeState } from '../../../../src/catalog/lifecycle.js';
+import type { LifecycleState } from '../../../../src/catalog/lifecycle.js';
 import { RECEIPT_RETENTION_MS_DEFAULT } from '../../../../src/catalog/limits.js';
-import type {
-  Policy,
-  AppliedEntry,
-  CatalogReader,
-  CatalogWrite,
-  Command,
-  CommandEnvelope,
-  CommandResult,
-  Refusal,
-  SessionRecord,
-  StreamRecord,
-} from '../../../../src/catalog/types.js';
+import type { Policy, AppliedEntry, CatalogReader, CatalogWrite, Command, CommandEnvelope, CommandResult, Refusal, SessionRecord, StreamRecord } from '../../../../src/catalog/types.js';
 import { checkImage, checkStep } from '../../../support/catalog/invariants.js';
 
 export const START_MS = 1_700_000_000_000;
@@ -133,7 +122,7 @@ export class TestCatalog {
   }
 
   /** A stream called `name`, brought into a state by the fewest commands. */
-  streamIn(state: Exclude<LifeState, 'ABSENT'>, name = 'app', prefix?: string): StreamRecord {
+  streamIn(state: Exclude<LifecycleState, 'ABSENT'>, name = 'app', prefix?: string): StreamRecord {
     let stream = this.stream(create(name, { prefix }));
     if (state === 'ACTIVE') return stream;
     stream = this.stream(markDeleted(name));

@@ -94,7 +94,7 @@ describe('Proposals', () => {
     expect(proposals.hasBatch).toBe(false);
   });
 
-  it('never answers with an entry of an earlier life of this process', async () => {
+  it('never answers with an entry of an earlier incarnation of this process', async () => {
     const { proposals, append, clock } = setUp();
     const outcome = proposals.submit(COMMAND, LEADER, TIMEOUT);
     const [payload] = append(LEADER, APPENDED);

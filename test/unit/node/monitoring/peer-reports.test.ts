@@ -175,7 +175,7 @@ describe('clocks of members', () => {
     expect(reports.links().map(({ from, to }) => `${from}${to}`)).toEqual(['12', '21']);
   });
 
-  it('are not measured by an answer to a report of an earlier life', () => {
+  it('are not measured by an answer to a report of an earlier incarnation', () => {
     const cluster = new Cluster({ 1: 0, 2: 0 });
     cluster.run(2 * INTERVAL_MS);
     cluster.start(1, 0, 8);

@@ -183,7 +183,7 @@ describe("a stream that Parseable's own API has deleted", () => {
     expect(catalog.audits).toEqual([]);
   });
 
-  it('is deleted in the catalog if enabled: exactly the life that was seen, with the grace period of the server', async () => {
+  it('is deleted in the catalog if enabled: exactly the incarnation that was seen, with the grace period of the server', async () => {
     const { ingest, query, start } = await deployment('web', 'app', 'api');
     finding('MISSING_METADATA', 'app');
     const sync = start(FOLLOWING);

@@ -52,7 +52,7 @@ const event: fc.Arbitrary<Event> = fc.oneof(
 interface History {
   /** Of the tenant's listings, in a row up to now, those that had the name. */
   listedInRow: number;
-  /** When it was last seen, or its life changed: whatever was proved before is void. */
+  /** When it was last seen, or its incarnation changed: whatever was proved before is void. */
   voidMs: number;
   /** Times of answers that proved it absent, and of whatever breaks their row. */
   proofs: { readonly atMs: number; readonly isProof: boolean }[];

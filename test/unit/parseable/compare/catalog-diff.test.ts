@@ -89,14 +89,14 @@ describe('a listed name without an owner in the catalog', () => {
     ['DELETED', { state: 'DELETED' }],
     ['DRAINING', { state: 'PURGING' }],
     ['PURGING', { state: 'PURGING', purge: RUNNING }],
-  ])('is not new while a life of it is %s', (_state, fields) => {
+  ])('is not new while an incarnation of it is %s', (_state, fields) => {
     catalogHas({ name: 'app', ...fields });
     look({ '': ['app'] });
     look({ '': ['app'] });
     expect(due()).toEqual([]);
   });
 
-  it('is new when its last life is PURGED or forgotten', () => {
+  it('is new when its last incarnation is PURGED or forgotten', () => {
     catalogHas(
       { name: 'app', state: 'PURGED' },
       { name: 'api', state: 'PURGING' },
@@ -110,11 +110,11 @@ describe('a listed name without an owner in the catalog', () => {
   });
 
   it.each([['before'], ['after']])(
-    'is owned when a listing has a PURGED life %s the present one',
+    'is owned when a listing has a PURGED incarnation %s the present one',
     (order) => {
       const purged = { name: 'app', incarnation: 7, state: 'PURGED' } as const;
-      const lives = [purged, { name: 'app', incarnation: 20 }];
-      catalogHas(...(order === 'before' ? lives : lives.toReversed()));
+      const incarnations = [purged, { name: 'app', incarnation: 20 }];
+      catalogHas(...(order === 'before' ? incarnations : incarnations.toReversed()));
       look({ '': ['app'] });
       look({ '': ['app'] });
       expect(due()).toEqual([]);

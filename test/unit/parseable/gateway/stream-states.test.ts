@@ -12,7 +12,7 @@ function states(
   return new StreamStates({ entriesMax: 100, keepsActive: false, ...options });
 }
 
-const life = (incarnation: number, state: Stream['state'], more: Partial<Stream> = {}): Stream =>
+const streamIn = (incarnation: number, state: Stream['state'], more: Partial<Stream> = {}): Stream =>
   streamOf({ name: 'web', incarnation, state, ...more });
 
 const listing = (streams: readonly Stream[], revision = 50): Timed<WatchItem> => ({
@@ -52,8 +52,8 @@ describe('StreamStates', () => {
     const view = states();
     view.apply(
       listing([
-        life(1, 'PURGED', { reusableAfterMs: NOW_MS - 6_000 }),
-        life(2, 'ACTIVE'),
+        streamIn(1, 'PURGED', { reusableAfterMs: NOW_MS - 6_000 }),
+        streamIn(2, 'ACTIVE'),
         streamOf({ name: 'b' }),
       ]),
     );
@@ -62,15 +62,17 @@ describe('StreamStates', () => {
     expect(view.size).toBe(0);
   });
 
-  it('follows a life to its end', () => {
+  it('follows an incarnation to its end', () => {
     const view = states();
-    view.apply(listing([life(1, 'ACTIVE')]));
-    const dead = life(1, 'DELETED', { purgeAfterMs: NOW_MS + 1, tombstoneRevision: 60 });
+    view.apply(listing([streamIn(1, 'ACTIVE')]));
+    const dead = streamIn(1, 'DELETED', { purgeAfterMs: NOW_MS + 1, tombstoneRevision: 60 });
     expect(view.apply(event('DELETED', dead))).toEqual([{ key: '/web', revision: 60 }]);
     expect(view.get(WEB)).toMatchObject({ state: 'DELETED', purgeAfterMs: NOW_MS + 1 });
-    expect(view.apply(event('PURGE_STARTED', life(1, 'PURGING', { tombstoneRevision: 60 }), 61))).toEqual([]);
+    expect(view.apply(event('PURGE_STARTED', streamIn(1, 'PURGING', { tombstoneRevision: 60 }), 61))).toEqual(
+      [],
+    );
     expect(view.get(WEB)?.state).toBe('PURGING');
-    view.apply(event('PURGED', life(1, 'PURGED', { reusableAfterMs: NOW_MS + 10_000 }), 62));
+    view.apply(event('PURGED', streamIn(1, 'PURGED', { reusableAfterMs: NOW_MS + 10_000 }), 62));
     expect(view.get(WEB)).toMatchObject({ state: 'PURGED', reusableAfterMs: NOW_MS + 10_000 });
     view.apply(bookmark(NOW_MS + 9_999));
     view.prune();
@@ -84,7 +86,7 @@ describe('StreamStates', () => {
     const view = states();
     const purged = { kind: 'event', type: 'PURGED', revision: 60 } as const;
     const at = (purgeTimeMs: number) => ({ purgeTimeMs, reusableAfterMs: purgeTimeMs + 60_000 });
-    view.apply({ ...purged, stream: life(1, 'PURGED', at(NOW_MS)) });
+    view.apply({ ...purged, stream: streamIn(1, 'PURGED', at(NOW_MS)) });
     expect(view).toMatchObject({ size: 1, clusterTimeMs: NOW_MS });
     view.apply({ ...purged, stream: streamOf({ name: 'b', state: 'PURGED', ...at(NOW_MS + 60_000) }) });
     view.prune();
@@ -94,53 +96,53 @@ describe('StreamStates', () => {
 
   it('reports each tombstone once, also after an undelete', () => {
     const view = states();
-    view.apply(listing([life(1, 'ACTIVE')]));
-    const at = (revision: number) => life(1, 'DELETED', { tombstoneRevision: revision });
+    view.apply(listing([streamIn(1, 'ACTIVE')]));
+    const at = (revision: number) => streamIn(1, 'DELETED', { tombstoneRevision: revision });
     expect(view.apply(event('DELETED', at(60), 60))).toHaveLength(1);
     expect(view.apply(listing([at(60)], 61))).toEqual([]);
-    view.apply(event('UNDELETED', life(1, 'ACTIVE'), 62));
+    view.apply(event('UNDELETED', streamIn(1, 'ACTIVE'), 62));
     expect(view.get(WEB)).toBeUndefined();
     expect(view.apply(event('DELETED', at(63), 63))).toEqual([{ key: '/web', revision: 63 }]);
     // Undeleted and deleted again in a gap.
     expect(view.apply(listing([at(70)], 71))).toEqual([{ key: '/web', revision: 70 }]);
   });
 
-  it('ignores changes of an earlier life elsewhere while the name lives again', () => {
+  it('ignores changes of an earlier incarnation elsewhere while the name lives again', () => {
     const view = states();
     const earlier = { prefix: 'elsewhere/', reusableAfterMs: NOW_MS + 60_000 };
-    view.apply(listing([life(1, 'DELETED', earlier), life(2, 'ACTIVE')]));
+    view.apply(listing([streamIn(1, 'DELETED', earlier), streamIn(2, 'ACTIVE')]));
     expect(view.get(WEB)?.state).toBe('ACTIVE');
-    view.apply(event('PURGE_STARTED', life(1, 'PURGING', earlier)));
+    view.apply(event('PURGE_STARTED', streamIn(1, 'PURGING', earlier)));
     expect(view.get(WEB)?.state).toBe('ACTIVE');
-    view.apply(event('PURGED', life(1, 'PURGED', earlier)));
+    view.apply(event('PURGED', streamIn(1, 'PURGED', earlier)));
     expect(view.get(WEB)?.state).toBe('ACTIVE');
     view.apply(bookmark(NOW_MS + 60_000));
     view.prune();
     expect(view.size).toBe(0);
   });
 
-  it("follows the life with Parseable's prefix to the end of its fence, whatever else has the name", () => {
+  it("follows the incarnation with Parseable's prefix to the end of its fence, whatever else has the name", () => {
     const view = states();
-    const other = life(2, 'ACTIVE', { prefix: 'elsewhere/' });
-    view.apply(listing([life(1, 'DELETED')]));
+    const other = streamIn(2, 'ACTIVE', { prefix: 'elsewhere/' });
+    view.apply(listing([streamIn(1, 'DELETED')]));
     view.apply(event('CREATED', other));
     expect(view.get(WEB)).toMatchObject({ state: 'DELETED', incarnation: 1 });
-    view.apply(listing([life(1, 'PURGING'), other], 70));
+    view.apply(listing([streamIn(1, 'PURGING'), other], 70));
     expect(view.get(WEB)?.state).toBe('PURGING');
-    view.apply(event('PURGED', life(1, 'PURGED', { reusableAfterMs: NOW_MS + 60_000 }), 71));
+    view.apply(event('PURGED', streamIn(1, 'PURGED', { reusableAfterMs: NOW_MS + 60_000 }), 71));
     expect(view.get(WEB)?.state).toBe('PURGED');
     expect(view.get(WEB, NOW_MS + 60_000)).toMatchObject({ state: 'ACTIVE', incarnation: 2 });
   });
 
-  it('uses an earlier life that was undeleted', () => {
+  it('uses an earlier incarnation that was undeleted', () => {
     const view = states();
-    const later = life(2, 'DELETED', { prefix: 'elsewhere/' });
-    view.apply(listing([life(1, 'DELETED'), later]));
-    view.apply(event('UNDELETED', life(1, 'ACTIVE')));
+    const later = streamIn(2, 'DELETED', { prefix: 'elsewhere/' });
+    view.apply(listing([streamIn(1, 'DELETED'), later]));
+    view.apply(event('UNDELETED', streamIn(1, 'ACTIVE')));
     expect(view.get(WEB)).toMatchObject({ state: 'ACTIVE', incarnation: 1 });
-    view.apply(listing([life(1, 'ACTIVE'), later], 70));
+    view.apply(listing([streamIn(1, 'ACTIVE'), later], 70));
     expect(view.get(WEB)).toMatchObject({ state: 'ACTIVE', incarnation: 1 });
-    expect(view.apply(event('DELETED', life(1, 'DELETED'), 71))).toEqual([{ key: '/web', revision: 71 }]);
+    expect(view.apply(event('DELETED', streamIn(1, 'DELETED'), 71))).toEqual([{ key: '/web', revision: 71 }]);
     expect(view.get(WEB)).toMatchObject({ state: 'DELETED', incarnation: 1 });
   });
 
@@ -159,7 +161,7 @@ describe('StreamStates', () => {
 
   it('keeps living streams if unknown ones are refused', () => {
     const view = states({ keepsActive: true });
-    view.apply(listing([life(1, 'ACTIVE')]));
+    view.apply(listing([streamIn(1, 'ACTIVE')]));
     expect(view.get(WEB)?.state).toBe('ACTIVE');
     view.prune();
     expect(view.get(WEB)?.state).toBe('ACTIVE');

@@ -118,7 +118,7 @@ class World {
         else {
           this.plan.failed(ask, this.nowMs);
           const { prefix, incarnation } = ask.tombstone;
-          // A failure for an earlier life does not delay the next one.
+          // A failure for an earlier incarnation does not delay the next one.
           if (this.facts.get(prefix)?.incarnation === incarnation)
             this.notBeforeMs.set(prefix, this.nowMs + BACKOFF.initialMs / 2);
         }

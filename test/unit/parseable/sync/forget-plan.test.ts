@@ -48,7 +48,7 @@ function stayQuiet(plan: ForgetPlan, untilMs: number): number {
 const drained = (plan: ForgetPlan): number | undefined => plan.report(90, 0)?.drainedRevision;
 
 describe('a stream that drains', () => {
-  it('is not replaced by an earlier, purged life of its prefix', () => {
+  it('is not replaced by an earlier, purged incarnation of its prefix', () => {
     const plan = planWith(['web/', 50]);
     plan.require(tombstoneOf('web/', 4, 3), STALE, 0);
     expect(drained(plan)).toBe(49);
@@ -173,7 +173,7 @@ describe('answers', () => {
 });
 
 describe('a tombstone', () => {
-  it('that is listed again changes nothing; one of the next life starts from the beginning', () => {
+  it('that is listed again changes nothing; one of the next incarnation starts from the beginning', () => {
     const plan = planWith(['web/', 50]);
     answer(plan, 0, true);
     plan.require(tombstoneOf('web/', 50), DRAIN, 1);
@@ -182,7 +182,7 @@ describe('a tombstone', () => {
     expect(ask(plan, 2).tombstone.incarnation).toBe(60);
   });
 
-  it('of an ended life is removed, but not one of the next life', () => {
+  it('of an ended incarnation is removed, but not one of the next incarnation', () => {
     const plan = planWith(['web/', 50]);
     plan.release('web/', 6);
     expect(plan.counts().pending).toBe(1);
@@ -270,7 +270,7 @@ describe('a full plan', () => {
     plan.endListing();
     expect(plan.counts().pending).toBe(1);
     expect(plan.report(90, 51)).toEqual({ drainedRevision: 51, takenUp: [] });
-    // The next life of the name is another matter, and so is this one once it was released.
+    // The next incarnation of the name is another matter, and so is this one once it was released.
     plan.require(tombstoneOf('a/', 80, 70), DRAIN, DEADLINE_MS);
     expect(plan.counts().pending).toBe(2);
     plan.release('a/');

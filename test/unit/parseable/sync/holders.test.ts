@@ -44,7 +44,7 @@ describe('an ingest node with a stale entry', () => {
     expect(sessions.drained(ingest.url)).toBe(revision);
   });
 
-  it('is not asked when the bucket has a life of the name, whatever the catalog contains', async () => {
+  it('is not asked when the bucket has an incarnation of the name, whatever the catalog contains', async () => {
     const { ingest, sync } = await staleWorld(true);
     bucket.set('web/.stream/.stream.json', '1');
     catalog.swept('web');
@@ -64,7 +64,7 @@ describe('an ingest node with a stale entry', () => {
     expect(query.requests.filter(({ path }) => path === '/api/v1/logstream')).toEqual([]);
   });
 
-  it('is not asked when the catalog has another life of the name', async () => {
+  it('is not asked when the catalog has another incarnation of the name', async () => {
     const { ingest, sync } = await staleWorld(true);
     catalog.swept('web');
     catalog.streams.set('/web', streamOf({ name: 'web', incarnation: 999, state: 'ACTIVE' }));

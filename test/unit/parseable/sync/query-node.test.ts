@@ -23,7 +23,7 @@ useSyncWorld();
 describe('a query node', () => {
   const purged = (reusableAfterMs: number) => ({ name: 'web', state: 'PURGED' as const, reusableAfterMs });
 
-  it('is asked when its stream is purged and no life can own the prefix, and not before', async () => {
+  it('is asked when its stream is purged and no incarnation can own the prefix, and not before', async () => {
     const query = await node('Distributed (Query)');
     query.streams.add('web');
     query.bucket.set('web/.stream/.stream.json', '0');
@@ -46,7 +46,7 @@ describe('a query node', () => {
     expect(sessions.opened).toEqual([]);
   });
 
-  it('that was down counts as missed, and is not asked when the bucket has a life of the name again', async () => {
+  it('that was down counts as missed, and is not asked when the bucket has an incarnation of the name again', async () => {
     const query = await node('Distributed (Query)');
     await query.stop();
     const sync = run({ queryNodes: [query.url] });
@@ -96,7 +96,7 @@ describe('a query node', () => {
     expect(query.requests.filter(({ path }) => path === '/api/v1/logstream')).toHaveLength(2);
   });
 
-  it('is not asked when the name has a newer life, whatever the time is', async () => {
+  it('is not asked when the name has a newer incarnation, whatever the time is', async () => {
     const query = await node('Distributed (Query)');
     query.streams.add('web');
     const sync = run({ queryNodes: [query.url] });
@@ -110,7 +110,7 @@ describe('a query node', () => {
     expect(statusOf(sync, query).pending).toBe(0);
   });
 
-  it('is not asked about a stream that is not PURGED, or when a later life exists, even a dead one', async () => {
+  it('is not asked about a stream that is not PURGED, or when a later incarnation exists, even a dead one', async () => {
     const query = await node('Distributed (Query)');
     query.streams.add('web').add('app');
     const sync = run({ queryNodes: [query.url] });
@@ -130,7 +130,7 @@ describe('a query node', () => {
     expect(statusOf(sync, query).pending).toBe(0);
   });
 
-  it('is not asked when the answer of the cluster took so long that another life may own the prefix', async () => {
+  it('is not asked when the answer of the cluster took so long that another incarnation may own the prefix', async () => {
     const query = await node('Distributed (Query)');
     query.streams.add('web');
     const sync = run({ queryNodes: [query.url] });
@@ -139,7 +139,7 @@ describe('a query node', () => {
     catalog.readGate = gate.promise;
     catalog.change('PURGED', purged(clock.wallMs() + MINUTE_MS));
     await clock.runUntil(() => catalog.reads === 1);
-    query.bucket.set('web/.stream/.stream.json', '1'); // Of the next life.
+    query.bucket.set('web/.stream/.stream.json', '1'); // Of the next incarnation.
     await clock.advance(2 * MINUTE_MS);
     gate.resolve();
     await clock.advance(MINUTE_MS);
@@ -157,7 +157,7 @@ describe('a query node', () => {
     catalog.readGate = gate.promise;
     catalog.change('PURGED', purged(clock.wallMs() + MINUTE_MS));
     await clock.runUntil(() => catalog.reads === 1);
-    query.bucket.set('web/.stream/.stream.json', '1'); // Of the next life.
+    query.bucket.set('web/.stream/.stream.json', '1'); // Of the next incarnation.
     clock.wallOffsetMs += MINUTE_MS;
     gate.resolve();
     await clock.advance(1_000);
@@ -176,7 +176,7 @@ describe('a query node', () => {
     catalog.change('PURGED', purged(catalog.timeMs()! + MINUTE_MS));
     await clock.runUntil(() => catalog.reads === 1);
     await clock.advance(MINUTE_MS);
-    query.bucket.set('web/.stream/.stream.json', '1'); // Of the next life.
+    query.bucket.set('web/.stream/.stream.json', '1'); // Of the next incarnation.
     gate.resolve();
     await clock.advance(MINUTE_MS);
     expect(query.deletes).toEqual([]);
@@ -201,14 +201,14 @@ describe('a query node', () => {
     catalog.timeMs = () => undefined;
     const sync = run({ queryNodes: [query.url] });
     await clock.runUntil(() => statusOf(sync, query).state === 'UP');
-    query.bucket.set('web/.stream/.stream.json', '1'); // Of the next life.
+    query.bucket.set('web/.stream/.stream.json', '1'); // Of the next incarnation.
     catalog.change('PURGED', purged(clock.wallMs() + MINUTE_MS));
     await clock.runUntil(() => catalog.reads === 1);
     await clock.advance(MINUTE_MS);
     expect(query.deletes).toEqual([]);
   });
 
-  it('is not asked when the name gets a new life during the read', async () => {
+  it('is not asked when the name gets a new incarnation during the read', async () => {
     const query = await node('Distributed (Query)');
     query.streams.add('web');
     const sync = run({ queryNodes: [query.url] });

@@ -148,7 +148,7 @@ describe('CreateStream without a prefix', () => {
     });
   });
 
-  it('keeps a prefix that was named, and uses one per life if that was requested', async () => {
+  it('keeps a prefix that was named, and uses one per incarnation if that was requested', async () => {
     await serve(new World());
     expect(await create({ name: 'a', prefix: 'logs/a/' })).toMatchObject({
       stream: { prefix: 'logs/a/' },

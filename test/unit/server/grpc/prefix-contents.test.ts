@@ -129,7 +129,7 @@ describe('CreateStream with check_prefix', () => {
     expect(await create({ name: 'other', prefix: 'web/', checkPrefix: true })).toMatchObject({ note: found });
   });
 
-  it('returns no note for an empty prefix, for one that only this life has, and without the flag', async () => {
+  it('returns no note for an empty prefix, for one that only this incarnation has, and without the flag', async () => {
     const { bucket } = await serve();
     bucket.put('web/1/late.parquet', OLD_MS);
     expect(await create({ name: 'a', prefix: 'elsewhere/', checkPrefix: true })).toMatchObject({ note: '' });

@@ -226,7 +226,7 @@ describe('ListPurges', () => {
   });
 
   it('counts streams that were created again without the catalog', async () => {
-    const reborn = {
+    const recreated = {
       incarnation: 3,
       tenant: '',
       name: 'app',
@@ -238,7 +238,7 @@ describe('ListPurges', () => {
     expect((await list({})).summary).toMatchObject({ rebornStreams: 0 });
     leader.cluster.purges = {
       ...leader.cluster.purges,
-      rebornStreams: [reborn, { ...reborn, incarnation: 4 }],
+      rebornStreams: [recreated, { ...recreated, incarnation: 4 }],
     };
     expect((await list({})).summary).toMatchObject({ rebornStreams: 2 });
   });

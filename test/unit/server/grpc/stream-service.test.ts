@@ -90,7 +90,7 @@ describe('CreateStream', () => {
 });
 
 describe('GetStream', () => {
-  it('returns any life by its incarnation, linearizably by default', async () => {
+  it('returns any incarnation by its number, linearizably by default', async () => {
     await create({ name: 'app' });
     await remove({ name: 'app' });
     const answer = await get({ name: 'app', incarnation: 1 });
@@ -159,7 +159,7 @@ describe('DeleteStream and UndeleteStream', () => {
     });
   });
 
-  it('refer to the current life: the ACTIVE one, otherwise the one that was created or undeleted last', async () => {
+  it('refer to the current incarnation: the ACTIVE one, otherwise the one that was created or undeleted last', async () => {
     const state = async (): Promise<string> => {
       const { stream } = await get({ name: 'app' });
       return `${stream?.incarnation} ${String(stream?.state).replace('STREAM_STATE_', '')}`;

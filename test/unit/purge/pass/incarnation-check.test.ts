@@ -5,8 +5,8 @@ import { CAUTIOUS_KEYS } from '../../../../src/bucket-layout/default-layout.js';
 import type { StreamRecord } from '../../../../src/catalog/types.js';
 import { ObjectStoreError, type ObjectStore } from '../../../../src/objectstore/object-store.js';
 import type { PurgeEnvironment } from '../../../../src/purge/environment.js';
-import { PurgeFailure, StreamReborn } from '../../../../src/purge/failure.js';
-import { LifeCheck } from '../../../../src/purge/pass/life-check.js';
+import { PurgeFailure, StreamRecreated } from '../../../../src/purge/failure.js';
+import { IncarnationCheck } from '../../../../src/purge/pass/incarnation-check.js';
 import { MemoryObjectStore, storeError } from '../../../support/memory-object-store.js';
 import { VirtualClock } from '../../../support/virtual-clock.js';
 import { streamJson } from '../purge-world.js';
@@ -21,7 +21,7 @@ class Scene {
   readonly finished: string[] = [];
   readonly deletedMs = this.clock.wallMs();
   record: StreamRecord;
-  readonly check: LifeCheck;
+  readonly check: IncarnationCheck;
 
   constructor(options: { readonly pageKeys?: number; readonly store?: Partial<ObjectStore> } = {}) {
     const { store = {}, ...rest } = options;
@@ -40,7 +40,7 @@ class Scene {
     this.check = this.checkOf(this.record, store);
   }
 
-  checkOf(record: StreamRecord, store: Partial<ObjectStore> = {}): LifeCheck {
+  checkOf(record: StreamRecord, store: Partial<ObjectStore> = {}): IncarnationCheck {
     const env = {
       cluster: { stream: () => this.record },
       store: { ...this.bucket.as('leader'), ...store },
@@ -50,7 +50,7 @@ class Scene {
         requestFinished: (kind: string, outcome: string) => this.finished.push(`${kind} ${outcome}`),
       },
     };
-    return new LifeCheck(env as unknown as PurgeEnvironment, record, CAUTIOUS_KEYS);
+    return new IncarnationCheck(env as unknown as PurgeEnvironment, record, CAUTIOUS_KEYS);
   }
 
   put(key: string, createdMs = this.deletedMs - 3_600_000): void {
@@ -102,14 +102,14 @@ describe('a look at the metadata', () => {
   });
 
   it.each([`${PREFIX}.stream.json`, `${PREFIX}.stream/.ingestor.a.stream.json`])(
-    'finds the new life that %s shows',
+    'finds the new incarnation that %s shows',
     async (key) => {
       const scene = new Scene();
       scene.put(OWN);
       scene.put(key, scene.deletedMs + 60_000);
-      const reborn = await scene.look();
-      expect(reborn).toBeInstanceOf(StreamReborn);
-      expect(reborn).toMatchObject({ createdMs: scene.deletedMs + 60_000, key });
+      const recreated = await scene.look();
+      expect(recreated).toBeInstanceOf(StreamRecreated);
+      expect(recreated).toMatchObject({ createdMs: scene.deletedMs + 60_000, key });
     },
   );
 
@@ -122,7 +122,7 @@ describe('a look at the metadata', () => {
     expect(await scene.look()).toBe('dead');
     expect(scene.requests).toEqual(['listObjects']);
     scene.put(OWN, scene.deletedMs + 60_000);
-    expect(await scene.look()).toBeInstanceOf(StreamReborn);
+    expect(await scene.look()).toBeInstanceOf(StreamRecreated);
     expect(scene.requests).toEqual(['listObjects', 'listObjects', `get ${OWN}`]);
   });
 
@@ -138,7 +138,7 @@ describe('a look at the metadata', () => {
     scene.put(OWN);
     await scene.look(check);
     scene.put(OWN, scene.deletedMs + 60_000);
-    expect(await scene.look(check)).toBeInstanceOf(StreamReborn);
+    expect(await scene.look(check)).toBeInstanceOf(StreamRecreated);
   });
 
   it('treats a file as gone if it disappears between the listing and the read', async () => {
@@ -153,7 +153,7 @@ describe('a look at the metadata', () => {
       scene.put(`${PREFIX}.stream/.ingestor.${String(at).padStart(2)}.stream.json`);
     scene.bucket.emptyPages = true;
     scene.put(`${PREFIX}.stream/.ingestor.99.stream.json`, scene.deletedMs + 60_000);
-    expect(await scene.look()).toBeInstanceOf(StreamReborn);
+    expect(await scene.look()).toBeInstanceOf(StreamRecreated);
 
     let pages = 0;
     const endless = new Scene({
@@ -226,7 +226,7 @@ describe('looks', () => {
     expect(scene.requests).toEqual(Array.from({ length: 5 }, () => 'listObjects'));
   });
 
-  it('use the time of PURGED in a sweep: an event after it shows a new life', async () => {
+  it('use the time of PURGED in a sweep: an event after it shows a new incarnation', async () => {
     const scene = new Scene();
     const purged = { ...scene.record, state: 'PURGED', purgeTimeMs: scene.deletedMs + 60_000 } as const;
     const old = scene.deletedMs - 3_600_000;
@@ -234,7 +234,7 @@ describe('looks', () => {
     scene.bucket.put(OWN, streamJson(old, { 'first-event-at': firstEvent }));
     expect(await scene.look()).toBe('dead');
     scene.record = purged;
-    expect(await scene.look(scene.checkOf(purged))).toBeInstanceOf(StreamReborn);
+    expect(await scene.look(scene.checkOf(purged))).toBeInstanceOf(StreamRecreated);
   });
 
   it('are not made below a default prefix, which is never reused', async () => {
@@ -254,6 +254,6 @@ describe('looks', () => {
     expect(scene.requests).toEqual([]);
     const purged = { ...scene.record, state: 'PURGED', purgeTimeMs: scene.deletedMs + 1 } as const;
     scene.record = purged;
-    expect(await scene.look(scene.checkOf(purged))).toBeInstanceOf(StreamReborn);
+    expect(await scene.look(scene.checkOf(purged))).toBeInstanceOf(StreamRecreated);
   });
 });

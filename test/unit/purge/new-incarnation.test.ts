@@ -1,14 +1,22 @@
 /**
  * P12: a writer creates a stream again below a prefix that is being purged or was purged, without asking the catalog.
- * Nothing of the new life is deleted. `PurgeWorld` checks every request for this.
+ * Nothing of the new incarnation is deleted. `PurgeWorld` checks every request for this.
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { EXPOSED_EXPIRY_MS } from '../../../src/purge/pass/life-check.js';
+import { EXPOSED_EXPIRY_MS } from '../../../src/purge/pass/incarnation-check.js';
 import { unlessEmpty } from '../../../src/shared/absent.js';
 import { storeError, type StoreRequest } from '../../support/memory-object-store.js';
+import {
+  DAY_MS,
+  HOUR_MS,
+  MINUTE_MS,
+  once,
+  recreatedOf,
+  recordOf,
+  type Scene,
+} from './new-incarnation-scene.js';
 import { PurgeWorld, streamJson, type WorldOptions } from './purge-world.js';
-import { DAY_MS, HOUR_MS, MINUTE_MS, once, rebornOf, recordOf, type Scene } from './new-life-scene.js';
 
 /** `app/`, a caller-chosen prefix, deleted a minute ago. There is no leader yet. */
 async function deleted(options: WorldOptions = {}, objects = 5): Promise<Scene> {
@@ -23,8 +31,8 @@ function names(request: StoreRequest, key: string): boolean {
   return request.kind === 'delete' && request.targets.some((target) => target.key === key);
 }
 
-/** A purge that has removed the deleted life completely when a node begins the next life. */
-async function rebornInTheEnd(
+/** A purge that has removed the deleted incarnation completely when a node begins the next incarnation. */
+async function recreatedInTheEnd(
   more: Parameters<PurgeWorld['lead']>[1] = {},
   options: WorldOptions = {},
 ): Promise<Scene & { readonly keys: readonly string[] }> {
@@ -34,7 +42,7 @@ async function rebornInTheEnd(
     world,
     (request) => request.kind === 'listUploads',
     () => {
-      keys = world.rebirth('app/');
+      keys = world.recreate('app/');
     },
   );
   world.lead({}, more);
@@ -43,7 +51,7 @@ async function rebornInTheEnd(
   return { world, dead, keys };
 }
 
-describe('a purge that finds a new life', () => {
+describe('a purge that finds a new incarnation', () => {
   it('looks before the prepare and after the round trip, and then sends at once', async () => {
     const { world, dead } = await deleted({}, 3);
     const order: string[] = [];
@@ -79,7 +87,7 @@ describe('a purge that finds a new life', () => {
   it('at the first look prepares nothing, and needs an operator if older objects remain', async () => {
     const scene = await deleted();
     const { world, dead } = scene;
-    world.rebirth('app/');
+    world.recreate('app/');
     const before = world.store.keys('app/');
     world.lead();
     await world.untilPhase(dead, 'BLOCKED');
@@ -95,13 +103,13 @@ describe('a purge that finds a new life', () => {
 
   it('continues when an operator discards the new writes, and deletes them too', async () => {
     const { world, dead } = await deleted();
-    world.rebirth('app/');
+    world.recreate('app/');
     world.lead();
     await world.untilPhase(dead, 'BLOCKED');
     world.catalog.retry('app');
     await world.clock.advance(MINUTE_MS);
     expect(world.phase(dead)).toBe('BLOCKED');
-    world.newLife.clear();
+    world.newIncarnation.clear();
     expect(world.catalog.retry('app', true)).toMatchObject({ ok: true });
     await world.until(dead, 'PURGED', MINUTE_MS);
     expect(world.store.leftBelow('app/')).toEqual([]);
@@ -113,7 +121,7 @@ describe('a purge that finds a new life', () => {
     const { leader } = world.lead();
     const confirm = leader.confirmLeadership.bind(leader);
     leader.confirmLeadership = () => {
-      if (world.newLife.size === 0) world.rebirth('app/');
+      if (world.newIncarnation.size === 0) world.recreate('app/');
       return confirm();
     };
     await world.untilPhase(dead, 'BLOCKED');
@@ -126,7 +134,7 @@ describe('a purge that finds a new life', () => {
     const { world, dead } = await deleted({ pageKeys: 10 }, 100);
     let sent = 0;
     world.onRequest = (request) => {
-      if (request.kind === 'delete' && ++sent === 3) world.rebirth('app/');
+      if (request.kind === 'delete' && ++sent === 3) world.recreate('app/');
       return undefined;
     };
     world.lead({ deleteBatchMax: 10, requestConcurrencyMax: 1 });
@@ -145,7 +153,7 @@ describe('a purge that finds a new life', () => {
     once(
       world,
       (request) => names(request, 'app/.stream/.schema'),
-      () => world.rebirth('app/'),
+      () => world.recreate('app/'),
     );
     world.lead({ deleteBatchMax: 1, requestConcurrencyMax: 1 });
     await world.untilPhase(dead, 'BLOCKED');
@@ -154,45 +162,45 @@ describe('a purge that finds a new life', () => {
     await world.assertClean();
   });
 
-  it('is PURGED when everything left is younger, and the new life is adopted when the prefix is free', async () => {
-    const scene = await rebornInTheEnd();
+  it('is PURGED when everything left is younger, and the new incarnation is adopted when the prefix is free', async () => {
+    const scene = await recreatedInTheEnd();
     const { world, dead, keys } = scene;
     const { reusableAfterMs, sweep } = recordOf(scene);
     expect(sweep.nextTimeMs).toBe(reusableAfterMs);
-    await world.clock.runUntil(() => (rebornOf(scene)?.length ?? 0) > 0, 10 * MINUTE_MS);
+    await world.clock.runUntil(() => (recreatedOf(scene)?.length ?? 0) > 0, 10 * MINUTE_MS);
     expect(world.clock.wallMs()).toBeGreaterThanOrEqual(reusableAfterMs!);
-    const [reborn] = rebornOf(scene) ?? [];
-    const adopted = world.catalog.stream(reborn?.adoptedAs ?? 0);
+    const [recreated] = recreatedOf(scene) ?? [];
+    const adopted = world.catalog.stream(recreated?.adoptedAs ?? 0);
     expect(adopted).toMatchObject({ name: 'app', state: 'ACTIVE', prefix: 'app/', prefixReusable: true });
-    expect(reborn).toMatchObject({ incarnation: dead.incarnation, prefix: 'app/', obstacle: undefined });
-    // The sweeps of the deleted life do not touch the new one, and they end.
+    expect(recreated).toMatchObject({ incarnation: dead.incarnation, prefix: 'app/', obstacle: undefined });
+    // The sweeps of the deleted incarnation do not touch the new one, and they end.
     await world.clock.advance(3 * DAY_MS);
     expect(world.store.keys('app/')).toEqual([...keys].sort());
     expect(world.catalog.stream(dead.incarnation)).toBeUndefined();
     expect(world.catalog.count('adoptStream')).toBe(1);
     expect(world.catalog.events.some(({ kind }) => kind === 'RESIDUE_SWEPT')).toBe(false);
     // Shown for an hour.
-    expect(rebornOf(scene)).toEqual([]);
+    expect(recreatedOf(scene)).toEqual([]);
     await world.assertClean();
   });
 
   it('is swept and adopted although no sweeps are configured', async () => {
-    const scene = await rebornInTheEnd({ sweepAfterMs: [] });
+    const scene = await recreatedInTheEnd({ sweepAfterMs: [] });
     const { world, dead } = scene;
     await world.clock.runUntil(() => world.catalog.stream(dead.incarnation) === undefined, HOUR_MS);
-    expect(rebornOf(scene)).toMatchObject([{ obstacle: undefined }]);
+    expect(recreatedOf(scene)).toMatchObject([{ obstacle: undefined }]);
     expect(world.catalog.summary().streams.ACTIVE).toBe(1);
     await world.assertClean();
   });
 
-  it('does not abort unfinished uploads of the new life', async () => {
+  it('does not abort unfinished uploads of the new incarnation', async () => {
     const { world, dead } = await deleted();
     once(
       world,
       (request) => request.kind === 'listUploads',
       () => {
-        world.rebirth('app/', 0);
-        world.newLife.add(world.store.putUpload('app/date=2026-02-01/new.parquet').key);
+        world.recreate('app/', 0);
+        world.newIncarnation.add(world.store.putUpload('app/date=2026-02-01/new.parquet').key);
       },
     );
     world.lead();
@@ -232,7 +240,7 @@ describe('a purge that finds a new life', () => {
   });
 });
 
-it('spares a new life at whatever moment it begins, however many requests are in flight', async () => {
+it('spares a new incarnation at whatever moment it begins, however many requests are in flight', async () => {
   const beginning = fc.record({
     // Later requests belong to the first sweep, an hour later.
     at: fc.integer({ min: 0, max: 60 }),
@@ -250,7 +258,7 @@ it('spares a new life at whatever moment it begins, however many requests are in
       let keys: readonly string[] = [];
       let requests = 0;
       world.onRequest = () => {
-        if (requests++ === at) keys = world.rebirth('app/');
+        if (requests++ === at) keys = world.recreate('app/');
         return undefined;
       };
       world.lead({ deleteBatchMax, requestConcurrencyMax });
@@ -258,7 +266,7 @@ it('spares a new life at whatever moment it begins, however many requests are in
       await world.clock.runUntil(isOver, HOUR_MS);
       await world.clock.advance(2 * HOUR_MS);
       expect(world.store.keys('app/')).toEqual(expect.arrayContaining([...keys]));
-      // If older objects remain, an operator must decide. Otherwise the new life is adopted, and nothing older is left.
+      // If older objects remain, an operator must decide. Otherwise the new incarnation is adopted, and nothing older is left.
       if (recordOf(scene).state === 'PURGED') {
         expect(world.store.keys('app/')).toEqual([...keys].sort());
         expect(world.catalog.summary().streams.ACTIVE).toBe(keys.length === 0 ? 0 : 1);
@@ -269,10 +277,10 @@ it('spares a new life at whatever moment it begins, however many requests are in
   );
 });
 
-describe('keys that recur in every life', () => {
+describe('keys that recur in every incarnation', () => {
   interface Sent {
     readonly keys: readonly string[];
-    readonly livesMs: number;
+    readonly lifetimeMs: number;
     readonly conditions: number;
   }
 
@@ -287,9 +295,13 @@ describe('keys that recur in every life', () => {
     const { onSend } = world.store;
     world.store.onSend = (one) => {
       onSend(one);
-      const livesMs = one.expiresAtMs - world.clock.wallMs();
+      const lifetimeMs = one.expiresAtMs - world.clock.wallMs();
       const conditions = one.targets.filter(({ ifMatch }) => ifMatch !== undefined).length;
-      sent.push({ keys: one.targets.map(({ key }) => key.slice(dead.prefix.length)), livesMs, conditions });
+      sent.push({
+        keys: one.targets.map(({ key }) => key.slice(dead.prefix.length)),
+        lifetimeMs,
+        conditions,
+      });
     };
     world.catalog.markDeleted('app');
     world.lead({ deleteBatchMax: 1 });
@@ -305,36 +317,36 @@ describe('keys that recur in every life', () => {
     expect(sent.filter(isData)).toHaveLength(3);
     for (const one of sent) {
       expect(one).toMatchObject({ conditions: 0 });
-      expect(one.livesMs).toBeLessThanOrEqual(EXPOSED_EXPIRY_MS);
-      expect(one.livesMs).toBeGreaterThan(EXPOSED_EXPIRY_MS - 1_000);
+      expect(one.lifetimeMs).toBeLessThanOrEqual(EXPOSED_EXPIRY_MS);
+      expect(one.lifetimeMs).toBeGreaterThan(EXPOSED_EXPIRY_MS - 1_000);
     }
   });
 
   it('are deleted with If-Match if the store honours it, with the normal expiry', async () => {
     const { sent } = await sentOf({ conditionalDelete: true });
     for (const one of sent) expect(one.conditions).toBe(1);
-    expect(Math.min(...sent.map(({ livesMs }) => livesMs))).toBeGreaterThan(EXPOSED_EXPIRY_MS);
+    expect(Math.min(...sent.map(({ lifetimeMs }) => lifetimeMs))).toBeGreaterThan(EXPOSED_EXPIRY_MS);
   });
 
   it('are deleted by version if there are versions, and without a condition below a default prefix', async () => {
     for (const { sent } of [await sentOf({ versioning: 'enabled' }), await sentOf({}, '')])
-      expect(Math.min(...sent.map(({ livesMs }) => livesMs))).toBeGreaterThan(EXPOSED_EXPIRY_MS);
+      expect(Math.min(...sent.map(({ lifetimeMs }) => lifetimeMs))).toBeGreaterThan(EXPOSED_EXPIRY_MS);
   });
 
-  it('are deleted by short-lived requests while versioning is suspended: the version is null in every life', async () => {
+  it('are deleted by short-lived requests while versioning is suspended: the version is null in every incarnation', async () => {
     const { sent } = await sentOf({ versioning: 'suspended' });
-    expect(Math.max(...sent.map(({ livesMs }) => livesMs))).toBeLessThanOrEqual(EXPOSED_EXPIRY_MS);
+    expect(Math.max(...sent.map(({ lifetimeMs }) => lifetimeMs))).toBeLessThanOrEqual(EXPOSED_EXPIRY_MS);
   });
 
-  it('are spared by the condition if a new life writes them while their delete is in flight', async () => {
+  it('are spared by the condition if a new incarnation writes them while their delete is in flight', async () => {
     const { world, dead } = await deleted({ conditionalDelete: true });
     const { onSend } = world.store;
     world.store.onSend = (sent) => {
       onSend(sent);
       const isLast = sent.targets.some(({ key }) => key === 'app/.stream/.stream.json');
-      if (!isLast || world.newLife.size > 0) return;
+      if (!isLast || world.newIncarnation.size > 0) return;
       world.store.put('app/.stream/.stream.json', streamJson(world.clock.wallMs()));
-      world.newLife.add('app/.stream/.stream.json');
+      world.newIncarnation.add('app/.stream/.stream.json');
     };
     world.lead();
     await world.until(dead, 'PURGED');

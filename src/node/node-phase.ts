@@ -1,9 +1,9 @@
-/** The phases of a node's life, and what calls get when there is no running member to answer them. */
-import type { NodeOptions } from '../api/options.js';
-import { SextonError } from '../../shared/errors.js';
-import type { NodeStorage } from '../../storage/node-storage.js';
-import { waitingToBeAdded } from '../membership/join.js';
-import type { Engine } from './engine.js';
+/** The phases of a node, and what calls get when there is no running member to answer them. */
+import { SextonError } from '../shared/errors.js';
+import type { NodeStorage } from '../storage/node-storage.js';
+import type { NodeOptions } from './api/options.js';
+import type { Engine } from './engine/engine.js';
+import { waitingToBeAdded } from './membership/join.js';
 
 export type Phase =
   | { readonly kind: 'joining' }
@@ -14,31 +14,31 @@ export type Phase =
   | { readonly kind: 'halted'; readonly engine: Engine; readonly what: string }
   | { readonly kind: 'stopped' };
 
-export interface NodeLifeDeps {
+export interface NodePhaseDeps {
   readonly options: NodeOptions;
   readonly storage: Pick<NodeStorage, 'membership'>;
 }
 
-export class NodeLife {
-  readonly #deps: NodeLifeDeps;
+export class NodePhase {
+  readonly #deps: NodePhaseDeps;
   readonly #leaderListeners = new Set<() => void>();
-  phase: Phase = { kind: 'joining' };
+  current: Phase = { kind: 'joining' };
 
-  constructor(deps: NodeLifeDeps) {
+  constructor(deps: NodePhaseDeps) {
     this.#deps = deps;
   }
 
   /** Undefined until the directory is initialised, and after this node has stopped taking part. */
   get engine(): Engine | undefined {
-    return this.phase.kind === 'running' ? this.phase.engine : undefined;
+    return this.current.kind === 'running' ? this.current.engine : undefined;
   }
 
   /** Throws SextonError with the reason why this node does not serve. */
   running(): Engine {
     const { memberId } = this.#deps.options;
-    switch (this.phase.kind) {
+    switch (this.current.kind) {
       case 'running':
-        return this.phase.engine;
+        return this.current.engine;
       case 'joining':
         throw new SextonError('NO_LEADER', this.#whyNotYet());
       case 'removed':
@@ -49,7 +49,7 @@ export class NodeLife {
       case 'halted':
         throw new SextonError(
           'NODE_STOPPING',
-          `member ${memberId} no longer serves calls: ${this.phase.what}`,
+          `member ${memberId} no longer serves calls: ${this.current.what}`,
         );
       case 'stopped':
         throw new SextonError('NODE_STOPPING', 'this node has stopped');

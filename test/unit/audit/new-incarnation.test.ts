@@ -1,6 +1,6 @@
 /**
  * P12: metadata below a purged prefix that a writer reuses. The audit must agree with the sweeps: metadata of the dead
- * life is a leftover, metadata of a new life is a stream, and unclear metadata is a stream.
+ * incarnation is residue, metadata of a new incarnation is a stream, and unclear metadata is a stream.
  */
 import { describe, expect, it } from 'vitest';
 import { inspectForAdoption } from '../../../src/audit/adoption.js';
@@ -19,7 +19,7 @@ function purgedWorld(): World {
 }
 
 describe('metadata below a purged prefix', () => {
-  it('is a leftover if it is older than the tombstone, with the data beside it', async () => {
+  it('is residue if it is older than the tombstone, with the data beside it', async () => {
     const world = purgedWorld();
     world.data('web');
     world.bucket.put('web/.stream/.ingestor.0a1b2c3d4e5f6a7.stream.json', OLD_MS, CREATED(OLD_MS));
@@ -50,7 +50,7 @@ describe('metadata below a purged prefix', () => {
 });
 
 describe('adoption as deleted', () => {
-  it('accepts the dead life and refuses the new one', async () => {
+  it('accepts the dead incarnation and refuses the new one', async () => {
     const world = purgedWorld();
     world.data('web');
     world.bucket.put('web/.stream/.stream.json', OLD_MS, CREATED(OLD_MS));

@@ -4,23 +4,25 @@
  */
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import type { Clock } from '../../shared/clock.js';
-import type { RebornStream } from '../purge-status.js';
+import type { RecreatedStream } from '../purge-status.js';
 
-/** `adopt`: the new life is added to the catalog as a separate stream. `alarm`: an operator decides. Neither deletes anything. */
-export const REBORN_POLICIES = ['adopt', 'alarm'] as const;
-export type RebornPolicy = (typeof REBORN_POLICIES)[number];
+/**
+ * `adopt`: the new incarnation is added to the catalog as a separate stream. `alarm`: an operator decides. Neither deletes anything.
+ */
+export const RECREATED_POLICIES = ['adopt', 'alarm'] as const;
+export type RecreatedPolicy = (typeof RECREATED_POLICIES)[number];
 
 const STREAMS_MAX = 1_024;
 /** How long an adopted stream is still shown. */
 const ADOPTED_SHOWN_MS = 3_600_000;
 
 interface Noticed {
-  readonly stream: RebornStream;
+  readonly stream: RecreatedStream;
   /** Monotonic. */
   readonly untilMs: number;
 }
 
-export class RebornStreams {
+export class RecreatedStreams {
   readonly #clock: Clock;
   readonly #noticed = new Map<Incarnation, Noticed>();
 
@@ -33,7 +35,7 @@ export class RebornStreams {
     this.#note(purged, { createdTimeMs, adoptedAs, obstacle: undefined }, untilMs);
   }
 
-  /** The new life is neither deleted nor in the catalog. `createdTimeMs` undefined: its metadata has no time. */
+  /** The new incarnation is neither deleted nor in the catalog. `createdTimeMs` undefined: its metadata has no time. */
   held(purged: StreamRecord, createdTimeMs: number | undefined, obstacle: string): void {
     this.#note(purged, { createdTimeMs, adoptedAs: undefined, obstacle }, Infinity);
   }
@@ -43,7 +45,7 @@ export class RebornStreams {
     if (this.#noticed.get(incarnation)?.stream.adoptedAs === undefined) this.#noticed.delete(incarnation);
   }
 
-  list(): readonly RebornStream[] {
+  list(): readonly RecreatedStream[] {
     const nowMs = this.#clock.monotonicMs();
     for (const [incarnation, { untilMs }] of this.#noticed) {
       if (untilMs <= nowMs) this.#noticed.delete(incarnation);
@@ -53,7 +55,7 @@ export class RebornStreams {
 
   #note(
     { incarnation, tenant, name, prefix }: StreamRecord,
-    what: Pick<RebornStream, 'createdTimeMs' | 'adoptedAs' | 'obstacle'>,
+    what: Pick<RecreatedStream, 'createdTimeMs' | 'adoptedAs' | 'obstacle'>,
     untilMs: number,
   ): void {
     this.#noticed.delete(incarnation);

@@ -3,11 +3,19 @@ import { describe, expect, it } from 'vitest';
 import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { noPurgeMetrics } from '../../../src/purge/metrics.js';
-import { RebornStreams } from '../../../src/purge/sweep/reborn-streams.js';
+import { RecreatedStreams } from '../../../src/purge/sweep/recreated-streams.js';
 import { unlessEmpty } from '../../../src/shared/absent.js';
 import { VirtualClock } from '../../support/virtual-clock.js';
+import {
+  DAY_MS,
+  HOUR_MS,
+  MINUTE_MS,
+  once,
+  recreatedOf,
+  recordOf,
+  type Scene,
+} from './new-incarnation-scene.js';
 import { PurgeWorld, streamJson, type WorldOptions } from './purge-world.js';
-import { DAY_MS, HOUR_MS, MINUTE_MS, once, rebornOf, recordOf, type Scene } from './new-life-scene.js';
 
 /** `app/`, purged ten minutes ago. */
 async function purged(
@@ -26,13 +34,13 @@ async function purged(
 
 describe('a sweep', () => {
   /** The prefix is purged and empty. The first sweep is due after an hour. */
-  it('finds a new life, deletes nothing, raises no fence, and adopts it', async () => {
+  it('finds a new incarnation, deletes nothing, raises no fence, and adopts it', async () => {
     const scene = await purged();
     const { world, dead } = scene;
     const sent = world.store.requestsOf('delete').length;
-    const keys = world.rebirth('app/');
+    const keys = world.recreate('app/');
     await world.clock.advance(HOUR_MS);
-    expect(rebornOf(scene)).toMatchObject([
+    expect(recreatedOf(scene)).toMatchObject([
       { incarnation: dead.incarnation, name: 'app', obstacle: undefined },
     ]);
     expect(world.store.requestsOf('delete')).toHaveLength(sent);
@@ -49,26 +57,26 @@ describe('a sweep', () => {
     once(
       world,
       ({ kind }) => kind === 'delete',
-      () => world.rebirth('app/'),
+      () => world.recreate('app/'),
     );
     const sent = world.store.requestsOf('delete').length;
     await world.clock.advance(HOUR_MS);
     expect(world.store.requestsOf('delete')).toHaveLength(sent + 1);
     expect(world.store.keys('app/')).toHaveLength(90 + 3);
-    expect(rebornOf(scene)).toHaveLength(1);
+    expect(recreatedOf(scene)).toHaveLength(1);
     await world.assertClean();
   });
 
   it('leaves it to an operator if the policy is `alarm`, and forgets it when it is gone', async () => {
     const ended: string[] = [];
     const metrics = { ...noPurgeMetrics, sweepFinished: (outcome: string) => void ended.push(outcome) };
-    const scene = await purged({ rebornPolicy: 'alarm', metrics });
+    const scene = await purged({ recreatedPolicy: 'alarm', metrics });
     const { world } = scene;
-    const keys = world.rebirth('app/');
+    const keys = world.recreate('app/');
     const createdTimeMs = world.clock.wallMs();
     await world.clock.advance(2 * HOUR_MS);
     expect(world.catalog.count('adoptStream')).toBe(0);
-    const [held] = rebornOf(scene) ?? [];
+    const [held] = recreatedOf(scene) ?? [];
     expect(held).toMatchObject({ adoptedAs: undefined, createdTimeMs, prefix: 'app/' });
     expect(held?.obstacle).toMatch(
       /not adopted, because of --reborn-streams alarm: run 'sexton adopt NAME --prefix PREFIX'/,
@@ -81,7 +89,7 @@ describe('a sweep', () => {
     // The stream is deleted where it was created.
     for (const key of keys) world.store.remove(key);
     await world.clock.advance(HOUR_MS);
-    expect([rebornOf(scene), purger?.status().retryingSweeps]).toEqual([[], []]);
+    expect([recreatedOf(scene), purger?.status().retryingSweeps]).toEqual([[], []]);
     expect(recordOf(scene).sweep.done).toBe(1);
     await world.assertClean();
   });
@@ -90,10 +98,10 @@ describe('a sweep', () => {
     const scene = await purged({}, { requestExpiry: false });
     const { world } = scene;
     expect(recordOf(scene).reusableAfterMs).toBe(TIME_MS_MAX);
-    const keys = world.rebirth('app/');
+    const keys = world.recreate('app/');
     await world.clock.advance(3 * HOUR_MS);
-    expect(rebornOf(scene)).toMatchObject([{ adoptedAs: undefined }]);
-    expect(rebornOf(scene)?.[0]?.obstacle).toMatch(/^it could not be adopted: .*never used again/);
+    expect(recreatedOf(scene)).toMatchObject([{ adoptedAs: undefined }]);
+    expect(recreatedOf(scene)?.[0]?.obstacle).toMatch(/^it could not be adopted: .*never used again/);
     expect(world.store.keys('app/')).toEqual([...keys].sort());
     await world.assertClean();
   });
@@ -102,14 +110,14 @@ describe('a sweep', () => {
     const scene = await purged();
     const { world } = scene;
     const other = world.stream('app', 1, 'elsewhere/');
-    world.rebirth('app/');
+    world.recreate('app/');
     await world.clock.advance(2 * HOUR_MS);
-    expect(rebornOf(scene)?.[0]?.obstacle).toMatch(/could not be adopted: .*already exists/);
+    expect(recreatedOf(scene)?.[0]?.obstacle).toMatch(/could not be adopted: .*already exists/);
     expect(world.logged.filter(({ message }) => message.includes('scan for due sweeps failed'))).toEqual([]);
     world.catalog.markDeleted('app');
     await world.until(other, 'PURGED');
     await world.clock.advance(HOUR_MS);
-    expect(rebornOf(scene)).toMatchObject([{ obstacle: undefined }]);
+    expect(recreatedOf(scene)).toMatchObject([{ obstacle: undefined }]);
     await world.assertClean();
   });
 
@@ -122,7 +130,7 @@ describe('a sweep', () => {
     await world.until(first, 'PURGED');
     await world.until(second, 'PURGED');
     await world.clock.advance(MINUTE_MS);
-    world.rebirth('app/');
+    world.recreate('app/');
     const propose = leader.propose.bind(leader);
     leader.propose = (command) =>
       command.kind === 'adoptStream' ? Promise.reject(new Error('refused permanently')) : propose(command);
@@ -132,28 +140,28 @@ describe('a sweep', () => {
     await world.assertClean();
   });
 
-  it('reports metadata that does not identify its life, and resolves it later', async () => {
+  it('reports metadata that does not identify its incarnation, and resolves it later', async () => {
     const scene = await purged();
     const { world } = scene;
     world.store.put('app/.stream/.stream.json', 'garbage');
     await world.clock.advance(2 * HOUR_MS);
-    expect(rebornOf(scene)).toMatchObject([{ adoptedAs: undefined, createdTimeMs: undefined }]);
-    expect(rebornOf(scene)?.[0]?.obstacle).toContain('has no readable time of creation');
+    expect(recreatedOf(scene)).toMatchObject([{ adoptedAs: undefined, createdTimeMs: undefined }]);
+    expect(recreatedOf(scene)?.[0]?.obstacle).toContain('has no readable time of creation');
     expect(world.store.keys('app/')).toEqual(['app/.stream/.stream.json']);
     world.store.put('app/.stream/.stream.json', streamJson(0));
     await world.clock.advance(HOUR_MS);
-    expect([rebornOf(scene), world.store.keys('app/')]).toEqual([[], []]);
+    expect([recreatedOf(scene), world.store.keys('app/')]).toEqual([[], []]);
     await world.assertClean();
   });
 
-  it('recognises a new life by a first event after PURGED, even if its metadata was copied', async () => {
+  it('recognises a new incarnation by a first event after PURGED, even if its metadata was copied', async () => {
     const scene = await purged();
     const { world } = scene;
     const more = { 'first-event-at': new Date(world.clock.wallMs()).toISOString() };
     world.store.put('app/.stream/.stream.json', streamJson(0, more));
-    world.newLife.add('app/.stream/.stream.json');
+    world.newIncarnation.add('app/.stream/.stream.json');
     await world.clock.advance(HOUR_MS);
-    expect(rebornOf(scene)).toMatchObject([{ obstacle: undefined }]);
+    expect(recreatedOf(scene)).toMatchObject([{ obstacle: undefined }]);
     await world.assertClean();
   });
 
@@ -240,7 +248,7 @@ describe('a sweep whose writer uploads faster than it deletes', () => {
     await world.assertClean();
   });
 
-  it('is retried but not recorded while metadata of the deleted life remains: no node may be asked to forget then', async () => {
+  it('is retried but not recorded while metadata of the deleted incarnation remains: no node may be asked to forget then', async () => {
     const scene = await purged();
     const { world } = scene;
     busyWriter(scene, ['.stream/.stream.json']);
@@ -259,10 +267,10 @@ describe('the list of streams that were created again', () => {
     ({ incarnation, tenant: '', name: `s${incarnation}`, prefix: `s${incarnation}/` }) as StreamRecord;
 
   it('keeps the newest 1,024, each once', () => {
-    const reborn = new RebornStreams(new VirtualClock());
-    for (let at = 1; at <= 1_100; at++) reborn.held(stream(at), at, 'why');
-    reborn.held(stream(100), 5, 'another reason');
-    const list = reborn.list();
+    const recreated = new RecreatedStreams(new VirtualClock());
+    for (let at = 1; at <= 1_100; at++) recreated.held(stream(at), at, 'why');
+    recreated.held(stream(100), 5, 'another reason');
+    const list = recreated.list();
     expect(list).toHaveLength(1_024);
     expect(list[0]?.incarnation).toBe(77);
     expect(list.at(-1)).toMatchObject({ incarnation: 100, obstacle: 'another reason' });
@@ -270,19 +278,21 @@ describe('the list of streams that were created again', () => {
 
   it('shows adopted streams for an hour, and others until they are resolved', async () => {
     const clock = new VirtualClock();
-    const reborn = new RebornStreams(clock);
-    reborn.held(stream(1), undefined, 'unclear');
-    reborn.held(stream(2), 9, 'not yet');
-    reborn.adopted(stream(2), 9, 20);
-    reborn.settled(2);
+    const recreated = new RecreatedStreams(clock);
+    recreated.held(stream(1), undefined, 'unclear');
+    recreated.held(stream(2), 9, 'not yet');
+    recreated.adopted(stream(2), 9, 20);
+    recreated.settled(2);
     await clock.advance(HOUR_MS - 1);
-    expect(reborn.list().map(({ incarnation, adoptedAs }) => [incarnation, adoptedAs])).toEqual([
+    expect(recreated.list().map(({ incarnation, adoptedAs }) => [incarnation, adoptedAs])).toEqual([
       [1, undefined],
       [2, 20],
     ]);
     await clock.advance(1);
-    expect(reborn.list()).toMatchObject([{ incarnation: 1, createdTimeMs: undefined, obstacle: 'unclear' }]);
-    reborn.settled(1);
-    expect(reborn.list()).toEqual([]);
+    expect(recreated.list()).toMatchObject([
+      { incarnation: 1, createdTimeMs: undefined, obstacle: 'unclear' },
+    ]);
+    recreated.settled(1);
+    expect(recreated.list()).toEqual([]);
   });
 });

@@ -30,4 +30,4 @@ export const recordOf = ({ world, dead }: Scene): StreamRecord => {
   return record;
 };
 
-export const rebornOf = ({ world }: Scene) => world.terms.at(-1)?.purger.status().rebornStreams;
+export const recreatedOf = ({ world }: Scene) => world.terms.at(-1)?.purger.status().rebornStreams;

@@ -1,5 +1,5 @@
-/** The lives of a replayed run: where the model has each of them, and who has which prefix. */
-import type { LifeState } from '../../src/catalog/lifecycle.js';
+/** The incarnations of a replayed run: where the model has each of them, and who has which prefix. */
+import type { LifecycleState } from '../../src/catalog/lifecycle.js';
 import type { Incarnation, Revision } from '../../src/catalog/types.js';
 
 interface Born {
@@ -8,11 +8,11 @@ interface Born {
   readonly prefix: string | undefined;
 }
 
-export class ReplayedLife {
+export class ReplayedIncarnation {
   readonly incarnation: Incarnation;
   readonly name: string;
   readonly prefix: string;
-  /** Chosen by the caller: another life may own it later. */
+  /** Chosen by the caller: another incarnation may own it later. */
   readonly prefixReusable: boolean;
   purgeAfterMs = 0;
   tombstone: Revision = 0;
@@ -20,7 +20,7 @@ export class ReplayedLife {
   reusableAfterMs = 0;
   /** Undefined: not held. */
   heldSinceMs: number | undefined;
-  readonly #history: { readonly state: LifeState; readonly from: Revision }[] = [];
+  readonly #history: { readonly state: LifecycleState; readonly from: Revision }[] = [];
 
   /** `prefix`: as the catalog gave it; `born.prefix`: as it was asked for. */
   constructor(incarnation: Incarnation, born: Born, prefix: string) {
@@ -30,7 +30,7 @@ export class ReplayedLife {
     this.prefixReusable = born.prefix !== undefined;
   }
 
-  get state(): LifeState {
+  get state(): LifecycleState {
     return this.#history.at(-1)?.state ?? 'ABSENT';
   }
 
@@ -44,7 +44,7 @@ export class ReplayedLife {
 
   // The effects of steps that the guards have allowed.
 
-  becomes(state: LifeState, from: Revision): void {
+  becomes(state: LifecycleState, from: Revision): void {
     this.#history.push({ state, from });
   }
 
@@ -76,36 +76,38 @@ export class ReplayedLife {
   }
 }
 
-export class ReplayedLives {
-  readonly #lives = new Map<Incarnation, ReplayedLife>();
+export class ReplayedIncarnations {
+  readonly #incarnations = new Map<Incarnation, ReplayedIncarnation>();
 
-  get(incarnation: Incarnation): ReplayedLife | undefined {
-    return this.#lives.get(incarnation);
+  get(incarnation: Incarnation): ReplayedIncarnation | undefined {
+    return this.#incarnations.get(incarnation);
   }
 
-  add(life: ReplayedLife): void {
-    this.#lives.set(life.incarnation, life);
+  add(stream: ReplayedIncarnation): void {
+    this.#incarnations.set(stream.incarnation, stream);
   }
 
-  activeOf({ name }: ReplayedLife): ReplayedLife | undefined {
-    return this.#all.find((life) => life.name === name && life.state === 'ACTIVE');
+  activeOf({ name }: ReplayedIncarnation): ReplayedIncarnation | undefined {
+    return this.#all.find((incarnation) => incarnation.name === name && incarnation.state === 'ACTIVE');
   }
 
-  /** A life that is neither PURGED nor forgotten, whose prefix is equal to this one, above or below it. */
-  ownerOver(prefix: string): ReplayedLife | undefined {
+  /** An incarnation that is neither PURGED nor forgotten, whose prefix is equal to this one, above or below it. */
+  ownerOver(prefix: string): ReplayedIncarnation | undefined {
     return this.overlapping(prefix).find(({ state }) => state !== 'PURGED' && state !== 'ABSENT');
   }
 
-  overlapping(prefix: string): readonly ReplayedLife[] {
-    return this.#all.filter((life) => life.prefix.startsWith(prefix) || prefix.startsWith(life.prefix));
+  overlapping(prefix: string): readonly ReplayedIncarnation[] {
+    return this.#all.filter(
+      (incarnation) => incarnation.prefix.startsWith(prefix) || prefix.startsWith(incarnation.prefix),
+    );
   }
 
-  /** Every life that has, or had, the prefix that this key is below of. */
-  owning(key: string): readonly ReplayedLife[] {
+  /** Every incarnation that has, or had, the prefix that this key is below of. */
+  owning(key: string): readonly ReplayedIncarnation[] {
     return this.#all.filter(({ prefix }) => key.startsWith(prefix));
   }
 
-  get #all(): readonly ReplayedLife[] {
-    return [...this.#lives.values()];
+  get #all(): readonly ReplayedIncarnation[] {
+    return [...this.#incarnations.values()];
   }
 }

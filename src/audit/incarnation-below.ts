@@ -1,10 +1,10 @@
 /**
- * P12 for the audit: determines to which life the metadata below a purged prefix belongs. Sweeps use the same rules
- * (`bucket-layout/life-of-metadata.ts`). A sweep therefore removes exactly what the audit calls a leftover, and spares
+ * P12 for the audit: determines to which incarnation the metadata below a purged prefix belongs. Sweeps use the same rules
+ * (`bucket-layout/incarnation-of-metadata.ts`). A sweep therefore removes exactly what the audit calls residue, and spares
  * what the audit calls a stream.
  */
 import { CAUTIOUS_KEYS } from '../bucket-layout/default-layout.js';
-import { lifeOfMetadata, type Life, type MetadataFile } from '../bucket-layout/life-of-metadata.js';
+import { type MetadataFile, incarnationOfMetadata, type IncarnationVerdict } from '../bucket-layout/incarnation-of-metadata.js';
 import { tombstoneOf } from '../catalog/streams/milestones.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { forEachParallel } from '../shared/parallel.js';
@@ -17,11 +17,11 @@ const READS_AT_ONCE = 8;
  * Undefined: there is nothing to determine, because the prefix is never reused, its owner is not PURGED, or there is no
  * metadata. If an object cannot be read, the result is unclear.
  */
-export async function lifeBelow(
+export async function incarnationBelow(
   lister: Lister,
   contents: Contents,
   owner: StreamRecord | undefined,
-): Promise<Life | undefined> {
+): Promise<IncarnationVerdict | undefined> {
   const isAsked = owner?.state === 'PURGED' && owner.prefixReusable && contents.hasStreamJson;
   if (!isAsked) return undefined;
   if (contents.hasMoreStreamJsons)
@@ -31,7 +31,7 @@ export async function lifeBelow(
     const file = await read(lister, key);
     if (file !== undefined) files.push(file);
   });
-  return lifeOfMetadata(files, {
+  return incarnationOfMetadata(files, {
     deletedMs: tombstoneOf(owner).deleteTimeMs,
     purgeBeganMs: owner.purge.beginTimeMs,
     purgedMs: owner.purgeTimeMs,

@@ -1,20 +1,21 @@
 /**
- * P12: checks that the objects below a caller-chosen prefix still belong to the deleted life. The writer may begin a new
- * life at any moment, under the same prefix and without the catalog. The metadata shows it, because the writer writes the
+ * P12: checks that the objects below a caller-chosen prefix still belong to the deleted incarnation. The writer may begin a new
+ * incarnation at any moment, under the same prefix and without the catalog. The metadata shows it, because the writer writes the
  * metadata before any data.
  *
  *   keys listed -> look -> prepared -> quorum round trip -> look again -> sent
  *
- * If a look finds no new life, the keys that were listed before it belong to the deleted life. There are two exceptions:
- * names that recur from life to life (`KeyRules.recurs`), and a data file that a node kept and uploads again. Deletes use
- * a condition where the store supports it. Otherwise the request expires after {@link EXPOSED_EXPIRY_MS}. What remains
- * exposed, in a store without conditions, is a new life that begins between the second look and the arrival of the request.
+ * If a look finds no new incarnation, the keys that were listed before it belong to the deleted incarnation. There are two
+ * exceptions: names that recur from incarnation to incarnation (`KeyRules.recurs`), and a data file that a node kept and
+ * uploads again. Deletes use a condition where the store supports it. Otherwise the request expires after {@link
+ * EXPOSED_EXPIRY_MS}. What remains exposed, in a store without conditions, is a new incarnation that begins between the
+ * second look and the arrival of the request.
  *
  * Looks use the throttle slot that their request already holds. Therefore a throttled look slows the requests down (P6),
  * and with a limit of one a request cannot wait for itself. Looks are shared: one at a time for each attempt.
  */
 import type { KeyRules, StreamMetadata } from '../../bucket-layout/bucket-layout.js';
-import { lifeOfMetadata, type Life, type MetadataFile } from '../../bucket-layout/life-of-metadata.js';
+import { type MetadataFile, incarnationOfMetadata, type IncarnationVerdict } from '../../bucket-layout/incarnation-of-metadata.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { listPages } from '../../objectstore/lister.js';
@@ -23,7 +24,7 @@ import { abortable } from '../../shared/abort.js';
 import { forEachParallel } from '../../shared/parallel.js';
 import { SharedRound } from '../../shared/shared-round.js';
 import type { PurgeEnvironment } from '../environment.js';
-import { failureOf, PurgeFailure, StreamReborn, type StoreAction } from '../failure.js';
+import { failureOf, PurgeFailure, type StoreAction, StreamRecreated } from '../failure.js';
 
 /**
  * Expiry of an unconditional delete request for keys below a caller-chosen prefix. Long enough for a round trip and a
@@ -41,11 +42,11 @@ interface Judged {
   readonly metadata: StreamMetadata | undefined;
 }
 
-export class LifeCheck {
+export class IncarnationCheck {
   readonly #env: PurgeEnvironment;
   readonly #stream: StreamRecord;
   readonly #keyRules: KeyRules;
-  readonly #round: SharedRound<Life>;
+  readonly #round: SharedRound<IncarnationVerdict>;
   /** A file that has not changed since it was read is not read again. */
   readonly #judged = new Map<string, Judged>();
   #sawMetadata = false;
@@ -57,14 +58,14 @@ export class LifeCheck {
     this.#round = new SharedRound(() => this.#look(), { atOnce: LOOKS_AT_ONCE });
   }
 
-  /** Whether any look has found metadata of the deleted life. */
+  /** Whether any look has found metadata of the deleted incarnation. */
   get sawMetadata(): boolean {
     return this.#sawMetadata;
   }
 
   /**
-   * Resolves when a look that began after this call has found no life other than the deleted one. Throws StreamReborn, or
-   * PurgeFailure (for example METADATA_UNCLEAR). A default prefix is never reused, so no new life can begin there. When an
+   * Resolves when a look that began after this call has found no incarnation other than the deleted one. Throws StreamRecreated, or
+   * PurgeFailure (for example METADATA_UNCLEAR). A default prefix is never reused, so no new incarnation can begin there. When an
    * operator has chosen to discard new writes, a purge that has begun makes no more looks.
    */
   async assertNoNewIncarnation(): Promise<void> {
@@ -72,32 +73,32 @@ export class LifeCheck {
     if (!this.#stream.prefixReusable) return;
     const record = cluster.stream(this.#stream.incarnation);
     if (record?.state === 'PURGING' && record.purge.discardNewWrites) return;
-    const life = await abortable(this.#round.answer(), leading);
-    switch (life.kind) {
+    const incarnation = await abortable(this.#round.answer(), leading);
+    switch (incarnation.kind) {
       case 'none':
         return;
       case 'dead':
         this.#sawMetadata = true;
         return;
-      case 'reborn':
-        throw new StreamReborn(life.createdMs, life.key);
+      case 'recreated':
+        throw new StreamRecreated(incarnation.createdMs, incarnation.key);
       case 'unclear':
         throw new PurgeFailure(
           'METADATA_UNCLEAR',
-          `nothing more is deleted below ${JSON.stringify(this.#stream.prefix)} in ${store.description}: ${life.why}. ` +
+          `nothing more is deleted below ${JSON.stringify(this.#stream.prefix)} in ${store.description}: ${incarnation.why}. ` +
             remedyFor(this.#stream),
         );
     }
   }
 
-  async #look(): Promise<Life> {
+  async #look(): Promise<IncarnationVerdict> {
     const files: MetadataFile[] = [];
     await forEachParallel(this.#streamJsons(), READS_AT_ONCE, async (object) => {
       const file = await this.#read(object);
       if (file !== undefined) files.push(file);
     });
     const { purge, purgeTimeMs } = this.#stream;
-    return lifeOfMetadata(files, {
+    return incarnationOfMetadata(files, {
       deletedMs: tombstoneOf(this.#stream).deleteTimeMs,
       purgeBeganMs: purge.beginTimeMs,
       purgedMs: purgeTimeMs,

@@ -1,16 +1,17 @@
 /**
- * Determines to which life of a name an event belongs, and whether that life was deleted. The oracle uses this as the truth. It
- * is derived from the actions of the nodes and the log of the catalog. See "Parseable" in docs/internals/simulator.md.
+ * Determines to which incarnation of a name an event belongs, and whether that incarnation was deleted. The oracle uses
+ * this as the truth. It is derived from the actions of the nodes and the log of the catalog. See "Parseable" in
+ * docs/internals/simulator.md.
  *
- * A life begins when a node finds no metadata of the name and writes new metadata. All copies of this metadata belong to the
- * same life, and have the same created-at. When a purge passes the point of no return, it ends all lives that began before its
- * stream was PURGED. There is one exception: a life that began after the tombstone and still exists when the stream becomes
- * PURGED. Nothing may delete such a life, or one that begins later.
+ * An incarnation begins when a node finds no metadata of the name and writes new metadata. All copies of this metadata belong to the
+ * same incarnation, and have the same created-at. When a purge passes the point of no return, it ends all incarnations that
+ * began before its stream was PURGED. There is one exception: an incarnation that began after the tombstone and still
+ * exists when the stream becomes PURGED. Nothing may delete such an incarnation, or one that begins later.
  */
 import type { Incarnation, StreamRecord } from '../../../src/catalog/types.js';
 import { prefixOf } from './layout.js';
 
-export interface Life {
+export interface BucketIncarnation {
   readonly name: string;
   /** Unique, because the digits after the milliseconds contain a serial number. */
   readonly createdAt: string;
@@ -24,15 +25,15 @@ export interface StagedEvent {
   readonly node: string;
   readonly acknowledgedMs: number;
   /**
-   * The life of the stream in the node's memory that accepted the event. Undefined: that stream has no metadata of the node.
+   * The incarnation of the stream in the node's memory that accepted the event. Undefined: that stream has no metadata of the node.
    */
-  readonly life: Life | undefined;
+  readonly incarnation: BucketIncarnation | undefined;
 }
 
 /**
- * Documented gaps in the protection of new lives. A life may lose data if its first metadata was written within one of these
- * periods. `asked`: between the helper's last check of the bucket and the effect of its request at a node. `deleted`: between a
- * purger's last check and the arrival of an unconditional delete of keys that every life has.
+ * Documented gaps in the protection of new incarnations. An incarnation may lose data if its first metadata was written
+ * within one of these periods. `asked`: between the helper's last check of the bucket and the effect of its request at a
+ * node. `deleted`: between a purger's last check and the arrival of an unconditional delete of keys that every incarnation has.
  */
 export type Exposure = 'asked' | 'deleted';
 
@@ -51,31 +52,31 @@ export interface Owner {
   /** The time of the last sweep. Nothing checks the prefix afterwards. */
   lastSweptMs: number | undefined;
   state: StreamRecord['state'];
-  /** Lives that began after the tombstone and that the purge must not delete. */
-  readonly spared: Set<Life>;
+  /** Incarnations that began after the tombstone and that the purge must not delete. */
+  readonly spared: Set<BucketIncarnation>;
 }
 
-export class Lives {
-  readonly #byCreatedAt = new Map<string, Life>();
+export class Incarnations {
+  readonly #byCreatedAt = new Map<string, BucketIncarnation>();
   readonly #owners = new Map<string, Map<Incarnation, Owner>>();
   readonly #events: StagedEvent[] = [];
   readonly #droppedMs = new Map<number, number>();
   readonly #notified = new Map<string, number[]>();
-  readonly #landedMs = new Map<Life, number>();
-  readonly #exposed = new Map<Life, Exposure>();
+  readonly #landedMs = new Map<BucketIncarnation, number>();
+  readonly #exposed = new Map<BucketIncarnation, Exposure>();
   readonly #deletes = new Map<string, number | undefined>();
   #serial = 0;
 
   /** Called when a node creates a stream. `wallMs`: the time of the node's clock. */
-  begin(name: string, wallMs: number, nowMs: number): Life {
+  begin(name: string, wallMs: number, nowMs: number): BucketIncarnation {
     const serial = String(++this.#serial % 1_000).padStart(3, '0');
     const createdAt = `${new Date(wallMs).toISOString().slice(0, -1)}${serial}+00:00`;
-    const life: Life = { name, createdAt, beganMs: nowMs };
-    this.#byCreatedAt.set(`${name} ${createdAt}`, life);
-    return life;
+    const incarnation: BucketIncarnation = { name, createdAt, beganMs: nowMs };
+    this.#byCreatedAt.set(`${name} ${createdAt}`, incarnation);
+    return incarnation;
   }
 
-  lifeOf(name: string, createdAt: string): Life | undefined {
+  incarnationOf(name: string, createdAt: string): BucketIncarnation | undefined {
     return this.#byCreatedAt.get(`${name} ${createdAt}`);
   }
 
@@ -87,19 +88,20 @@ export class Lives {
   }
 
   /**
-   * Called when a node forgets a stream on request. `held` is the life in its memory, and `events` were staged. When the node
+   * Called when a node forgets a stream on request. `held` is the incarnation in its memory, and `events` were staged. When the node
    * loads the stream again, its metadata does not list the earlier files. `lookedMs`: see NodeRequest.
    */
   dropped(
-    held: Life | undefined,
+    held: BucketIncarnation | undefined,
     events: readonly StagedEvent[],
     nowMs: number,
     lookedMs: number | undefined,
   ): void {
     if (held !== undefined && this.beganSince(held, lookedMs)) this.expose(held, 'asked');
-    for (const { id, life } of events) {
+    for (const { id, incarnation } of events) {
       this.#droppedMs.set(id, nowMs);
-      if (life !== undefined && this.beganSince(life, lookedMs)) this.expose(life, 'asked');
+      if (incarnation !== undefined && this.beganSince(incarnation, lookedMs))
+        this.expose(incarnation, 'asked');
     }
   }
 
@@ -113,32 +115,34 @@ export class Lives {
     return this.#deletes.get(`${node} ${name}`);
   }
 
-  /** Called when metadata of a life is in the bucket. */
-  landed(life: Life, nowMs: number): void {
-    const isFirst = !this.#landedMs.has(life);
-    if (isFirst) this.#landedMs.set(life, nowMs);
-    for (const owner of this.owners(life.name)) {
-      // Discarding ends with the purge. A life that was not in the bucket by then is a new one for the sweeps.
-      if (owner.purgedMs !== undefined) spare({ ...owner, discards: owner.discards && !isFirst }, life);
+  /** Called when metadata of an incarnation is in the bucket. */
+  landed(incarnation: BucketIncarnation, nowMs: number): void {
+    const isFirst = !this.#landedMs.has(incarnation);
+    if (isFirst) this.#landedMs.set(incarnation, nowMs);
+    for (const owner of this.owners(incarnation.name)) {
+      // Discarding ends with the purge. An incarnation that was not in the bucket by then is a new one for the sweeps.
+      if (owner.purgedMs !== undefined)
+        spare({ ...owner, discards: owner.discards && !isFirst }, incarnation);
     }
   }
 
   /**
-   * True if the first metadata of the life was not in the bucket yet at the check at `lookedMs`. False if there was no check.
+   * True if the first metadata of the incarnation was not in the bucket yet at the check at `lookedMs`. False if there was no check.
    */
-  beganSince(life: Life, lookedMs: number | undefined): boolean {
-    return lookedMs !== undefined && (this.#landedMs.get(life) ?? Infinity) > lookedMs;
+  beganSince(incarnation: BucketIncarnation, lookedMs: number | undefined): boolean {
+    return lookedMs !== undefined && (this.#landedMs.get(incarnation) ?? Infinity) > lookedMs;
   }
 
-  expose(life: Life, exposure: Exposure): void {
-    if (this.killer(life) === undefined && !this.#exposed.has(life)) this.#exposed.set(life, exposure);
+  expose(incarnation: BucketIncarnation, exposure: Exposure): void {
+    if (this.killer(incarnation) === undefined && !this.#exposed.has(incarnation))
+      this.#exposed.set(incarnation, exposure);
   }
 
-  isExposed(life: Life): boolean {
-    return this.#exposed.has(life);
+  isExposed(incarnation: BucketIncarnation): boolean {
+    return this.#exposed.has(incarnation);
   }
 
-  /** The number of exposed lives, by gap. */
+  /** The number of exposed incarnations, by gap. */
   get exposures(): Readonly<Record<Exposure, number>> {
     const counts = { asked: 0, deleted: 0 };
     for (const exposure of this.#exposed.values()) counts[exposure] += 1;
@@ -171,11 +175,11 @@ export class Lives {
     return this.#events;
   }
 
-  /** Called when the catalog has changed a stream. `present`: lives with metadata in the bucket. */
+  /** Called when the catalog has changed a stream. `present`: incarnations with metadata in the bucket. */
   committed(
     { prefix, incarnation, state, purge, sweep }: StreamRecord,
     nowMs: number,
-    present: () => readonly Life[],
+    present: () => readonly BucketIncarnation[],
   ): void {
     const owners = this.#owners.get(prefix) ?? new Map<Incarnation, Owner>();
     this.#owners.set(prefix, owners);
@@ -203,7 +207,7 @@ export class Lives {
     if (owner.purgedMs !== undefined) return;
     owner.purgedMs = nowMs;
     // Their metadata arrived after the proof, so even a purge that discards new writes has not ended them.
-    for (const life of present()) spare({ ...owner, discards: false }, life);
+    for (const stream of present()) spare({ ...owner, discards: false }, stream);
   }
 
   owners(name: string): readonly Owner[] {
@@ -211,26 +215,30 @@ export class Lives {
   }
 
   /**
-   * The incarnation whose purge has ended or will end this life. Undefined: the life continues, or its stream can still be
-   * undeleted.
+   * The incarnation whose purge has ended or will end this incarnation. Undefined: the incarnation continues, or its stream
+   * can still be undeleted.
    */
-  killer(life: Life): Owner | undefined {
-    return this.owners(life.name).find(
+  killer(incarnation: BucketIncarnation): Owner | undefined {
+    return this.owners(incarnation.name).find(
       ({ noReturnMs, purgedMs = Infinity, spared }) =>
-        noReturnMs !== undefined && life.beganMs < purgedMs && !spared.has(life),
+        noReturnMs !== undefined && incarnation.beganMs < purgedMs && !spared.has(incarnation),
     );
   }
 
-  /** True if a query must find the event. Events of a spared life that were acknowledged before PURGED may be deleted. */
-  mustStay({ life, acknowledgedMs }: StagedEvent): boolean {
-    if (life === undefined || this.killer(life) !== undefined || this.isExposed(life)) return false;
-    return this.owners(life.name).every(
-      ({ spared, purgedMs = Infinity }) => !spared.has(life) || acknowledgedMs > purgedMs,
+  /** True if a query must find the event. Events of a spared incarnation that were acknowledged before PURGED may be deleted. */
+  mustStay({ incarnation, acknowledgedMs }: StagedEvent): boolean {
+    if (incarnation === undefined || this.killer(incarnation) !== undefined || this.isExposed(incarnation))
+      return false;
+    return this.owners(incarnation.name).every(
+      ({ spared, purgedMs = Infinity }) => !spared.has(incarnation) || acknowledgedMs > purgedMs,
     );
   }
 }
 
-/** Spares a life that began between the tombstone and PURGED, unless an operator has decided to discard it. */
-function spare({ deletedMs = Infinity, purgedMs = 0, discards, spared }: Owner, life: Life): void {
-  if (!discards && life.beganMs > deletedMs && life.beganMs < purgedMs) spared.add(life);
+/** Spares an incarnation that began between the tombstone and PURGED, unless an operator has decided to discard it. */
+function spare(
+  { deletedMs = Infinity, purgedMs = 0, discards, spared }: Owner,
+  incarnation: BucketIncarnation,
+): void {
+  if (!discards && incarnation.beganMs > deletedMs && incarnation.beganMs < purgedMs) spared.add(incarnation);
 }

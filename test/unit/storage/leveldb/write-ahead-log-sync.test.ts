@@ -7,11 +7,11 @@ import { temporaryDirectory, type TemporaryDirectory } from '../temporary-direct
 
 let directory: TemporaryDirectory;
 let synced: string[];
-let guard: WriteAheadLogSync;
+let logSync: WriteAheadLogSync;
 beforeEach(async () => {
   directory = await temporaryDirectory();
   synced = [];
-  guard = new WriteAheadLogSync(directory.path, (path) => {
+  logSync = new WriteAheadLogSync(directory.path, (path) => {
     synced.push(basename(path));
     return Promise.resolve();
   });
@@ -27,31 +27,31 @@ async function age(): Promise<void> {
 
 test('syncs every older log once, as soon as there is a newer one', async () => {
   await add('000005.log');
-  await guard.syncOlderLogs();
+  await logSync.syncOlderLogs();
   expect(synced).toEqual([]);
   await add('000008.log');
   await add('000007.ldb');
-  await guard.syncOlderLogs();
+  await logSync.syncOlderLogs();
   expect(synced).toEqual(['000005.log']);
-  await guard.syncOlderLogs();
+  await logSync.syncOlderLogs();
   await age();
-  await guard.syncOlderLogs();
+  await logSync.syncOlderLogs();
   expect(synced).toEqual(['000005.log']);
   await add('000010.log');
-  await guard.syncOlderLogs();
+  await logSync.syncOlderLogs();
   expect(synced).toEqual(['000005.log', '000005.log', '000008.log']);
 });
 
 test('does not trust a time stamp that a second change could bear', async () => {
   await add('000005.log');
-  await guard.syncOlderLogs();
-  // Within the same tick of the file system's clock, from the guard's point of view.
+  await logSync.syncOlderLogs();
+  // Within the same tick of the file system's clock, from the point of view of the code.
   const now = new Date();
   await utimes(directory.path, now, now);
-  await guard.syncOlderLogs();
+  await logSync.syncOlderLogs();
   await add('000006.log');
   await utimes(directory.path, now, now);
-  await guard.syncOlderLogs();
+  await logSync.syncOlderLogs();
   expect(synced).toEqual(['000005.log']);
 });
 

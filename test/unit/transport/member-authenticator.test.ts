@@ -28,17 +28,17 @@ const certificate = (name: Parameters<typeof clientTls>[0]): CertificateFiles =>
   closing.push(() => files.close());
   return files;
 };
-const gate = (options: Omit<MemberAuthenticatorOptions, 'clock'>) =>
+const authenticator = (options: Omit<MemberAuthenticatorOptions, 'clock'>) =>
   new MemberAuthenticator({ clock: systemClock, ...options });
 
 /** Answers every method, and counts what came through. */
 class Listener {
   readonly server = new Server();
-  readonly gate: MemberAuthenticator;
+  readonly authenticator: MemberAuthenticator;
   reached = 0;
 
   constructor(open: MemberAuthenticator) {
-    this.gate = open;
+    this.authenticator = open;
     const answer = (_call: unknown, callback: (error: null, response: object) => void): void => {
       this.reached++;
       callback(null, {});
@@ -52,7 +52,7 @@ class Listener {
         call.end();
       },
     };
-    this.server.addService(raftServiceDefinition, open.guard(service));
+    this.server.addService(raftServiceDefinition, open.forMembersOnly(service));
     closing.push(() => this.server.forceShutdown());
   }
 
@@ -94,14 +94,14 @@ const callAll = async (client: RaftClient): Promise<string[]> =>
 
 describe('a listener whose members know a secret', () => {
   it('answers members, and nobody else by any method', async () => {
-    const listener = new Listener(gate({ secrets: () => [SECRET] }));
+    const listener = new Listener(authenticator({ secrets: () => [SECRET] }));
     const address = await listener.listen();
-    expect(await callAll(connect(gate({ secrets: () => [SECRET] }), address))).toEqual(['answered']);
+    expect(await callAll(connect(authenticator({ secrets: () => [SECRET] }), address))).toEqual(['answered']);
     expect(listener.reached).toBe(METHODS.length);
-    expect(await callAll(connect(gate({}), address))).toEqual([
+    expect(await callAll(connect(authenticator({}), address))).toEqual([
       expect.stringMatching(/for members of the cluster/),
     ]);
-    expect(await callAll(connect(gate({ secrets: () => [Buffer.alloc(32, 8)] }), address))).toEqual([
+    expect(await callAll(connect(authenticator({ secrets: () => [Buffer.alloc(32, 8)] }), address))).toEqual([
       expect.stringMatching(/does not know the secret/),
     ]);
     expect(listener.reached).toBe(METHODS.length);
@@ -111,7 +111,10 @@ describe('a listener whose members know a secret', () => {
     [0, /^answered in version 1$/],
     [2, /uses protocol version 2, but this node uses version 1/],
   ])('reads a nonce without a version, and refuses a newer one: %i', async (protocolVersion, expected) => {
-    const client = connect(gate({}), await new Listener(gate({ secrets: () => [SECRET] })).listen());
+    const client = connect(
+      authenticator({}),
+      await new Listener(authenticator({ secrets: () => [SECRET] })).listen(),
+    );
     const { path, requestSerialize, responseDeserialize } = raftServiceDefinition.Authenticate;
     const stream = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
     const answer = new Promise<string>((resolve) => {
@@ -125,8 +128,10 @@ describe('a listener whose members know a secret', () => {
   });
 
   it('is not trusted by a member if it does not know the secret itself', async () => {
-    const impostor = new Listener(gate({}));
-    const refused = await callAll(connect(gate({ secrets: () => [SECRET] }), await impostor.listen()));
+    const impostor = new Listener(authenticator({}));
+    const refused = await callAll(
+      connect(authenticator({ secrets: () => [SECRET] }), await impostor.listen()),
+    );
     expect(refused).toEqual([expect.stringMatching(/without --cluster-secret-file/)]);
     expect(impostor.reached).toBe(0);
   });
@@ -135,25 +140,27 @@ describe('a listener whose members know a secret', () => {
     const next = Buffer.alloc(32, 9);
     const steps = [[SECRET], [SECRET, next], [next, SECRET], [next]];
     for (const [at, own] of steps.entries()) {
-      const address = await new Listener(gate({ secrets: () => own })).listen();
+      const address = await new Listener(authenticator({ secrets: () => own })).listen();
       for (const theirs of steps.slice(Math.max(0, at - 1), at + 2))
-        expect(await callAll(connect(gate({ secrets: () => theirs }), address))).toEqual(['answered']);
+        expect(await callAll(connect(authenticator({ secrets: () => theirs }), address))).toEqual([
+          'answered',
+        ]);
     }
   });
 
   it('wants a new proof on a new connection, which the next call gives', async () => {
-    const listener = new Listener(gate({ secrets: () => [SECRET] }));
-    const client = connect(gate({ secrets: () => [SECRET] }), await listener.listen());
+    const listener = new Listener(authenticator({ secrets: () => [SECRET] }));
+    const client = connect(authenticator({ secrets: () => [SECRET] }), await listener.listen());
     expect(await call(client, 'Handshake')).toBe('answered');
     // As if the connection had closed and gRPC had opened another one.
     const peers = new Set<string>();
-    const isMember = listener.gate.isMember.bind(listener.gate);
-    listener.gate.isMember = (from) => {
+    const isMember = listener.authenticator.isMember.bind(listener.authenticator);
+    listener.authenticator.isMember = (from) => {
       peers.add(from.getPeer());
       return isMember(from);
     };
     expect(await call(client, 'Handshake')).toBe('answered');
-    for (const peer of peers) listener.gate.connectionClosed(peer);
+    for (const peer of peers) listener.authenticator.connectionClosed(peer);
     expect(await call(client, 'Handshake')).toMatch(/for members of the cluster/);
     expect(await call(client, 'Handshake')).toBe('answered');
   });
@@ -162,12 +169,12 @@ describe('a listener whose members know a secret', () => {
 describe('a listener whose members have certificates', () => {
   it('answers those that name a member, and nobody else', async () => {
     const own = certificate('member');
-    const listener = new Listener(gate({ certificate: own, memberNames: () => ['127.0.0.1'] }));
+    const listener = new Listener(authenticator({ certificate: own, memberNames: () => ['127.0.0.1'] }));
     const address = await listener.listen(own.serverCredentials());
-    expect(await callAll(connect(gate({ certificate: own }), address))).toEqual(['answered']);
+    expect(await callAll(connect(authenticator({ certificate: own }), address))).toEqual(['answered']);
     expect(listener.reached).toBe(METHODS.length);
     for (const name of [undefined, 'ingest', 'expired', 'forged'] as const) {
-      const refused = await callAll(connect(gate({ certificate: certificate(name) }), address));
+      const refused = await callAll(connect(authenticator({ certificate: certificate(name) }), address));
       expect(refused, name).toEqual([expect.stringMatching(/for members of the cluster/)]);
     }
     expect(listener.reached).toBe(METHODS.length);
