@@ -28,11 +28,10 @@ import type { WatchStreamsResponse } from '../generated/sexton/v1/WatchStreamsRe
 import { ingestServiceDefinition, streamServiceDefinition } from '../rpc/proto.js';
 import { toCallStatus } from '../rpc/status.js';
 import { toDuration, toTimestamp } from '../server/convert/time.js';
-import { Checks } from '../server/convert/violations.js';
+import { Violations } from '../server/convert/violations.js';
 import { ClusterBinding } from '../server/grpc/cluster-binding.js';
 import { fromKeepAlive, fromOpenSession } from '../server/sessions/messages.js';
-import { WIRE_STATE } from '../server/streams/messages.js';
-import { fromListStreams, fromWatchStreams } from '../server/streams/requests.js';
+import { WIRE_STATE, fromListStreams, fromWatchStreams } from '../server/streams/messages.js';
 import type { Clock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import type { Judge } from './judge.js';
@@ -190,9 +189,9 @@ export class ScriptedNode {
 
   #open(request: OpenSessionRequest__Output, receivedMs: number): OpenSessionResponse {
     const { command, requestId } = fromOpenSession(request);
-    const checks = new Checks();
-    checks.addAll(validateCommand(command));
-    checks.throwIfAny();
+    const violations = new Violations();
+    violations.addAll(validateCommand(command));
+    violations.throwIfAny();
     const session = this.#deps.cluster().openSession(command.nodeId, requestId);
     this.#deps.judge.opened(session.sessionId, session.openedRevision, receivedMs);
     return { session };

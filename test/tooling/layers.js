@@ -145,6 +145,8 @@ export const LAYERS = {
       'generated',
       'server/convert',
       'server/grpc/cluster-binding',
+      'server/sessions/messages',
+      'server/streams/messages',
     ],
     types: [],
     packages: GRPC,

@@ -1,34 +1,37 @@
 /** Checks and repairs: validates their requests, and converts the results of `check/` to messages. */
 import { nameViolations, tenantViolations } from '../../catalog/names.js';
 import {
-  DAMAGE_IDS_MAX,
   type CheckFinding,
   type CheckItem,
   type CheckProgress,
+  type CheckSummary,
+  DAMAGE_IDS_MAX,
   type FindingFile,
   type RepairResult,
   type StreamCheck,
 } from '../../check/findings.js';
 import type { AcknowledgeDamageRequest__Output } from '../../generated/sexton/v1/AcknowledgeDamageRequest.js';
 import type { CheckFinding__Output } from '../../generated/sexton/v1/CheckFinding.js';
-import type { CheckProgress as WireProgress } from '../../generated/sexton/v1/CheckProgress.js';
+import type { CheckProgress__Output } from '../../generated/sexton/v1/CheckProgress.js';
 import type { CheckStreamsRequest__Output } from '../../generated/sexton/v1/CheckStreamsRequest.js';
-import type { CheckStreamsResponse } from '../../generated/sexton/v1/CheckStreamsResponse.js';
+import type { CheckStreamsResponse__Output } from '../../generated/sexton/v1/CheckStreamsResponse.js';
+import type { CheckSummary__Output } from '../../generated/sexton/v1/CheckSummary.js';
 import type { CheckedFile__Output } from '../../generated/sexton/v1/CheckedFile.js';
 import type { RepairStreamRequest__Output } from '../../generated/sexton/v1/RepairStreamRequest.js';
-import type { RepairStreamResponse } from '../../generated/sexton/v1/RepairStreamResponse.js';
+import type { RepairStreamResponse__Output } from '../../generated/sexton/v1/RepairStreamResponse.js';
 import type { StoredAmount__Output } from '../../generated/sexton/v1/StoredAmount.js';
-import type { StreamCheck as WireStreamCheck } from '../../generated/sexton/v1/StreamCheck.js';
+import type { StreamCheck__Output } from '../../generated/sexton/v1/StreamCheck.js';
 import type { Usage } from '../../scan/report.js';
 import { assertNever } from '../../shared/assert.js';
+import { DAY_MS } from '../../shared/time-units.js';
 import type { StreamName } from '../admission/principal-limits.js';
 import { type DurationBounds, durationMs, toDuration } from '../convert/time.js';
-import { Checks } from '../convert/violations.js';
+import { Violations } from '../convert/violations.js';
 import { WIRE_STATE } from '../streams/messages.js';
 
 const STREAMS_MAX = 1_000;
 const DAYS_MAX = 4_000;
-const SETTLE_TIME: DurationBounds = { minMs: 0, maxMs: 7 * 24 * 3_600_000, text: '0 to 7 days' };
+const SETTLE_TIME: DurationBounds = { minMs: 0, maxMs: 7 * DAY_MS, text: '0 to 7 days' };
 
 export function fromCheckStreams(request: CheckStreamsRequest__Output): {
   readonly streams: readonly StreamName[];
@@ -36,12 +39,12 @@ export function fromCheckStreams(request: CheckStreamsRequest__Output): {
   readonly retentionOnly: boolean;
   readonly settleMs: number | undefined;
 } {
-  const checks = new Checks();
+  const violations = new Violations();
   const { streams, listHiddenFiles, retentionOnly } = request;
-  if (streams.length > STREAMS_MAX) checks.add('streams', `must have at most ${STREAMS_MAX} entries`);
-  else for (const [at, stream] of streams.entries()) checkName(stream, `streams[${at}].`, checks);
-  const settleMs = durationMs(request.settleTime, 'settle_time', SETTLE_TIME, checks);
-  checks.throwIfAny();
+  if (streams.length > STREAMS_MAX) violations.add('streams', `must have at most ${STREAMS_MAX} entries`);
+  else for (const [at, stream] of streams.entries()) validateName(stream, `streams[${at}].`, violations);
+  const settleMs = durationMs(request.settleTime, 'settle_time', SETTLE_TIME, violations);
+  violations.throwIfAny();
   const distinct = new Map(streams.map((stream) => [`${stream.tenant}/${stream.name}`, stream]));
   return { streams: [...distinct.values()], listFiles: listHiddenFiles, retentionOnly, settleMs };
 }
@@ -49,114 +52,83 @@ export function fromCheckStreams(request: CheckStreamsRequest__Output): {
 export function fromRepairStream(
   request: RepairStreamRequest__Output,
 ): StreamName & { readonly days: readonly string[] | undefined; readonly preview: boolean } {
-  const checks = new Checks();
+  const violations = new Violations();
   const { tenant, name, days, execute } = request;
-  checkName(request, '', checks);
-  if (days.length > DAYS_MAX) checks.add('days', `must have at most ${DAYS_MAX} entries`);
+  validateName(request, '', violations);
+  if (days.length > DAYS_MAX) violations.add('days', `must have at most ${DAYS_MAX} entries`);
   const wrongAt = days.findIndex((day) => !/^\d{4}-\d\d-\d\d$/.test(day));
-  if (wrongAt >= 0) checks.add(`days[${wrongAt}]`, 'must be a day such as 2026-03-01');
-  checks.throwIfAny();
+  if (wrongAt >= 0) violations.add(`days[${wrongAt}]`, 'must be a day such as 2026-03-01');
+  violations.throwIfAny();
   return { tenant, name, days: days.length === 0 ? undefined : days, preview: !execute };
 }
 
 export function fromAcknowledgeDamage(
   request: AcknowledgeDamageRequest__Output,
 ): AcknowledgeDamageRequest__Output {
-  const checks = new Checks();
+  const violations = new Violations();
   const { damageIds } = request;
-  checkName(request, '', checks);
+  validateName(request, '', violations);
   if (damageIds.length > DAMAGE_IDS_MAX)
-    checks.add('damage_ids', `must have at most ${DAMAGE_IDS_MAX} entries`);
+    violations.add('damage_ids', `must have at most ${DAMAGE_IDS_MAX} entries`);
   const wrongAt = damageIds.findIndex((id) => !/^[0-9a-z]{1,32}$/.test(id));
-  if (wrongAt >= 0) checks.add(`damage_ids[${wrongAt}]`, 'must come from the result of a check');
-  checks.throwIfAny();
+  if (wrongAt >= 0) violations.add(`damage_ids[${wrongAt}]`, 'must come from the result of a check');
+  violations.throwIfAny();
   return request;
 }
 
-function checkName({ tenant, name }: StreamName, path: string, checks: Checks): void {
-  checks.addAll(tenantViolations(tenant, `${path}tenant`));
-  checks.addAll(nameViolations(name, 'unicode', `${path}name`));
+function validateName({ tenant, name }: StreamName, path: string, violations: Violations): void {
+  violations.addAll(tenantViolations(tenant, `${path}tenant`));
+  violations.addAll(nameViolations(name, 'unicode', `${path}name`));
 }
 
 /** `note`: for the header. */
-export function toCheckMessage(item: CheckItem, note: string): CheckStreamsResponse {
+export function toCheckMessage(item: CheckItem, note: string): CheckStreamsResponse__Output {
   switch (item.kind) {
     case 'header': {
       const settleTime = toDuration(item.settleMs);
       return { header: { description: item.store, streamCount: item.streamsTotal, settleTime, note } };
     }
     case 'files': {
-      const { tenant, name, finding, files } = item;
-      return {
-        hiddenFiles: { tenant, name, kind: `CHECK_FINDING_KIND_${finding}`, files: files.map(toFile) },
-      };
+      const kind = `CHECK_FINDING_KIND_${item.finding}` as const;
+      return { hiddenFiles: { ...item, kind, files: item.files.map(toFile) } };
     }
     case 'stream':
       return { stream: toStreamCheck(item.result) };
-    case 'purged': {
-      const { tenant, name, incarnation, finding } = item;
-      return { purgedStream: { tenant, name, incarnation, finding: toCheckFinding(finding) } };
-    }
+    case 'purged':
+      return { purgedStream: { ...item, finding: toCheckFinding(item.finding) } };
     case 'progress':
       return { progress: toProgress(item.progress) };
-    case 'summary': {
-      const { complete, incompleteReasons, damagedStreams, damage, notices, leftOut } = item.summary;
-      return {
-        summary: {
-          complete,
-          incompleteReasons: [...incompleteReasons],
-          damagedStreams,
-          damageCount: damage,
-          noticeCount: notices,
-          leftOut,
-          progress: toProgress(item.summary),
-        },
-      };
-    }
+    case 'summary':
+      return { summary: toSummary(item.summary) };
     default:
       return assertNever(item);
   }
 }
 
-function toStreamCheck(result: StreamCheck): WireStreamCheck {
-  const { tenant, name, incarnation, prefix, usage, leftOut, complete, manifestsRead } = result;
+function toStreamCheck(result: StreamCheck): StreamCheck__Output {
   return {
-    tenant,
-    name,
-    incarnation,
-    prefix,
+    ...result,
     state: WIRE_STATE[result.state],
     damageIds: [...result.damageIds],
     scope: `CHECK_SCOPE_${result.scope}`,
     findings: result.findings.map(toCheckFinding),
-    stored: usage === undefined ? null : toStoredAmount(usage),
-    leftOut,
-    complete,
+    stored: result.usage === undefined ? null : toStoredAmount(result.usage),
     incompleteReasons: [...result.incompleteReasons],
-    manifestsRead,
   };
 }
 
-export function toStoredAmount({
-  objects,
-  bytes,
-  oldVersions,
-  oldVersionBytes,
-}: Usage): StoredAmount__Output {
-  return { objectCount: objects, byteCount: bytes, oldVersionCount: oldVersions, oldVersionBytes };
+export function toStoredAmount(usage: Usage): StoredAmount__Output {
+  return { ...usage, objectCount: usage.objects, byteCount: usage.bytes, oldVersionCount: usage.oldVersions };
 }
 
 export function toCheckFinding(finding: CheckFinding): CheckFinding__Output {
-  const { effect, cause, remedy, dayCount, rows } = finding;
+  const { rows } = finding;
   return {
+    ...finding,
     kind: `CHECK_FINDING_KIND_${finding.kind}`,
     severity: `CHECK_SEVERITY_${finding.severity}`,
     acknowledged: finding.isAcknowledged === true,
-    effect,
-    cause,
-    remedy,
     days: [...finding.days],
-    dayCount,
     objectCount: finding.objects,
     byteCount: finding.bytes,
     ...(rows === undefined ? {} : { rowCount: rows }),
@@ -168,13 +140,21 @@ function toFile({ key, sizeBytes, rows, note = '' }: FindingFile): CheckedFile__
   return { key, byteCount: sizeBytes, ...(rows === undefined ? {} : { rowCount: rows }), note };
 }
 
-function toProgress(progress: CheckProgress): WireProgress {
-  const { streamsDone, streamsTotal, objectsListed, bytesListed, requestsMade } = progress;
-  const elapsed = toDuration(progress.elapsedMs);
-  return { streamsDone, streamCount: streamsTotal, objectsListed, bytesListed, requestsMade, elapsed };
+function toProgress(progress: CheckProgress): CheckProgress__Output {
+  return { ...progress, streamCount: progress.streamsTotal, elapsed: toDuration(progress.elapsedMs) };
 }
 
-export function toRepairAnswer({ steps, nextStep = '' }: RepairResult): RepairStreamResponse {
+function toSummary(summary: CheckSummary): CheckSummary__Output {
+  return {
+    ...summary,
+    incompleteReasons: [...summary.incompleteReasons],
+    damageCount: summary.damage,
+    noticeCount: summary.notices,
+    progress: toProgress(summary),
+  };
+}
+
+export function toRepairAnswer({ steps, nextStep = '' }: RepairResult): RepairStreamResponse__Output {
   return {
     steps: steps.map(({ day, entries, key, outcome, reason = '' }) => ({
       day,

@@ -21,9 +21,14 @@ import type { Calls } from '../grpc/calls.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
 import { withVisibleAlarms } from '../grpc/limited-reads.js';
 import type { BackupRunner } from './backup.js';
-import { toMemberById, toMembers } from './member-messages.js';
-import { toLeaderStatus, toNodeStatus } from './messages.js';
-import { fromAddMember, fromMemberId } from './requests.js';
+import {
+  toMemberById,
+  toMembers,
+  toLeaderStatus,
+  toNodeStatus,
+  fromAddMember,
+  fromMemberId,
+} from './messages.js';
 
 export interface ClusterServiceDeps {
   readonly cluster: ClusterApi;

@@ -12,7 +12,7 @@ import { crc32c } from '@node-rs/crc32';
 import { createHash } from 'node:crypto';
 import { BinaryReader, BinaryWriter, DecodeError } from '../../shared/binary.js';
 import type { Revision } from '../../shared/ids.js';
-import type { Checks } from './violations.js';
+import type { Violations } from './violations.js';
 
 const VERSION = 1;
 const DIGEST_BYTES = 8;
@@ -43,7 +43,7 @@ export function encodePageToken(position: PagePosition, query: readonly unknown[
 }
 
 /** Throws DecodeError if `after` is not a key of the list for `stage`. */
-export type KeyCheck = (after: Uint8Array, stage: number) => void;
+export type KeyValidator = (after: Uint8Array, stage: number) => void;
 
 /**
  * Undefined: there is no token, so this is the first page; or the token is wrong, and a violation was added.
@@ -51,17 +51,20 @@ export type KeyCheck = (after: Uint8Array, stage: number) => void;
 export function decodePageToken(
   token: string,
   query: readonly unknown[],
-  checkKey: KeyCheck,
-  checks: Checks,
+  validateKey: KeyValidator,
+  violations: Violations,
 ): PagePosition | undefined {
   if (token === '') return undefined;
-  const position = token.length <= TOKEN_CHARACTERS_MAX ? read(token, query, checkKey) : 'garbage';
+  const position = token.length <= TOKEN_CHARACTERS_MAX ? read(token, query, validateKey) : 'garbage';
   if (position === 'garbage') {
-    checks.add('page_token', 'is not a page token; send next_page_token of the previous page, unchanged');
+    violations.add('page_token', 'is not a page token; send next_page_token of the previous page, unchanged');
     return undefined;
   }
   if (position === 'otherQuery') {
-    checks.add('page_token', 'belongs to another query; only page_size may differ from the previous page');
+    violations.add(
+      'page_token',
+      'belongs to another query; only page_size may differ from the previous page',
+    );
     return undefined;
   }
   return position;
@@ -70,7 +73,7 @@ export function decodePageToken(
 function read(
   token: string,
   query: readonly unknown[],
-  checkKey: KeyCheck,
+  validateKey: KeyValidator,
 ): PagePosition | 'garbage' | 'otherQuery' {
   const bytes = Buffer.from(token, 'base64url');
   // Buffer skips characters that are not base64url, so only the canonical spelling is accepted.
@@ -85,7 +88,7 @@ function read(
     const stage = reader.u8();
     const after = Uint8Array.from(reader.rest());
     if (after.length === 0) return { revision, stage, after: undefined };
-    checkKey(after, stage);
+    validateKey(after, stage);
     return { revision, stage, after };
   } catch (error) {
     if (error instanceof DecodeError) return 'garbage';

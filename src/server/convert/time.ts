@@ -5,9 +5,9 @@
  * rounded. The bounds are therefore exact, and a grace period is never shorter than requested.
  */
 import { TIME_MS_MAX } from '../../catalog/limits.js';
-import type { Duration, Duration__Output } from '../../generated/google/protobuf/Duration.js';
+import type { Duration__Output } from '../../generated/google/protobuf/Duration.js';
 import type { Timestamp__Output } from '../../generated/google/protobuf/Timestamp.js';
-import type { Checks } from './violations.js';
+import type { Violations } from './violations.js';
 
 /** The field is absent if the time is unknown. Some stores report such a time as 0. */
 export function toTimestamp(ms: number | undefined): Timestamp__Output | null {
@@ -26,14 +26,14 @@ export function fromTimestamp(timestamp: Timestamp__Output | null): number | und
 export function timestampMs(
   timestamp: Timestamp__Output | null,
   field: string,
-  checks: Checks,
+  violations: Violations,
 ): number | undefined {
   if (timestamp === null) return undefined;
   const { seconds, nanos } = timestamp;
   // Stored times are whole milliseconds. Rounding up keeps both "at or after" and "before" exact.
   const ms = seconds * 1000 + Math.ceil(nanos / 1_000_000);
   if (nanos >= 0 && nanos <= 999_999_999 && ms >= 0 && ms <= TIME_MS_MAX) return ms;
-  checks.add(field, 'must be a time from 1970 to 9999');
+  violations.add(field, 'must be a time from 1970 to 9999');
   return undefined;
 }
 
@@ -45,8 +45,18 @@ export function toDuration(ms: number): Duration__Output {
   return nanos < 1_000_000_000 ? { seconds, nanos } : { seconds: seconds + 1, nanos: 0 };
 }
 
+/** The field is absent if the duration is unknown. */
+export function toOptionalDuration(ms: number | undefined): Duration__Output | null {
+  return ms === undefined ? null : toDuration(ms);
+}
+
+/** The field is absent unless the duration is above 0. */
+export function toPositiveDuration(ms: number | undefined): Duration__Output | null {
+  return ms !== undefined && ms > 0 ? toDuration(ms) : null;
+}
+
 /** Positive or negative. Both fields have the same sign. */
-export function toSignedDuration(ms: number): Duration {
+export function toSignedDuration(ms: number): Duration__Output {
   const { seconds, nanos } = toDuration(Math.abs(ms));
   return ms < 0 ? { seconds: -seconds, nanos: -nanos } : { seconds, nanos };
 }
@@ -66,7 +76,7 @@ export function durationMs(
   duration: Duration__Output | null,
   field: string,
   bounds: DurationBounds,
-  checks: Checks,
+  violations: Violations,
 ): number | undefined {
   if (duration === null) return undefined;
   const { seconds, nanos } = duration;
@@ -78,20 +88,23 @@ export function durationMs(
     !(seconds > 0 && nanos < 0) &&
     !(seconds < 0 && nanos > 0);
   if (!isWellFormed) {
-    checks.add(field, 'is not a valid duration: nanos must be within a second and have the sign of seconds');
+    violations.add(
+      field,
+      'is not a valid duration: nanos must be within a second and have the sign of seconds',
+    );
     return undefined;
   }
   if (seconds < 0 || nanos < 0) {
-    checks.add(field, `must not be negative; allowed: ${bounds.text}`);
+    violations.add(field, `must not be negative; allowed: ${bounds.text}`);
     return undefined;
   }
   if (nanos % 1_000_000 !== 0) {
-    checks.add(field, 'must be a whole number of milliseconds');
+    violations.add(field, 'must be a whole number of milliseconds');
     return undefined;
   }
   const ms = seconds * 1000 + nanos / 1_000_000;
   if (ms < bounds.minMs || ms > bounds.maxMs) {
-    checks.add(field, `is out of bounds; allowed: ${bounds.text}`);
+    violations.add(field, `is out of bounds; allowed: ${bounds.text}`);
     return undefined;
   }
   return ms;

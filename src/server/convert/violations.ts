@@ -4,26 +4,26 @@
  */
 import { type FieldViolation, SextonError } from '../../shared/errors.js';
 
-export class Checks {
-  readonly #violations: FieldViolation[] = [];
+export class Violations {
+  readonly #found: FieldViolation[] = [];
 
   /** `description` continues a sentence that starts with the field: `must not be negative`. */
   add(field: string, description: string): void {
-    this.#violations.push({ field, description });
+    this.#found.push({ field, description });
   }
 
   addAll(violations: readonly FieldViolation[]): void {
-    this.#violations.push(...violations);
+    this.#found.push(...violations);
   }
 
   get isEmpty(): boolean {
-    return this.#violations.length === 0;
+    return this.#found.length === 0;
   }
 
   /** Throws INVALID_ARGUMENT with everything found. */
   throwIfAny(): void {
-    if (this.#violations.length === 0) return;
-    const text = this.#violations.map(({ field, description }) => `${field} ${description}`).join('; ');
-    throw new SextonError('INVALID_ARGUMENT', text, { violations: this.#violations });
+    if (this.#found.length === 0) return;
+    const text = this.#found.map(({ field, description }) => `${field} ${description}`).join('; ');
+    throw new SextonError('INVALID_ARGUMENT', text, { violations: this.#found });
   }
 }

@@ -14,18 +14,20 @@ import type { ListReceiptsResponse } from '../../generated/sexton/v1/ListReceipt
 import type { SetPolicyRequest__Output } from '../../generated/sexton/v1/SetPolicyRequest.js';
 import type { SetPolicyResponse } from '../../generated/sexton/v1/SetPolicyResponse.js';
 import type { PurgesApi } from '../../node/api/purges-api.js';
+import type { WriteRequest } from '../convert/common-fields.js';
 import type { Caller } from '../grpc/call-scope.js';
 import type { Calls } from '../grpc/calls.js';
 import { answerWith, write } from '../grpc/write.js';
-import type { WriteRequest } from '../streams/requests.js';
-import { toPolicy, toPolicyAnswer, toReceipt } from './messages.js';
 import {
+  toPolicy,
+  toPolicyAnswer,
+  toReceipt,
   fromAmendReceipt,
   fromApprovePurge,
   fromGetPolicy,
   fromListReceipts,
   fromSetPolicy,
-} from './requests.js';
+} from './messages.js';
 
 export function guardMethods(purges: PurgesApi, calls: Calls): UntypedServiceImplementation {
   return {

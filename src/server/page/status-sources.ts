@@ -27,7 +27,7 @@ import { withTimeLimit } from '../../shared/time-limit.js';
 import type { MemberAuthenticator } from '../../transport/member-authenticator.js';
 import { toLeaderStatus, toNodeStatus } from '../cluster/messages.js';
 import { MemberCalls, type MemberMethod } from '../grpc/member-calls.js';
-import { fromListPurges } from '../purges/requests.js';
+import { fromListPurges } from '../purges/messages.js';
 import { listPurges } from '../purges/storage-service.js';
 import { listSessions } from '../sessions/ingest-service.js';
 import { fromListSessions } from '../sessions/messages.js';

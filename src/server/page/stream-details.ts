@@ -6,7 +6,7 @@ import type { StreamRecord } from '../../catalog/types.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { PurgesApi } from '../../node/api/purges-api.js';
 import { requireStream, type StreamName } from '../admission/principal-limits.js';
-import { Checks } from '../convert/violations.js';
+import { Violations } from '../convert/violations.js';
 import type { Caller } from '../grpc/call-scope.js';
 import { toReceiptRow } from './guard-reader.js';
 import { findStream, toStreamRow } from './stream-search.js';
@@ -28,10 +28,10 @@ export async function streamDetails(
   const [tenant = '', name = '', number = ''] = ['tenant', 'name', 'incarnation'].map(
     (key) => query.get(key) ?? '',
   );
-  const checks = new Checks();
-  checks.addAll([...tenantViolations(tenant), ...nameViolations(name)]);
-  if (!/^\d{0,15}$/.test(number)) checks.add('incarnation', 'must be a whole number');
-  checks.throwIfAny();
+  const violations = new Violations();
+  violations.addAll([...tenantViolations(tenant), ...nameViolations(name)]);
+  if (!/^\d{0,15}$/.test(number)) violations.add('incarnation', 'must be a whole number');
+  violations.throwIfAny();
   requireStream(caller.principal, { tenant, name });
   const incarnation = Number(number) || undefined;
   const { streams: withData, next } = await node.streams.listStreams(

@@ -1,29 +1,96 @@
 /**
- * Converts the state of a purge to its messages: the committed progress, refined by what the leader knows
- * now. The leader deliberately commits progress only rarely.
+ * Purges: validates their requests, and converts their state to messages. That state is the committed progress, refined by what the
+ * leader knows now, because the leader deliberately commits progress only rarely.
  */
+import { decodePurgeQueueKey, decodeStreamListKey } from '../../catalog/keys.js';
+import { nameViolations } from '../../catalog/names.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
-import type { BlockedReason, CatalogSummary, StreamRecord } from '../../catalog/types.js';
-import type { BlockedReason as WireBlockedReason } from '../../generated/sexton/v1/BlockedReason.js';
+import type { CatalogSummary, StreamRecord, RetryPurge, SetPurgePaused } from '../../catalog/types.js';
 import type { DrainWait__Output } from '../../generated/sexton/v1/DrainWait.js';
 import type { EstimateBasis } from '../../generated/sexton/v1/EstimateBasis.js';
-import type { PurgeEstimate } from '../../generated/sexton/v1/PurgeEstimate.js';
-import type { PurgePhase } from '../../generated/sexton/v1/PurgePhase.js';
+import type { ListPurgesRequest__Output } from '../../generated/sexton/v1/ListPurgesRequest.js';
+import type { PausePurgesRequest__Output } from '../../generated/sexton/v1/PausePurgesRequest.js';
+import type { PurgeEstimate__Output } from '../../generated/sexton/v1/PurgeEstimate.js';
+import { PurgePhase, type PurgePhase__Output } from '../../generated/sexton/v1/PurgePhase.js';
 import type { PurgeStatus__Output } from '../../generated/sexton/v1/PurgeStatus.js';
-import type { PurgeSummary } from '../../generated/sexton/v1/PurgeSummary.js';
+import type { PurgeSummary__Output } from '../../generated/sexton/v1/PurgeSummary.js';
+import type { RetryPurgeRequest__Output } from '../../generated/sexton/v1/RetryPurgeRequest.js';
 import type { StopReason } from '../../generated/sexton/v1/StopReason.js';
-import type { StoreLoad } from '../../generated/sexton/v1/StoreLoad.js';
+import type { StoreLoad__Output } from '../../generated/sexton/v1/StoreLoad.js';
 import type { LeaderView } from '../../node/api/cluster-api.js';
 import type { LeaderSessions, WaitingSessions } from '../../node/api/session-api.js';
-import type {
-  ActivePurge,
-  PurgeStatus as LivePurges,
-  PurgeStopKind,
-  RetryingSweep,
-} from '../../purge/purge-status.js';
+import type { ActivePurge, PurgeStatus as LivePurges, PurgeStopKind, RetryingSweep } from '../../purge/purge-status.js';
+import { unlessZero } from '../../shared/absent.js';
 import { assertNever } from '../../shared/assert.js';
-import { toDuration, toTimestamp } from '../convert/time.js';
+import { pageSizeOf, targetOf, tenantFilterOf, toWrite, type WriteRequest } from '../convert/common-fields.js';
+import { decodePageToken, encodePageToken, type KeyValidator, type PagePosition } from '../convert/page-token.js';
+import { toDuration, toTimestamp, toPositiveDuration } from '../convert/time.js';
+import { Violations } from '../convert/violations.js';
 import { toApproval } from '../guards/messages.js';
+
+// ------------------------------------------------------------------------------------------------- requests
+
+/**
+ * ListPurges goes through two lists: first the queue, ordered by deadline, then purged streams, ordered by
+ * name.
+ */
+export const PURGE_LIST_STAGE = { queue: 0, purged: 1 } as const;
+
+const validateKey: KeyValidator = (after, stage) => {
+  if (stage === PURGE_LIST_STAGE.queue) decodePurgeQueueKey(after);
+  else decodeStreamListKey(after);
+};
+
+export interface ListPurgesCall {
+  /** Undefined: all tenants. */
+  readonly tenant: string | undefined;
+  readonly phases: ReadonlySet<PhaseName>;
+  readonly pageSize: number;
+  readonly position: PagePosition | undefined;
+  readonly nextToken: (position: PagePosition) => string;
+}
+
+const UNFINISHED: readonly PhaseName[] = Object.values(PurgePhase).filter(
+  (phase) => phase !== 'PURGE_PHASE_UNSPECIFIED' && phase !== 'PURGE_PHASE_DONE',
+);
+
+export function fromListPurges(request: ListPurgesRequest__Output): ListPurgesCall {
+  const violations = new Violations();
+  const tenant = tenantFilterOf(request, violations);
+  const phases = new Set<PhaseName>(request.phases.length === 0 ? UNFINISHED : request.phases);
+  request.phases.forEach((phase: string | number, at) => {
+    if (typeof phase === 'number' || phase === 'PURGE_PHASE_UNSPECIFIED') {
+      violations.add(`phases[${at}]`, `has the unknown value ${phase}`);
+    }
+  });
+  const pageSize = pageSizeOf(request.pageSize, violations);
+  const bound = ['ListPurges', tenant ?? null, [...phases].sort()];
+  const position = decodePageToken(request.pageToken, bound, validateKey, violations);
+  violations.throwIfAny();
+  return { tenant, phases, pageSize, position, nextToken: (next) => encodePageToken(next, bound) };
+}
+
+export function fromRetryPurge(request: RetryPurgeRequest__Output): WriteRequest<RetryPurge> {
+  const { discardNewWrites } = request;
+  return toWrite({ kind: 'retryPurge', ...targetOf(request), discardNewWrites }, request);
+}
+
+/** PausePurges and ResumePurges. Without a target: the whole cluster. */
+export function fromSetPurgePaused(
+  request: PausePurgesRequest__Output,
+  paused: boolean,
+): WriteRequest<SetPurgePaused> {
+  const violations = new Violations();
+  const { target } = request;
+  // In the encoded command, an empty name means the whole cluster. An empty name in a target must never become that.
+  if (target) violations.addAll(nameViolations(target.name, 'unicode', 'target.name'));
+  violations.throwIfAny();
+  const { tenant = '', name } = target ?? {};
+  const incarnation = unlessZero(target?.incarnation);
+  return toWrite({ kind: 'setPurgePaused', tenant, name, incarnation, paused }, request);
+}
+
+// -------------------------------------------------------------------------------------------------- answers
 
 /** Only the leader has this information. */
 export interface LivePurgeView {
@@ -32,7 +99,7 @@ export interface LivePurgeView {
   readonly nowMs: number;
   readonly active: ReadonlyMap<number, ActivePurge>;
   readonly retryingSweeps: ReadonlyMap<number, RetryingSweep>;
-  /** Sessions that delay the purge of a DRAINING stream (P3). */
+  /** Sessions that delay the purge of a DRAINING stream: it begins only when every session has drained it (P3). */
   readonly waitingFor: (record: StreamRecord) => WaitingSessions;
 }
 
@@ -61,20 +128,6 @@ function drainWait({ count, takenUp }: WaitingSessions): DrainWait__Output {
   return takenUp.length > 0 ? 'DRAIN_WAIT_CLIENTS_STILL_SENDING' : 'DRAIN_WAIT_UNSPECIFIED';
 }
 
-const WIRE_BLOCKED = {
-  NONE: 'BLOCKED_REASON_UNSPECIFIED',
-  ACCESS_DENIED: 'BLOCKED_REASON_ACCESS_DENIED',
-  BAD_CREDENTIALS: 'BLOCKED_REASON_BAD_CREDENTIALS',
-  OBJECT_LOCKED: 'BLOCKED_REASON_OBJECT_LOCKED',
-  BUCKET_MISSING: 'BLOCKED_REASON_BUCKET_MISSING',
-  FOREIGN_MARKER: 'BLOCKED_REASON_FOREIGN_MARKER',
-  STORE_UNSUITABLE: 'BLOCKED_REASON_STORE_UNSUITABLE',
-  NO_PROGRESS: 'BLOCKED_REASON_NO_PROGRESS',
-  LISTING_UNTRUSTED: 'BLOCKED_REASON_LISTING_UNTRUSTED',
-  STREAM_REBORN: 'BLOCKED_REASON_STREAM_REBORN',
-  METADATA_UNCLEAR: 'BLOCKED_REASON_METADATA_UNCLEAR',
-} as const satisfies Record<BlockedReason, WireBlockedReason>;
-
 const WIRE_STOP = {
   paused: 'STOP_REASON_PAUSED',
   restored: 'STOP_REASON_RESTORED',
@@ -90,7 +143,7 @@ const WIRE_BASIS = {
   listed: 'ESTIMATE_BASIS_LISTED',
 } as const satisfies Record<NonNullable<ActivePurge['estimate']>['basis'], EstimateBasis>;
 
-export type PhaseName = Exclude<PurgePhase, number>;
+export type PhaseName = PurgePhase__Output;
 
 /** Undefined while ACTIVE, because there is nothing to purge. */
 export function purgePhase(record: StreamRecord, live: LivePurgeView | undefined): PhaseName | undefined {
@@ -144,6 +197,7 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
   const waiting = waitingSessions(record, live);
   const check = live?.purges.failedChecks.get(record.incarnation);
   const failure = record.state === 'PURGED' ? live?.retryingSweeps.get(record.incarnation) : check;
+  const { blockedReason } = check ?? purge;
   return {
     phase,
     objectsDeleted: Math.max(purge.objectsDeleted, active?.objectsDeleted ?? 0),
@@ -153,7 +207,7 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
     lastError: failure?.lastError ?? purge.lastError ?? '',
     lastErrorTime: toTimestamp(failure?.failedTimeMs ?? purge.lastErrorTimeMs),
     nextAttemptTime: toTimestamp(failure?.nextTryTimeMs ?? nextAttemptTimeMs(record)),
-    blockedReason: WIRE_BLOCKED[(check ?? purge).blockedReason],
+    blockedReason: `BLOCKED_REASON_${blockedReason === 'NONE' ? 'UNSPECIFIED' : blockedReason}`,
     beginTime: toTimestamp(purge.beginTimeMs),
     pauseTime: toTimestamp(purge.pauseTimeMs),
     lateObjectsDeleted: record.sweep.objectsFound,
@@ -182,7 +236,7 @@ function nextAttemptTimeMs({ state, purge, sweep }: StreamRecord): number | unde
 }
 
 /** Null while there is no listing. */
-export function toEstimate(active: ActivePurge | undefined): PurgeEstimate | null {
+export function toEstimate(active: ActivePurge | undefined): PurgeEstimate__Output | null {
   if (active?.estimate === undefined) return null;
   const { basis, objectsLeft } = active.estimate;
   const { objectsPerSecond } = active;
@@ -193,17 +247,8 @@ export function toEstimate(active: ActivePurge | undefined): PurgeEstimate | nul
   };
 }
 
-export function toStoreLoad(purges: LivePurges): StoreLoad {
-  return {
-    requestsInFlight: purges.requestsInFlight,
-    concurrencyLimit: purges.concurrencyLimit,
-    concurrencyMax: purges.concurrencyMax,
-    requestsPerSecondMax: purges.requestsPerSecondMax,
-    requestsPerSecond: purges.requestsPerSecond,
-    requestsWaiting: purges.requestsWaiting,
-    throttledTotal: purges.throttledTotal,
-    quiet: purges.quietMs > 0 ? toDuration(purges.quietMs) : null,
-  };
+export function toStoreLoad(purges: LivePurges): StoreLoad__Output {
+  return { ...purges, quiet: toPositiveDuration(purges.quietMs) };
 }
 
 /** Each stream is counted once by its phase. Individually paused streams are also counted as paused. */
@@ -211,7 +256,7 @@ export function toPurgeSummary({
   summary,
   purge: purges,
   clientsStillSending,
-}: Pick<LeaderView, 'summary' | 'purge' | 'clientsStillSending'>): PurgeSummary {
+}: Pick<LeaderView, 'summary' | 'purge' | 'clientsStillSending'>): PurgeSummary__Output {
   const { blockedChecks } = purges;
   return {
     waiting: summary.streams.DELETED - purges.failedChecks.size,
@@ -222,10 +267,7 @@ export function toPurgeSummary({
     paused: summary.pausedStreams,
     clusterPaused: summary.purgesPaused,
     pauseReason: summary.purgesPaused ? pauseReason(purges) : 'PAUSE_REASON_UNSPECIFIED',
-    oldestPendingAge:
-      purges.oldestPendingAgeMs !== undefined && purges.oldestPendingAgeMs > 0
-        ? toDuration(purges.oldestPendingAgeMs)
-        : null,
+    oldestPendingAge: toPositiveDuration(purges.oldestPendingAgeMs),
     objectsDeletedTotal: summary.objectsDeletedTotal,
     bytesDeletedTotal: summary.bytesDeletedTotal,
     lateObjectsTotal: summary.objectsSweptTotal,

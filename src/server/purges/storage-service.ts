@@ -39,14 +39,12 @@ import {
   toEstimate,
   toPurgeSummary,
   toStoreLoad,
-} from './messages.js';
-import {
   fromListPurges,
   fromRetryPurge,
   fromSetPurgePaused,
   type ListPurgesCall,
   PURGE_LIST_STAGE,
-} from './requests.js';
+} from './messages.js';
 
 export interface StorageServiceDeps extends NodeApi {
   readonly calls: Calls;

@@ -22,12 +22,11 @@ import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import { asRevision } from '../../shared/ids.js';
 import { sessionScopeOf } from '../admission/principal-limits.js';
-import { Checks } from '../convert/violations.js';
+import { toWrite, type WriteRequest } from '../convert/common-fields.js';
 import type { CallScope } from '../grpc/call-scope.js';
 import type { Calls } from '../grpc/calls.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
 import { propose } from '../grpc/write.js';
-import { finish, type WriteRequest } from '../streams/requests.js';
 import { KeepAliveCall } from './keep-alive-call.js';
 import {
   fromListSessions,
@@ -108,12 +107,7 @@ async function closeSession(
   const caller = by === undefined ? { operator: context.principal.name } : { by };
   const sessionId = sessionIdOf(request.sessionId, cluster.clusterUid());
   if (sessionId === undefined) return { session: null };
-  const write = finish(
-    { kind: 'closeSession', sessionId, settled, ...caller } as const,
-    request.requestId,
-    false,
-    new Checks(),
-  );
+  const write = toWrite({ kind: 'closeSession', sessionId, settled, ...caller } as const, request);
   const { signal, deadlineMs, span } = context;
   const { session } = await sessions.propose(write.command, {
     requestId: write.requestId,

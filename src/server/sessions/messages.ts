@@ -1,6 +1,4 @@
-/**
- * Sessions of ingest nodes: checks the requests of IngestService, and converts sessions to their messages.
- */
+/** Sessions of ingest nodes: validates the requests of IngestService, and converts sessions to messages. */
 import {
   SESSION_TTL_MS_MAX,
   SESSION_TTL_MS_MIN,
@@ -12,22 +10,29 @@ import {
 import { nodeIdViolations } from '../../catalog/names.js';
 import type { OpenSession, Revision, SessionId, SessionRecord } from '../../catalog/types.js';
 import type { KeepAliveRequest__Output } from '../../generated/sexton/v1/KeepAliveRequest.js';
-import type { KeepAliveResponse } from '../../generated/sexton/v1/KeepAliveResponse.js';
+import type { KeepAliveResponse__Output } from '../../generated/sexton/v1/KeepAliveResponse.js';
 import type { ListSessionsRequest__Output } from '../../generated/sexton/v1/ListSessionsRequest.js';
 import type { OpenSessionRequest__Output } from '../../generated/sexton/v1/OpenSessionRequest.js';
-import type { Session } from '../../generated/sexton/v1/Session.js';
+import type { Session__Output } from '../../generated/sexton/v1/Session.js';
 import type { SessionLease, SessionReport, SessionView, TakenUpStream } from '../../node/api/session-api.js';
 import { unlessEmpty } from '../../shared/absent.js';
 import { BinaryReader, BinaryWriter } from '../../shared/binary.js';
-import { pageSizeOf, safeInteger } from '../convert/common-fields.js';
-import { decodePageToken, encodePageToken, type KeyCheck } from '../convert/page-token.js';
-import { type DurationBounds, durationMs, fromTimestamp, toDuration, toTimestamp } from '../convert/time.js';
-import { Checks } from '../convert/violations.js';
-import { finish, type WriteRequest } from '../streams/requests.js';
+import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
+import { pageSizeOf, safeInteger, toWrite, type WriteRequest } from '../convert/common-fields.js';
+import { decodePageToken, encodePageToken, type KeyValidator } from '../convert/page-token.js';
+import {
+  type DurationBounds,
+  durationMs,
+  fromTimestamp,
+  toDuration,
+  toOptionalDuration,
+  toTimestamp,
+} from '../convert/time.js';
+import { Violations } from '../convert/violations.js';
 
-const TTL_DEFAULT_MS = 30_000;
+const TTL_DEFAULT_MS = 30 * SECOND_MS;
 const TTL: DurationBounds = { minMs: SESSION_TTL_MS_MIN, maxMs: SESSION_TTL_MS_MAX, text: '5 s to 1 hour' };
-const UPLOAD_DEADLINE_DEFAULT_MS = 60_000;
+const UPLOAD_DEADLINE_DEFAULT_MS = MINUTE_MS;
 const UPLOAD_DEADLINE: DurationBounds = {
   minMs: UPLOAD_DEADLINE_MS_MIN,
   maxMs: UPLOAD_DEADLINE_MS_MAX,
@@ -39,18 +44,17 @@ const CLUSTER_MARK_CHARACTERS = 8;
 const UINT32_MAX = 0xffff_ffff;
 
 export function fromOpenSession(request: OpenSessionRequest__Output): WriteRequest<OpenSession> {
-  const checks = new Checks();
-  const { nodeId, requestId } = request;
+  const violations = new Violations();
   const command: OpenSession = {
     kind: 'openSession',
-    nodeId,
-    ttlMs: durationMs(request.ttl, 'ttl', TTL, checks) ?? TTL_DEFAULT_MS,
+    nodeId: request.nodeId,
+    ttlMs: durationMs(request.ttl, 'ttl', TTL, violations) ?? TTL_DEFAULT_MS,
     uploadDeadlineMs:
-      durationMs(request.uploadDeadline, 'upload_deadline', UPLOAD_DEADLINE, checks) ??
+      durationMs(request.uploadDeadline, 'upload_deadline', UPLOAD_DEADLINE, violations) ??
       UPLOAD_DEADLINE_DEFAULT_MS,
     coversEarlier: request.coversEarlier,
   };
-  return finish(command, requestId, false, checks);
+  return toWrite(command, request, violations);
 }
 
 /**
@@ -65,11 +69,11 @@ function sessionIdText(id: SessionId, clusterUid: string | undefined): string {
  * Undefined: the id is well-formed, but no session of this cluster has ever had it. Throws INVALID_ARGUMENT.
  */
 export function sessionIdOf(text: string, clusterUid: string | undefined): SessionId | undefined {
-  const checks = new Checks();
-  if (text === '') checks.add('session_id', 'is required: send the id that OpenSession returned');
+  const violations = new Violations();
+  if (text === '') violations.add('session_id', 'is required: send the id that OpenSession returned');
   if (text.length > SESSION_ID_CHARACTERS_MAX)
-    checks.add('session_id', `is longer than ${SESSION_ID_CHARACTERS_MAX} characters`);
-  checks.throwIfAny();
+    violations.add('session_id', `is longer than ${SESSION_ID_CHARACTERS_MAX} characters`);
+  violations.throwIfAny();
   const [, digits = '', mark = ''] = /^([1-9][0-9]{0,15})(?:\.([0-9a-f]{8}))?$/.exec(text) ?? [];
   const id = Number(digits);
   if (clusterUid !== undefined && !clusterUid.startsWith(mark)) return undefined;
@@ -81,24 +85,24 @@ export function fromKeepAlive(
   frame: KeepAliveRequest__Output,
   after: number,
 ): Omit<SessionReport, 'sessionId'> {
-  const checks = new Checks();
+  const violations = new Violations();
   const { drainedRevision, renewOnly, countsDeletes, countsDeletesUpTo, nodeDown, libraryLevel } = frame;
-  if (!renewOnly) safeInteger(drainedRevision, 'drained_revision', checks);
-  safeInteger(countsDeletesUpTo, 'counts_deletes_up_to', checks);
-  const takenUp = renewOnly ? [] : takenUpOf(frame, checks);
+  if (!renewOnly) safeInteger(drainedRevision, 'drained_revision', violations);
+  safeInteger(countsDeletesUpTo, 'counts_deletes_up_to', violations);
+  const takenUp = renewOnly ? [] : takenUpOf(frame, violations);
   if (!Number.isSafeInteger(frame.sequence) || frame.sequence <= after) {
-    checks.add(
+    violations.add(
       'sequence',
       `is ${frame.sequence}; it must be above the previous sequence (${after}) and below 2^53`,
     );
   }
-  checks.throwIfAny();
+  violations.throwIfAny();
   return { drainedRevision, takenUp, renewOnly, countsDeletes, countsDeletesUpTo, nodeDown, libraryLevel };
 }
 
-function takenUpOf({ takenUp }: KeepAliveRequest__Output, checks: Checks): readonly TakenUpStream[] {
+function takenUpOf({ takenUp }: KeepAliveRequest__Output, violations: Violations): readonly TakenUpStream[] {
   if (takenUp.length > TAKEN_UP_MAX) {
-    checks.add(
+    violations.add(
       'taken_up',
       `has ${takenUp.length} streams; at most ${TAKEN_UP_MAX} are allowed: report a lower revision`,
     );
@@ -108,24 +112,22 @@ function takenUpOf({ takenUp }: KeepAliveRequest__Output, checks: Checks): reado
   return takenUp.map(({ incarnation, lastSeenTime }, at) => {
     const isNew = Number.isSafeInteger(incarnation) && incarnation > 0 && !seen.has(incarnation);
     if (!isNew)
-      checks.add(`taken_up[${at}].incarnation`, 'must be a positive number below 2^53, and must not repeat');
+      violations.add(
+        `taken_up[${at}].incarnation`,
+        'must be a positive number below 2^53, and must not repeat',
+      );
     seen.add(incarnation);
     const lastSeenTimeMs = fromTimestamp(lastSeenTime) ?? 0;
     const isTime =
       Number.isSafeInteger(lastSeenTimeMs) && lastSeenTimeMs >= 0 && lastSeenTimeMs <= TIME_MS_MAX;
-    if (!isTime) checks.add(`taken_up[${at}].last_seen_time`, 'must be a time from 1970 to 9999');
+    if (!isTime) violations.add(`taken_up[${at}].last_seen_time`, 'must be a time from 1970 to 9999');
     return { incarnation, lastSeenTimeMs: isTime ? lastSeenTimeMs : 0 };
   });
 }
 
-export function toKeepAliveResponse(sequence: number, lease: SessionLease): KeepAliveResponse {
-  return {
-    sequence,
-    leaseRemaining: toDuration(lease.leaseMs),
-    drainedRevision: lease.drainedRevision,
-    awaitedRevision: lease.awaitedRevision ?? 0,
-    revision: lease.revision,
-  };
+export function toKeepAliveResponse(sequence: number, lease: SessionLease): KeepAliveResponse__Output {
+  const { leaseMs, awaitedRevision = 0 } = lease;
+  return { ...lease, sequence, leaseRemaining: toDuration(leaseMs), awaitedRevision };
 }
 
 /** `leaseMs` undefined: the session was closed with all uploads settled, so nothing of its lease remains. */
@@ -134,7 +136,7 @@ export function toSession(
   clusterUid: string | undefined,
   leaseMs: number | undefined,
   live?: Pick<SessionView, 'drainedRevision' | 'waitingPurges' | 'takenUpStreams' | 'libraryLevel'>,
-): Session {
+): Session__Output {
   return {
     sessionId: sessionIdText(record.id, clusterUid),
     nodeId: record.nodeId,
@@ -143,7 +145,7 @@ export function toSession(
     uploadDeadline: toDuration(record.uploadDeadlineMs),
     openedRevision: record.openedRevision,
     ...(live?.drainedRevision === undefined ? {} : { drainedRevision: live.drainedRevision }),
-    leaseRemaining: leaseMs === undefined ? null : toDuration(leaseMs),
+    leaseRemaining: toOptionalDuration(leaseMs),
     openTime: toTimestamp(record.openTimeMs),
     waitingPurges: Math.min(live?.waitingPurges ?? 0, UINT32_MAX),
     takenUpStreams: live?.takenUpStreams ?? 0,
@@ -165,18 +167,18 @@ export interface ListSessionsCall {
   readonly nextToken: (last: SessionKey, revision: Revision) => string;
 }
 
-const checkKey: KeyCheck = (after) => {
+const validateKey: KeyValidator = (after) => {
   decodeKey(after);
 };
 
 export function fromListSessions(request: ListSessionsRequest__Output): ListSessionsCall {
-  const checks = new Checks();
+  const violations = new Violations();
   const { nodeId, waitingOnly } = request;
-  if (nodeId !== '') checks.addAll(nodeIdViolations(nodeId));
-  const pageSize = pageSizeOf(request.pageSize, checks);
+  if (nodeId !== '') violations.addAll(nodeIdViolations(nodeId));
+  const pageSize = pageSizeOf(request.pageSize, violations);
   const bound = ['ListSessions', nodeId, waitingOnly];
-  const position = decodePageToken(request.pageToken, bound, checkKey, checks);
-  checks.throwIfAny();
+  const position = decodePageToken(request.pageToken, bound, validateKey, violations);
+  violations.throwIfAny();
   return {
     nodeId: unlessEmpty(nodeId),
     waitingOnly,

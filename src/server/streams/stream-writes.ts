@@ -6,11 +6,12 @@ import type { DeleteStreamRequest__Output } from '../../generated/sexton/v1/Dele
 import type { CommandsApi } from '../../node/api/calls.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { joinNotes } from '../../shared/join-notes.js';
+import type { WriteRequest } from '../convert/common-fields.js';
 import type { Caller } from '../grpc/call-scope.js';
 import { write } from '../grpc/write.js';
 import type { DefaultPrefixes } from './default-prefixes.js';
+import { fromCreateStream, fromDeleteStream } from './messages.js';
 import type { PrefixContents } from './prefix-contents.js';
-import { fromCreateStream, fromDeleteStream, type WriteRequest } from './requests.js';
 
 export interface StreamWritesDeps {
   readonly streams: CommandsApi;

@@ -16,8 +16,7 @@ import { SextonError } from '../../shared/errors.js';
 import { toTimestamp } from '../convert/time.js';
 import type { StreamScope } from '../grpc/calls.js';
 import type { ServerLimits } from '../limits.js';
-import { estimateStreamBytes, toEvent, toProgressEvent } from './messages.js';
-import { fromWatchStreams } from './requests.js';
+import { estimateStreamBytes, toEvent, toProgressEvent, fromWatchStreams } from './messages.js';
 
 /** Runs until the caller is gone, the node stops or the watch cannot continue. All three reject. */
 export async function serveWatch(

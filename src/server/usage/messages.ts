@@ -15,8 +15,8 @@ import { USAGE_ORDERS } from '../../shared/enum-names.js';
 import { toCheckFinding, toStoredAmount } from '../check/messages.js';
 import { pageSizeOf, tenantFilterOf } from '../convert/common-fields.js';
 import { decodePageToken, encodePageToken } from '../convert/page-token.js';
-import { toDuration, toTimestamp } from '../convert/time.js';
-import { Checks } from '../convert/violations.js';
+import { toDuration, toOptionalDuration, toTimestamp } from '../convert/time.js';
+import { Violations } from '../convert/violations.js';
 import { WIRE_STATE } from '../streams/messages.js';
 
 export const WEEK_DAYS = 7;
@@ -59,22 +59,22 @@ export interface ListUsageCall {
 }
 
 export function fromListUsage(request: ListUsageRequest__Output): ListUsageCall {
-  const checks = new Checks();
+  const violations = new Violations();
   const { name, includeDetails, includeCheckMemos } = request;
-  const tenant = tenantFilterOf(request, checks);
-  if (name !== '') checks.addAll(nameViolations(name));
+  const tenant = tenantFilterOf(request, violations);
+  if (name !== '') violations.addAll(nameViolations(name));
   if (request.incarnations.length > INCARNATIONS_MAX)
-    checks.add('incarnations', `must have at most ${INCARNATIONS_MAX} entries`);
+    violations.add('incarnations', `must have at most ${INCARNATIONS_MAX} entries`);
   const order = USAGE_ORDERS.find((each) => `USAGE_ORDER_${each}` === request.order) ?? 'SIZE';
   if (typeof (request.order as unknown) === 'number')
-    checks.add('order', `has the unknown value ${request.order}`);
+    violations.add('order', `has the unknown value ${request.order}`);
   const pageSize = Math.min(
-    pageSizeOf(request.pageSize, checks),
+    pageSizeOf(request.pageSize, violations),
     includeDetails ? DETAILED_STREAMS_MAX : Infinity,
   );
   const bound = ['ListUsage', tenant ?? null, name, request.incarnations, order, includeDetails];
-  const from = decodePageToken(request.pageToken, bound, incarnationIn, checks);
-  checks.throwIfAny();
+  const from = decodePageToken(request.pageToken, bound, incarnationIn, violations);
+  violations.throwIfAny();
   const incarnations = new Set(request.incarnations);
   return {
     tenant,
@@ -104,12 +104,12 @@ export function toScanState(
   report: ScanReport | undefined,
   isLimited: boolean,
 ): ScanState__Output {
-  const { everyMs, running } = status;
+  const { running } = status;
   const count = (value = 0): number => (isLimited ? 0 : value);
   const text = (problem = ''): string =>
     isLimited && problem !== '' ? 'only a principal without limits sees the reason' : problem;
   return {
-    interval: everyMs === undefined ? null : toDuration(everyMs),
+    interval: toOptionalDuration(status.everyMs),
     loading: status.isLoading,
     last:
       report === undefined

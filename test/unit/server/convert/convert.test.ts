@@ -6,10 +6,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeStreamListKey, listingKey } from '../../../../src/catalog/keys.js';
 import type { Duration__Output } from '../../../../src/generated/google/protobuf/Duration.js';
+import { fromEtag, toEtag } from '../../../../src/server/convert/etag.js';
 import { decodePageToken, encodePageToken } from '../../../../src/server/convert/page-token.js';
 import { durationMs, toDuration, toTimestamp } from '../../../../src/server/convert/time.js';
-import { Checks } from '../../../../src/server/convert/violations.js';
-import { fromEtag, toEtag } from '../../../../src/server/streams/etag.js';
+import { Violations } from '../../../../src/server/convert/violations.js';
 
 const BOUNDS = { minMs: 0, maxMs: Number.MAX_SAFE_INTEGER, text: 'anything' };
 
@@ -17,11 +17,16 @@ function read(
   duration: { seconds?: unknown; nanos?: unknown },
   bounds = BOUNDS,
 ): number | string | undefined {
-  const checks = new Checks();
-  const ms = durationMs({ seconds: 0, nanos: 0, ...duration } as Duration__Output, 'field', bounds, checks);
-  if (checks.isEmpty) return ms;
+  const violations = new Violations();
+  const ms = durationMs(
+    { seconds: 0, nanos: 0, ...duration } as Duration__Output,
+    'field',
+    bounds,
+    violations,
+  );
+  if (violations.isEmpty) return ms;
   try {
-    checks.throwIfAny();
+    violations.throwIfAny();
   } catch (error) {
     return (error as Error).message;
   }
@@ -53,7 +58,7 @@ describe('durations', () => {
   });
 
   it('that are absent stay absent', () => {
-    expect(durationMs(null, 'field', BOUNDS, new Checks())).toBeUndefined();
+    expect(durationMs(null, 'field', BOUNDS, new Violations())).toBeUndefined();
   });
 
   it('never throw, whatever the numbers', () => {
@@ -77,16 +82,16 @@ describe('etags', () => {
   it('have one spelling per revision', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }), (revision) => {
-        const checks = new Checks();
-        expect(fromEtag(toEtag(revision), checks)).toBe(revision);
-        expect(checks.isEmpty).toBe(true);
+        const violations = new Violations();
+        expect(fromEtag(toEtag(revision), violations)).toBe(revision);
+        expect(violations.isEmpty).toBe(true);
       }),
     );
     fc.assert(
       fc.property(fc.string(), (text) => {
-        const checks = new Checks();
-        const revision = fromEtag(text, checks);
-        expect(toEtag(revision ?? 0) === text).toBe(checks.isEmpty);
+        const violations = new Violations();
+        const revision = fromEtag(text, violations);
+        expect(toEtag(revision ?? 0) === text).toBe(violations.isEmpty);
       }),
     );
   });
@@ -95,10 +100,10 @@ describe('etags', () => {
 describe('page tokens', () => {
   const query = ['ListStreams', null, 'app', ['ACTIVE'], 'local'];
   const decode = (token: string, of: readonly unknown[] = query): { position: unknown; wrong: string } => {
-    const checks = new Checks();
-    const position = decodePageToken(token, of, decodeStreamListKey, checks);
+    const violations = new Violations();
+    const position = decodePageToken(token, of, decodeStreamListKey, violations);
     try {
-      checks.throwIfAny();
+      violations.throwIfAny();
       return { position, wrong: '' };
     } catch (error) {
       return { position, wrong: (error as Error).message };
