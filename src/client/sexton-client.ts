@@ -15,60 +15,23 @@ import { pagesOf } from './calls/paging.js';
 import { COOLDOWN, present, routeOf, UnaryCaller } from './calls/unary-caller.js';
 import { backup, type BackupOptions } from './cluster/backup.js';
 import { toLeaderStatus, toMember, toNodeStatus } from './convert/cluster.js';
-import {
-  createRequest,
-  deleteRequest,
-  listPurgesRequest,
-  listStreamsRequest,
-  matchesGuardFilters,
-  selector,
-  WIRE_CONSISTENCY,
-  type CreateStreamInput,
-  type DeleteStreamInput,
-  type ListPurgesInput,
-  type RetryPurgeInput,
-  type ListStreamsInput,
-  type StreamName,
-  type StreamSelector,
-} from './convert/requests.js';
+import { createRequest, deleteRequest, listPurgesRequest, listStreamsRequest, matchesGuardFilters, selector, WIRE_CONSISTENCY, type CreateStreamInput, type DeleteStreamInput, type ListPurgesInput, type RetryPurgeInput, type ListStreamsInput, type StreamName, type StreamSelector } from './convert/requests.js';
 import { timeMs, toPurge, toPurgeSummary, toStoreLoad, toStream } from './convert/streams.js';
 import { GuardCalls } from './guards/guard-calls.js';
-import type { IngestSession } from './ingest/ingest-session.js';
-import { openIngestSession } from './ingest/open.js';
+import { type IngestSession, openIngestSession } from './ingest/ingest-session.js';
 import type { IngestSessionOptions } from './ingest/options.js';
 import { SessionCalls, type SessionCallsDeps } from './ingest/session-calls.js';
 import type { UnseenStreams } from './ingest/unseen-streams.js';
 import { resolveOptions, type ResolvedOptions, type SextonClientOptions } from './options.js';
 import { StorageCalls } from './storage/storage-calls.js';
-import {
-  mutateStreams,
-  type MutateOptions,
-  type Mutation,
-  type MutationResult,
-} from './streams/mutations.js';
+import { mutateStreams, type MutateOptions, type Mutation, type MutationResult } from './streams/mutations.js';
 import { openStreamView, type FollowOptions, type StreamView } from './streams/stream-view.js';
 import { watchStreams, type WatchOptions } from './streams/watch.js';
 import type { Timed } from './timed.js';
 import { openCredentials } from './transport/credentials.js';
 import { GrpcTransport } from './transport/grpc-transport.js';
 import type { ClientTransport } from './transport/transport.js';
-import type {
-  AddMemberAnswer,
-  AddMemberInput,
-  HealthAnswer,
-  LeaderStatus,
-  NodeStatus,
-  PauseAnswer,
-  PromoteMemberAnswer,
-  Purge,
-  PurgePage,
-  RemoveMemberAnswer,
-  Stream,
-  StreamAnswer,
-  StreamPage,
-  TransferAnswer,
-  WatchItem,
-} from './types.js';
+import type { AddMemberAnswer, AddMemberInput, HealthAnswer, LeaderStatus, NodeStatus, PauseAnswer, PromoteMemberAnswer, Purge, PurgePage, RemoveMemberAnswer, Stream, StreamAnswer, StreamPage, TransferAnswer, WatchItem } from './types.js';
 
 /**
  * The client of a Sexton cluster, for ingest nodes, tools and the command line. A process needs one client for its

@@ -8,39 +8,26 @@ import type { AdoptStreamResponse__Output } from '../../generated/sexton/v1/Adop
 import type { AuditFinding__Output } from '../../generated/sexton/v1/AuditFinding.js';
 import type { AuditStorageResponse__Output } from '../../generated/sexton/v1/AuditStorageResponse.js';
 import type { Received } from '../../rpc/received.js';
-import { backoffMs } from '../../shared/backoff.js';
 import { delay } from '../../shared/clock.js';
 import { AUDIT_FINDING_KINDS } from '../../shared/enum-names.js';
 import { SextonError } from '../../shared/errors.js';
-import { HOUR_MS } from '../../shared/time-units.js';
-import {
-  CallRunner,
-  failureOf,
-  learnFrom,
-  type CallOptions,
-  type CallRunnerDeps,
-} from '../calls/call-runner.js';
+import { DAY_MS, MINUTE_MS } from '../../shared/time-units.js';
+import { CallRunner, failureOf, learnFrom, type CallOptions, type CallRunnerDeps } from '../calls/call-runner.js';
 import type { Scope } from '../calls/lifetime.js';
 import { enumName, timeMs, toStream, wireDuration } from '../convert/streams.js';
 import { within } from '../options.js';
+import { Reconnector } from '../streaming/reconnector.js';
 import { nodeMessages } from '../transport/node-messages.js';
 import { TransportError, type ClientTransport } from '../transport/transport.js';
-import type {
-  AdoptAnswer,
-  AdoptStreamInput,
-  AuditFinding,
-  AuditInput,
-  AuditItem,
-  AuditOptions,
-} from './types.js';
+import type { AdoptAnswer, AdoptStreamInput, AuditFinding, AuditInput, AuditItem, AuditOptions } from './types.js';
 
 export type AuditDeps = CallRunnerDeps & { readonly transport: ClientTransport };
 
 /** Nodes send a message at least every 10 seconds. */
 const SILENCE_MS_MAX = 40_000;
-const MINIMUM_AGE_MS_MAX = 3_653 * 24 * HOUR_MS;
-const GRACE_PERIOD_MS_MAX = 3_653 * 24 * HOUR_MS;
-const ADOPT_TIMEOUT_MS = 600_000;
+const MINIMUM_AGE_MS_MAX = 3_653 * DAY_MS;
+const GRACE_PERIOD_MS_MAX = 3_653 * DAY_MS;
+const ADOPT_TIMEOUT_MS = 10 * MINUTE_MS;
 
 export async function* auditStorage(
   deps: AuditDeps,
@@ -68,17 +55,17 @@ async function* follow(
   scope: Scope,
   run: AuditRun,
 ): AsyncGenerator<AuditItem, void, undefined> {
-  const { routing, clock, random, limits } = deps;
+  const { routing, clock } = deps;
   const patienceMs = options.patienceMs ?? deps.requestTimeoutMs;
-  const tried = new Set<string>();
+  const reconnector = new Reconnector(deps, 'any');
   let answeredMs = clock.monotonicMs();
-  for (let rounds = 0; ;) {
-    const endpoint = routing.next('any', tried, clock.monotonicMs());
+  while (true) {
+    const endpoint = reconnector.next();
     let failure;
     try {
       for await (const message of connect(deps, open, input, endpoint, scope, run.resumeToken)) {
         answeredMs = clock.monotonicMs();
-        rounds = 0;
+        reconnector.resetBackoff();
         routing.onAnswered(endpoint);
         yield* run.accept(message, answeredMs);
         if (run.isOver) return;
@@ -96,9 +83,8 @@ async function* follow(
     if (failure.kind === 'refused' && (failure.error.advice === 'never' || isFinal(failure.error)))
       throw failure.error;
     options.onDisconnect?.(failure.error, endpoint);
-    if (routing.pick('any', tried, nowMs) !== undefined) continue;
-    const retryAfterMs = failure.kind === 'refused' ? (failure.error.retryAfterMs ?? 0) : 0;
-    const waitMs = Math.max(retryAfterMs, backoffMs(limits.backoff, ++rounds, random));
+    const waitMs = reconnector.waitBeforeNextMs(failure);
+    if (waitMs === undefined) continue;
     if (nowMs + waitMs - answeredMs >= patienceMs) {
       if (failure.kind === 'refused') throw failure.error;
       throw new SextonError(
@@ -107,7 +93,6 @@ async function* follow(
       );
     }
     await delay(clock, waitMs, scope.signal);
-    tried.clear();
   }
 }
 
@@ -150,8 +135,8 @@ class AuditRun {
   /** Findings that were yielded after the last token. A node that continues from the token sends them again. */
   readonly #yieldedSinceToken = new Set<string>();
   #findings = 0;
-  #leftoverObjects = 0;
-  #leftoverBytes = 0;
+  #residueObjects = 0;
+  #residueBytes = 0;
 
   constructor(resumeToken: string, startMs: number) {
     this.#token = resumeToken;
@@ -211,8 +196,8 @@ class AuditRun {
         objectsListed: this.#base.objects + summary.objectsListed,
         bytesListed: this.#base.bytes + summary.bytesListed,
         findingCount: this.#findings,
-        leftoverObjects: this.#leftoverObjects,
-        leftoverBytes: this.#leftoverBytes,
+        leftoverObjects: this.#residueObjects,
+        leftoverBytes: this.#residueBytes,
         elapsedMs: nowMs - this.#startMs,
       };
     }
@@ -224,8 +209,8 @@ class AuditRun {
     this.#yieldedSinceToken.add(id);
     if (finding.finding !== 'USAGE') this.#findings++;
     if (finding.leftover) {
-      this.#leftoverObjects += finding.objectCount;
-      this.#leftoverBytes += finding.byteCount;
+      this.#residueObjects += finding.objectCount;
+      this.#residueBytes += finding.byteCount;
     }
     yield finding;
   }

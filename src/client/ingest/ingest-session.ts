@@ -13,20 +13,20 @@
 import type { CloseSessionRequest } from '../../generated/sexton/v1/CloseSessionRequest.js';
 import type { KeepAliveRequest } from '../../generated/sexton/v1/KeepAliveRequest.js';
 import type { KeepAliveResponse__Output } from '../../generated/sexton/v1/KeepAliveResponse.js';
+import type { OpenSessionRequest } from '../../generated/sexton/v1/OpenSessionRequest.js';
+import type { OpenSessionResponse__Output } from '../../generated/sexton/v1/OpenSessionResponse.js';
 import type { Session__Output } from '../../generated/sexton/v1/Session.js';
 import { onAbort } from '../../shared/abort.js';
-import type { Clock, Timer } from '../../shared/clock.js';
+import type { Timer } from '../../shared/clock.js';
 import { Condition } from '../../shared/condition.js';
 import { deferred, type Deferred } from '../../shared/deferred.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
-import type { Random } from '../../shared/random.js';
-import type { CallOptions } from '../calls/call-runner.js';
-import type { LeaderRouting } from '../calls/leader-routing.js';
-import type { Lifetime, Scope } from '../calls/lifetime.js';
-import type { RetryLimits } from '../calls/retry.js';
+import { HOUR_MS } from '../../shared/time-units.js';
+import type { CallOptions, CallRunnerDeps } from '../calls/call-runner.js';
+import type { Scope } from '../calls/lifetime.js';
 import type { StreamName } from '../convert/requests.js';
-import { durationMs } from '../convert/streams.js';
+import { durationMs, wireDuration } from '../convert/streams.js';
 import { within } from '../options.js';
 import { followStreams } from '../streaming/follow.js';
 import { FirstWatch } from '../streams/first-watch.js';
@@ -35,12 +35,14 @@ import type { ClientTransport } from '../transport/transport.js';
 import type { Stream, WatchItem } from '../types.js';
 import { LeaseKeeper } from './keeper.js';
 import { IngestLedger, type LedgerUpload, type Tombstone } from './ledger.js';
-import type {
-  GuardOptions,
-  IngestSessionEnd,
-  IngestSessionStatus,
-  ResolvedIngestOptions,
-  UploadTarget,
+import {
+  resolveIngestOptions,
+  type GuardOptions,
+  type IngestSessionEnd,
+  type IngestSessionOptions,
+  type IngestSessionStatus,
+  type ResolvedIngestOptions,
+  type UploadTarget,
 } from './options.js';
 import {
   notActiveError,
@@ -57,22 +59,49 @@ import {
 import { UnseenStreams } from './unseen-streams.js';
 import { RunningUpload, type Upload } from './upload.js';
 
-export interface IngestSessionDeps {
+export interface IngestSessionDeps extends CallRunnerDeps {
   readonly transport: ClientTransport;
-  readonly routing: LeaderRouting;
-  readonly lifetime: Lifetime;
-  readonly clock: Clock;
-  readonly random: Random;
   readonly logger: Logger;
-  readonly limits: RetryLimits;
-  readonly perTryTimeoutMs: number;
-  readonly requestTimeoutMs: number;
+  readonly open: (request: OpenSessionRequest, options: CallOptions) => Promise<OpenSessionResponse__Output>;
   /** A linearizable read of the current incarnation of a name, in any state. STREAM_NOT_FOUND. */
   readonly read: (name: StreamName, options: CallOptions) => Promise<Stream>;
   /** One for each open session. The client adds every stream of its answers to each, also those of `read`. */
   readonly unseenOfSessions: Set<UnseenStreams>;
   readonly close: (request: CloseSessionRequest) => Promise<unknown>;
   readonly watch: (options: WatchOptions) => AsyncIterable<WatchItem>;
+}
+
+/**
+ * Implements `SextonClient.openIngestSession`. Resolves only after the first listing of the streams and with a valid lease, so that
+ * the session does not refuse the first upload.
+ */
+export async function openIngestSession(
+  deps: IngestSessionDeps,
+  given: IngestSessionOptions,
+): Promise<IngestSession> {
+  const options = resolveIngestOptions(given);
+  const { nodeId, ttlMs, uploadDeadlineMs, openTimeoutMs } = options;
+  const { clock } = deps;
+  // Taken before the first try. Whichever try was executed, the lease began later.
+  const sentMs = clock.monotonicMs();
+  const request = { nodeId, ttl: wireDuration(ttlMs), uploadDeadline: wireDuration(uploadDeadlineMs) };
+  const { signal } = given;
+  const answer = await deps.open(request, {
+    timeoutMs: openTimeoutMs,
+    ...(signal === undefined ? {} : { signal }),
+  });
+  if (!answer.session) throw new SextonError('INTERNAL', 'the server sent an answer without the session');
+  const session = new IngestSession(deps, options, answer.session, sentMs);
+  try {
+    await session.ready(sentMs + openTimeoutMs, signal);
+    return session;
+  } catch (error) {
+    // Nothing was uploaded. If this call fails too, the lease runs out.
+    session.close({ waitMs: 0 }).catch((cause: unknown) => {
+      deps.logger.debug({ nodeId, err: cause }, 'cannot close an unused session; it expires with its lease');
+    });
+    throw error;
+  }
 }
 
 /** The session of an ingest node: it decides which uploads may run. `SextonClient.openIngestSession` opens it. */
@@ -107,7 +136,7 @@ export class IngestSession {
   #clusterRevision = 0;
   #awaitedRevision = 0;
 
-  /** Called by `open.ts`. `sentMs`: when the request that opened the session was sent, by the monotonic clock. */
+  /** Called by {@link openIngestSession}. `sentMs`: when the request that opened the session was sent, by the monotonic clock. */
   constructor(
     deps: IngestSessionDeps,
     options: ResolvedIngestOptions,
@@ -258,11 +287,11 @@ export class IngestSession {
    * if the cluster cannot be notified; the session is over even then, and its lease runs out. Idempotent.
    */
   async close(options: { readonly waitMs?: number } = {}): Promise<{ readonly settled: boolean }> {
-    this.#closing ??= this.#close(within('waitMs', options.waitMs ?? 10_000, 0, 3_600_000));
+    this.#closing ??= this.#close(within('waitMs', options.waitMs ?? 10_000, 0, HOUR_MS));
     return this.#closing;
   }
 
-  /** Resolves when uploads may begin. Called by `open.ts`. */
+  /** Resolves when uploads may begin. Called by {@link openIngestSession}. */
   async ready(byMs: number, signal: AbortSignal | undefined): Promise<void> {
     const { clock, lifetime } = this.#deps;
     const scope = lifetime.begin(signal);

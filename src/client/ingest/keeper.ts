@@ -7,16 +7,13 @@
  * limits the load of a thousand sessions on the leader, however many streams are deleted. The keeper decides neither
  * about uploads nor about what has drained.
  */
-import { backoffMs } from '../../shared/backoff.js';
-import type { Clock, Timer } from '../../shared/clock.js';
+import type { Timer } from '../../shared/clock.js';
 import type { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
-import type { Random } from '../../shared/random.js';
 import type { KeepAliveRequest } from '../../generated/sexton/v1/KeepAliveRequest.js';
 import type { KeepAliveResponse__Output } from '../../generated/sexton/v1/KeepAliveResponse.js';
 import { failureOf, learnFrom } from '../calls/call-runner.js';
-import type { LeaderRouting } from '../calls/leader-routing.js';
-import type { RetryLimits } from '../calls/retry.js';
+import { Reconnector, type ReconnectorDeps } from '../streaming/reconnector.js';
 import { TransportError, type ClientTransport, type KeepAliveCall } from '../transport/transport.js';
 
 /**
@@ -24,13 +21,9 @@ import { TransportError, type ClientTransport, type KeepAliveCall } from '../tra
  */
 export const FRAME_GAP_MS = 100;
 
-export interface KeeperDeps {
+export interface KeeperDeps extends ReconnectorDeps {
   readonly transport: ClientTransport;
-  readonly routing: LeaderRouting;
-  readonly clock: Clock;
-  readonly random: Random;
   readonly logger: Logger;
-  readonly limits: RetryLimits;
   readonly perTryTimeoutMs: number;
   readonly everyMs: number;
   /** Returns the content of the next frame. Called right before the frame is sent. */
@@ -52,15 +45,15 @@ interface Link {
 
 export class LeaseKeeper {
   readonly #deps: KeeperDeps;
-  readonly #tried = new Set<string>();
+  readonly #reconnector: Reconnector;
   #link: Link | undefined;
   #timer: Timer | undefined;
   #lastFrameMs = -Infinity;
-  #rounds = 0;
   #stopped = false;
 
   constructor(deps: KeeperDeps) {
     this.#deps = deps;
+    this.#reconnector = new Reconnector(deps, 'leader');
   }
 
   start(): void {
@@ -81,13 +74,11 @@ export class LeaseKeeper {
   }
 
   #connect(): void {
-    const { routing, transport, clock } = this.#deps;
-    const nowMs = clock.monotonicMs();
-    const endpoint = routing.next('leader', this.#tried, nowMs);
+    const endpoint = this.#reconnector.next();
     const link: Link = { endpoint, call: undefined, sequence: 0, sentMs: undefined };
     this.#link = link;
     try {
-      link.call = transport.openKeepAlive(endpoint, {
+      link.call = this.#deps.transport.openKeepAlive(endpoint, {
         onAnswer: (answer) => this.#onAnswer(link, answer),
         onEnd: (error) => this.#failed(link, error),
       });
@@ -128,9 +119,7 @@ export class LeaseKeeper {
       return;
     }
     link.sentMs = undefined;
-    this.#rounds = 0;
-    this.#tried.clear();
-    this.#tried.add(link.endpoint);
+    this.#reconnector.reset(link.endpoint);
     this.#deps.routing.onAnswered(link.endpoint);
     this.#sendAt(link, sentMs + this.#deps.everyMs);
     this.#deps.onAnswer(answer, sentMs);
@@ -140,24 +129,16 @@ export class LeaseKeeper {
   #failed(link: Link, error: unknown): void {
     if (this.#link !== link) return;
     this.#unlink();
-    const { clock, routing, random, limits, logger } = this.#deps;
+    const { clock, routing, logger } = this.#deps;
     const failure = failureOf(error);
     logger.debug({ endpoint: link.endpoint, err: failure.error }, 'keep-alive failed, trying another node');
     learnFrom(failure, link.endpoint, routing, clock.monotonicMs());
     const refusal = failure.kind === 'refused' ? failure.error : undefined;
     if (refusal?.advice === 'never' && this.#deps.onRefused(refusal)) this.#stopped = true;
     if (this.#stopped) return;
-    const nowMs = clock.monotonicMs();
-    if (routing.pick('leader', this.#tried, nowMs) !== undefined) {
-      this.#connect();
-      return;
-    }
-    this.#rounds += 1;
-    const waitMs = Math.max(refusal?.retryAfterMs ?? 0, backoffMs(limits.backoff, this.#rounds, random));
-    this.#timer = clock.setTimer(waitMs, () => {
-      this.#tried.clear();
-      this.#connect();
-    });
+    const waitMs = this.#reconnector.waitBeforeNextMs(failure);
+    if (waitMs === undefined) this.#connect();
+    else this.#timer = clock.setTimer(waitMs, () => this.#connect());
   }
 
   #unlink(): void {

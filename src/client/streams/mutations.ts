@@ -7,13 +7,13 @@
  * call that breaks, hangs or is redirected is replaced by another one, which sends the unanswered mutations again with
  * the same request ids.
  */
-import { backoffMs } from '../../shared/backoff.js';
 import { delay } from '../../shared/clock.js';
 import { SextonError, invalidArgument } from '../../shared/errors.js';
 import { failureOf, learnFrom, type CallRunnerDeps } from '../calls/call-runner.js';
 import { toStream } from '../convert/streams.js';
 import type { Scope } from '../calls/lifetime.js';
 import { FRAME_BYTES_MAX, MutationWindow, type PendingMutation } from './mutation-window.js';
+import { Reconnector } from '../streaming/reconnector.js';
 import { within } from '../options.js';
 import {
   createRequest,
@@ -210,30 +210,24 @@ class Pipeline {
   }
 
   async #callAfterCall(): Promise<void> {
-    const { routing, clock, random, limits } = this.#deps;
-    const tried = new Set<string>();
-    let rounds = 0;
+    const reconnector = new Reconnector(this.#deps, 'leader');
     while (true) {
       while (!this.#over && !this.#window.hasWaiting) await this.#changed.wait();
       if (this.#over) return;
-      const endpoint = routing.pick('leader', tried, clock.monotonicMs());
-      if (endpoint === undefined) {
-        rounds += 1;
-        await delay(clock, backoffMs(limits.backoff, rounds, random), this.#scope.signal);
-        tried.clear();
+      const waitMs = reconnector.waitBeforeNextMs();
+      if (waitMs !== undefined) {
+        await delay(this.#deps.clock, waitMs, this.#scope.signal);
         continue;
       }
+      const endpoint = reconnector.next();
       const { failure, answered } = await this.#oneCall(endpoint);
       if (this.#scope.signal.aborted) return;
-      if (answered || failure === undefined) {
-        rounds = 0;
-        tried.clear();
-      }
       if (failure === undefined) {
+        reconnector.reset();
         this.#window.callEnded(false);
         continue;
       }
-      tried.add(endpoint);
+      if (answered) reconnector.reset(endpoint);
       this.#callFailed(failure, endpoint, answered);
     }
   }

@@ -13,17 +13,15 @@
  */
 import type { WatchStreamsResponse__Output } from '../../generated/sexton/v1/WatchStreamsResponse.js';
 import type { Received } from '../../rpc/received.js';
-import { backoffMs } from '../../shared/backoff.js';
-import { delay, type Clock } from '../../shared/clock.js';
+import { delay } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
-import type { Random } from '../../shared/random.js';
-import { failureOf, learnFrom } from '../calls/call-runner.js';
-import type { LeaderRouting } from '../calls/leader-routing.js';
-import type { Lifetime, Scope } from '../calls/lifetime.js';
-import type { RetryLimits, TryFailure } from '../calls/retry.js';
+import { failureOf, learnFrom, type CallRunnerDeps } from '../calls/call-runner.js';
+import type { Scope } from '../calls/lifetime.js';
+import type { TryFailure } from '../calls/retry.js';
 import { timeMs, toEvent, wireDuration } from '../convert/streams.js';
 import { within } from '../options.js';
+import { Reconnector } from '../streaming/reconnector.js';
 import type { Timed } from '../timed.js';
 import { nodeMessages } from '../transport/node-messages.js';
 import { TransportError, type ClientTransport } from '../transport/transport.js';
@@ -59,21 +57,15 @@ export interface WatchOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface WatchDeps {
+export interface WatchDeps extends Omit<CallRunnerDeps, 'perTryTimeoutMs'> {
   readonly transport: ClientTransport;
-  readonly routing: LeaderRouting;
-  readonly lifetime: Lifetime;
-  readonly clock: Clock;
-  readonly random: Random;
   readonly logger: Logger;
-  readonly limits: RetryLimits;
-  readonly requestTimeoutMs: number;
   /** Yields every page of a linearizable listing with the filter of the watch. */
   readonly listPages: (signal: AbortSignal) => AsyncIterable<Timed<StreamPage>>;
 }
 
 type WatchMessage = Received<WatchStreamsResponse__Output>;
-type CheckedOptions = WatchOptions & { readonly progressIntervalMs: number };
+type ResolvedOptions = WatchOptions & { readonly progressIntervalMs: number };
 
 /** The position of the watch. */
 interface Position {
@@ -101,15 +93,14 @@ export async function* watchStreams(
 
 async function* follow(
   deps: WatchDeps,
-  options: CheckedOptions,
+  options: ResolvedOptions,
   listFirst: boolean,
   scope: Scope,
   position: Position,
 ): AsyncGenerator<Timed<WatchItem>, void, undefined> {
-  const { routing, clock, random, limits, logger } = deps;
+  const { routing, clock, logger } = deps;
   const connectByMs = clock.monotonicMs() + (options.connectTimeoutMs ?? deps.requestTimeoutMs);
-  const tried = new Set<string>();
-  let rounds = 0;
+  const reconnector = new Reconnector(deps, 'any');
   let mustList = listFirst;
   while (true) {
     if (mustList) {
@@ -118,21 +109,16 @@ async function* follow(
         mustList = false;
       } catch (error) {
         if (scope.signal.aborted || !position.connected || !isTemporary(error)) throw error;
-        rounds += 1;
-        await delay(clock, backoffMs(limits.backoff, rounds, random), scope.signal);
+        await delay(clock, reconnector.nextBackoffMs(), scope.signal);
         continue;
       }
     }
-    const endpoint = routing.next('any', tried, clock.monotonicMs());
+    const endpoint = reconnector.next();
     let failure: TryFailure;
     try {
       for await (const message of connect(deps, options, endpoint, scope, position, connectByMs)) {
         // Only messages after the header reset the backoff: a node can fail again right after it.
-        if (message.content !== 'header') {
-          rounds = 0;
-          tried.clear();
-          tried.add(endpoint);
-        }
+        if (message.content !== 'header') reconnector.reset(endpoint);
         routing.onAnswered(endpoint);
         yield* accept(message, position, endpoint);
         if (message.content === 'header') options.onConnect?.(endpoint);
@@ -159,21 +145,17 @@ async function* follow(
       { endpoint, revision: position.revision, err: failure.error },
       'watch failed, trying another node',
     );
-    const nowMs = clock.monotonicMs();
-    if (routing.pick('any', tried, nowMs) !== undefined) continue;
-    rounds += 1;
-    const retryAfterMs = failure.kind === 'refused' ? (failure.error.retryAfterMs ?? 0) : 0;
-    const waitMs = Math.max(retryAfterMs, backoffMs(limits.backoff, rounds, random));
-    if (!position.connected && nowMs + waitMs >= connectByMs) throw neverConnected(failure);
+    const waitMs = reconnector.waitBeforeNextMs(failure);
+    if (waitMs === undefined) continue;
+    if (!position.connected && clock.monotonicMs() + waitMs >= connectByMs) throw neverConnected(failure);
     await delay(clock, waitMs, scope.signal);
-    tried.clear();
   }
 }
 
 /** Opens a connection to one node. The connection ends if the node sends nothing for too long. */
 function connect(
   deps: WatchDeps,
-  options: CheckedOptions,
+  options: ResolvedOptions,
   endpoint: string,
   scope: Scope,
   position: Position,
