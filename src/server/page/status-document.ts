@@ -2,7 +2,10 @@
  * What the status page shows, as JSON. Each message is complete, so that a viewer may miss any of them. All lists are
  * bounded. `null`: not known. A field with "time" in its name is a time of the day, the other milliseconds are durations.
  *
- * The scripts in `page/` are checked against these types. This file therefore imports only names.
+ * All viewers share one {@link StatusDocument}. Each viewer asks for streams and storage use itself, and gets only what is within
+ * its limits. The code that fills these types names every field: a spread of a record would publish all of it.
+ *
+ * The scripts in `browser/` are checked against these types. This file therefore imports only names.
  */
 import type { PURGE_PHASES, STREAM_STATES } from '../../shared/enum-names.js';
 
@@ -81,11 +84,7 @@ export interface NextPurgeRow extends NamedStream {
 
 export type PhaseName = Exclude<(typeof PURGE_PHASES)[number], 'DONE'>;
 
-export interface PurgeRow {
-  readonly tenant: string;
-  readonly name: string;
-  readonly incarnation: number;
-  readonly prefix: string;
+export interface PurgeRow extends NamedStream {
   readonly phase: PhaseName;
   readonly isHeld: boolean;
   readonly awaitsApproval: boolean;
@@ -95,7 +94,7 @@ export interface PurgeRow {
   readonly bytesDeleted: number;
   readonly objectsPerSecond: number;
   /** What it has yet to delete, by the last scan. */
-  readonly willFree: { readonly objects: number; readonly bytes: number } | null;
+  readonly willFree: Size | null;
   readonly attempts: number;
   /** Null before the first listing. `atLeast`: the listing is not finished. `about`: from the folders seen so far. */
   readonly left: {
@@ -127,7 +126,7 @@ export interface GuardsPart {
   readonly receipts: readonly ReceiptRow[];
 }
 
-interface NamedStream {
+export interface NamedStream {
   readonly tenant: string;
   readonly name: string;
   readonly incarnation: number;
@@ -135,11 +134,14 @@ interface NamedStream {
 }
 
 /** Here and below, a principal is '' if access control was off. */
-export interface HoldRow extends NamedStream {
-  readonly state: StreamStateName;
+export interface HoldFacts {
   readonly reason: string;
   readonly heldBy: string;
   readonly holdTimeMs: number;
+}
+
+export interface HoldRow extends NamedStream, HoldFacts {
+  readonly state: StreamStateName;
   /** What a purge had deleted before the hold. */
   readonly objectsDeleted: number;
 }
@@ -262,16 +264,123 @@ export interface StreamList {
   readonly examined: number;
 }
 
-export interface StreamRow {
-  readonly tenant: string;
-  readonly name: string;
-  readonly incarnation: number;
+export interface StreamRow extends NamedStream {
   readonly state: StreamStateName;
-  readonly prefix: string;
   readonly createTimeMs: number;
   readonly deleteTimeMs: number;
   readonly purgeAfterMs: number;
   readonly purgeTimeMs: number;
   readonly isHeld: boolean;
   readonly awaitsApproval: boolean;
+}
+
+// ------------------------------------------------------------------------------- storage use and one stream
+
+export interface Size {
+  readonly objects: number;
+  readonly bytes: number;
+}
+
+export interface SizePoint extends Size {
+  readonly timeMs: number;
+}
+
+export interface GrowthPart {
+  /** May be negative. */
+  readonly bytes: number;
+  readonly spanMs: number;
+}
+
+export interface Trend {
+  /** Oldest first. */
+  readonly history: readonly SizePoint[];
+  /** Over about 7 and 30 days. Null: there was only one scan. */
+  readonly week: GrowthPart | null;
+  readonly month: GrowthPart | null;
+}
+
+export interface ScanPart {
+  /** When the last scan ended. 0 = none has. */
+  readonly endTimeMs: number;
+  readonly isRunning: boolean;
+  readonly isRegular: boolean;
+  /** Why sizes are missing, old or incomplete; '' = they are not. */
+  readonly problem: string;
+}
+
+export interface UsageOverview {
+  readonly scan: ScanPart;
+  /** Null: there are no results. */
+  readonly totals: TotalsPart | null;
+  /** The largest of the damaged streams. */
+  readonly damaged: readonly Pick<StreamRow, 'tenant' | 'name' | 'incarnation'>[];
+}
+
+export interface TotalsPart extends Trend {
+  readonly live: Size;
+  /** Part of the live and the deleted streams. */
+  readonly oldVersions: Size;
+  readonly unknown: Size;
+  /** The streams that Parseable keeps for itself. */
+  readonly internal: Size;
+  readonly residue: Size;
+  readonly willFree: Size;
+  readonly damagedStreams: number;
+}
+
+/** A stream at the last scan. */
+export interface RowUsage extends Size {
+  readonly week: GrowthPart | null;
+  readonly isDamaged: boolean;
+}
+
+export interface SizedRow extends StreamRow {
+  /** Null: the last scan has no size for it, or the leader does not answer. */
+  readonly usage: RowUsage | null;
+}
+
+export interface SizedList extends StreamList {
+  readonly streams: readonly SizedRow[];
+}
+
+export interface StreamDetails {
+  /** Null: the catalog has forgotten it. Its receipts may remain. */
+  readonly stream: StreamFacts | null;
+  /** Those of the name that still have data, oldest first. */
+  readonly otherIncarnations: readonly StreamRow[];
+  /** The list has reached its limit. */
+  readonly hasMoreIncarnations: boolean;
+  readonly scan: ScanPart;
+  /** Null: the last scan has no size for it. */
+  readonly usage: DetailedUsage | null;
+  /** Of all incarnations of the name, newest first. */
+  readonly receipts: readonly ReceiptRow[];
+  /** Only the newest receipts of the cluster were searched. */
+  readonly hasOlderReceipts: boolean;
+}
+
+export interface StreamFacts extends StreamRow {
+  readonly labels: readonly (readonly [key: string, value: string])[];
+  readonly createdBy: string;
+  readonly deletedBy: string;
+  readonly hold: HoldFacts | null;
+}
+
+export interface DetailedUsage extends RowUsage, Trend {
+  readonly oldVersions: Size;
+  /** The writer's policy. Null: none was seen. */
+  readonly retentionDays: number | null;
+  readonly findings: readonly FindingRow[];
+}
+
+export interface FindingRow extends Size {
+  readonly kind: string;
+  readonly isDamage: boolean;
+  readonly effect: string;
+  readonly cause: string;
+  readonly remedy: string;
+  readonly days: readonly string[];
+  readonly dayCount: number;
+  /** The first of `objects`. */
+  readonly files: readonly { readonly key: string; readonly rows: number | null; readonly note: string }[];
 }

@@ -4,11 +4,12 @@
  * A viewer that does not read as fast misses documents: each one is complete.
  */
 import type { ServerResponse } from 'node:http';
-import type { Principal } from '../../access/roles.js';
-import type { Clock } from '../../shared/clock.js';
-import { sleep } from '../../shared/clock.js';
+import type { Principal, StreamLimits } from '../../access/roles.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
+import { type Clock, sleep } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
-import { limitedDocument } from './limited-document.js';
+import type { StreamName } from '../admission/principal-limits.js';
+import { withVisibleAlarms } from '../grpc/limited-reads.js';
 import type { StatusDocument } from './status-document.js';
 import { StatusRound } from './status-round.js';
 import type { StatusSourcesDeps } from './status-sources.js';
@@ -142,4 +143,32 @@ export class StatusFeed {
       }
     }
   }
+}
+
+/** What a viewer with limits sees of the document that all viewers share. */
+function limitedDocument(document: StatusDocument, limits: StreamLimits): StatusDocument {
+  const own = <Row extends StreamName>(rows: readonly Row[]): readonly Row[] =>
+    rows.filter((row) => isInScope(limits, row));
+  const { leader, guards } = document;
+  const next = leader?.purges.next ?? null;
+  return {
+    ...withVisibleAlarms(limits, document),
+    isLimited: true,
+    leader: leader && {
+      ...leader,
+      purges: {
+        ...leader.purges,
+        rows: own(leader.purges.rows),
+        next: !next?.stream || isInScope(limits, next.stream) ? next : null,
+      },
+      // A row does not say whose session it is.
+      sessions: { ...leader.sessions, rows: [] },
+    },
+    guards: guards && {
+      ...guards,
+      holds: own(guards.holds),
+      unapproved: own(guards.unapproved),
+      receipts: own(guards.receipts),
+    },
+  };
 }

@@ -9,18 +9,19 @@
  *
  * The page asks for its data with `fetch`, because it has to send a token and an EventSource cannot.
  */
+import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
 import type { ServerResponse } from 'node:http';
 import type { Principal } from '../../access/roles.js';
 import { SextonError } from '../../shared/errors.js';
+import { packagePath } from '../../shared/package-path.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
 import type { Caller } from '../grpc/call-scope.js';
-import { type PageHtml, readPageHtml } from './page-html.js';
+import { streamDetails, searchStreams } from '../streams/page.js';
+import { UsageReader } from '../usage/page.js';
+import type { SizedList, StreamDetails, UsageOverview } from './status-document.js';
 import { StatusFeed, type StatusFeedDeps, type ViewerAccess } from './status-feed.js';
 import { StatusSources } from './status-sources.js';
-import { streamDetails } from './stream-details.js';
-import { searchStreams } from './stream-search.js';
-import type { SizedList, StreamDetails, UsageOverview } from './usage-document.js';
-import { UsageReader } from './usage-reader.js';
 
 const SEARCH_TIMEOUT_MS = 10_000;
 
@@ -74,4 +75,77 @@ export class StatusPage {
       read(usage, { signal, deadlineMs: SEARCH_TIMEOUT_MS, principal }),
     );
   }
+}
+
+// ------------------------------------------------------------------------------------------------- the page
+
+const PAGE_DIRECTORY = packagePath('src/server/page/browser/');
+
+/** Each file after those that it imports. */
+const SCRIPTS = [
+  'format.js',
+  'elements.js',
+  'charts.js',
+  'size-chart.js',
+  'resource.js',
+  'storage.js',
+  'summary.js',
+  'members.js',
+  'guards.js',
+  'purges.js',
+  'streams.js',
+  'stream-view.js',
+  'store.js',
+  'connection.js',
+  'main.js',
+];
+
+export interface PageHtml {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+/**
+ * Puts the page together from the files in `browser/`: one document without any request for style or script. It has no data of the
+ * cluster, and therefore needs no credentials.
+ */
+async function readPageHtml(): Promise<PageHtml> {
+  const read = (name: string): Promise<string> => readFile(PAGE_DIRECTORY + name, 'utf8');
+  const [html, style, ...modules] = await Promise.all(['page.html', 'page.css', ...SCRIPTS].map(read));
+  const script = modules.map(withoutModules).join('');
+  const body = (html ?? '')
+    .replace('<style></style>', () => `<style>${style ?? ''}</style>`)
+    .replace('<script type="module"></script>', () => `<script type="module">${script}</script>`);
+  const policy = [
+    "default-src 'none'",
+    `style-src ${hashOf(style ?? '')}`,
+    `script-src ${hashOf(script)}`,
+    "connect-src 'self'",
+    'img-src data:',
+    "base-uri 'none'",
+    "form-action 'none'",
+    "frame-ancestors 'none'",
+    "require-trusted-types-for 'script'",
+    "trusted-types 'none'",
+  ];
+  return {
+    headers: {
+      'content-type': 'text/html; charset=utf-8',
+      'content-security-policy': policy.join('; '),
+      'cache-control': 'no-cache',
+      'cross-origin-opener-policy': 'same-origin',
+      'referrer-policy': 'no-referrer',
+      'x-content-type-options': 'nosniff',
+    },
+    body,
+  };
+}
+
+/** All files share the scope of one module, so that they need neither imports nor exports. */
+function withoutModules(text: string): string {
+  return text.replace(/^import [^;]*;\n/gm, '').replace(/^export /gm, '');
+}
+
+function hashOf(text: string): string {
+  return `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 }

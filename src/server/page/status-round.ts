@@ -1,17 +1,19 @@
 /** Reads the leader, the members, the guards and the history again and again, as long as somebody watches. */
 import type { GetNodeStatusResponse__Output } from '../../generated/sexton/v1/GetNodeStatusResponse.js';
-import type { Clock } from '../../shared/clock.js';
 import type { NodeApi } from '../../node/api/node-api.js';
-import { GuardReader } from './guard-reader.js';
-import { Latest } from './latest.js';
-import { type PurgeHistory, readPurgeHistory } from './purge-history.js';
+import type { Clock } from '../../shared/clock.js';
+import { errorText } from '../../shared/error-text.js';
+import { SextonError } from '../../shared/errors.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
+import { GuardReader } from '../guards/page.js';
+import { type PurgeHistory, readPurgeHistory } from '../purges/page.js';
 import type { GuardsPart, MemberRow, StatusDocument } from './status-document.js';
 import { type LeaderAnswer, StatusSources, type StatusSourcesDeps } from './status-sources.js';
 import { toAlarms, toLeaderPart, toMemberRow } from './to-document.js';
 
 /** Slower answers are in a later document. */
 const WAIT_MS = 700;
-const HISTORY_EVERY_MS = 60_000;
+const HISTORY_EVERY_MS = MINUTE_MS;
 const HISTORY_PAUSE_MS = 5_000;
 
 type NodeStatus = GetNodeStatusResponse__Output;
@@ -126,5 +128,47 @@ export class StatusRound {
         resolve();
       });
     });
+  }
+}
+
+/** The last answer of one source, and since when later ones are missing. An old answer with its age is worth more than none. */
+class Latest<Value> {
+  value: Value | undefined;
+  /** Undefined: there has been no answer. */
+  asOfTimeMs: number | undefined;
+  /** Why the last question has no answer; undefined: it has one. */
+  problem: string | undefined;
+  /** When the first question without an answer ended. Undefined: the last one has an answer. */
+  problemTimeMs: number | undefined;
+  readonly #deps: StatusSourcesDeps;
+  readonly #ask: () => Promise<Value>;
+  #asking: Promise<void> | undefined;
+
+  constructor(deps: StatusSourcesDeps, ask: () => Promise<Value>) {
+    this.#deps = deps;
+    this.#ask = ask;
+  }
+
+  /** Asks again, unless the last question is still open. Resolves when it is settled, and never rejects. */
+  refresh(): Promise<void> {
+    this.#asking ??= this.#refresh().finally(() => (this.#asking = undefined));
+    return this.#asking;
+  }
+
+  async #refresh(): Promise<void> {
+    const { clock, logger } = this.#deps;
+    try {
+      this.value = await this.#ask();
+      this.asOfTimeMs = clock.wallMs();
+      this.problem = undefined;
+      this.problemTimeMs = undefined;
+    } catch (error) {
+      this.problem = error instanceof SextonError ? error.rawMessage : errorText(error);
+      // Once for each series of failures: the next one is due in a second.
+      if (!(error instanceof SextonError) && this.problemTimeMs === undefined) {
+        logger.error({ err: error }, 'unexpected error while the status page asks for data');
+      }
+      this.problemTimeMs ??= clock.wallMs();
+    }
   }
 }

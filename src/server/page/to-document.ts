@@ -1,15 +1,14 @@
 /** Converts the answers of the leader and of the members to what the status page shows. */
+import type { Duration__Output } from '../../generated/google/protobuf/Duration.js';
 import type { Alarm__Output } from '../../generated/sexton/v1/Alarm.js';
 import type { GetNodeStatusResponse__Output } from '../../generated/sexton/v1/GetNodeStatusResponse.js';
 import type { MemberLink__Output } from '../../generated/sexton/v1/MemberLink.js';
 import type { MemberProgress__Output } from '../../generated/sexton/v1/MemberProgress.js';
 import type { ObjectStoreStatus__Output } from '../../generated/sexton/v1/ObjectStoreStatus.js';
-import type { Duration__Output } from '../../generated/google/protobuf/Duration.js';
 import type { Purge__Output } from '../../generated/sexton/v1/Purge.js';
 import type { Session__Output } from '../../generated/sexton/v1/Session.js';
 import type { Stream__Output } from '../../generated/sexton/v1/Stream.js';
 import { fromTimestamp } from '../convert/time.js';
-import type { Latest } from './latest.js';
 import type {
   AlarmRow,
   LeaderPart,
@@ -190,12 +189,18 @@ const ROLES: Readonly<Record<string, MemberRole>> = {
   NODE_ROLE_REMOVED: 'removed',
 };
 
+interface OwnAnswer {
+  readonly value: NodeStatus | undefined;
+  readonly asOfTimeMs: number | undefined;
+  readonly problem: string | undefined;
+}
+
 export interface MemberFacts {
   readonly id: number;
   readonly address: string;
   readonly isVoter: boolean;
   /** What it says about itself. */
-  readonly own: Pick<Latest<NodeStatus>, 'value' | 'asOfTimeMs' | 'problem'> | undefined;
+  readonly own: OwnAnswer | undefined;
   /** What the leader says about it. Undefined: there is no leader. */
   readonly progress: MemberProgress__Output | undefined;
   /** What this node measures. Undefined: it is this node. */

@@ -13,8 +13,7 @@ import { streamView } from './stream-view.js';
 import { StreamBrowser } from './streams.js';
 import { ageNote, alarmList, alarmsOf, figures, pageHeader, plainHeader } from './summary.js';
 
-/** @import { StatusDocument } from '../status-document.js' */
-/** @import { StreamDetails, UsageOverview } from '../usage-document.js' */
+/** @import { StatusDocument, StreamDetails, UsageOverview } from '../status-document.js' */
 
 /** Without a status for this long the page says that it is old. */
 const STALE_MS = 3_500;

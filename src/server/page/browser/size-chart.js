@@ -5,7 +5,7 @@
 import { bytes, counted, exactTime } from './format.js';
 import { h } from './elements.js';
 
-/** @import { SizePoint } from '../usage-document.js' */
+/** @import { SizePoint } from '../status-document.js' */
 
 const TICK_HOUR_MS = 3_600_000;
 const TICK_DAY_MS = 24 * TICK_HOUR_MS;

@@ -3,7 +3,7 @@ import { bytes, count, counted, duration, exactTime, growth } from './format.js'
 import { facts, h, section, streamLink } from './elements.js';
 import { sizeChart } from './size-chart.js';
 
-/** @import { ScanPart, Size, Trend, UsageOverview } from '../usage-document.js' */
+/** @import { ScanPart, Size, Trend, UsageOverview } from '../status-document.js' */
 
 /** @param {UsageOverview | undefined} overview @param {boolean} isLimited @param {number} nowMs */
 export function storageSection(overview, isLimited, nowMs) {

@@ -6,7 +6,7 @@ import { sizeChart } from './size-chart.js';
 import { scanAge, sizeText, trendText, withoutSizes } from './storage.js';
 import { stateCell, whenCell } from './streams.js';
 
-/** @import { FindingRow, StreamDetails, StreamFacts } from '../usage-document.js' */
+/** @import { FindingRow, StreamDetails, StreamFacts } from '../status-document.js' */
 /** @import { Resource } from './resource.js' */
 
 /** @param {{ tenant: string, name: string }} named @param {Resource<StreamDetails>} resource @param {number} nowMs */

@@ -2,8 +2,7 @@
 import { bytes, count, counted, duration, exactTime, growth } from './format.js';
 import { h, section, streamLink, table } from './elements.js';
 
-/** @import { StatusDocument, StreamList, StreamRow, StreamStateName } from '../status-document.js' */
-/** @import { SizedList, SizedRow } from '../usage-document.js' */
+/** @import { SizedList, SizedRow, StatusDocument, StreamList, StreamRow, StreamStateName } from '../status-document.js' */
 
 /**
  * The browser cannot import the list of states. The type keeps this copy equal to it.

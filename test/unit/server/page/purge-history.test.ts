@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { readPurgeHistory } from '../../../../src/server/page/purge-history.js';
+import { readPurgeHistory } from '../../../../src/server/purges/page.js';
 import { PageCluster } from '../../../support/page-cluster.js';
 
 const context = { signal: new AbortController().signal, deadlineMs: Infinity };

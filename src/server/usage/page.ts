@@ -10,8 +10,6 @@ import type { UsageTotals__Output } from '../../generated/sexton/v1/UsageTotals.
 import { sumOf } from '../../scan/history.js';
 import { SextonError } from '../../shared/errors.js';
 import { fromTimestamp } from '../convert/time.js';
-import { ALL_USAGE } from '../usage/messages.js';
-import { withoutPrefix } from './to-document.js';
 import type {
   DetailedUsage,
   FindingRow,
@@ -23,7 +21,9 @@ import type {
   TotalsPart,
   Trend,
   UsageOverview,
-} from './usage-document.js';
+} from '../page/status-document.js';
+import { withoutPrefix } from '../page/to-document.js';
+import { ALL_USAGE } from './messages.js';
 
 const DAMAGED_SHOWN = 5;
 

@@ -1,12 +1,12 @@
 /**
- * The purges of the last day, by the hour, from the purged streams that the catalog still remembers. Nothing is recorded for
- * this: the history is there at the first look, and after a restart.
+ * The status page shows the purges of the last day, by the hour, from the purged streams that the catalog still remembers.
+ * Nothing is recorded for this: the history is there at the first look, and after a restart.
  */
 import type { StreamRecord } from '../../catalog/types.js';
 import type { CallContext } from '../../node/api/calls.js';
 import type { StreamsApi } from '../../node/api/streams-api.js';
 import { HOUR_MS } from '../../shared/time-units.js';
-import type { HistoryHour } from './status-document.js';
+import type { HistoryHour } from '../page/status-document.js';
 
 const HOURS = 24;
 const PAGE_SIZE = 500;

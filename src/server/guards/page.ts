@@ -1,11 +1,18 @@
-/** The policy, the holds, the purges that wait for approval, and the latest receipts, from what this node has applied. */
+/** Guards on the status page: the policy, holds, purges that wait for approval, and receipts, from what this node has applied. */
 import type { PurgeReceipt } from '../../catalog/purges/receipts.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import type { CallContext } from '../../node/api/calls.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { Clock } from '../../shared/clock.js';
-import { countAwaitingApproval } from '../guards/messages.js';
-import type { GuardsPart, HoldRow, ReceiptRow, UnapprovedRow } from './status-document.js';
+import type {
+  GuardsPart,
+  HoldFacts,
+  HoldRow,
+  NamedStream,
+  ReceiptRow,
+  UnapprovedRow,
+} from '../page/status-document.js';
+import { countAwaitingApproval } from './messages.js';
 
 const ROWS = 20;
 /** Each page reads at most 20,000 keys. */
@@ -82,33 +89,27 @@ export class GuardReader {
   }
 }
 
-function toHoldRow({ tenant, name, incarnation, prefix, state, hold, purge }: StreamRecord): HoldRow {
-  const { reason = '', by: heldBy = '', timeMs: holdTimeMs = 0 } = hold ?? {};
-  return {
-    tenant,
-    name,
-    incarnation,
-    prefix,
-    state,
-    reason,
-    heldBy,
-    holdTimeMs,
-    objectsDeleted: purge.objectsDeleted,
-  };
+function named({ tenant, name, incarnation, prefix }: NamedStream): NamedStream {
+  return { tenant, name, incarnation, prefix };
+}
+
+export function toHoldFacts(hold: StreamRecord['hold']): HoldFacts {
+  return { reason: hold?.reason ?? '', heldBy: hold?.by ?? '', holdTimeMs: hold?.timeMs ?? 0 };
+}
+
+function toHoldRow(record: StreamRecord): HoldRow {
+  const { state, hold, purge } = record;
+  return { ...named(record), state, ...toHoldFacts(hold), objectsDeleted: purge.objectsDeleted };
 }
 
 function toUnapprovedRow(record: StreamRecord): UnapprovedRow {
-  const { tenant, name, incarnation, prefix, deletedBy = '', deleteTimeMs = 0 } = record;
-  return { tenant, name, incarnation, prefix, deletedBy, deleteTimeMs };
+  return { ...named(record), deletedBy: record.deletedBy ?? '', deleteTimeMs: record.deleteTimeMs ?? 0 };
 }
 
 export function toReceiptRow(receipt: PurgeReceipt): ReceiptRow {
-  const { tenant, name, incarnation, prefix, approval, purgeTimeMs, objectsDeleted, bytesDeleted } = receipt;
+  const { approval, purgeTimeMs, objectsDeleted, bytesDeleted } = receipt;
   return {
-    tenant,
-    name,
-    incarnation,
-    prefix,
+    ...named(receipt),
     deletedBy: receipt.deletedBy ?? '',
     approvedBy: approval === undefined ? null : (approval.by ?? ''),
     purgeTimeMs,

@@ -1,14 +1,33 @@
-/** The list of streams on the status page: by state, and by any part of the name. Records are those that this node has applied. */
+/**
+ * Streams on the status page: the list, by state and by any part of the name, and one stream in detail. Records and receipts are those
+ * that this node has applied. Sizes come from the leader.
+ */
 import { decodeStreamListKey, listingKey } from '../../catalog/keys.js';
+import { nameViolations, tenantViolations } from '../../catalog/names.js';
+import type { PurgeReceipt } from '../../catalog/purges/receipts.js';
+import { hasData } from '../../catalog/streams/incarnations.js';
 import { STREAM_STATES, type StreamRecord, type StreamState } from '../../catalog/types.js';
-import type { StreamSelector, StreamsApi } from '../../node/api/streams-api.js';
+import type { NodeApi } from '../../node/api/node-api.js';
+import type { PurgesApi } from '../../node/api/purges-api.js';
+import type { StreamsApi, StreamSelector } from '../../node/api/streams-api.js';
 import { SextonError } from '../../shared/errors.js';
+import { requireStream, type StreamName } from '../admission/principal-limits.js';
+import { Violations } from '../convert/violations.js';
 import type { Caller } from '../grpc/call-scope.js';
 import { listVisibleStreams } from '../grpc/limited-reads.js';
-import { WIRE_STATE } from '../streams/messages.js';
-import type { StreamList, StreamRow } from './status-document.js';
-import type { SizedList, SizedRow } from './usage-document.js';
-import { toRowUsage, type UsageReader } from './usage-reader.js';
+import { toHoldFacts, toReceiptRow } from '../guards/page.js';
+import type {
+  StreamList,
+  StreamRow,
+  SizedList,
+  SizedRow,
+  StreamDetails,
+  StreamFacts,
+} from '../page/status-document.js';
+import { toRowUsage, type UsageReader } from '../usage/page.js';
+import { WIRE_STATE } from './messages.js';
+
+// ------------------------------------------------------------------------------------------------- the list
 
 const ROWS = 50;
 const SEARCH_STEP = { states: [], pageSize: 500 };
@@ -73,7 +92,7 @@ async function bySize(
 }
 
 /** Undefined: this node does not know the stream, or not that incarnation. */
-export async function findStream(
+async function findStream(
   streams: StreamsApi,
   { tenant, name, incarnation }: StreamSelector,
   caller: Caller,
@@ -141,9 +160,9 @@ function notFromAnswer(cause?: unknown): SextonError {
   return new SextonError('INVALID_ARGUMENT', "after: is not the 'next' of an earlier answer", { cause });
 }
 
-export function toStreamRow(record: StreamRecord): StreamRow {
+function toStreamRow(record: StreamRecord): StreamRow {
   const { tenant, name, incarnation, state, prefix } = record;
-  const { createTimeMs, deleteTimeMs, purgeAfterMs, purgeTimeMs } = record;
+  const { createTimeMs, deleteTimeMs = 0, purgeAfterMs = 0, purgeTimeMs = 0 } = record;
   return {
     tenant,
     name,
@@ -151,10 +170,92 @@ export function toStreamRow(record: StreamRecord): StreamRow {
     state,
     prefix,
     createTimeMs,
-    deleteTimeMs: deleteTimeMs ?? 0,
-    purgeAfterMs: purgeAfterMs ?? 0,
-    purgeTimeMs: purgeTimeMs ?? 0,
+    deleteTimeMs,
+    purgeAfterMs,
+    purgeTimeMs,
     isHeld: record.hold !== undefined,
     awaitsApproval: record.awaitsApproval === true,
   };
+}
+
+// ----------------------------------------------------------------------------------------------- one stream
+
+const INCARNATIONS_MAX = 50;
+const RECEIPTS_MAX = 20;
+/** Receipts have no index by name, and each page reads a limited number of them. */
+const RECEIPT_PAGES_MAX = 4;
+
+/** `query`: `name`, and optionally `tenant` and `incarnation`. Rejects with INVALID_ARGUMENT or PERMISSION_DENIED. */
+export async function streamDetails(
+  node: NodeApi,
+  usage: UsageReader,
+  query: URLSearchParams,
+  caller: Caller,
+): Promise<StreamDetails> {
+  const [tenant = '', name = '', number = ''] = ['tenant', 'name', 'incarnation'].map(
+    (key) => query.get(key) ?? '',
+  );
+  const violations = new Violations();
+  violations.addAll([...tenantViolations(tenant), ...nameViolations(name)]);
+  if (!/^\d{0,15}$/.test(number)) violations.add('incarnation', 'must be a whole number');
+  violations.throwIfAny();
+  requireStream(caller.principal, { tenant, name });
+  const incarnation = Number(number) || undefined;
+  const { streams: withData, next } = await node.streams.listStreams(
+    {
+      tenant,
+      namePrefix: name,
+      isWholeName: true,
+      states: [],
+      select: hasData,
+      pageSize: INCARNATIONS_MAX,
+      after: undefined,
+    },
+    'local',
+    caller,
+  );
+  // The current incarnation may be forgotten while an older one is still held.
+  const record =
+    (await findStream(node.streams, { tenant, name, incarnation }, caller)) ??
+    (incarnation === undefined ? withData.at(-1) : undefined);
+  return {
+    stream: record === undefined ? null : toFacts(record),
+    otherIncarnations: withData.filter((each) => each.incarnation !== record?.incarnation).map(toStreamRow),
+    hasMoreIncarnations: next !== undefined,
+    // No stream has the incarnation 0.
+    ...(await usage.details(record?.incarnation ?? 0)),
+    ...(await receiptsOf(node.purges, { tenant, name }, caller)),
+  };
+}
+
+function toFacts(record: StreamRecord): StreamFacts {
+  const { labels, createdBy = '', deletedBy = '', hold } = record;
+  return {
+    ...toStreamRow(record),
+    labels,
+    createdBy,
+    deletedBy,
+    hold: hold === undefined ? null : toHoldFacts(hold),
+  };
+}
+
+async function receiptsOf(
+  purges: PurgesApi,
+  { tenant, name }: StreamName,
+  caller: Caller,
+): Promise<Pick<StreamDetails, 'receipts' | 'hasOlderReceipts'>> {
+  const select = (receipt: PurgeReceipt): boolean => receipt.tenant === tenant && receipt.name === name;
+  const found: PurgeReceipt[] = [];
+  let before: number | undefined;
+  for (let pages = 0; pages < RECEIPT_PAGES_MAX && found.length < RECEIPTS_MAX; pages++) {
+    const page = await purges.listReceipts(
+      { pageSize: RECEIPTS_MAX - found.length, before, select },
+      'local',
+      caller,
+    );
+    found.push(...page.receipts);
+    before = page.next;
+    if (before === undefined) break;
+  }
+  return { receipts: found.map(toReceiptRow), hasOlderReceipts: before !== undefined };
 }
