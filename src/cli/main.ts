@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** The `sexton` program: runs the command line in this process. */
-import { ask } from './ask.js';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline/promises';
 import { processOutput } from './process-output.js';
 import { runCli } from './run-cli.js';
 import { stopSignal } from './stop-signal.js';
@@ -28,3 +29,15 @@ clearInterval(keepAlive);
 process.exitCode = status;
 // Handles that are still open must not keep a stopped node alive.
 if (process.argv[2] === 'serve') process.exit(status);
+
+/** Resolves with the answer; '' also if the input ends. Rejects with the reason of `signal`. */
+async function ask(question: string, signal: AbortSignal): Promise<string> {
+  // Without `terminal`, Ctrl-C reaches this process as SIGINT, as during every other command.
+  const lines = createInterface({ input: process.stdin, output: process.stderr, terminal: false });
+  try {
+    const ended = once(lines, 'close').then(() => '');
+    return await Promise.race([lines.question(question, { signal }), ended]);
+  } finally {
+    lines.close();
+  }
+}

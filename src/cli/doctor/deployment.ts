@@ -1,11 +1,12 @@
 /** Compares what the nodes of a deployment say about themselves and each other. Pure: `examine.ts` asks the nodes. */
-import type { AlarmKind } from '../../node/api/alarm.js';
 import type { ClockMeasurement, LeaderStatus, Member, NodeStatus } from '../../client/index.js';
+import type { AlarmKind } from '../../node/api/alarm.js';
 import type { Reason, SextonError } from '../../shared/errors.js';
-import { adviceFor, withNodeAlarms, worstFirst } from '../alarm-advice.js';
-import { CHECK_CLOCK, DOCTOR, MEMBERS, type NextCommand, quoted, VERSION } from '../error-advice.js';
-import { clockText } from '../render/links.js';
-import { type Finding, error, ok, warning } from './finding.js';
+import { adviceFor, withNodeAlarms, worstFirst } from '../cluster/alarm-advice.js';
+import { clockText } from '../cluster/render.js';
+import { quoted } from '../completion/command-tree.js';
+import { CHECK_CLOCK, DOCTOR, MEMBERS, type NextCommand, VERSION } from '../error-advice.js';
+import { error, type Finding, ok, warning } from './finding.js';
 
 export interface NodeLook {
   readonly endpoint: string;

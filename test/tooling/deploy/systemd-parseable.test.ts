@@ -4,9 +4,9 @@
  */
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { addParseable } from '../../../src/cli/commands/parseable.js';
-import { variableOf } from '../../../src/cli/environment.js';
+import { variableOf } from '../../../src/cli/flags/environment.js';
 import type { CliIo } from '../../../src/cli/io.js';
+import { addParseable } from '../../../src/cli/parseable/parseable.js';
 import { readText, readUnit } from './deploy-files.js';
 
 const node = readUnit('deploy/systemd/sexton.service');

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { reportError } from '../../../src/cli/client-options.js';
+import { reportError } from '../../../src/cli/client-command.js';
 import { createProgram } from '../../../src/cli/run-cli.js';
 import { REASONS, SextonError, type SextonErrorDetails } from '../../../src/shared/errors.js';
 import { FatalError } from '../../../src/shared/fatal.js';

@@ -1,6 +1,6 @@
 /** The output of `sexton parseable sync` about streams created or deleted without the catalog, and the flags for it. */
 import { describe, expect, it } from 'vitest';
-import { StatusLines, syncTable } from '../../../../src/cli/commands/parseable-status.js';
+import { StatusLines, syncTable } from '../../../../src/cli/parseable/sync-status.js';
 import type { ComparisonStatus } from '../../../../src/parseable/compare/catalog-comparison.js';
 import type { SyncStatus } from '../../../../src/parseable/sync/status.js';
 import { run } from '../../cli/run.js';

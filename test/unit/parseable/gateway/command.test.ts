@@ -1,8 +1,8 @@
 /** The command: flags and output. end-to-end.test.ts tests its effects. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { gatewayTable } from '../../../../src/cli/commands/parseable-gateway-status.js';
-import { run } from '../../cli/run.js';
+import { gatewayTable } from '../../../../src/cli/parseable/gateway-status.js';
 import { FakeUpstream } from '../../../support/parseable/fake-upstream.js';
+import { run } from '../../cli/run.js';
 import { call } from './world.js';
 
 const ends: (() => unknown)[] = [];

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
-import { StatusLines, syncTable } from '../../../../src/cli/commands/parseable-status.js';
+import { StatusLines, syncTable } from '../../../../src/cli/parseable/sync-status.js';
 import type { NodeStatus, SyncStatus } from '../../../../src/parseable/sync/status.js';
-import { run } from '../../cli/run.js';
 import { FakeParseable } from '../../../support/parseable/fake-parseable.js';
+import { run } from '../../cli/run.js';
 
 const ends: (() => unknown)[] = [];
 

@@ -1,6 +1,6 @@
 /** The complete helper beside versions of Parseable that were not tested, and that delete in the background. */
 import { describe, expect, it } from 'vitest';
-import { syncTable } from '../../../../src/cli/commands/parseable-status.js';
+import { syncTable } from '../../../../src/cli/parseable/sync-status.js';
 import { NONE } from '../../../support/parseable/fake-parseable.js';
 import {
   catalog,

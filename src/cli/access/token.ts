@@ -1,0 +1,139 @@
+/** `sexton token`: bearer tokens for the access file of `sexton serve`. */
+import { existsSync } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
+import { type Command, Option } from 'commander';
+import type { Role } from '../../access/roles.js';
+import { errorText } from '../../shared/error-text.js';
+import { invalidArgument } from '../../shared/errors.js';
+import { ACCESS_FILE_BYTES_MAX, decodeText, readUserFile } from '../../shared/user-file.js';
+import { quoted } from '../completion/command-tree.js';
+import type { CliIo } from '../io.js';
+
+const CREATE_HELP = `
+The client reads the token from a file (--token-file). Each node needs the entry in its access file (--access-file of 'sexton
+serve'), which has no secrets. Without --token-to and --entry-to both are shown, and stored nowhere.
+
+To replace a token without an interruption: create the new one with --rotate, give every node the access file, give the client
+the new token, and then revoke the old one.
+
+Examples:
+  sexton token create --name alice --role admin
+  sexton token create --name alice --role admin --token-to alice.token --entry-to access.json
+  sexton token create --name alice --rotate --token-to alice-2.token --entry-to access.json`;
+
+const REVOKE_HELP = `
+The id of a token is its middle part (sexton_ID_...), and the first part of its entry in the access file. A node refuses the token
+within 10 seconds after it has the changed file. The principal stays. To give it a new token, create one with --rotate.
+
+Examples:
+  sexton token revoke 3f9c0a1b2d4e5f60 --access-file access.json
+  sexton token revoke alice --access-file access.json`;
+
+const ROLES = ['reader', 'ingest', 'operator', 'admin'] satisfies Role[];
+
+interface CreateFlags {
+  readonly name: string;
+  readonly role?: string;
+  readonly rotate?: boolean;
+  readonly tokenTo?: string;
+  readonly entryTo?: string;
+}
+
+export function addToken(program: Command, io: CliIo): void {
+  const token = program.command('token').description('create and revoke bearer tokens for access control');
+  token
+    .command('create')
+    .description('create a token; needs no node')
+    .addOption(new Option('--name <name>', 'who will use it').makeOptionMandatory())
+    .addOption(new Option('--role <role>', 'what it allows; required without --rotate').choices(ROLES))
+    .addOption(
+      new Option('--rotate', 'give a principal in --entry-to one more token; its old ones stay valid'),
+    )
+    .addOption(new Option('--token-to <file>', 'write the token to a new file, and do not show it'))
+    .addOption(
+      new Option('--entry-to <file>', 'add the entry to this access file; create it if there is none'),
+    )
+    .addHelpText('after', CREATE_HELP)
+    .action((flags: CreateFlags) => create(io, flags));
+  token
+    .command('revoke')
+    .description('withdraw a token from an access file; needs no node')
+    .argument('<id-or-name>', 'the id of a token, or the name of a principal for all its tokens')
+    .addOption(new Option('--access-file <path>', 'the access file to change').makeOptionMandatory())
+    .addHelpText('after', REVOKE_HELP)
+    .action((which: string, { accessFile }: { readonly accessFile: string }) =>
+      revoke(io, which, accessFile),
+    );
+}
+
+async function create(io: CliIo, flags: CreateFlags): Promise<void> {
+  const { tokenTo, entryTo } = flags;
+  const { createToken } = await import('../../access/tokens.js');
+  const { token, hash } = createToken();
+  // Before the token is written: a refused entry must leave nothing behind.
+  const { text, output } = await (flags.rotate === true ? rotated(flags, hash) : added(flags, hash));
+  if (tokenTo !== undefined) await write('--token-to', tokenTo, `${token}\n`, { flag: 'wx', mode: 0o600 });
+  try {
+    if (entryTo !== undefined) await write('--entry-to', entryTo, text);
+  } catch (error) {
+    if (tokenTo !== undefined) await rm(tokenTo);
+    throw error;
+  }
+  if (tokenTo === undefined) io.stdout(`Token, shown only now:\n  ${token}\n`);
+  io.stdout(output);
+}
+
+interface Change {
+  /** Of the access file. */
+  readonly text: string;
+  readonly output: string;
+}
+
+async function added({ name, role, entryTo }: CreateFlags, hash: string): Promise<Change> {
+  if (role === undefined) throw invalidArgument('--role', `is required: one of ${ROLES.join(', ')}`);
+  const { addPrincipal } = await import('../../access/token-entries.js');
+  const entry = { name, role, tokens: [hash] };
+  const before = entryTo !== undefined && existsSync(entryTo) ? read('--entry-to', entryTo) : '';
+  const shown = `Entry for "principals" in the access file:\n  ${JSON.stringify(entry)}\n`;
+  return {
+    text: addPrincipal(before.trim() === '' ? '{}' : before, entry),
+    output: entryTo === undefined ? shown : '',
+  };
+}
+
+async function rotated({ name, role, entryTo }: CreateFlags, hash: string): Promise<Change> {
+  if (entryTo === undefined) throw invalidArgument('--entry-to', 'is required with --rotate');
+  const { addTokenTo, idsOf } = await import('../../access/token-entries.js');
+  const { text, before } = addTokenTo(read('--entry-to', entryTo), name, role, hash);
+  const commands = idsOf(before).map(
+    (id) => `  sexton token revoke ${id} --access-file ${quoted(entryTo)}\n`,
+  );
+  const lead =
+    'The old token stays valid. When the nodes have the access file and the client has the new token, run:\n';
+  return { text, output: commands.length === 0 ? '' : lead + commands.join('') };
+}
+
+async function revoke(io: CliIo, which: string, path: string): Promise<void> {
+  const { removeTokens } = await import('../../access/token-entries.js');
+  const { text, before, ids } = removeTokens(read('--access-file', path), which);
+  await write('--access-file', path, text);
+  for (const id of ids) io.stdout(`Revoked the token ${id} of ${before.name}.\n`);
+  if (before.certificates !== undefined || (before.subjects ?? []).length > 0)
+    io.stdout(
+      `${before.name} can still use a certificate or a JWT; remove these from the file to end that.\n`,
+    );
+  io.stdout('Give every node the changed file. It takes effect there within 10 seconds.\n');
+}
+
+function read(field: string, path: string): string {
+  return readUserFile({ field, path, bytesMax: ACCESS_FILE_BYTES_MAX }, decodeText);
+}
+
+/** In place, because a container that has mounted the file would not see another one that is renamed to its name. */
+async function write(flag: string, file: string, text: string, options: object = {}): Promise<void> {
+  try {
+    await writeFile(file, text, options);
+  } catch (error) {
+    throw invalidArgument(flag, `cannot write ${file}: ${errorText(error)}`);
+  }
+}

@@ -1,0 +1,259 @@
+/**
+ * `sexton adopt`: adds prefixes that exist in the bucket to the catalog. Without --yes it only shows what it would do.
+ */
+import { type Command, Option } from 'commander';
+import type { AdoptStreamInput, AuditFinding, AuditProgress, SextonClient } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { printable } from '../../shared/printable.js';
+import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-command.js';
+import { CHECK_BUCKET, seeHelp } from '../error-advice.js';
+import { gracePeriodOption, labelOption, minimumAgeOption } from '../flags/common.js';
+import { parseStreamName } from '../flags/parsers.js';
+import { type CliIo, tableColumns } from '../io.js';
+import { waitOption, whenPrefixIsFree } from '../streams/wait-for-prefix.js';
+import { qualifiedName } from '../terminal/format.js';
+import { RowBuffer } from '../terminal/row-buffer.js';
+import { paintFor } from '../terminal/style.js';
+import { TableWriter } from '../terminal/table.js';
+import { AuditProgressLine } from './progress.js';
+import { adoptionColumns, adoptionRow } from './render.js';
+
+interface AdoptFlags extends ClientFlags {
+  readonly all: boolean;
+  readonly as: 'active' | 'deleted';
+  readonly prefix?: string;
+  readonly gracePeriod?: number;
+  readonly minimumAge?: number;
+  readonly label: Readonly<Record<string, string>>;
+  readonly force: boolean;
+  readonly wait?: number;
+  readonly yes: boolean;
+}
+
+export function addAdopt(program: Command, io: CliIo, exit: (status: number) => void): void {
+  addClientOptions(
+    program
+      .command('adopt [streams...]')
+      .description(
+        'add prefixes that exist in the bucket to the catalog; without --yes, only show what would be done',
+      ),
+  )
+    .option(
+      '--all',
+      'everything that an audit finds: complete streams with --as active, residue with --as deleted',
+      false,
+    )
+    .addOption(
+      new Option(
+        '--as <state>',
+        'state of the adopted stream; a deleted one is purged after the grace period',
+      )
+        .choices(['active', 'deleted'])
+        .default('active'),
+    )
+    .option(
+      '--prefix <prefix>',
+      'prefix of the stream, if exactly one is named; default: NAME/ or TENANT/NAME/, percent-encoded',
+    )
+    .addOption(gracePeriodOption('with --as deleted: '))
+    .addOption(
+      minimumAgeOption('with --as deleted: refuse a prefix that holds data younger than this; default: 24h'),
+    )
+    .addOption(labelOption())
+    .option(
+      '--force',
+      'with --as deleted: also adopt a complete stream, or objects that are not log data',
+      false,
+    )
+    .addOption(waitOption())
+    .option('--yes', 'make the changes', false)
+    .addHelpText(
+      'after',
+      '\nExamples:\n  sexton adopt --all                      # show what would be adopted\n  sexton adopt --all --yes' +
+        '\n  sexton adopt web acme/api --yes\n  sexton adopt --all --as deleted --grace-period 7d --yes' +
+        '\n  sexton adopt old-web --prefix web/1234/ --as deleted --yes',
+    )
+    .action(async (streams: readonly string[], flags: AdoptFlags) => {
+      const problem = problemOf(streams, flags);
+      if (problem !== undefined) {
+        io.stderr(`error: ${problem}\n${seeHelp(io)}\n`);
+        exit(EXIT_STATUS.INVALID_INPUT);
+        return;
+      }
+      exit(await withClient(io, flags, (client) => run(io, streams, flags, client)));
+    });
+}
+
+function problemOf(streams: readonly string[], flags: AdoptFlags): string | undefined {
+  if (streams.length > 0 === flags.all)
+    return 'either name the streams to adopt, or use --all for everything that an audit finds';
+  if (flags.prefix !== undefined && streams.length !== 1)
+    return '--prefix applies to exactly one stream: name that stream, and adopt others separately';
+  if (flags.wait !== undefined && flags.all)
+    return '--wait cannot be used with --all: name the streams to wait for';
+  if (flags.force && flags.all) return '--force cannot be used with --all: name each stream to adopt';
+  if (flags.as === 'deleted') return undefined;
+  const flag = flags.force
+    ? '--force'
+    : flags.gracePeriod !== undefined
+      ? '--grace-period'
+      : flags.minimumAge !== undefined
+        ? '--minimum-age'
+        : undefined;
+  return flag === undefined
+    ? undefined
+    : `${flag} has no effect without --as deleted: add that, or omit ${flag}`;
+}
+
+async function run(
+  io: CliIo,
+  streams: readonly string[],
+  flags: AdoptFlags,
+  client: SextonClient,
+): Promise<number> {
+  const adoption = new Adoption(io, flags, client);
+  try {
+    await adoptStreams(adoption, streams, flags, client);
+  } finally {
+    // Also print what was adopted before a failure or an interrupt.
+    adoption.flush();
+  }
+  return adoption.end();
+}
+
+async function adoptStreams(
+  adoption: Adoption,
+  streams: readonly string[],
+  flags: AdoptFlags,
+  client: SextonClient,
+): Promise<void> {
+  if (!flags.all) {
+    for (const stream of streams) {
+      const prefix = flags.prefix === undefined ? {} : { prefix: flags.prefix };
+      await adoption.adopt({ ...parseStreamName(stream), ...prefix });
+    }
+    return;
+  }
+  const settings = flags.minimumAge === undefined ? {} : { minimumAgeMs: flags.minimumAge };
+  for await (const item of client.auditStorage(settings)) {
+    if (item.kind === 'progress') adoption.progress(item);
+    if (item.kind === 'finding' && isCandidate(item, flags)) {
+      if (item.adoptable) await adoption.adopt(item);
+      else adoption.skip(item);
+    }
+    // Each adoption lists its own prefix and is therefore correct, but the audit may have missed some streams.
+    if (item.kind === 'summary' && !item.complete)
+      adoption.failed(
+        new Error(
+          `the audit is not complete: ${item.incompleteReason}. There may be more streams: repeat the command`,
+        ),
+      );
+  }
+}
+
+function isCandidate({ finding }: AuditFinding, { as }: AdoptFlags): boolean {
+  if (as === 'active') return finding === 'UNKNOWN_STREAM';
+  return finding === 'RESIDUE' || finding === 'PURGED_PREFIX' || finding === 'UNFINISHED_UPLOAD';
+}
+
+/** Every other error would also affect the next stream. If the bucket cannot be read at all, the audit ends too. */
+function concernsOneStream({ advice, reason }: SextonError): boolean {
+  return advice === 'never' || reason === 'STORAGE_NOT_READY';
+}
+
+class Adoption {
+  readonly #io: CliIo;
+  readonly #flags: AdoptFlags;
+  readonly #client: SextonClient;
+  readonly #rows: RowBuffer;
+  readonly #line: AuditProgressLine;
+  #count = 0;
+  #status: number = EXIT_STATUS.OK;
+
+  constructor(io: CliIo, flags: AdoptFlags, client: SextonClient) {
+    this.#io = io;
+    this.#flags = flags;
+    this.#client = client;
+    const table = new TableWriter(adoptionColumns(flags.as), {
+      columns: tableColumns(io),
+      paint: paintFor(io),
+    });
+    const line = new AuditProgressLine(io, client, '');
+    this.#line = line;
+    this.#rows = new RowBuffer(table, (text) => {
+      line.clear();
+      io.stdout(text);
+    });
+  }
+
+  /** Reports a refused stream and continues with the others. */
+  async adopt(target: {
+    readonly tenant: string;
+    readonly name: string;
+    readonly prefix?: string;
+  }): Promise<void> {
+    const { as, gracePeriod, minimumAge, force, label, wait, yes, output } = this.#flags;
+    const input: AdoptStreamInput = {
+      tenant: target.tenant,
+      name: target.name,
+      ...(target.prefix === undefined ? {} : { prefix: target.prefix }),
+      as: as === 'active' ? 'ACTIVE' : 'DELETED',
+      labels: label,
+      ...(gracePeriod === undefined ? {} : { gracePeriodMs: gracePeriod }),
+      ...(minimumAge === undefined ? {} : { minimumAgeMs: minimumAge }),
+      force,
+      execute: yes,
+    };
+    try {
+      const answer = await whenPrefixIsFree(this.#io, wait, () => this.#client.adoptStream(input));
+      this.#count++;
+      if (output === 'json') {
+        this.#line.clear();
+        this.#io.stdout(`${JSON.stringify(answer)}\n`);
+      } else this.#rows.add(adoptionRow(answer, as));
+      this.#rows.flushIfDue();
+      await this.#io.drained();
+    } catch (error) {
+      if (!(error instanceof SextonError) || !concernsOneStream(error) || this.#io.interrupt.aborted)
+        throw error;
+      this.failed(error, qualifiedName(target));
+    }
+  }
+
+  skip(finding: AuditFinding): void {
+    // The age limit protects uploads in progress from a purge; it does not apply to a live stream.
+    const isTooYoung = this.#flags.as === 'deleted' && finding.tooYoung;
+    const young = isTooYoung ? 'its data is younger than --minimum-age' : '';
+    const why = [young, finding.note].filter((part) => part !== '').join('; ');
+    this.flush();
+    this.#io.stderr(`skipped ${printable(finding.prefix)}: ${printable(why)}\n`);
+  }
+
+  progress(progress: AuditProgress): void {
+    this.#rows.flushIfDue();
+    this.#line.show(progress);
+  }
+
+  flush(): void {
+    this.#rows.flush();
+    this.#line.clear();
+  }
+
+  failed(error: Error, stream?: string): void {
+    this.flush();
+    if (stream !== undefined) this.#io.stderr(`${printable(stream)}: `);
+    const status = reportError(this.#io, error, this.#flags.output, CHECK_BUCKET);
+    if (this.#status === EXIT_STATUS.OK) this.#status = status;
+  }
+
+  end(): number {
+    this.flush();
+    if (!this.#flags.yes) {
+      const streams = this.#count === 1 ? '1 stream' : `${this.#count} streams`;
+      const offer = this.#count === 0 ? 'No stream can be adopted' : `Use --yes to adopt ${streams}`;
+      this.#io.stderr(`Nothing was changed. ${offer} as ${this.#flags.as}.\n`);
+    }
+    return this.#status;
+  }
+}

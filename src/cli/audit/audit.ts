@@ -1,0 +1,151 @@
+/** `sexton audit`: lists the objects in the bucket that no stream owns. It does not change the bucket. */
+import type { Command } from 'commander';
+import type { AuditFinding, AuditItem, AuditProgress, SextonClient } from '../../client/index.js';
+import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { printable } from '../../shared/printable.js';
+import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-command.js';
+import { CHECK_BUCKET } from '../error-advice.js';
+import { minimumAgeOption } from '../flags/common.js';
+import { type CliIo, tableColumns } from '../io.js';
+import { RowBuffer } from '../terminal/row-buffer.js';
+import { paintFor } from '../terminal/style.js';
+import { TableWriter } from '../terminal/table.js';
+import { AuditProgressLine } from './progress.js';
+import { FINDING_COLUMNS, findingRow, headerText, summaryText } from './render.js';
+import { AuditState } from './state.js';
+
+interface AuditFlags extends ClientFlags {
+  readonly prefix: string;
+  readonly minimumAge: number;
+  readonly includeUsage: boolean;
+  readonly resume?: string;
+}
+
+export function addAudit(program: Command, io: CliIo, exit: (status: number) => void): void {
+  addClientOptions(
+    program
+      .command('audit')
+      .description(
+        'list objects in the bucket that no stream owns; changes nothing; exit status 1 if not complete',
+      ),
+  )
+    .option('--prefix <prefix>', 'only keys that start with this text', '')
+    .addOption(
+      minimumAgeOption('data younger than this may belong to an upload in progress').default(
+        24 * 3_600_000,
+        '24h',
+      ),
+    )
+    .option('--include-usage', 'also count the objects of each stream; lists the whole bucket', false)
+    .option('--resume <file>', 'store the position in this file, and resume from it if the file exists')
+    .addHelpText(
+      'after',
+      '\nExamples:\n  sexton audit\n  sexton audit -o json --resume audit.state >> findings.jsonl' +
+        '\n\nA resumed audit repeats at most the findings since the last save. JSON output has one line for each finding.',
+    )
+    .action(async (flags: AuditFlags) => {
+      exit(await withClient(io, flags, (client) => run(io, flags, client)));
+    });
+}
+
+async function run(io: CliIo, flags: AuditFlags, client: SextonClient): Promise<number> {
+  const settings = { prefix: flags.prefix, minimumAgeMs: flags.minimumAge, includeUsage: flags.includeUsage };
+  const state = flags.resume === undefined ? undefined : new AuditState(flags.resume, settings);
+  const resumeToken = await state?.load();
+  const printer = new Printer(io, flags, new AuditProgressLine(io, client, flags.prefix));
+  const onDisconnect = (error: Error, endpoint: string): void =>
+    printer.remark(`${endpoint}: ${error.message}; continuing with another node`);
+  if (resumeToken !== undefined) printer.remark(`resuming the audit from ${String(flags.resume)}`);
+  let reached = '';
+  let status: number = EXIT_STATUS.ERROR;
+  try {
+    for await (const item of client.auditStorage(
+      { ...settings, resumeToken: resumeToken ?? '' },
+      { onDisconnect },
+    )) {
+      if (item.kind !== 'progress') printer.json(item);
+      if (item.kind === 'header') printer.text(headerText(item));
+      if (item.kind === 'finding') printer.finding(item);
+      if (item.kind === 'progress') {
+        reached = item.resumeToken;
+        if (printer.progress(item)) await state?.save(reached);
+      }
+      if (item.kind === 'summary') {
+        printer.end();
+        printer.text(summaryText(item));
+        const problem = new Error(
+          `the audit is not complete: ${item.incompleteReason}. Correct the cause, and repeat the audit`,
+        );
+        status = item.complete ? EXIT_STATUS.OK : reportError(io, problem, flags.output, CHECK_BUCKET);
+      }
+      await io.drained();
+    }
+    return status;
+  } catch (error) {
+    if (resumeToken === undefined || !(error instanceof SextonError) || error.reason !== 'CLUSTER_REPLACED')
+      throw error;
+    const file = String(flags.resume);
+    throw invalidArgument(
+      '--resume',
+      `${file} belongs to an audit of a cluster that was replaced; remove the file and start again`,
+    );
+  } finally {
+    printer.end();
+    // Save only a token up to which every finding has been printed.
+    if (status === EXIT_STATUS.OK) await state?.remove();
+    else await state?.save(reached);
+  }
+}
+
+/** Prints findings as a table on stdout, and on a terminal a progress line below them. */
+class Printer {
+  readonly #io: CliIo;
+  readonly #isTable: boolean;
+  readonly #rows: RowBuffer;
+  readonly #line: AuditProgressLine;
+
+  constructor(io: CliIo, flags: AuditFlags, line: AuditProgressLine) {
+    this.#io = io;
+    this.#line = line;
+    this.#isTable = flags.output === 'table';
+    const table = new TableWriter(FINDING_COLUMNS, { columns: tableColumns(io), paint: paintFor(io) });
+    this.#rows = new RowBuffer(table, (text) => {
+      line.clear();
+      io.stdout(text);
+    });
+  }
+
+  json(item: AuditItem): void {
+    if (this.#isTable) return;
+    this.#line.clear();
+    this.#io.stdout(`${JSON.stringify(item)}\n`);
+  }
+
+  text(text: string): void {
+    if (!this.#isTable) return;
+    this.#line.clear();
+    this.#io.stdout(text);
+  }
+
+  finding(finding: AuditFinding): void {
+    if (this.#isTable) this.#rows.add(findingRow(finding));
+  }
+
+  /** Returns true when everything found so far has been printed. */
+  progress(progress: AuditProgress): boolean {
+    const isPrinted = this.#rows.flushIfDue();
+    this.#line.show(progress);
+    return isPrinted;
+  }
+
+  remark(text: string): void {
+    this.#line.clear();
+    this.#io.stderr(`${printable(text)}\n`);
+  }
+
+  end(): void {
+    this.#rows.flush();
+    this.#line.clear();
+  }
+}

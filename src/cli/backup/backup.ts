@@ -1,0 +1,196 @@
+/** `sexton backup`: saves the catalog of a cluster to a file or a bucket, and checks such a backup. */
+import { tmpdir } from 'node:os';
+import { dirname, resolve } from 'node:path';
+import { type Command, Option } from 'commander';
+import type { BackupSummary } from '../../backup/backup-check.js';
+import type { SextonClient } from '../../client/index.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { silentLogger } from '../../shared/logger.js';
+import { printable } from '../../shared/printable.js';
+import {
+  addClientOptions,
+  type ClientFlags,
+  type OutputFormat,
+  reportError,
+  withClient,
+} from '../client-command.js';
+import { nextForBackup, nextForNode } from '../error-advice.js';
+import { exitStatusOf } from '../exit-status.js';
+import type { CliIo } from '../io.js';
+import { bytes, count, counted, time } from '../terminal/format.js';
+import { withStepProgress } from '../terminal/steps.js';
+import { renderFields } from '../terminal/table.js';
+import { withByteProgress } from './progress.js';
+
+const STDOUT = '-';
+
+interface SaveFlags extends ClientFlags {
+  readonly allowLocal: boolean;
+  readonly fromDataDir?: string;
+}
+
+type Frames = Parameters<typeof import('../../backup/backup-file.js').encodeBackup>[0];
+
+const SAVE_HELP = `
+Examples:
+  sexton backup save sexton.backup
+  sexton backup save s3://backups/sexton/today.backup
+  sexton backup save - | ssh vault 'cat > sexton.backup'
+  sexton backup save --from-data-dir /var/lib/sexton sexton.backup   # after the loss of the other members`;
+
+export function addBackup(program: Command, io: CliIo, exit: (status: number) => void): void {
+  const backup = program.command('backup').description('save the catalog of a cluster to a file');
+  addClientOptions(
+    backup
+      .command('save')
+      .description('save everything that the cluster knows; the cluster keeps running')
+      .argument(
+        '<file>',
+        "where to save it: a path, s3://BUCKET/PATH, azure://CONTAINER/PATH, or '-' for stdout",
+      ),
+  )
+    .option(
+      '--allow-local',
+      'for a cluster without a majority: save the state of one node, which may lack the latest changes',
+      false,
+    )
+    .option(
+      '--from-data-dir <path>',
+      'read the data directory of a stopped member instead; needs the same space again for a copy',
+    )
+    .addHelpText('after', SAVE_HELP)
+    .action(async (file: string, flags: SaveFlags) => {
+      exit(
+        flags.fromDataDir === undefined
+          ? await saveOnline(io, file, flags)
+          : await saveOffline(io, file, flags, flags.fromDataDir),
+      );
+    });
+  backup
+    .command('verify')
+    .description('read a backup completely, and check it')
+    .argument('<file>', 'a path, s3://BUCKET/PATH or azure://CONTAINER/PATH')
+    .addOption(
+      new Option('-o, --output <format>', 'output format').choices(['table', 'json']).default('table'),
+    )
+    .action(async (file: string, { output }: { readonly output: OutputFormat }) => {
+      try {
+        const { verifyBackup } = await import('../../backup/restore.js');
+        const { withBackupFile } = await import('../../backup/backup-place.js');
+        const summary = await withByteProgress(io, (report) =>
+          withBackupFile(file, io.env, (opened) => verifyBackup(opened, report)),
+        );
+        io.stdout(described(summary, output));
+      } catch (error) {
+        exit(reportError(io, error, output, nextForBackup(error, file)));
+      }
+    });
+}
+
+async function saveOnline(io: CliIo, file: string, flags: SaveFlags): Promise<number> {
+  let { endpoints } = flags;
+  if (flags.allowLocal) {
+    const status = await withClient(io, flags, async (client) => {
+      endpoints = (await mostAdvanced(client)) ?? endpoints;
+    });
+    if (status !== EXIT_STATUS.OK) return status;
+  }
+  return withClient(
+    io,
+    { ...flags, endpoints },
+    (client) => save(io, file, flags.output, client.backup({ allowLocal: flags.allowLocal })),
+    (error) => nextForBackup(error, file),
+  );
+}
+
+/** Without a leader, the node that has applied the most lacks the least. Undefined: none answers. */
+async function mostAdvanced(client: SextonClient): Promise<string | undefined> {
+  const answers = await Promise.allSettled(
+    client.endpoints.map(async (endpoint) => ({ endpoint, ...(await client.nodeStatus(endpoint)) })),
+  );
+  return answers
+    .flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []))
+    .sort((a, b) => b.appliedIndex - a.appliedIndex)[0]?.endpoint;
+}
+
+async function saveOffline(io: CliIo, file: string, flags: SaveFlags, directory: string): Promise<number> {
+  try {
+    const { openStoppedMember } = await import('../../backup/stopped-member.js');
+    const isLocal = file !== STDOUT && !file.includes('://');
+    const workDirectory = isLocal ? dirname(resolve(file)) : tmpdir();
+    const member = await withStepProgress(io, { name: 'copying the directory' }, (report) =>
+      openStoppedMember(directory, workDirectory, Date.now(), silentLogger, (name, remaining) =>
+        report({ name, remaining }),
+      ),
+    );
+    try {
+      const { memberId, clusterId, condemned, uncommittedCount } = member;
+      io.stderr(`reading member ${memberId} of cluster '${printable(clusterId)}'\n`);
+      if (condemned !== undefined)
+        io.stderr(`warning: no node may run on this directory: ${printable(condemned)}\n`);
+      if (uncommittedCount > 0)
+        io.stderr(
+          `the backup includes ${counted(uncommittedCount, 'log entry', 'log entries')} that this member did not know to be committed\n`,
+        );
+      await save(io, file, flags.output, interruptible(member.frames, io.interrupt));
+    } finally {
+      await member.close();
+    }
+    return EXIT_STATUS.OK;
+  } catch (error) {
+    const next = nextForBackup(error, file) ?? nextForNode(exitStatusOf(error), directory);
+    return io.interrupt.aborted ? EXIT_STATUS.INTERRUPTED : reportError(io, error, flags.output, next);
+  }
+}
+
+async function* interruptible<T>(source: AsyncIterable<T>, interrupt: AbortSignal): AsyncGenerator<T> {
+  for await (const item of source) {
+    interrupt.throwIfAborted();
+    yield item;
+  }
+}
+
+async function save(io: CliIo, file: string, output: OutputFormat, frames: Frames): Promise<void> {
+  const { BackupCheck } = await import('../../backup/backup-check.js');
+  const { encodeBackup } = await import('../../backup/backup-file.js');
+  const check = new BackupCheck();
+  await withStepProgress(io, { name: 'saving' }, async (report) => {
+    const encoded = reported(encodeBackup(frames, check), () =>
+      report({ name: 'saving', remaining: check.recordsLeft }),
+    );
+    if (file === STDOUT) {
+      for await (const part of encoded) await io.stdoutBytes(part);
+      return;
+    }
+    const { withBackupFile } = await import('../../backup/backup-place.js');
+    await withBackupFile(file, io.env, ({ place, name }) => place.save(name, encoded, io.interrupt));
+  });
+  const print = file === STDOUT ? io.stderr : io.stdout;
+  print(described(check.summary, output));
+}
+
+async function* reported(
+  parts: AsyncIterable<Uint8Array>,
+  afterEach: () => void,
+): AsyncGenerator<Uint8Array> {
+  for await (const part of parts) {
+    yield part;
+    afterEach();
+  }
+}
+
+function described(summary: BackupSummary, output: OutputFormat): string {
+  if (output === 'json') return `${JSON.stringify(summary)}\n`;
+  const { clusterId, createTimeMs, revision, streamCounts, recordCount, byteCount, sha256 } = summary;
+  const streams = Object.entries(streamCounts).map(
+    ([state, value]) => `${count(value)} ${state.toLowerCase()}`,
+  );
+  return renderFields([
+    ['cluster', clusterId],
+    ['created', time(createTimeMs)],
+    ['revision', String(revision)],
+    ['streams', streams.join(', ')],
+    ['content', `${count(recordCount)} records, ${bytes(byteCount)}`],
+    ['sha256', sha256],
+  ]);
+}

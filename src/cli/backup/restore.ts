@@ -1,0 +1,106 @@
+/** `sexton restore`: makes the data directory of an initial member of a new cluster from a backup. */
+import { type Command, Option } from 'commander';
+import { unlessZero } from '../../shared/absent.js';
+import { assertDefined } from '../../shared/assert.js';
+import { invalidArgument } from '../../shared/errors.js';
+import { silentLogger } from '../../shared/logger.js';
+import { printable } from '../../shared/printable.js';
+import { quoted } from '../../shared/shell-quote.js';
+import { reportError } from '../client-command.js';
+import { nextForBackup, nextForNode } from '../error-advice.js';
+import { exitStatusOf } from '../exit-status.js';
+import { numberOption } from '../flags/common.js';
+import type { CliIo } from '../io.js';
+import { SERVE_FLAGS } from '../serve/flags.js';
+import { type MemberFlags, memberSettings } from '../serve/options.js';
+import { time } from '../terminal/format.js';
+import { type ReportBytes, withByteProgress } from './progress.js';
+
+const HELP = `
+Run it once for each initial member, with the same backup. It needs no running node.
+
+Example, on each of three machines with its own --member-id:
+  sexton restore sexton.backup --cluster-id logs-eu-2 --member-id 1 --data-dir /var/lib/sexton \\
+    --members 1=sexton-1:7401,2=sexton-2:7401,3=sexton-3:7401`;
+
+interface RestoreFlags extends MemberFlags {
+  readonly afterRevision: number;
+}
+
+export function addRestore(program: Command, io: CliIo, exit: (status: number) => void): void {
+  program
+    .command('restore')
+    .description('make the data directory of a member of a new cluster from a backup')
+    .argument('<file>', 'the backup: a path, s3://BUCKET/PATH or azure://CONTAINER/PATH')
+    .addOption(serveOption('--cluster-id'))
+    .addOption(serveOption('--member-id'))
+    .addOption(serveOption('--data-dir'))
+    .addOption(serveOption('--members'))
+    .addOption(
+      numberOption(
+        '--after-revision <number>',
+        'only if this backup was restored before: the last revision of that cluster; the same for each member',
+        0,
+        0,
+        9e15,
+      ),
+    )
+    .addHelpText('after', HELP)
+    .action(async (file: string, flags: RestoreFlags) => {
+      try {
+        io.stdout(await withByteProgress(io, (report) => restore(file, flags, io.env, report)));
+      } catch (error) {
+        const next = nextForBackup(error, file) ?? nextForNode(exitStatusOf(error), flags.dataDir ?? '.');
+        exit(reportError(io, error, 'table', next));
+      }
+    });
+}
+
+/** With the same meaning as in `sexton serve`. */
+function serveOption(name: '--cluster-id' | '--member-id' | '--data-dir' | '--members'): Option {
+  const row = SERVE_FLAGS.find((each) => each.flags.startsWith(`${name} `));
+  const { flags, description, parse } = assertDefined(row, name);
+  return new Option(flags, description).argParser(parse);
+}
+
+async function restore(
+  location: string,
+  flags: RestoreFlags,
+  env: CliIo['env'],
+  onProgress: ReportBytes,
+): Promise<string> {
+  const { clusterId, memberId, dataDirectory: directory, members, own } = memberSettings(flags);
+  if (own === undefined) throw invalidArgument('--members', `must include member ${memberId}`);
+  const { restoreBackup } = await import('../../backup/restore.js');
+  const { withBackupFile } = await import('../../backup/backup-place.js');
+  const { backup, revision } = await withBackupFile(location, env, (file) =>
+    restoreBackup({
+      file,
+      clusterId,
+      memberId,
+      directory,
+      afterRevision: unlessZero(flags.afterRevision),
+      logger: silentLogger,
+      onProgress,
+    }),
+  );
+  const old = printable(backup.clusterId);
+  const list = members.map(({ id, address }) => `${id}=${address}`).join(',');
+  return `Restored member ${memberId} of cluster '${clusterId}' from the backup of '${old}' of ${time(backup.createTimeMs)}.
+Revisions continue after ${revision}. Purges are paused.
+
+1. Run the same command with the same backup for each other member in --members.
+2. Give each directory to the user of its node, if that is not you. In the production guide:
+     chown -R sexton: ${quoted(directory)}
+3. Start all members with the new cluster id, and with the other settings as before. In /etc/sexton/sexton.env:
+     SEXTON_CLUSTER_ID=${clusterId}
+     SEXTON_TAKE_OVER_BUCKET_FROM=${old}
+   Or with flags:
+     sexton serve --cluster-id ${clusterId} --member-id ${memberId} --data-dir ${quoted(directory)} --members ${list} --take-over-bucket-from ${old}
+4. Repeat what was done after the backup. Undeletes, holds, pauses and changes of the policy are lost, and so are deletes.
+   The access logs of the old nodes list them. Compare with 'sexton stream list --all' and 'sexton policy get'.
+5. Add the streams that were created after the backup. 'sexton adopt --all' shows them.
+6. Allow purges again. The command shows what is due at once:
+     sexton purge resume --all
+`;
+}

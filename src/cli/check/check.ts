@@ -1,0 +1,137 @@
+/** `sexton check`: compares the snapshots and manifests of live streams with the bucket. Only --repair and --acknowledge write. */
+import { type Command, Option } from 'commander';
+import type { SextonClient, StreamCheck, StreamName } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-command.js';
+import { parseDuration } from '../duration.js';
+import { CHECK_BUCKET } from '../error-advice.js';
+import { parseStreamName } from '../flags/parsers.js';
+import type { CliIo } from '../io.js';
+import { qualifiedName } from '../terminal/format.js';
+import { acknowledgeStreams } from './acknowledge.js';
+import { CheckPrinter } from './printer.js';
+import { repairStreams } from './repair.js';
+
+interface CheckFlags extends ClientFlags {
+  readonly settleTime?: number;
+  readonly files: boolean;
+  readonly repair: boolean;
+  readonly acknowledge: boolean;
+  readonly yes: boolean;
+}
+
+const HELP = `  6  'check' found damage; notices alone give 0, and an incomplete check without damage gives 1
+
+Examples:
+  sexton check
+  sexton check web acme/api -o json            # one line for each stream, then a summary
+  sexton check web --files > hidden.txt
+  sexton check web --repair                    # shows what it would write, and asks
+  sexton check web --acknowledge               # the alarm then shows only new damage`;
+
+export function addCheck(program: Command, io: CliIo, exit: (status: number) => void): void {
+  addClientOptions(
+    program
+      .command('check [streams...]')
+      .description(
+        'find hidden, repeated and missing data in streams; default: all that are ACTIVE, DELETED or held',
+      ),
+  )
+    .addOption(
+      new Option(
+        '--settle-time <duration>',
+        'younger files may still be on their way into a manifest, and are left out; default: 15m',
+      ).argParser((text) => parseDuration(text, { minMs: 0, maxMs: 7 * 24 * 3_600_000 })),
+    )
+    .option('--files', 'print the key of every hidden file; the tables then go to stderr', false)
+    .option('--repair', 'heal dangling entries, after a preview; deletes and rewrites nothing', false)
+    .addOption(
+      new Option(
+        '--acknowledge',
+        'record the damage of the named streams as known; it is then a notice until it grows',
+      )
+        .default(false)
+        .conflicts('repair'),
+    )
+    .option('--yes', 'with --repair or --acknowledge: do not ask', false)
+    .addHelpText('after', HELP)
+    .action(async (names: readonly string[], flags: CheckFlags, command: Command) => {
+      if (!flags.repair && !flags.acknowledge && command.getOptionValueSource('yes') === 'cli')
+        command.error('error: --yes has no effect without --repair or --acknowledge: add one, or omit --yes');
+      if (flags.acknowledge && names.length === 0)
+        command.error(
+          'error: --acknowledge needs the names of the streams, as in: sexton check web --acknowledge',
+        );
+      exit(await withClient(io, flags, (client) => run(io, names.map(parseStreamName), flags, client)));
+    });
+}
+
+async function run(
+  io: CliIo,
+  streams: readonly StreamName[],
+  flags: CheckFlags,
+  client: SextonClient,
+): Promise<number> {
+  const { settleTime, files, output } = flags;
+  // The list of keys has stdout to itself.
+  const reportIo =
+    files && output === 'table' ? { ...io, stdout: io.stderr, isTerminal: io.isErrorTerminal } : io;
+  const printer = new CheckPrinter(reportIo, output, io.stdout);
+  if (io.isErrorTerminal) printer.expectedObjects = await scannedObjects(client, streams);
+  const items = client.storage.check({
+    streams,
+    listHiddenFiles: files,
+    ...(settleTime === undefined ? {} : { settleTimeMs: settleTime }),
+  });
+  const dangling = new Map<string, StreamName>();
+  const checked: StreamCheck[] = [];
+  let status: number = EXIT_STATUS.OK;
+  let hasUnreadable = false;
+  try {
+    for await (const item of items) {
+      printer.print(item);
+      if (item.kind === 'stream' && flags.acknowledge) checked.push(item);
+      if (item.kind === 'stream' && item.findings.some(({ kind }) => kind === 'DANGLING_ENTRY'))
+        dangling.set(qualifiedName(item), { tenant: item.tenant, name: item.name });
+      if (item.kind === 'stream') hasUnreadable ||= item.findings.some(isUnreadable);
+      if (item.kind === 'summary' && !item.complete) {
+        const text = `the check is not complete: ${item.incompleteReasons.join('; ')}. Correct the cause, and repeat the check`;
+        status = reportError(io, new Error(text), output, hasUnreadable ? undefined : CHECK_BUCKET);
+      }
+      if (item.kind === 'summary' && item.damageCount > 0) status = EXIT_STATUS.DAMAGE_FOUND;
+      await io.drained();
+    }
+  } finally {
+    // Also print what was found before a failure or an interrupt.
+    printer.flush();
+  }
+  if (flags.acknowledge) return (await acknowledgeStreams(reportIo, flags, client, checked)) ?? status;
+  // The damage stays until the next retention run, so a repair does not make the status 0.
+  return (
+    (flags.repair ? await repairStreams(reportIo, flags, client, [...dangling.values()]) : undefined) ??
+    status
+  );
+}
+
+/** Such a finding has its own remedy. The store is not at fault. */
+function isUnreadable({ kind }: StreamCheck['findings'][number]): boolean {
+  return kind === 'CORRUPT_METADATA' || kind === 'OVERSIZED_METADATA';
+}
+
+/** What the last scan counted in these streams, for the estimate. Undefined: not known. */
+async function scannedObjects(
+  client: SextonClient,
+  streams: readonly StreamName[],
+): Promise<number | undefined> {
+  const [only, second] = streams;
+  if (second !== undefined) return undefined;
+  try {
+    const page = await client.storage.listUsagePage({ ...only, pageSize: 1 }, { timeoutMs: 1_000 });
+    return (only === undefined ? page.totals?.live : page.streams[0]?.stored)?.objectCount;
+  } catch (error) {
+    // The check itself reports what is wrong. Only the estimate is less exact.
+    if (error instanceof SextonError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,107 @@
+/** What an operator does about each alarm, in a few words and with the command to begin with. The alarm's own message has the details. */
+import type { Alarm, LeaderStatus, NodeStatus } from '../../client/index.js';
+import type { AlarmKind } from '../../node/api/alarm.js';
+import { CHECK_BUCKET, CHECK_CLOCK, MEMBERS, type NextCommand, PURGES, VERSION } from '../error-advice.js';
+
+type Advice = readonly [whatToDo: string, next: NextCommand];
+
+/** The most serious alarm comes first. */
+const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string, undelete: string) => Advice>> = {
+  COMMITTED_ENTRIES_LOST: (member) => [
+    `keep the data directory of ${member}, do not replace it, and leave purges paused`,
+    PURGES,
+  ],
+  DIGEST_MISMATCH: (member) => [
+    `copy the data directory of ${member}, then let it rejoin as a new member`,
+    MEMBERS,
+  ],
+  TIME_UNKNOWN: () => ['correct the wrong clock, or start another member', CHECK_CLOCK],
+  NO_FAULT_TOLERANCE: () => ['start the members that are away', MEMBERS],
+  MEMBER_UNREACHABLE: (member) => [`start the node of ${member}, or repair its network`, MEMBERS],
+  MEMBERS_DISCONNECTED: () => ['check the network between the two members', MEMBERS],
+  DISK_NEARLY_FULL: (member) => [`free space on the disk of ${member}, or it will stop`, 'df -h DATA_DIR'],
+  CERTIFICATE_INVALID: (member) => [`replace the certificate files of ${member}`, 'sexton doctor'],
+  FILE_REFUSED: (member) => [`correct the file that ${member} has refused`, 'sexton doctor'],
+  ACCESS_LOG_FAILED: (member) => [`let ${member} write the file in its --access-log`, 'sexton doctor'],
+  STORAGE_NOT_READY: () => ['check the object store and its credentials', CHECK_BUCKET],
+  FOREIGN_MARKER: () => ['check that --object-store names the right bucket', CHECK_BUCKET],
+  PURGES_PAUSED_AFTER_RESTORE: () => [
+    `repeat the undeletes, holds, pauses and policy changes from after the backup, then run 'sexton purge resume --all'`,
+    'sexton stream list --all',
+  ],
+  PURGES_AWAIT_APPROVAL: (_member, undelete) => [
+    `run '${undelete}', or have an admin run 'sexton purge approve --all'`,
+    'sexton stream list --awaits-approval',
+  ],
+  GRACE_PERIOD_RAISED: (_member, undelete) => [`if the deletes were not meant, run '${undelete}'`, PURGES],
+  GRACE_PERIOD_SHORT: (_member, undelete) => [`if the deletes were not meant, run '${undelete}'`, PURGES],
+  PURGE_BLOCKED: () => [
+    `remove the cause, then run 'sexton purge retry NAME'`,
+    'sexton purge list --phase BLOCKED',
+  ],
+  PURGES_STOPPED: () => [
+    `if purges were paused on purpose and may continue, run 'sexton purge resume --all'`,
+    PURGES,
+  ],
+  STREAMS_DAMAGED: () => [`repair the streams, then run 'sexton usage --scan'`, 'sexton check'],
+  COMMITTED_TIME_AHEAD: () => ['check time synchronisation on all members', CHECK_CLOCK],
+  CLOCK_OFFSET: (member) => [`check time synchronisation on ${member}`, CHECK_CLOCK],
+  CERTIFICATE_EXPIRING: (member) => [
+    `renew the certificate that the alarm of ${member} names`,
+    'sexton doctor',
+  ],
+  ISSUER_UNREACHABLE: (member) => [
+    `check the issuer of JWTs, and the network from ${member} to it`,
+    'sexton doctor',
+  ],
+  INGEST_NODE_DOWN: () => [
+    `start the ingest node, or give it up with 'sexton parseable release URL'`,
+    'sexton session list --waiting',
+  ],
+  CLIENTS_STILL_SENDING: () => ['stop the clients of deleted streams', 'sexton purge list --phase DRAINING'],
+  STREAM_REBORN: () => [
+    'adopt the streams that you want to keep, and stop the clients of the others',
+    'sexton purge list --phase DONE',
+  ],
+  SCAN_FAILING: () => [`remove the cause, then run 'sexton usage --scan'`, CHECK_BUCKET],
+  RESIDUE_FOUND: () => [`have the residue purged, then run 'sexton usage --scan'`, 'sexton audit'],
+  INSECURE: (member) => [
+    `start ${member} with TLS and an access file, and without --insecure`,
+    'sexton serve --help',
+  ],
+};
+
+const KINDS = Object.keys(ALARM_ADVICE);
+
+/** Alarms of a kind that only a newer server knows are the last ones. */
+export function worstFirst(alarms: readonly Alarm[]): readonly Alarm[] {
+  const rank = ({ kind }: Alarm): number => (KINDS.includes(kind) ? KINDS.indexOf(kind) : KINDS.length);
+  return alarms.toSorted((a, b) => rank(a) - rank(b));
+}
+
+export function adviceFor({ kind, memberId, message }: Alarm): Advice {
+  const member = memberId === 0 ? 'the object store' : `member ${memberId}`;
+  // Without access control there is no name to put in.
+  const undelete = /\(\d+ deleted by unnamed callers\)/.test(message)
+    ? 'sexton stream undelete --deleted-by='
+    : 'sexton stream undelete --deleted-by NAME';
+  return Object.hasOwn(ALARM_ADVICE, kind)
+    ? ALARM_ADVICE[kind as AlarmKind](member, undelete)
+    : [`${message}; a newer version of this command has advice for it`, VERSION];
+}
+
+/** The alarms of the leader, and those that only the nodes know, about themselves. An error is a node that did not answer. */
+export function withNodeAlarms(
+  leader: Pick<LeaderStatus, 'alarms'>,
+  nodes: readonly (NodeStatus | Error)[],
+): readonly Alarm[] {
+  const all = [...leader.alarms];
+  for (const node of nodes) {
+    if (node instanceof Error) continue;
+    for (const alarm of node.alarms) {
+      const isKnown = all.some(({ kind, memberId }) => kind === alarm.kind && memberId === alarm.memberId);
+      if (!isKnown) all.push(alarm);
+    }
+  }
+  return all;
+}

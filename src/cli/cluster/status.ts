@@ -1,0 +1,154 @@
+/** `sexton status`: whether all is well, and the state of the cluster. With --watch it is updated until interrupted. */
+import { setTimeout } from 'node:timers/promises';
+import type { Command } from 'commander';
+import type { LeaderStatus, NodeStatus, SextonClient } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-command.js';
+import { intervalOption } from '../flags/common.js';
+import { type CliIo, tableColumns } from '../io.js';
+import { time } from '../terminal/format.js';
+import { LiveView } from '../terminal/live.js';
+import { paintFor } from '../terminal/style.js';
+import { withNodeAlarms } from './alarm-advice.js';
+import { leaderStatusText, nodeStatusTable } from './render.js';
+import { noLeaderLine, verdictLine } from './verdict.js';
+
+interface StatusFlags extends ClientFlags {
+  readonly watch: boolean;
+  readonly interval: number;
+}
+
+interface NodeAnswer {
+  readonly endpoint: string;
+  readonly status: NodeStatus | SextonError;
+}
+
+type Reading =
+  | { readonly leader: LeaderStatus }
+  | { readonly leader?: undefined; readonly nodes: readonly NodeAnswer[]; readonly error: SextonError };
+
+/** An election takes one or two seconds. If there is still no leader after this time, the nodes are shown instead. */
+const LEADER_TIMEOUT_MS = 5_000;
+/** The leader does not know the alarms of other nodes about themselves. A node that is slower than this has one at the leader. */
+const NODE_ALARMS_WAIT_MS = 500;
+
+export function addStatus(program: Command, io: CliIo, exit: (status: number) => void): void {
+  addClientOptions(
+    program
+      .command('status')
+      .description('show whether all is well, the leader, the members, streams, purges and alarms'),
+  )
+    .option(
+      '-w, --watch',
+      'update until interrupted: in place on a terminal, otherwise one line when the first line changes',
+      false,
+    )
+    .addOption(intervalOption())
+    .addHelpText(
+      'after',
+      '\nWithout a leader it shows what each node reports about itself, and the exit status is 2.' +
+        '\n\nExamples:\n  sexton status\n  sexton status --watch',
+    )
+    .action(async (flags: StatusFlags) => {
+      exit(await withClient(io, flags, (client) => (flags.watch ? watch : status)(io, flags, client)));
+    });
+}
+
+async function status(io: CliIo, flags: StatusFlags, client: SextonClient): Promise<number> {
+  const reading = await read(flags, client);
+  io.stdout(
+    flags.output === 'json' ? `${JSON.stringify(asJson(reading), undefined, 2)}\n` : asText(io, reading),
+  );
+  if (reading.leader !== undefined) return EXIT_STATUS.OK;
+  reportError(io, reading.error, flags.output);
+  return EXIT_STATUS.UNAVAILABLE;
+}
+
+async function watch(io: CliIo, flags: StatusFlags, client: SextonClient): Promise<void> {
+  const view = new LiveView(io);
+  let shown = '';
+  try {
+    while (!io.interrupt.aborted) {
+      const reading = await read(flags, client);
+      if (flags.output === 'json') {
+        io.stdout(`${JSON.stringify(asJson(reading))}\n`);
+      } else if (io.isTerminal) {
+        view.show(asText(io, reading));
+      } else {
+        const line = firstLine(io, reading);
+        if (line !== shown) io.stdout(`${time(Date.now())}  ${line}`);
+        shown = line;
+      }
+      await io.drained();
+      // Unlike the timers of the shared clock, this one keeps the process alive. It rejects only when interrupted.
+      await setTimeout(flags.interval, undefined, { signal: io.interrupt }).catch(() => undefined);
+    }
+  } finally {
+    view.end();
+  }
+}
+
+async function read(flags: ClientFlags, client: SextonClient): Promise<Reading> {
+  const timeoutMs = Math.min(flags.timeout, LEADER_TIMEOUT_MS);
+  const noNodeReachable = new AbortController();
+  const nodeAnswers = queryEachNode(client, timeoutMs).then((nodes) => {
+    // If no node can be reached, there is no leader to wait for either.
+    const error = nodes.every((node) => node.status instanceof SextonError) ? nodes[0]?.status : undefined;
+    if (error !== undefined) noNodeReachable.abort(error);
+    return nodes;
+  });
+  try {
+    const leader = await client.leaderStatus({ timeoutMs, signal: noNodeReachable.signal });
+    const waited = new AbortController();
+    const tooLate = setTimeout(NODE_ALARMS_WAIT_MS, [], { signal: waited.signal }).catch(() => []);
+    const nodes = await Promise.race([nodeAnswers, tooLate]);
+    waited.abort();
+    return {
+      leader: {
+        ...leader,
+        alarms: withNodeAlarms(
+          leader,
+          nodes.map(({ status: node }) => node),
+        ),
+      },
+    };
+  } catch (error) {
+    if (!(error instanceof SextonError) || error.reason === 'CANCELLED') throw error;
+    return { nodes: await nodeAnswers, error };
+  }
+}
+
+function queryEachNode(client: SextonClient, timeoutMs: number): Promise<readonly NodeAnswer[]> {
+  return Promise.all(
+    client.endpoints.map(async (endpoint) => {
+      try {
+        return { endpoint, status: await client.nodeStatus(endpoint, { timeoutMs }) };
+      } catch (error) {
+        if (error instanceof SextonError) return { endpoint, status: error };
+        throw error;
+      }
+    }),
+  );
+}
+
+function firstLine(io: CliIo, reading: Reading): string {
+  return reading.leader === undefined
+    ? noLeaderLine(reading.error, paintFor(io))
+    : verdictLine(reading.leader.alarms, paintFor(io), reading.leader.purges);
+}
+
+function asText(io: CliIo, reading: Reading): string {
+  const look = { columns: tableColumns(io), paint: paintFor(io) };
+  return reading.leader === undefined
+    ? `${firstLine(io, reading)}\n${nodeStatusTable(reading.nodes, look)}`
+    : leaderStatusText(reading.leader, Date.now(), look);
+}
+
+function asJson(reading: Reading): object {
+  if (reading.leader !== undefined) return reading.leader;
+  const nodes = reading.nodes.map(({ endpoint, status: node }) =>
+    node instanceof SextonError ? { endpoint, error: node.message } : { endpoint, ...node },
+  );
+  return { leader: null, nodes };
+}

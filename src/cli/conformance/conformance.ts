@@ -1,0 +1,88 @@
+/** `sexton conformance ingest`: runs a client in any language through the rules for ingest clients. */
+import { type Command, Option } from 'commander';
+import type { ScenarioResult } from '../../conformance/run.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { printable } from '../../shared/printable.js';
+import { type OutputFormat, reportError } from '../client-command.js';
+import { shellWord } from '../error-advice.js';
+import { numberOption } from '../flags/common.js';
+import type { CliIo } from '../io.js';
+import { type Paint, paintFor } from '../terminal/style.js';
+
+interface ConformanceFlags {
+  readonly scenario: readonly string[];
+  readonly parallel: number;
+  readonly output: OutputFormat;
+}
+
+const HELP = `
+The program is started once for each scenario. It gets SEXTON_ENDPOINTS, the nodes of a scripted cluster; SEXTON_STREAMS, the names
+for which it has data all the time; and SEXTON_UPLOAD_URL, below which it uploads objects with HTTP PUT. Each line names the rule of
+proto/INGEST_CLIENT.md that was checked. That page explains the rules and what the program must do.
+
+All scenarios together take about 2 minutes one after another, and 35 s with --parallel 4. A client that hangs fails a scenario after 20 s.
+
+Exit status: 0 if the client has passed all scenarios, otherwise 1.
+
+Examples:
+  sexton conformance ingest -- ./my-client --verbose
+  sexton conformance ingest --scenario tombstone -o json -- python3 client.py`;
+
+export function addConformance(program: Command, io: CliIo, exit: (status: number) => void): void {
+  program
+    .command('conformance')
+    .description('check a client library that you have written')
+    .command('ingest')
+    .description('run a program through the rules for ingest clients, against a scripted cluster')
+    .argument('<command...>', 'the program and its arguments, after --')
+    .addOption(
+      new Option('--scenario <name>', 'run only this scenario; may be repeated')
+        .argParser((name, names: readonly string[]) => [...names, name])
+        .default([], 'all'),
+    )
+    .addOption(numberOption('--parallel <number>', 'scenarios that run at the same time', 4, 1, 50))
+    .addOption(
+      new Option('-o, --output <format>', 'output format').choices(['table', 'json']).default('table'),
+    )
+    .addHelpText('after', HELP)
+    .action(async (command: readonly string[], flags: ConformanceFlags) => {
+      try {
+        exit(await conformance(io, command, flags));
+      } catch (error) {
+        exit(io.interrupt.aborted ? EXIT_STATUS.INTERRUPTED : reportError(io, error, flags.output));
+      }
+    });
+}
+
+async function conformance(
+  io: CliIo,
+  command: readonly string[],
+  { scenario: scenarios, parallel: atOnce, output }: ConformanceFlags,
+): Promise<number> {
+  io.interrupt.throwIfAborted();
+  const { runConformance } = await import('../../conformance/run.js');
+  const { env, interrupt: signal } = io;
+  const paint = paintFor(io);
+  let failed: string | undefined;
+  const onResult = (result: ScenarioResult): void => {
+    if (!result.passed) failed ??= result.scenario;
+    io.stdout(output === 'json' ? `${JSON.stringify(result)}\n` : resultText(result, paint));
+    if (output !== 'table' || result.output === '') return;
+    // Indented, so that no line of the program can pass for a result.
+    const lines = result.output
+      .trimEnd()
+      .split(/\r?\n/)
+      .map((line) => `  ${printable(line.replaceAll('\t', '  '))}\n`);
+    io.stderr(`the last output of the program in ${result.scenario}:\n${lines.join('')}`);
+  };
+  const passed = await runConformance({ command, env, scenarios, atOnce, signal, onResult });
+  const words = command.map(shellWord).join(' ');
+  if (failed !== undefined && output === 'table')
+    io.stderr(`Next: sexton conformance ingest --scenario ${failed} -- ${printable(words)}\n`);
+  return passed ? EXIT_STATUS.OK : EXIT_STATUS.ERROR;
+}
+
+function resultText({ scenario, rule, passed, text, tookMs }: ScenarioResult, paint: Paint): string {
+  const took = `${(tookMs / 1000).toFixed(1)} s`.padStart(6);
+  return `${paint(passed ? 'OK   ' : 'ERROR')}  rule ${String(rule).padEnd(2)}  ${scenario.padEnd(15)}  ${took}  ${printable(text)}\n`;
+}

@@ -1,0 +1,109 @@
+/** `sexton doctor`: checks a deployment from outside, and reports what is wrong in order of importance. */
+import type { Command } from 'commander';
+import type { SextonClient } from '../../client/index.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { printable } from '../../shared/printable.js';
+import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
+import { retryingText } from '../cluster/verdict.js';
+import { forCaller, PURGES } from '../error-advice.js';
+import type { CliIo } from '../io.js';
+import { type ReportStep, withStepProgress } from '../terminal/steps.js';
+import { paintFor } from '../terminal/style.js';
+import { examineBucket, judgeBucket } from './bucket.js';
+import { judgeDeployment } from './deployment.js';
+import type { TlsPaths } from './examine.js';
+import { type Finding, ok, type Severity, warning, worstFirst } from './finding.js';
+import { examineOldPrograms } from './old-programs.js';
+import { examinePolicy } from './policy.js';
+
+interface DoctorFlags extends ClientFlags {
+  readonly objectStore?: string;
+}
+
+const STATUS_OF: Readonly<Record<Severity, number>> = {
+  ok: EXIT_STATUS.OK,
+  notice: EXIT_STATUS.OK,
+  warning: EXIT_STATUS.ERROR,
+  error: EXIT_STATUS.UNAVAILABLE,
+};
+
+const HELP = `
+The exit status is that of the worst finding: 0 = nothing is wrong, 1 = a warning, 2 = an error.
+A notice does not count. In JSON it has the severity "ok", with advice.
+
+--object-store also checks the bucket: it runs the probe of the nodes, which writes and deletes a few objects below
+.sexton/probe/. It uses the credentials in this environment; give it those of the nodes.
+
+Examples:
+  sexton doctor --endpoints sexton-1:7401,sexton-2:7401,sexton-3:7401
+  sexton doctor --object-store s3://logs -o json`;
+
+export function addDoctor(program: Command, io: CliIo, exit: (status: number) => void): void {
+  addClientOptions(
+    program
+      .command('doctor')
+      .description('check a deployment from outside, and say what is wrong and what to do'),
+  )
+    .option('--object-store <url>', 'also check this bucket, as --object-store of the nodes names it')
+    .addHelpText('after', HELP)
+    .action(async (flags: DoctorFlags) => {
+      exit(await withClient(io, flags, (client) => doctor(io, flags, client)));
+    });
+}
+
+async function doctor(io: CliIo, flags: DoctorFlags, client: SextonClient): Promise<number> {
+  const findings = await withStepProgress(io, { name: 'starting' }, (report) =>
+    examine(io, flags, client, report),
+  );
+  const sorted = worstFirst(findings);
+  // Programs rely on the three severities of earlier releases.
+  const forJson = sorted.map((finding) =>
+    finding.severity === 'ok'
+      ? { ...finding, advice: '', next: '' }
+      : { ...finding, severity: finding.severity === 'notice' ? ('ok' as const) : finding.severity },
+  );
+  const worst = forJson[0]?.severity ?? 'ok';
+  if (flags.output === 'json') io.stdout(`${JSON.stringify({ worst, findings: forJson }, undefined, 2)}\n`);
+  else for (const finding of sorted) io.stdout(findingText(finding, io));
+  return STATUS_OF[worst];
+}
+
+async function examine(
+  io: CliIo,
+  flags: DoctorFlags,
+  client: SextonClient,
+  report: ReportStep,
+): Promise<readonly Finding[]> {
+  const { objectStore, tlsCaFile: caFile, tlsCertFile: certFile } = flags;
+  const tls: TlsPaths = { usesTls: flags.tls || (caFile ?? certFile) !== undefined, caFile, certFile };
+  // Loaded here, so that other commands do not load TLS.
+  const { examineCertificates, examineDeployment } = await import('./examine.js');
+  const look = await examineDeployment(client, flags.timeout, tls, report);
+  const certificates = await examineCertificates(look, tls, report);
+  const findings = [...judgeDeployment(look), ...certificates];
+  if (tls.usesTls && certificates.length === 0) findings.push(ok('the certificates are valid'));
+  if (!(look.leader instanceof Error)) {
+    findings.push(await examinePolicy(client));
+    if (look.leader.openSessions > 0) findings.push(...(await examineOldPrograms(client)));
+    const retrying = retryingText(look.leader.purges);
+    if (retrying !== undefined) findings.push(warning(retrying, 'remove the cause if it lasts', PURGES));
+  }
+  if (objectStore !== undefined) {
+    const bucket = await examineBucket(objectStore, io.env, io.interrupt, (remaining) =>
+      report({ name: 'checking the bucket', remaining }),
+    );
+    findings.push(
+      ...judgeBucket(objectStore, bucket, look.leader instanceof Error ? undefined : look.leader.clusterId),
+    );
+  }
+  return findings;
+}
+
+const INDENT = ' '.repeat(9);
+
+function findingText(finding: Finding, io: CliIo): string {
+  const paint = paintFor(io);
+  const headline = `${paint(finding.severity.toUpperCase().padEnd(7))}  ${printable(finding.message)}\n`;
+  if (finding.severity === 'ok') return headline;
+  return `${headline}${INDENT}${printable(finding.advice)}\n${INDENT}Next: ${printable(forCaller(io, finding.next))}\n`;
+}

@@ -1,0 +1,102 @@
+/**
+ * A variable must not change unseen what a command does. Somebody who has set SEXTON_TENANT for a listing sees only that tenant, and
+ * expects the next delete to concern it too. A command that changes something therefore names each variable that it obeys, and
+ * refuses to run with one that it would have to ignore.
+ */
+import type { Command, Option } from 'commander';
+import { printable } from '../../shared/printable.js';
+import type { CliIo } from '../io.js';
+import { isSwitchedOn, variableOf } from './environment.js';
+
+/** Every other command counts as one that changes something. `check` does so with --repair. */
+const READERS =
+  /^(status|doctor|permissions|completion|audit|usage|check|conformance .*|.* (list|get|watch|history|health|leader|verify|status))$/;
+/** They run for long, and variables are their usual configuration. */
+const SERVICES = /^(serve|dev|demo|parseable (sync|gateway))$/;
+/** Their arguments are names of streams. Without any, they concern many streams. */
+const ABOUT_STREAMS = /^(stream .*|purge .*|adopt|check)$/;
+
+/** They say how to reach the cluster and how to print. `policy set` does not read a node's default grace period. */
+const NOT_NAMED =
+  /^--(endpoints|output|timeout|tls.*|token-file|ca-file|credentials-file|default-grace-period)$/;
+
+/** Call it after the variables are applied. Ends the command with an error, or prints notes. */
+export function checkTargetVariables(command: Command, io: CliIo): void {
+  const path = command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name();
+  const names = command.args;
+  const isReader = READERS.test(path) && command.getOptionValue('repair') !== true;
+  if (isReader) {
+    const problem = path === 'stream get' || path === 'check' ? tenantProblem(command, io.env) : undefined;
+    if (problem !== undefined) io.stderr(`warning: ${printable(problem)}\n`);
+    return;
+  }
+  const isAboutStreams = ABOUT_STREAMS.test(path);
+  const problem =
+    rehearsalProblem(command, path, io.env) ??
+    (isAboutStreams ? problemOf(command, path, io.env) : undefined);
+  if (problem !== undefined) command.error(`error: ${printable(problem)}. Nothing was changed`);
+  const hasNames = isAboutStreams && names.length > 0;
+  const tenant = io.env['SEXTON_TENANT'];
+  if (hasNames && tenant && names.some((name) => !name.startsWith(`${tenant}/`)))
+    io.stderr(
+      `note: SEXTON_TENANT=${printable(tenant)} does not apply to a name that has a tenant of its own\n`,
+    );
+  for (const option of command.options.filter((each) => isFromVariable(command, each))) {
+    const flag = option.long ?? '';
+    if (SERVICES.test(path) ? flag !== '--tenant' : NOT_NAMED.test(flag)) continue;
+    if (hasNames && (flag === '--tenant' || flag === '--name-prefix')) continue;
+    io.stderr(`note: ${printable(flagText(option, io.env))} comes from the variable ${variableOf(option)}\n`);
+  }
+}
+
+/** A switch that a variable turns off changes nothing. */
+export function isFromVariable(command: Command, option: Option): boolean {
+  const key = option.attributeName();
+  return command.getOptionValueSource(key) === 'env' && command.getOptionValue(key) !== false;
+}
+
+/** Somebody who has set the variable expects that no command changes anything. */
+function rehearsalProblem({ options }: Command, path: string, env: NodeJS.ProcessEnv): string | undefined {
+  if (!isSwitchedOn(env['SEXTON_VALIDATE_ONLY']) || SERVICES.test(path)) return undefined;
+  if (path === 'backup save' || options.some(({ long }) => long === '--validate-only')) return undefined;
+  return 'SEXTON_VALIDATE_ONLY is set, and this command has no --validate-only: unset the variable';
+}
+
+function problemOf(command: Command, path: string, env: NodeJS.ProcessEnv): string | undefined {
+  const { options, args: names } = command;
+  const optionOf = (flag: string): Option | undefined => options.find(({ long }) => long === flag);
+  const isInherited = (flag: string): boolean =>
+    options.some((option) => option.long === flag && isFromVariable(command, option));
+  if (names.length > 0) {
+    const prefix = isInherited('--name-prefix') ? (env['SEXTON_NAME_PREFIX'] ?? '') : '';
+    const outside = names.find((name) => !name.slice(name.indexOf('/') + 1).startsWith(prefix));
+    return outside === undefined
+      ? tenantProblem(command, env)
+      : `'${outside}' does not begin with SEXTON_NAME_PREFIX=${prefix}: unset the variable`;
+  }
+  // SEXTON_ALL also belongs to `stream list`, and a resume cannot be undone.
+  if (path === 'purge resume' && isInherited('--all'))
+    return 'SEXTON_ALL does not resume the purges of the whole cluster: name a stream, or write --all';
+  const [ignored] = [
+    ['--tenant', 'SEXTON_TENANT'],
+    ['--name-prefix', 'SEXTON_NAME_PREFIX'],
+  ].flatMap(([flag = '', variable = '']) => (optionOf(flag) === undefined && env[variable] ? variable : []));
+  return (
+    ignored &&
+    `${ignored} is set, and this command cannot be limited by it: name the streams, or unset the variable`
+  );
+}
+
+/** A name without a slash has no tenant, whatever the variable says. */
+function tenantProblem({ args: names }: Command, env: NodeJS.ProcessEnv): string | undefined {
+  const tenant = env['SEXTON_TENANT'];
+  const bare = names.find((name) => !name.includes('/'));
+  if (!tenant || bare === undefined) return undefined;
+  return `SEXTON_TENANT=${tenant} does not apply to the name '${bare}': write ${tenant}/${bare}, or /${bare} for the stream without a tenant`;
+}
+
+/** A URL may contain a secret. */
+function flagText(option: Option, env: NodeJS.ProcessEnv): string {
+  const value = env[variableOf(option) ?? ''] ?? '';
+  return option.isBoolean() || value.includes('://') ? `${option.long}` : `${option.long} ${value}`;
+}

@@ -1,0 +1,111 @@
+/** `sexton stream hold` and `release`. */
+import type { Command } from 'commander';
+import type { SextonClient, Stream } from '../../client/index.js';
+import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { printable } from '../../shared/printable.js';
+import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
+import {
+  incarnationOption,
+  type RequestIdFlag,
+  requestIdOption,
+  selectedStream,
+  type StreamSelectionFlags,
+  writeOptions,
+} from '../flags/common.js';
+import type { CliIo } from '../io.js';
+import { printChange } from '../streams/other-incarnations.js';
+import { bytes, counted, qualifiedName } from '../terminal/format.js';
+
+interface HoldFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
+  readonly reason?: string;
+}
+
+const HOLD_HELP = `
+A held stream cannot be deleted. The grace period of a deleted one stops running, and the deletes of a purge stop.
+The hold covers every incarnation of the name that still has data, also a deleted one whose name is in use again.
+A hold does not stop Parseable's retention. The command warns if the stream has one.
+
+Example:
+  sexton stream hold web --reason case-2041`;
+
+export function addStreamHold(stream: Command, io: CliIo, exit: (status: number) => void): void {
+  addClientOptions(
+    stream.command('hold <stream>').description('keep a stream and its data until an admin releases it'),
+  )
+    .option('--reason <text>', 'why it is held; required')
+    .addOption(incarnationOption('all that still have data'))
+    .addOption(requestIdOption())
+    .addHelpText('after', HOLD_HELP)
+    .action(async (name: string, flags: HoldFlags) => {
+      exit(
+        await withClient(io, flags, async (client) => {
+          const { reason } = flags;
+          if (reason === undefined) throw invalidArgument('--reason', 'is required');
+          const held = await client.guards.hold(
+            { ...selectedStream(name, flags), reason },
+            writeOptions(flags),
+          );
+          const others = await printChange(io, flags, client, held);
+          for (const each of [held, ...others]) warnOfBegunPurge(io, each);
+          await warnOfRetention(io, client, held);
+        }),
+      );
+    });
+
+  addClientOptions(stream.command('release <stream>').description('end the hold of a stream; for admins'))
+    .addOption(incarnationOption())
+    .addOption(requestIdOption())
+    .action(async (name: string, flags: HoldFlags) => {
+      exit(
+        await withClient(io, flags, async (client) => {
+          await printChange(
+            io,
+            flags,
+            client,
+            await client.guards.release(selectedStream(name, flags), writeOptions(flags)),
+          );
+        }),
+      );
+    });
+}
+
+function warnOfBegunPurge(io: CliIo, stream: Stream): void {
+  const { hold, purge, incarnation } = stream;
+  if (hold === undefined || purge?.beginTimeMs === undefined) return;
+  const gone = `${counted(purge.objectsDeleted, 'object')}, ${bytes(purge.bytesDeleted)}`;
+  const get = printable(`sexton stream get ${qualifiedName(stream)} --incarnation ${incarnation}`);
+  io.stderr(
+    `the purge had begun, and has stopped. Already gone: at least ${gone}; '${get}' shows the final count in a moment\n`,
+  );
+}
+
+/** The hold is already in force, and its command must not wait long for a store that is down. */
+const PATIENCE_MS = 10_000;
+
+/** With a retention, Parseable deletes old days whatever Sexton holds. */
+async function warnOfRetention(
+  io: CliIo,
+  client: SextonClient,
+  { tenant, name }: { readonly tenant: string; readonly name: string },
+): Promise<void> {
+  const stream = qualifiedName({ tenant, name });
+  const warn = (text: string): void => io.stderr(`warning: ${printable(text)}\n`);
+  const notChecked = (cause: string): void =>
+    warn(
+      `could not check whether ${stream} has a retention, which a hold does not stop (${cause}); see Parseable's console`,
+    );
+  const timeLimit = AbortSignal.timeout(PATIENCE_MS);
+  try {
+    const input = { streams: [{ tenant, name }], retentionOnly: true };
+    for await (const item of client.storage.check(input, { signal: timeLimit })) {
+      if (item.kind === 'summary' && !item.complete) notChecked(item.incompleteReasons.join('; '));
+      if (item.kind !== 'stream') continue;
+      const retention = item.findings.find(({ kind }) => kind === 'RETENTION_ON_HOLD');
+      if (retention !== undefined) warn(`${stream}: ${retention.effect} ${retention.remedy}`);
+    }
+  } catch (error) {
+    if (timeLimit.aborted) notChecked(`no answer within ${PATIENCE_MS / 1_000} s`);
+    else if (error instanceof SextonError) notChecked(error.message);
+    else throw error;
+  }
+}

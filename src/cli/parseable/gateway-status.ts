@@ -1,0 +1,64 @@
+/**
+ * The status output of a running gateway. On a terminal it is a list of fields that is updated each second. Elsewhere
+ * it is one JSON object on a line, printed after a relevant change and once a minute.
+ */
+import type { GatewayStatus } from '../../parseable/gateway/status.js';
+import { type CliIo, tableColumns } from '../io.js';
+import { count } from '../terminal/format.js';
+import { LiveView } from '../terminal/live.js';
+import { paintFor } from '../terminal/style.js';
+import { renderFields, renderTable, type TableLook } from '../terminal/table.js';
+
+const EVERY_MS = 1_000;
+const ALL_EVERY_MS = 60_000;
+
+export function gatewayTable(status: GatewayStatus, look: TableLook = {}): string {
+  const { revision, problem, sessionId, drainedRevision } = status;
+  const fields: [string, string][] = [
+    ['catalog', revision === undefined ? 'not read yet' : `revision ${revision}`],
+    ['session', sessionId === '' ? 'none' : `${sessionId}, drained to ${drainedRevision}`],
+    ['writes', problem === '' ? 'accepted' : `refused: ${problem}`],
+    ['known names', count(status.knownNames)],
+    ['in flight', `${count(status.requestsInFlight)} requests, ${count(status.writesInFlight)} writes`],
+    ['refused', count(status.refusedTotal)],
+  ];
+  const rows = status.nodes.map(({ node, state }) => [node, state]);
+  return `${renderFields(fields)}\n${renderTable([{ title: 'NODE' }, { title: 'STATE' }], rows, look)}`;
+}
+
+/** Prints the status until `stop` is called. Its timer also keeps the process alive while there is nothing to do. */
+export function showGateway(
+  io: CliIo,
+  output: 'table' | 'json',
+  status: () => GatewayStatus,
+): { readonly stop: () => void } {
+  const view = new LiveView(io);
+  const isLive = io.isTerminal && output === 'table';
+  let shown = '';
+  let shownAtMs = -Infinity;
+  const table = (): string => gatewayTable(status(), { columns: tableColumns(io), paint: paintFor(io) });
+  const show = (): void => {
+    if (isLive) {
+      view.show(table());
+      return;
+    }
+    const now = status();
+    const nowMs = Date.now();
+    const { problem, sessionId, nodes } = now;
+    // Counts and revisions change all the time. A change in them alone is not worth a line.
+    const news = JSON.stringify({ problem: problem.replace(/\d+/g, '#'), sessionId, nodes });
+    if (news === shown && nowMs - shownAtMs < ALL_EVERY_MS) return;
+    shown = news;
+    shownAtMs = nowMs;
+    io.stdout(`${JSON.stringify({ time: new Date(nowMs).toISOString(), kind: 'gateway', ...now })}\n`);
+  };
+  const timer = setInterval(show, EVERY_MS);
+  return {
+    stop: () => {
+      clearInterval(timer);
+      view.end();
+      if (isLive) io.stdout(table());
+      else show();
+    },
+  };
+}

@@ -1,0 +1,260 @@
+/** `sexton parseable ...`: keeps the nodes of a Parseable deployment in step with the catalog. */
+import { type Command, Option } from 'commander';
+import type { SextonClient } from '../../client/index.js';
+import { unlessEmpty } from '../../shared/absent.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { printable } from '../../shared/printable.js';
+import {
+  addClientOptions,
+  type ClientFlags,
+  clientOptions,
+  reportError,
+  withClient,
+} from '../client-command.js';
+import { caFileOption, durationOption } from '../flags/common.js';
+import type { CliIo } from '../io.js';
+import { logger, nodesFlag, readCertificates } from './common.js';
+import { ParseableCredentials } from './credentials.js';
+import { addGateway } from './gateway.js';
+import { showSync } from './sync-status.js';
+
+const HELP = `
+Watches the catalog, and makes every node of a Parseable deployment forget deleted streams, through Parseable's own HTTP
+API. It does nothing during the grace period: an undelete finds all data. After the grace period it makes each ingest node
+forget the stream. An object is deleted only after the node has not held the stream for one --upload-deadline. While
+clients continue to send to the stream, its purge waits ('sexton purge list' shows this). A node that is down delays purges
+until it is back. No node forgets a stream that is held or whose purge is paused.
+Give up a node that will never come back with 'sexton parseable release URL'.
+
+At every --compare-every interval it compares the catalog with the streams that a query node or a standalone node lists.
+It adopts streams that were created only in Parseable. Streams that were deleted through Parseable's own API are shown as
+missing. With --follow-deletes they are also deleted in the catalog, and can be undeleted for the server's grace period.
+
+Run one instance, and let a supervisor restart it. Its sessions stay open for --session-ttl, and the next run resumes them.
+
+Credentials: P_USERNAME and P_PASSWORD in the environment, or as lines NAME=value in --credentials-file. The file may be
+replaced while the helper runs.
+
+Examples:
+  sexton parseable sync --ingest-node ingest-1:8000,ingest-2:8000 --query-node query-1:8000
+  sexton parseable sync --standalone-node logs:8000
+  sexton parseable sync --discover https://query-1:8000 --ca-file /etc/ssl/logs-ca.pem -o json`;
+
+interface SyncFlags extends ClientFlags {
+  readonly ingestNode: readonly string[];
+  readonly queryNode: readonly string[];
+  readonly standaloneNode: readonly string[];
+  readonly discover: string;
+  readonly deploymentId: string;
+  readonly tenant?: string;
+  readonly credentialsFile?: string;
+  readonly caFile?: string;
+  readonly sessionTtl: number;
+  readonly uploadDeadline: number;
+  readonly callTimeout: number;
+  readonly compareEvery: number;
+  readonly adoptNew: 'on' | 'off';
+  readonly missingAfter: number;
+  readonly followDeletes: boolean;
+}
+
+export function addParseable(program: Command, io: CliIo, exit: (status: number) => void): void {
+  const parseable = program
+    .command('parseable')
+    .description('work with a Parseable deployment: forget deleted streams, proxy deletes');
+
+  addGateway(parseable, io, exit);
+
+  addClientOptions(
+    parseable.command('sync').description('make nodes forget deleted streams, until interrupted'),
+  )
+    .addOption(
+      new Option('--ingest-node <urls>', 'ingest nodes, separated by commas; may be repeated')
+        .argParser(nodesFlag)
+        .default([], 'none'),
+    )
+    .addOption(new Option('--query-node <urls>', 'query nodes').argParser(nodesFlag).default([], 'none'))
+    .addOption(
+      new Option('--standalone-node <urls>', 'Parseable deployments that run as a single process each')
+        .argParser(nodesFlag)
+        .default([], 'none'),
+    )
+    .option(
+      '--discover <url>',
+      'a query node that lists the nodes of the deployment; they are used in addition to the named ones',
+      '',
+    )
+    .option('--deployment-id <id>', "accept only nodes of this deployment (see /api/v1/about); '' = any", '')
+    .option(
+      '--tenant <name>',
+      "in a deployment with tenants: the tenant of the credentials, '' for the default one; no other tenant's stream is touched",
+    )
+    .option(
+      '--credentials-file <path>',
+      'file with lines P_USERNAME=... and P_PASSWORD=...; default: the environment',
+    )
+    .addOption(caFileOption())
+    .addOption(
+      durationOption(
+        '--session-ttl <duration>',
+        'how long purges wait for this helper after it has stopped',
+        '1h',
+        5_000,
+        3_600_000,
+      ),
+    )
+    .addOption(
+      durationOption(
+        '--upload-deadline <duration>',
+        'longest time from an event to the last upload try on a node that has forgotten the stream',
+        '5m',
+        1_000,
+        3_600_000,
+      ),
+    )
+    .addOption(
+      durationOption('--call-timeout <duration>', 'time limit for each call to a node', '10s', 100, 60_000),
+    )
+    .addOption(
+      durationOption(
+        '--compare-every <duration>',
+        "how often to compare Parseable's streams with the catalog",
+        '60s',
+        10_000,
+        3_600_000,
+      ),
+    )
+    .addOption(
+      new Option('--adopt-new <choice>', 'adopt streams that were created only in Parseable')
+        .choices(['on', 'off'])
+        .default('on'),
+    )
+    .addOption(
+      durationOption(
+        '--missing-after <duration>',
+        'show a stream as missing after no node has listed or held it for this long',
+        '10m',
+        60_000,
+        86_400_000,
+      ),
+    )
+    .option(
+      '--follow-deletes',
+      "also delete missing streams in the catalog, with the cluster's grace period",
+      false,
+    )
+    .addHelpText('after', HELP)
+    .action(async (flags: SyncFlags) => {
+      try {
+        exit(await sync(io, flags));
+      } catch (error) {
+        exit(reportError(io, error, flags.output));
+      }
+    });
+
+  addClientOptions(
+    parseable
+      .command('release <nodes...>')
+      .description('give up nodes that will never come back, so that no purge waits for them'),
+  )
+    .addHelpText(
+      'after',
+      `
+Closes the sessions of these nodes as unsettled. Purges then wait for one more --session-ttl and --upload-deadline, because
+the last uploads of such a node may still arrive. A running helper detects the release, and opens a new session if the node
+answers again. Also remove the node from the flags of the helper, or purges wait for it again after the next start.
+
+The node keeps the events that it has staged, and receipts name them as STAGED_EVENTS. Before it ever starts again, remove from
+its P_STAGING_DIR the folders of the streams that were purged since it stopped. Otherwise it uploads their events into the next
+stream of the same name. Keep the other folders: they have events of live streams.
+
+Example:
+  sexton parseable release http://ingest-2:8000`,
+    )
+    .action(async (nodes: readonly string[], flags: ClientFlags) => {
+      exit(await withClient(io, flags, (client) => release(io, flags, nodes, client)));
+    });
+}
+
+async function sync(io: CliIo, flags: SyncFlags): Promise<number> {
+  // Loaded here, so that help and other commands load neither the client nor the helper.
+  const [{ SextonClient }, { createParseableSync }, { loggerOf }] = await Promise.all([
+    import('../../client/index.js'),
+    import('../../parseable/sync/create.js'),
+    import('../../parseable/log.js'),
+  ]);
+  const log = logger(io, flags);
+  const credentials = new ParseableCredentials(flags.credentialsFile, io.env, loggerOf(log));
+  const client = new SextonClient(clientOptions(flags));
+  try {
+    const helper = createParseableSync(
+      client,
+      {
+        ingestNodes: flags.ingestNode,
+        queryNodes: flags.queryNode,
+        standaloneNodes: flags.standaloneNode,
+        discover: unlessEmpty(flags.discover),
+        credentials,
+        deploymentId: unlessEmpty(flags.deploymentId),
+        tenant: flags.tenant,
+        sessionTtlMs: flags.sessionTtl,
+        uploadDeadlineMs: flags.uploadDeadline,
+        callTimeoutMs: flags.callTimeout,
+        comparison: {
+          compareEveryMs: flags.compareEvery,
+          adoptNew: flags.adoptNew === 'on',
+          missingAfterMs: flags.missingAfter,
+          followDeletes: flags.followDeletes,
+        },
+        ...(flags.caFile === undefined ? {} : { ca: readCertificates(flags.caFile) }),
+      },
+      log,
+    );
+    const view = showSync(io, flags.output, () => helper.status());
+    try {
+      await helper.run(io.interrupt);
+    } finally {
+      view.stop();
+    }
+  } finally {
+    credentials.close();
+    client.close();
+  }
+  return EXIT_STATUS.OK;
+}
+
+function stagingWarning(nodeId: string): string {
+  return (
+    `warning: ${printable(nodeId)} keeps its staged events, and would upload them into later streams of the same names. ` +
+    'Right before it starts again, remove from its P_STAGING_DIR the folders of the streams that were purged since it stopped, ' +
+    "and no others; 'sexton purge history' shows the times\n"
+  );
+}
+
+async function release(
+  io: CliIo,
+  flags: ClientFlags,
+  nodes: readonly string[],
+  client: SextonClient,
+): Promise<number> {
+  const { parseNodeUrl } = await import('../../parseable/node-address.js');
+  let status: number = EXIT_STATUS.OK;
+  for (const nodeId of nodes.map((node) => parseNodeUrl(node, 'node'))) {
+    const sessionIds: string[] = [];
+    for await (const session of client.sessions.list({ nodeId })) {
+      if (session.nodeId === nodeId && session.state === 'OPEN') sessionIds.push(session.sessionId);
+    }
+    for (const sessionId of sessionIds) await client.sessions.close(sessionId, { settled: false });
+    if (flags.output === 'json') io.stdout(`${JSON.stringify({ nodeId, released: sessionIds })}\n`);
+    else if (sessionIds.length > 0) io.stdout(`released ${printable(nodeId)}\n`);
+    if (sessionIds.length > 0) {
+      io.stderr(stagingWarning(nodeId));
+      continue;
+    }
+    status = EXIT_STATUS.REFUSED;
+    io.stderr(
+      `error: there is no open session with node id ${printable(nodeId)}; 'sexton session list' shows all node ids\n`,
+    );
+  }
+  return status;
+}

@@ -1,0 +1,115 @@
+/** Formats purges for a terminal: a table, and above it a summary of all purges. */
+import type { Purge, PurgePage, PurgeSummary, StoreLoad } from '../../client/index.js';
+import { printable } from '../../shared/printable.js';
+import { formatDuration } from '../duration.js';
+import { bytes, count, qualifiedName, time } from '../terminal/format.js';
+import { type Column, renderTable, type TableLook } from '../terminal/table.js';
+
+export const PURGE_COLUMNS: readonly Column[] = [
+  { title: 'STREAM' },
+  { title: 'INCARNATION', align: 'right' },
+  { title: 'PHASE' },
+  { title: 'OBJECTS', align: 'right' },
+  { title: 'BYTES', align: 'right' },
+  { title: 'RATE', align: 'right' },
+  { title: 'LEFT', align: 'right' },
+  { title: 'TRIES', align: 'right' },
+  { title: 'NEXT TRY' },
+  { title: 'REASON' },
+];
+
+export function purgeTable(purges: readonly Purge[], nowMs: number, look: TableLook = {}): string {
+  return renderTable(
+    PURGE_COLUMNS,
+    purges.map((purge) => purgeRow(purge, nowMs)),
+    look,
+  );
+}
+
+/** The summary above the table: all purges of the cluster, and the load on the object store that they share. */
+export function purgeHeader({ summary, storeLoad }: Pick<PurgePage, 'summary' | 'storeLoad'>): string {
+  const load = storeLoad.concurrencyMax > 0 ? `store requests: ${storeLoadText(storeLoad)}\n` : '';
+  return `purges: ${printable(purgeSummaryText(summary))}\n${load}\n`;
+}
+
+/** `stopMessage`: why all purges are stopped, for a purge that has no other reason. */
+export function purgeRow(purge: Purge, nowMs: number, stopMessage = ''): string[] {
+  const { stream, objectsPerSecond } = purge;
+  const { purge: status } = stream;
+  const nextMs = status?.phase === 'WAITING' ? stream.purgeAfterMs : status?.nextAttemptTimeMs;
+  return [
+    qualifiedName(stream),
+    String(stream.incarnation),
+    status?.phase ?? '-',
+    ...sizeCells(purge),
+    objectsPerSecond > 0 ? `${count(Math.round(objectsPerSecond))}/s` : '-',
+    left(purge),
+    String(status?.attempts ?? 0),
+    nextMs === undefined || nextMs <= nowMs ? '-' : `in ${formatDuration(nextMs - nowMs)}`,
+    reason(purge) || (status?.phase === 'HELD' ? stopMessage : ''),
+  ];
+}
+
+/** What the purge has deleted. Before it begins: what it will delete by the last scan, marked with `~`. */
+function sizeCells({ stream: { state, purge }, willFree }: Purge): readonly [objects: string, bytes: string] {
+  const { objectsDeleted = 0, bytesDeleted = 0 } = purge ?? {};
+  if (objectsDeleted > 0 || state === 'PURGED' || willFree === undefined)
+    return [count(objectsDeleted), bytes(bytesDeleted)];
+  return [`~${count(willFree.objectCount)}`, `~${bytes(willFree.byteCount)}`];
+}
+
+/**
+ * `>1,000`: the listing is not finished. `~1,000`: estimated from the folders so far. `1,000`: everything is listed.
+ */
+export function left({ estimate }: Purge): string {
+  if (estimate === undefined) return '-';
+  const { basis, objectsLeft, timeLeftMs } = estimate;
+  const sign = basis === 'LISTED' ? '' : basis === 'FOLDERS' ? '~' : '>';
+  const hasTime = basis !== 'AT_LEAST' && timeLeftMs !== undefined && objectsLeft > 0;
+  return `${sign}${count(objectsLeft)}${hasTime ? ` in ${formatDuration(Math.ceil(timeLeftMs / 1_000) * 1_000)}` : ''}`;
+}
+
+/** What delays the purge, as far as it is known. */
+export function reason({ stream, waitingNodeIds, silentNodeIds, takenUp }: Purge): string {
+  const { purge } = stream;
+  if (purge === undefined) return '';
+  if (stream.hold !== undefined) return `held: ${stream.hold.reason}`;
+  if (purge.awaitsApproval === true) return "waits for an admin's approval";
+  if (purge.waitingSessions > 0) {
+    const silent = new Set(silentNodeIds);
+    return `waits for ${waitingNodeIds.map((id) => (silent.has(id) ? `${id} (silent)` : id)).join(', ')}`;
+  }
+  if (takenUp.length > 0) {
+    const nodes = takenUp.map(({ nodeId, lastSeenTimeMs }) => `${nodeId} at ${time(lastSeenTimeMs)}`);
+    return `clients still send, last seen on ${nodes.join(', ')}`;
+  }
+  return [purge.blockedReason ?? '', purge.lastError].filter((part) => part !== '').join(': ');
+}
+
+/** The number of streams in each phase, and the reason if all purges are stopped. */
+export function purgeSummaryText(purges: PurgeSummary): string {
+  const { stopReason, clusterPaused, pauseReason } = purges;
+  const counts =
+    `${count(purges.running)} running, ${count(purges.waiting)} waiting, ${count(purges.retrying)} retrying, ` +
+    `${count(purges.blocked)} blocked${purges.paused > 0 ? `, ${count(purges.paused)} paused individually` : ''}` +
+    (purges.draining > 0 ? `, ${count(purges.draining)} draining` : '') +
+    (purges.clientsStillSending > 0
+      ? ` (${count(purges.clientsStillSending)} waiting for clients to stop sending)`
+      : '') +
+    (purges.sweepsRetrying > 0 ? `, ${count(purges.sweepsRetrying)} sweeps retrying` : '') +
+    (purges.rebornStreams > 0 ? `, ${count(purges.rebornStreams)} purged streams created again` : '');
+  if (clusterPaused && (stopReason === undefined || stopReason === 'PAUSED' || stopReason === 'RESTORED'))
+    return `${counts}; ALL PAUSED${pauseReason === 'RESTORED' ? ' after a restore' : ''}`;
+  return stopReason === undefined ? counts : `${counts}; NOTHING IS PURGED: ${purges.stopMessage}`;
+}
+
+export function storeLoadText(load: StoreLoad): string {
+  const parts = [
+    `${load.requestsInFlight} in flight (current limit ${load.concurrencyLimit}, maximum ${load.concurrencyMax})`,
+    `${load.requestsPerSecond.toFixed(1)}/s${load.requestsPerSecondMax > 0 ? ` (limit ${load.requestsPerSecondMax}/s)` : ''}`,
+  ];
+  if (load.requestsWaiting > 0) parts.push(`${load.requestsWaiting} waiting`);
+  if (load.throttledTotal > 0) parts.push(`throttled ${load.throttledTotal} times`);
+  if (load.quietMs !== undefined) parts.push(`sending again in ${formatDuration(load.quietMs)}`);
+  return parts.join(', ');
+}

@@ -1,0 +1,67 @@
+/** What the end of a pause of the whole cluster starts at once: shown before the question of `sexton purge resume --all`. */
+import type { SextonClient, Stream } from '../../client/index.js';
+import { type CliIo, tableColumns } from '../io.js';
+import { isYes } from '../streams/many-streams.js';
+import { STREAM_COLUMNS, streamRow } from '../streams/render.js';
+import { count, counted } from '../terminal/format.js';
+import { renderTable } from '../terminal/table.js';
+
+const STREAMS_SHOWN = 50;
+const PAGE_PURGES = 500;
+const PAGES_MAX = 20;
+
+const RESTORED =
+  'This cluster was restored from a backup. Undeletes, holds and pauses from after the backup are lost: repeat them first.\n';
+
+interface Due {
+  readonly streams: readonly Stream[];
+  /** False: the list ended at its limit. */
+  readonly isComplete: boolean;
+  readonly isRestored: boolean;
+}
+
+/** Shows the purges that are due, and asks if there is a terminal. False: the answer was no. */
+export async function isResumeConfirmed(io: CliIo, client: SextonClient, yes: boolean): Promise<boolean> {
+  const { streams, isComplete, isRestored } = await dueAtOnce(client);
+  if (streams.length === 0) return true;
+  const rows = streams.slice(0, STREAMS_SHOWN).map(streamRow);
+  const more = streams.length - rows.length;
+  io.stderr(
+    `${isComplete ? '' : 'At least '}${counted(streams.length, 'purge is', 'purges are')} due at once, and cannot be undone:\n` +
+      renderTable(STREAM_COLUMNS, rows, { columns: tableColumns(io) }) +
+      (more > 0 ? `and ${count(more)} more; 'sexton purge list' has them\n` : '') +
+      (isRestored ? RESTORED : ''),
+  );
+  if (yes || io.ask === undefined || isYes(await io.ask('Resume purges? [y/N] '))) return true;
+  io.stderr('purges stay paused\n');
+  return false;
+}
+
+/** Empty unless the cluster is paused. */
+async function dueAtOnce(client: SextonClient): Promise<Due> {
+  const streams: Stream[] = [];
+  let isRestored = false;
+  let pageToken = '';
+  for (let pages = 0; pages < PAGES_MAX; pages++) {
+    const { purges, summary, nextPageToken } = await client.listPurgesPage({
+      pageSize: PAGE_PURGES,
+      pageToken,
+    });
+    if (!summary.clusterPaused) return { streams: [], isComplete: true, isRestored };
+    isRestored = summary.pauseReason === 'RESTORED';
+    // The list is in the order of the deadlines.
+    const due = purges.map(({ stream }) => stream).filter(isPastGracePeriod);
+    streams.push(...due.filter((stream) => !isGuarded(stream)));
+    if (nextPageToken === '' || due.length < purges.length) return { streams, isComplete: true, isRestored };
+    pageToken = nextPageToken;
+  }
+  return { streams, isComplete: false, isRestored };
+}
+
+function isPastGracePeriod({ state, purgeAfterMs = 0 }: Stream): boolean {
+  return state === 'PURGING' || purgeAfterMs <= Date.now();
+}
+
+function isGuarded({ hold, purge }: Stream): boolean {
+  return hold !== undefined || purge?.pauseTimeMs !== undefined || purge?.awaitsApproval === true;
+}

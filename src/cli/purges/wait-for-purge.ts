@@ -1,0 +1,86 @@
+/** `sexton stream delete --wait`: waits until the objects of a deleted stream are removed, and shows the progress of its purge. */
+import { setTimeout } from 'node:timers/promises';
+import type { Purge, SextonClient, Stream } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
+import { printable } from '../../shared/printable.js';
+import { formatDuration } from '../duration.js';
+import type { CliIo } from '../io.js';
+import { count, qualifiedName, time } from '../terminal/format.js';
+import { ProgressLine } from '../terminal/progress-line.js';
+import { left, reason } from './render.js';
+
+type PurgeReader = Pick<SextonClient, 'getStream' | 'listPurgesPage'>;
+
+interface WaitOptions {
+  readonly limitMs: number;
+  readonly intervalMs?: number;
+  readonly nowMs?: () => number;
+}
+
+/** Resolves with the purged stream. Rejects with DEADLINE_EXCEEDED after `limitMs`, at once if the grace period ends later. */
+export async function waitForPurge(
+  io: CliIo,
+  client: PurgeReader,
+  deleted: Stream,
+  { limitMs, intervalMs = 1_000, nowMs }: WaitOptions,
+): Promise<Stream> {
+  const { tenant, name, incarnation } = deleted;
+  const progress = new ProgressLine(io, nowMs);
+  let stream = deleted;
+  let shownCause = 'NONE';
+  try {
+    while (stream.state !== 'PURGED') {
+      if (stream.state === 'ACTIVE')
+        throw new SextonError('STREAM_NOT_DELETED', `${qualifiedName(stream)} was undeleted in the meantime`);
+      // The wait continues, because Sexton retries. The line is also for a log, which has no line of progress.
+      const { phase, blockedReason = 'UNKNOWN', lastError = '' } = stream.purge ?? {};
+      if (phase === 'BLOCKED' && blockedReason !== shownCause) {
+        progress.clear();
+        io.stderr(`the purge of ${qualifiedName(stream)} is BLOCKED: ${printable(lastError)}\n`);
+        shownCause = blockedReason;
+      }
+      const leftMs = limitMs - progress.elapsedMs;
+      const graceMs =
+        stream.state === 'DELETED' && stream.purgeAfterMs !== undefined
+          ? stream.purgeAfterMs - Date.now()
+          : 0;
+      if (leftMs <= 0 || graceMs > leftMs) throw tooLate(stream, limitMs);
+      if (progress.isDue) progress.show(graceMs > 0 ? graceText(stream) : await purgeText(client, stream));
+      await setTimeout(Math.min(intervalMs, leftMs), undefined, { signal: io.interrupt });
+      stream = (await client.getStream({ tenant, name, incarnation })).stream;
+    }
+    return stream;
+  } finally {
+    progress.clear();
+  }
+}
+
+function tooLate(stream: Stream, limitMs: number): SextonError {
+  const name = qualifiedName(stream);
+  const after =
+    stream.state === 'DELETED' && stream.purgeAfterMs !== undefined
+      ? `, and its objects are removed after ${time(stream.purgeAfterMs)}`
+      : '';
+  return new SextonError(
+    'DEADLINE_EXCEEDED',
+    `${name} is deleted${after}; --wait allows ${formatDuration(limitMs)}. 'sexton purge list' shows the progress`,
+  );
+}
+
+const graceText = ({ purgeAfterMs }: Stream): string =>
+  `waiting for the end of the grace period at ${time(purgeAfterMs)}`;
+
+async function purgeText(client: PurgeReader, { tenant, incarnation }: Stream): Promise<string> {
+  // The leader lists the purge that has been due the longest first. A page always has those that are running.
+  const { purges } = await client.listPurgesPage({ tenant, pageSize: 1_000 });
+  const purge = purges.find(({ stream }) => stream.incarnation === incarnation);
+  return purge === undefined ? 'waiting for the purge to begin' : progressText(purge);
+}
+
+function progressText(purge: Purge): string {
+  const status = purge.stream.purge;
+  const deleted = `${status?.phase ?? 'WAITING'}: ${count(status?.objectsDeleted ?? 0)} objects deleted`;
+  const rest = left(purge);
+  const why = reason(purge);
+  return `${deleted}${rest === '-' ? '' : `, ${rest} left`}${why === '' ? '' : `; ${why}`}`;
+}

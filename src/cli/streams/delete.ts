@@ -1,0 +1,139 @@
+/** `sexton stream delete`: shows what it will delete, and asks before it does. */
+import { type Command, Option } from 'commander';
+import type { DeleteStreamInput, SextonClient, Stream } from '../../client/index.js';
+import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { printable } from '../../shared/printable.js';
+import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
+import { parseDuration } from '../duration.js';
+import {
+  etagOption,
+  gracePeriodOption,
+  incarnationOption,
+  type RequestIdFlag,
+  requestIdOption,
+  requireOneOrMany,
+  selectedStream,
+  type StreamSelectionFlags,
+  validateOnlyOption,
+  writeOptions,
+} from '../flags/common.js';
+import type { CliIo } from '../io.js';
+import { waitForPurge } from '../purges/wait-for-purge.js';
+import { counted, qualifiedName } from '../terminal/format.js';
+import { deletePreview, gracePeriodText } from './delete-preview.js';
+import { asListed, changeEach, confirmMany, isYes, previewOf, selectStreams } from './many-streams.js';
+import { printChange } from './other-incarnations.js';
+
+interface DeleteFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
+  readonly gracePeriod?: number;
+  readonly allowMissing: boolean;
+  readonly validateOnly: boolean;
+  readonly wait?: number;
+  readonly yes: boolean;
+  readonly namePrefix?: string;
+  readonly tenant?: string;
+}
+
+const WAIT = { minMs: 1_000, maxMs: 30 * 86_400_000 };
+const WAIT_DEFAULT = '1h';
+
+export function addStreamDelete(stream: Command, io: CliIo, exit: (status: number) => void): void {
+  addClientOptions(
+    stream
+      .command('delete [stream]')
+      .description(
+        'mark a stream or many as deleted, on a terminal after a question; objects are removed after the grace period',
+      ),
+  )
+    .addOption(incarnationOption('the current one'))
+    .addOption(gracePeriodOption())
+    .addOption(etagOption())
+    .option('--name-prefix <text>', 'instead of one stream: all whose names start with this text')
+    .option('--tenant <tenant>', 'with --name-prefix: of this tenant; default: streams without a tenant')
+    .option('--allow-missing', 'succeed if the stream does not exist', false)
+    .option('--yes', 'do not ask; without a terminal only --name-prefix needs it', false)
+    .addOption(
+      new Option(
+        '--wait [duration]',
+        `wait until the objects are removed; at most ${WAIT_DEFAULT} if no duration is given`,
+      )
+        .preset(WAIT_DEFAULT)
+        .argParser((text) => parseDuration(text, WAIT)),
+    )
+    .addOption(requestIdOption())
+    .addOption(validateOnlyOption())
+    .addHelpText(
+      'after',
+      '\nExamples:\n  sexton stream delete web --grace-period 7d\n  sexton stream delete web --grace-period 0s --yes --wait' +
+        '\n  sexton stream delete --name-prefix test-',
+    )
+    .action(async (name: string | undefined, flags: DeleteFlags, command: Command) => {
+      requireOneOrMany(command, name, ['namePrefix'], ['tenant']);
+      exit(
+        await withClient(io, flags, (client) =>
+          name === undefined ? deleteMany(io, flags, client) : run(io, name, flags, client),
+        ),
+      );
+    });
+}
+
+async function run(io: CliIo, name: string, flags: DeleteFlags, client: SextonClient): Promise<number> {
+  const { gracePeriod, allowMissing, validateOnly, wait } = flags;
+  let input: DeleteStreamInput = {
+    ...selectedStream(name, flags),
+    allowMissing,
+    ...(gracePeriod === undefined ? {} : { gracePeriodMs: gracePeriod }),
+  };
+  if (!flags.yes && !validateOnly && io.ask !== undefined) {
+    const planned = await client.deleteStream(input, { validateOnly: true });
+    if (planned !== undefined) {
+      if (!(await isConfirmed(io, client, planned))) {
+        io.stderr('nothing was deleted\n');
+        return EXIT_STATUS.INTERRUPTED;
+      }
+      // Delete what was shown, and not a stream that has taken its name in the meantime.
+      input = { ...input, incarnation: planned.incarnation };
+    }
+  }
+  let deleted = await client.deleteStream(input, { ...writeOptions(flags), validateOnly });
+  if (deleted !== undefined && wait !== undefined && !validateOnly)
+    deleted = await waitForPurge(io, client, deleted, { limitMs: wait });
+  if (deleted !== undefined) await printChange(io, flags, client, deleted);
+  else io.stdout(flags.output === 'json' ? 'null\n' : `there is no stream '${printable(name)}'\n`);
+  return EXIT_STATUS.OK;
+}
+
+async function isConfirmed(io: CliIo, client: SextonClient, planned: Stream): Promise<boolean> {
+  const { tenant, name, incarnation } = planned;
+  const { stream: active } = await client.getStream({ tenant, name, incarnation });
+  // Another delete changes nothing.
+  if (active.state !== 'ACTIVE' || io.ask === undefined) return true;
+  io.stderr(await deletePreview(client, { active, deleted: planned }));
+  return isYes(await io.ask(`Delete ${printable(qualifiedName(active))}? [y/N] `));
+}
+
+async function deleteMany(io: CliIo, flags: DeleteFlags, client: SextonClient): Promise<number> {
+  const { namePrefix = '', tenant = '', gracePeriod, yes, validateOnly } = flags;
+  // An unset variable of a shell must not select everything.
+  if (namePrefix === '') throw invalidArgument('--name-prefix', 'must not be empty');
+  const remove = (stream: Stream, isTrial: boolean): Promise<Stream | undefined> =>
+    client.deleteStream(
+      { ...asListed(stream), ...(gracePeriod === undefined ? {} : { gracePeriodMs: gracePeriod }) },
+      { validateOnly: isTrial },
+    );
+  const { streams } = await selectStreams(client, { tenant, namePrefix }, 'refuse');
+  const free = streams.filter(({ hold }) => hold === undefined);
+  if (!yes && !validateOnly && free[0] !== undefined) {
+    const planned = await remove(free[0], true);
+    const preview = `${previewOf(io, free)}grace period: ${gracePeriodText(planned ?? free[0])}\n`;
+    const refused = await confirmMany(io, preview, `Delete ${counted(free.length, 'stream')}?`);
+    if (refused !== undefined) return refused;
+  }
+  // A held stream was not shown, and must stay even if it has been released since.
+  return changeEach(io, flags, streams, 'deleted', async (stream) => {
+    if (stream.hold !== undefined)
+      throw new SextonError('STREAM_HELD', `it has a hold: ${stream.hold.reason}`);
+    return remove(stream, validateOnly);
+  });
+}

@@ -1,0 +1,177 @@
+/** `sexton stream undelete`: restores one stream, or all that one principal has deleted. */
+import type { Command } from 'commander';
+import type { SextonClient, Stream } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
+import {
+  deletedByOption,
+  etagOption,
+  incarnationOption,
+  namePrefixOption,
+  type RequestIdFlag,
+  requestIdOption,
+  requireOneOrMany,
+  selectedStream,
+  type StreamSelectionFlags,
+  tenantOption,
+  timeOption,
+  validateOnlyOption,
+  writeOptions,
+} from '../flags/common.js';
+import { parseStreamName } from '../flags/parsers.js';
+import type { CliIo } from '../io.js';
+import { qualifiedName } from '../terminal/format.js';
+import { asListed, changeEach, selectStreams } from './many-streams.js';
+import { othersWithData, printChange } from './other-incarnations.js';
+
+interface UndeleteFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
+  readonly validateOnly: boolean;
+  readonly deletedBy?: string;
+  readonly since?: number;
+  readonly tenant?: string;
+  readonly namePrefix: string;
+}
+
+const HELP = `
+With --deleted-by, a stream whose name is in use again cannot be restored. It gets a hold instead, so that its data stays.
+Of several deleted incarnations of a name, the oldest is restored and the others get a hold.
+
+Examples:
+  sexton stream undelete web
+  sexton stream undelete --deleted-by ci --since 2h`;
+
+export function addStreamUndelete(stream: Command, io: CliIo, exit: (status: number) => void): void {
+  addClientOptions(
+    stream
+      .command('undelete [stream]')
+      .description(
+        'restore a deleted stream, or all that a principal deleted; possible until the grace period ends',
+      ),
+  )
+    .addOption(incarnationOption())
+    .addOption(etagOption())
+    .addOption(deletedByOption())
+    .addOption(timeOption('--since', 'with --deleted-by: only streams deleted since then'))
+    .addOption(tenantOption())
+    .addOption(namePrefixOption())
+    .addOption(requestIdOption())
+    .addOption(validateOnlyOption())
+    .addHelpText('after', HELP)
+    .action(async (name: string | undefined, flags: UndeleteFlags, command: Command) => {
+      requireOneOrMany(command, name, ['deletedBy'], ['since', 'tenant', 'namePrefix']);
+      exit(
+        await withClient(io, flags, async (client) => {
+          if (name === undefined) return undeleteMany(io, flags, client);
+          await printChange(io, flags, client, await undeleteOne(name, flags, client));
+          return EXIT_STATUS.OK;
+        }),
+      );
+    });
+}
+
+async function undeleteOne(name: string, flags: UndeleteFlags, client: SextonClient): Promise<Stream> {
+  const target = selectedStream(name, flags);
+  try {
+    return await client.undeleteStream(target, { ...writeOptions(flags), validateOnly: flags.validateOnly });
+  } catch (error) {
+    if (!(error instanceof SextonError) || error.reason !== 'STREAM_EXISTS') throw error;
+    const all = await othersWithData(client, parseStreamName(name));
+    const deleted = all.find(
+      ({ state, incarnation }) => state === 'DELETED' && incarnation === (flags.incarnation ?? incarnation),
+    );
+    const active = all.find(({ state }) => state === 'ACTIVE');
+    throw deleted === undefined || active === undefined ? error : nameInUse(error, deleted, active, name);
+  }
+}
+
+/**
+ * The usual state after a wrong delete. The caller must learn that the deleted data is still on its way to a purge.
+ * `name`: as the caller wrote it, because SEXTON_TENANT may require `/web`.
+ */
+function nameInUse(
+  { reason, rawMessage, metadata }: SextonError,
+  deleted: Stream,
+  active: Stream,
+  name: string,
+): SextonError {
+  const target = `${name} --incarnation ${deleted.incarnation}`;
+  const fate =
+    deleted.hold === undefined
+      ? `, and will be purged: 'sexton stream hold ${target} --reason TEXT' keeps its data`
+      : ' and held';
+  const release =
+    active.hold === undefined
+      ? ''
+      : `have an admin run 'sexton stream release ${name} --incarnation ${active.incarnation}', `;
+  return new SextonError(
+    reason,
+    `${rawMessage}. Incarnation ${deleted.incarnation} stays DELETED${fate}. ` +
+      `To restore it, stop the writers, ${release}delete the ACTIVE one, and run 'sexton stream undelete ${target}'`,
+    { metadata },
+  );
+}
+
+async function undeleteMany(io: CliIo, flags: UndeleteFlags, client: SextonClient): Promise<number> {
+  const { deletedBy = '', since, tenant, namePrefix, validateOnly } = flags;
+  const filter = {
+    deletedBy,
+    namePrefix,
+    ...(since === undefined ? {} : { deletedSinceMs: since }),
+    ...(tenant === undefined ? {} : { tenant }),
+  };
+  const { streams, hasMore } = await selectStreams(client, { ...filter, states: ['DELETED'] }, 'truncate');
+  const status = await changeEach(
+    io,
+    flags,
+    streams,
+    'undeleted',
+    validateOnly ? rehearsal(client) : (stream) => undeleteOrHold(client, stream),
+  );
+  if (streams.length === 0)
+    io.stderr(
+      "no DELETED stream matches. 'sexton status' names who deleted the next one; without access control, write --deleted-by=\n",
+    );
+  if (hasMore) io.stderr('more streams match: run this command again\n');
+  const late = await selectStreams(client, { ...filter, states: ['PURGING', 'PURGED'] }, 'truncate');
+  if (late.streams.length > 0) {
+    io.stderr(
+      `${late.streams.length} more cannot be undeleted, because their purge has begun or ended: ` +
+        "'sexton stream list --deleted-by NAME' shows them, and 'sexton purge pause --all' stops the purges\n",
+    );
+  }
+  return hasMore || late.streams.length > 0 ? EXIT_STATUS.REFUSED : status;
+}
+
+/** A node validates each call alone, and would accept several incarnations of one name. */
+function rehearsal(client: SextonClient): (stream: Stream) => Promise<Stream> {
+  const restored = new Set<string>();
+  return async (stream) => {
+    const name = qualifiedName(stream);
+    if (restored.has(name))
+      throw new SextonError(
+        'STREAM_EXISTS',
+        'an older incarnation would take the name; this one would get a hold',
+      );
+    const after = await client.undeleteStream(asListed(stream), { validateOnly: true });
+    restored.add(name);
+    return after;
+  };
+}
+
+/** Otherwise whoever deletes a stream could defeat the undelete by creating the name again. */
+async function undeleteOrHold(client: SextonClient, stream: Stream): Promise<Stream> {
+  try {
+    return await client.undeleteStream(asListed(stream));
+  } catch (error) {
+    if (!(error instanceof SextonError) || error.reason !== 'STREAM_EXISTS') throw error;
+    await client.guards.hold({
+      ...asListed(stream),
+      reason: 'could not be undeleted: its name is in use again',
+    });
+    throw new SextonError(
+      'STREAM_EXISTS',
+      "its name is in use again; it now has a hold, so that its data stays. A hold does not stop Parseable's retention: see 'sexton check'",
+    );
+  }
+}

@@ -1,0 +1,249 @@
+/** `sexton doctor`: what it finds in deployments, certificates and buckets, and its exit status. */
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:tls';
+import { afterEach, describe, expect, it } from 'vitest';
+import { judgeCertificate, judgeExpiry, lookAtCertificate } from '../../../../src/cli/doctor/certificates.js';
+import {
+  type DeploymentLook,
+  judgeDeployment,
+  type NodeLook,
+} from '../../../../src/cli/doctor/deployment.js';
+import type { Finding } from '../../../../src/cli/doctor/finding.js';
+import type { LeaderStatus, NodeStatus } from '../../../../src/client/index.js';
+import { SextonError } from '../../../../src/shared/errors.js';
+import { packageVersion } from '../../../../src/shared/package-version.js';
+import { S3Endpoint } from '../../../support/s3-endpoint/endpoint.js';
+import { ScriptedNode } from '../../../support/scripted-node.js';
+import { pemPath } from '../../../support/tls/files.js';
+import { run, type CliRun } from '../run.js';
+
+const ended: (() => unknown)[] = [];
+afterEach(async () => {
+  for (const end of ended.splice(0)) await end();
+});
+
+const wrong = (findings: readonly Finding[]): string[] =>
+  findings
+    .filter(({ severity }) => severity !== 'ok')
+    .map(({ severity, message }) => `${severity}: ${message}`);
+
+/** One node that leads a cluster of its own, and a bucket. */
+async function examine(url: string, env: NodeJS.ProcessEnv, ...flags: string[]): Promise<CliRun> {
+  const node = await ScriptedNode.start();
+  ended.push(() => node.stop());
+  const member = { memberId: 1, address: node.address, role: 'MEMBER_ROLE_VOTER' };
+  node
+    .on('GetNodeStatus', () => ({
+      clusterId: 'logs',
+      memberId: 1,
+      role: 'NODE_ROLE_LEADER',
+      term: 3,
+      leaderId: 1,
+      version: packageVersion(),
+      members: [member],
+    }))
+    .on('GetLeaderStatus', () => ({ clusterId: 'logs', leader: member, term: 3, members: [{ member }] }))
+    .on('GetPolicy', () => ({ policy: { etag: 'a' } }))
+    .on('ListStreams', () => ({}));
+  return run(['doctor', `--endpoints=${node.address}`, `--object-store=${url}`, ...flags], { env });
+}
+
+describe('a bucket', () => {
+  async function endpoint(): Promise<S3Endpoint> {
+    const started = await S3Endpoint.start();
+    ended.push(() => started.stop());
+    started.createBucket('logs');
+    return started;
+  }
+  const lifecycle = (rules: string): string =>
+    `<?xml version="1.0"?><LifecycleConfiguration>${rules}</LifecycleConfiguration>`;
+  const rule = (id: string, filter: string): string =>
+    `<Rule><ID>${id}</ID><Status>Enabled</Status><Filter>${filter}</Filter><Expiration><Days>30</Days></Expiration></Rule>`;
+
+  it('of a healthy deployment has nothing wrong, and keeps nothing of the check', async () => {
+    const s3 = await endpoint();
+    s3.onRequest = ({ query }) =>
+      query.has('lifecycle')
+        ? { kind: 'error', status: 404, code: 'NoSuchLifecycleConfiguration' }
+        : undefined;
+    const { status, stdout, stderr } = await examine(s3.storeUrl('logs'), s3.environment);
+    expect([status, stderr]).toEqual([0, '']);
+    expect(stdout.match(/^\S+/gm)).toEqual(Array.from({ length: 10 }, () => 'OK'));
+    expect(s3.buckets.get('logs')?.objects.size).toBe(0);
+  });
+
+  it('that refuses writes, belongs to another cluster or removes the marker is an error', async () => {
+    const s3 = await endpoint();
+    s3.buckets.get('logs')?.put('.sexton/owner.json', Buffer.from('{"cluster_id":"other"}'));
+    s3.onRequest = ({ query, operation }) => {
+      if (operation === 'PutObject') return { kind: 'error', status: 403, code: 'AccessDenied' };
+      if (!query.has('lifecycle')) return undefined;
+      const rules = [
+        rule('all', '<Prefix></Prefix>'),
+        rule('web', '<Prefix>web/</Prefix>'),
+        rule('tagged', '<Tag><Key>a</Key><Value>b</Value></Tag>'),
+      ];
+      return { kind: 'answer', status: 200, body: lifecycle(rules.join('')) };
+    };
+    const { status, stdout } = await examine(s3.storeUrl('logs'), s3.environment, '-o', 'json');
+    expect(status).toBe(2);
+    const { worst, findings } = JSON.parse(stdout) as {
+      worst: string;
+      findings: (Finding & { next: string })[];
+    };
+    expect(worst).toBe('error');
+    for (const { next } of findings) expect(next).toBeTypeOf('string');
+    expect(wrong(findings)).toEqual([
+      expect.stringMatching(/^error: .*: writing a scratch object.*AccessDenied/),
+      expect.stringContaining('belongs to the cluster other, and this one is logs'),
+      "error: the lifecycle rule 'all' removes everything below '', also the ownership marker",
+    ]);
+  });
+
+  it('that has a problem ends the finding with a command for this bucket', async () => {
+    const s3 = await endpoint();
+    s3.onRequest = ({ query }) =>
+      query.has('lifecycle') ? { kind: 'error', status: 403, code: 'AccessDenied' } : undefined;
+    const { stdout } = await examine(s3.storeUrl('logs'), s3.environment);
+    expect(stdout).toMatch(
+      /^WARNING .*\n +check that no rule .*\n +Next: aws s3api \S+ --bucket 'logs' --endpoint-url 'http:\S+'\nOK /,
+    );
+  });
+});
+
+describe('a deployment', () => {
+  const members = [1, 2].map((memberId) => ({ memberId, address: `n${memberId}:1`, role: 'VOTER' }));
+  const node = (memberId: number, status: Partial<NodeStatus> = {}): NodeLook => ({
+    endpoint: `n${memberId}:1`,
+    isNamed: true,
+    speaksTls: false,
+    status: {
+      ...{ clusterId: 'logs', memberId, term: 3, leaderId: 1, version: '1.0.0', alarms: [] },
+      ...({ members, role: 'FOLLOWER' } as unknown as NodeStatus),
+      ...status,
+    },
+  });
+  const leader = { leader: members[0], term: 3, members: [], alarms: [] } as unknown as LeaderStatus;
+  const gone = new SextonError('UNREACHABLE', 'refused');
+  const judge = (look: Partial<DeploymentLook>): string[] =>
+    wrong(
+      judgeDeployment({ nodes: [node(1), node(2)], leader, clock: undefined, version: '1.0.0', ...look }),
+    );
+
+  it.each<[string, Partial<DeploymentLook>, string[]]>([
+    ['healthy', {}, []],
+    ['down', { nodes: [{ ...node(1), status: gone }], leader: gone }, ['error: n1:1 does not answer']],
+    [
+      'an unknown address',
+      { nodes: [node(1), { ...node(2), endpoint: 'x:1', status: gone }] },
+      ['warning: x:1 does not answer'],
+    ],
+    [
+      'a hidden member',
+      { nodes: [node(1), { ...node(2), isNamed: false, status: gone }] },
+      ['warning: the members use n2:1, which does not answer here'],
+    ],
+    ['TLS', { nodes: [node(1), { ...node(2), status: gone, speaksTls: true }] }, ['error: n2:1 speaks TLS']],
+    [
+      'access control',
+      { nodes: [node(1), { ...node(2), status: new SextonError('UNAUTHENTICATED', 'no token') }] },
+      ['error: n2:1 answers, but refuses this caller: [UNAUTHENTICATED] no token'],
+    ],
+    ['without a leader', { leader: new SextonError('NO_LEADER', 'none') }, ['error: no leader answers']],
+    [
+      'two leaders',
+      { nodes: [node(1), node(2, { leaderId: 2 })] },
+      ['warning: n2:1 follows member 2, but member 1 leads'],
+    ],
+    [
+      'two clusters',
+      { nodes: [node(1), node(2, { clusterId: 'b' })] },
+      ['error: n1:1 and n2:1 have different clusters: logs, and b'],
+    ],
+    [
+      'different members',
+      { nodes: [node(1), node(2, { members: [] })] },
+      ['warning: n1:1 and n2:1 have different members: 1=n1:1, 2=n2:1, and'],
+    ],
+    [
+      'swapped addresses',
+      { nodes: [node(1), node(2, { memberId: 3 })] },
+      ['error: n2:1 is the address of member 2, but member 3 answers there'],
+    ],
+    [
+      'different versions',
+      { nodes: [node(1), node(2, { version: '0.9.0' })] },
+      ['warning: the nodes run different versions: n1:1 1.0.0, n2:1 0.9.0'],
+    ],
+    [
+      'another version here',
+      { version: '2.0.0' },
+      ['warning: the nodes run version 1.0.0, and this command is 2.0.0'],
+    ],
+    [
+      'a wrong clock here',
+      { clock: { offsetMs: -9_000, errorMs: 5 } },
+      ['warning: the clock of the cluster differs from the one of this machine: -9.00s'],
+    ],
+    [
+      'alarms, the most serious one first',
+      {
+        leader: {
+          ...leader,
+          alarms: [
+            { kind: 'INSECURE', memberId: 1, message: 'open', raiseTimeMs: 1 },
+            { kind: 'PURGE_BLOCKED', memberId: 0, message: 'stuck', raiseTimeMs: 1 },
+          ],
+        },
+      },
+      ['error: PURGE_BLOCKED: stuck', 'warning: INSECURE: open'],
+    ],
+  ])('%s', (_name, look, expected) => {
+    expect(judge(look)).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
+  });
+});
+
+describe('a certificate', () => {
+  const pem = (name: Parameters<typeof pemPath>[0]): Buffer => readFileSync(pemPath(name));
+  async function judge(name: 'member' | 'expired' | 'forged'): Promise<string[]> {
+    const server = createServer({ cert: pem(name), key: pem(`${name}-key`), ALPNProtocols: ['h2'] });
+    ended.push(() => server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const look = await lookAtCertificate(endpoint, pem('authority'));
+    return wrong(judgeCertificate('node', look, Date.now()));
+  }
+
+  it('is checked for its authority, its names and its end', async () => {
+    expect(await judge('member')).toEqual([]);
+    expect(await judge('forged')).toEqual([
+      expect.stringMatching(/^error: the certificate of node is not trusted/),
+    ]);
+    expect(await judge('expired')).toEqual([
+      expect.stringMatching(/^error: the certificate of node expired on /),
+      expect.stringMatching(/^error: the certificate of node is for another name/),
+    ]);
+    expect(wrong(judgeExpiry('node', 5 * 86_400_000, 0, 'openssl x509'))).toEqual([
+      'warning: the certificate of node expires on 1970-01-06, in 5 days',
+    ]);
+  });
+
+  it('is not called missing where no connection is possible', async () => {
+    // Nothing can listen on port 0.
+    const look = await lookAtCertificate('127.0.0.1:0', undefined);
+    expect(wrong(judgeCertificate('node', look, 0))).toEqual([
+      expect.stringMatching(/^warning: the certificate of node was not checked/),
+    ]);
+  });
+
+  it('is missing where a node speaks plain text', async () => {
+    const node = await ScriptedNode.start();
+    ended.push(() => node.stop());
+    const look = await lookAtCertificate(node.address, undefined);
+    expect(wrong(judgeCertificate('node', look, 0))).toEqual([
+      expect.stringMatching(/^error: node shows no certificate/),
+    ]);
+  });
+});

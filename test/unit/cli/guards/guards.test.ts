@@ -1,0 +1,260 @@
+/** Holds, the policy, approvals, receipts, and the commands for many streams. */
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { readGuards } from '../../../../src/catalog/guards/state.js';
+import { readCurrent } from '../../../../src/catalog/queries.js';
+import { adviceFor } from '../../../../src/cli/cluster/alarm-advice.js';
+import { timeFlag } from '../../../../src/cli/flags/parsers.js';
+import type { CliIo } from '../../../../src/cli/io.js';
+import { csvLine } from '../../../../src/cli/terminal/csv.js';
+import { type PolicyAnswer, SextonClient, type Stream } from '../../../../src/client/index.js';
+import { guardAlarms } from '../../../../src/node/status/guard-alarms.js';
+import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
+import { clock, World } from '../../audit/world.js';
+import { openSession } from '../../catalog/support/memory-catalog.js';
+import { run } from '../run.js';
+
+let world: World;
+let server: GrpcFixture;
+
+beforeEach(async () => {
+  world = new World();
+  world.node.raiseFeatureLevel();
+  server = await startGrpc(world.node, { clock });
+  for (const name of ['test-a', 'test-b', 'acme/test-c', 'web']) await sexton(`stream create ${name}`);
+});
+afterEach(() => server.close());
+
+const sexton = (line: string, io: Partial<CliIo> = {}) =>
+  run([...line.split(' '), `--endpoints=${server.address}`], io);
+
+async function listed(flags = ''): Promise<string[]> {
+  const { stdout } = await sexton(`stream list -o json ${flags}`.trim());
+  return stdout.split('\n').flatMap((line) => (line === '' ? [] : (JSON.parse(line) as Stream).name));
+}
+
+describe('a delete by name prefix', () => {
+  it('shows the streams of one tenant, asks once, and deletes only what it has shown', async () => {
+    const asked: string[] = [];
+    const ask = async (question: string) => {
+      asked.push(question);
+      await sexton('stream create test-late');
+      return 'y';
+    };
+    const { status, stderr } = await sexton('stream delete --name-prefix test- --grace-period 1d', { ask });
+    expect([status, asked]).toEqual([0, ['Delete 2 streams? [y/N] ']]);
+    expect(stderr).toMatch(/test-a.*\ntest-b.*\ngrace period: 1d/);
+    expect(await listed()).toEqual(['test-late', 'web', 'test-c']);
+  });
+
+  it.each<[string, Partial<CliIo>, number]>([
+    ['--name-prefix test-', { ask: () => Promise.resolve('') }, 5],
+    ['--name-prefix test-', {}, 3],
+    ['--name-prefix test- --validate-only', {}, 0],
+    ['--name-prefix= --yes', {}, 3],
+    ['--yes', { env: { SEXTON_NAME_PREFIX: 'test-' } }, 3],
+    ['web --name-prefix test- --yes', {}, 3],
+    ['--name-prefix test- --yes --wait', {}, 3],
+  ])('deletes nothing with %s and %o', async (flags, io, status) => {
+    expect(await sexton(`stream delete ${flags}`, io)).toMatchObject({ status });
+    expect(await listed()).toHaveLength(4);
+  });
+
+  it('leaves a held stream, says so, and deletes it after its release', async () => {
+    expect((await sexton('stream hold test-a --reason case-7')).stdout).toMatch(/held .*: case-7/);
+    expect(await listed('--held')).toEqual(['test-a']);
+    const { status, stderr } = await sexton('stream delete --name-prefix test- --yes');
+    expect([status, stderr]).toEqual([
+      4,
+      expect.stringMatching(/test-a.*hold: case-7\n1 of 2 streams deleted/),
+    ]);
+    await sexton('stream release test-a');
+    expect(await sexton('stream delete test-a')).toMatchObject({ status: 0 });
+  });
+});
+
+it('an undelete of many holds a stream whose name is in use again', async () => {
+  await sexton('stream delete --name-prefix test- --yes');
+  await sexton('stream create test-a');
+  const { status, stderr } = await sexton('stream undelete --deleted-by=');
+  expect([status, stderr]).toEqual([
+    4,
+    expect.stringMatching(/test-a.*now has a hold.*retention.*\n1 of 2 streams undeleted/),
+  ]);
+  expect([await listed('--held'), await listed('--name-prefix test-b')]).toEqual([['test-a'], ['test-b']]);
+});
+
+it('the rehearsal of an undelete of many restores one incarnation of a name, like the command', async () => {
+  for (const line of ['delete web', 'create web', 'delete web']) await sexton(`stream ${line}`);
+  const rehearsed = await sexton('stream undelete --deleted-by= --validate-only');
+  const done = await sexton('stream undelete --deleted-by=');
+  expect([rehearsed.status, rehearsed.stdout.replace('would be ', '')]).toEqual([done.status, done.stdout]);
+});
+
+it('an undelete of many says so if nothing matches', async () => {
+  await sexton('stream delete web');
+  expect((await sexton('stream undelete --deleted-by bob')).stderr).toContain('no DELETED stream matches');
+});
+
+it('policy set changes only the rules that it names', async () => {
+  const policy = async (line: string) =>
+    (JSON.parse((await sexton(`${line} -o json`)).stdout) as PolicyAnswer).policy;
+  expect(await policy('policy')).toBeNull();
+  await policy('policy set --min-grace-period 1d --max-purges-per-hour 5');
+  expect(await policy('policy set --default-grace-period 1w')).toMatchObject({
+    defaultGracePeriodMs: 604_800_000,
+    minGracePeriodMs: 86_400_000,
+    purgesPerHourMax: 5,
+  });
+  await sexton('policy set --min-grace-period 1d', { env: { SEXTON_DEFAULT_GRACE_PERIOD: '2d' } });
+  expect(await policy('policy')).toMatchObject({ defaultGracePeriodMs: 604_800_000 });
+  expect(await policy('policy set --max-purges-per-hour off')).not.toHaveProperty('purgesPerHourMax');
+  expect(await sexton('policy set')).toMatchObject({ status: 3 });
+  expect(await policy('policy remove')).toBeNull();
+});
+
+it('policy set --if-unset sets a policy, and never changes one', async () => {
+  await sexton('policy set --if-unset --min-grace-period 14d');
+  const again = await sexton('policy set --if-unset --min-grace-period 1d --max-purges-per-hour 20');
+  expect(again).toMatchObject({ status: 0, stderr: expect.stringContaining('leaves it as it is') });
+  expect(again.stdout).toMatch(/minimum grace period +14d\npurges in an hour +no limit/);
+});
+
+it('status says what is destroyed next, when, and on whose order', async () => {
+  const line = async () => /^next purge +(.*)/m.exec((await sexton('status')).stdout)?.[1];
+  expect(await line()).toBe('none');
+  await sexton('stream delete web --grace-period 1d');
+  const web = readCurrent(world.node.catalog, '', 'web')!;
+  const stream = { ...web, deletedBy: 'bob', deleteTimeMs: 1_000, purgeAfterMs: Date.UTC(2999, 0) };
+  world.node.cluster.nextPurge = { stream, streamCount: 20 };
+  expect(await line()).toMatch(
+    /^web, in \d+d.*, at 2999-01-01T00:00:00Z; deleted by bob at 1970-01-01T00:00:01Z; 19 more pending$/,
+  );
+  const blocked = { ...stream, state: 'PURGING', purge: { ...web.purge, phase: 'BLOCKED' } } as const;
+  world.node.cluster.nextPurge = { stream: blocked, streamCount: 1 };
+  expect(await line()).toMatch(/^web, blocked;/);
+  world.node.cluster.nextPurge = { stream: undefined, streamCount: 0 };
+  expect(await line()).toMatch(/^none; every deleted stream is held/);
+});
+
+it.each([
+  ['', '--deleted-by='],
+  ['bob', '--deleted-by NAME'],
+])('the advice for deletes by %j has %s', (principal, flag) => {
+  const [alarm] = guardAlarms(readGuards(world.node.catalog), [{ principal, streams: 2 }]);
+  const [whatToDo] = adviceFor({ ...alarm!, memberId: 0, raiseTimeMs: 0 });
+  expect(whatToDo).toContain(`'sexton stream undelete ${flag}'`);
+});
+
+it('purge approve lets the purges begin that wait for it', async () => {
+  await sexton('policy set --max-purges-per-hour 0');
+  await sexton('stream delete --name-prefix test- --yes');
+  expect((await sexton('purge list')).stdout).toContain("waits for an admin's approval");
+  expect(await sexton('purge approve --all')).toMatchObject({ status: 3 });
+  await sexton('purge approve test-a');
+  expect(await listed('--awaits-approval')).toEqual(['test-b']);
+  expect(await sexton('purge approve --all --yes')).toMatchObject({ status: 0 });
+  expect(await listed('--awaits-approval')).toEqual([]);
+});
+
+it('purge history filters receipts, as a table and as CSV', async () => {
+  for (const name of ['test-a', 'web']) {
+    const { incarnation } = JSON.parse(
+      (await sexton(`stream delete ${name} --grace-period 0 -o json`)).stdout,
+    ) as Stream;
+    const drained = world.node.apply({ kind: 'beginDrain', incarnation });
+    const drainRevision = drained.stream?.drainRevision ?? 0;
+    world.node.apply({ kind: 'beginPurge', incarnation, drainRevision });
+    const totals = { objectsDeleted: 1_200, bytesDeleted: 2_048, uploadsAborted: 0 };
+    world.node.apply({
+      kind: 'markPurged',
+      incarnation,
+      ...totals,
+      reusableAfterMs: 0,
+      nextSweepTimeMs: undefined,
+      mayRemain: ['REPLICAS'],
+    });
+  }
+  expect((await sexton('purge history')).stdout).toMatch(/web .*>=1,200 +>=2.0 KiB .*REPLICAS\n.*test-a/);
+  expect((await sexton('purge history --until 2001-01-01 -o json')).stdout).toBe('');
+  let csv = '';
+  const stdoutBytes = (bytes: Uint8Array) => Promise.resolve(void (csv += Buffer.from(bytes).toString()));
+  await sexton('purge history web -o csv', { stdoutBytes });
+  expect(csv).toMatch(/^\ufefftenant,name,.*,may_remain\r\n,web,.*,1200,0,2048,0,false,.*,REPLICAS\r\n$/);
+});
+
+it('text stays text in CSV', () => {
+  const cells = [
+    '=1+1',
+    '+a',
+    '-a',
+    '@a',
+    ' =a',
+    '007',
+    '1e5',
+    'mar-1',
+    'TRUE',
+    "'a",
+    'a,"b"',
+    'a;b',
+    'a\r\nb',
+    'web',
+    7,
+    undefined,
+  ];
+  expect(csvLine(cells)).toBe(
+    String.raw`'=1+1,'+a,'-a,'@a,' =a,'007,'1e5,'mar-1,'TRUE,''a,"a,""b""","a;b",a\x0d\x0ab,web,7,` + '\r\n',
+  );
+});
+
+describe('a time', () => {
+  const nowMs = Date.UTC(2026, 2, 1, 12);
+  it.each([
+    ['2h', '2026-03-01T10:00:00.000Z'],
+    ['2026-02-28', '2026-02-28T00:00:00.000Z'],
+    ['2026-02-28 14:30', '2026-02-28T14:30:00.000Z'],
+    ['2026-02-28T14:30:05.120Z', '2026-02-28T14:30:05.120Z'],
+    ['2026-02-28T14:30+02:00', '2026-02-28T12:30:00.000Z'],
+  ])('%s is %s', (text, expected) => {
+    expect(new Date(timeFlag(text, nowMs)).toISOString()).toBe(expected);
+  });
+
+  it.each(['2026-02-30', '2026-13-01', '03/01/2026', '14:30', 'yesterday', '2026'])(
+    '%s is refused',
+    (text) => {
+      expect(() => timeFlag(text, nowMs)).toThrow(/^It must be/);
+    },
+  );
+});
+
+it('doctor names the helpers and gateways that are too old for holds', async () => {
+  const client = new SextonClient({ endpoints: [server.address] });
+  const served = new AbortController();
+  onTestFinished(() => {
+    client.close();
+    served.abort();
+  });
+  await world.node.sessions.serve(served.signal);
+  await new Promise((onConfirmed) => {
+    void client.sessions.hold({
+      nodeId: 'http://new:8000',
+      drainedRevision: (revision) => revision,
+      onConfirmed,
+    });
+  });
+  for (const nodeId of ['http://old:8000', 'gateway host :8080', 'ingest-1', 'http://silent:8000']) {
+    const { session } = world.node.apply(openSession(nodeId));
+    if (nodeId.includes('silent')) continue;
+    const report = { drainedRevision: 0, takenUp: [], renewOnly: true, libraryLevel: 0 };
+    await world.node.sessions.asLeader()!.keepAlive({ ...report, sessionId: session!.id });
+  }
+  expect((await sexton('doctor')).stdout.match(/^WARNING +a .*/gm)).toEqual([
+    expect.stringMatching(/helper of version 0.3.0 or older .*: http:..old:8000$/),
+    expect.stringMatching(/gateway of version 0.3.0 or older .*: gateway host :8080$/),
+  ]);
+});
+
+it('doctor mentions a missing policy, and does not take it for a problem', async () => {
+  expect((await sexton('doctor')).stdout).toMatch(/^NOTICE +no policy is set/m);
+  await sexton('policy set --min-grace-period 1d');
+  expect((await sexton('doctor')).stdout).toMatch(/^OK +a policy is set/m);
+});

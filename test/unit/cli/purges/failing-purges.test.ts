@@ -1,0 +1,44 @@
+/** What the command line says while purges cannot finish. */
+import { expect, it } from 'vitest';
+import { verdictLine } from '../../../../src/cli/cluster/verdict.js';
+import { purgeRow } from '../../../../src/cli/purges/render.js';
+import { waitForPurge } from '../../../../src/cli/purges/wait-for-purge.js';
+import { plain } from '../../../../src/cli/terminal/style.js';
+
+const stream = (state: string, purge: object) => ({
+  tenant: '',
+  name: 'web',
+  incarnation: 7,
+  state,
+  purge: { lastError: '', waitingSessions: 0, ...purge },
+});
+
+it.each([
+  [{ retrying: 0, sweepsRetrying: 0 }, /^OK +all is well/],
+  [{ retrying: 2, sweepsRetrying: 1 }, /^WARNING +2 purges have failed and are retried/],
+  [{ retrying: 0, sweepsRetrying: 1 }, /^WARNING +1 sweep has failed/],
+])('status without an alarm and with %j begins with %s', (purges, line) => {
+  expect(verdictLine([], plain, purges)).toMatch(line);
+});
+
+it('a purge that is held with all others shows why', () => {
+  const purge = { stream: stream('DELETED', { phase: 'HELD' }), takenUp: [] };
+  expect(purgeRow(purge as never, 0, 'storage: InternalError').at(-1)).toBe('storage: InternalError');
+});
+
+it('delete --wait writes the cause of a block once, also without a terminal, and goes on waiting', async () => {
+  const blocked = stream('PURGING', {
+    phase: 'BLOCKED',
+    blockedReason: 'ACCESS_DENIED',
+    lastError: 'allow it',
+  });
+  const answers = [blocked, stream('PURGED', {})];
+  const lines: string[] = [];
+  const io = { isErrorTerminal: false, stderr: (text: string) => lines.push(text) };
+  const client = { getStream: () => Promise.resolve({ stream: answers.shift() }) };
+  const purged = await waitForPurge(io as never, client as never, blocked as never, {
+    limitMs: 60_000,
+    intervalMs: 1,
+  });
+  expect([purged.state, lines]).toEqual(['PURGED', ['the purge of web is BLOCKED: allow it\n']]);
+});

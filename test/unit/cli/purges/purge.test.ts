@@ -1,0 +1,253 @@
+/** Runs `sexton purge` against fake nodes, and checks its requests, its output and its exit status. */
+import { afterEach, describe, expect, it } from 'vitest';
+import { purgeSummaryText } from '../../../../src/cli/purges/render.js';
+import { toPurgeSummary } from '../../../../src/client/convert/streams.js';
+import { ScriptedNode, refuse, wireStream } from '../../../support/scripted-node.js';
+import { ask, cluster, seconds, stopNodes, T0 } from '../scripted-cluster.js';
+
+afterEach(stopNodes);
+
+const NO_PURGES = toPurgeSummary(undefined);
+
+describe('purge', () => {
+  const purging = (objectsDeleted: number): object => ({
+    purges: [
+      {
+        stream: wireStream({
+          name: 'web',
+          state: 'STREAM_STATE_PURGING',
+          purge: {
+            phase: 'PURGE_PHASE_BLOCKED',
+            objectsDeleted,
+            bytesDeleted: 2_048,
+            attempts: 3,
+            blockedReason: 'BLOCKED_REASON_ACCESS_DENIED',
+            lastError: 'AccessDenied',
+          },
+        }),
+        objectsPerSecond: 12.4,
+      },
+    ],
+    summary: { running: 1, blocked: 1 },
+    storeLoad: {
+      requestsInFlight: 5,
+      concurrencyLimit: 8,
+      concurrencyMax: 16,
+      requestsPerSecond: 12.5,
+    },
+  });
+
+  it('list shows the progress of each purge and what delays it', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    node.on('ListPurges', () => purging(1_000));
+    const { stdout } = await ask([node], ['purge', 'list', '--phase=blocked']);
+    expect(node.requests('ListPurges')[0]).toMatchObject({
+      allTenants: true,
+      phases: ['PURGE_PHASE_BLOCKED'],
+    });
+    expect(`\n${stdout}`).toMatchInlineSnapshot(`
+      "
+      STREAM  INCARNATION  PHASE    OBJECTS    BYTES  RATE  LEFT  TRIES  NEXT TRY  REASON
+      web               7  BLOCKED    1,000  2.0 KiB  12/s     -      3  -         ACCESS_DENIED: AccessDenied
+      "
+    `);
+  });
+
+  it('list shows what a purge waits for: sessions first, then clients that still send', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    const draining = (name: string, waitingSessions: number, more: object): object => ({
+      stream: wireStream({
+        name,
+        state: 'STREAM_STATE_PURGING',
+        drainRevision: 12,
+        purge: {
+          phase: 'PURGE_PHASE_DRAINING',
+          waitingSessions,
+          drainWait: waitingSessions > 0 ? 'DRAIN_WAIT_SESSIONS' : 'DRAIN_WAIT_CLIENTS_STILL_SENDING',
+        },
+      }),
+      ...more,
+    });
+    const takenUp = [
+      { nodeId: 'ingest-1', lastSeenTime: seconds(T0 + 60) },
+      { nodeId: 'ingest-2', lastSeenTime: seconds(T0) },
+    ];
+    node.on('ListPurges', () => ({
+      purges: [
+        draining('a', 2, { waitingNodeIds: ['ingest-1', 'ingest-3'], silentNodeIds: ['ingest-3'], takenUp }),
+        draining('b', 0, { takenUp }),
+      ],
+      summary: { draining: 2, clientsStillSending: 1, rebornStreams: 3 },
+    }));
+    const { stdout } = await ask([node], ['purge', 'list', '--phase=draining']);
+    expect(node.requests('ListPurges')[0]).toMatchObject({ phases: ['PURGE_PHASE_DRAINING'] });
+    expect(stdout).toMatch(/^a .* waits for ingest-1, ingest-3 \(silent\)$/m);
+    expect(stdout).toMatch(
+      /^b .* clients still send, last seen on ingest-1 at 2026-01-01T00:01:00Z, ingest-2 at 2026-01-01T00:00:00Z$/m,
+    );
+    const json = await ask([node], ['purge', 'list', '--output=json']);
+    const lines = json.stdout.trimEnd().split('\n');
+    expect(lines.map((line) => JSON.parse(line) as unknown)).toMatchObject([
+      { stream: { drainRevision: 12, purge: { drainWait: 'SESSIONS' } } },
+      {
+        stream: { purge: { phase: 'DRAINING', drainWait: 'CLIENTS_STILL_SENDING' } },
+        takenUp: [{ nodeId: 'ingest-1' }, { nodeId: 'ingest-2', lastSeenTimeMs: T0 * 1000 }],
+      },
+    ]);
+  });
+
+  it('list --watch prints a document only after a change, and redraws the table on a terminal', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    for (const isTerminal of [false, true]) {
+      const interrupt = new AbortController();
+      let polls = 0;
+      node.on('ListPurges', () => {
+        polls += 1;
+        if (polls === 5) setImmediate(() => interrupt.abort());
+        return purging(polls < 3 ? 1_000 : 2_000);
+      });
+      const { status, stdout } = await ask([node], ['purge', 'list', '--watch', '--interval=100ms'], {
+        isTerminal,
+        env: { NO_COLOR: '1' },
+        interrupt: interrupt.signal,
+      });
+      expect(status).toBe(5);
+      if (isTerminal) {
+        expect(stdout.split('\u001b[H').length).toBeGreaterThan(4);
+        expect(stdout).toContain('purges: 1 running, 0 waiting, 0 retrying, 1 blocked');
+        expect(stdout).toContain('store requests: 5 in flight (current limit 8, maximum 16), 12.5/s');
+      } else {
+        const lines = stdout.trimEnd().split('\n');
+        expect(lines.map((line) => JSON.parse(line) as unknown)).toMatchObject([
+          { stream: { name: 'web', purge: { objectsDeleted: 1_000, blockedReason: 'ACCESS_DENIED' } } },
+          { stream: { name: 'web', purge: { objectsDeleted: 2_000 } } },
+        ]);
+      }
+    }
+  });
+
+  it('list shows how many objects are left, and how exact the number is', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    const active = (name: string, estimate: object | undefined): object => ({
+      stream: wireStream({
+        name,
+        state: 'STREAM_STATE_PURGING',
+        purge: { phase: estimate === undefined ? 'PURGE_PHASE_HELD' : 'PURGE_PHASE_RUNNING' },
+      }),
+      objectsPerSecond: 100,
+      ...(estimate === undefined ? {} : { estimate }),
+    });
+    const timeLeft = { seconds: 65, nanos: 200_000_000 };
+    node.on('ListPurges', () => ({
+      purges: [
+        active('a', { basis: 'ESTIMATE_BASIS_AT_LEAST', objectsLeft: 1_500, timeLeft }),
+        active('b', { basis: 'ESTIMATE_BASIS_FOLDERS', objectsLeft: 6_520, timeLeft }),
+        active('c', { basis: 'ESTIMATE_BASIS_LISTED', objectsLeft: 0 }),
+        active('d', undefined),
+      ],
+    }));
+    const { stdout } = await ask([node], ['purge', 'list']);
+    expect(`\n${stdout}`).toMatchInlineSnapshot(`
+      "
+      STREAM  INCARNATION  PHASE    OBJECTS  BYTES   RATE             LEFT  TRIES  NEXT TRY  REASON
+      a                 7  RUNNING        0    0 B  100/s           >1,500      0  -
+      b                 7  RUNNING        0    0 B  100/s  ~6,520 in 1m 6s      0  -
+      c                 7  RUNNING        0    0 B  100/s                0      0  -
+      d                 7  HELD           0    0 B  100/s                -      0  -
+      "
+    `);
+  });
+
+  it('pause and resume apply to one stream, or to the cluster with --all', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    node
+      .on('PausePurges', () => ({ summary: { clusterPaused: true } }))
+      .on('ResumePurges', () => ({ stream: wireStream(), summary: {} }));
+    const all = await ask([node], ['purge', 'pause', '--all']);
+    expect(all.stdout).toBe(
+      "all purges of the cluster are paused; 'sexton purge resume --all' resumes them\n",
+    );
+    expect(node.requests('PausePurges')[0]).toMatchObject({ target: null });
+    await ask([node], ['purge', 'resume', 'acme/web', '--incarnation=7']);
+    expect(node.requests('ResumePurges')[0]).toMatchObject({
+      target: { tenant: 'acme', name: 'web', incarnation: 7 },
+    });
+    expect((await ask([node], ['purge', 'pause', 'web', '--all'])).status).toBe(3);
+  });
+
+  it.each([
+    ['no', [], () => Promise.resolve(''), 5, 0],
+    ['yes', [], () => Promise.resolve('y'), 0, 1],
+    ['--yes', ['--yes'], () => Promise.resolve(''), 0, 1],
+    ['no terminal', [], undefined, 0, 1],
+  ])('resume --all shows what is due at once, and obeys %s', async (_, flags, answer, status, resumes) => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    const deleted = (name: string, dueMs: number, more: object = {}): object => ({
+      stream: wireStream({
+        name,
+        state: 'STREAM_STATE_DELETED',
+        purgeAfter: { seconds: dueMs / 1_000 },
+        purge: { phase: 'PURGE_PHASE_PAUSED' },
+        ...more,
+      }),
+    });
+    const purges = [
+      deleted('due', 1_000),
+      deleted('guarded', 2_000, { hold: { reason: 'case 17' } }),
+      deleted('later', Date.UTC(9000, 0)),
+    ];
+    node
+      .on('ListPurges', () => ({
+        purges,
+        summary: { clusterPaused: true, pauseReason: 'PAUSE_REASON_RESTORED' },
+      }))
+      .on('ResumePurges', () => ({ summary: {} }));
+    const ended = await ask([node], ['purge', 'resume', '--all', ...flags], { ask: answer });
+    expect(ended.stderr).toMatch(
+      /^1 purge is due at once.*\nSTREAM .*\ndue .*\nThis cluster was restored .*holds/,
+    );
+    expect([ended.status, node.requests('ResumePurges').length]).toEqual([status, resumes]);
+  });
+
+  it('retry sends the request for one stream', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    node.on('RetryPurge', () => ({ stream: wireStream() }));
+    expect((await ask([node], ['purge', 'retry', 'web'])).status).toBe(0);
+    expect(node.requests('RetryPurge')[0]).toMatchObject({
+      tenant: '',
+      name: 'web',
+      discardNewWrites: false,
+    });
+  });
+
+  it('retry --discard-new-writes sends the flag, shows that it applies, and prints a refusal', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    const purge = {
+      phase: 'PURGE_PHASE_DRAINING',
+      drainTime: seconds(T0),
+      drainWait: 'DRAIN_WAIT_SESSIONS',
+      discardNewWrites: true,
+    };
+    node.on('RetryPurge', () => ({ stream: wireStream({ state: 'STREAM_STATE_PURGING', purge } as object) }));
+    const args = ['purge', 'retry', 'acme/web', '--discard-new-writes'];
+    const { status, stdout } = await ask([node], args);
+    expect(status).toBe(0);
+    expect(node.requests('RetryPurge')[0]).toMatchObject({ name: 'web', discardNewWrites: true });
+    expect(stdout).toMatch(/^drain started +2026-01-01T00:00:00Z$/m);
+    expect(stdout).toMatch(/^waits for +nodes that still hold the stream; see 'sexton purge list'$/m);
+    expect(stdout).toMatch(/^new writes +are also removed$/m);
+    node.on('RetryPurge', () => refuse('PURGE_PENDING'));
+    const refused = await ask([node], args);
+    expect(refused.status).toBe(4);
+    expect(refused.stderr).toContain('[PURGE_PENDING]');
+  });
+
+  it('the summary counts draining purges, those that wait for clients, and streams that were created again', async () => {
+    expect(
+      purgeSummaryText({ ...NO_PURGES, draining: 1_200, clientsStillSending: 3, rebornStreams: 2 }),
+    ).toBe(
+      '0 running, 0 waiting, 0 retrying, 0 blocked, 1,200 draining (3 waiting for clients to stop sending), 2 purged streams created again',
+    );
+    expect(purgeSummaryText(NO_PURGES)).toBe('0 running, 0 waiting, 0 retrying, 0 blocked');
+  });
+});

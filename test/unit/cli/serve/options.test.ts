@@ -1,0 +1,121 @@
+import { Command } from 'commander';
+import { describe, expect, it } from 'vitest';
+import { addServeOptions, serveFlags, serveSettings } from '../../../../src/cli/serve/options.js';
+import type { ServeSettings } from '../../../../src/server/serve.js';
+import { run } from '../run.js';
+
+const MEMBERS = '1=a:7401,2=b:7401,3=c:7401';
+const REQUIRED = ['--cluster-id=logs', '--member-id=2', '--data-dir=/data', `--members=${MEMBERS}`];
+
+function settings(...args: string[]): ServeSettings {
+  let parsed: ServeSettings | undefined;
+  const program = addServeOptions(
+    new Command().exitOverride().configureOutput({ writeErr: () => undefined }),
+  ).action(() => {
+    parsed = serveSettings(serveFlags(program));
+  });
+  program.parse(args, { from: 'user' });
+  if (parsed === undefined) throw new Error('not parsed');
+  return parsed;
+}
+
+describe('serve settings', () => {
+  it('come from flags, with defaults for the rest', () => {
+    expect(settings(...REQUIRED)).toMatchObject({
+      node: {
+        clusterId: 'logs',
+        memberId: 2,
+        address: 'b:7401',
+        initialMembers: [{ id: 1, address: 'a:7401' }, { id: 2 }, { id: 3 }],
+        join: false,
+        tickMs: 50,
+      },
+      dataDirectory: '/data',
+      listen: '0.0.0.0:7401',
+      httpListen: '0.0.0.0:7411',
+      objectStore: undefined,
+      defaultGracePeriodMs: 86_400_000,
+      sweepAfterMs: [3_600_000, 86_400_000],
+      takeOverBucketFrom: undefined,
+      bucketReplaces: undefined,
+      logFormat: 'auto',
+    });
+  });
+
+  it.each([
+    [2, 1],
+    [6, 2],
+    [20, 4],
+    [100, 4],
+  ])('with %i election ticks have a heartbeat every %i', (ticks, heartbeatTicks) => {
+    expect(settings(...REQUIRED, `--election-ticks=${ticks}`).node).toMatchObject({ heartbeatTicks });
+  });
+
+  it('keep a heartbeat that a flag sets, or refuse it', () => {
+    expect(settings(...REQUIRED, '--election-ticks=8', '--heartbeat-ticks=4').node.heartbeatTicks).toBe(4);
+    expect(() => settings(...REQUIRED, '--election-ticks=6', '--heartbeat-ticks=4')).toThrow(/at most half/);
+  });
+
+  it('say which listeners no flag has set', () => {
+    expect(settings(...REQUIRED, '--listen=0.0.0.0:7401').defaultListeners).toEqual(['httpListen']);
+  });
+
+  it('take the default `off` as a value, and not as the name of a file', () => {
+    const off = ['access-log', 'tls-cert-file', 'tls-peer-names', 'take-over-bucket-from', 'bucket-replaces'];
+    expect(settings(...REQUIRED, ...off.map((name) => `--${name}=off`))).toEqual(settings(...REQUIRED));
+  });
+
+  it('for sweeps are a list of times, or off', () => {
+    expect(settings(...REQUIRED, '--sweep-after=10m, 2h').sweepAfterMs).toEqual([600_000, 7_200_000]);
+    expect(settings(...REQUIRED, '--sweep-after=off').sweepAfterMs).toEqual([]);
+    expect(settings(...REQUIRED).recreatedPolicy).toBe('adopt');
+    expect(settings(...REQUIRED, '--reborn-streams=alarm').recreatedPolicy).toBe('alarm');
+  });
+
+  it.each([
+    [['--member-id=4'], /--members.*must include this node, member 4/],
+    [['--advertise=z:7401'], /--advertise.*is z:7401, but/],
+    [['--heartbeat-ticks=11'], /--heartbeat-ticks.*at most half/],
+    [['--members=1=a:1,1=b:1,2=c:1'], /same member id twice/],
+    [['--members=1=a:1,2=a:1'], /same address twice/],
+    [['--members=1=a'], /is not ID=host:port/],
+    [['--listen=a:70000'], /host:port/],
+    [['--purge-stream-concurrency=0'], /whole number from 1 to 64/],
+    [['--default-grace-period=3651d'], /between 0ms and 3650d/],
+    [['--cluster-id=a b'], /letters, digits/],
+    [['--log-level=loud'], /one of debug/],
+    [['--sweep-after=1h,ten'], /--sweep-after/],
+    [['--reborn-streams=delete'], /--reborn-streams.*adopt.*alarm/],
+    [['--sweep-after=0s'], /between 1s and 365d/],
+    [['--take-over-bucket-from=a b'], /letters, digits/],
+    [['--bucket-replaces=a b'], /without spaces/],
+  ])('refuse %j', (args, message) => {
+    expect(() => settings(...REQUIRED, ...args)).toThrow(message);
+  });
+
+  it('of a joining node need a running member and its own address', () => {
+    const joining = ['--cluster-id=logs', '--member-id=4', '--data-dir=/data', '--join'];
+    expect(settings(...joining, `--members=${MEMBERS}`, '--advertise=d:7401').node).toMatchObject({
+      memberId: 4,
+      address: 'd:7401',
+      join: true,
+      initialMembers: [{ id: 1 }, { id: 2 }, { id: 3 }],
+    });
+    expect(settings(...joining, `--members=${MEMBERS},4=d:7401`).node.address).toBe('d:7401');
+    expect(() => settings(...joining, '--advertise=d:7401')).toThrow(
+      '--members (or SEXTON_MEMBERS) is required',
+    );
+    expect(() => settings(...joining, `--members=${MEMBERS}`)).toThrow(/--advertise.*is required/);
+    expect(() => settings(...joining, '--members=4=d:7401')).toThrow(/--members.*other than this node/);
+  });
+
+  it('have an error for each missing value that names the flag and the variable', () => {
+    expect(() => settings('--cluster-id=logs')).toThrow('--member-id (or SEXTON_MEMBER_ID) is required');
+  });
+
+  it('have an error that names the variable, if the value came from the environment', async () => {
+    const { status, stderr } = await run(['serve', ...REQUIRED], { env: { SEXTON_TICK_INTERVAL: 'fast' } });
+    expect(status).toBe(3);
+    expect(stderr).toMatch(/--tick-interval.*'fast'.*SEXTON_TICK_INTERVAL/);
+  });
+});
