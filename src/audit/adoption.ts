@@ -10,7 +10,7 @@
  */
 import { internalPrefixNote } from '../bucket-layout/layouts.js';
 import { isHidden } from '../bucket-layout/segments.js';
-import { hiddenPrefixText } from '../objectstore/hidden-prefix.js';
+import { hiddenPrefixText } from '../objectstore/object-store.js';
 import { clearStream } from '../shared/destruction-gate.js';
 import { SextonError } from '../shared/errors.js';
 import { agesAt, openLister, type AuditDeps } from './audit.js';
@@ -19,15 +19,7 @@ import { isUnchanged, type PrefixView } from './catalog-port.js';
 import { Contents } from './contents.js';
 import type { Totals } from './findings.js';
 import { incarnationBelow } from './incarnation-below.js';
-import {
-  foreignNote,
-  futureNote,
-  isPastIncarnation,
-  isTooYoung,
-  lostNote,
-  mixedNote,
-  natureOf,
-} from './judgement.js';
+import { foreignNote, futureNote, isPastIncarnation, isTooYoung, lostNote, mixedNote, natureOf } from './judgement.js';
 import { ListingFailed, type Lister } from './lister.js';
 
 export interface AdoptionRequest {

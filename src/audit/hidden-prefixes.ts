@@ -4,7 +4,7 @@
  */
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import { lastSegment } from '../bucket-layout/segments.js';
-import { hiddenPrefixText } from '../objectstore/hidden-prefix.js';
+import { hiddenPrefixText } from '../objectstore/object-store.js';
 import type { AuditCatalog } from './catalog-port.js';
 import type { Lister } from './lister.js';
 

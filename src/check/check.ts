@@ -1,20 +1,30 @@
 /** The check on request: several streams or all of them, a few at a time, with progress and a summary. It only reads. */
 import { setMaxListeners } from 'node:events';
 import { inOrder } from '../audit/in-order.js';
+import { ListingFailed } from '../audit/lister.js';
 import { AUDIT_LIMITS } from '../audit/options.js';
 import { ticking } from '../audit/ticking.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
+import type { LiveFormat } from '../bucket-layout/live-format.js';
+import type { StreamRecord } from '../catalog/types.js';
 import { onAbort } from '../shared/abort.js';
 import { containedCheck } from './contained-check.js';
-import type { CheckFinding, CheckItem, CheckMemo, CheckProgress, CheckSummary } from './findings.js';
+import type {
+  CheckFinding,
+  CheckItem,
+  CheckMemo,
+  CheckProgress,
+  CheckSummary,
+  PurgedStreamFinding,
+} from './findings.js';
 import { openCheck, type RequestDeps, type StreamName } from './open.js';
 import { CHECK_LIMITS, type CheckDeps } from './options.js';
-import { Reasons } from './report.js';
-import { checkStatistics } from './statistics.js';
+import { Reasons, Report } from './report.js';
 import { allTargets, targetsNamed, type CheckedStream } from './targets.js';
 
 const STREAMS_AT_ONCE = 4;
 const ITEMS_BUFFERED_MAX = 4;
+const STATISTICS_NAMES_MAX = 100_000;
 
 export interface CheckRunDeps extends RequestDeps {
   /** The memo of the last scan. Its fingerprints are not used: a check on request reads every manifest. */
@@ -188,4 +198,58 @@ class CheckRun {
       incompleteReasons,
     };
   }
+}
+
+interface StatisticsCheck {
+  readonly found: readonly PurgedStreamFinding[];
+  readonly incompleteReason: string | undefined;
+}
+
+/**
+ * Finds purged streams whose values are still in the statistics that the writer keeps about all streams. Only streams that the
+ * catalog still has as PURGED are found. Throws like `checkStream`.
+ */
+async function checkStatistics(
+  deps: CheckDeps,
+  format: LiveFormat,
+  tenant: string,
+  isWanted: (name: string) => boolean,
+): Promise<StatisticsCheck> {
+  const { lister, catalog, signal } = deps;
+  const sampleMax = deps.limits?.sampleMax ?? CHECK_LIMITS.sampleMax;
+  const prefix = format.statistics.prefixOf(tenant);
+  const byName = new Map<string, { readonly stream: StreamRecord; readonly report: Report } | undefined>();
+  try {
+    for await (const page of lister.objects(prefix)) {
+      for (const { key, sizeBytes } of page) {
+        const relative = key.slice(prefix.length);
+        const name = format.statistics.streamOf(relative);
+        if (name === undefined || !isWanted(name)) continue;
+        if (!byName.has(name)) {
+          if (byName.size >= STATISTICS_NAMES_MAX)
+            throw new ListingFailed(prefix, `more than ${STATISTICS_NAMES_MAX} streams`);
+          const stream = await catalog.current(tenant, name, signal);
+          byName.set(
+            name,
+            stream?.state === 'PURGED' ? { stream, report: new Report(sampleMax) } : undefined,
+          );
+        }
+        const place = format.classify(relative);
+        const day = 'day' in place ? { day: place.day } : {};
+        byName.get(name)?.report.add({ kind: 'STATISTICS_OF_PURGED', ...day, file: { key, sizeBytes } });
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof ListingFailed)) throw error;
+    return { found: [], incompleteReason: error.message };
+  }
+  const facts = { tenant, retentionDays: undefined, oldestEntryDay: undefined };
+  const found = [...byName].flatMap(([name, purged]) =>
+    purged === undefined
+      ? []
+      : purged.report
+          .findings(format, { ...facts, name })
+          .map((finding) => ({ tenant, name, incarnation: purged.stream.incarnation, finding })),
+  );
+  return { found, incompleteReason: undefined };
 }

@@ -2,12 +2,12 @@
  * Compares the snapshots and manifests of one stream with its listing while that streams by. The snapshots come first. After
  * them, only one day is in memory at a time.
  */
-import type { Listed } from '../audit/lister.js';
+import type { Listed, Lister } from '../audit/lister.js';
+import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { Day } from '../bucket-layout/live-format.js';
 import { leadsOutside } from './compare-day.js';
 import { DayListing } from './day-listing.js';
 import { Days } from './days.js';
-import { registeredNodes } from './deployment.js';
 import type { CheckMemo, Seen } from './findings.js';
 import { Inventory } from './inventory.js';
 import type { CheckContext } from './metadata-reader.js';
@@ -244,4 +244,19 @@ export class Comparison {
 
 function withoutManifest(entries: readonly Entry[], listing: DayListing): Entry[] {
   return listing.isTooLarge ? [] : entries.filter(({ id }) => !listing.manifests.has(id));
+}
+
+/** The ids of all registered nodes. Undefined: the bucket has no deployment. Throws ListingFailed. */
+async function registeredNodes(lister: Lister): Promise<ReadonlySet<string> | undefined> {
+  const { deployment } = WRITER_LAYOUT;
+  const nodes = new Set<string>();
+  let hasDeployment = false;
+  for await (const page of lister.objects(deployment.registryFolder)) {
+    for (const { key, current } of page) {
+      const node = current ? deployment.registeredNode(key) : undefined;
+      if (node !== undefined) nodes.add(node.nodeId);
+      hasDeployment ||= current && key === deployment.key;
+    }
+  }
+  return hasDeployment ? nodes : undefined;
 }

@@ -1,6 +1,7 @@
 /** What a check depends on, and all its limits. */
 import type { AuditCatalog } from '../audit/catalog-port.js';
 import type { Listed, Lister } from '../audit/lister.js';
+import { MINUTE_MS } from '../shared/time-units.js';
 import type { Share } from './budget.js';
 import type { CheckFindingKind, FindingFile } from './findings.js';
 
@@ -21,7 +22,7 @@ export interface CheckLimits {
 }
 
 export const CHECK_LIMITS: CheckLimits = {
-  settleMs: 15 * 60_000,
+  settleMs: 15 * MINUTE_MS,
   sampleMax: 20,
   dayFilesMax: 250_000,
   snapshotsMax: 10_000,

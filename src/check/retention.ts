@@ -1,12 +1,13 @@
 /** Judges the retention policy of a stream, and the days that it should have deleted. */
 import type { Day } from '../bucket-layout/live-format.js';
+import { HOUR_MS } from '../shared/time-units.js';
 import { hasObjects, type DayListing } from './day-listing.js';
 import type { CheckMemo } from './findings.js';
 import { writtenMs, type CheckContext } from './metadata-reader.js';
 import { daysOf, readSnapshot, type Snapshots } from './snapshots.js';
 
 /** The clock of the node that runs retention may differ from the store's by this much. */
-export const WRITER_SKEW_MS = 3_600_000;
+export const WRITER_SKEW_MS = HOUR_MS;
 
 type Policy = CheckMemo['retention'];
 

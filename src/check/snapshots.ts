@@ -1,8 +1,8 @@
 /** The snapshots of one stream: all their entries by day, and the retention policy. */
-import type { Listed } from '../audit/lister.js';
+import type { Listed, Lister } from '../audit/lister.js';
+import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { Day, NamedPath, Snapshot, SnapshotEntry } from '../bucket-layout/live-format.js';
 import { forEachParallel } from '../shared/parallel.js';
-import { baseTest } from './deployment.js';
 import { readMetadata, type CheckContext } from './metadata-reader.js';
 
 const READS_AT_ONCE = 4;
@@ -108,4 +108,20 @@ export async function unchangedEntries(context: CheckContext, entries: readonly 
       if (entry.snapshot === file && stamps.has(stampOf(entry))) unchanged.push(entry);
   }
   return unchanged;
+}
+
+/**
+ * Returns a test for whether a path with this beginning leads to the stream. On a local disk, a path begins with the directory
+ * of the store as the writer sees it, which Sexton cannot know. `entryBases`: those of all entries. Throws ListingFailed.
+ */
+async function baseTest(
+  lister: Lister,
+  prefix: string,
+  entryBases: readonly string[],
+): Promise<(base: string) => boolean> {
+  const { deployment, liveFormat } = WRITER_LAYOUT;
+  const own = liveFormat.baseOf(prefix);
+  const isOnDisk =
+    entryBases.some((base) => base !== own) && liveFormat.mayBeOnDisk(await lister.get(deployment.key));
+  return (base) => base === own || (isOnDisk && base.endsWith(`/${own}`));
 }

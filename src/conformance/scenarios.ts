@@ -6,7 +6,7 @@ import { delay, systemClock } from '../shared/clock.js';
 import { SextonError, type Reason } from '../shared/errors.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { ScriptedCluster } from './scripted-cluster.js';
-import type { Gate, Method } from './scripted-node.js';
+import type { BeforeAnswer, Method } from './scripted-node.js';
 import { answer, type Stage } from './stage.js';
 import { REACTION_MS, UPLOAD_DEADLINE_MS } from './timing.js';
 
@@ -28,7 +28,7 @@ export const SCENARIOS: readonly Scenario[] = [
     title: 'uploads only after its view has reached the revision at which the session was opened',
     run: async (stage) => {
       let isOpened = false;
-      stage.gate = async (method) => {
+      stage.beforeAnswer = async (method) => {
         if (method === 'WatchStreams') await delay(systemClock, 2 * LATE_MS);
         if (method !== 'OpenSession' || isOpened) return;
         isOpened = true;
@@ -45,12 +45,12 @@ export const SCENARIOS: readonly Scenario[] = [
     title: 'misses no change while its watch is broken',
     run: async (stage) => {
       await stage.uploadTo('web');
-      stage.gate = refuse('NODE_STOPPING', 'WatchStreams');
+      stage.beforeAnswer = refuse('NODE_STOPPING', 'WatchStreams');
       for (const node of stage.nodes) node.endWatches();
       const drainRevision = stage.cluster.delete('web');
       stage.cluster.create('late');
       await stage.observe(REACTION_MS);
-      stage.gate = answer;
+      stage.beforeAnswer = answer;
       await stage.drained(drainRevision);
       await stage.uploadTo('late');
       await stage.observe(2 * REACTION_MS);
@@ -76,14 +76,14 @@ export const SCENARIOS: readonly Scenario[] = [
     rule: 5,
     title: 'counts its lease from when it sent the request, not from the answer',
     run: async (stage) => {
-      stage.gate = async (method) => {
+      stage.beforeAnswer = async (method) => {
         if (method === 'OpenSession') await delay(systemClock, LATE_MS);
         if (method === 'KeepAlive') await never();
       };
       await stage.uploadTo('web');
       await stage.leaseEnds();
       await stage.observe(REACTION_MS + LATE_MS);
-      stage.gate = answer;
+      stage.beforeAnswer = answer;
       await stage.uploadTo('web');
     },
   },
@@ -93,7 +93,7 @@ export const SCENARIOS: readonly Scenario[] = [
     title: 'has no upload in flight after its lease has run out',
     run: async (stage) => {
       await stage.uploadTo('web');
-      stage.gate = async (method) => {
+      stage.beforeAnswer = async (method) => {
         if (method === 'KeepAlive') await never();
       };
       await stage.leaseEnds(UPLOAD_DEADLINE_MS / 2);
@@ -101,7 +101,7 @@ export const SCENARIOS: readonly Scenario[] = [
       await stage.leaseEnds();
       await stage.observe(REACTION_MS + LATE_MS);
       stage.bucket.behaviour = 'store';
-      stage.gate = answer;
+      stage.beforeAnswer = answer;
       await stage.uploadTo('web');
     },
   },
@@ -111,9 +111,9 @@ export const SCENARIOS: readonly Scenario[] = [
     title: 'keeps its session when a node cannot reach the leader',
     run: async (stage) => {
       await stage.uploadTo('web');
-      stage.gate = refuse('UNREACHABLE', 'KeepAlive');
+      stage.beforeAnswer = refuse('UNREACHABLE', 'KeepAlive');
       await stage.observe(2 * LATE_MS);
-      stage.gate = answer;
+      stage.beforeAnswer = answer;
       await keepsItsSession(stage);
     },
   },
@@ -123,10 +123,10 @@ export const SCENARIOS: readonly Scenario[] = [
     title: 'keeps its session when a node is killed and another one becomes the leader',
     run: async (stage) => {
       await stage.uploadTo('web');
-      stage.gate = refuse('NO_LEADER', 'KeepAlive', 'OpenSession', 'ListStreams');
+      stage.beforeAnswer = refuse('NO_LEADER', 'KeepAlive', 'OpenSession', 'ListStreams');
       stage.nodes[0]?.stop();
       await stage.observe(LATE_MS);
-      stage.gate = answer;
+      stage.beforeAnswer = answer;
       await keepsItsSession(stage);
       await stage.deleteAndDrain('web');
     },
@@ -198,12 +198,12 @@ export const SCENARIOS: readonly Scenario[] = [
     run: async (stage) => {
       await stage.uploadTo('web');
       stage.bucket.behaviour = 'hold';
-      stage.gate = refuse('NO_LEADER', 'OpenSession');
+      stage.beforeAnswer = refuse('NO_LEADER', 'OpenSession');
       stage.cluster.endSession(stage.judge.session?.sessionId ?? '');
       await stage.until(() => stage.judge.session?.endedMs !== undefined, 'renew its lease');
       await stage.observe(REACTION_MS + LATE_MS);
       stage.bucket.behaviour = 'store';
-      stage.gate = answer;
+      stage.beforeAnswer = answer;
       await stage.uploadTo('web');
     },
   },
@@ -242,12 +242,12 @@ export const SCENARIOS: readonly Scenario[] = [
       await stage.uploadTo('web');
       stage.cluster.tombstone('web');
       await stage.observe(REACTION_MS);
-      stage.gate = refuse('NO_LEADER', 'WatchStreams');
+      stage.beforeAnswer = refuse('NO_LEADER', 'WatchStreams');
       for (const node of stage.nodes) node.endWatches();
       stage.cluster.undelete('web');
       stage.cluster.create('late');
       await stage.observe(2 * REACTION_MS);
-      stage.gate = answer;
+      stage.beforeAnswer = answer;
       await stage.uploadTo('web');
       await stage.uploadTo('late');
       if (!stage.judge.hasDiscarded) stage.remark = ', but has reported no discard that could be checked';
@@ -265,7 +265,7 @@ async function keepsItsSession(stage: Stage): Promise<void> {
 }
 
 /** These methods are refused; the others are answered. */
-function refuse(reason: Reason, ...methods: readonly Method[]): Gate {
+function refuse(reason: Reason, ...methods: readonly Method[]): BeforeAnswer {
   return async (method) => {
     if (methods.includes(method)) throw new SextonError(reason, 'the scenario refuses this call for a while');
   };

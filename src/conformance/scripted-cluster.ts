@@ -70,7 +70,7 @@ export class ScriptedCluster {
 
   /** The incarnation that was created last. */
   stream(name: string): ScriptedStream | undefined {
-    return this.streams.findLast((incarnation) => incarnation.name === name);
+    return this.streams.findLast((stream) => stream.name === name);
   }
 
   /** Undefined: the name is not ACTIVE. */
@@ -134,14 +134,14 @@ export class ScriptedCluster {
   }
 
   #existing(name: string): ScriptedStream {
-    const incarnation = this.stream(name);
-    if (incarnation === undefined) throw new Error(`there is no stream ${name}`);
-    return incarnation;
+    const stream = this.stream(name);
+    if (stream === undefined) throw new Error(`there is no stream ${name}`);
+    return stream;
   }
 
-  #change(type: NonNullable<StreamEvent['type']>, incarnation: ScriptedStream): ScriptedStream {
+  #change(type: NonNullable<StreamEvent['type']>, stream: ScriptedStream): ScriptedStream {
     this.#revision += 1;
-    const changed = { ...incarnation, revision: this.#revision, etag: String(this.#revision) };
+    const changed = { ...stream, revision: this.#revision, etag: String(this.#revision) };
     this.#incarnations.set(changed.prefix, changed);
     this.#changedMs.set(changed.name, systemClock.monotonicMs());
     this.#events.push({ type, revision: this.#revision, stream: changed });

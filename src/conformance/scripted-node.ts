@@ -47,13 +47,13 @@ export type Method =
   | 'CloseSession';
 
 /** Runs before each answer. It may wait, forever if the call shall get no answer, or throw the refusal. */
-export type Gate = (method: Method) => Promise<void>;
+export type BeforeAnswer = (method: Method) => Promise<void>;
 
 export interface ScriptedNodeDeps {
   readonly clock: Clock;
   readonly judge: Judge;
   readonly cluster: () => ScriptedCluster;
-  readonly gate: Gate;
+  readonly beforeAnswer: BeforeAnswer;
   readonly onRefused: (method: Method, error: SextonError) => void;
 }
 
@@ -124,7 +124,7 @@ export class ScriptedNode {
   #get({ tenant, name, incarnation }: GetStreamRequest__Output): GetStreamResponse {
     const cluster = this.#deps.cluster();
     const stream = cluster.streams.findLast(
-      (record) => tenant === '' && record.name === name && [0, record.incarnation].includes(incarnation),
+      (stream) => tenant === '' && stream.name === name && [0, stream.incarnation].includes(incarnation),
     );
     if (stream === undefined) throw new SextonError('STREAM_NOT_FOUND', `there is no stream '${name}'`);
     return { stream, revision: cluster.revision, clusterTime: toTimestamp(Date.now()) };
@@ -158,11 +158,11 @@ export class ScriptedNode {
   }
 
   async #watch(call: WatchCall): Promise<void> {
-    const { clock, judge, gate } = this.#deps;
+    const { clock, judge, beforeAnswer } = this.#deps;
     this.#binding.check(call.metadata);
     const cluster = this.#deps.cluster();
     const { startRevision, tenant, namePrefix, progressIntervalMs } = fromWatchStreams(call.request);
-    await gate('WatchStreams');
+    await beforeAnswer('WatchStreams');
     let revision = startRevision ?? cluster.revision;
     cluster.eventsAfter(revision);
     const { oldestRevision } = cluster;
@@ -198,7 +198,7 @@ export class ScriptedNode {
   }
 
   #keepAlive(call: KeepAliveCall): void {
-    const { clock, judge, gate } = this.#deps;
+    const { clock, judge, beforeAnswer } = this.#deps;
     let sessionId: string | undefined;
     let sequence = 0;
     const answer = async (frame: KeepAliveRequest__Output): Promise<void> => {
@@ -210,7 +210,7 @@ export class ScriptedNode {
       if (frame.sessionId !== sessionId)
         throw new SextonError('INVALID_ARGUMENT', 'session_id must be the same in all frames of a call');
       if (!renewOnly) judge.reported(frame.sessionId, drainedRevision);
-      await gate('KeepAlive');
+      await beforeAnswer('KeepAlive');
       const cluster = this.#deps.cluster();
       cluster.session(sessionId);
       judge.renewed(sessionId, receivedMs);
@@ -248,7 +248,7 @@ export class ScriptedNode {
       const receivedMs = this.#deps.clock.monotonicMs();
       const run = async (): Promise<void> => {
         this.#binding.check(call.metadata);
-        await this.#deps.gate(method);
+        await this.#deps.beforeAnswer(method);
         call.sendMetadata(this.#binding.header);
         callback(null, answer(call.request, receivedMs));
       };

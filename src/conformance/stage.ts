@@ -9,7 +9,7 @@ import { Judge } from './judge.js';
 import { Program } from './program.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { ScriptedCluster } from './scripted-cluster.js';
-import { ScriptedNode, type Gate } from './scripted-node.js';
+import { ScriptedNode, type BeforeAnswer } from './scripted-node.js';
 import { LOOK_MS, PATIENCE_MS } from './timing.js';
 
 /** Data arrives for these streams all the time. The first two exist when a scenario begins. */
@@ -27,7 +27,7 @@ export interface StageOptions {
 export class Stage {
   cluster = new ScriptedCluster(1);
   /** When and whether the nodes answer. */
-  gate: Gate = answer;
+  beforeAnswer: BeforeAnswer = answer;
   /** Added to the result of a scenario that the client has passed. */
   remark = '';
   readonly judge: Judge;
@@ -56,7 +56,7 @@ export class Stage {
       clock,
       judge: this.judge,
       cluster: () => this.cluster,
-      gate: ((method) => this.gate(method)) satisfies Gate,
+      beforeAnswer: ((method) => this.beforeAnswer(method)) satisfies BeforeAnswer,
       onRefused: (method: string, error: Error) => {
         this.#refusal = `; the last refused call was ${method}: ${error.message}`;
       },
@@ -146,5 +146,5 @@ export class Stage {
   }
 }
 
-/** The gate of nodes that work. */
-export const answer: Gate = async () => undefined;
+/** For nodes that work. */
+export const answer: BeforeAnswer = async () => undefined;

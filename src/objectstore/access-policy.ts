@@ -1,9 +1,23 @@
-/** The permissions that the nodes need in a store, as a document in the vendor's format. */
+/** The IAM policy that allows exactly the requests that Sexton sends to S3. `test/system/policy/main.ts` runs every feature under it. */
 import { invalidArgument } from '../shared/errors.js';
-import type { AccessSetup } from './access-setup.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from './object-store-url.js';
-import { s3AccessPolicy } from './s3/access-policy.js';
-import type { Environment } from './settings.js';
+import type { S3Config } from './s3/config.js';
+import { configError, type Environment } from './settings.js';
+
+/** What decides the permissions that the nodes need in a store. */
+export interface AccessSetup {
+  /** The value of `--object-store`. Undefined: the environment alone decides. */
+  readonly objectStore: string | undefined;
+  /** The value of `--backup-to`. */
+  readonly backupTo: string | undefined;
+  /** False: the bucket never had versions, and will not get them. */
+  readonly versioning: boolean;
+  /** The identity must not be able to read log data. */
+  readonly isMetadataOnly: boolean;
+  /** `sexton check --repair` may write its object. */
+  readonly allowsRepair: boolean;
+  readonly kmsKeys: readonly string[];
+}
 
 /** Sends no request. Throws INVALID_ARGUMENT. */
 export function accessPolicy(setup: AccessSetup, env: Environment): string {
@@ -13,4 +27,77 @@ export function accessPolicy(setup: AccessSetup, env: Environment): string {
   if (config?.kind !== 's3')
     throw invalidArgument('--object-store', 'must name an S3 bucket, as in s3://BUCKET');
   return s3AccessPolicy(config, setup);
+}
+
+/** Sexton's own objects, Parseable's deployment file, the metadata of streams in both of its layouts, and manifests. */
+const METADATA_KEYS = [
+  '.sexton/*',
+  '.parseable/.parseable.json',
+  '*/.stream/*',
+  '*/.stream.json',
+  '*/date=*/*manifest.json',
+];
+const REPAIR_KEYS = ['*/date=*/sexton-repair.txt'];
+
+interface Statement {
+  readonly Sid: string;
+  readonly Effect: 'Allow';
+  readonly Action: readonly string[];
+  readonly Resource: readonly string[];
+}
+
+/** Throws INVALID_ARGUMENT. */
+function s3AccessPolicy({ bucket, region, kmsKeyId }: S3Config, setup: AccessSetup): string {
+  const partition = region.startsWith('cn-') ? 'aws-cn' : region.startsWith('us-gov-') ? 'aws-us-gov' : 'aws';
+  const arn = (path: string): string => `arn:${partition}:s3:::${path}`;
+  const below = (keys: readonly string[]): string[] => keys.map((key) => arn(`${bucket}/${key}`));
+  const statements = [
+    allow(
+      'ListBucket',
+      ['s3:ListBucket', 's3:ListBucketVersions', 's3:ListBucketMultipartUploads'],
+      [arn(bucket)],
+    ),
+    allow(
+      'ReadSettings',
+      ['s3:GetBucketVersioning', 's3:GetLifecycleConfiguration', 's3:GetReplicationConfiguration'],
+      [arn(bucket)],
+    ),
+    allow(
+      'Delete',
+      ['s3:DeleteObject', ...(setup.versioning ? ['s3:DeleteObjectVersion'] : []), 's3:AbortMultipartUpload'],
+      below(['*']),
+    ),
+    allow('Read', ['s3:GetObject'], below(setup.isMetadataOnly ? METADATA_KEYS : ['*'])),
+    allow('WriteOwnObjects', ['s3:PutObject'], below(['.sexton/*'])),
+  ];
+  if (setup.allowsRepair) statements.push(allow('Repair', ['s3:PutObject'], below(REPAIR_KEYS)));
+  const backups = backupPath(setup.backupTo);
+  if (backups !== undefined) {
+    const actions = ['s3:GetObject', 's3:PutObject', 's3:DeleteObject', 's3:AbortMultipartUpload'];
+    statements.push(
+      allow('ListBackups', ['s3:ListBucket'], [arn(backups.slice(0, backups.indexOf('/')))]),
+      allow('KeepBackups', actions, [arn(`${backups}*`)]),
+    );
+  }
+  const keys = [...new Set([...setup.kmsKeys, ...(kmsKeyId?.startsWith('arn:') === true ? [kmsKeyId] : [])])];
+  for (const key of keys)
+    if (!/^arn:[a-z-]+:kms:\S+:key\/\S+$/.test(key))
+      throw configError(
+        '--kms-key',
+        `${JSON.stringify(key)} is not the ARN of a key, as in arn:aws:kms:REGION:ACCOUNT:key/ID`,
+      );
+  if (keys.length > 0) statements.push(allow('UseKeys', ['kms:Decrypt', 'kms:GenerateDataKey'], keys));
+  return JSON.stringify({ Version: '2012-10-17', Statement: statements }, undefined, 2);
+}
+
+function allow(Sid: string, Action: readonly string[], Resource: readonly string[]): Statement {
+  return { Sid, Effect: 'Allow', Action, Resource };
+}
+
+/** The bucket and the prefix, with a slash at the end. Undefined: the backups are not in S3. */
+function backupPath(location: string | undefined): string | undefined {
+  if (location?.startsWith('s3://') !== true) return undefined;
+  const path = /^s3:\/\/([^/?#][^?#]*)/.exec(location)?.[1];
+  if (path === undefined) throw configError('--backup-to', 'must name a bucket: s3://BUCKET/PATH');
+  return path.endsWith('/') ? path : `${path}/`;
 }

@@ -3,6 +3,7 @@
  * ownership marker by itself, and where deletes do not reach. It uses only the port, and works for every store.
  */
 import {
+  isStoreError,
   ObjectStoreError,
   type BucketSetting,
   type CallOptions,
@@ -10,10 +11,10 @@ import {
   type ExpiryRule,
   type ObjectStore,
   type VendorCommand,
+  type RetainedCopies,
 } from './object-store.js';
 import { parseOwnerMarker } from './owner-marker.js';
 import { OWNERSHIP_MARKER_KEY } from './reserved-keys.js';
-import type { RetainedCopies } from './retained-copies.js';
 
 export interface BucketInspection {
   readonly description: string;
@@ -54,10 +55,7 @@ export async function inspectBucket(
     commandToShow: (setting: BucketSetting) => store.commandToShow?.(setting),
   };
   // Every other request would fail in the same way.
-  if (
-    probe instanceof ObjectStoreError &&
-    ['TRANSIENT', 'BAD_CREDENTIALS', 'NO_SUCH_BUCKET'].includes(probe.kind)
-  )
+  if (isStoreError(probe, 'TRANSIENT', 'BAD_CREDENTIALS', 'NO_SUCH_BUCKET'))
     return { ...known, readErrors: [], marker: undefined, markerExpiresBy: [], copies: undefined };
   const reads = [];
   for (const key of [OWNERSHIP_MARKER_KEY, ...keys]) reads.push(await step(() => store.getObject(key, call)));

@@ -10,8 +10,7 @@ import {
   type AzureConfig,
   type AzureOptions,
 } from './azure/config.js';
-import { resolveS3Config, type S3Config, type S3Options } from './s3/config.js';
-import { readS3Parameters } from './s3/parameters.js';
+import { resolveS3Config, type S3Config, type S3Options, readS3Parameters } from './s3/config.js';
 import { configError, type Environment } from './settings.js';
 
 export interface LocalConfig {
@@ -31,7 +30,7 @@ const FORMS =
   's3://BUCKET?endpoint=URL&region=NAME, azure://CONTAINER?account=NAME, local:DIRECTORY, or a path that begins with / or .';
 
 /**
- * `s3://bucket?endpoint=…` with the parameters of `s3/parameters.ts`,
+ * `s3://bucket?endpoint=…` with the parameters of `s3/config.ts`,
  * `azure://container?account=…&endpoint=…`, `local:/path`, `/path` or `./path`. Throws INVALID_ARGUMENT for `flag`, the setting that the text comes from.
  */
 export function parseObjectStoreUrl(text: string, flag = '--object-store'): ObjectStoreLocation {

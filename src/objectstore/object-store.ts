@@ -5,7 +5,6 @@
  * Every call takes an AbortSignal and rejects with its reason when it fires. Every call also has its own hard deadline. No call
  * retries, except as its documentation says: the purger is responsible for pacing and retries (P6).
  */
-import type { RetainedCopies } from './retained-copies.js';
 
 export interface ObjectInfo {
   readonly key: string;
@@ -150,6 +149,16 @@ export interface ExpiryRule {
   readonly prefix: string;
 }
 
+/** What a store may keep of an object after it has deleted the object and every version of it. */
+export interface RetainedCopies {
+  /** The prefixes of the enabled replication rules; '' is the whole bucket. Undefined: the store does not say. */
+  readonly replicatedPrefixes: readonly string[] | undefined;
+  /** `default`: this provider enables it for new buckets, and the store cannot be asked. `never`: it is off, or does not exist. */
+  readonly softDelete: 'never' | 'enabled' | 'default' | 'unknown';
+  /** The store's listing may omit unfinished uploads. */
+  readonly hidesUploads: boolean;
+}
+
 export interface ObjectStore {
   /** For display: kind, bucket or path, endpoint. Never contains a credential. */
   readonly description: string;
@@ -197,6 +206,14 @@ export interface ObjectStore {
   /** The command that shows a setting of this bucket. Absent or undefined: there is no such command. */
   commandToShow?(setting: BucketSetting): VendorCommand | undefined;
   close(): Promise<void>;
+}
+
+/** The text for a prefix of which {@link ObjectStore.isHiddenByObject} is true. */
+export function hiddenPrefixText(prefix: string): string {
+  return (
+    `the object ${JSON.stringify(prefix.slice(0, -1))} hides the keys below ${JSON.stringify(prefix)} from the listings of this store. ` +
+    'It belongs to no stream: move it or delete it, with all its versions and delete markers'
+  );
 }
 
 /**
@@ -249,4 +266,12 @@ export class ObjectStoreError extends Error {
     this.kind = kind;
     this.code = code;
   }
+}
+
+/** Whether `error` is a failure of the store, of one of these kinds. */
+export function isStoreError<Kind extends StoreErrorKind>(
+  error: unknown,
+  ...kinds: readonly Kind[]
+): error is ObjectStoreError & { readonly kind: Kind } {
+  return error instanceof ObjectStoreError && kinds.some((kind) => kind === error.kind);
 }

@@ -1,4 +1,5 @@
 /** Keys of Sexton itself. A stream's prefix never begins with a dot (C6), so they belong to no stream. */
+import { MINUTE_MS } from '../shared/time-units.js';
 
 /** Names the cluster that may delete in this bucket (P9). */
 export const OWNERSHIP_MARKER_KEY = '.sexton/owner.json';
@@ -8,4 +9,4 @@ export const SCRATCH_PREFIX = '.sexton/probe/';
 /** A probe leaves it where the store retains scratch objects. Later probes then store nothing, so that the objects do not pile up. */
 export const LOCK_NOTE_KEY = `${SCRATCH_PREFIX}locked`;
 /** A scratch object of this age belongs to a probe that died. */
-export const SCRATCH_STALE_MS = 10 * 60 * 1000;
+export const SCRATCH_STALE_MS = 10 * MINUTE_MS;

@@ -6,7 +6,7 @@ import type { Capabilities, ObjectStore } from '../objectstore/object-store.js';
 import type { Clock } from '../shared/clock.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
-import { HOUR_MS, MINUTE_MS } from '../shared/time-units.js';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../shared/time-units.js';
 
 export interface ScanSettings {
   /** Time between the beginnings of two scans. Undefined: only on request. */
@@ -46,7 +46,7 @@ export const SCAN_LIMITS: ScanLimits = {
   sampleMax: 5,
   memoDaysMax: 300_000,
   prefixFindingsMax: 100,
-  residueAgeMs: 24 * HOUR_MS,
+  residueAgeMs: DAY_MS,
   settleMs: HOUR_MS,
   prefixesAtOnce: 8,
   startDelayMs: 5 * MINUTE_MS,

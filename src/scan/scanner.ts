@@ -4,7 +4,7 @@
  *
  * A scan only reads the bucket and the catalog. Even a bug in it therefore fails the scan, and never the member.
  */
-import { ObjectStoreError } from '../objectstore/object-store.js';
+import { isStoreError } from '../objectstore/object-store.js';
 import { abortable } from '../shared/abort.js';
 import { backoffMs } from '../shared/backoff.js';
 import { delay } from '../shared/clock.js';
@@ -301,5 +301,5 @@ export class Scanner implements Scans {
 }
 
 function isTemporary(error: unknown): boolean {
-  return error instanceof ObjectStoreError && (error.kind === 'TRANSIENT' || error.kind === 'THROTTLED');
+  return isStoreError(error, 'TRANSIENT', 'THROTTLED');
 }

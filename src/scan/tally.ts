@@ -1,8 +1,8 @@
 /** Adds up the results of a running scan, in limited memory. Pure. */
 import type { Finding } from '../audit/findings.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
+import type { Severity } from '../check/findings.js';
 import { addCounts } from '../objectstore/store-numbers.js';
-import { DetailBudget, topFindings, topStreams } from './bounds.js';
 import { NOTHING, sumOf, type Amount } from './history.js';
 import type { ScanLimits } from './options.js';
 import type { PrefixFinding, ScannedStream, ScanTotals, Usage } from './report.js';
@@ -46,6 +46,49 @@ export function withStream(totals: ScanTotals, { usage, purged, isDamaged }: Sca
 export function storedIn({ live, deleted, unknown, internal = NOTHING, residue }: ScanTotals): Amount {
   return sumOf([live, deleted, unknown, internal, residue]);
 }
+
+// ------------------------------------------------------------- keeping the results within their limits
+
+/** Damaged streams first, then the largest. */
+export function topStreams(streams: readonly ScannedStream[], countMax: number): ScannedStream[] {
+  return streams
+    .toSorted((a, b) => Number(b.isDamaged) - Number(a.isDamaged) || b.usage.bytes - a.usage.bytes)
+    .slice(0, countMax);
+}
+
+/** Residue first, then the largest. */
+export function topFindings(findings: readonly PrefixFinding[], countMax: number): PrefixFinding[] {
+  return findings
+    .toSorted((a, b) => Number(b.isResidue) - Number(a.isResidue) || b.bytes - a.bytes)
+    .slice(0, countMax);
+}
+
+/** The room for findings and memos that all streams of one scan share. */
+export class DetailBudget {
+  readonly #findingsLeft: Record<Severity, number>;
+  #memoDaysLeft: number;
+
+  constructor({ findingsMax, memoDaysMax }: ScanLimits) {
+    this.#findingsLeft = { DAMAGE: findingsMax, NOTICE: findingsMax };
+    this.#memoDaysLeft = memoDaysMax;
+  }
+
+  /** Returns the stream without the details that no longer fit. Its verdict and its retention policy always stay. */
+  admit(stream: ScannedStream): ScannedStream {
+    const findings = stream.findings.filter(({ severity }) => this.#findingsLeft[severity]-- > 0);
+    const days = Object.keys(stream.memo?.days ?? {}).length;
+    const doDaysFit = days <= this.#memoDaysLeft;
+    if (doDaysFit) this.#memoDaysLeft -= days;
+    if (doDaysFit && findings.length === stream.findings.length) return stream;
+    return {
+      ...stream,
+      findings,
+      memo: doDaysFit ? stream.memo : stream.memo && { ...stream.memo, days: {} },
+    };
+  }
+}
+
+// ------------------------------------------------------------------------------------ the running scan
 
 export class ScanTally {
   readonly #before: ScanResults;

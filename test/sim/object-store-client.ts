@@ -3,7 +3,6 @@
  * signs deletes with the time from the bucket's answers (P11), using the production code for that. Each request has a deadline,
  * and nothing is retried.
  */
-import type { Clock } from '../../src/shared/clock.js';
 import {
   checkDeleteTargets,
   checkKey,
@@ -20,17 +19,18 @@ import type {
   ObjectPage,
   ObjectStore,
   Page,
-  PrepareDeleteOptions,
   PreparedDelete,
+  PrepareDeleteOptions,
   ReadOptions,
   UploadInfo,
   VersionPage,
 } from '../../src/objectstore/object-store.js';
+import { deleteExpiry, onlyOnce } from '../../src/objectstore/prepared-delete.js';
 import { StoreTime } from '../../src/objectstore/store-time.js';
+import type { Clock } from '../../src/shared/clock.js';
 import { firstVersionToken } from '../support/bucket-contents.js';
+import { failure, type Caller } from './object-store-wire.js';
 import type { SimulatedBucket } from './object-store.js';
-import { failure } from './object-store-wire.js';
-import type { Caller } from './object-store-wire.js';
 
 export class BucketClient implements ObjectStore {
   readonly description = 'simulated bucket';
@@ -101,17 +101,8 @@ export class BucketClient implements ObjectStore {
     const expiryMs = deleteExpiryMs(call.expiryMs);
     checkDeleteTargets(targets, this.#bucket.capabilities.deleteBatchMax);
     const prepared = this.#bucket.moment();
-    const preparedAtMs = this.#clock.monotonicMs();
-    const storeNowMs = this.#time.nowMs();
-    // X-Amz-Date has a resolution of whole seconds.
-    const diesAtMs = Math.floor(storeNowMs / 1000) * 1000 + expiryMs;
-    const expiresAtMs = this.#clock.wallMs() + (diesAtMs - storeNowMs);
-    const isExpired = (): boolean =>
-      this.#clock.wallMs() >= expiresAtMs || this.#clock.monotonicMs() - preparedAtMs >= expiryMs;
-    let isSent = false;
+    const { diesAtMs, expiresAtMs, isExpired } = deleteExpiry(this.#clock, this.#time, expiryMs);
     const send = async ({ signal }: CallOptions): Promise<readonly DeleteOutcome[]> => {
-      if (isSent) throw failure('INVALID', undefined, 'a prepared delete is sent at most once');
-      isSent = true;
       const doing = `deleting ${targets.length} keys`;
       if (isExpired()) throw failure('EXPIRED', undefined, `${doing}: the request is too old to send`);
       signal.throwIfAborted();
@@ -133,7 +124,7 @@ export class BucketClient implements ObjectStore {
         },
       });
     };
-    return { targets, expiresAtMs, send };
+    return { targets, expiresAtMs, send: onlyOnce(send) };
   }
 
   async abortUpload(upload: UploadInfo, { signal }: CallOptions): Promise<void> {

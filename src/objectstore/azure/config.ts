@@ -2,7 +2,7 @@
  * The settings of an Azure Blob container. For each field, the URL comes first, then Parseable's `P_AZR_*`, then the usual
  * `AZURE_STORAGE_*`. Credentials never come from the URL, and no message here contains one. This file loads no SDK.
  */
-import { configError, type Environment } from '../settings.js';
+import { configError, signable, variable, type Environment, type Setting } from '../settings.js';
 
 /** The settings from `azure://CONTAINER?account=NAME&endpoint=URL`. */
 export interface AzureOptions {
@@ -25,11 +25,6 @@ export interface AzureConfig {
   /** Of the account, without a slash at the end. */
   readonly endpoint: string;
   readonly credentials: AzureCredentials;
-}
-
-interface Setting {
-  readonly name: string;
-  readonly value: string;
 }
 
 const CONNECTION_STRING = 'AZURE_STORAGE_CONNECTION_STRING';
@@ -118,7 +113,7 @@ function readCredentials(
       const found = variable(env, name);
       if (found === undefined)
         throw configError(name, `is not set; set all of ${CLIENT_VARIABLES.join(', ')}, or none`);
-      return exact(found);
+      return signable(found);
     });
     if (!/^[A-Za-z0-9.-]+$/.test(tenantId)) throw configError('P_AZR_TENANT_ID', 'is not the id of a tenant');
     return { kind: 'client', tenantId, clientId, secret };
@@ -128,29 +123,20 @@ function readCredentials(
   const key = usual('AZURE_STORAGE_KEY') ?? connection('AccountKey');
   if (key !== undefined) return accountKey(key);
   const token = usual('AZURE_STORAGE_SAS_TOKEN') ?? connection('SharedAccessSignature');
-  return token === undefined ? { kind: 'default' } : { kind: 'sas', token: exact(token).replace(/^\?/, '') };
+  return token === undefined
+    ? { kind: 'default' }
+    : { kind: 'sas', token: signable(token).replace(/^\?/, '') };
 }
 
 function accountKey(setting: Setting): AzureCredentials {
-  const key = exact(setting);
+  const key = signable(setting);
   if (!/^[A-Za-z0-9+/]+={0,2}$/.test(key))
     throw configError(setting.name, 'is not an account key, which is Base64');
   return { kind: 'key', key };
-}
-
-function exact({ name, value }: Setting): string {
-  if (/\s/.test(value)) throw configError(name, 'contains white space, possibly a line end; remove it');
-  return value;
 }
 
 /** A connection string is `Name=value;Name=value`. Names have any case, and values may contain `=`. */
 function connectionField(env: Environment, field: string): Setting | undefined {
   const value = new RegExp(`(?:^|;)\\s*${field}=([^;]+)`, 'i').exec(env[CONNECTION_STRING] ?? '')?.[1];
   return value === undefined ? undefined : { name: `${CONNECTION_STRING} ${field}`, value: value.trim() };
-}
-
-/** An empty variable counts as unset. */
-function variable(env: Environment, name: string): Setting | undefined {
-  const value = env[name];
-  return value === undefined || value === '' ? undefined : { name, value };
 }

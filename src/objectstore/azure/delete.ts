@@ -14,8 +14,15 @@ import {
 import { assert } from '../../shared/assert.js';
 import { mapParallel } from '../../shared/parallel.js';
 import { checkDeleteTargets } from '../limits.js';
-import { ObjectStoreError } from '../object-store.js';
-import type { CallOptions, DeleteOutcome, DeleteTarget, PreparedDelete } from '../object-store.js';
+import {
+  isStoreError,
+  ObjectStoreError,
+  type CallOptions,
+  type DeleteOutcome,
+  type DeleteTarget,
+  type PreparedDelete,
+} from '../object-store.js';
+import { deleteExpiry, onlyOnce } from '../prepared-delete.js';
 import { blobOf, type AzureAccount } from './account.js';
 import { isBlobAbsent, refusalError } from './errors.js';
 import { parseVersionId } from './listing.js';
@@ -59,12 +66,8 @@ export async function prepareDelete(
   checkDeleteTargets(targets, BATCH_KEYS_MAX);
   const { account, sign, expiryMs } = plan;
   const { clock, time } = account;
-  assert(time.hasAnswer, 'P11: a delete is prepared before the store has reported its time');
-  const preparedAtMs = clock.monotonicMs();
-  const storeNowMs = time.nowMs();
-  // A SAS counts whole seconds. It is rounded down: a request may expire early, but never late.
-  const diesAtMs = Math.floor(storeNowMs / 1000) * 1000 + expiryMs;
-  const expiresAtMs = clock.wallMs() + (diesAtMs - storeNowMs);
+  assert(time.hasAnswer, 'a delete is prepared before the store has reported its time');
+  const { diesAtMs, expiresAtMs, isExpired } = deleteExpiry(clock, time, expiryMs);
   const container =
     sign?.(plan.isSignedExpired === true ? diesAtMs - 2 * expiryMs : diesAtMs) ?? account.container;
   const steps: Step[] = [];
@@ -80,35 +83,31 @@ export async function prepareDelete(
       `${account.what(doing)}: the request is older than ${expiryMs} ms`,
     );
   const mustBeFresh = (): void => {
-    if (clock.wallMs() >= expiresAtMs || clock.monotonicMs() - preparedAtMs >= expiryMs) throw expired();
+    if (isExpired()) throw expired();
   };
   // The service has no code of its own for an expired SAS.
-  const isExpiry = (error: unknown): boolean =>
-    error instanceof ObjectStoreError &&
-    ['BAD_CREDENTIALS', 'ACCESS_DENIED'].includes(error.kind) &&
+  const meansExpiry = (error: unknown): boolean =>
+    isStoreError(error, 'BAD_CREDENTIALS', 'ACCESS_DENIED') &&
     sign !== undefined &&
     time.nowMs() >= diesAtMs - EXPIRY_ERROR_MS;
 
-  let isSent = false;
   const send = async (call: CallOptions): Promise<readonly DeleteOutcome[]> => {
-    if (isSent) throw new ObjectStoreError('INVALID', undefined, 'a prepared delete can be sent only once');
-    isSent = true;
     const outcomes: DeleteOutcome[] = targets.map(() => ({ kind: 'deleted' }));
     for (const step of steps) {
       const results = await sendStep(step, { account, container, doing, mustBeFresh }, call).catch(
         (error: unknown) => {
-          throw isExpiry(error) ? expired() : error;
+          throw meansExpiry(error) ? expired() : error;
         },
       );
       for (const [at, { index }] of step.operations.entries()) {
         const result = results[at] as DeleteOutcome;
-        if (result.kind === 'failed' && isExpiry(result.error)) throw expired();
+        if (result.kind === 'failed' && meansExpiry(result.error)) throw expired();
         if (!isFinal(outcomes[index] as DeleteOutcome)) outcomes[index] = result;
       }
     }
     return outcomes;
   };
-  return { targets, expiresAtMs, send };
+  return { targets, expiresAtMs, send: onlyOnce(send) };
 }
 
 /** A blob that has been overwritten has made the listed version a previous one too. Any other failure of the first step stands. */

@@ -1,10 +1,9 @@
 /** Blobs of any size, as streams. These requests have no condition and no fence, so the SDK sends them with its own retries. */
-import { once } from 'node:events';
-import { Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import type { ContainerClient } from '@azure/storage-blob';
 import { abortable, onAbort } from '../../shared/abort.js';
 import { quoted } from '../../shared/shell-quote.js';
-import type { LargeObjects } from '../large-objects.js';
+import { uploadContent, type LargeObjects } from '../large-objects.js';
 import { ObjectStoreError } from '../object-store.js';
 import { blobOf, describe, openService } from './account.js';
 import type { AzureConfig } from './config.js';
@@ -32,42 +31,23 @@ export class AzureLargeObjects implements LargeObjects {
   }
 
   /** Blocks become a blob only when the last request commits their list. */
-  async put(key: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
+  put(key: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
     const watch = new Watchdog();
-    let failure: unknown;
-    async function* watched(): AsyncGenerator<Uint8Array> {
-      try {
-        for await (const bytes of content) {
-          watch.progress();
-          yield bytes;
+    return uploadContent(content, signal, {
+      send: async (body) => {
+        const forget = signal && onAbort(signal, () => watch.abort());
+        try {
+          const blob = blobOf(this.#container, key);
+          const options = { abortSignal: watch.signal };
+          await abortable(blob.uploadStream(body, BLOCK_BYTES, BLOCKS_AT_ONCE, options), watch.signal);
+        } finally {
+          forget?.();
+          watch.abort();
         }
-      } catch (error) {
-        failure = error;
-        throw error;
-      }
-    }
-    const body = Readable.from(watched(), { objectMode: false });
-    const forget = signal && onAbort(signal, () => watch.abort());
-    try {
-      const options = { abortSignal: watch.signal };
-      await abortable(
-        blobOf(this.#container, key).uploadStream(body, BLOCK_BYTES, BLOCKS_AT_ONCE, options),
-        watch.signal,
-      );
-    } catch (error) {
-      signal?.throwIfAborted();
-      if (failure instanceof Error) throw failure;
-      throw azureError(error, `writing ${key} to ${this.#where}`);
-    } finally {
-      forget?.();
-      watch.abort();
-      // Otherwise a source that was not read to its end stays open, and with it a snapshot of the database.
-      if (!body.closed) {
-        const closed = once(body, 'close');
-        body.destroy();
-        await closed;
-      }
-    }
+      },
+      toStoreError: (error) => azureError(error, `writing ${key} to ${this.#where}`),
+      onProgress: () => watch.progress(),
+    });
   }
 
   async *read(key: string, onSize?: (bytes: number) => void): AsyncGenerator<Buffer, void, undefined> {

@@ -6,11 +6,16 @@
  */
 import { randomUUID } from 'node:crypto';
 import { DELETE_EXPIRY_MS } from '../limits.js';
-import { ObjectStoreError } from '../object-store.js';
-import type { CallOptions, Capabilities, DeleteTarget, VersionInfo } from '../object-store.js';
-import { checkListings, HARD_NAME, type Listings } from '../probe-listings.js';
+import {
+  isStoreError,
+  ObjectStoreError,
+  type CallOptions,
+  type Capabilities,
+  type DeleteTarget,
+  type VersionInfo,
+} from '../object-store.js';
+import { checkListings, HARD_NAME, type Listings, isStaleScratch } from '../probe.js';
 import { LOCK_NOTE_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
-import { isStaleScratch } from '../stale-scratch.js';
 import { blobOf, describe, type AzureAccount } from './account.js';
 import { BATCH_KEYS_MAX, prepareDelete, type DeletePlan } from './delete.js';
 import { listBlobs } from './listing.js';
@@ -94,7 +99,7 @@ async function findPlan(
   call: CallOptions,
 ): Promise<DeletePlan> {
   const signed = await signer.ready(call).catch((error: unknown) => {
-    if (mustSign || !(error instanceof ObjectStoreError) || error.kind !== 'ACCESS_DENIED') throw error;
+    if (mustSign || !isStoreError(error, 'ACCESS_DENIED')) throw error;
     return undefined;
   });
   let refusal: unknown;
@@ -158,7 +163,7 @@ async function removeScratch(key: string, plan: DeletePlan, call: CallOptions): 
   if (failure?.kind === 'OBJECT_LOCKED') {
     await write(account, LOCK_NOTE_KEY, call).catch((error: unknown) => {
       // Another probe has written the note, which now cannot be overwritten.
-      if (!(error instanceof ObjectStoreError) || error.kind !== 'OBJECT_LOCKED') throw error;
+      if (!isStoreError(error, 'OBJECT_LOCKED')) throw error;
     });
     return 'retained';
   }
@@ -176,14 +181,14 @@ async function removeScratch(key: string, plan: DeletePlan, call: CallOptions): 
   return 'gone';
 }
 
-/** P11. Without the store's time, the lifetime of a request at the store is unknown. */
+/** The store itself must refuse a late delete (P11). Without the store's time, the lifetime of a request there is unknown. */
 async function refusesExpired(key: string, plan: DeletePlan, call: CallOptions): Promise<boolean> {
   if (plan.sign === undefined || !plan.account.time.isReported) return false;
   const refusal = await tryDelete([{ key }], { ...plan, isSignedExpired: true }, call);
   return refusal !== undefined && refusal.kind !== 'OBJECT_LOCKED';
 }
 
-/** P9. The blob exists. */
+/** The blob exists. Of two clusters that create the ownership marker, the store must refuse one (P9). */
 async function refusesToCreate(account: AzureAccount, key: string, call: CallOptions): Promise<boolean> {
   try {
     await account.request(`creating ${JSON.stringify(key)} again`, call, (abort) =>
@@ -191,11 +196,7 @@ async function refusesToCreate(account: AzureAccount, key: string, call: CallOpt
     );
     return false;
   } catch (error) {
-    if (
-      !(error instanceof ObjectStoreError) ||
-      !['PRECONDITION_FAILED', 'OBJECT_LOCKED'].includes(error.kind)
-    )
-      throw error;
+    if (!isStoreError(error, 'PRECONDITION_FAILED', 'OBJECT_LOCKED')) throw error;
     return true;
   }
 }
@@ -248,8 +249,7 @@ async function isHierarchical(account: AzureAccount, call: CallOptions): Promise
     return info.isHierarchicalNamespaceEnabled === true;
   } catch (error) {
     // The listing that follows reports wrong credentials.
-    if (error instanceof ObjectStoreError && ['ACCESS_DENIED', 'BAD_CREDENTIALS'].includes(error.kind))
-      return false;
+    if (isStoreError(error, 'ACCESS_DENIED', 'BAD_CREDENTIALS')) return false;
     throw error;
   }
 }

@@ -9,8 +9,9 @@ import {
   StorageSharedKeyCredential,
   type UserDelegationKey,
 } from '@azure/storage-blob';
+import { HOUR_MS } from '../../shared/time-units.js';
 import { DELETE_EXPIRY_MS } from '../limits.js';
-import { ObjectStoreError, type CallOptions } from '../object-store.js';
+import { ObjectStoreError, type CallOptions, isStoreError } from '../object-store.js';
 import { ONE_TRY, type AzureAccount } from './account.js';
 
 /** Fixes the form of the signature, so that a newer SDK does not change it. */
@@ -19,7 +20,7 @@ const SAS_VERSION = '2020-12-06';
 const PERMISSIONS = 'wdx';
 /** An account with a SAS expiration policy refuses a SAS without a start. The start lies at least a minute in the past. */
 const SAS_SPAN_MS = 2 * DELETE_EXPIRY_MS;
-const KEY_LIFETIME_MS = 3_600_000;
+const KEY_LIFETIME_MS = HOUR_MS;
 /** Longer than any delete lives. */
 const KEY_MARGIN_MS = 300_000;
 
@@ -75,7 +76,7 @@ export class Signer {
       );
       this.#delegation = { key, renewAtMs: nowMs + KEY_LIFETIME_MS - KEY_MARGIN_MS };
     } catch (error) {
-      if (!(error instanceof ObjectStoreError) || error.kind !== 'ACCESS_DENIED') throw error;
+      if (!isStoreError(error, 'ACCESS_DENIED')) throw error;
       const remedy = "give Sexton's identity the role Storage Blob Delegator on the account";
       throw new ObjectStoreError(error.kind, error.code, error.problem, { remedy });
     }

@@ -7,25 +7,25 @@ import { abortable } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
 import { Semaphore } from '../../shared/semaphore.js';
 import { checkObjectSize, deleteExpiryMs, OBJECT_BYTES_MAX } from '../limits.js';
-import { ObjectStoreError } from '../object-store.js';
-import { readBody } from '../read-body.js';
-import type {
-  BucketSetting,
-  CallOptions,
-  Capabilities,
-  DeleteTarget,
-  ListOptions,
-  ObjectPage,
-  ObjectStore,
-  Page,
-  PreparedDelete,
-  PrepareDeleteOptions,
-  ReadOptions,
-  UploadInfo,
-  VendorCommand,
-  VersionPage,
+import {
+  ObjectStoreError,
+  type BucketSetting,
+  type CallOptions,
+  type Capabilities,
+  type DeleteTarget,
+  type ListOptions,
+  type ObjectPage,
+  type ObjectStore,
+  type Page,
+  type PreparedDelete,
+  type PrepareDeleteOptions,
+  type ReadOptions,
+  type UploadInfo,
+  type VendorCommand,
+  type VersionPage,
+  type RetainedCopies,
 } from '../object-store.js';
-import type { RetainedCopies } from '../retained-copies.js';
+import { readBody } from '../read-body.js';
 import { AzureAccount, blobOf, describe, ONE_TRY, openService } from './account.js';
 import type { AzureConfig } from './config.js';
 import { prepareDelete } from './delete.js';
@@ -56,7 +56,7 @@ export class AzureStore implements ObjectStore {
   readonly #signer: Signer;
   // The throttles of the callers limit both queues.
   readonly #listings = new Semaphore({ atOnceMax: LISTINGS_AT_ONCE, waitingMax: Infinity });
-  /** One at a time: a request gets its expiry when its turn comes, so that the wait does not shorten its life. */
+  /** One at a time: a request gets its expiry when its turn comes, so that the wait does not shorten its lifetime. */
   readonly #preparations = new Semaphore({ atOnceMax: 1, waitingMax: Infinity });
   #batches = true;
   /** Whether deletes get an expiry. Undefined: not probed yet. Once it is true it stays, because the purger relies on it (P11). */

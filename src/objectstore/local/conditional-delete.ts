@@ -25,10 +25,10 @@ import { randomUUID } from 'node:crypto';
 import type { Stats } from 'node:fs';
 import { lstat, mkdir, readdir, readFile, rename, rmdir, unlink, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { isStoreError, ObjectStoreError } from '../object-store.js';
 import { errnoOf, ignoreAbsent, isAbsent, isDiskFull } from './errors.js';
 import { removeEmptyDirectory } from './home.js';
 import { refuseLink } from './links.js';
-import { ObjectStoreError } from '../object-store.js';
 
 const FOLDER_SUFFIX = '.deletes';
 /**
@@ -243,7 +243,7 @@ export class ConditionalDeletes {
       await this.#deps.giveBack(moved, path);
     } catch (error) {
       // A newer file has the name. The result is the same as if it had overwritten this one.
-      if (!(error instanceof ObjectStoreError) || error.kind !== 'PRECONDITION_FAILED') throw error;
+      if (!isStoreError(error, 'PRECONDITION_FAILED')) throw error;
     }
   }
 

@@ -9,7 +9,7 @@
  * that name them.
  */
 import { randomUUID } from 'node:crypto';
-import { constants } from 'node:fs';
+import { constants, type Stats } from 'node:fs';
 import {
   link,
   lstat,
@@ -22,9 +22,11 @@ import {
   unlink,
   writeFile,
 } from 'node:fs/promises';
-import type { Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { HOUR_MS } from '../../shared/time-units.js';
 import { checkObjectSize } from '../limits.js';
+import { ObjectStoreError } from '../object-store.js';
+import { OWNERSHIP_MARKER_KEY } from '../reserved-keys.js';
 import { ConditionalDeletes } from './conditional-delete.js';
 import { errnoOf, ignoreAbsent, isAbsent, MOUNT_REMEDY } from './errors.js';
 import {
@@ -37,13 +39,11 @@ import {
 } from './home.js';
 import { refuseLink } from './links.js';
 import { keyToNames, pathOf, TEMPORARY_NAME } from './paths.js';
-import { ObjectStoreError } from '../object-store.js';
-import { OWNERSHIP_MARKER_KEY } from '../reserved-keys.js';
 
 /** Limit on the attempts of a writer whose directory is repeatedly removed by concurrent deletes. */
 const WRITE_ATTEMPTS = 100;
 /** Age at which a file in the temporary directory is considered left over from a dead process. */
-const STALE_TEMPORARY_MS = 60 * 60 * 1000;
+const STALE_TEMPORARY_MS = HOUR_MS;
 
 export interface LocalFilesOptions {
   readonly durable: boolean;

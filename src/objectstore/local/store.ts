@@ -8,13 +8,11 @@
  * paused during one. Therefore the store does not claim `requestExpiry`. It honours `ifMatch`, which is a fence (P11) wherever
  * the process stops or dies (see `conditional-delete.ts`). A prefix can therefore be reused here as on any store.
  */
-import { HARD_NAME, checkListings } from '../probe-listings.js';
-import { OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
-import { isStaleScratch } from '../stale-scratch.js';
 import { randomUUID } from 'node:crypto';
 import { lstat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { Clock } from '../../shared/clock.js';
+import { mapParallel } from '../../shared/parallel.js';
 import {
   checkDeleteTargets,
   checkKey,
@@ -23,6 +21,27 @@ import {
   PAGE_KEYS_MAX,
   pageKeys,
 } from '../limits.js';
+import {
+  ObjectStoreError,
+  type CallOptions,
+  type Capabilities,
+  type DeleteOutcome,
+  type DeleteTarget,
+  type ListOptions,
+  type ObjectInfo,
+  type ObjectPage,
+  type ObjectStore,
+  type Page,
+  type PreparedDelete,
+  type PrepareDeleteOptions,
+  type ReadOptions,
+  type UploadInfo,
+  type VersionPage,
+} from '../object-store.js';
+import { onlyOnce } from '../prepared-delete.js';
+import { checkListings, HARD_NAME, isStaleScratch } from '../probe.js';
+import { OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
+import { storeSizeBytes, storeTimeMs } from '../store-numbers.js';
 import { etagOf, type ConditionalDelete, type DeleteIfMatch } from './conditional-delete.js';
 import { isAbsent, isDiskFull, localError, nameIsNotUtf8 } from './errors.js';
 import type { LocalFiles } from './files.js';
@@ -32,25 +51,6 @@ import { noteMountPoints, readMountTable, refuseMountPoints, type MountPoint } f
 import { directoryToNames, pathOf } from './paths.js';
 import { LocalRoot } from './root.js';
 import { LocalWalk } from './walk.js';
-import { storeSizeBytes, storeTimeMs } from '../store-numbers.js';
-import { ObjectStoreError } from '../object-store.js';
-import type {
-  CallOptions,
-  PrepareDeleteOptions,
-  Capabilities,
-  DeleteOutcome,
-  DeleteTarget,
-  ListOptions,
-  ObjectInfo,
-  ObjectPage,
-  ObjectStore,
-  Page,
-  PreparedDelete,
-  ReadOptions,
-  UploadInfo,
-  VersionPage,
-} from '../object-store.js';
-import { mapParallel } from '../../shared/parallel.js';
 
 export interface LocalStoreOptions {
   /** Created if it is missing. */
@@ -232,12 +232,9 @@ export class LocalStore implements ObjectStore {
     call.signal.throwIfAborted();
     checkDeleteTargets(targets, PAGE_KEYS_MAX);
     const expiresAtMs = this.#clock.wallMs() + deleteExpiryMs(call.expiryMs);
-    let sent = false;
-    const send = async (sendCall: CallOptions): Promise<readonly DeleteOutcome[]> => {
-      if (sent) throw new ObjectStoreError('INVALID', undefined, 'a prepared delete can be sent only once');
-      sent = true;
-      return this.#run('deleting', sendCall, (files) => this.#delete(files, targets, expiresAtMs, sendCall));
-    };
+    const send = onlyOnce((sendCall) =>
+      this.#run('deleting', sendCall, (files) => this.#delete(files, targets, expiresAtMs, sendCall)),
+    );
     return { targets, expiresAtMs, send };
   }
 
@@ -256,7 +253,7 @@ export class LocalStore implements ObjectStore {
       exists.set(parent, checked);
       await checked.catch(() => false); // The error is reported for each key below the directory.
     });
-    // P11, as far as a process alone can enforce it: no delete starts after the expiry.
+    // No delete starts after the expiry. A process alone cannot do more against a late delete (P11).
     const mustBeFresh = (): void => {
       if (this.#clock.wallMs() >= expiresAtMs)
         throw new ObjectStoreError('EXPIRED', undefined, 'the prepared delete is too old to send');

@@ -8,10 +8,10 @@
 import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { compareKeys, sortByKey } from '../key-order.js';
+import { isStoreError, ObjectStoreError } from '../object-store.js';
 import { ignoreAbsent, isAbsent, localError, nameIsNotUtf8 } from './errors.js';
 import { PARSEABLE_FOLDER } from './home.js';
 import { decodeName, directoryToNames, pathOf } from './paths.js';
-import { ObjectStoreError } from '../object-store.js';
 
 /** The root of an ext4 volume has this folder, which only the superuser may read. It belongs to the file system. */
 const LOST_AND_FOUND = 'lost+found/';
@@ -125,7 +125,7 @@ export class LocalWalk {
     try {
       await this.#enter(base, path);
     } catch (error) {
-      const isDenied = error instanceof ObjectStoreError && error.kind === 'ACCESS_DENIED';
+      const isDenied = isStoreError(error, 'ACCESS_DENIED');
       if (!isDenied || base !== LOST_AND_FOUND) throw error;
     }
   }

@@ -1,5 +1,5 @@
 /**
- * P6: limits the number of parallel requests to the store, over all streams. Throttling is back-pressure:
+ * Limits the number of parallel requests to the store, over all streams. Throttling is back-pressure (P6):
  *
  * - The limit starts small and doubles per round trip until the store first asks us to slow down (slow start). After that it
  *   grows by one per round trip (additive increase), and only while the limit is what restricts us.

@@ -12,15 +12,21 @@ import {
   DeleteObjectCommand,
   GetBucketLifecycleConfigurationCommand,
   GetBucketVersioningCommand,
-  type GetBucketVersioningOutput,
-  type LifecycleRule,
   PutObjectCommand,
   S3Client,
+  type GetBucketVersioningOutput,
+  type LifecycleRule,
 } from '@aws-sdk/client-s3';
 import type { NodeHttpHandler } from '@smithy/node-http-handler';
 import { HttpResponse, type HttpRequest } from '@smithy/protocol-http';
 import { OBJECT_BYTES_MAX } from '../limits.js';
-import { ObjectStoreError, type ExpiryRule, type ReadOptions, type UploadInfo } from '../object-store.js';
+import {
+  isStoreError,
+  ObjectStoreError,
+  type ExpiryRule,
+  type ReadOptions,
+  type UploadInfo,
+} from '../object-store.js';
 import { addressOf } from './account.js';
 import type { Encryption, S3Config } from './config.js';
 import { isGone } from './errors.js';
@@ -122,8 +128,7 @@ export class S3Calls {
       if (error.kind !== 'INVALID' || error.code === 'EntityTooLarge') throw error;
       // The server refuses a key for an object that was written without one. If the object needs a key, ours is the problem.
       return this.#get(key, {}, exchange).catch((second: unknown) => {
-        const needsKey =
-          second instanceof ObjectStoreError && second.kind === 'INVALID' && second.code !== 'EntityTooLarge';
+        const needsKey = isStoreError(second, 'INVALID') && second.code !== 'EntityTooLarge';
         throw needsKey ? error : second;
       });
     }

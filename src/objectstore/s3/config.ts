@@ -6,7 +6,7 @@
  */
 import { parseCertificates } from '../../shared/pem-file.js';
 import { readUserFile } from '../../shared/user-file.js';
-import { configError, type Environment } from '../settings.js';
+import { configError, signable, variable, type Environment } from '../settings.js';
 
 /** The settings from `--object-store`. Every field is optional, and many also have an environment variable. */
 export interface S3Options {
@@ -227,33 +227,61 @@ function readCredentials(env: Environment): StaticCredentials | undefined {
   return undefined;
 }
 
-interface Setting {
-  readonly name: string;
-  readonly value: string;
-}
-
-/**
- * Values that are part of a signature must be exact. With the line end from `echo KEY | base64` in a Kubernetes secret, a
- * store reports the key as unknown.
- */
-function signable({ name, value }: Setting): string {
-  if (/\s/.test(value)) throw configError(name, 'contains white space, possibly a line end; remove it');
-  return value;
-}
-
-/** Undefined when the variable is unset or empty: compose files use an empty variable for "not set". */
-function variable(env: Environment, name: string): Setting | undefined {
-  const value = env[name];
-  return value === undefined || value === '' ? undefined : { name, value };
-}
-
 function readBoolean(env: Environment, name: string): boolean | undefined {
   const found = variable(env, name);
   return found === undefined ? undefined : parseBoolean(name, found.value);
 }
 
-export function parseBoolean(field: string, value: string): boolean {
+function parseBoolean(field: string, value: string): boolean {
   if (/^(true|1|yes|on)$/i.test(value)) return true;
   if (/^(false|0|no|off)$/i.test(value)) return false;
   throw configError(field, `${JSON.stringify(value)} is neither true nor false`);
+}
+
+// --------------------------------------------------------------------------- the parameters in the URL
+
+type Reader = (value: string, field: string) => S3Options;
+
+const READERS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
+  ['endpoint', (endpoint) => ({ endpoint })],
+  ['region', (region) => ({ region })],
+  ['path-style', (value, field) => ({ pathStyle: parseBoolean(field, value) })],
+  ['tls-skip-verify', (value, field) => ({ tlsSkipVerify: parseBoolean(field, value) })],
+  ['checksum', (value, field) => ({ checksum: oneOf(['auto', 'md5'], value, field) })],
+  ['delete-batch-max', (value, field) => ({ deleteBatchMax: batchSize(value, field) })],
+  ['sse', (value, field) => ({ sse: oneOf(ENCRYPTIONS, value, field) })],
+  ['sse-kms-key-id', (kmsKeyId) => ({ kmsKeyId })],
+  ['soft-delete', (value, field) => ({ softDelete: parseBoolean(field, value) })],
+  ['proxy', (proxy) => ({ proxy })],
+]);
+
+/** Throws INVALID_ARGUMENT for `flag`, the setting that the URL comes from. */
+export function readS3Parameters(parameters: URLSearchParams, flag: string): S3Options {
+  const options: S3Options = {};
+  for (const [name, value] of parameters) {
+    const read = READERS.get(name);
+    // The value may be a secret in the wrong place, so the message does not repeat it.
+    if (read === undefined)
+      throw configError(
+        flag,
+        `has the unknown parameter ${JSON.stringify(name)}; it takes ${[...READERS.keys()].join(', ')} (credentials come from the environment)`,
+      );
+    Object.assign(options, read(value, `${flag} ${name}`));
+  }
+  return options;
+}
+
+function oneOf<const T extends string>(choices: readonly T[], value: string, field: string): T {
+  const found = choices.find((choice) => choice === value);
+  if (found !== undefined) return found;
+  throw configError(
+    field,
+    `${JSON.stringify(value)} must be ${choices.slice(0, -1).join(', ')} or ${choices.at(-1)}`,
+  );
+}
+
+function batchSize(value: string, field: string): number {
+  const size = Number(value);
+  if (/^\d+$/.test(value) && size >= 1 && size <= 1000) return size;
+  throw configError(field, `${JSON.stringify(value)} must be a whole number from 1 to 1000`);
 }

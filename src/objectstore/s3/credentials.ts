@@ -1,5 +1,5 @@
 /**
- * The credentials that sign requests. Credentials from the environment are fixed for the life of the process. All others come
+ * The credentials that sign requests. Credentials from the environment are fixed for the lifetime of the process. All others come
  * from the SDK's chain of providers (shared credentials file, web identity token, container and instance roles) and can change
  * while the node runs: when the store refuses them, they are read again from their source.
  *

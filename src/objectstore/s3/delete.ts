@@ -13,16 +13,22 @@
  */
 import { assert } from '../../shared/assert.js';
 import type { Clock } from '../../shared/clock.js';
+import { mapParallel } from '../../shared/parallel.js';
 import { checkDeleteTargets, DELETE_EXPIRY_MS, PAGE_KEYS_MAX } from '../limits.js';
-import { ObjectStoreError } from '../object-store.js';
-import type { CallOptions, DeleteOutcome, DeleteTarget, PreparedDelete } from '../object-store.js';
+import {
+  ObjectStoreError,
+  type CallOptions,
+  type DeleteOutcome,
+  type DeleteTarget,
+  type PreparedDelete,
+} from '../object-store.js';
+import { deleteExpiry, onlyOnce } from '../prepared-delete.js';
 import { parseDeleteAnswer } from './delete-answer.js';
 import { isGone, s3Error, type S3Failure } from './errors.js';
 import { permissionToDelete } from './permissions.js';
 import type { S3Request, S3Response, S3Transport } from './transport.js';
 import { checksumHeader } from './write-headers.js';
 import { escapeXml, isXmlText, textOf } from './xml.js';
-import { mapParallel } from '../../shared/parallel.js';
 
 /** Limit on parallel single deletes of one batch. */
 const SINGLE_DELETES = 16;
@@ -67,26 +73,19 @@ export async function prepareDelete(
   checkDeleteTargets(targets, PAGE_KEYS_MAX);
   const { transport, clock, dialect, expiryMs = DELETE_EXPIRY_MS } = options;
   // A purge probes before it deletes, so there has been a response. We use our own clock only if the server sends no Date.
-  assert(transport.time.hasAnswer, 'P11: a delete is prepared before the store has reported its time');
-  // Before the request gets its date: the wait must not shorten its life.
+  assert(transport.time.hasAnswer, 'a delete is prepared before the store has reported its time');
+  // Before the request gets its date: the wait must not shorten its lifetime.
   if (targets.length > FEW_KEYS) await transport.turns.take();
-  const preparedAtMs = clock.monotonicMs();
-  const storeNowMs = transport.time.nowMs();
-  // X-Amz-Date counts whole seconds. It is rounded down: a request may expire early, but never late.
-  const signedAtMs = Math.floor((options.signedAtMs ?? storeNowMs) / 1000) * 1000;
-  const diesAtMs = signedAtMs + expiryMs;
-  // By our wall clock. Not earlier than `diesAtMs` on the server, because `storeNowMs` is not later than the server's time.
-  const expiresAtMs = clock.wallMs() + (diesAtMs - storeNowMs);
+  const { signedAtMs, expiresAtMs, isExpired } = deleteExpiry(
+    clock,
+    transport.time,
+    expiryMs,
+    options.signedAtMs,
+  );
   const parts = await signParts(targets, transport, dialect, signedAtMs, expiryMs);
   const signedWith = transport.credentialsGeneration;
-  let sent = false;
-
-  const isExpired = (): boolean =>
-    clock.wallMs() >= expiresAtMs || clock.monotonicMs() - preparedAtMs >= expiryMs;
 
   const send = async (call: CallOptions): Promise<readonly DeleteOutcome[]> => {
-    if (sent) throw new ObjectStoreError('INVALID', undefined, 'a prepared delete can be sent only once');
-    sent = true;
     const outcomes: DeleteOutcome[] = targets.map(() => ({ kind: 'unaccounted' }));
     await mapParallel(parts, SINGLE_DELETES, async (part) => {
       if (options.sendExpired !== true && isExpired()) {
@@ -174,7 +173,7 @@ export async function prepareDelete(
     return s3Error({ ...failure, permission: permissionToDelete(targets) }, doing, transport.where);
   };
 
-  return { targets, expiresAtMs, send };
+  return { targets, expiresAtMs, send: onlyOnce(send) };
 }
 
 /** Learns from a refusal what the server does not support. True: another attempt will use a different form. */

@@ -3,7 +3,13 @@
  * below a directory that is an object or a delete marker. The hidden objects can still be read.
  */
 import { firstItems, listPages } from '../lister.js';
-import { ObjectStoreError, type CallOptions, type ListOptions, type Page } from '../object-store.js';
+import {
+  isStoreError,
+  ObjectStoreError,
+  type CallOptions,
+  type ListOptions,
+  type Page,
+} from '../object-store.js';
 import { listObjects, listVersions } from './listing.js';
 import type { Scratch } from './scratch.js';
 import type { S3Transport } from './transport.js';
@@ -54,7 +60,7 @@ export class HiddenPrefixes {
     try {
       if (this.#hasVersions) return (await this.#firstKey(listVersions, key, call)) === key;
     } catch (error) {
-      if (!(error instanceof ObjectStoreError) || error.kind !== 'UNSUPPORTED') throw error;
+      if (!isStoreError(error, 'UNSUPPORTED')) throw error;
       this.#hasVersions = false;
     }
     return (await this.#firstKey(listObjects, key, call)) === key;

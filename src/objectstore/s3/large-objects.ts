@@ -4,11 +4,11 @@
  *
  * Every failure is an ObjectStoreError with the server's error code.
  */
-import { once } from 'node:events';
-import { Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import { DeleteObjectCommand, GetObjectCommand, paginateListObjectsV2, S3Client } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
 import { onAbort } from '../../shared/abort.js';
+import { uploadContent, type LargeObjects } from '../large-objects.js';
 import { ObjectStoreError } from '../object-store.js';
 import { addressOf, openS3Account } from './account.js';
 import type { S3Config } from './config.js';
@@ -24,7 +24,7 @@ const PARTS_AT_ONCE = 2;
 const CONNECT_MS_MAX = 10_000;
 const SILENCE_MS_MAX = 60_000;
 
-export class S3LargeObjects {
+export class S3LargeObjects implements LargeObjects {
   readonly #config: S3Config;
   readonly #bucket: string;
   readonly #client: S3Client;
@@ -53,49 +53,23 @@ export class S3LargeObjects {
     addChecksums(this.#client);
   }
 
-  /** The object exists only when this resolves: if `content` throws or the signal fires, an existing object stays as it is. */
-  async put(key: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
-    let failure: unknown;
-    async function* watched(): AsyncGenerator<Uint8Array> {
-      try {
-        yield* content;
-      } catch (error) {
-        failure = error;
-        throw error;
-      }
-    }
-    const body = Readable.from(watched(), { objectMode: false });
-    const upload = new Upload({
-      client: this.#client,
-      params: {
-        Bucket: this.#bucket,
-        Key: key,
-        Body: body,
-        ...encryptionInput(this.#config, this.#config.sse),
+  put(key: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
+    const encryption = encryptionInput(this.#config, this.#config.sse);
+    return uploadContent(content, signal, {
+      send: async (body) => {
+        const upload = new Upload({
+          client: this.#client,
+          params: { Bucket: this.#bucket, Key: key, Body: body, ...encryption },
+          partSize: PART_BYTES,
+          queueSize: PARTS_AT_ONCE,
+        });
+        const forget = signal && onAbort(signal, () => void upload.abort());
+        await upload.done().finally(forget);
       },
-      partSize: PART_BYTES,
-      queueSize: PARTS_AT_ONCE,
+      toStoreError: (error) => this.#failure(error, `writing ${key}`, 's3:PutObject'),
     });
-    const forget = signal && onAbort(signal, () => void upload.abort());
-    try {
-      await upload.done();
-    } catch (error) {
-      signal?.throwIfAborted();
-      // The SDK wraps it, and its caller needs the original.
-      if (failure instanceof Error) throw failure;
-      throw this.#failure(error, `writing ${key}`, 's3:PutObject');
-    } finally {
-      forget?.();
-      // Otherwise a source that was not read to its end stays open, and with it a snapshot of the database.
-      if (!body.closed) {
-        const closed = once(body, 'close');
-        body.destroy();
-        await closed;
-      }
-    }
   }
 
-  /** Throws an ObjectStoreError with the code NoSuchKey if the object does not exist. */
   async *read(key: string, onSize?: (bytes: number) => void): AsyncGenerator<Buffer, void, undefined> {
     const doing = `reading ${key}`;
     const customerKey = this.#config.sse === 'customer' ? customerKeyInput(this.#config) : {};
@@ -125,7 +99,6 @@ export class S3LargeObjects {
     }
   }
 
-  /** Succeeds if the object is already gone. */
   async delete(key: string): Promise<void> {
     try {
       await this.#client.send(new DeleteObjectCommand({ Bucket: this.#bucket, Key: key }));

@@ -6,34 +6,49 @@
  * again leaves nothing behind in a bucket that does not let go of objects.
  */
 import { randomUUID } from 'node:crypto';
-import { setTimeout } from 'node:timers/promises';
+import { clearScratch } from '../../shared/destruction-gate.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 import {
+  isStoreError,
   ObjectStoreError,
   type CallOptions,
   type Capabilities,
+  type DeleteOutcome,
+  type DeleteTarget,
   type ListOptions,
   type ObjectPage,
+  type UploadInfo,
 } from '../object-store.js';
-import { checkListings, HARD_NAME, type Listings } from '../probe-listings.js';
+import { checkListings, HARD_NAME, pause, type Listings } from '../probe.js';
 import { LOCK_NOTE_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
+import type { S3Calls } from './client.js';
 import { ENCRYPTIONS, type S3Config } from './config.js';
+import { prepareDelete, type DeleteDialect, type PrepareOptions } from './delete.js';
 import { isRefusal, MFA_REMEDY } from './errors.js';
-import { listObjects, listUploads, listVersions, type UploadDialect } from './listing.js';
 import {
-  findBatchMax,
-  findConditions,
-  findDialect,
-  honoursExpiry,
-  type DeleteProbe,
-} from './probe-deletes.js';
-import { findUploadDialect } from './probe-uploads.js';
-import { NO_VERSIONS } from './scratch.js';
+  listObjects,
+  listUploads,
+  listUploadsOfBucket,
+  listVersions,
+  type UploadDialect,
+} from './listing.js';
+import { NO_VERSIONS, type Scratch } from './scratch.js';
 
 /** R2 and Google Cloud Storage accept one write to a key in a second. */
 export const SAME_KEY_WAIT_MS = 1_100;
+/** How far in the store's past the expired request is signed: well beyond its lifetime of 60 s. */
+const EXPIRED_AGE_MS = 5 * MINUTE_MS;
+/** The sizes to try, from the configured maximum down. */
+const BATCH_SIZES = [1000, 500, 250, 100, 50, 10, 2];
+/** An etag that no object has. */
+const WRONG_ETAG = '"00000000000000000000000000000000"';
 
-export interface ProbeOptions extends DeleteProbe {
+export interface ProbeOptions extends PrepareOptions {
   readonly config: S3Config;
+  readonly calls: S3Calls;
+  readonly scratch: Scratch;
+  /** False: an earlier probe has decided `dialect.presigned`. */
+  readonly mayChangeSigning: boolean;
   readonly sameKeyWaitMs: number;
   /** The probe updates it with its findings, like `dialect`. */
   readonly uploads: UploadDialect;
@@ -44,7 +59,7 @@ export interface ProbeOptions extends DeleteProbe {
 type Versioning = Capabilities['versioning'];
 
 interface Access {
-  /** Undefined: the bucket does not tell. */
+  /** Undefined: the bucket does not report it. */
   readonly versioning: Versioning | undefined;
   readonly listsVersions: boolean;
   readonly multipartUploads: boolean;
@@ -147,7 +162,7 @@ async function isSupported(request: Promise<unknown>): Promise<boolean> {
     await request;
     return true;
   } catch (error) {
-    if (error instanceof ObjectStoreError && error.kind === 'UNSUPPORTED') return false;
+    if (isStoreError(error, 'UNSUPPORTED')) return false;
     throw error;
   }
 }
@@ -175,7 +190,7 @@ async function readVersioning(
   try {
     state = await calls.versioning({ doing: 'reading the versioning state of the bucket', call });
   } catch (error) {
-    if (error instanceof ObjectStoreError && NO_VERSIONS.has(error.kind)) return undefined;
+    if (isStoreError(error, ...NO_VERSIONS)) return undefined;
     throw error;
   }
   if (state.MFADelete === 'Enabled')
@@ -201,8 +216,7 @@ async function findEncryption({ scratch, calls, config }: ProbeOptions, call: Ca
   try {
     return await scratch.put(`first/${HARD_NAME}`, call);
   } catch (denial) {
-    if (!(denial instanceof ObjectStoreError) || denial.kind !== 'ACCESS_DENIED' || config.sse !== undefined)
-      throw denial;
+    if (!isStoreError(denial, 'ACCESS_DENIED') || config.sse !== undefined) throw denial;
     for (const [index, sse] of ENCRYPTIONS.entries()) {
       if (sse === 'customer' && config.customerKey === undefined) continue;
       try {
@@ -248,10 +262,7 @@ async function beginCreateOnly(
   const key = await scratch.put('create', call);
   const againMs = clock.monotonicMs() + sameKeyWaitMs;
   return async () => {
-    // Unlike the timers of the shared clock, this one keeps `doctor` alive.
-    await setTimeout(Math.max(againMs - clock.monotonicMs(), 0), undefined, call).catch(() =>
-      call.signal.throwIfAborted(),
-    );
+    await pause(Math.max(againMs - clock.monotonicMs(), 0), call);
     let isHonoured = false;
     try {
       await calls.put(
@@ -267,4 +278,200 @@ async function beginCreateOnly(
     createOnly.set(versioning, isHonoured);
     return isHonoured;
   };
+}
+
+// -------------------------- deletes: the form that the server accepts, and the fences that it enforces
+
+/**
+ * Deletes `key` in the best form that works. The probe has just written and deleted with these credentials, so a refusal concerns the
+ * form: servers lack CRC32 or batches, sign a presigned request with a CRC32 header wrongly (versitygw 1.0.14), or allow presigned
+ * requests only for some methods or not at all. An expiry is worth more than batches.
+ */
+async function findDialect(options: ProbeOptions, key: string, call: CallOptions): Promise<void> {
+  const { dialect, scratch, mayChangeSigning } = options;
+  const { checksum } = dialect;
+  const forms = (mayChangeSigning ? [true, false] : [dialect.presigned]).flatMap(
+    (presigned): Partial<DeleteDialect>[] => [
+      ...(checksum === 'crc32' ? [{ presigned, batches: true, checksum }] : []),
+      { presigned, batches: true, checksum: 'md5' },
+      { presigned, batches: false },
+    ],
+  );
+  let refusal: unknown;
+  for (const form of forms) {
+    Object.assign(dialect, form);
+    // A request changes its dialect if the refusal names what is missing, and then reports a temporary error.
+    const tried = { ...dialect };
+    try {
+      const [outcome] = await send([{ key }], { ...options, dialect: tried }, call);
+      if (outcome?.kind === 'failed') throw outcome.error;
+      // Some servers ignore a batch, and some only omit the key in the response.
+      if (outcome?.kind === 'deleted' || (await scratch.listed(key, call)) === undefined) return;
+    } catch (error) {
+      const isAdapted = tried.batches !== dialect.batches || tried.checksum !== dialect.checksum;
+      if (!isAdapted && (!isRefusal(error) || error.kind === 'EXPIRED')) throw error;
+      refusal = error;
+    }
+  }
+  if (mayChangeSigning || !dialect.presigned || !isRefusal(refusal)) throw refusal;
+  const remedy = 'allow presigned deletes again, or restart the nodes to work without them';
+  throw new ObjectStoreError(refusal.kind, refusal.code, refusal.problem, { cause: refusal, remedy });
+}
+
+/** Tries conditions in a batch first. If the server ignores them, tries them on single deletes. */
+async function findConditions(options: ProbeOptions, call: CallOptions): Promise<boolean> {
+  // Without an object there is nothing to try. The dialect stays, because a purge may rely on an earlier probe.
+  if (options.scratch.isLocked) return false;
+  options.dialect.batchConditions = true;
+  if (await honoursCondition(options, 'batch-condition', call)) return true;
+  options.dialect.batchConditions = false;
+  if (options.dialect.batches && (await honoursCondition(options, 'single-condition', call))) return true;
+  options.dialect.batchConditions = true;
+  return false;
+}
+
+/** The server must refuse a wrong etag and keep the object, and must accept the right one. */
+async function honoursCondition(options: ProbeOptions, name: string, call: CallOptions): Promise<boolean> {
+  const { scratch } = options;
+  const key = await scratch.put(name, call);
+  const isWrongAccepted = await isAccepted({ key, ifMatch: WRONG_ETAG }, options, call);
+  const kept = await scratch.listed(key, call);
+  // Without etags in listings, a purge has no condition to send.
+  if (kept?.etag === undefined || isWrongAccepted) return false;
+  return (
+    (await isAccepted({ key, ifMatch: kept.etag }, options, call)) &&
+    (await scratch.listed(key, call)) === undefined
+  );
+}
+
+/**
+ * The server must refuse a request that is minutes past its expiry, and keep the object (P11). The store must also report its
+ * time: if a request is signed by our own clock, its lifetime at the store is unknown.
+ */
+async function honoursExpiry(options: ProbeOptions, call: CallOptions): Promise<boolean> {
+  const { transport, scratch, dialect } = options;
+  if (!transport.time.isReported || !dialect.presigned) return false;
+  const key = await scratch.put('expiry', call);
+  const signedAtMs = transport.time.nowMs() - EXPIRED_AGE_MS;
+  if (await isAccepted({ key }, { ...options, signedAtMs, sendExpired: true }, call)) return false;
+  return scratch.isLocked || (await scratch.listed(key, call)) !== undefined;
+}
+
+/** Deletes keys that do not exist. On a versioned bucket by version, because a plain delete would leave a marker for each key. */
+async function findBatchMax(
+  options: ProbeOptions,
+  limit: number,
+  isVersioned: boolean,
+  call: CallOptions,
+): Promise<number> {
+  if (!options.dialect.batches) return 1;
+  for (const size of [limit, ...BATCH_SIZES.filter((smaller) => smaller < limit)]) {
+    if (size === 1) break;
+    const targets = Array.from({ length: size }, (_, index): DeleteTarget => {
+      const key = `${options.scratch.prefix}absent-${index}`;
+      return isVersioned ? { key, versionId: 'null' } : { key };
+    });
+    try {
+      // A server that does not know the version 'null' has accepted the batch nevertheless.
+      for (const outcome of await send(targets, options, call))
+        if (outcome.kind === 'failed' && outcome.error.kind !== 'INVALID') throw outcome.error;
+      return size;
+    } catch (error) {
+      const isTooMany =
+        error instanceof ObjectStoreError && (error.kind === 'INVALID' || error.code === 'DeadlineExceeded');
+      if (!isTooMany) throw error;
+    }
+  }
+  return 1;
+}
+
+async function send(
+  targets: readonly DeleteTarget[],
+  options: PrepareOptions,
+  call: CallOptions,
+): Promise<readonly DeleteOutcome[]> {
+  return (await prepareDelete(targets, options)).send(call);
+}
+
+/** A refusal is a result here. An unreachable or busy server is an error. */
+async function isAccepted(
+  target: DeleteTarget,
+  options: PrepareOptions,
+  call: CallOptions,
+): Promise<boolean> {
+  try {
+    const [outcome] = await send([target], options, call);
+    if (outcome?.kind === 'failed') throw outcome.error;
+    return true;
+  } catch (error) {
+    if (isRefusal(error)) return false;
+    throw error;
+  }
+}
+
+// ---------------------------------------------------------------------------------- unfinished uploads
+
+type UploadProbeOptions = Pick<ProbeOptions, 'transport' | 'calls' | 'uploads'>;
+
+/**
+ * Finds out whether the server lists unfinished uploads by prefix. MinIO takes the prefix for a complete key, and answers with an
+ * empty list. A purge would take that as proof that no upload is left (P4).
+ *
+ * Begins an upload of `key` and aborts it. Also aborts scratch uploads from before `staleMs`, which killed probes have left. Returns the
+ * limits that it found. A refusal is one of them: purges need no permission to abort as long as they find no upload.
+ */
+export async function findUploadDialect(
+  options: UploadProbeOptions,
+  key: string,
+  staleMs: number,
+  call: CallOptions,
+): Promise<string[]> {
+  const { uploads } = options;
+  uploads.isComplete = false;
+  try {
+    const listed = await listOwnUpload(options, key, staleMs, call);
+    // MinIO, the one known server that does not list by prefix, omits the uploads from before its last restart.
+    uploads.isComplete = listed !== undefined && uploads.byPrefix;
+    return [
+      ...(uploads.isComplete
+        ? []
+        : ['the store may not list every unfinished upload, and purges leave those']),
+      ...(listed?.isAgeUnknown === true
+        ? ['the store does not show the age of unfinished uploads, and audits count them as new']
+        : []),
+    ];
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+    return [`unfinished uploads could not be checked: ${error.message}`];
+  }
+}
+
+async function listOwnUpload(
+  { transport, calls, uploads }: UploadProbeOptions,
+  key: string,
+  staleMs: number,
+  call: CallOptions,
+): Promise<UploadInfo | undefined> {
+  const aborting = { doing: 'aborting a scratch upload', call };
+  // An identity that may not abort would otherwise leave an upload at each start. Servers refuse an unknown id in many ways.
+  await calls.abortUpload({ key, uploadId: 'absent' }, aborting).catch((error: unknown) => {
+    if (!(error instanceof ObjectStoreError) || error.kind === 'ACCESS_DENIED') throw error;
+  });
+  const uploadId = await calls.beginUpload(key, { doing: 'beginning a scratch upload', call });
+  try {
+    for (const list of [listUploads, listUploadsOfBucket]) {
+      const { items } = await list(transport, { prefix: SCRATCH_PREFIX }, call);
+      if (items.length === 0) continue;
+      uploads.byPrefix = list === listUploads;
+      for (const upload of items) {
+        // Nothing is destroyed without a clearance of the gate (P13).
+        const isScratch = typeof clearScratch(upload.key, SCRATCH_PREFIX) !== 'string';
+        if (isScratch && upload.initiatedMs < staleMs) await calls.abortUpload(upload, aborting);
+      }
+      return items.find((upload) => upload.key === key);
+    }
+    return undefined;
+  } finally {
+    await calls.abortUpload({ key, uploadId }, aborting);
+  }
 }

@@ -1,6 +1,5 @@
 /** Finds out what an S3 server may keep of deleted objects. It needs `s3:GetReplicationConfiguration`, and works without it. */
-import { ObjectStoreError, type CallOptions } from '../object-store.js';
-import type { RetainedCopies } from '../retained-copies.js';
+import { ObjectStoreError, type CallOptions, type RetainedCopies } from '../object-store.js';
 import type { S3Config } from './config.js';
 import type { UploadDialect } from './listing.js';
 import type { S3Transport } from './transport.js';

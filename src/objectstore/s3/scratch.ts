@@ -5,12 +5,12 @@
  * A bucket with a default retention keeps every scratch object. The first probe there leaves a note, which is retained just as long.
  * Probes that find the note store nothing, so that the objects do not pile up.
  */
-import { listPages } from '../lister.js';
 import { randomUUID } from 'node:crypto';
 import { clearScratch } from '../../shared/destruction-gate.js';
 import type { Logger } from '../../shared/logger.js';
+import { listPages } from '../lister.js';
 import {
-  ObjectStoreError,
+  isStoreError,
   type CallOptions,
   type ListOptions,
   type ObjectInfo,
@@ -27,7 +27,7 @@ const BODY = Buffer.from('probe\n');
 /** Limit on pages of old scratch objects that one probe removes. The next probe continues. */
 const CLEANED_PAGES_MAX = 10;
 /** The server has no versions that we can use: it does not support them, or does not allow us to list or delete them. */
-export const NO_VERSIONS: ReadonlySet<StoreErrorKind> = new Set(['UNSUPPORTED', 'ACCESS_DENIED', 'INVALID']);
+export const NO_VERSIONS: readonly StoreErrorKind[] = ['UNSUPPORTED', 'ACCESS_DENIED', 'INVALID'];
 
 type List = (
   transport: S3Transport,
@@ -109,7 +109,7 @@ export class Scratch {
       }
     };
     await removeListed(listVersions, new Set()).catch((error: unknown) => {
-      if (!(error instanceof ObjectStoreError) || !NO_VERSIONS.has(error.kind)) throw error;
+      if (!isStoreError(error, ...NO_VERSIONS)) throw error;
     });
     await removeListed(listObjects, retained);
     return [...retained];
@@ -117,13 +117,14 @@ export class Scratch {
 
   /** Tries to delete it. */
   async #isRetained(key: string, versionId: string | undefined, call: CallOptions): Promise<boolean> {
-    const clearance = clearScratch(key, SCRATCH_PREFIX); // P13
+    // Nothing is destroyed without a clearance of the gate (P13).
+    const clearance = clearScratch(key, SCRATCH_PREFIX);
     if (typeof clearance === 'string') return false;
     try {
       await this.#calls.delete(clearance.scope, versionId, { doing: 'removing a scratch object', call });
       return false;
     } catch (error) {
-      if (!(error instanceof ObjectStoreError) || error.kind !== 'OBJECT_LOCKED') throw error;
+      if (!isStoreError(error, 'OBJECT_LOCKED')) throw error;
       return true;
     }
   }

@@ -6,25 +6,26 @@
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import { checkKey, checkObjectSize, deleteExpiryMs } from '../limits.js';
-import { ObjectStoreError } from '../object-store.js';
-import type {
-  BucketSetting,
-  CallOptions,
-  PrepareDeleteOptions,
-  Capabilities,
-  DeleteTarget,
-  ExpiryRule,
-  ListOptions,
-  ObjectPage,
-  ObjectStore,
-  Page,
-  PreparedDelete,
-  ReadOptions,
-  UploadInfo,
-  VendorCommand,
-  VersionPage,
+import {
+  isStoreError,
+  ObjectStoreError,
+  type BucketSetting,
+  type CallOptions,
+  type Capabilities,
+  type DeleteTarget,
+  type ExpiryRule,
+  type ListOptions,
+  type ObjectPage,
+  type ObjectStore,
+  type Page,
+  type PreparedDelete,
+  type PrepareDeleteOptions,
+  type ReadOptions,
+  type UploadInfo,
+  type VendorCommand,
+  type VersionPage,
+  type RetainedCopies,
 } from '../object-store.js';
-import type { RetainedCopies } from '../retained-copies.js';
 import { S3Calls } from './client.js';
 import type { S3Config } from './config.js';
 import { prepareDelete, type DeleteDialect } from './delete.js';
@@ -89,7 +90,7 @@ export class S3Store implements ObjectStore {
   probe(call: CallOptions): Promise<Capabilities> {
     // A locked bucket without versions refuses even the first delete. The second attempt knows that, and stores no object.
     return this.#probe(call).catch((error: unknown) => {
-      if (!(error instanceof ObjectStoreError) || error.kind !== 'OBJECT_LOCKED') throw error;
+      if (!isStoreError(error, 'OBJECT_LOCKED')) throw error;
       return this.#probe(call);
     });
   }

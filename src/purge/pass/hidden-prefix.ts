@@ -2,8 +2,7 @@
  * An empty listing proves nothing where an object or a mount point can hide the prefix from listings (P4). Such an object is not the
  * stream's, and stays.
  */
-import { hiddenPrefixText } from '../../objectstore/hidden-prefix.js';
-import { ObjectStoreError } from '../../objectstore/object-store.js';
+import { hiddenPrefixText, ObjectStoreError } from '../../objectstore/object-store.js';
 import { PurgeFailure } from '../failure.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
 import { RequestRetry } from './request-retry.js';

@@ -9,8 +9,8 @@ import {
   type CallOptions,
   type Capabilities,
   type ObjectStore,
+  type RetainedCopies,
 } from '../../objectstore/object-store.js';
-import type { RetainedCopies } from '../../objectstore/retained-copies.js';
 import { abortable } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
 import { withTimeLimit } from '../../shared/time-limit.js';

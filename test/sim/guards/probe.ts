@@ -4,7 +4,7 @@
  */
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
 import type { S3Calls } from '../../../src/objectstore/s3/client.js';
-import { findUploadDialect } from '../../../src/objectstore/s3/probe-uploads.js';
+import { findUploadDialect } from '../../../src/objectstore/s3/probe.js';
 import { Scratch } from '../../../src/objectstore/s3/scratch.js';
 import type { S3Request, S3Transport } from '../../../src/objectstore/s3/transport.js';
 import { silentLogger } from '../../../src/shared/logger.js';

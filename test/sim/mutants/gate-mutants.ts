@@ -118,7 +118,7 @@ export const GATE_MUTANTS: readonly Mutant[] = [
     'probe-aborts-what-is-listed',
     'The probe aborts old uploads of streams on a server that ignores the prefix of a listing.',
     20,
-    { file: 'src/objectstore/s3/probe-uploads.ts', find: 'if (isScratch && upload', replace: 'if (upload' },
+    { file: 'src/objectstore/s3/probe.ts', find: 'if (isScratch && upload', replace: 'if (upload' },
     ANY_LISTED_KEY_ACCEPTED,
   ),
   mutant(

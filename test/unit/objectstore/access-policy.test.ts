@@ -1,7 +1,6 @@
 /** The printed policy. `test/system/policy/main.ts` shows on a real server that it is enough. */
 import { expect, it } from 'vitest';
-import { accessPolicy } from '../../../src/objectstore/access-policy.js';
-import type { AccessSetup } from '../../../src/objectstore/access-setup.js';
+import { accessPolicy, type AccessSetup } from '../../../src/objectstore/access-policy.js';
 
 const USUAL: AccessSetup = {
   objectStore: 's3://logs',

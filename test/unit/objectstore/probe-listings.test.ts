@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkListings, HARD_NAME } from '../../../src/objectstore/probe-listings.js';
+import { checkListings, HARD_NAME } from '../../../src/objectstore/probe.js';
 
 const call = { signal: new AbortController().signal };
 const page = (...keys: string[]) => Promise.resolve({ items: keys.map((key) => ({ key })), next: undefined });

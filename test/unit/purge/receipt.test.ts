@@ -1,7 +1,6 @@
 /** What the purger contributes to the receipt of a purge. */
 import { describe, expect, it } from 'vitest';
-import type { ObjectStore } from '../../../src/objectstore/object-store.js';
-import type { RetainedCopies } from '../../../src/objectstore/retained-copies.js';
+import type { ObjectStore, RetainedCopies } from '../../../src/objectstore/object-store.js';
 import { prefixesOfRules, softDeleteAt } from '../../../src/objectstore/s3/retained-copies.js';
 import { storeError } from '../../support/memory-object-store.js';
 import { PurgeWorld, type WorldOptions } from './purge-world.js';

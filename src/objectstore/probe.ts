@@ -1,9 +1,14 @@
-/**
- * The part of every store's probe that checks its listings. A purge deletes the keys that a listing shows, and takes an empty listing
- * for a proof (P4). Each kind of listing must therefore show a scratch object whose key is as hard as real ones, unchanged.
- */
+/** What the probes of all stores share. */
 import { setTimeout } from 'node:timers/promises';
-import { ObjectStoreError, type CallOptions, type ListOptions, type VersionPage } from './object-store.js';
+import { clearScratch } from '../shared/destruction-gate.js';
+import {
+  ObjectStoreError,
+  type CallOptions,
+  type ListOptions,
+  type ObjectInfo,
+  type VersionPage,
+} from './object-store.js';
+import { SCRATCH_PREFIX, SCRATCH_STALE_MS } from './reserved-keys.js';
 
 /** Both segments have the characters that URLs and listings encode. Parseable's keys have `=` and `%`. */
 export const HARD_NAME = 'date=1 a+b%2B/c=2 d+e%2B';
@@ -29,7 +34,12 @@ export interface Listings {
   readonly isVersioned: boolean;
 }
 
-/** The caller has written `base + HARD_NAME`. Returns the limits that it found. Throws UNSUPPORTED if no purge could be trusted. */
+/**
+ * A purge deletes the keys that a listing shows, and takes an empty listing for a proof (P4). Each kind of listing must therefore
+ * show a scratch object whose key is as hard as real ones, unchanged.
+ *
+ * The caller has written `base + HARD_NAME`. Returns the limits that it found. Throws UNSUPPORTED if no purge could be trusted.
+ */
 export async function checkListings(
   { where, objects, versions, isVersioned }: Listings,
   base: string,
@@ -61,8 +71,7 @@ async function findFault(
     let name = await firstName(list, options);
     for (const waitMs of waitsMs) {
       if (name !== undefined) break;
-      // Unlike the timers of the shared clock, this one keeps `doctor` alive.
-      await setTimeout(waitMs, undefined, call).catch(() => call.signal.throwIfAborted());
+      await pause(waitMs, call);
       name = await firstName(list, options);
     }
     if (name === undefined) return `does not show ${JSON.stringify(key)}, which was just written`;
@@ -82,4 +91,14 @@ async function firstName(list: List, options: ListOptions): Promise<string | und
     position = { page: next };
   }
   return undefined;
+}
+
+/** Whether a probe may remove the object, because a probe that died has left it (P13). `nowMs`: by the store's clock. */
+export function isStaleScratch({ key, lastModifiedMs }: ObjectInfo, nowMs: number): boolean {
+  return lastModifiedMs < nowMs - SCRATCH_STALE_MS && typeof clearScratch(key, SCRATCH_PREFIX) !== 'string';
+}
+
+/** Rejects with the signal's reason. Unlike the timers of the shared clock, this one keeps `doctor` alive. */
+export function pause(delayMs: number, call: CallOptions): Promise<void> {
+  return setTimeout(delayMs, undefined, call).catch(() => call.signal.throwIfAborted());
 }
