@@ -11,7 +11,7 @@ import type { DirectoryOwner } from '../storage/files/rejoin-advice.js';
 import type { CondemnedAs, NodeStorage } from '../storage/node-storage.js';
 import type { Transport } from '../transport/transport.js';
 import { electionTimeoutMs, type NodeOptions } from './api/options.js';
-import type { Engine } from './engine/engine.js';
+import type { Engine } from './engine.js';
 import { removedError, wipedError } from './membership/refusals.js';
 import { describeContradiction } from './monitoring/lost-entries.js';
 import type { NodePhase } from './node-phase.js';

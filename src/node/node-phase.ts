@@ -2,7 +2,7 @@
 import { SextonError } from '../shared/errors.js';
 import type { NodeStorage } from '../storage/node-storage.js';
 import type { NodeOptions } from './api/options.js';
-import type { Engine } from './engine/engine.js';
+import type { Engine } from './engine.js';
 import { waitingToBeAdded } from './membership/join.js';
 
 export type Phase =

@@ -23,7 +23,7 @@ import type { StreamsApi } from './api/streams-api.js';
 import { PurgeCalls } from './calls/purge-calls.js';
 import { StreamCalls } from './calls/stream-calls.js';
 import { Departure } from './departure.js';
-import { openEngine, type Engine } from './engine/engine.js';
+import { openEngine, type Engine } from './engine.js';
 import type { LeadershipDeps } from './leader/leadership.js';
 import { SessionCalls } from './leader/session-calls.js';
 import { bootstrap } from './membership/bootstrap.js';

@@ -2,7 +2,7 @@
  * Applies committed entries to the catalog, in log order, many to a batch. The effects of a batch and its last index
  * become visible together. They need not be durable, because the log can repeat them (C4).
  *
- * Only then does the batch go to callers, watches and readers (`engine/applied-batch.ts`): a point read always sees the
+ * Only then does the batch go to callers, watches and readers (`deliverAppliedBatch` in `node/engine.ts`): a point read always sees the
  * state that an answer was based on.
  */
 import { applyEntry } from '../../catalog/apply.js';

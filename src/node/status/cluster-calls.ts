@@ -15,7 +15,7 @@ import type {
 } from '../api/cluster-api.js';
 import { callTimeoutMs, electionTimeoutMs } from '../api/options.js';
 import { noLeader, notLeader } from '../driver/refusals.js';
-import type { Engine } from '../engine/engine.js';
+import type { Engine } from '../engine.js';
 import { handOver, transferLeadership, type LeadershipTransferDeps } from '../leader/leadership-transfer.js';
 import { atCurrentAddresses } from '../membership/addresses.js';
 import { memberOf } from '../membership/identity.js';

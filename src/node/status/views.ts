@@ -9,7 +9,7 @@ import type { NodeStorage } from '../../storage/node-storage.js';
 import type { AlarmView, ProcessAlarm } from '../api/alarm.js';
 import type { DiskSpace, LeaderView, NodeView, PeerView } from '../api/cluster-api.js';
 import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
-import type { Engine } from '../engine/engine.js';
+import type { Engine } from '../engine.js';
 import { atCurrentAddresses } from '../membership/addresses.js';
 import { downNodeAlarms } from './down-node-alarms.js';
 import { guardAlarms } from './guard-alarms.js';

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
-import type { AppliedBatch } from '../../../../src/node/driver/applier.js';
-import { deliverAppliedBatch } from '../../../../src/node/engine/applied-batch.js';
-import type { EngineParts } from '../../../../src/node/engine/parts.js';
+import type { AppliedBatch } from '../../../src/node/driver/applier.js';
+import { deliverAppliedBatch, type EngineParts } from '../../../src/node/engine.js';
 
 const BATCH: AppliedBatch = {
   index: 100,
