@@ -3,15 +3,13 @@
  *
  * Parseable identifies a stream by its name. It stores every incarnation of the name under `name/` or `tenant/name/`, encoded
  * for the store. Only streams that own exactly this prefix belong to Parseable, and a node is asked to forget a prefix.
- * C1 ensures that no two incarnations own it at once.
+ * The catalog ensures that no two incarnations own it at once (C1).
  */
 import type { Stream, StreamEventType } from '../client/index.js';
-import { prefixOfParseableStream } from '../bucket-layout/parseable/prefix.js';
+import { prefixOf, type StreamKey } from './stream-key.js';
 
 /** One deleted stream that Parseable's nodes may hold. */
-export interface Tombstone {
-  readonly tenant: string;
-  readonly name: string;
+export interface Tombstone extends StreamKey {
   readonly prefix: string;
   readonly incarnation: number;
   /** The drain began at this revision or at a later one. */
@@ -33,9 +31,7 @@ export type CatalogStep =
   | { readonly kind: 'gone'; readonly prefix: string; readonly incarnation: number };
 
 /** ACTIVE, or DELETED within its grace period. */
-export interface OwnedStream {
-  readonly tenant: string;
-  readonly name: string;
+export interface OwnedStream extends StreamKey {
   readonly incarnation: number;
   readonly state: 'ACTIVE' | 'DELETED';
 }
@@ -46,7 +42,7 @@ export function stepOf(
   event?: { readonly type: StreamEventType; readonly revision: number },
 ): CatalogStep | undefined {
   const { tenant, name, prefix, incarnation, state, purge } = stream;
-  if (prefix !== prefixOfParseableStream(tenant, name)) return undefined;
+  if (prefix !== prefixOf(stream)) return undefined;
   if (event?.type === 'FORGOTTEN') return { kind: 'gone', prefix, incarnation };
   // Older servers do not send it. The drain is at the earliest the second entry after the one that created the stream.
   const drainRevision = stream.drainRevision ?? incarnation + 2;

@@ -16,10 +16,12 @@ import type { Clock } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
 import { onAbort } from '../shared/abort.js';
 
+export type HttpHeaders = Readonly<Record<string, string>>;
+
 export interface HttpRequest {
   readonly method: 'GET' | 'DELETE';
   readonly url: string;
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: HttpHeaders;
   readonly timeoutMs: number;
   readonly bodyBytesMax: number;
 }
@@ -46,7 +48,7 @@ export interface HttpPort {
 export interface HttpCallerOptions {
   readonly clock: Clock;
   /** PEM certificates to trust beside Node's own, for https. */
-  readonly ca?: string;
+  readonly ca?: string | undefined;
   /** For each method. Default: 2. */
   readonly connectionsMax?: number;
 }

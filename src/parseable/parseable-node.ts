@@ -6,7 +6,7 @@
  *                                             not touched, but the next event for the name makes everything invisible that
  *                                             the node has uploaded
  *   DELETE /api/v1/logstream/NAME             a query node or a standalone node does the same, and deletes every object
- *                                             below the stream's prefix in the bucket: see query-window.ts
+ *                                             below the stream's prefix in the bucket: see forget-permission.ts
  *   GET    /api/v1/logstream                  a query node or a standalone node lists the streams in the bucket
  *   GET    /api/v1/logstream/NAME/info        200: the node holds the stream, or has loaded it from the bucket
  *   GET    /api/v1/cluster/info               a query node lists all nodes
@@ -20,8 +20,7 @@
  */
 import { assert } from '../shared/assert.js';
 import type { Clearance } from '../shared/destruction-gate.js';
-import { prefixOfParseableStream } from '../bucket-layout/parseable/prefix.js';
-import { HttpFailure, type HttpAnswer, type HttpPort } from './http-call.js';
+import { HttpFailure, type HttpAnswer, type HttpHeaders, type HttpPort } from './http-call.js';
 import {
   hasTenants,
   isObject,
@@ -34,6 +33,7 @@ import {
   textOf,
   type StreamEntry,
 } from './node-answers.js';
+import { prefixOf, type StreamKey } from './stream-key.js';
 
 /**
  * Decides how a node forgets a stream: ingest nodes by `/sync`, the others by the delete that also empties the prefix.
@@ -85,29 +85,18 @@ export interface NodeIdentity {
   readonly version: string;
 }
 
-interface StreamName {
-  /** '' = no tenant. */
-  readonly tenant: string;
-  readonly name: string;
-}
-
 export interface ListedNode {
   /** As the deployment lists it: `http://host:port/`. '' = not given. The same holds for `type`. */
   readonly address: string;
   readonly type: string;
 }
 
-const MODES: Readonly<Record<NodeKind, readonly string[]>> = {
-  ingest: ['Distributed (Ingest)'],
-  query: ['Distributed (Query)'],
-  standalone: ['Standalone'],
-};
-/** The flag for nodes of each mode. */
-const FLAGS: Readonly<Record<string, string>> = {
-  'Distributed (Ingest)': '--ingest-node',
-  'Distributed (Query)': '--query-node',
-  Standalone: '--standalone-node',
-};
+/** What a node calls itself. */
+const KIND_OF_MODE: ReadonlyMap<string, NodeKind> = new Map([
+  ['Distributed (Ingest)', 'ingest'],
+  ['Distributed (Query)', 'query'],
+  ['Standalone', 'standalone'],
+]);
 
 /** Answers to /about and to deletes are short. A list of nodes has a few hundred bytes per node. */
 const ANSWER_BYTES_MAX = 64 * 1024;
@@ -149,9 +138,9 @@ export class ParseableNode {
     if (identity.mode === '' || identity.deploymentId === '') {
       throw new NodeProblem('is not a Parseable node: its answer has no mode or no deployment id');
     }
-    if (!MODES[this.kind].includes(identity.mode)) {
-      const flag = FLAGS[identity.mode];
-      const advice = flag === undefined ? '' : `; name it in ${flag}`;
+    const kind = KIND_OF_MODE.get(identity.mode);
+    if (kind !== this.kind) {
+      const advice = kind === undefined ? '' : `; name it in --${kind}-node`;
       const mode = excerpt(identity.mode);
       throw new NodeProblem(
         `is not a node of the kind '${this.kind}': it says that its mode is ${mode}${advice}`,
@@ -188,9 +177,9 @@ export class ParseableNode {
    * Resolves to whether the node held the stream until now. Idempotent: after a lost answer, the caller can simply ask
    * again.
    */
-  async forget(clearance: Clearance<'forget'>, stream: StreamName, signal: AbortSignal): Promise<boolean> {
+  async forget(clearance: Clearance<'forget'>, stream: StreamKey, signal: AbortSignal): Promise<boolean> {
     const { tenant, name } = stream;
-    assert(clearance.scope === prefixOfParseableStream(tenant, name), 'the clearance is for another stream');
+    assert(clearance.scope === prefixOf(stream), 'the clearance is for another stream');
     const suffix = this.kind === 'ingest' ? '/sync' : '';
     const path = `/api/v1/logstream/${encodeURIComponent(name)}${suffix}`;
     const answer = await this.#call('DELETE', path, tenantHeaders(tenant), ANSWER_BYTES_MAX, signal);
@@ -207,7 +196,7 @@ export class ParseableNode {
    * Undefined: the node does not hold the stream. A query node first loads the stream from the bucket. Nothing else
    * changes.
    */
-  async entryOf({ tenant, name }: StreamName, signal: AbortSignal): Promise<StreamEntry | undefined> {
+  async entryOf({ tenant, name }: StreamKey, signal: AbortSignal): Promise<StreamEntry | undefined> {
     if (this.#hasTenants === false && tenant !== '') return undefined;
     if (!this.servesTenant(tenant)) throw new StreamProblem(this.#otherTenant());
     const path = `/api/v1/logstream/${encodeURIComponent(name)}/info`;
@@ -220,18 +209,8 @@ export class ParseableNode {
   /** The names of the streams that have metadata in the bucket. Ingest nodes cannot list them. */
   async listStreams(tenant: string, signal: AbortSignal): Promise<readonly string[]> {
     if (!this.servesTenant(tenant)) throw new NodeProblem(this.#otherTenant());
-    const answer = await this.#call(
-      'GET',
-      '/api/v1/logstream',
-      tenantHeaders(tenant),
-      LIST_BYTES_MAX,
-      signal,
-    );
-    if (answer.status !== 200)
-      throw new NodeProblem(`answered ${this.#said(answer)} to the request for its streams`);
-    const rows = parseJson(answer.body);
-    if (!Array.isArray(rows)) throw new NodeProblem('returned a list of streams in an unknown format');
-    return rows.map((row: unknown) => {
+    const rows = await this.#list('streams', '/api/v1/logstream', tenantHeaders(tenant), signal);
+    return rows.map((row) => {
       const name = isObject(row) ? textOf(row['name']) : '';
       if (name === '') throw new NodeProblem('lists a stream without a name');
       return name;
@@ -240,12 +219,8 @@ export class ParseableNode {
 
   /** Every node of the deployment that this query node knows. */
   async listNodes(signal: AbortSignal): Promise<readonly ListedNode[]> {
-    const answer = await this.#call('GET', '/api/v1/cluster/info', {}, LIST_BYTES_MAX, signal);
-    if (answer.status !== 200)
-      throw new NodeProblem(`answered ${this.#said(answer)} to the request for its nodes`);
-    const rows = parseJson(answer.body);
-    if (!Array.isArray(rows)) throw new NodeProblem('returned a list of nodes in an unknown format');
-    return rows.map((row: unknown) => {
+    const rows = await this.#list('nodes', '/api/v1/cluster/info', {}, signal);
+    return rows.map((row) => {
       const { domain_name: address, node_type: type } = isObject(row) ? row : {};
       return { address: textOf(address), type: textOf(type) };
     });
@@ -263,10 +238,19 @@ export class ParseableNode {
       : `has tenants, and the credentials reach only the streams of --tenant '${tenant}'`;
   }
 
+  async #list(what: string, path: string, headers: HttpHeaders, signal: AbortSignal): Promise<unknown[]> {
+    const answer = await this.#call('GET', path, headers, LIST_BYTES_MAX, signal);
+    if (answer.status !== 200)
+      throw new NodeProblem(`answered ${this.#said(answer)} to the request for its ${what}`);
+    const rows = parseJson(answer.body);
+    if (!Array.isArray(rows)) throw new NodeProblem(`returned a list of ${what} in an unknown format`);
+    return rows as unknown[];
+  }
+
   async #call(
     method: 'GET' | 'DELETE',
     path: string,
-    moreHeaders: Readonly<Record<string, string>>,
+    moreHeaders: HttpHeaders,
     bodyBytesMax: number,
     signal: AbortSignal,
   ): Promise<HttpAnswer> {
@@ -299,7 +283,7 @@ export class ParseableNode {
   }
 }
 
-function tenantHeaders(tenant: string): Readonly<Record<string, string>> {
+function tenantHeaders(tenant: string): HttpHeaders {
   return tenant === '' ? {} : { 'x-p-tenant': tenant };
 }
 

@@ -24,13 +24,19 @@ import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
 import { WakeUp } from '../shared/wake-up.js';
 import { onAbort } from '../shared/abort.js';
+import { MINUTE_MS } from '../shared/time-units.js';
 
+/**
+ * The interval of reports, independent of the TTL. A new leader waits for a report of each session before it begins a purge, and
+ * does not notify the sessions that it is new.
+ */
+export const REPORT_EVERY_MS = 5_000;
 /** A later try would fail in the same way. */
 const FATAL = new Set(['INVALID_ARGUMENT', 'CLUSTER_REPLACED']);
 /** How often the other sessions of the node are checked. Duplicates are rare, and each check costs the leader a quorum round. */
-const CHECK_EVERY_MS = 300_000;
+const CHECK_EVERY_MS = 5 * MINUTE_MS;
 /** The same while the node is known to have another open session. */
-const RECHECK_MS = 60_000;
+const RECHECK_MS = MINUTE_MS;
 
 /**
  * NONE: a query node, which no purge waits for. OPENING: no purge waits for the node yet. OPEN: purges wait.
@@ -51,6 +57,12 @@ export interface Report {
   readonly drainedRevision: number;
   /** In the order of their drains. */
   readonly takenUp: readonly NamedStream[];
+}
+
+export interface SessionTimes {
+  readonly ttlMs: number;
+  /** The longest time that a write may be in flight, including one with a broken connection. */
+  readonly uploadDeadlineMs: number;
 }
 
 /** A session that renews its lease itself. */
@@ -273,7 +285,7 @@ export class SessionKeeper {
 
   async #untilAnswered(sinceMs: number, signal: AbortSignal): Promise<void> {
     const { hasAnsweredSince } = this.#deps;
-    while (!signal.aborted && !hasAnsweredSince(sinceMs)) await this.#wakeUp.wait(60_000, signal);
+    while (!signal.aborted && !hasAnsweredSince(sinceMs)) await this.#wakeUp.wait(MINUTE_MS, signal);
   }
 }
 

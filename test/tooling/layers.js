@@ -173,7 +173,7 @@ export const LAYERS = {
   parseable: {
     values: ['client', 'shared', 'bucket-layout', 'metrics'],
     types: [],
-    packages: ['httpxy', 'prom-client'],
+    packages: ['httpxy'],
     builtins: true,
   },
   demo: { values: ['client', 'shared', 'objectstore'], types: [], packages: [], builtins: true },

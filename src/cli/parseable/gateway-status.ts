@@ -2,7 +2,7 @@
  * The status output of a running gateway. On a terminal it is a list of fields that is updated each second. Elsewhere
  * it is one JSON object on a line, printed after a relevant change and once a minute.
  */
-import type { GatewayStatus } from '../../parseable/gateway/status.js';
+import type { GatewayStatus } from '../../parseable/gateway/create.js';
 import { type CliIo, tableColumns } from '../io.js';
 import { count } from '../terminal/format.js';
 import { LiveView } from '../terminal/live.js';

@@ -4,7 +4,7 @@
  * the catalog the streams that Parseable's own API has deleted, so that late uploads are found and purged.
  *
  * - Nothing is concluded while the catalog is not followed.
- * - stream-actions.ts has the checks before an adoption and before a delete.
+ * - stream-actions.ts has the conditions of an adoption and of a delete.
  *
  * There is one call at a time. A comparison costs a query node one listing of the bucket for each tenant, and another
  * one for each stream that it is asked about and does not have.
@@ -22,6 +22,7 @@ import {
 } from './stream-actions.js';
 import { CatalogDiff, type CatalogDiffView } from './catalog-diff.js';
 import { NodeProblem, type ParseableNode } from '../parseable-node.js';
+import type { Times } from './missing-streams.js';
 
 /** How to handle streams that Parseable creates or deletes without the catalog. */
 export interface ComparisonSettings {
@@ -225,7 +226,7 @@ export class CatalogComparison {
     }
   }
 
-  #now(): { readonly nowMs: number; readonly wallMs: number } {
+  #now(): Times {
     const { clock } = this.#deps;
     return { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
   }

@@ -18,6 +18,7 @@ import { MissingStreams, type MissingStreamView, type Times } from './missing-st
 import { NewStreams, type NewStreamView } from './new-streams.js';
 import { OwnedStreams, type Owner } from './owned-streams.js';
 import type { CatalogStep } from '../catalog-step.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 
 export interface CatalogDiffOptions {
   /** How long no node may list or hold a stream before it counts as missing. */
@@ -25,7 +26,7 @@ export interface CatalogDiffOptions {
 }
 
 /** For retries of one stream: a fence lasts a minute or two, and an operator's answer takes longer. */
-const BACKOFF: BackoffOptions = { initialMs: 30_000, maxMs: 600_000 };
+const BACKOFF: BackoffOptions = { initialMs: 30_000, maxMs: 10 * MINUTE_MS };
 const NEW_NAMES_MAX = 10_000;
 const SHOWN_MAX = 20;
 

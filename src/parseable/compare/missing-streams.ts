@@ -13,15 +13,17 @@
 import { assertDefined } from '../../shared/assert.js';
 import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
 import type { Random } from '../../shared/random.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 import { isListable } from '../node-answers.js';
-import { isSameIncarnation, type Owner, type StreamId } from './owned-streams.js';
+import type { StreamKey } from '../stream-key.js';
+import { isSameIncarnation, type Owner } from './owned-streams.js';
 
 export interface MissingStreamsOptions {
   readonly missingAfterMs: number;
   readonly backoff: BackoffOptions;
 }
 
-export interface MissingStream extends StreamId {
+export interface MissingStream extends StreamKey {
   readonly prefix: string;
   readonly incarnation: number;
   /** False: the helper has never seen it listed. */
@@ -29,7 +31,7 @@ export interface MissingStream extends StreamId {
 }
 
 /** As status shows it. */
-export interface MissingStreamView extends StreamId {
+export interface MissingStreamView extends StreamKey {
   readonly incarnation: number;
   readonly wasListed: boolean;
   /** Since when no listing has contained it, as far as this run knows. Wall clock. */
@@ -57,7 +59,7 @@ export interface Times {
 }
 
 /** The interval of questions about a stream that is already missing. Each costs a query node a listing. */
-const ASK_MISSING_EVERY_MS = 3_600_000;
+const ASK_MISSING_EVERY_MS = HOUR_MS;
 /** Incarnations that were deleted in the catalog and may return by an undelete. */
 const FOLLOWED_MAX = 10_000;
 

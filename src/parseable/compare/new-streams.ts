@@ -7,23 +7,24 @@
  *   forced.
  * - At most `namesMax` names are remembered. The others follow when there is room, because they remain listed.
  */
-import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
 import { isInternalStream } from '../../bucket-layout/parseable/internal-streams.js';
 import { prefixOfParseableStream } from '../../bucket-layout/parseable/prefix.js';
+import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
 import type { Random } from '../../shared/random.js';
-import type { StreamId } from './owned-streams.js';
+import type { StreamKey } from '../stream-key.js';
+import type { Times } from './missing-streams.js';
 
 export interface NewStreamsOptions {
   readonly backoff: BackoffOptions;
   readonly namesMax: number;
 }
 
-export interface NewStream extends StreamId {
+export interface NewStream extends StreamKey {
   readonly prefix: string;
 }
 
 /** As status shows it. */
-export interface NewStreamView extends StreamId {
+export interface NewStreamView extends StreamKey {
   /** Wall clock. */
   readonly sinceTimeMs: number;
   /** Why it is not adopted; '' = not tried yet. */
@@ -58,7 +59,7 @@ export class NewStreams {
     tenant: string,
     names: Iterable<string>,
     isOwned: (prefix: string) => boolean,
-    { nowMs, wallMs }: { readonly nowMs: number; readonly wallMs: number },
+    { nowMs, wallMs }: Times,
   ): void {
     const seen = new Set<string>();
     for (const name of names) {

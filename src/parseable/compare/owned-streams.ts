@@ -8,14 +8,9 @@
  */
 import { parseableStreamOfPrefix } from '../../bucket-layout/parseable/prefix.js';
 import type { CatalogStep } from '../catalog-step.js';
+import type { StreamKey } from '../stream-key.js';
 
-export interface StreamId {
-  /** '' = no tenant. */
-  readonly tenant: string;
-  readonly name: string;
-}
-
-export interface Owner extends StreamId {
+export interface Owner extends StreamKey {
   readonly prefix: string;
   /** Undefined: unknown; the incarnation is past the point of no return. */
   readonly incarnation: number | undefined;

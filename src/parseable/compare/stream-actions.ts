@@ -1,6 +1,6 @@
 /**
- * Actions on one stream that Parseable has created or deleted without the catalog, and the checks that each action
- * needs first. Nothing here repeats or waits: catalog-comparison.ts does.
+ * Actions on one stream that Parseable has created or deleted without the catalog, and the conditions that each
+ * action needs. Nothing here repeats or waits: catalog-comparison.ts does.
  *
  * - A stream whose latest incarnation is PURGED is adopted only if the audit reports a stream of its own. Metadata that a
  *   slow node left of the purged incarnation also makes Parseable list the name; the sweeps remove it.
@@ -10,12 +10,12 @@
  */
 import type { AuditFinding, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
-import { clearOrder, orderDelete } from '../order-delete.js';
-import { readName } from '../read-name.js';
+import { DAY_MS, HOUR_MS } from '../../shared/time-units.js';
+import { readName, clearOrder, orderDelete } from '../catalog-access.js';
+import { NodeProblem, StreamProblem, type NodeState, type ParseableNode } from '../parseable-node.js';
+import { type StreamKey, nameOf } from '../stream-key.js';
 import type { MissingStream } from './missing-streams.js';
 import type { NewStream } from './new-streams.js';
-import type { StreamId } from './owned-streams.js';
-import { NodeProblem, StreamProblem, type NodeState, type ParseableNode } from '../parseable-node.js';
 
 export type ComparisonClient = Pick<
   SextonClient,
@@ -39,9 +39,9 @@ export type Adoption = 'adopted' | 'known' | { readonly refusal: string };
 /**
  * The minimum age in the catalog before a stream is deleted because it has no metadata. Also the audit's minimum.
  */
-const AGE_MIN_MS = 3_600_000;
+const AGE_MIN_MS = HOUR_MS;
 /** A stream that was never listed may not have been created in Parseable yet. */
-const NEVER_LISTED_AGE_MIN_MS = 24 * 3_600_000;
+const NEVER_LISTED_AGE_MIN_MS = DAY_MS;
 
 /** Throws {@link ClusterProblem}. */
 export async function adopt(
@@ -97,14 +97,14 @@ export async function deleteMissing(
         ({ finding, stream }) => finding === 'MISSING_METADATA' && stream?.incarnation === incarnation,
       );
       if (missed === undefined) {
-        const hours = ageMs / 3_600_000;
+        const hours = ageMs / HOUR_MS;
         return `an audit does not confirm it: the stream has metadata in the bucket, or is younger than ${hours} h${notesOf(findings)}`;
       }
       const clearance = clearOrder(latest, prefix);
       if (clearance === 'held') return 'the stream is held';
       // Parseable's own delete empties the prefix. A stream that still has objects may have lost only its metadata.
       if (missed.objectCount > 0)
-        return `it still has objects in the bucket; see 'sexton check ${tenant === '' ? name : `${tenant}/${name}`}'`;
+        return `it still has objects in the bucket; see 'sexton check ${nameOf(latest)}'`;
       if (typeof clearance === 'string') return `the stream may not be deleted: ${clearance}`;
       await orderDelete(clearance, client, latest, { etag: latest.etag }, signal);
       return undefined;
@@ -115,7 +115,7 @@ export async function deleteMissing(
 /** Undefined: every known node has just identified itself and does not hold the stream. Otherwise the first obstacle. */
 export async function obstacleOf(
   workers: readonly ComparedNode[],
-  stream: StreamId,
+  stream: StreamKey,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const away = workers.find(({ state }) => state !== 'UP');
@@ -142,7 +142,7 @@ function isOwner(latest: Stream | undefined): boolean {
 /** Undefined: no incarnation of this name has Parseable's prefix. */
 async function latestIncarnation(
   client: ComparisonClient,
-  stream: StreamId,
+  stream: StreamKey,
   signal: AbortSignal,
 ): Promise<Stream | undefined> {
   return (await readName(client, stream, signal)).inParseable?.stream;

@@ -1,9 +1,11 @@
 /** Answers that the gateway writes itself, instead of streaming a node's bytes. Refusals are counted by reason. */
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { HttpAnswer } from '../http-call.js';
+import type { ServerResponse } from 'node:http';
+import type { HttpAnswer, HttpHeaders } from '../http-call.js';
 import type { WholeAnswer } from './forward.js';
 import type { GatewayMetrics } from './gateway-metrics.js';
 import { refusalBody, refusalHeaders, type Refusal } from './refusal.js';
+
+const TEXT = 'text/plain; charset=utf-8';
 
 export class Answers {
   readonly #metrics: GatewayMetrics;
@@ -13,26 +15,54 @@ export class Answers {
   }
 
   /** Sends a node's answer that the gateway has read completely, with additional headers. */
-  pass(res: ServerResponse, answer: WholeAnswer, more: Readonly<Record<string, string>>): void {
+  pass(res: ServerResponse, answer: WholeAnswer, more: HttpHeaders = {}): void {
     const { status, headers, body } = answer;
     const { 'transfer-encoding': _framing, ...rest } = headers;
     res.writeHead(status, { ...rest, ...more, 'content-length': body.length }).end(body);
   }
 
+  /** Answers in Parseable's place, or passes on its text. */
+  text(res: ServerResponse, status: number, body: string): void {
+    res.writeHead(status, { 'content-type': TEXT }).end(body);
+  }
+
   /** Sends Parseable's refusal of the caller, unchanged. */
   deny(res: ServerResponse, { status, body }: HttpAnswer): void {
     this.#metrics.refused('NOT_PERMITTED');
-    res.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(body);
+    this.text(res, status, body);
   }
 
-  refuse({ method }: IncomingMessage, res: ServerResponse, refusal: Refusal): void {
+  refuse(res: ServerResponse, refusal: Refusal): void {
     this.#metrics.refused(refusal.reason);
-    if (res.headersSent) {
-      res.destroy();
-      return;
-    }
-    const body = refusalBody(refusal);
-    res.writeHead(refusal.status, { ...refusalHeaders(refusal), 'content-length': Buffer.byteLength(body) });
-    res.end(method === 'HEAD' ? undefined : body);
+    if (res.headersSent) res.destroy();
+    else send(res, refusal.status, refusalBody(refusal), refusalHeaders(refusal));
   }
+
+  /**
+   * The gateway's own pages. `path`: without `/sexton`. `notReady`: why writes do not pass.
+   *
+   *   /livez     200 while the process answers
+   *   /readyz    200 while writes pass, otherwise 503 with the reason
+   *   /metrics   Prometheus text
+   */
+  async ownPage(res: ServerResponse, path: string, notReady: string | undefined): Promise<void> {
+    const { method } = res.req;
+    const metrics = this.#metrics;
+    if (method !== 'GET' && method !== 'HEAD') send(res, 405, 'only GET and HEAD\n');
+    else if (path === '/readyz' && notReady !== undefined) send(res, 503, `not ready: ${notReady}\n`);
+    else if (path === '/livez' || path === '/readyz') send(res, 200, 'ok\n');
+    else if (path === '/metrics')
+      send(res, 200, await metrics.render(), { 'content-type': metrics.contentType });
+    else send(res, 404, 'not found; the pages are /sexton/livez, /sexton/readyz and /sexton/metrics\n');
+  }
+}
+
+function send(
+  res: ServerResponse,
+  status: number,
+  body: string,
+  headers: HttpHeaders = { 'content-type': TEXT },
+): void {
+  res.writeHead(status, { ...headers, 'content-length': Buffer.byteLength(body) });
+  res.end(res.req.method === 'HEAD' ? undefined : body);
 }

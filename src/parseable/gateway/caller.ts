@@ -7,9 +7,8 @@ import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import { HttpFailure, type HttpAnswer, type HttpPort } from '../http-call.js';
 import { hasTenants, isStreamNotFound, TENANT_PROBE_HEADERS } from '../node-answers.js';
-import { nameOf } from './decide.js';
+import { nameOf, type StreamKey } from '../stream-key.js';
 import type { Refusal } from './refusal.js';
-import type { StreamKey } from './route.js';
 import type { UpstreamPool } from './upstreams.js';
 
 /** All headers by which Parseable identifies a caller. */
@@ -23,11 +22,17 @@ const CREDENTIALS = ['authorization', 'cookie', 'x-api-key', 'x-p-tenant'];
 const IMPOSSIBLE_NAME = 'sexton.permission.probe';
 const ANSWER_BYTES_MAX = 65_536;
 
-export type Allowed =
-  | { readonly kind: 'allowed' }
+/** Why a request is not executed. */
+export type Declined =
   /** `answer`: Parseable's refusal, to be passed on. */
   | { readonly kind: 'denied'; readonly answer: HttpAnswer }
   | { readonly kind: 'refused'; readonly refusal: Refusal };
+
+export type Allowed = { readonly kind: 'allowed' } | Declined;
+
+export function refused(refusal: Refusal): Declined {
+  return { kind: 'refused', refusal };
+}
 
 export interface CallerDeps {
   readonly http: HttpPort;
@@ -58,7 +63,7 @@ export class Caller {
     if (tenant.kind !== 'allowed') return tenant;
     // oxlint-disable-next-line sexton/destruction-fence -- no stream can have this name.
     const answer = await this.#call('DELETE', `/api/v1/logstream/${IMPOSSIBLE_NAME}`, headers, signal);
-    if ('reason' in answer) return { kind: 'refused', refusal: answer };
+    if ('reason' in answer) return refused(answer);
     if (isStreamNotFound(answer, IMPOSSIBLE_NAME)) return { kind: 'allowed' };
     return notAllowed('whether the caller may change streams', answer);
   }
@@ -68,7 +73,7 @@ export class Caller {
     const tenant = await this.#checkTenant(stream, headers, signal);
     if (tenant.kind !== 'allowed') return tenant;
     const answer = await this.#call('GET', '/api/v1/about', headers, signal);
-    if ('reason' in answer) return { kind: 'refused', refusal: answer };
+    if ('reason' in answer) return refused(answer);
     return answer.status === 200 ? { kind: 'allowed' } : notAllowed('whether it knows the caller', answer);
   }
 
@@ -79,14 +84,14 @@ export class Caller {
    */
   async #checkTenant(stream: StreamKey, headers: IncomingHttpHeaders, signal: AbortSignal): Promise<Allowed> {
     const answer = await this.#call('GET', '/api/v1/about', { ...headers, ...TENANT_PROBE_HEADERS }, signal);
-    if ('reason' in answer) return { kind: 'refused', refusal: answer };
+    if ('reason' in answer) return refused(answer);
     const found = hasTenants(answer);
     if (found === undefined) return notAllowed('whether it has tenants', answer);
     if (found === (stream.tenant !== '')) return { kind: 'allowed' };
     const error = found
       ? 'Parseable has tenants, and the request names none; have a proxy that knows the tenant set X-P-Tenant, and start the gateway with --trust-tenant-header'
       : 'the request names a tenant, but Parseable has no tenants; remove the header X-P-Tenant';
-    return { kind: 'refused', refusal: { status: 400, reason: 'TENANT_UNPROVED', error, stream } };
+    return refused({ status: 400, reason: 'TENANT_UNPROVED', error, stream });
   }
 
   /** Whether Parseable has the stream. */
@@ -133,7 +138,7 @@ export class Caller {
 
 function notAllowed(what: string, answer: HttpAnswer): Allowed {
   const isDenied = answer.status === 401 || answer.status === 403;
-  return isDenied ? { kind: 'denied', answer } : { kind: 'refused', refusal: unusable(what, answer) };
+  return isDenied ? { kind: 'denied', answer } : refused(unusable(what, answer));
 }
 
 function unusable(what: string, { status }: HttpAnswer): Refusal {

@@ -1,11 +1,10 @@
 /** Shared by deletes, creates and retentions: the stream's prefix, its current incarnation, adoption, and errors as answers. */
 import type { SextonClient, Stream, StreamAnswer, Timed } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
-import { prefixOfParseableStream } from '../../bucket-layout/parseable/prefix.js';
-import { readName } from '../read-name.js';
-import { heldRefusal, nameOf, STATE_UNKNOWN_RETRY_MS } from './decide.js';
+import { readName } from '../catalog-access.js';
+import { nameOf, type StreamKey, prefixOf } from '../stream-key.js';
+import { heldRefusal, STATE_UNKNOWN_RETRY_MS } from './decide.js';
 import type { Refusal } from './refusal.js';
-import type { StreamKey } from './route.js';
 
 export type CatalogClient = Pick<
   SextonClient,
@@ -24,11 +23,6 @@ const CONFLICTS = new Set([
   'PURGE_STARTED',
   'INCARNATION_MISMATCH',
 ]);
-
-/** The prefix where Parseable stores every incarnation of the stream. */
-export function prefixOf({ tenant, name }: StreamKey): string {
-  return prefixOfParseableStream(tenant, name);
-}
 
 /**
  * The incarnation that owns Parseable's prefix, otherwise the current one. Includes every change that was acknowledged before

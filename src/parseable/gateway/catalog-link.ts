@@ -13,16 +13,23 @@
 import type { SextonClient, WatchItem, Timed } from '../../client/index.js';
 import type { BackoffOptions } from '../../shared/backoff.js';
 import type { Clock, Timer } from '../../shared/clock.js';
+import { Condition } from '../../shared/condition.js';
 import { errorText } from '../../shared/error-text.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
 import { CatalogFollower } from '../catalog-follower.js';
-import { SessionKeeper, type HeldSession, type LeaseHolder, type SessionPort } from '../session-keeper.js';
+import {
+  SessionKeeper,
+  type HeldSession,
+  type LeaseHolder,
+  type SessionPort,
+  type SessionTimes,
+  REPORT_EVERY_MS,
+} from '../session-keeper.js';
+import { keyOf, type StreamKey } from '../stream-key.js';
 import type { Knowledge } from './decide.js';
-import { keyOf, type StreamKey } from './route.js';
 import { StreamStates } from './stream-states.js';
 import { WritesInFlight, type Write } from './writes-in-flight.js';
-import { Condition } from '../../shared/condition.js';
 
 export interface CatalogLinkOptions {
   readonly nodeId: string;
@@ -42,6 +49,24 @@ export interface CatalogLinkDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+}
+
+/** Each run of the gateway opens a new session, and never resumes that of an earlier run. */
+export function gatewaySessions(
+  { sessions }: Pick<SextonClient, 'sessions'>,
+  times: SessionTimes,
+): Pick<CatalogLinkDeps, 'sessions' | 'closeSession'> {
+  const open: SessionPort['open'] = (nodeId, holder, signal) =>
+    sessions.hold({
+      nodeId,
+      ...times,
+      countsDeletes: true,
+      reportEveryMs: REPORT_EVERY_MS,
+      drainedRevision: (reportedRevision) => holder.drainedRevision(reportedRevision),
+      onConfirmed: (confirmed) => holder.onConfirmed(confirmed),
+      signal,
+    });
+  return { sessions: { open }, closeSession: (sessionId, settled) => sessions.close(sessionId, { settled }) };
 }
 
 const PRUNE_EVERY_MS = 30_000;

@@ -11,12 +11,11 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Stream, StreamAnswer, Timed } from '../../client/index.js';
-import type { HttpAnswer } from '../http-call.js';
-import type { Caller } from './caller.js';
-import { adopt, catalogRefusal, currentIncarnation, prefixOf, type CatalogClient } from './catalog-calls.js';
-import { deadRefusal, fencedRefusal, nameOf } from './decide.js';
+import { prefixOf, nameOf, type StreamKey } from '../stream-key.js';
+import { refused, type Caller, type Declined } from './caller.js';
+import { adopt, catalogRefusal, currentIncarnation, type CatalogClient } from './catalog-calls.js';
+import { deadRefusal, fencedRefusal } from './decide.js';
 import type { Refusal } from './refusal.js';
-import type { StreamKey } from './route.js';
 
 export interface CreateStreamDeps {
   readonly client: CatalogClient;
@@ -26,9 +25,7 @@ export interface CreateStreamDeps {
 
 export type CreateOutcome =
   /** The request can be forwarded. */
-  | { readonly kind: 'ready'; readonly stream: Stream }
-  | { readonly kind: 'denied'; readonly answer: HttpAnswer }
-  | { readonly kind: 'refused'; readonly refusal: Refusal };
+  { readonly kind: 'ready'; readonly stream: Stream } | Declined;
 
 export async function createStream(
   deps: CreateStreamDeps,
@@ -43,14 +40,13 @@ export async function createStream(
     const current = await currentIncarnation(client, stream, signal);
     if (current?.stream.state === 'ACTIVE') return { kind: 'ready', stream: current.stream };
     const refusal = current === undefined ? undefined : notReusable(stream, current);
-    if (refusal !== undefined) return { kind: 'refused', refusal };
+    if (refusal !== undefined) return refused(refusal);
     const adopted = await adopt(client, stream, signal, adoptTimeoutMs);
     if (adopted !== undefined) return { kind: 'ready', stream: adopted };
     const created = await client.createStream({ ...stream, prefix: prefixOf(stream) }, { signal });
     return { kind: 'ready', stream: created };
   } catch (error) {
-    const refusal = catalogRefusal(error, stream, `stream ${nameOf(stream)} is not created`);
-    return { kind: 'refused', refusal };
+    return refused(catalogRefusal(error, stream, `stream ${nameOf(stream)} is not created`));
   }
 }
 

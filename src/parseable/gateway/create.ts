@@ -6,10 +6,9 @@ import { HttpCaller } from '../http-call.js';
 import { loggerOf, type Log } from '../log.js';
 import { BACKOFF } from '../catalog-follower.js';
 import { Caller } from './caller.js';
-import { CatalogLink } from './catalog-link.js';
+import { CatalogLink, gatewaySessions } from './catalog-link.js';
 import { GatewayMetrics } from './gateway-metrics.js';
 import { GatewayServer } from './gateway-server.js';
-import { GatewaySessions } from './gateway-sessions.js';
 import {
   ADOPT_TIMEOUT_MS,
   DEAD_NAMES_MAX,
@@ -20,7 +19,6 @@ import {
   sessionTimesOf,
   type GatewaySettings,
 } from './options.js';
-import type { GatewayStatus } from './status.js';
 import { aborted } from '../../shared/abort.js';
 
 export interface Gateway {
@@ -31,17 +29,33 @@ export interface Gateway {
   status(): GatewayStatus;
 }
 
+export interface GatewayStatus {
+  /** The catalog has been seen up to here. Undefined until the first listing is complete. */
+  readonly revision: number | undefined;
+  /** Why writes to all names are refused; '' = they are not. */
+  readonly problem: string;
+  /** '' = no session is open. */
+  readonly sessionId: string;
+  /** Confirmed by the cluster; 0 = none yet. */
+  readonly drainedRevision: number;
+  readonly knownNames: number;
+  readonly requestsInFlight: number;
+  readonly writesInFlight: number;
+  readonly refusedTotal: number;
+  readonly nodes: readonly {
+    readonly node: string;
+    /** DOWN: a recent connection attempt failed, and the node is skipped for a while. */
+    readonly state: 'UP' | 'DOWN';
+  }[];
+}
+
 /** Throws INVALID_ARGUMENT that names the flag. The caller must close the client. */
 export function createParseableGateway(client: SextonClient, settings: GatewaySettings, log: Log): Gateway {
   const logger = loggerOf(log);
   const pools = poolsOf(settings);
   const nodeId = nodeIdOf(settings);
   const clock = systemClock;
-  const http = new HttpCaller({
-    clock,
-    connectionsMax: PROBES_AT_ONCE,
-    ...(settings.ca === undefined ? {} : { ca: settings.ca }),
-  });
+  const http = new HttpCaller({ clock, connectionsMax: PROBES_AT_ONCE, ca: settings.ca });
   const { staleAfterMs, brokenWriteMs, unknownStreams, gracePeriodMs } = settings;
   const link = new CatalogLink(
     {
@@ -55,8 +69,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
     },
     {
       client,
-      sessions: new GatewaySessions(client, sessionTimesOf(settings)),
-      closeSession: (sessionId, settled) => client.sessions.close(sessionId, { settled }),
+      ...gatewaySessions(client, sessionTimesOf(settings)),
       clock,
       random: systemRandom,
       logger,

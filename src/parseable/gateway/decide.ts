@@ -13,7 +13,8 @@ import { isInternalStream } from '../../bucket-layout/parseable/internal-streams
 import type { StreamList } from './list-filter.js';
 import type { NameState } from './stream-states.js';
 import type { Refusal } from './refusal.js';
-import type { Route, StreamKey } from './route.js';
+import type { Route } from './route.js';
+import { nameOf, type StreamKey } from '../stream-key.js';
 
 export type Decision =
   | { readonly kind: 'refuse'; readonly refusal: Refusal }
@@ -199,10 +200,6 @@ function unproved(stream: StreamKey, { trustsTenantHeader }: Rules): Decision | 
       'the header X-P-Tenant proves nothing about the caller; if Parseable has tenants, have a proxy that knows the tenant set it and start the gateway with --trust-tenant-header',
     stream,
   });
-}
-
-export function nameOf({ tenant, name }: StreamKey): string {
-  return tenant === '' ? name : `${tenant}/${name}`;
 }
 
 function refuse(refusal: Refusal): Decision {

@@ -10,16 +10,15 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { DeleteStreamInput, Stream } from '../../client/index.js';
-import { SextonError } from '../../shared/errors.js';
 import type { Denial } from '../../shared/destruction-gate.js';
-import type { HttpAnswer } from '../http-call.js';
-import { clearOrder, orderDelete } from '../order-delete.js';
-import type { Caller } from './caller.js';
-import { adopt, catalogRefusal, currentIncarnation, prefixOf, type CatalogClient } from './catalog-calls.js';
-import { heldRefusal, nameOf } from './decide.js';
+import { SextonError } from '../../shared/errors.js';
+import { clearOrder, orderDelete } from '../catalog-access.js';
+import { prefixOf, nameOf, type StreamKey } from '../stream-key.js';
+import { refused, type Caller, type Declined } from './caller.js';
+import { adopt, catalogRefusal, currentIncarnation, type CatalogClient } from './catalog-calls.js';
+import { heldRefusal } from './decide.js';
 import { GRACE_PERIOD_MS } from './options.js';
 import type { Refusal } from './refusal.js';
-import type { StreamKey } from './route.js';
 
 export interface DeleteStreamDeps {
   readonly client: CatalogClient;
@@ -31,9 +30,7 @@ export interface DeleteStreamDeps {
 
 export type DeleteOutcome =
   /** `isNew`: this request deleted it. */
-  | { readonly kind: 'deleted'; readonly stream: Stream; readonly isNew: boolean }
-  | { readonly kind: 'denied'; readonly answer: HttpAnswer }
-  | { readonly kind: 'refused'; readonly refusal: Refusal };
+  { readonly kind: 'deleted'; readonly stream: Stream; readonly isNew: boolean } | Declined;
 
 export async function deleteStream(
   deps: DeleteStreamDeps,
@@ -45,24 +42,17 @@ export async function deleteStream(
   if (allowed.kind !== 'allowed') return allowed;
   try {
     const incarnation = await incarnationToDelete(deps, stream, headers, signal);
-    if ('reason' in incarnation) return { kind: 'refused', refusal: incarnation };
+    if ('reason' in incarnation) return refused(incarnation);
     if (incarnation.state === 'DELETED' || incarnation.state === 'PURGING')
       return { kind: 'deleted', stream: incarnation, isNew: false };
     const clearance = clearOrder(incarnation, prefixOf(stream));
-    if (typeof clearance === 'string')
-      return { kind: 'refused', refusal: notCleared(stream, incarnation, clearance) };
+    if (typeof clearance === 'string') return refused(notCleared(stream, incarnation, clearance));
     const grace = await graceOf(deps, signal);
     const deleted = await orderDelete(clearance, deps.client, incarnation, grace, signal);
     return { kind: 'deleted', stream: deleted ?? incarnation, isNew: true };
   } catch (error) {
-    const refusal = catalogRefusal(error, stream, `stream ${nameOf(stream)} is not deleted`);
-    return { kind: 'refused', refusal };
+    return refused(catalogRefusal(error, stream, `stream ${nameOf(stream)} is not deleted`));
   }
-}
-
-/** The same text as Parseable's own answer. */
-export function deletedBody({ name }: StreamKey): string {
-  return `log stream ${name} deleted`;
 }
 
 /**

@@ -50,10 +50,10 @@ export interface WholeAnswer {
 
 export type Forwarded =
   /** The answer is being streamed to the client. */
-  | { readonly kind: 'passed'; readonly status: number; readonly node: string }
+  | { readonly kind: 'passed' }
   | WholeAnswer
   /** The client has received nothing yet. */
-  | { readonly kind: 'failed'; readonly refusal: Refusal; readonly sent: boolean }
+  | { readonly kind: 'failed'; readonly refusal: Refusal }
   /** The client is gone. */
   | { readonly kind: 'aborted' };
 
@@ -115,7 +115,7 @@ export class Forwarder {
       const upstream = options.pool.next(clock.monotonicMs(), tried);
       if (upstream === undefined) {
         settle('answered');
-        return { kind: 'failed', refusal: UNREACHABLE, sent: false };
+        return { kind: 'failed', refusal: UNREACHABLE };
       }
       const result = await this.#attempt(req, res, upstream, started, (error) => (problem = error));
       if (result !== 'unreachable') return result;
@@ -234,10 +234,9 @@ export class Forwarder {
     options.onSettled?.('answered');
     // A node may answer before it has read the whole body, and then stops reading.
     answer.once('close', () => attempt.body?.drop());
-    const status = answer.statusCode ?? 0;
     const { answerBytesMax } = options;
-    if (answerBytesMax === undefined) attempt.finish({ kind: 'passed', status, node: upstream.url });
-    else takeWhole(attempt, answer, status, answerBytesMax);
+    if (answerBytesMax === undefined) attempt.finish({ kind: 'passed' });
+    else takeWhole(attempt, answer, answerBytesMax);
   }
 
   #timeOut(attempt: Attempt, waitedMs: number, what: 'answer' | 'byte'): void {
@@ -245,11 +244,7 @@ export class Forwarder {
     options.onSettled?.(connected ? 'broken' : 'answered');
     this.#options.onFailure(upstream.url, `sent no ${what} for ${waitedMs} ms`);
     const error = `the Parseable node sent no ${what} for ${waitedMs} ms`;
-    attempt.finish({
-      kind: 'failed',
-      refusal: { status: 504, reason: 'NODE_TIMEOUT', error },
-      sent: connected,
-    });
+    attempt.finish({ kind: 'failed', refusal: { status: 504, reason: 'NODE_TIMEOUT', error } });
     attempt.body?.drop();
     attempt.proxyReq?.destroy();
   }
@@ -269,21 +264,18 @@ export class Forwarder {
     const text =
       'the Parseable node closed the connection before it answered; it may have executed the request';
     const refusal: Refusal = { status: 502, reason: 'NODE_UNREACHABLE', error: text };
-    attempt.finish({ kind: 'failed', refusal, sent: attempt.connected });
+    attempt.finish({ kind: 'failed', refusal });
     attempt.body?.drop();
   }
 }
 
-function takeWhole(attempt: Attempt, answer: IncomingMessage, status: number, bytesMax: number): void {
+function takeWhole(attempt: Attempt, answer: IncomingMessage, bytesMax: number): void {
+  const status = answer.statusCode ?? 0;
   const chunks: Buffer[] = [];
   let bytes = 0;
   const fail = (why: string): void => {
     const error = `the answer of the Parseable node ${why}`;
-    attempt.finish({
-      kind: 'failed',
-      refusal: { status: 502, reason: 'NODE_ANSWER_UNUSABLE', error },
-      sent: true,
-    });
+    attempt.finish({ kind: 'failed', refusal: { status: 502, reason: 'NODE_ANSWER_UNUSABLE', error } });
   };
   answer.on('data', (chunk: Buffer) => {
     bytes += chunk.length;

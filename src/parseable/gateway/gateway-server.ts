@@ -18,27 +18,27 @@ import { delay, type Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { FatalError } from '../../shared/fatal.js';
 import type { Logger } from '../../shared/logger.js';
+import { nameOf, type StreamKey } from '../stream-key.js';
 import { Answers } from './answers.js';
+import type { Declined } from './caller.js';
 import type { CatalogLink } from './catalog-link.js';
 import { createStream, type CreateStreamDeps } from './create-stream.js';
-import { decide, nameOf, type Decision, type Rules } from './decide.js';
-import { deletedBody, deleteStream, type DeleteStreamDeps } from './delete-stream.js';
+import { decide, type Decision } from './decide.js';
+import { deleteStream, type DeleteStreamDeps } from './delete-stream.js';
 import { Forwarder, type Forwarded } from './forward.js';
 import type { GatewayMetrics } from './gateway-metrics.js';
-import { addForwarded, prepareRequestHeaders } from './headers.js';
+import { addForwarded, headWithoutOffer, isWebSocket, removeHopByHop } from './headers.js';
 import { withoutDead, type StreamList } from './list-filter.js';
 import {
-  checkedListen,
+  parseListen,
   LIST_BYTES_MAX,
   OWN_CHANGE_WAIT_MS,
   type GatewaySettings,
   type Pools,
 } from './options.js';
-import { ownPages, type OwnPages } from './own-pages.js';
-import type { Refusal } from './refusal.js';
+import type { Refusal, RefusalReason } from './refusal.js';
 import { maySetRetention } from './retention.js';
-import { routeOf, type Route, type StreamKey } from './route.js';
-import { isWebSocket, upgradeOf } from './upgrade.js';
+import { routeOf, type Route } from './route.js';
 
 export interface GatewayServerDeps {
   readonly settings: GatewaySettings;
@@ -66,10 +66,8 @@ const KEEP_ALIVE_MS = 65_000;
 
 export class GatewayServer {
   readonly #deps: GatewayServerDeps;
-  readonly #rules: Rules;
   readonly #forwarder: Forwarder;
   readonly #answers: Answers;
-  readonly #own: OwnPages;
   readonly #server: Server;
   readonly #upgraded = new Set<Duplex>();
   #inFlight = 0;
@@ -78,12 +76,8 @@ export class GatewayServer {
   constructor(deps: GatewayServerDeps) {
     this.#deps = deps;
     const { settings, clock, metrics, logger } = deps;
-    const { unknownStreams, trustsTenantHeader, connectTimeoutMs, idleTimeoutMs } = settings;
+    const { connectTimeoutMs, idleTimeoutMs } = settings;
     this.#answers = new Answers(metrics);
-    const notReady = (): string | undefined =>
-      this.#isStopping ? 'the gateway is stopping' : deps.link.unknownBecause();
-    this.#own = ownPages({ metrics, notReady });
-    this.#rules = { unknownStreams, trustsTenantHeader };
     this.#forwarder = new Forwarder({
       clock,
       connectTimeoutMs,
@@ -124,7 +118,7 @@ export class GatewayServer {
   /** Resolves to the port. Rejects with FatalError. */
   listen(): Promise<number> {
     const { listen } = this.#deps.settings;
-    const { host, port } = checkedListen(listen);
+    const { host, port } = parseListen(listen);
     return new Promise((resolve, reject) => {
       this.#server.once('error', (cause) =>
         reject(
@@ -155,7 +149,8 @@ export class GatewayServer {
   #take(req: IncomingMessage, res: ServerResponse, expectsContinue: boolean): void {
     const { clock, metrics, logger } = this.#deps;
     const startMs = clock.monotonicMs();
-    prepareRequestHeaders(req.headers, { remoteAddress: req.socket.remoteAddress, isTls: false });
+    removeHopByHop(req.headers);
+    addForwarded(req);
     const { method = '', url: target = '', headers } = req;
     const route = routeOf({ method, target, headers });
     this.#inFlight += 1;
@@ -180,27 +175,16 @@ export class GatewayServer {
     const decision = this.#decide(route);
     // The gateway must report its own state under overload, too.
     if (decision.kind === 'own') {
-      await this.#own(exchange.req, exchange.res, decision.path);
+      const notReady = this.#isStopping ? 'the gateway is stopping' : this.#deps.link.unknownBecause();
+      await this.#answers.ownPage(exchange.res, decision.path, notReady);
       return;
     }
     const { requestsMax } = this.#deps.settings;
-    if (this.#isStopping) {
-      const error = 'the gateway is stopping; retry on another one';
-      this.#refuse(exchange, {
-        status: 503,
-        reason: 'STOPPING',
-        error,
-        retryAfterMs: 1_000,
-      });
-    } else if (this.#inFlight > requestsMax) {
-      const error = `${requestsMax} requests are in flight`;
-      this.#refuse(exchange, {
-        status: 503,
-        reason: 'TOO_MANY_REQUESTS',
-        error,
-        retryAfterMs: 1_000,
-      });
-    } else if (decision.kind === 'refuse') this.#refuse(exchange, decision.refusal);
+    if (this.#isStopping)
+      this.#refuse(exchange, retryLater('STOPPING', 'the gateway is stopping; retry on another one'));
+    else if (this.#inFlight > requestsMax)
+      this.#refuse(exchange, retryLater('TOO_MANY_REQUESTS', `${requestsMax} requests are in flight`));
+    else if (decision.kind === 'refuse') this.#refuse(exchange, decision.refusal);
     else if (decision.kind === 'forward') await this.#forward(exchange, decision);
     else if (decision.kind === 'list') await this.#list(exchange, decision.list);
     else if (decision.kind === 'delete') await this.#delete(exchange, decision.stream);
@@ -208,12 +192,17 @@ export class GatewayServer {
     else await this.#create(exchange, decision.stream);
   }
 
-  #refuse({ req, res }: Exchange, refusal: Refusal): void {
-    this.#answers.refuse(req, res, refusal);
+  #refuse({ res }: Exchange, refusal: Refusal): void {
+    this.#answers.refuse(res, refusal);
+  }
+
+  #decline({ res }: Exchange, declined: Declined): void {
+    if (declined.kind === 'denied') this.#answers.deny(res, declined.answer);
+    else this.#answers.refuse(res, declined.refusal);
   }
 
   #decide(route: Route): Decision {
-    return decide(route, this.#deps.link.knowledge(), this.#rules);
+    return decide(route, this.#deps.link.knowledge(), this.#deps.settings);
   }
 
   // --------------------------------------------------------------------------------------- events
@@ -243,13 +232,7 @@ export class GatewayServer {
     const { link } = this.#deps;
     const write = link.begin(counts);
     if (write === undefined) {
-      const error = 'writes to too many streams are in flight';
-      this.#refuse(exchange, {
-        status: 503,
-        reason: 'TOO_MANY_REQUESTS',
-        error,
-        retryAfterMs: 1_000,
-      });
+      this.#refuse(exchange, retryLater('TOO_MANY_REQUESTS', 'writes to too many streams are in flight'));
       return undefined;
     }
     try {
@@ -265,49 +248,42 @@ export class GatewayServer {
   async #delete(exchange: Exchange, stream: StreamKey): Promise<void> {
     const { deletes, link, logger } = this.#deps;
     const outcome = await deleteStream(deletes, stream, exchange.req.headers, goneSignal(exchange.res));
-    if (outcome.kind === 'denied') this.#answers.deny(exchange.res, outcome.answer);
-    else if (outcome.kind === 'refused') this.#refuse(exchange, outcome.refusal);
+    if (outcome.kind !== 'deleted') this.#decline(exchange, outcome);
     else {
       const { incarnation, revision, purgeAfterMs } = outcome.stream;
       if (outcome.isNew)
         logger.info({ stream: nameOf(stream), incarnation, purgeAfterMs }, 'stream deleted in the catalog');
       await link.reached(revision, OWN_CHANGE_WAIT_MS);
-      exchange.res.writeHead(200, { 'content-type': 'text/plain; charset=utf-8' }).end(deletedBody(stream));
+      // The same text as Parseable's own answer.
+      this.#answers.text(exchange.res, 200, `log stream ${stream.name} deleted`);
     }
   }
 
   async #retention(exchange: Exchange, stream: StreamKey): Promise<void> {
     const { req, res } = exchange;
     const allowed = await maySetRetention(this.#deps.deletes, stream, req.headers, goneSignal(res));
-    if (allowed.kind === 'denied') this.#answers.deny(res, allowed.answer);
-    else if (allowed.kind === 'refused') this.#refuse(exchange, allowed.refusal);
-    else {
-      // Meanwhile the stream may have been deleted, or the catalog may not be followed any more.
-      const change = this.#decide({ kind: 'detail', stream, writes: true });
-      if (change.kind === 'refuse') this.#refuse(exchange, change.refusal);
-      else await this.#forward(exchange, { kind: 'forward', to: 'query', counts: [stream] });
-    }
+    if (allowed.kind !== 'allowed') this.#decline(exchange, allowed);
+    else if (!this.#refuseIfUnwritable(exchange, stream))
+      await this.#forward(exchange, { kind: 'forward', to: 'query', counts: [stream] });
+  }
+
+  /** During the calls to the catalog the stream may have been deleted, or the watch may have been lost. */
+  #refuseIfUnwritable(exchange: Exchange, stream: StreamKey): boolean {
+    const change = this.#decide({ kind: 'detail', stream, writes: true });
+    if (change.kind === 'refuse') this.#refuse(exchange, change.refusal);
+    return change.kind === 'refuse';
   }
 
   async #create(exchange: Exchange, stream: StreamKey): Promise<void> {
     const { creates, link, pools, settings } = this.#deps;
     const { req, res, expectsContinue } = exchange;
     const outcome = await createStream(creates, stream, req.headers, goneSignal(res));
-    if (outcome.kind === 'denied') {
-      this.#answers.deny(exchange.res, outcome.answer);
-      return;
-    }
-    if (outcome.kind === 'refused') {
-      this.#refuse(exchange, outcome.refusal);
+    if (outcome.kind !== 'ready') {
+      this.#decline(exchange, outcome);
       return;
     }
     await link.reached(outcome.stream.revision, OWN_CHANGE_WAIT_MS);
-    // Meanwhile the stream may have been deleted, or the catalog may not be followed any more.
-    const change = this.#decide({ kind: 'detail', stream, writes: true });
-    if (change.kind === 'refuse') {
-      this.#refuse(exchange, change.refusal);
-      return;
-    }
+    if (this.#refuseIfUnwritable(exchange, stream)) return;
     const result = await this.#counted(exchange, [stream], (onSettled) =>
       this.#forwarder.forward(req, res, {
         pool: pools.query,
@@ -344,25 +320,20 @@ export class GatewayServer {
     };
     const filtered =
       result.status === 200 ? withoutDead(list, result.body.toString('utf8'), isDead) : undefined;
-    this.#answers.pass(
-      exchange.res,
-      filtered === undefined ? result : { ...result, body: Buffer.from(filtered) },
-      {},
-    );
+    this.#answers.pass(res, filtered === undefined ? result : { ...result, body: Buffer.from(filtered) });
   }
 
   // ------------------------------------------------------------------------------------- upgrades
 
   #upgrade(req: IncomingMessage, socket: Socket, head: Buffer): void {
-    const upgrade = upgradeOf(req);
-    if (upgrade.kind === 'ignore') {
-      // An upgrade that is not accepted must be ignored: the same request enters the server again without it.
-      socket.unshift(Buffer.concat([upgrade.head, head]));
+    if (!isWebSocket(req)) {
+      // Node asks `shouldUpgradeCallback` only from 24.9 on. The same request enters the server again without the offer.
+      socket.unshift(Buffer.concat([headWithoutOffer(req), head]));
       this.#server.emit('connection', socket);
       return;
     }
     const { pools, settings, metrics } = this.#deps;
-    addForwarded(req.headers, { remoteAddress: socket.remoteAddress, isTls: false });
+    addForwarded(req);
     const { method = '', url: target = '', headers } = req;
     const decision = this.#decide(routeOf({ method, target, headers }));
     const mayPass = decision.kind === 'forward' && decision.counts.length === 0;
@@ -381,6 +352,10 @@ export class GatewayServer {
     });
     if (!this.#forwarder.upgrade(req, socket, head, pools.query)) socket.destroy();
   }
+}
+
+function retryLater(reason: RefusalReason, error: string): Refusal {
+  return { status: 503, reason, error, retryAfterMs: 1_000 };
 }
 
 /** Aborts when the client disconnects. */

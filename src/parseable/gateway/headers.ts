@@ -3,7 +3,7 @@
  * request came from. This happens before the gateway reads the headers. The gateway therefore decides on exactly what
  * the node receives.
  */
-import type { IncomingHttpHeaders } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 
 const HOP_BY_HOP = [
   'connection',
@@ -22,26 +22,17 @@ const HOP_BY_HOP = [
 /** `transfer-encoding` and `content-length` frame the body, and the HTTP library sets the former itself. */
 const FRAMING = new Set(['transfer-encoding', 'content-length', 'host']);
 
-export interface Sender {
-  readonly remoteAddress: string | undefined;
-  readonly isTls: boolean;
-}
+/** The headers with which a request offers another protocol. */
+const OFFER = new Set(['upgrade', 'http2-settings', 'connection']);
 
-/** Changes `headers`. */
-export function prepareRequestHeaders(headers: IncomingHttpHeaders, sender: Sender): void {
-  removeHopByHop(headers);
-  addForwarded(headers, sender);
-}
-
-/** Changes `headers`. Values of earlier proxies are kept and extended. */
-export function addForwarded(headers: IncomingHttpHeaders, sender: Sender): void {
-  const { remoteAddress, isTls } = sender;
+/** Changes the headers. Values of earlier proxies are kept and extended. */
+export function addForwarded({ headers, socket: { remoteAddress } }: IncomingMessage): void {
   const before = headers['x-forwarded-for'];
   if (remoteAddress !== undefined) {
     const trail = typeof before === 'string' && before !== '' ? `${before}, ` : '';
     headers['x-forwarded-for'] = `${trail}${remoteAddress}`;
   }
-  headers['x-forwarded-proto'] ??= isTls ? 'https' : 'http';
+  headers['x-forwarded-proto'] ??= 'http';
   if (headers.host !== undefined) headers['x-forwarded-host'] ??= headers.host;
 }
 
@@ -49,4 +40,29 @@ export function addForwarded(headers: IncomingHttpHeaders, sender: Sender): void
 export function removeHopByHop(headers: IncomingHttpHeaders): void {
   const named = (headers.connection ?? '').split(',').map((token) => token.trim().toLowerCase());
   for (const name of [...HOP_BY_HOP, ...named]) if (!FRAMING.has(name)) Reflect.deleteProperty(headers, name);
+}
+
+/**
+ * Only WebSockets are forwarded. Any other offer of a protocol is ignored, as the standard allows. An example is h2c, with which
+ * some clients begin every plain connection.
+ */
+export function isWebSocket({ method, headers }: IncomingMessage): boolean {
+  return method === 'GET' && headers.upgrade?.toLowerCase() === 'websocket';
+}
+
+/** The head of a request without its offer of another protocol, as bytes on the wire. */
+export function headWithoutOffer(req: IncomingMessage): Buffer {
+  const { method = '', url = '', httpVersion, rawHeaders, headers } = req;
+  const kept = (headers.connection ?? '')
+    .split(',')
+    .map((token) => token.trim())
+    .filter((token) => token !== '' && !OFFER.has(token.toLowerCase()));
+  const lines = [`${method} ${url} HTTP/${httpVersion}`];
+  for (let at = 0; at < rawHeaders.length; at += 2) {
+    const name = rawHeaders[at] ?? '';
+    if (!OFFER.has(name.toLowerCase())) lines.push(`${name}: ${rawHeaders[at + 1] ?? ''}`);
+  }
+  if (kept.length > 0) lines.push(`connection: ${kept.join(', ')}`);
+  // latin1 preserves the original bytes of the headers.
+  return Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1');
 }

@@ -2,10 +2,11 @@
 import { hostname } from 'node:os';
 import { invalidArgument } from '../../shared/errors.js';
 import { isHostPort } from '../../shared/host-port.js';
-import { HOUR_MS } from '../../shared/time-units.js';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 import { UpstreamPool } from './upstreams.js';
+import type { SessionTimes } from '../session-keeper.js';
 
-export const GRACE_PERIOD_MS = 24 * HOUR_MS;
+export const GRACE_PERIOD_MS = DAY_MS;
 
 export interface GatewaySettings {
   /** `host:port`; port 0 = any free one. */
@@ -58,7 +59,7 @@ export const NAMES_WITH_WRITES_MAX = 100_000;
 export const LIST_BYTES_MAX = 32 * 1_048_576;
 
 /** Adoption lists the prefix. */
-export const ADOPT_TIMEOUT_MS = 60_000;
+export const ADOPT_TIMEOUT_MS = MINUTE_MS;
 
 /** How long the answer to a delete or create waits until the gateway's own view contains the change. */
 export const OWN_CHANGE_WAIT_MS = 2_000;
@@ -98,7 +99,7 @@ export function poolsOf({ node, ingest, query, ca }: GatewaySettings): Pools {
 }
 
 /** Throws INVALID_ARGUMENT that names the flag. */
-export function checkedListen(listen: string): { readonly host: string; readonly port: number } {
+export function parseListen(listen: string): { readonly host: string; readonly port: number } {
   if (!isHostPort(listen))
     throw invalidArgument('--listen', 'is not host:port, for example 127.0.0.1:8080 or [::]:8080');
   const at = listen.lastIndexOf(':');
@@ -116,10 +117,11 @@ export function nodeIdOf({ nodeId, listen }: GatewaySettings): string {
  * The lease lasts longer than `staleAfterMs`. A short outage of the cluster therefore costs no session. After a crash
  * no write can be in flight for longer than the upload deadline.
  */
-export function sessionTimesOf({ staleAfterMs, writeTimeoutMs, brokenWriteMs }: GatewaySettings): {
-  readonly ttlMs: number;
-  readonly uploadDeadlineMs: number;
-} {
+export function sessionTimesOf({
+  staleAfterMs,
+  writeTimeoutMs,
+  brokenWriteMs,
+}: GatewaySettings): SessionTimes {
   return {
     ttlMs: Math.min(HOUR_MS, Math.max(30_000, 2 * staleAfterMs)),
     uploadDeadlineMs: Math.min(HOUR_MS, writeTimeoutMs + brokenWriteMs),

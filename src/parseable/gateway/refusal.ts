@@ -2,7 +2,7 @@
  * Answers of the gateway itself: a status, a reason from a closed set, and a body that contains the reason and a
  * message.
  */
-import type { StreamKey } from './route.js';
+import type { StreamKey } from '../stream-key.js';
 
 export type RefusalReason =
   | 'STREAM_DELETED'

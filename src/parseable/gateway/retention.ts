@@ -6,11 +6,11 @@
  * does not send it here.
  */
 import type { IncomingHttpHeaders } from 'node:http';
-import { ownsPartOf } from '../prefix-owners.js';
-import type { Allowed, Caller } from './caller.js';
-import { catalogRefusal, currentIncarnation, prefixOf, type CatalogClient } from './catalog-calls.js';
-import { heldRefusal, nameOf } from './decide.js';
-import type { StreamKey } from './route.js';
+import { ownsPartOf } from '../catalog-access.js';
+import { prefixOf, nameOf, type StreamKey } from '../stream-key.js';
+import { refused, type Allowed, type Caller } from './caller.js';
+import { catalogRefusal, currentIncarnation, type CatalogClient } from './catalog-calls.js';
+import { heldRefusal } from './decide.js';
 
 export async function maySetRetention(
   { client, caller }: { readonly client: CatalogClient; readonly caller: Caller },
@@ -22,16 +22,10 @@ export async function maySetRetention(
   if (allowed.kind !== 'allowed') return allowed;
   try {
     if (!(await isHeld(client, stream, signal))) return allowed;
-    return {
-      kind: 'refused',
-      refusal: heldRefusal(
-        stream,
-        'cannot get a retention (to remove one, send the body [] with a Content-Length)',
-      ),
-    };
+    const consequence = 'cannot get a retention (to remove one, send the body [] with a Content-Length)';
+    return refused(heldRefusal(stream, consequence));
   } catch (error) {
-    const refusal = catalogRefusal(error, stream, `the retention of stream ${nameOf(stream)} is not set`);
-    return { kind: 'refused', refusal };
+    return refused(catalogRefusal(error, stream, `the retention of stream ${nameOf(stream)} is not set`));
   }
 }
 

@@ -4,7 +4,8 @@
  * - The target is forwarded byte for byte, and the gateway must read it exactly as the node will. A path is
  *   therefore read as Parseable's router (actix-web) reads it: split at literal slashes, each segment percent-decoded
  *   once, compared case-sensitively.
- * - Some paths look guarded only to a more lenient reader: decoded twice, with dot segments, double or trailing
+ * - Some paths lead to a call that the gateway intercepts only for a more lenient reader:
+ *   decoded twice, with dot segments, double or trailing
  *   slashes, backslashes, other case, or matrix parameters. Such a path is AMBIGUOUS and is not forwarded, because a
  *   proxy or a later router between the gateway and the node may be such a reader.
  * - The stream of an event is the one that Parseable will use: the stream in the path, otherwise the header
@@ -13,12 +14,7 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { listAt, type StreamList } from './list-filter.js';
-
-export interface StreamKey {
-  /** '' = a deployment without tenants. */
-  readonly tenant: string;
-  readonly name: string;
-}
+import type { StreamKey } from '../stream-key.js';
 
 export type Route =
   /** Events for these streams. Parseable itself refuses events without a name. */
@@ -67,17 +63,12 @@ export function routeOf(head: RequestHead): Route {
   const path = query === -1 ? target : target.slice(0, query);
   const read = strictRoute(head, path.slice(1).split('/').map(decodeOnce));
   if (read !== undefined) return read;
-  return looksGuarded(path)
+  return looksIntercepted(path)
     ? ambiguous('the path can be read in more than one way; write it as in the documentation of Parseable')
     : OTHER;
 }
 
-/** Tenant and name as one key. Neither can contain a slash. */
-export function keyOf({ tenant, name }: StreamKey): string {
-  return `${tenant}/${name}`;
-}
-
-/** Undefined: to a strict reader, this is not a guarded path. */
+/** Undefined: to a strict reader, this is not an intercepted path. */
 function strictRoute(head: RequestHead, segments: readonly (string | undefined)[]): Route | undefined {
   const [first, second, third, name, below] = segments;
   if (first === 'sexton') return ownRoute(segments);
@@ -207,10 +198,10 @@ function isPlain(segment: string): boolean {
 }
 
 /**
- * Readers resolve unusual paths, such as `a/;x/..`, in different ways. An unusual path therefore counts as guarded
- * if it contains a guarded word anywhere. Any other path counts as guarded if it leads to a guarded path.
+ * Readers resolve unusual paths, such as `a/;x/..`, in different ways. An unusual path therefore counts as intercepted
+ * if it contains an intercepted word anywhere. Any other path counts as intercepted if it leads to an intercepted path.
  */
-function looksGuarded(path: string): boolean {
+function looksIntercepted(path: string): boolean {
   let text = path;
   for (let round = 0; round < DECODINGS_MAX; round++) {
     const decoded = text.replace(/%([0-9a-f]{2})/gi, (_match, hex: string) =>
@@ -227,7 +218,8 @@ function looksGuarded(path: string): boolean {
   const isOdd =
     /[\\;?#]/.test(text) || parts.some((part, at) => /^\.{1,2}$/.test(part) || isGap(part, at, parts));
   return (
-    isGuarded(parts.filter((part) => part !== '')) || (isOdd && parts.some((part) => GUARDED_WORDS.has(part)))
+    isIntercepted(parts.filter((part) => part !== '')) ||
+    (isOdd && parts.some((part) => INTERCEPTED_WORDS.has(part)))
   );
 }
 
@@ -236,9 +228,9 @@ function isGap(part: string, at: number, parts: readonly string[]): boolean {
   return part === '' && at < parts.length - 1;
 }
 
-const GUARDED_WORDS = new Set(['logstream', 'ingest', 'sexton', ...OTEL_SIGNALS]);
+const INTERCEPTED_WORDS = new Set(['logstream', 'ingest', 'sexton', ...OTEL_SIGNALS]);
 
-function isGuarded([first, second, third, fourth]: readonly string[]): boolean {
+function isIntercepted([first, second, third, fourth]: readonly string[]): boolean {
   if (first === 'sexton') return true;
   if (first === 'v1') return OTEL_SIGNALS.has(second ?? '');
   if (first !== 'api') return false;

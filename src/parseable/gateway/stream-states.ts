@@ -17,7 +17,7 @@
  */
 import { prefixOfParseableStream } from '../../bucket-layout/parseable/prefix.js';
 import type { Stream, StreamEvent, StreamState, WatchItem, Timed } from '../../client/index.js';
-import { keyOf, type StreamKey } from './route.js';
+import { keyOf, type StreamKey } from '../stream-key.js';
 
 export interface NameState {
   /** ACTIVE only if the name has another incarnation, or with `keepsActive`. */

@@ -2,13 +2,15 @@
  * Sessions of the public client: one lease per node. A lease that an earlier run of the helper left behind is resumed.
  */
 import type { Session, SessionLeaseOptions, SextonClient } from '../../client/index.js';
-import type { HeldSession, LeaseHolder, OtherSessions, SessionPort } from '../session-keeper.js';
+import {
+  REPORT_EVERY_MS,
+  type HeldSession,
+  type LeaseHolder,
+  type OtherSessions,
+  type SessionPort,
+  type SessionTimes,
+} from '../session-keeper.js';
 
-/**
- * Independent of the TTL. A new leader waits for a report of each session before it begins a purge, and does not notify
- * the sessions that it is new.
- */
-const REPORT_EVERY_MS = 5_000;
 /** A running helper would have renewed its session several times in this period. */
 const ABANDONED_AFTER_MS = 6 * REPORT_EVERY_MS;
 
@@ -18,24 +20,19 @@ export interface SessionsClient {
   };
 }
 
-export interface ClientSessionsOptions {
-  readonly ttlMs: number;
-  readonly uploadDeadlineMs: number;
-}
-
 export class ClientSessions implements SessionPort {
   readonly #client: SessionsClient;
-  readonly #options: ClientSessionsOptions;
+  readonly #times: SessionTimes;
 
-  constructor(client: SessionsClient, options: ClientSessionsOptions) {
+  constructor(client: SessionsClient, times: SessionTimes) {
     this.#client = client;
-    this.#options = options;
+    this.#times = times;
   }
 
   open(nodeId: string, holder: LeaseHolder, signal: AbortSignal): Promise<HeldSession> {
     return this.#client.sessions.hold({
       nodeId,
-      ...this.#options,
+      ...this.#times,
       resume: true,
       coversEarlier: true,
       reportEveryMs: REPORT_EVERY_MS,

@@ -20,11 +20,10 @@ export function createParseableSync(
   log: Log,
 ): ParseableSync {
   const { sessionTtlMs: ttlMs, uploadDeadlineMs, ca } = settings;
-  const http = { clock: systemClock, ...(ca === undefined ? {} : { ca }) };
   return new ParseableSync(settings, {
     client,
     sessions: new ClientSessions(client, { ttlMs, uploadDeadlineMs }),
-    openHttp: () => new HttpCaller(http),
+    openHttp: () => new HttpCaller({ clock: systemClock, ca }),
     clock: systemClock,
     random: systemRandom,
     logger: loggerOf(log),

@@ -1,5 +1,5 @@
 /**
- * Collects the facts for the gate (P13) right before each request that makes a node forget a stream. An ingest node
+ * Collects the facts for the gate, which every destructive act passes (P13), right before each request that makes a node forget a stream. An ingest node
  * then drops the events that it has staged. Other nodes also empty the prefix in the bucket.
  *
  * - The node is asked first whether it holds the stream. A node that does not hold it receives no delete, unless
@@ -7,33 +7,31 @@
  * - The stream and the pause of the cluster are read last, linearizably, and for every request. The watch may lag, and
  *   it reports neither holds nor pauses.
  * - Parseable knows a stream only by its name. While a stream drains, the time of creation shows whether the node holds
- *   the deleted incarnation or a later one (P12). A restored catalog, for example, still drains a stream that was
+ *   the deleted incarnation or a later one, which must be spared (P12). A restored catalog, for example, still drains a stream that was
  *   purged and created again after the backup.
- * - After PURGED a node's memory may be stale, and only the bucket shows a later incarnation. query-window.ts has the
- *   rules for that time.
+ * - After PURGED a node's memory may be stale, and only the bucket shows a later incarnation. {@link queryWindowEndMs} has
+ *   the rules for that time.
  */
 import { incarnationOfMetadata } from '../../bucket-layout/incarnation-of-metadata.js';
 import type { SextonClient, Stream, StreamAnswer, Timed } from '../../client/index.js';
 import type { Clock } from '../../shared/clock.js';
 import { clearStream, type Clearance, type Occupant } from '../../shared/destruction-gate.js';
 import { SextonError } from '../../shared/errors.js';
+import { readName, ownsPartOf } from '../catalog-access.js';
 import type { Tombstone } from '../catalog-step.js';
 import { isListable, type StreamEntry } from '../node-answers.js';
 import { NodeProblem, StreamProblem, type ParseableNode } from '../parseable-node.js';
-import { ownsPartOf } from '../prefix-owners.js';
-import { readName } from '../read-name.js';
 import type { ForgetRequest } from './forget-plan.js';
-import { queryWindowEndMs } from './query-window.js';
 import type { ReceiptAmender } from './receipt-amender.js';
 
 /**
  * A clearance: the delete may be sent now. `absent`: the node does not hold this incarnation. `over`: the node need not
  * forget the stream any more. `late`: it should, but the window for the request has closed. `again`: time has passed, and the
- * check must be repeated.
+ * facts must be read again.
  */
 export type Permission = Clearance<'forget'> | 'absent' | 'over' | 'late' | 'again';
 
-export interface RequestCheckDeps {
+export interface ForgetPermissionDeps {
   readonly node: ParseableNode;
   readonly client: Pick<SextonClient, 'getStream' | 'listStreams' | 'listPurgesPage' | 'auditStorage'>;
   readonly clock: Clock;
@@ -53,8 +51,8 @@ interface CatalogFacts {
 const OWNING = ['ACTIVE', 'DELETED', 'PURGING'] as const;
 
 /** One for each node. */
-export class RequestCheck {
-  readonly #deps: RequestCheckDeps;
+export class ForgetPermission {
+  readonly #deps: ForgetPermissionDeps;
   /**
    * Streams that this standalone node has been sent a delete for. The delete removes the metadata, and the next event
    * creates the stream again with a new time. Such events were sent to the draining stream, and are dropped like those
@@ -64,7 +62,7 @@ export class RequestCheck {
   /** Streams whose objects were counted for the receipt. The purge finds none after the delete of a standalone node. */
   readonly #counted = new WeakSet<Tombstone>();
 
-  constructor(deps: RequestCheckDeps) {
+  constructor(deps: ForgetPermissionDeps) {
     this.#deps = deps;
   }
 
@@ -72,7 +70,7 @@ export class RequestCheck {
    * Rejects with {@link StreamProblem} when the request must wait or the facts are unknown, and with {@link NodeProblem}
    * when the node fails. `onHeld` is called if the node holds the stream.
    */
-  async check(
+  async obtain(
     { tombstone, kind }: ForgetRequest,
     signal: AbortSignal,
     onHeld: () => void,
@@ -84,8 +82,8 @@ export class RequestCheck {
     if (entry === undefined && !node.mayDeleteInBackground) return 'absent';
     try {
       return kind === 'drain'
-        ? await this.#checkDraining(tombstone, entry, signal)
-        : await this.#checkPurged(tombstone, kind, signal);
+        ? await this.#whileDraining(tombstone, entry, signal)
+        : await this.#afterPurge(tombstone, kind, signal);
     } catch (error) {
       if (signal.aborted || !(error instanceof SextonError)) throw error;
       const text = `the cluster cannot confirm that the stream is still deleted: ${error.message}`;
@@ -93,7 +91,7 @@ export class RequestCheck {
     }
   }
 
-  async #checkDraining(
+  async #whileDraining(
     tombstone: Tombstone,
     entry: StreamEntry | undefined,
     signal: AbortSignal,
@@ -120,7 +118,7 @@ export class RequestCheck {
    * The age of the cluster's time is measured by both clocks of this machine, because the monotonic clock stands still
    * while a machine sleeps.
    */
-  async #checkPurged(
+  async #afterPurge(
     tombstone: Tombstone,
     kind: 'window' | 'stale',
     signal: AbortSignal,
@@ -232,4 +230,50 @@ function occupantOf({ hasMetadata, createdMs }: StreamEntry, facts: CatalogFacts
   });
   if (incarnation.kind === 'recreated') return 'other';
   return incarnation.kind === 'dead' ? 'none' : 'unknown';
+}
+
+/** Covers the difference between the time that one member reports and the time that the leader stamps. */
+const CLUSTER_TIME_MARGIN_MS = 5_000;
+
+export interface QueryWindow {
+  /** On the monotonic clock. */
+  readonly nowMs: number;
+  /** As a node of the cluster reported it. Undefined: it did not know the time. */
+  readonly clusterTimeMs: number | undefined;
+  /** At most so much time has passed since that report. */
+  readonly reportAgeMs: number;
+  /** In the cluster's time. */
+  readonly reusableAfterMs: number;
+  readonly callTimeoutMs: number;
+}
+
+/**
+ * The time window in which a query node may be asked to forget a stream. An ingest node is asked again by the same rules,
+ * because it must not drop events of the next incarnation.
+ *
+ * A query node forgets a stream only by the delete that its users call. That delete also removes every object below the
+ * stream's prefix from the bucket, and the node derives the prefix from the name. Before PURGED it would delete too
+ * early, because a stream in its grace period can still be undeleted. Once another incarnation may own the prefix, it could
+ * delete the objects of that incarnation. Between these two moments the prefix is proved empty, and the catalog gives it to no
+ * stream. Only then does the delete free the node's memory, staging area and hot tier without removing anything else.
+ *
+ * - A query node receives no delete before its stream is PURGED.
+ * - No delete is sent so late that it could still be running when another incarnation may own the prefix. The cluster's
+ *   time decides this, because the catalog compares `reusable_after` with that time: a helper whose own clock was hours
+ *   behind would ask too late. Right before each request a linearizable read returns the time, and whether this incarnation is
+ *   still the latest one of the name.
+ * - After the window, a query node that still holds the stream is asked only if the bucket has no metadata of the
+ *   stream, and no other stream owns a part of the prefix. Otherwise a stale entry and hot-tier files would stay
+ *   until the node restarts. First the catalog must confirm that this incarnation is the latest one and still PURGED.
+ *
+ * No rule covers a stream that a client creates again in Parseable between that check and the request.
+ *
+ * Returns the latest monotonic time at which a request may start. At or before `nowMs`: the window is over. Without the
+ * cluster's time there is no window; the node is then checked for a stale entry.
+ */
+export function queryWindowEndMs(window: QueryWindow): number {
+  const { nowMs, clusterTimeMs, reportAgeMs, reusableAfterMs, callTimeoutMs } = window;
+  if (clusterTimeMs === undefined) return -Infinity;
+  const leftMs = reusableAfterMs - (clusterTimeMs + reportAgeMs);
+  return nowMs + leftMs - callTimeoutMs - CLUSTER_TIME_MARGIN_MS;
 }

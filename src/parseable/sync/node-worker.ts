@@ -27,11 +27,12 @@ import type { Report } from '../session-keeper.js';
 import type { Permission } from './forget-permission.js';
 import { ForgetPlan, type ForgetRequest, type Requirement } from './forget-plan.js';
 import type { NodeStatus } from './status.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 
 /** How long an identification is valid. */
 const IDENTITY_MS = 30_000;
 /** A node that failed within this time may have restarted during the end of a purge. */
-const RESTARTED_WITHIN_MS = 300_000;
+const RESTARTED_WITHIN_MS = 5 * MINUTE_MS;
 
 export interface NodeWorkerOptions {
   readonly uploadDeadlineMs: number;
@@ -45,7 +46,11 @@ export interface NodeWorkerDeps {
   readonly random: Random;
   readonly logger: Logger;
   /** Called right before each request. Throws {@link StreamProblem} when the request must wait. */
-  readonly check: (request: ForgetRequest, signal: AbortSignal, onHeld: () => void) => Promise<Permission>;
+  readonly permission: (
+    request: ForgetRequest,
+    signal: AbortSignal,
+    onHeld: () => void,
+  ) => Promise<Permission>;
   /** Called when the node has answered or a stream may have drained. */
   readonly onChange: () => void;
   /** Called when the node was not made to forget a PURGED stream within its window. */
@@ -192,11 +197,13 @@ export class NodeWorker {
   }
 
   async #send(request: ForgetRequest, signal: AbortSignal): Promise<void> {
-    const { clock, node, logger, check } = this.#deps;
+    const { clock, node, logger } = this.#deps;
     const { tombstone } = request;
     const { prefix, incarnation } = tombstone;
     const askedMs = clock.monotonicMs();
-    const permission = await check(request, signal, () => this.#plan.seenHeld(request, clock.wallMs()));
+    const permission = await this.#deps.permission(request, signal, () =>
+      this.#plan.seenHeld(request, clock.wallMs()),
+    );
     if (permission === 'again') {
       this.#plan.withdrawn(request, clock.monotonicMs());
       return;

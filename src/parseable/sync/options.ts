@@ -44,7 +44,7 @@ export const TOMBSTONES_MAX = 10_000;
 export const DISCOVERY_INTERVAL_MS = 60_000;
 
 /** Returns the settings with normalised URLs. Throws INVALID_ARGUMENT that names the flag. */
-export function checkedSettings(settings: ParseableSyncSettings): ParseableSyncSettings {
+export function resolveSettings(settings: ParseableSyncSettings): ParseableSyncSettings {
   const ingestNodes = urls(settings.ingestNodes, '--ingest-node');
   const queryNodes = urls(settings.queryNodes, '--query-node');
   const standaloneNodes = urls(settings.standaloneNodes, '--standalone-node');

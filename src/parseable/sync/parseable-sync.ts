@@ -1,6 +1,6 @@
 /**
  * The helper: follows the catalog, and makes every node of a Parseable deployment forget deleted streams. This file
- * only composes the parts. The decisions are in forget-plan.ts, request-check.ts, query-window.ts and catalog-step.ts.
+ * only composes the parts. The decisions are in forget-plan.ts, request-check.ts and catalog-step.ts.
  *
  *   CatalogFollower --steps--> NodeWorker (one per node) --HTTP--> Parseable
  *                                   | drained
@@ -21,17 +21,16 @@ import type { HttpPort } from '../http-call.js';
 import { ParseableNode, type NodeKind } from '../parseable-node.js';
 import { SessionKeeper, type SessionPort } from '../session-keeper.js';
 import { Discovery } from './discovery.js';
-import { RequestCheck } from './forget-permission.js';
+import { ForgetPermission, queryWindowEndMs } from './forget-permission.js';
 import type { Requirement } from './forget-plan.js';
 import { NodeWorker } from './node-worker.js';
 import {
-  checkedSettings,
+  resolveSettings,
   DISCOVERY_INTERVAL_MS,
   NODES_MAX,
   TOMBSTONES_MAX,
   type ParseableSyncSettings,
 } from './options.js';
-import { queryWindowEndMs } from './query-window.js';
 import { ReceiptAmender, type AmenderClient } from './receipt-amender.js';
 import type { NodeStatus, SyncStatus } from './status.js';
 
@@ -69,7 +68,7 @@ export class ParseableSync {
 
   /** Throws INVALID_ARGUMENT that names the flag. */
   constructor(settings: ParseableSyncSettings, deps: ParseableSyncDeps) {
-    this.#settings = checkedSettings(settings);
+    this.#settings = resolveSettings(settings);
     this.#deps = deps;
     const { client, clock, random, logger } = deps;
     this.#amender = new ReceiptAmender({ client, clock, random, logger, backoff: BACKOFF });
@@ -155,14 +154,14 @@ export class ParseableSync {
     const node = new ParseableNode(url, kind, this.#settings, openHttp());
     const queryNode = (): ParseableNode | undefined => this.#queryNodeBeside(node);
     const amender = this.#amender;
-    const requestCheck = new RequestCheck({ node, client, clock, callTimeoutMs, queryNode, amender });
+    const permission = new ForgetPermission({ node, client, clock, callTimeoutMs, queryNode, amender });
     const worker: NodeWorker = new NodeWorker(
       {
         node,
         clock,
         random,
         logger,
-        check: (...args) => requestCheck.check(...args),
+        permission: (...args) => permission.obtain(...args),
         onChange: () => keeper?.notify(),
         onMissed: (tombstone) => {
           if (kind === 'query') amender.queryNodeMissed(url, tombstone);
@@ -242,7 +241,7 @@ export class ParseableSync {
         worker.release(step.prefix);
         return;
       case 'draining':
-        // Purges wait for the nodes that accept events (P3).
+        // Purges wait for the nodes that accept events.
         if (kind === 'query') worker.release(step.tombstone.prefix);
         else worker.require(step.tombstone, { kind: 'drain' });
         return;
@@ -260,7 +259,7 @@ export class ParseableSync {
     }
   }
 
-  /** An estimate, because the delay of the watch message is unknown. RequestCheck decides before each request. */
+  /** An estimate, because the delay of the watch message is unknown. ForgetPermission decides before each request. */
   #requirementUntil(reusableAfterMs: number, clusterTimeMs: number | undefined): Requirement {
     const nowMs = this.#deps.clock.monotonicMs();
     const { callTimeoutMs } = this.#settings;

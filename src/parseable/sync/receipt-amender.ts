@@ -13,9 +13,10 @@ import { WakeUp } from '../../shared/wake-up.js';
 import type { Tombstone } from '../catalog-step.js';
 import { StreamProblem } from '../parseable-node.js';
 import { TOMBSTONES_MAX } from './options.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 
 /** The node's other streams wait meanwhile. A count that is cut short is still a lower bound. */
-const COUNT_MS_MAX = 120_000;
+const COUNT_MS_MAX = 2 * MINUTE_MS;
 
 export type AmenderClient = Pick<SextonClient, 'auditStorage'> & {
   readonly guards: Pick<SextonClient['guards'], 'amendReceipt'>;

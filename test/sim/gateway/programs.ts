@@ -6,11 +6,10 @@ import type { SextonClient } from '../../../src/client/sexton-client.js';
 import { BACKOFF } from '../../../src/parseable/catalog-follower.js';
 import { Caller } from '../../../src/parseable/gateway/caller.js';
 import type { CatalogClient } from '../../../src/parseable/gateway/catalog-calls.js';
-import { CatalogLink } from '../../../src/parseable/gateway/catalog-link.js';
+import { CatalogLink, gatewaySessions } from '../../../src/parseable/gateway/catalog-link.js';
 import { createStream } from '../../../src/parseable/gateway/create-stream.js';
 import { decide, type Decision } from '../../../src/parseable/gateway/decide.js';
 import { deleteStream } from '../../../src/parseable/gateway/delete-stream.js';
-import { GatewaySessions } from '../../../src/parseable/gateway/gateway-sessions.js';
 import { maySetRetention } from '../../../src/parseable/gateway/retention.js';
 import { routeOf } from '../../../src/parseable/gateway/route.js';
 import { UpstreamPool } from '../../../src/parseable/gateway/upstreams.js';
@@ -49,11 +48,7 @@ export class Gateway {
     const limits = { staleAfterMs: 8_000, brokenWriteMs: 500, entriesMax: 100, namesMax: 100 };
     this.#link = new CatalogLink(
       { ...limits, nodeId, keepsActive: false, backoff: BACKOFF },
-      {
-        ...deps,
-        sessions: new GatewaySessions(client, SESSION),
-        closeSession: (sessionId, settled) => client.sessions.close(sessionId, { settled }),
-      },
+      { ...deps, ...gatewaySessions(client, SESSION) },
     );
     const pool = new UpstreamPool([NODE_URL], '--node');
     this.#caller = new Caller({ ...deps, http: parseable.port(), pool, timeoutMs: TIMEOUT_MS });

@@ -115,7 +115,7 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
       'A deleted name is created again with another prefix, and the purge begins although the node holds the stream (P3).',
     edits: [
       {
-        file: 'src/parseable/read-name.ts',
+        file: 'src/parseable/catalog-access.ts',
         find: 'current?.stream.prefix === prefix',
         replace: 'current !== undefined',
       },

@@ -1,7 +1,7 @@
 /** The meaning of catalog changes for Parseable, and the window in which a query node may be asked. */
 import { describe, expect, it } from 'vitest';
-import { queryWindowEndMs } from '../../../src/parseable/sync/query-window.js';
 import { stepOf } from '../../../src/parseable/catalog-step.js';
+import { queryWindowEndMs } from '../../../src/parseable/sync/forget-permission.js';
 import { purgeOf, streamOf } from '../../support/parseable/fixtures.js';
 
 const record = streamOf({ name: 'web', incarnation: 40, revision: 90 });

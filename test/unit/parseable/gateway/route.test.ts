@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { keyOf, routeOf, type Route } from '../../../../src/parseable/gateway/route.js';
+import { routeOf, type Route } from '../../../../src/parseable/gateway/route.js';
+import { keyOf } from '../../../../src/parseable/stream-key.js';
 
 /** One word or two for what a request is, for tables. */
 function shown(route: Route): string {

@@ -1,0 +1,86 @@
+/** The reads and the deletes in the catalog that the gateway and the helper share. */
+import type { DeleteStreamInput, SextonClient, Stream, StreamAnswer, Timed } from '../client/index.js';
+import { assert } from '../shared/assert.js';
+import { clearStream, type Clearance, type Denial } from '../shared/destruction-gate.js';
+import { SextonError } from '../shared/errors.js';
+import { prefixOf, type StreamKey } from './stream-key.js';
+
+export type NameReader = Pick<SextonClient, 'getStream' | 'listStreams'>;
+
+/** A name may have several incarnations, and the current one may have another prefix than Parseable's data. */
+export interface NameInCatalog {
+  /** The latest incarnation with Parseable's prefix, in any state. All earlier ones are PURGED: a prefix has one owner at a time. */
+  readonly inParseable: Timed<StreamAnswer> | undefined;
+  /** The current incarnation, with any prefix. */
+  readonly current: Timed<StreamAnswer> | undefined;
+}
+
+/** Linearizable. `inParseable` is read last. */
+export async function readName(
+  client: NameReader,
+  { tenant, name }: StreamKey,
+  signal: AbortSignal,
+): Promise<NameInCatalog> {
+  const prefix = prefixOf({ tenant, name });
+  const current = await read(client, { tenant, name }, signal);
+  // A later incarnation with this prefix would have become the current one.
+  if (current?.stream.prefix === prefix) return { inParseable: current, current };
+  let incarnation: number | undefined;
+  // The list is ordered by name, and then by incarnation.
+  for await (const stream of client.listStreams(
+    { tenant, namePrefix: name, showDeleted: true },
+    { signal },
+  )) {
+    if (stream.name !== name) break;
+    if (stream.prefix === prefix) incarnation = stream.incarnation;
+  }
+  if (incarnation === undefined) return { inParseable: undefined, current };
+  return { inParseable: await read(client, { tenant, name, incarnation }, signal), current };
+}
+
+/** Undefined: the catalog does not have it. */
+async function read(
+  client: NameReader,
+  selector: StreamKey & { readonly incarnation?: number },
+  signal: AbortSignal,
+): Promise<Timed<StreamAnswer> | undefined> {
+  try {
+    return await client.getStream(selector, { signal });
+  } catch (error) {
+    if (error instanceof SextonError && ['STREAM_NOT_FOUND', 'INCARNATION_MISMATCH'].includes(error.reason))
+      return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Whether one of the streams owns a key below the prefix. Parseable acts on everything below a stream's prefix, and the catalog may
+ * have those objects under other names.
+ */
+export async function ownsPartOf(streams: AsyncIterable<Stream>, prefix: string): Promise<boolean> {
+  for await (const stream of streams)
+    if (stream.prefix.startsWith(prefix) || prefix.startsWith(stream.prefix)) return true;
+  return false;
+}
+
+/**
+ * Passes a delete through the gate, as every destructive act must (P13). `stream`: from a linearizable read. `prefix`: where Parseable
+ * keeps the stream that the caller means.
+ */
+export function clearOrder(stream: Stream, prefix: string): Clearance<'order'> | Denial {
+  const target = { prefix, incarnation: stream.incarnation };
+  // A tombstone removes nothing. The purge checks the pause and the contents of the prefix itself.
+  return clearStream('order', { target, stream, isClusterPaused: false, ownsPrefix: true, occupant: 'none' });
+}
+
+/** Deletes exactly this incarnation. */
+export function orderDelete(
+  clearance: Clearance<'order'>,
+  client: Pick<SextonClient, 'deleteStream'>,
+  { tenant, name, incarnation, prefix }: Stream,
+  terms: Pick<DeleteStreamInput, 'etag' | 'gracePeriodMs'>,
+  signal: AbortSignal,
+): Promise<Stream | undefined> {
+  assert(clearance.scope === prefix, 'the clearance is for another stream');
+  return client.deleteStream({ tenant, name, incarnation, ...terms }, { signal });
+}
