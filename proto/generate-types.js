@@ -1,49 +1,116 @@
 /**
- * Writes the TypeScript types of proto/ into a directory (default: src/generated), by
- * proto-loader-gen-types. The flags are the loader options of src/rpc/proto.ts; the drift test runs
- * this same file into a temporary directory and compares.
+ * Writes src/generated from the proto files: the types of all messages and services, by proto-loader-gen-types, and the plain
+ * forms that the client returns, by generate-plain.js.
  *
- *   node proto/generate-types.js [directory]
+ *   node proto/generate-types.js
  *
- * `--longs=Number`: every 64-bit field of Sexton stays below 2^53, and one that does not becomes a
- * double that `Number.isSafeInteger` refuses, so nothing is rounded unnoticed.
+ * Many npm scripts run this first, sometimes while tests read the folder. It therefore ends at once if nothing has changed.
+ * Otherwise it generates into a temporary folder, and renames only the files that differ.
  */
 import { execFileSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
-const outDir = resolve(process.argv[2] ?? join(root, 'src/generated'));
-const loader = createRequire(import.meta.url).resolve('@grpc/proto-loader');
-const generator = join(dirname(loader), '../bin/proto-loader-gen-types.js');
-
-rmSync(outDir, { recursive: true, force: true });
-execFileSync(
-  process.execPath,
-  [
-    generator,
-    '--longs=Number',
-    '--enums=String',
-    '--defaults',
-    '--oneofs',
-    '--includeComments',
-    '--grpcLib=@grpc/grpc-js',
-    '--importFileExtension=.js',
-    '--includeDirs=proto',
-    `--outDir=${outDir}`,
-    'sexton/v1/stream_service.proto',
-    'sexton/v1/ingest_service.proto',
-    'sexton/v1/cluster_service.proto',
-    'sexton/v1/storage_service.proto',
-    'sexton/raft/v1/raft_service.proto',
-    'google/rpc/status.proto',
-    'google/rpc/error_details.proto',
-  ],
-  { cwd: root, stdio: 'inherit' },
+const PROTO = dirname(fileURLToPath(import.meta.url));
+const ROOT = dirname(PROTO);
+const TARGET = join(ROOT, 'src/generated');
+/** The file in `TARGET` that has the fingerprint of the last run. */
+const STAMP = '.fingerprint';
+const TOOL = join(
+  dirname(createRequire(import.meta.url).resolve('@grpc/proto-loader')),
+  '../bin/proto-loader-gen-types.js',
 );
 
-// These two hold no service, and what the tool writes for such a file does not pass noUnusedLocals;
-// nothing needs it, since the messages are files of their own.
-for (const file of ['status.ts', 'error_details.ts']) rmSync(join(outDir, file));
+const PUBLIC_SERVICES = ['stream', 'ingest', 'cluster', 'storage'].map(
+  (name) => `sexton/v1/${name}_service.proto`,
+);
+
+/**
+ * The loader options of src/rpc/proto.ts. `--longs=Number`: every 64-bit field of Sexton stays below 2^53. One that does not
+ * becomes a double that `Number.isSafeInteger` refuses, so nothing is rounded unnoticed.
+ */
+const LOADER_OPTIONS = ['--longs=Number', '--enums=String', '--defaults', '--oneofs'];
+
+async function generateInto(folder) {
+  execFileSync(
+    process.execPath,
+    [
+      TOOL,
+      ...LOADER_OPTIONS,
+      '--includeComments',
+      '--grpcLib=@grpc/grpc-js',
+      '--importFileExtension=.js',
+      '--includeDirs=proto',
+      `--outDir=${folder}`,
+      ...PUBLIC_SERVICES,
+      'sexton/raft/v1/raft_service.proto',
+      'google/rpc/status.proto',
+      'google/rpc/error_details.proto',
+    ],
+    { cwd: ROOT, stdio: 'inherit' },
+  );
+  // These two have no service. Nothing needs what the tool writes for such a file, and it does not pass noUnusedLocals.
+  for (const file of ['status.ts', 'error_details.ts']) rmSync(join(folder, file));
+
+  const { plainSources } = await import('./generate-plain.js');
+  const { types, conversions } = plainSources(PROTO, PUBLIC_SERVICES);
+  writeFileSync(join(folder, 'plain-types.ts'), types);
+  writeFileSync(join(folder, 'to-plain.ts'), conversions);
+}
+
+/** Relative paths, sorted. */
+function filesIn(folder) {
+  if (!existsSync(folder)) return [];
+  return readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile() && entry.name !== STAMP)
+    .map((entry) => relative(folder, join(entry.parentPath, entry.name)))
+    .sort();
+}
+
+function textOf(file) {
+  return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
+}
+
+/** Covers the output too, so that a file that was edited or deleted is written again. */
+function fingerprint() {
+  const hash = createHash('sha256').update(readFileSync(TOOL));
+  for (const folder of [PROTO, TARGET])
+    for (const file of filesIn(folder)) hash.update(file).update(readFileSync(join(folder, file)));
+  return hash.digest('hex');
+}
+
+function replaceTargetWith(folder) {
+  const files = filesIn(folder);
+  for (const file of files) {
+    const [from, to] = [join(folder, file), join(TARGET, file)];
+    if (textOf(from) === textOf(to)) continue;
+    mkdirSync(dirname(to), { recursive: true });
+    renameSync(from, to);
+  }
+  for (const file of filesIn(TARGET)) if (!files.includes(file)) rmSync(join(TARGET, file), { force: true });
+}
+
+if (textOf(join(TARGET, STAMP)) !== fingerprint()) {
+  // Inside the checkout, because a rename cannot cross file systems.
+  mkdirSync(join(ROOT, '.tmp'), { recursive: true });
+  const folder = mkdtempSync(join(ROOT, '.tmp/generated-'));
+  try {
+    await generateInto(folder);
+    replaceTargetWith(folder);
+    writeFileSync(join(TARGET, STAMP), fingerprint());
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}

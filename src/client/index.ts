@@ -14,20 +14,19 @@ export type {
   ListReceiptsInput,
   PolicyOptions,
 } from './guards/guard-calls.js';
-export type { CheckInput, ListUsageInput, RepairInput, StorageCalls } from './storage/storage-calls.js';
+export type {
+  CheckInput,
+  ListUsageInput,
+  RepairInput,
+  StorageCalls,
+  UsageTrend,
+} from './storage/storage-calls.js';
 export type { CallOptions } from './calls/call-runner.js';
 export { parseEndpoints } from './options.js';
 export type { SextonClientOptions } from './options.js';
-export type {
-  CreateStreamInput,
-  DeleteStreamInput,
-  ListPurgesInput,
-  RetryPurgeInput,
-  ListSessionsInput,
-  ListStreamsInput,
-  StreamName,
-  StreamSelector,
-} from './convert/requests.js';
+export type { StreamName, StreamSelector } from './calls/requests.js';
+export type { CreateStreamInput, DeleteStreamInput, ListStreamsInput } from './streams/requests.js';
+export type { ListPurgesInput, RetryPurgeInput } from './purges/requests.js';
 export type {
   GuardOptions,
   IngestSessionEnd,
@@ -35,7 +34,7 @@ export type {
   IngestSessionStatus,
   UploadTarget,
 } from './ingest/options.js';
-export type { CloseSessionOptions, SessionCalls } from './ingest/session-calls.js';
+export type { CloseSessionOptions, ListSessionsInput, SessionCalls } from './ingest/session-calls.js';
 export type { IngestSession } from './ingest/ingest-session.js';
 export { UploadNotApplied } from './ingest/upload.js';
 export type { Upload, UploadContext } from './ingest/upload.js';
@@ -50,7 +49,6 @@ export type {
 export type { BackupOptions } from './cluster/backup.js';
 export type { FollowOptions, StreamChange, StreamView, StreamViewState } from './streams/stream-view.js';
 export type { WatchOptions } from './streams/watch.js';
-export type { Timed } from './timed.js';
 export { TransportError } from './transport/transport.js';
 export type {
   ClientTransport,

@@ -1,22 +1,47 @@
-/** The client: each method checks its input and converts the answer; the folders beside this file do the work. */
+/** The client: each method validates its input and converts the answer; the folders beside this file do the work. */
 import type { BackupResponse__Output } from '../generated/sexton/v1/BackupResponse.js';
 import type { CloseSessionRequest } from '../generated/sexton/v1/CloseSessionRequest.js';
 import type { OpenSessionRequest } from '../generated/sexton/v1/OpenSessionRequest.js';
-import type { PausePurgesResponse__Output } from '../generated/sexton/v1/PausePurgesResponse.js';
+import { selector, WIRE_CONSISTENCY, type StreamName, type StreamSelector } from './calls/requests.js';
+import { COOLDOWN, routeOf, UnaryCaller } from './calls/unary-caller.js';
+import {
+  toAddMemberAnswer,
+  toLeaderStatus,
+  toNodeStatus,
+  toPauseAnswer,
+  toPromoteMemberAnswer,
+  toPurgePage,
+  toRemoveMemberAnswer,
+  toStream,
+  toTransferAnswer,
+} from '../generated/to-plain.js';
+import {
+  listPurgesRequest,
+  targetOf,
+  type ListPurgesInput,
+  type RetryPurgeInput,
+} from './purges/requests.js';
+import { present, timeMs } from '../rpc/plain-values.js';
+import {
+  createRequest,
+  deleteRequest,
+  listStreamsRequest,
+  matchesGuardFilters,
+  type CreateStreamInput,
+  type DeleteStreamInput,
+  type ListStreamsInput,
+} from './streams/requests.js';
 import { SextonError } from '../shared/errors.js';
 import { randomBelow } from '../shared/random.js';
 import { adoptStream, auditStorage } from './audit/audit.js';
-import type { AdoptAnswer, AdoptStreamInput, AuditInput, AuditItem, AuditOptions } from './audit/types.js';
+import type { AdoptStreamInput, AuditInput, AuditItem, AuditOptions } from './audit/types.js';
 import type { CallOptions } from './calls/call-runner.js';
 import { LeaderRouting } from './calls/leader-routing.js';
 import { Lifetime } from './calls/lifetime.js';
+import type { Timed } from './streams/answers.js';
 import type { CreateOptions, ReadOptions, ValidatedWriteOptions, WriteOptions } from './calls/options.js';
 import { pagesOf } from './calls/paging.js';
-import { COOLDOWN, present, routeOf, UnaryCaller } from './calls/unary-caller.js';
 import { backup, type BackupOptions } from './cluster/backup.js';
-import { toLeaderStatus, toMember, toNodeStatus } from './convert/cluster.js';
-import { createRequest, deleteRequest, listPurgesRequest, listStreamsRequest, matchesGuardFilters, selector, WIRE_CONSISTENCY, type CreateStreamInput, type DeleteStreamInput, type ListPurgesInput, type RetryPurgeInput, type ListStreamsInput, type StreamName, type StreamSelector } from './convert/requests.js';
-import { timeMs, toPurge, toPurgeSummary, toStoreLoad, toStream } from './convert/streams.js';
 import { GuardCalls } from './guards/guard-calls.js';
 import { type IngestSession, openIngestSession } from './ingest/ingest-session.js';
 import type { IngestSessionOptions } from './ingest/options.js';
@@ -24,14 +49,35 @@ import { SessionCalls, type SessionCallsDeps } from './ingest/session-calls.js';
 import type { UnseenStreams } from './ingest/unseen-streams.js';
 import { resolveOptions, type ResolvedOptions, type SextonClientOptions } from './options.js';
 import { StorageCalls } from './storage/storage-calls.js';
-import { mutateStreams, type MutateOptions, type Mutation, type MutationResult } from './streams/mutations.js';
+import {
+  mutateStreams,
+  type MutateOptions,
+  type Mutation,
+  type MutationResult,
+} from './streams/mutations.js';
 import { openStreamView, type FollowOptions, type StreamView } from './streams/stream-view.js';
 import { watchStreams, type WatchOptions } from './streams/watch.js';
-import type { Timed } from './timed.js';
 import { openCredentials } from './transport/credentials.js';
 import { GrpcTransport } from './transport/grpc-transport.js';
 import type { ClientTransport } from './transport/transport.js';
-import type { AddMemberAnswer, AddMemberInput, HealthAnswer, LeaderStatus, NodeStatus, PauseAnswer, PromoteMemberAnswer, Purge, PurgePage, RemoveMemberAnswer, Stream, StreamAnswer, StreamPage, TransferAnswer, WatchItem } from './types.js';
+import type {
+  AddMemberAnswer,
+  AddMemberInput,
+  AdoptAnswer,
+  HealthAnswer,
+  LeaderStatus,
+  NodeStatus,
+  PauseAnswer,
+  PromoteMemberAnswer,
+  Purge,
+  PurgePage,
+  RemoveMemberAnswer,
+  Stream,
+  StreamAnswer,
+  StreamPage,
+  TransferAnswer,
+  WatchItem,
+} from './types.js';
 
 /**
  * The client of a Sexton cluster, for ingest nodes, tools and the command line. A process needs one client for its
@@ -280,14 +326,7 @@ export class SextonClient {
 
   /** Returns one page of streams that are being purged or wait for it, the longest due first. */
   async listPurgesPage(input: ListPurgesInput = {}, options: CallOptions = {}): Promise<PurgePage> {
-    const answer = await this.#calls.read('ListPurges', listPurgesRequest(input), options, 'leader');
-    return {
-      purges: answer.purges.map(toPurge).filter((purge) => purge !== undefined),
-      nextPageToken: answer.nextPageToken,
-      summary: toPurgeSummary(answer.summary),
-      storeLoad: toStoreLoad(answer.storeLoad),
-      revision: answer.revision,
-    };
+    return toPurgePage(await this.#calls.read('ListPurges', listPurgesRequest(input), options, 'leader'));
   }
 
   /** Yields all purges, the longest due first. The timeout in `options` applies to each page. */
@@ -380,10 +419,10 @@ export class SextonClient {
     // Repeating a transfer to a given member is harmless. Without a target, each repetition would move leadership
     // again.
     const kind = { write: true, repeatable: targetMemberId !== 0, route: 'leader' as const };
-    const answer = await this.#calls.call('TransferLeadership', { targetMemberId }, kind, options);
-    const leader = toMember(answer.leader);
-    this.#routing.onHint(leader.address, this.#options.clock.monotonicMs());
-    return { leader, term: answer.term };
+    const request = { targetMemberId };
+    const answer = toTransferAnswer(await this.#calls.call('TransferLeadership', request, kind, options));
+    this.#routing.onHint(answer.leader.address, this.#options.clock.monotonicMs());
+    return answer;
   }
 
   /**
@@ -393,8 +432,7 @@ export class SextonClient {
   async addMember(input: AddMemberInput, options: CallOptions = {}): Promise<AddMemberAnswer> {
     const { address, memberId = 0, directoryId = '' } = input;
     const request = { address, memberId, directoryId };
-    const { member, members, clusterId } = await this.#calls.call('AddMember', request, REPEATABLE, options);
-    return { member: toMember(member), members: members.map(toMember), clusterId };
+    return toAddMemberAnswer(await this.#calls.call('AddMember', request, REPEATABLE, options));
   }
 
   /**
@@ -402,8 +440,7 @@ export class SextonClient {
    * MEMBER_NOT_FOUND, LEARNER_NOT_READY, MEMBERSHIP_CHANGE_PENDING, QUORUM_AT_RISK.
    */
   async promoteMember(memberId: number, options: CallOptions = {}): Promise<PromoteMemberAnswer> {
-    const { member, members } = await this.#calls.call('PromoteMember', { memberId }, REPEATABLE, options);
-    return { member: toMember(member), members: members.map(toMember) };
+    return toPromoteMemberAnswer(await this.#calls.call('PromoteMember', { memberId }, REPEATABLE, options));
   }
 
   /**
@@ -411,8 +448,7 @@ export class SextonClient {
    * MEMBERSHIP_CHANGE_PENDING.
    */
   async removeMember(memberId: number, options: CallOptions = {}): Promise<RemoveMemberAnswer> {
-    const { members } = await this.#calls.call('RemoveMember', { memberId }, REPEATABLE, options);
-    return { members: members.map(toMember) };
+    return toRemoveMemberAnswer(await this.#calls.call('RemoveMember', { memberId }, REPEATABLE, options));
   }
 
   /**
@@ -489,11 +525,3 @@ const PAGE_SIZE_MAX = 1_000;
 
 /** Repeating a membership change has no further effect. */
 const REPEATABLE = { write: true, repeatable: true, route: 'leader' } as const;
-
-function targetOf(target: StreamSelector | 'cluster'): { target?: ReturnType<typeof selector> } {
-  return target === 'cluster' ? {} : { target: selector(target) };
-}
-
-function toPauseAnswer({ stream, summary }: PausePurgesResponse__Output): PauseAnswer {
-  return { stream: stream ? toStream(stream) : undefined, summary: toPurgeSummary(summary) };
-}

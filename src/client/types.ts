@@ -1,5 +1,6 @@
 /**
- * The types that the client returns: plain objects, string literals for enums, and numbers for times.
+ * The types that the client returns: plain objects, string literals for enums, and numbers for times. Most of them are
+ * generated from the proto files: see proto/plain-forms.js.
  *
  * Times are milliseconds since the epoch by the leader's clock (`…TimeMs`), durations are milliseconds (`…Ms`), sizes
  * are bytes (`…Bytes`), revisions and incarnations are log indexes. All of them are safe integers. A field that the
@@ -11,10 +12,10 @@
  * 'UNKNOWN' stands for an enum value that only a newer server knows. Display it, but assume nothing about it. Do not
  * write to a stream in the state UNKNOWN.
  */
-export type * from './types/checks.js';
-export type * from './types/cluster.js';
-export type * from './types/guards.js';
-export type * from './types/purges.js';
-export type * from './types/sessions.js';
-export type * from './types/streams.js';
-export type * from './types/usage.js';
+export type * from '../generated/plain-types.js';
+export type { ClockMeasurement } from '../rpc/plain-values.js';
+export type { Consistency } from './calls/requests.js';
+export type * from './cluster/types.js';
+export type { Policy, PolicyAnswer, PolicyRules } from './guards/policy.js';
+export type { CheckItem, CheckSummary, PurgedStreamCheck, StreamCheck } from './storage/check-items.js';
+export type * from './streams/answers.js';

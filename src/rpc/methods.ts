@@ -18,5 +18,8 @@ export type Method = keyof Definitions;
 /** A decoded request. It has every field. */
 export type RequestOf<Name extends Method> = ReturnType<Definitions[Name]['requestDeserialize']>;
 
+/** A request to be encoded. It may omit fields that have their default. */
+export type SentRequestOf<Name extends Method> = Parameters<Definitions[Name]['requestSerialize']>[0];
+
 /** A complete answer: one that lacks a field does not compile. */
 export type ResponseOf<Name extends Method> = ReturnType<Definitions[Name]['responseDeserialize']>;

@@ -3,23 +3,30 @@
  * more, the audit continues on another node from the last resume token. Findings after that token are yielded and
  * counted only once.
  */
+import type { AdoptAnswer } from '../../generated/plain-types.js';
 import type { AdoptStreamRequest } from '../../generated/sexton/v1/AdoptStreamRequest.js';
 import type { AdoptStreamResponse__Output } from '../../generated/sexton/v1/AdoptStreamResponse.js';
 import type { AuditFinding__Output } from '../../generated/sexton/v1/AuditFinding.js';
 import type { AuditStorageResponse__Output } from '../../generated/sexton/v1/AuditStorageResponse.js';
 import type { Received } from '../../rpc/received.js';
 import { delay } from '../../shared/clock.js';
-import { AUDIT_FINDING_KINDS } from '../../shared/enum-names.js';
+import { toAdoptAnswer, toAuditFindingKind, toAuditHeader, toStream } from '../../generated/to-plain.js';
+import { timeMs, wireDuration } from '../../rpc/plain-values.js';
 import { SextonError } from '../../shared/errors.js';
 import { DAY_MS, MINUTE_MS } from '../../shared/time-units.js';
-import { CallRunner, failureOf, learnFrom, type CallOptions, type CallRunnerDeps } from '../calls/call-runner.js';
+import {
+  CallRunner,
+  failureOf,
+  learnFrom,
+  type CallOptions,
+  type CallRunnerDeps,
+} from '../calls/call-runner.js';
 import type { Scope } from '../calls/lifetime.js';
-import { enumName, timeMs, toStream, wireDuration } from '../convert/streams.js';
 import { within } from '../options.js';
 import { Reconnector } from '../streaming/reconnector.js';
 import { nodeMessages } from '../transport/node-messages.js';
 import { TransportError, type ClientTransport } from '../transport/transport.js';
-import type { AdoptAnswer, AdoptStreamInput, AuditFinding, AuditInput, AuditItem, AuditOptions } from './types.js';
+import type { AdoptStreamInput, AuditFinding, AuditInput, AuditItem, AuditOptions } from './types.js';
 
 export type AuditDeps = CallRunnerDeps & { readonly transport: ClientTransport };
 
@@ -163,9 +170,7 @@ class AuditRun {
     const { header, finding, progress, summary } = message;
     if (header && !this.#headerYielded) {
       this.#headerYielded = true;
-      const { description, revision, parseableDeploymentId, note } = header;
-      const startTimeMs = timeMs(header.startTime);
-      yield { kind: 'header', description, revision, startTimeMs, parseableDeploymentId, note };
+      yield toAuditHeader(header);
     } else if (finding) {
       yield* this.#finding(toFinding(finding));
     } else if (progress) {
@@ -217,7 +222,6 @@ class AuditRun {
 }
 
 function toFinding(wire: Received<AuditFinding__Output>): AuditFinding {
-  const kind = enumName(wire.kind, 'AUDIT_FINDING_KIND_', AUDIT_FINDING_KINDS) ?? 'UNKNOWN';
   const {
     prefix,
     tenant,
@@ -233,7 +237,7 @@ function toFinding(wire: Received<AuditFinding__Output>): AuditFinding {
   } = wire;
   return {
     kind: 'finding',
-    finding: kind,
+    finding: toAuditFindingKind(wire.kind),
     prefix,
     tenant,
     name,
@@ -274,14 +278,7 @@ export async function adoptStream(
     },
     { ...options, timeoutMs },
   );
-  if (!answer.stream) throw new SextonError('INTERNAL', 'the server sent an answer without the stream');
-  return {
-    stream: toStream(answer.stream),
-    executed: answer.executed,
-    objectCount: answer.objectCount,
-    byteCount: answer.byteCount,
-    newestWriteTimeMs: timeMs(answer.newestWriteTime),
-  };
+  return toAdoptAnswer(answer);
 }
 
 function adoptRequest(

@@ -1,7 +1,6 @@
 /** The inputs and results of audits and adoptions. `storage_service.proto` specifies every field. */
-import type { StreamName } from '../convert/requests.js';
-import type { AUDIT_FINDING_KINDS } from '../../shared/enum-names.js';
-import type { Stream } from '../types.js';
+import type { AuditFindingKind, AuditHeader, Stream } from '../../generated/plain-types.js';
+import type { StreamName } from '../calls/requests.js';
 
 /** What to examine. */
 export interface AuditInput {
@@ -23,23 +22,6 @@ export interface AuditOptions {
   readonly onDisconnect?: (error: Error, endpoint: string) => void;
   /** Ends the audit with the signal's reason. */
   readonly signal?: AbortSignal;
-}
-
-/**
- * These kinds are residue: RESIDUE, PURGED_PREFIX, UNFINISHED_UPLOAD, and LATE_OBJECTS after the purge has started.
- * The other kinds are only information.
- */
-export type AuditFindingKind = (typeof AUDIT_FINDING_KINDS)[number] | 'UNKNOWN';
-
-/** The first item: what is examined, and by which state of the catalog. */
-export interface AuditHeader {
-  readonly kind: 'header';
-  readonly description: string;
-  readonly revision: number;
-  readonly startTimeMs: number | undefined;
-  /** '' = there is no deployment, or its id cannot be read. */
-  readonly parseableDeploymentId: string;
-  readonly note: string;
 }
 
 /** Objects below one prefix that need a look. */
@@ -108,13 +90,4 @@ export interface AdoptStreamInput extends StreamName {
   readonly force?: boolean;
   /** Make the change. Default false: change nothing, and return what would be done. */
   readonly execute?: boolean;
-}
-
-/** The stream that was adopted, or would be. */
-export interface AdoptAnswer {
-  readonly stream: Stream;
-  readonly executed: boolean;
-  readonly objectCount: number;
-  readonly byteCount: number;
-  readonly newestWriteTimeMs: number | undefined;
 }

@@ -2,7 +2,6 @@
  * Calls one unary method of the API. It decides where the call goes and whether it may be repeated, and updates the
  * known leader. {@link CallRunner} makes the tries; the caller provides the messages.
  */
-import { SextonError } from '../../shared/errors.js';
 import type { Tracer } from '../../shared/tracing.js';
 import { CallRunner, type Call, type CallOptions, type CallRunnerDeps } from './call-runner.js';
 import { CallSpan } from './call-span.js';
@@ -116,10 +115,4 @@ export class UnaryCaller {
 /** Every node can answer a local read by itself, so the leader need not. */
 export function routeOf(consistency: Consistency): Route {
   return consistency === 'local' ? 'any' : 'leader';
-}
-
-/** The API guarantees this field. An answer without it is an error, and must not be treated as an empty answer. */
-export function present<T>(value: T | null | undefined): T {
-  if (value !== null && value !== undefined) return value;
-  throw new SextonError('INTERNAL', 'the server sent an answer without the stream');
 }

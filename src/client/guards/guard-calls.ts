@@ -1,25 +1,18 @@
 /** `SextonClient.guards`: holds, the policy, approvals and receipts. `sexton-client.ts` lists the errors of every method. */
 import type { ReadOptions, ValidatedWriteOptions, WriteOptions } from '../calls/options.js';
 import { pagesOf } from '../calls/paging.js';
-import { present, routeOf, type UnaryCaller } from '../calls/unary-caller.js';
-import { toPolicy, toReceipt, wirePolicy } from '../convert/guards.js';
 import {
   optionalTimestamp,
   pageRequest,
   selector,
   WIRE_CONSISTENCY,
   type StreamSelector,
-} from '../convert/requests.js';
-import { toStream } from '../convert/streams.js';
-import type {
-  Policy,
-  PolicyAnswer,
-  PolicyRules,
-  PurgeReceipt,
-  ReceiptPage,
-  Remainder,
-  Stream,
-} from '../types.js';
+} from '../calls/requests.js';
+import { routeOf, type UnaryCaller } from '../calls/unary-caller.js';
+import type { PurgeReceipt, ReceiptPage, Remainder, Stream } from '../../generated/plain-types.js';
+import { toReceiptPage, toStream } from '../../generated/to-plain.js';
+import { present } from '../../rpc/plain-values.js';
+import { toPolicy, wirePolicy, type Policy, type PolicyAnswer, type PolicyRules } from './policy.js';
 
 /** The stream to hold, and why. */
 export interface HoldInput extends StreamSelector {
@@ -167,8 +160,7 @@ export class GuardCalls {
       until: optionalTimestamp('until', input.untilMs),
       consistency: WIRE_CONSISTENCY[consistency],
     };
-    const answer = await this.#calls.read('ListReceipts', request, options, routeOf(consistency));
-    return { receipts: answer.receipts.map(toReceipt), nextPageToken: answer.nextPageToken };
+    return toReceiptPage(await this.#calls.read('ListReceipts', request, options, routeOf(consistency)));
   }
 
   /** Yields all receipts that match, newest first. The timeout in `options` applies to each page. */

@@ -16,6 +16,7 @@ import type { KeepAliveResponse__Output } from '../../generated/sexton/v1/KeepAl
 import type { OpenSessionRequest } from '../../generated/sexton/v1/OpenSessionRequest.js';
 import type { OpenSessionResponse__Output } from '../../generated/sexton/v1/OpenSessionResponse.js';
 import type { Session__Output } from '../../generated/sexton/v1/Session.js';
+import { durationMs, wireDuration } from '../../rpc/plain-values.js';
 import { onAbort } from '../../shared/abort.js';
 import type { Timer } from '../../shared/clock.js';
 import { Condition } from '../../shared/condition.js';
@@ -25,8 +26,7 @@ import type { Logger } from '../../shared/logger.js';
 import { HOUR_MS } from '../../shared/time-units.js';
 import type { CallOptions, CallRunnerDeps } from '../calls/call-runner.js';
 import type { Scope } from '../calls/lifetime.js';
-import type { StreamName } from '../convert/requests.js';
-import { durationMs, wireDuration } from '../convert/streams.js';
+import type { StreamName } from '../calls/requests.js';
 import { within } from '../options.js';
 import { followStreams } from '../streaming/follow.js';
 import { FirstWatch } from '../streams/first-watch.js';

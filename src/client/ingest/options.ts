@@ -3,9 +3,9 @@
  * that it stores again: node id, TTL and upload deadline.
  */
 import { invalidArgument, type SextonError } from '../../shared/errors.js';
-import { within } from '../options.js';
-import type { StreamName } from '../convert/requests.js';
 import { HOUR_MS } from '../../shared/time-units.js';
+import type { StreamName } from '../calls/requests.js';
+import { within } from '../options.js';
 
 /** How a session behaves. All limits are checked when it is opened. */
 export interface IngestSessionOptions {

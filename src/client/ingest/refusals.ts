@@ -1,6 +1,6 @@
 /** The errors that callers receive when an upload may not begin or is aborted. */
 import { invalidArgument, SextonError, type Reason } from '../../shared/errors.js';
-import type { StreamName } from '../convert/requests.js';
+import type { StreamName } from '../calls/requests.js';
 import type { IngestLedger, Refusal } from './ledger.js';
 import type { IngestSessionEnd, UploadTarget } from './options.js';
 

@@ -4,9 +4,8 @@
  */
 import type { UnaryCalls } from '../transport/transport.js';
 import type { CallOptions } from '../calls/call-runner.js';
-import { toSession } from '../convert/session.js';
+import { toSession, toSessionPage } from '../../generated/to-plain.js';
 import { pagesOf } from '../calls/paging.js';
-import type { ListSessionsInput } from '../convert/requests.js';
 import {
   holdSession,
   type SessionLease,
@@ -14,6 +13,17 @@ import {
   type SessionLeaseOptions,
 } from './session-lease.js';
 import type { Session, SessionPage } from '../types.js';
+
+/** Which sessions to list. Default: all that are OPEN or EXPIRED. */
+export interface ListSessionsInput {
+  /** Only sessions of this node. Default: all nodes. */
+  readonly nodeId?: string;
+  /** Only sessions that a purge waits for. */
+  readonly waitingOnly?: boolean;
+  /** Default 100. The maximum is 1,000; a higher value counts as 1,000. */
+  readonly pageSize?: number;
+  readonly pageToken?: string;
+}
 
 /** How to close a session. */
 export interface CloseSessionOptions extends CallOptions {
@@ -61,8 +71,7 @@ export class SessionCalls {
       pageSize: input.pageSize ?? 0,
       pageToken: input.pageToken ?? '',
     };
-    const { sessions, nextPageToken, revision } = await this.#deps.list(request, options);
-    return { sessions: sessions.map(toSession), nextPageToken, revision };
+    return toSessionPage(await this.#deps.list(request, options));
   }
 
   /** Yields all sessions that match. Requests the next page when it is needed. */

@@ -17,8 +17,8 @@ import type { KeepAliveResponse__Output } from '../../generated/sexton/v1/KeepAl
 import type { OpenSessionRequest } from '../../generated/sexton/v1/OpenSessionRequest.js';
 import type { OpenSessionResponse__Output } from '../../generated/sexton/v1/OpenSessionResponse.js';
 import type { CallOptions } from '../calls/call-runner.js';
-import { durationMs, wireDuration, wireTimestamp } from '../convert/streams.js';
-import { toSession } from '../convert/session.js';
+import { durationMs, wireDuration, wireTimestamp } from '../../rpc/plain-values.js';
+import { toSession } from '../../generated/to-plain.js';
 import { HOUR_MS } from '../../shared/time-units.js';
 import { LeaseKeeper, type KeeperDeps } from './keeper.js';
 import type { Lifetime, Scope } from '../calls/lifetime.js';

@@ -5,7 +5,7 @@
  *
  * Memory: at most one entry for each name, until the view has reached it.
  */
-import type { StreamName } from '../convert/requests.js';
+import type { StreamName } from '../calls/requests.js';
 import { keyOf, type KnownStreams } from '../streams/known-streams.js';
 import type { Stream } from '../types.js';
 import type { ResolvedIngestOptions } from './options.js';

@@ -4,13 +4,13 @@ import { SextonError } from '../../shared/errors.js';
 import type { CallOptions } from '../calls/call-runner.js';
 import { pagesOf } from '../calls/paging.js';
 import { UnaryCaller, type UnaryCallerDeps } from '../calls/unary-caller.js';
-import { toCheckItem, toRepairAnswer } from '../convert/checks.js';
-import { pageRequest, type StreamName, TEN_YEARS_MS } from '../convert/requests.js';
-import { wireDuration } from '../convert/streams.js';
-import { toUsagePage } from '../convert/usage.js';
+import type { RepairAnswer, StreamUsage, UsagePage, UsageTotals } from '../../generated/plain-types.js';
+import { toRepairAnswer, toUsagePage } from '../../generated/to-plain.js';
+import { wireDuration } from '../../rpc/plain-values.js';
+import { pageRequest, TEN_YEARS_MS, type StreamName } from '../calls/requests.js';
+import { toCheckItem, type CheckItem, type StreamCheck } from './check-items.js';
 import { within } from '../options.js';
 import { fromOneNode } from '../streaming/from-one-node.js';
-import type { CheckItem, RepairAnswer, StreamCheck, StreamUsage, UsagePage } from '../types.js';
 
 /** Which streams to check, and how. */
 export interface CheckInput {
@@ -47,6 +47,9 @@ export interface ListUsageInput {
   /** `nextPageToken` of the previous page. All other fields must stay the same. It is refused after the next scan. */
   readonly pageToken?: string;
 }
+
+/** A size over time: what the totals and each stream have in common. */
+export type UsageTrend = Pick<UsageTotals, 'history' | 'growthWeek' | 'growthMonth'>;
 
 /** Before its first message, a node reads the catalog and probes the bucket. */
 const HEADER_MS_MAX = 60_000;

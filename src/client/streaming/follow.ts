@@ -9,8 +9,8 @@ import { errorText } from '../../shared/error-text.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
+import type { Timed } from '../streams/answers.js';
 import type { WatchOptions } from '../streams/watch.js';
-import type { Timed } from '../timed.js';
 import type { WatchItem } from '../types.js';
 
 export interface FollowDeps {

@@ -9,7 +9,7 @@
  * Streams in any other state are not kept. In a cluster with a million purged streams, an ingest node needs no memory for
  * them.
  */
-import type { StreamName } from '../convert/requests.js';
+import type { StreamName } from '../calls/requests.js';
 import type { Stream, StreamEvent, StreamState, WatchItem } from '../types.js';
 
 /** A stream that has left the view. */

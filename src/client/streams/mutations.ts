@@ -7,21 +7,16 @@
  * call that breaks, hangs or is redirected is replaced by another one, which sends the unanswered mutations again with
  * the same request ids.
  */
+import { toStream } from '../../generated/to-plain.js';
+import { onAbort } from '../../shared/abort.js';
 import { delay } from '../../shared/clock.js';
+import { Condition } from '../../shared/condition.js';
 import { SextonError, invalidArgument } from '../../shared/errors.js';
 import { failureOf, learnFrom, type CallRunnerDeps } from '../calls/call-runner.js';
-import { toStream } from '../convert/streams.js';
 import type { Scope } from '../calls/lifetime.js';
-import { FRAME_BYTES_MAX, MutationWindow, type PendingMutation } from './mutation-window.js';
-import { Reconnector } from '../streaming/reconnector.js';
-import { within } from '../options.js';
-import {
-  createRequest,
-  deleteRequest,
-  type CreateStreamInput,
-  type DeleteStreamInput,
-} from '../convert/requests.js';
 import { isConclusive, type TryFailure } from '../calls/retry.js';
+import { within } from '../options.js';
+import { Reconnector } from '../streaming/reconnector.js';
 import {
   TransportError,
   type ClientTransport,
@@ -29,8 +24,8 @@ import {
   type MutationCall,
 } from '../transport/transport.js';
 import type { Stream } from '../types.js';
-import { Condition } from '../../shared/condition.js';
-import { onAbort } from '../../shared/abort.js';
+import { FRAME_BYTES_MAX, MutationWindow, type PendingMutation } from './mutation-window.js';
+import { createRequest, deleteRequest, type CreateStreamInput, type DeleteStreamInput } from './requests.js';
 
 /** A stream to create or to delete. Default `requestId`: a new one. */
 export type Mutation =

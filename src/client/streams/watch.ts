@@ -11,7 +11,10 @@
  * - A node that sends nothing for three progress intervals is given up, even if its connection is open.
  * - A node that no longer keeps up with the cluster ends the watch itself, with NO_LEADER.
  */
+import type { StreamEvent__Output } from '../../generated/sexton/v1/StreamEvent.js';
 import type { WatchStreamsResponse__Output } from '../../generated/sexton/v1/WatchStreamsResponse.js';
+import { toStream, toStreamEventType } from '../../generated/to-plain.js';
+import { timeMs, wireDuration } from '../../rpc/plain-values.js';
 import type { Received } from '../../rpc/received.js';
 import { delay } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
@@ -19,13 +22,12 @@ import type { Logger } from '../../shared/logger.js';
 import { failureOf, learnFrom, type CallRunnerDeps } from '../calls/call-runner.js';
 import type { Scope } from '../calls/lifetime.js';
 import type { TryFailure } from '../calls/retry.js';
-import { timeMs, toEvent, wireDuration } from '../convert/streams.js';
 import { within } from '../options.js';
 import { Reconnector } from '../streaming/reconnector.js';
-import type { Timed } from '../timed.js';
 import { nodeMessages } from '../transport/node-messages.js';
 import { TransportError, type ClientTransport } from '../transport/transport.js';
 import type { StreamPage, WatchItem } from '../types.js';
+import type { StreamEvent, Timed } from './answers.js';
 
 /** Where a watch begins, what it yields, and what it does about lost events. */
 export interface WatchOptions {
@@ -242,4 +244,11 @@ function neverConnected(failure: TryFailure): SextonError {
   return new SextonError('UNREACHABLE', `no node accepted the watch; last error: ${message}`, {
     cause: failure.error,
   });
+}
+
+/** Returns undefined for an event type that this client does not know. The revision of the event still counts. */
+function toEvent(wire: Received<StreamEvent__Output>): StreamEvent | undefined {
+  const type = toStreamEventType(wire.type);
+  if (type === 'UNKNOWN' || !wire.stream) return undefined;
+  return { kind: 'event', type, revision: wire.revision, stream: toStream(wire.stream) };
 }

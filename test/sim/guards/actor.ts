@@ -4,7 +4,7 @@
  */
 import type { NamedPrincipal } from '../../../src/access/roles.js';
 import type { Policy, StreamRecord } from '../../../src/catalog/types.js';
-import { wireDuration } from '../../../src/client/convert/streams.js';
+import { wireDuration } from '../../../src/rpc/plain-values.js';
 import { TransportError, type UnaryMethod } from '../../../src/client/transport/transport.js';
 import { delay, type Clock } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';

@@ -3,7 +3,7 @@
  * back from a replica. `oracle.ts` demands that no earlier delete removes such objects.
  */
 import type { StreamRecord } from '../../../src/catalog/types.js';
-import { wireDuration } from '../../../src/client/convert/streams.js';
+import { wireDuration } from '../../../src/rpc/plain-values.js';
 import type { SimulatedBucket } from '../object-store.js';
 import type { Prng } from '../prng.js';
 import type { Actor } from './actor.js';

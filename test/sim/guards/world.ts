@@ -6,7 +6,7 @@
 import type { NamedPrincipal } from '../../../src/access/roles.js';
 import { readMeta } from '../../../src/catalog/queries.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
-import { wireDuration } from '../../../src/client/convert/streams.js';
+import { wireDuration } from '../../../src/rpc/plain-values.js';
 import { delay } from '../../../src/shared/clock.js';
 import { ANSWER_WITHIN_MS } from '../demands.js';
 import type { DeleteRecord } from '../object-store.js';

@@ -1,13 +1,15 @@
 /** Runs `sexton purge` against fake nodes, and checks its requests, its output and its exit status. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { purgeSummaryText } from '../../../../src/cli/purges/render.js';
-import { toPurgeSummary } from '../../../../src/client/convert/streams.js';
+import type { PurgeSummary__Output } from '../../../../src/generated/sexton/v1/PurgeSummary.js';
+import { toPurgeSummary } from '../../../../src/generated/to-plain.js';
+import { orEmpty } from '../../../../src/rpc/plain-values.js';
 import { ScriptedNode, refuse, wireStream } from '../../../support/scripted-node.js';
 import { ask, cluster, seconds, stopNodes, T0 } from '../scripted-cluster.js';
 
 afterEach(stopNodes);
 
-const NO_PURGES = toPurgeSummary(undefined);
+const NO_PURGES = toPurgeSummary(orEmpty<PurgeSummary__Output>(undefined));
 
 describe('purge', () => {
   const purging = (objectsDeleted: number): object => ({

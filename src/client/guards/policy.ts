@@ -1,0 +1,67 @@
+/** The policy. Its rules are both an input and a part of the answer, so its plain form is not generated. */
+import type { Policy as WirePolicy, Policy__Output } from '../../generated/sexton/v1/Policy.js';
+import { durationMs, timeMs, wireDuration } from '../../rpc/plain-values.js';
+import { invalidArgument } from '../../shared/errors.js';
+import { TEN_YEARS_MS } from '../calls/requests.js';
+import { within } from '../options.js';
+
+/** The cluster's rules for deletes. They are replicated, so that no node's flags and no client can weaken them. */
+export interface PolicyRules {
+  /** The grace period of a delete that names none. Default: that of the node that receives the call. At most 10 years. */
+  readonly defaultGracePeriodMs?: number | undefined;
+  /** A shorter grace period is raised to this one. Default 0. At most 10 years. */
+  readonly minGracePeriodMs?: number | undefined;
+  /** The budget: further purges within an hour wait for an admin's approval. 0: all of them do. Default: no budget. */
+  readonly purgesPerHourMax?: number | undefined;
+  /** How long receipts are kept. Default 400 days. 1 day to 10 years. */
+  readonly receiptRetentionMs?: number | undefined;
+}
+
+/** The rules that are in force, and who set them. */
+export interface Policy extends PolicyRules {
+  /** Pass it to a change that must apply only to this version of the policy. */
+  readonly etag: string;
+  /** '' = unknown: access control was off. */
+  readonly updatedBy: string;
+  readonly updateTimeMs: number | undefined;
+}
+
+/** The policy, and what the guards hold back in the whole cluster. */
+export interface PolicyAnswer {
+  /** Undefined: no policy is set. */
+  readonly policy: Policy | undefined;
+  readonly heldStreams: number;
+  readonly awaitingApproval: number;
+}
+
+/** Throws INVALID_ARGUMENT for a value that the message cannot represent. */
+export function wirePolicy(rules: PolicyRules): WirePolicy {
+  const period = (field: string, ms: number | undefined) =>
+    ms === undefined ? null : wireDuration(within(field, ms, 0, TEN_YEARS_MS));
+  const { purgesPerHourMax } = rules;
+  // Protobuf would turn -1 into a budget of four thousand million.
+  if (purgesPerHourMax !== undefined && purgesPerHourMax >>> 0 !== purgesPerHourMax)
+    throw invalidArgument(
+      'purges_per_hour_max',
+      `${purgesPerHourMax} is not a whole number from 0 to 4294967295`,
+    );
+  return {
+    defaultGracePeriod: period('default_grace_period', rules.defaultGracePeriodMs),
+    minGracePeriod: period('min_grace_period', rules.minGracePeriodMs),
+    receiptRetention: period('receipt_retention', rules.receiptRetentionMs),
+    ...(purgesPerHourMax === undefined ? {} : { purgesPerHourMax }),
+  };
+}
+
+export function toPolicy(wire: Policy__Output | null): Policy | undefined {
+  if (!wire) return undefined;
+  return {
+    defaultGracePeriodMs: durationMs(wire.defaultGracePeriod),
+    minGracePeriodMs: durationMs(wire.minGracePeriod),
+    purgesPerHourMax: wire.purgesPerHourMax,
+    receiptRetentionMs: durationMs(wire.receiptRetention),
+    etag: wire.etag,
+    updatedBy: wire.updatedBy,
+    updateTimeMs: timeMs(wire.updateTime),
+  };
+}
