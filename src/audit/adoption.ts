@@ -13,13 +13,22 @@ import { isHidden } from '../bucket-layout/segments.js';
 import { hiddenPrefixText } from '../objectstore/object-store.js';
 import { clearStream } from '../shared/destruction-gate.js';
 import { SextonError } from '../shared/errors.js';
+import { HOUR_MS } from '../shared/time-units.js';
 import { agesAt, openLister, type AuditDeps } from './audit.js';
 import { notReady, readBucketFacts } from './bucket-facts.js';
 import { isUnchanged, type PrefixView } from './catalog-port.js';
 import { Contents } from './contents.js';
 import type { Totals } from './findings.js';
 import { incarnationBelow } from './incarnation-below.js';
-import { foreignNote, futureNote, isPastIncarnation, isTooYoung, lostNote, mixedNote, natureOf } from './judgement.js';
+import {
+  foreignNote,
+  futureNote,
+  isPastIncarnation,
+  isTooYoung,
+  lostNote,
+  mixedNote,
+  natureOf,
+} from './judgement.js';
 import { ListingFailed, type Lister } from './lister.js';
 
 export interface AdoptionRequest {
@@ -157,7 +166,7 @@ function notResidue(message: string, prefix: string): SextonError {
 }
 
 function ageText(ms: number): string {
-  const hours = ms / 3_600_000;
+  const hours = ms / HOUR_MS;
   return Number.isInteger(hours) ? `${hours} h` : `${ms / 1000} s`;
 }
 

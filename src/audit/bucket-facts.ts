@@ -5,12 +5,12 @@
  * Parseable's deployment file can contain password hashes, and only one field of it is kept. The entries of the node
  * registry contain a login each, and only the names of these objects are read.
  */
+import type { DeploymentFormat } from '../bucket-layout/bucket-layout.js';
+import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import { parseOwnerMarker } from '../objectstore/owner-marker.js';
 import { OWNERSHIP_MARKER_KEY } from '../objectstore/reserved-keys.js';
 import { SextonError } from '../shared/errors.js';
-import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import { ListingFailed, type Lister } from './lister.js';
-import { ParseableDeletions } from './parseable-deletions.js';
 
 const DEPLOYMENT = WRITER_LAYOUT.deployment;
 
@@ -85,4 +85,51 @@ async function readRegistry(lister: Lister): Promise<ReadonlySet<string> | undef
     }
   }
   return hasIngestNode ? nodes : undefined;
+}
+
+/** The markers are kept in memory. A deployment normally has only a few. */
+const DELETIONS_MAX = 100_000;
+
+/**
+ * Streams that Parseable itself is deleting. It writes a marker before it deletes, and removes it at the end.
+ *
+ * Such a stream still looks complete for a while. If it were adopted as ACTIVE, the catalog would own a stream that
+ * Parseable empties.
+ */
+class ParseableDeletions {
+  readonly #markers = new Map<string, string>();
+  readonly #format: DeploymentFormat;
+
+  private constructor(format: DeploymentFormat) {
+    this.#format = format;
+  }
+
+  /** Throws ListingFailed, also when there are too many markers. */
+  static async read(lister: Lister, format: DeploymentFormat): Promise<ParseableDeletions> {
+    const deletions = new ParseableDeletions(format);
+    const folder = format.deletionsFolder;
+    for await (const objects of lister.objects(folder)) {
+      for (const { key, current } of objects) {
+        const stream = current
+          ? format.deletionId(key.slice(folder.length, key.lastIndexOf('/') + 1))
+          : undefined;
+        if (stream !== undefined) deletions.#markers.set(stream, key);
+        if (deletions.#markers.size > DELETIONS_MAX)
+          throw new ListingFailed(
+            folder,
+            `it contains more than ${DELETIONS_MAX} markers of deletions in progress`,
+          );
+      }
+    }
+    return deletions;
+  }
+
+  /** Names the marker; undefined: Parseable is not deleting the stream with this prefix. */
+  noteOn(prefix: string): string | undefined {
+    const stream = this.#format.deletionId(prefix);
+    const marker = stream === undefined ? undefined : this.#markers.get(stream);
+    return marker === undefined
+      ? undefined
+      : `Parseable's own deletion of it is in progress: ${JSON.stringify(marker)}`;
+  }
 }

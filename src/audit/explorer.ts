@@ -10,10 +10,10 @@
 import { CAUTIOUS_KEYS, incarnationAt } from '../bucket-layout/default-layout.js';
 import type { IncarnationVerdict } from '../bucket-layout/incarnation-of-metadata.js';
 import { parseObject } from '../bucket-layout/json-object.js';
-import { nameOfPrefix, WRITER_LAYOUT } from '../bucket-layout/layouts.js';
-import { isHidden, lastSegment } from '../bucket-layout/segments.js';
-import { joinNotes } from '../shared/join-notes.js';
+import { nameOfPrefix, WRITER_LAYOUT, ownerByLooks } from '../bucket-layout/layouts.js';
+import { isHidden, lastSegment, isTenantName } from '../bucket-layout/segments.js';
 import { forEachParallel } from '../shared/parallel.js';
+import { joinNotes } from '../shared/text.js';
 import { isUnchanged, type AuditCatalog, type PrefixView } from './catalog-port.js';
 import { Contents, FOLDERS_AT_ONCE } from './contents.js';
 import type { Finding } from './findings.js';
@@ -36,10 +36,9 @@ import {
   unclearNote,
   unprovenNote,
 } from './judgement.js';
-import { ListingFailed, type Child } from './lister.js';
+import { ListingFailed, type Child, type Lister } from './lister.js';
 import { ownedFindings, type OwnedPrefixDeps } from './owned-prefix.js';
 import { Tally } from './tally.js';
-import { isTenant, looksLikeTenant } from './tenants.js';
 
 const LOOKS_MAX = 3;
 /** The maximum number of segments of a prefix in the catalog. */
@@ -333,4 +332,29 @@ function sample(key: string): {
   readonly lastModifiedMs: number;
 } {
   return { key, sizeBytes: 0, lastModifiedMs: 0 };
+}
+
+/** Only one page of a folder is read. */
+const LOOK_KEYS = 1_000;
+
+/**
+ * Determines whether a folder below the root belongs to a tenant: by Parseable's marker, or by the form of its folders.
+ */
+async function isTenant(lister: Lister, prefix: string): Promise<boolean> {
+  if (!isTenantName(lastSegment(prefix))) return false;
+  const key = prefix + CAUTIOUS_KEYS.tenantMarker;
+  return (await lister.peek(key, 10)).some((object) => object.key === key && object.current);
+}
+
+/**
+ * The folder of a tenant still contains prefixes of streams when neither Parseable nor the catalog knows the tenant any
+ * more.
+ */
+async function looksLikeTenant(lister: Lister, prefix: string, view: PrefixView): Promise<boolean> {
+  const tenant = lastSegment(prefix);
+  if (!isTenantName(tenant)) return false;
+  const isOfLostStream = (key: string): boolean =>
+    isLostPrefix(/^(?:[^/]+\/){3}/.exec(key)?.[0] ?? prefix, view);
+  const objects = await lister.peek(prefix, LOOK_KEYS);
+  return objects.some(({ key }) => ownerByLooks(key)?.tenant === tenant || isOfLostStream(key));
 }

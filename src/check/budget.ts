@@ -7,7 +7,7 @@
  *
  * Nobody waits for the large place while holding bytes, so there is no deadlock.
  */
-import { WeightedSemaphore } from '../shared/weighted-semaphore.js';
+import { WeightedSemaphore } from '../shared/semaphore.js';
 import type { MetadataParser } from './parse-file.js';
 
 export interface BudgetLimits {

@@ -10,8 +10,8 @@ import { pathToFileURL } from 'node:url';
 import { UnreadableFile } from '../bucket-layout/live-format.js';
 import type { Clock, Timer } from '../shared/clock.js';
 import { packagePath } from '../shared/package-path.js';
+import { WeightedSemaphore } from '../shared/semaphore.js';
 import { withTimeLimit } from '../shared/time-limit.js';
-import { WeightedSemaphore } from '../shared/weighted-semaphore.js';
 import type { MetadataParser, ParseAnswer, ParseRequest } from './parse-file.js';
 import type { FromParser, ToParser } from './parser-main.js';
 

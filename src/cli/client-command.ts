@@ -9,7 +9,7 @@ import { onAbort } from '../shared/abort.js';
 import { errorText } from '../shared/error-text.js';
 import { SextonError } from '../shared/errors.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
-import { printable } from '../shared/printable.js';
+import { printable } from '../shared/text.js';
 import { parseDuration } from './duration.js';
 import { adviceLine, forCaller, localAdviceLine, nextCommandFor, nextForFile } from './error-advice.js';
 import { EXIT_STATUS_HELP, exitStatusOf } from './exit-status.js';

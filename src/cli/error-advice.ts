@@ -6,7 +6,7 @@ import { DecodeError, NewerVersionError } from '../shared/binary.js';
 import { errorText } from '../shared/error-text.js';
 import type { Reason, SextonError } from '../shared/errors.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
-import { quoted } from '../shared/shell-quote.js';
+import { quoted } from '../shared/text.js';
 import { exitStatusOf } from './exit-status.js';
 import type { CliIo } from './io.js';
 

@@ -1,8 +1,8 @@
 /** The command line program as a function: it takes arguments and I/O, and returns the exit status. */
 import { Command, CommanderError, Help, type Option } from 'commander';
 import { EXIT_STATUS } from '../shared/fatal.js';
-import { packageVersion } from '../shared/package-version.js';
-import { printableJson } from '../shared/printable.js';
+import { packageVersion } from '../shared/package-path.js';
+import { printableJson } from '../shared/text.js';
 import { addPermissions } from './access/permissions.js';
 import { addToken } from './access/token.js';
 import { addAdopt } from './audit/adopt.js';

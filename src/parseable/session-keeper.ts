@@ -17,13 +17,13 @@
  *   left. Otherwise two helpers could close each other's sessions, and no purge would wait for the node.
  */
 import type { ConfirmedReport, SessionLease, SessionLeaseEnd } from '../client/index.js';
+import { onAbort } from '../shared/abort.js';
 import { backoffMs, type BackoffOptions } from '../shared/backoff.js';
 import { type Clock, sleep } from '../shared/clock.js';
+import { WakeUp } from '../shared/condition.js';
 import { SextonError } from '../shared/errors.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
-import { WakeUp } from '../shared/wake-up.js';
-import { onAbort } from '../shared/abort.js';
 import { MINUTE_MS } from '../shared/time-units.js';
 
 /**

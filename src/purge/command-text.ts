@@ -1,6 +1,6 @@
 /** Arguments for the commands that the purger's messages suggest. */
 import type { StreamRecord } from '../catalog/types.js';
-import { quoted } from '../shared/shell-quote.js';
+import { quoted } from '../shared/text.js';
 
 export function streamArgument({ tenant, name }: Pick<StreamRecord, 'tenant' | 'name'>): string {
   return quoted(tenant === '' ? name : `${tenant}/${name}`);

@@ -5,6 +5,7 @@
  * The defaults suit one bucket on a general-purpose store. docs/purges.md describes when to change which setting.
  */
 import { SextonError, type FieldViolation } from '../shared/errors.js';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../shared/time-units.js';
 
 export interface ResolvedPurgeOptions {
   /** Streams purged in parallel. A small stream has about one request in flight. Default 32, 1 to 64. */
@@ -52,17 +53,17 @@ const BOUNDS: Readonly<Record<keyof ResolvedPurgeOptions, Bounds>> = {
   requestConcurrencyInitial: [8, 1, 256],
   requestsPerSecondMax: [0, 0, 100_000],
   deleteBatchMax: [1_000, 1, 1_000],
-  quietInitialMs: [500, 1, 60_000],
-  quietMaxMs: [32_000, 1, 600_000],
-  transientBackoffInitialMs: [1_000, 1, 600_000],
-  transientBackoffMaxMs: [30_000, 1, 3_600_000],
-  blockedBackoffInitialMs: [60_000, 1, 3_600_000],
-  blockedBackoffMaxMs: [600_000, 1, 86_400_000],
-  progressIntervalMs: [1_000, 100, 3_600_000],
+  quietInitialMs: [500, 1, MINUTE_MS],
+  quietMaxMs: [32_000, 1, 10 * MINUTE_MS],
+  transientBackoffInitialMs: [1_000, 1, 10 * MINUTE_MS],
+  transientBackoffMaxMs: [30_000, 1, HOUR_MS],
+  blockedBackoffInitialMs: [MINUTE_MS, 1, HOUR_MS],
+  blockedBackoffMaxMs: [10 * MINUTE_MS, 1, DAY_MS],
+  progressIntervalMs: [1_000, 100, HOUR_MS],
   progressObjects: [50_000, 1_000, 10_000_000],
   dueWindowMax: [256, 1, 10_000],
-  probeIntervalMs: [600_000, 1_000, 86_400_000],
-  clockMarginMs: [15_000, 0, 3_600_000],
+  probeIntervalMs: [10 * MINUTE_MS, 1_000, DAY_MS],
+  clockMarginMs: [15_000, 0, HOUR_MS],
 };
 
 /** Pairs where the first must not exceed the second. */

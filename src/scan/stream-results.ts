@@ -6,7 +6,7 @@ import { liveFormatOf } from '../check/check-stream.js';
 import { containedCheck, type ContainedDeps } from '../check/contained-check.js';
 import { isWorthChecking } from '../check/targets.js';
 import { assertDefined } from '../shared/assert.js';
-import { WeightedSemaphore } from '../shared/weighted-semaphore.js';
+import { WeightedSemaphore } from '../shared/semaphore.js';
 import type { Amount } from './history.js';
 import type { BucketScanDeps } from './options.js';
 import type { PreviousScan } from './previous-scan.js';

@@ -4,6 +4,9 @@
  */
 import { onAbort } from './abort.js';
 
+/** The longest time that a timer of Node takes; it fires a longer one at once. */
+export const TIMER_MAX_MS = 2 ** 31 - 1;
+
 /** A callback that has not run yet. */
 export interface Timer {
   /** Idempotent. The callback does not run afterwards. */

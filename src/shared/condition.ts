@@ -1,18 +1,15 @@
 /**
  * A condition variable: any number of loops wait for a change of state, and the code that makes the change wakes all of them. A
  * notification is not remembered. Check the state and begin to wait in one turn of the event loop, and none is missed. A single loop
- * that awaits something between check and wait needs a {@link import('./wake-up.js').WakeUp}.
+ * that awaits something between check and wait needs a {@link WakeUp}.
  */
 import { onAbort } from './abort.js';
-import type { Clock } from './clock.js';
-
-/** Node fires longer timers at once. A wait may end early, and its caller checks its condition again. */
-const WAIT_MAX_MS = 2 ** 31 - 1;
+import { TIMER_MAX_MS, type Clock } from './clock.js';
 
 /** What ends a wait besides a notification. */
 export interface WaitLimits {
   readonly clock: Clock;
-  /** Default: no time limit. */
+  /** Default: no time limit. A wait of weeks may end early, and its caller checks its condition again. */
   readonly maxMs?: number;
   readonly signal?: AbortSignal;
 }
@@ -54,8 +51,36 @@ export class Condition {
         if (isMet()) end();
       };
       this.#waiting.add(wake);
-      const timer = maxMs === Infinity ? undefined : clock?.setTimer(Math.min(maxMs, WAIT_MAX_MS), end);
+      const timer = maxMs === Infinity ? undefined : clock?.setTimer(Math.min(maxMs, TIMER_MAX_MS), end);
       const forget = signal && onAbort(signal, end);
     });
+  }
+}
+
+/**
+ * Wakes one loop that works, then sleeps until there is more to do. A notification during the work is remembered and ends the next wait
+ * at once, so that none is lost between "nothing to do" and the sleep. Several notifications count as one.
+ */
+export class WakeUp {
+  readonly #clock: Clock;
+  readonly #changed = new Condition();
+  #isNotified = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  notify(): void {
+    this.#isNotified = true;
+    this.#changed.notify();
+  }
+
+  /**
+   * Resolves at a notification since the last wait, after `maxMs` (Infinity: no time limit; the wait may end earlier after weeks), or
+   * when the signal aborts. Never rejects.
+   */
+  async wait(maxMs: number, signal: AbortSignal): Promise<void> {
+    await this.#changed.until(() => this.#isNotified, { clock: this.#clock, maxMs, signal });
+    this.#isNotified = false;
   }
 }

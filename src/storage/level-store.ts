@@ -6,19 +6,45 @@
  *   then: a database that is missing later is damage, never an empty start.
  * - A failed batch shuts the store (S5); LevelDB itself goes read-only after a failed sync.
  */
+import { Level } from 'level';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Level } from 'level';
 import { KEY_SPACE } from '../catalog/keys.js';
 import { assert, assertDefined } from '../shared/assert.js';
 import { FatalError } from '../shared/fatal.js';
+import { requestFullCollection } from '../shared/full-collection.js';
 import type { MemberId } from '../shared/ids.js';
-import { withoutPlaceholder, withPlaceholder } from './empty-values.js';
 import { KeyFilter } from './key-filter.js';
 import type { IterateOptions, KeyValueSnapshot, KeyValueStore, Operation } from './key-value-store.js';
 import { catalogSpaceOf, catalogSpaceRanges } from './keys.js';
 import { WriteAheadLogSync } from './leveldb/write-ahead-log-sync.js';
-import { NativeGarbage } from './native-garbage.js';
+
+/** About this much may wait for a collection. */
+const GARBAGE_BYTES_MAX = 32 * 1024 * 1024;
+
+/**
+ * Tells the garbage collector about memory that LevelDB's binding holds for batches and iterators that are closed.
+ *
+ * classic-level 3.0.0 frees their buffers only when V8 collects their handles, which takes a full collection. V8 does not know the
+ * size of these buffers. A node that lists streams or receives a snapshot keeps almost nothing on the heap, so V8 saw no reason to
+ * collect: with ten million streams, memory grew by 430 MiB during a list and by 600 MiB on a new learner.
+ */
+export class NativeGarbage {
+  readonly #requestCollection: () => void;
+  #sizeBytes = 0;
+
+  constructor(requestCollection = requestFullCollection) {
+    this.#requestCollection = requestCollection;
+  }
+
+  /** The binding holds this much more that nobody uses. */
+  add(sizeBytes: number): void {
+    this.#sizeBytes += sizeBytes;
+    if (this.#sizeBytes < GARBAGE_BYTES_MAX) return;
+    this.#sizeBytes = 0;
+    this.#requestCollection();
+  }
+}
 
 type Database = Level<Uint8Array, Uint8Array>;
 
@@ -302,4 +328,30 @@ function keyRangeOf(options: IterateOptions) {
 function innerOf(snapshot: KeyValueSnapshot): LevelSnapshot['inner'] {
   assert(snapshot instanceof LevelSnapshot, 'a snapshot of another store');
   return snapshot.inner;
+}
+
+const PLACEHOLDER = Buffer.from('none');
+
+/**
+ * LevelDB gets a placeholder instead of an empty value.
+ *
+ * classic-level 3.0.0 copies every value, and frees the copy only if it is not empty. Each empty value leaks 32 bytes, and each
+ * stream has one: after 3.6 million creates, a node had lost 110 MiB.
+ *
+ * Only keys that never have a value are affected. Earlier versions do not read those values, so they can still open the directory.
+ *
+ * The value to put into LevelDB.
+ */
+function withPlaceholder(key: Uint8Array, value: Uint8Array): Uint8Array {
+  return value.length === 0 && hasNoValue(key) ? PLACEHOLDER : value;
+}
+
+/** The value that was put, from the one in LevelDB. */
+function withoutPlaceholder(key: Uint8Array, stored: Uint8Array): Uint8Array {
+  return hasNoValue(key) && PLACEHOLDER.equals(stored) ? stored.subarray(0, 0) : stored;
+}
+
+function hasNoValue(key: Uint8Array): boolean {
+  const space = catalogSpaceOf(key);
+  return space === KEY_SPACE.LISTING || space === KEY_SPACE.PURGE_QUEUE || space === KEY_SPACE.SWEEP_QUEUE;
 }

@@ -16,7 +16,7 @@ export interface ForwardedProposal {
   readonly sequence: number;
   /** Identifies the proposer's process, so that a result never answers a call of an earlier process. */
   readonly processEpoch: number;
-  /** Request id and command; see `node/driver/proposal-codec.ts`. */
+  /** Request id and command; see `node/driver/proposals.ts`. */
   readonly command: Uint8Array;
   /** Names the span of the proposal. Undefined: it is not traced. */
   readonly traceparent?: string | undefined;

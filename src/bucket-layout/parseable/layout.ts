@@ -1,10 +1,83 @@
 /** Parseable's layout: `name/`, or `tenant/name/`. Every incarnation of a stream has the same prefix. Pure. */
-import type { BucketLayout } from '../bucket-layout.js';
-import { ownerOf } from '../segments.js';
-import { PARSEABLE_DEPLOYMENT } from './deployment.js';
+import { DAY_MS, HOUR_MS } from '../../shared/time-units.js';
+import type { BucketLayout, DeploymentFormat } from '../bucket-layout.js';
+import { parseObject } from '../json-object.js';
+import type { LiveFormat } from '../live-format.js';
+import { ownerOf, isTenantName } from '../segments.js';
+import { isInternalStream } from './internal-streams.js';
 import { PARSEABLE_KEYS } from './keys.js';
-import { PARSEABLE_LIVE_FORMAT } from './live-format.js';
+import { explainEdit, explainFinding } from './live-explanations.js';
+import { manifestParser, snapshotParser } from './live-files.js';
+import { classifyLiveKey, folderOfDay, idOf, POLICY_FILE, streamOfStatistics } from './live-keys.js';
 import { prefixOfParseableStream, streamNameOf } from './prefix.js';
+import { isStreamJson, METADATA_KEYS_PREFIX } from './stream-metadata.js';
+
+const REGISTERED_NODE = /^\.parseable\/(ingestor|querier|indexer|prism)\.([^/]+)\.json$/;
+const NO_TENANT = 'DEFAULT_TENANT';
+
+/**
+ * What Parseable keeps outside its users' streams. Pure.
+ *
+ *   .parseable/.parseable.json                  the deployment; it can contain password hashes
+ *   .parseable/<type>.<node>.json               one for each node; it contains a login
+ *   .tombstones/[<tenant>/]<stream>/<marker>    written by newer versions before they delete a stream, and removed at the end
+ *
+ * In a marker, the tenant without a name may be called `DEFAULT_TENANT`. The marker's own name differs between versions.
+ */
+const PARSEABLE_DEPLOYMENT: DeploymentFormat = {
+  key: '.parseable/.parseable.json',
+  idOf(bytes) {
+    const file = parseObject(bytes);
+    const id = file?.['deployment_id'];
+    return typeof id === 'string' && typeof file?.['server_mode'] === 'string' ? id : undefined;
+  },
+  registryFolder: '.parseable/',
+  registeredNode(key) {
+    const match = REGISTERED_NODE.exec(key);
+    return match === null ? undefined : { nodeId: match[2] ?? '', ingests: match[1] === 'ingestor' };
+  },
+  deletionsFolder: '.tombstones/',
+  deletionId(prefix) {
+    const segments = prefix.slice(0, -1).split('/');
+    const name = streamNameOf(segments.pop() ?? '');
+    const tenant = segments.pop() ?? NO_TENANT;
+    if (name === undefined || segments.length > 0 || (tenant !== NO_TENANT && !isTenantName(tenant)))
+      return undefined;
+    return `${tenant}/${name}`;
+  },
+  isInternalStream,
+  fieldStatsStream: 'pstats',
+};
+
+/** The files of a live Parseable stream, and the rules of its retention, as of version 2.9.5. Pure. */
+const PARSEABLE_LIVE_FORMAT: LiveFormat = {
+  classify: classifyLiveKey,
+  folderOf: folderOfDay,
+  baseOf: idOf,
+  mayBeOnDisk: (deployment) => ((deployment && parseObject(deployment)?.['mode']) ?? 'drive') === 'drive',
+  snapshots: { keysPrefix: METADATA_KEYS_PREFIX, policyKey: POLICY_FILE, makesStream: isStreamJson },
+  snapshotParser,
+  manifestParser,
+  // A run keeps the current day in UTC, and as many days before it as the policy says.
+  expiryMs: (day, retentionDays) => Date.parse(day) + (retentionDays + 1) * DAY_MS,
+  // Runs begin at local midnight. The longest day has 25 hours, and a run gets two more.
+  retentionPeriodMs: 27 * HOUR_MS,
+  explain: explainFinding,
+  statistics: {
+    prefixOf: (tenant) => prefixOfParseableStream(tenant, PARSEABLE_DEPLOYMENT.fieldStatsStream),
+    streamOf: streamOfStatistics,
+  },
+  repair: {
+    fileName: 'sexton-repair.txt',
+    obstacle: (tenant) =>
+      tenant === ''
+        ? undefined
+        : "Parseable's retention does not delete the objects of a stream that has a tenant",
+    nextStep:
+      "Parseable's next retention run removes the entries: at local midnight, or when the query or standalone node starts. Every ingest node must be up at that run and must hold the stream (GET /api/v1/logstream/NAME/info answers 200 on it): a node that has forgotten the stream writes an empty snapshot. Then run the check again.",
+    editOf: explainEdit,
+  },
+};
 
 export const PARSEABLE_LAYOUT = {
   name: 'parseable',

@@ -5,7 +5,7 @@ import { type Command, Option } from 'commander';
 import type { AdoptStreamInput, AuditFinding, AuditProgress, SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-command.js';
 import { CHECK_BUCKET, seeHelp } from '../error-advice.js';
 import { gracePeriodOption, labelOption, minimumAgeOption } from '../flags/common.js';

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import type { AuditFinding, AuditItem, AuditProgress, SextonClient } from '../../client/index.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-command.js';
 import { CHECK_BUCKET } from '../error-advice.js';
 import { minimumAgeOption } from '../flags/common.js';

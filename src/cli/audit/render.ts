@@ -6,7 +6,7 @@ import type {
   AuditProgress,
   AuditSummary,
 } from '../../client/index.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import { bytes, count, counted, qualifiedName, time } from '../terminal/format.js';
 import { type Column, renderFields } from '../terminal/table.js';

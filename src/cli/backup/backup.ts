@@ -6,7 +6,7 @@ import type { BackupSummary } from '../../backup/backup-check.js';
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { silentLogger } from '../../shared/logger.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import {
   addClientOptions,
   type ClientFlags,

@@ -2,7 +2,7 @@
 import type { CheckFinding, SextonClient, StreamCheck } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { ONGOING_DAMAGE } from '../../shared/ongoing-damage.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import type { OutputFormat } from '../client-command.js';
 import type { CliIo } from '../io.js';
 import { isYes } from '../streams/many-streams.js';

@@ -3,7 +3,7 @@
  * follow after the table. JSON output has one line for each item.
  */
 import type { CheckHeader, CheckItem, PurgedStreamCheck, StreamCheck } from '../../client/index.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import type { OutputFormat } from '../client-command.js';
 import { type CliIo, tableColumns } from '../io.js';
 import { counted } from '../terminal/format.js';

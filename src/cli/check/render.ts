@@ -9,7 +9,7 @@ import type {
   RepairStep,
   StreamCheck,
 } from '../../client/index.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import { amountText, bytes, count, counted, qualifiedName } from '../terminal/format.js';
 import { plain } from '../terminal/style.js';

@@ -1,7 +1,7 @@
 /** `sexton check --repair`: shows the objects that would heal dangling entries, asks, and then writes exactly those. */
 import type { RepairAnswer, RepairInput, SextonClient, StreamName } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import type { OutputFormat } from '../client-command.js';
 import type { CliIo } from '../io.js';
 import { isYes } from '../streams/many-streams.js';

@@ -8,7 +8,7 @@ import type {
   PromoteMemberAnswer,
   RemoveMemberAnswer,
 } from '../../client/index.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
 import { formatDuration } from '../duration.js';
 import { wholeNumberFlag } from '../flags/parsers.js';

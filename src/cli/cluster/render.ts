@@ -10,7 +10,7 @@ import type {
   ObjectStoreStatus,
 } from '../../client/index.js';
 import { STREAM_STATES } from '../../shared/enum-names.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import { purgeSummaryText, storeLoadText } from '../purges/render.js';
 import { by, bytes, count, counted, qualifiedName, time } from '../terminal/format.js';

@@ -2,7 +2,7 @@
 import { type Command, Option } from 'commander';
 import type { ScenarioResult } from '../../conformance/run.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { type OutputFormat, reportError } from '../client-command.js';
 import { shellWord } from '../error-advice.js';
 import { numberOption } from '../flags/common.js';

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
 import { retryingText } from '../cluster/verdict.js';
 import { forCaller, PURGES } from '../error-advice.js';

@@ -1,7 +1,7 @@
 /** Asks every node of a deployment about itself: those that the caller names, and those that these name as members. */
 import type { ClockMeasurement, SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
-import { packageVersion } from '../../shared/package-version.js';
+import { packageVersion } from '../../shared/package-path.js';
 import { parseCertificates } from '../../shared/pem-file.js';
 import { readUserFile } from '../../shared/user-file.js';
 import { quoted } from '../completion/command-tree.js';

@@ -4,7 +4,7 @@
  * refuses to run with one that it would have to ignore.
  */
 import type { Command, Option } from 'commander';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import type { CliIo } from '../io.js';
 import { isSwitchedOn, variableOf } from './environment.js';
 

@@ -1,6 +1,6 @@
 /** Finds SEXTON_ variables that no command reads. A misspelled one would silently leave its setting at the default. */
 import type { Command } from 'commander';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { variableOf } from './environment.js';
 
 /** Those of the tests, and those that Kubernetes sets for each Service whose name begins with `sexton`. */

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import type { SextonClient, Stream } from '../../client/index.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
 import {
   incarnationOption,

@@ -3,7 +3,7 @@ import { type Command, Option } from 'commander';
 import type { SextonClient } from '../../client/index.js';
 import { unlessEmpty } from '../../shared/absent.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import {
   addClientOptions,
   type ClientFlags,

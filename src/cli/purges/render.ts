@@ -1,6 +1,6 @@
 /** Formats purges for a terminal: a table, and above it a summary of all purges. */
 import type { Purge, PurgePage, PurgeSummary, StoreLoad } from '../../client/index.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import { bytes, count, qualifiedName, time } from '../terminal/format.js';
 import { type Column, renderTable, type TableLook } from '../terminal/table.js';

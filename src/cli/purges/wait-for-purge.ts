@@ -2,7 +2,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Purge, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
 import { count, qualifiedName, time } from '../terminal/format.js';

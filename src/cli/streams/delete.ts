@@ -3,7 +3,7 @@ import { type Command, Option } from 'commander';
 import type { DeleteStreamInput, SextonClient, Stream } from '../../client/index.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
 import { parseDuration } from '../duration.js';
 import {

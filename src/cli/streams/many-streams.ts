@@ -3,7 +3,7 @@ import type { ListStreamsInput, SextonClient, Stream } from '../../client/index.
 import { invalidArgument, type Reason, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { forEachParallel } from '../../shared/parallel.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import type { OutputFormat } from '../client-command.js';
 import { type CliIo, tableColumns } from '../io.js';
 import { count, counted, qualifiedName } from '../terminal/format.js';

@@ -1,7 +1,7 @@
 /** A name can have several incarnations with data. A command that shows one of them also shows that the others exist. */
 import type { ReadOptions, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import type { OutputFormat } from '../client-command.js';
 import { type CliIo, tableColumns } from '../io.js';
 import { count, qualifiedName, time } from '../terminal/format.js';

@@ -1,6 +1,6 @@
 /** Formats streams for a terminal: as a row of a table, and with all details. */
 import type { DrainWait, Stream } from '../../client/index.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { by, bytes, count, counted, qualifiedName, time } from '../terminal/format.js';
 import { type Column, renderFields } from '../terminal/table.js';
 

@@ -7,7 +7,7 @@ import type { SextonClient, Stream, WatchItem } from '../../client/index.js';
 import { STREAM_STATES } from '../../shared/enum-names.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
 import { seeHelp } from '../error-advice.js';
 import {

@@ -7,7 +7,7 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { type Clock, delay, systemClock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { formatDuration, parseDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
 import { time } from '../terminal/format.js';

@@ -1,5 +1,5 @@
 /** CSV as RFC 4180 defines it, in which a spreadsheet takes text for text. */
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 
 export type CsvCell = string | number | boolean | Date | undefined;
 

@@ -2,7 +2,7 @@
  * One line of progress below the output, on stderr and only on a terminal. It appears after a second: a shorter command needs none.
  * Call `clear` before anything else is written to the terminal.
  */
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import type { CliIo } from '../io.js';
 
 const CLEAR_LINE = '\r\u001b[K';

@@ -1,5 +1,5 @@
 /** Aligned columns for terminals. Widths are counted in terminal cells: CJK characters and emoji take two. */
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { type Paint, plain } from './style.js';
 
 const WIDE =

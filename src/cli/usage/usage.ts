@@ -4,7 +4,7 @@ import type { ListUsageInput, ScanState, SextonClient, StreamUsage, UsagePage } 
 import { delay, systemClock } from '../../shared/clock.js';
 import { USAGE_ORDERS } from '../../shared/enum-names.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { printable } from '../../shared/printable.js';
+import { printable } from '../../shared/text.js';
 import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-command.js';
 import { limitOption, tenantOption } from '../flags/common.js';
 import { parseStreamName } from '../flags/parsers.js';

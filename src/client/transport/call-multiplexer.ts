@@ -17,9 +17,9 @@
 import type { AnswerItem, CallItem, MultiplexedMethod } from '../../rpc/multiplexed-calls.js';
 import { onAbort } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
-import { DeadlineTimer } from '../../shared/deadline-timer.js';
 import { errorText } from '../../shared/error-text.js';
 import { SextonError } from '../../shared/errors.js';
+import { DeadlineTimer } from '../../shared/time-limit.js';
 import { TransportError, type TransportFailure, type TrySettings } from './transport.js';
 
 /** The stream to the node. */

@@ -4,6 +4,7 @@
  */
 import { assert } from '../../shared/assert.js';
 import type { Member, MemberId } from '../../raft/types.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 
 export interface NodeOptions {
   /** Distinguishes this cluster from others that use the same network or bucket. Part of every handshake. */
@@ -74,7 +75,7 @@ export const NODE_DEFAULTS = {
   maxWatches: 40_000,
   maxCommandBytes: 1024 * 1024,
   clockOffsetAlarmMs: 500,
-  rollbackWindowMs: 3_600_000,
+  rollbackWindowMs: HOUR_MS,
   snapshotEntries: 50_000,
   keepEntries: 10_000,
 } as const;

@@ -7,11 +7,13 @@
  * `sendAfterPersist` leaves only once its batch and all before it are durable (thesis §3.8, S2).
  * A failed write is final: the node stops (S5).
  */
-import type { Entry, HardState, LogIndex, Message, Term } from '../../raft/types.js';
-import type { LogBatch, NodeStorage } from '../../storage/node-storage.js';
+import { isBlank } from '../../raft/membership.js';
+import type { Entry, HardState, LogIndex, Message, Term, Configuration } from '../../raft/types.js';
 import type { Clock } from '../../shared/clock.js';
 import { deferred, type Deferred } from '../../shared/deferred.js';
 import type { Span } from '../../shared/tracing.js';
+import type { LogBatch, NodeStorage } from '../../storage/node-storage.js';
+import type { NodeOptions } from '../api/options.js';
 import type { EntryTraces } from './entry-traces.js';
 
 export interface WriteJob {
@@ -150,5 +152,52 @@ export class LogWriter {
     this.#compactUpTo = 0;
     await this.#deps.storage.compactLog(upTo);
     this.#deps.compacted(upTo);
+  }
+}
+
+export interface LogExtent {
+  readonly options: Pick<NodeOptions, 'keepEntries' | 'snapshotEntries'>;
+  readonly startIndex: LogIndex;
+  readonly appliedIndex: LogIndex;
+  /** The end of a snapshot that is being sent. Its follower needs the log entries after it. */
+  readonly pinnedIndex: LogIndex | undefined;
+  readonly configurationAt: (index: LogIndex) => Configuration;
+}
+
+/**
+ * Decides where the log is cut. It is cut in large steps, and keeps its last entries for followers that are only a little
+ * behind.
+ *
+ * Returns undefined if there is nothing to cut yet.
+ */
+export function compactionPoint(log: LogExtent): LogIndex | undefined {
+  const { keepEntries, snapshotEntries } = log.options;
+  if (log.appliedIndex - log.startIndex <= keepEntries + snapshotEntries) return undefined;
+  const upTo = Math.min(log.appliedIndex - keepEntries, log.pinnedIndex ?? log.appliedIndex);
+  if (upTo <= log.startIndex) return undefined;
+  // The first configuration is not an entry. A member that has joined later knows no configuration before the entry that added
+  // it. A log without entries and without a configuration would look damaged.
+  return isBlank(log.configurationAt(upTo)) ? undefined : upTo;
+}
+
+/** The latest samples of one duration, for the percentiles that status shows. */
+export class LatencyWindow {
+  readonly #samples: Float64Array;
+  #count = 0;
+
+  constructor(size = 1_024) {
+    this.#samples = new Float64Array(size);
+  }
+
+  add(durationMs: number): void {
+    this.#samples[this.#count % this.#samples.length] = durationMs;
+    this.#count++;
+  }
+
+  /** `quantile` in [0, 1]; undefined when there is no sample. */
+  quantile(quantile: number): number | undefined {
+    const held = this.#samples.slice(0, Math.min(this.#count, this.#samples.length)).sort();
+    if (held.length === 0) return undefined;
+    return held[Math.min(held.length - 1, Math.floor(quantile * held.length))];
   }
 }

@@ -10,22 +10,23 @@
 import { decodeCommand, stampCommand } from '../../catalog/codec.js';
 import type { CommandResult } from '../../catalog/types.js';
 import type { EntryPayload, LogIndex, MemberId, StepOutcome, Term } from '../../raft/types.js';
+import { unlessEmpty } from '../../shared/absent.js';
+import { BinaryReader, BinaryWriter } from '../../shared/binary.js';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Span } from '../../shared/tracing.js';
-import type { AppliedCommand } from './applier.js';
-import type { Leadership } from './driver.js';
-import type { EntryTraces } from './entry-traces.js';
-import { decodeProposal, encodeProposal, type ProposedCommand } from './proposal-codec.js';
-import { RequestsInLog } from './requests-in-log.js';
 import type {
   ForwardedProposal,
   PeerItem,
   ProposalRefusal,
   ProposalRefusalCause,
 } from '../../transport/transport.js';
+import type { AppliedCommand } from './applier.js';
+import type { Leadership } from './driver.js';
+import type { EntryTraces } from './entry-traces.js';
 import { endWithOutcome } from './proposal-span.js';
 import { noLeader, notLeader } from './refusals.js';
+import { RequestsInLog } from './requests-in-log.js';
 
 /** How long callers should wait when the leader or this node is full. */
 const RETRY_AFTER_MS = 100;
@@ -411,4 +412,26 @@ function unknownOutcome(why: string): SextonError {
     'OUTCOME_UNKNOWN',
     `${why} before the result was seen; repeat the call with the same request_id`,
   );
+}
+
+/** What a forwarded proposal carries: the caller's request id and its encoded command. */
+export interface ProposedCommand {
+  /** Undefined: none. */
+  readonly requestId: string | undefined;
+  /** `encodeCommand` of the catalog. */
+  readonly commandBytes: Uint8Array;
+}
+
+export function encodeProposal(proposed: ProposedCommand): Uint8Array {
+  return new BinaryWriter(proposed.commandBytes.length + 64)
+    .string(proposed.requestId ?? '')
+    .raw(proposed.commandBytes)
+    .finish();
+}
+
+/** Throws DecodeError. */
+function decodeProposal(bytes: Uint8Array): ProposedCommand {
+  const reader = new BinaryReader(bytes);
+  const requestId = unlessEmpty(reader.string());
+  return { requestId, commandBytes: reader.rest() };
 }

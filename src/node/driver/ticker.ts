@@ -11,6 +11,7 @@
  * A tick may then be late, but it is never early. A follower whose heartbeats have stopped does not rest: two followers that
  * wake up together would often time out together, and split the vote.
  */
+import type { CoreStatus, MemberId } from '../../raft/types.js';
 import type { Clock, Timer } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 
@@ -140,4 +141,27 @@ export class Ticker {
       this.#deps.stepDown(`disk stalled for ${Math.round(diskMs)} ms`);
     }
   }
+}
+
+/** A smaller difference between two disks is not worth an election. */
+const MUCH_FASTER = 4;
+
+/**
+ * Decides whether a leader with a stalled disk should step down: only if another voter can do better.
+ *
+ * `diskMs`: how long the leader's log write has taken. `logWriteMsOf`: how long those of a member take, reported since the leader's
+ * write began. Undefined: not reported since. Older reports say nothing about a disk that the members share.
+ */
+export function hasFasterDisk(
+  diskMs: number,
+  { peers, configuration }: Pick<CoreStatus, 'peers' | 'configuration'>,
+  logWriteMsOf: (member: MemberId) => number | 'unsupported' | undefined,
+): boolean {
+  return peers.some(({ id, recentlyActive }) => {
+    if (!recentlyActive || !configuration.voters.some((voter) => voter.id === id)) return false;
+    const theirsMs = logWriteMsOf(id);
+    // An older version cannot report its disk, and that must not keep a stalled leader in place.
+    if (theirsMs === 'unsupported') return true;
+    return theirsMs !== undefined && MUCH_FASTER * theirsMs <= diskMs;
+  });
 }

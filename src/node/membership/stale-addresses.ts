@@ -4,8 +4,8 @@
  * errors therefore name the cause. The handshake answers of these members contain the address that they use for this node.
  */
 import type { Member, MemberId } from '../../raft/types.js';
-import { joinNotes } from '../../shared/join-notes.js';
 import type { Logger } from '../../shared/logger.js';
+import { joinNotes } from '../../shared/text.js';
 import type { HandshakeOutcome } from '../../transport/transport.js';
 
 export class StaleAddresses {

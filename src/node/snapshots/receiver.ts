@@ -16,6 +16,7 @@ import { deferred } from '../../shared/deferred.js';
 import { SextonError } from '../../shared/errors.js';
 import { FatalError } from '../../shared/fatal.js';
 import type { Logger } from '../../shared/logger.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 import type { NodeStorage, SnapshotHeader, SnapshotInstall } from '../../storage/node-storage.js';
 import type { Applier } from '../driver/applier.js';
 import type { Driver } from '../driver/driver.js';
@@ -25,7 +26,7 @@ import { withTimeLimit } from '../../shared/time-limit.js';
 /** How long the chunks of a broken stream are kept. Twice as long as the leader keeps its side. */
 export const HOLD_PART_MS = 120_000;
 /** A stream that delivers nothing for this long counts as broken, even if its connection is still open. */
-export const RECEIVE_STALL_MS = 60_000;
+export const RECEIVE_STALL_MS = MINUTE_MS;
 
 export interface SnapshotReceiverDeps {
   readonly core: Pick<RaftCore, 'judgeSnapshot' | 'term'>;

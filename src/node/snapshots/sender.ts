@@ -11,13 +11,14 @@
 import type { LogIndex, MemberId, Term } from '../../raft/types.js';
 import type { Clock, Timer } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
+import { HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 import type { SnapshotSource } from '../../storage/node-storage.js';
 import type { Transport } from '../../transport/transport.js';
 
 /** How long a source stays open after a broken stream. */
-export const HOLD_SOURCE_MS = 60_000;
+export const HOLD_SOURCE_MS = MINUTE_MS;
 /** Enough for more than three gigabytes at 1 MB/s. After that a new snapshot is opened. */
-export const MAX_SOURCE_AGE_MS = 3_600_000;
+export const MAX_SOURCE_AGE_MS = HOUR_MS;
 
 export interface SnapshotSenderDeps {
   readonly storage: { readonly openSnapshot: () => Promise<SnapshotSource> };

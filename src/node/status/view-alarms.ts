@@ -1,7 +1,8 @@
-/** Alarms about links, clocks and disks, from measurements. They are for status only; no decision depends on them. */
+/** Alarms about links, clocks, disks, guards and ingest nodes. They are for status only; no decision depends on them. */
+import type { Guards, PrincipalCount } from '../../catalog/guards/state.js';
 import type { Capabilities } from '../../objectstore/object-store.js';
 import type { MemberId } from '../../raft/types.js';
-import type { AlarmView } from '../api/alarm.js';
+import type { AlarmView, AlarmKind } from '../api/alarm.js';
 import type { DiskSpace, LinkView, PeerView } from '../api/cluster-api.js';
 
 /** A disk with less free space than either limit is nearly full. A node with a full disk stops (S5). */
@@ -121,4 +122,50 @@ export function diskAlarms(memberId: MemberId, space: DiskSpace | undefined): Al
 
 function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(ms < 10_000 ? 3 : 0)} s`;
+}
+
+/** Alarms about deletes that a guard has stopped or delayed, or that are more urgent than usual. They begin with the delete, and name who ordered it. */
+export function guardAlarms(
+  { awaitingApproval, gracePeriodRaised }: Guards,
+  shortGrace: readonly PrincipalCount[] = [],
+): AlarmView[] {
+  return [
+    ...alarmAbout(
+      'PURGES_AWAIT_APPROVAL',
+      awaitingApproval,
+      "over the policy's budget, and not purged until approved",
+    ),
+    ...alarmAbout(
+      'GRACE_PERIOD_RAISED',
+      gracePeriodRaised,
+      "deleted with a grace period below the policy's minimum, which applies instead",
+    ),
+    ...alarmAbout('GRACE_PERIOD_SHORT', shortGrace, "deleted with a grace period below the policy's default"),
+  ];
+}
+
+function alarmAbout(kind: AlarmKind, counts: readonly PrincipalCount[], what: string): AlarmView[] {
+  if (counts.length === 0) return [];
+  const total = counts.reduce((sum, { streams }) => sum + streams, 0);
+  const principals = counts
+    .toSorted((a, b) => b.streams - a.streams)
+    .map(
+      ({ principal, streams }) => `${streams} deleted by ${principal === '' ? 'unnamed callers' : principal}`,
+    );
+  const message =
+    `${total === 1 ? '1 stream is' : `${total} streams are`} ${what} (${principals.join(', ')}): ` +
+    'undelete what was deleted by mistake, and have an admin approve the rest';
+  return [{ kind, memberId: undefined, message, raisedMs: undefined }];
+}
+
+const NAMED_MAX = 5;
+
+/** The alarm about ingest nodes that are down and delay purges. Pure. */
+export function downNodeAlarms(nodeIds: readonly string[]): readonly AlarmView[] {
+  if (nodeIds.length === 0) return [];
+  const more = nodeIds.length > NAMED_MAX ? ` and ${nodeIds.length - NAMED_MAX} more` : '';
+  const message =
+    `purges wait for ingest nodes that are down: ${nodeIds.slice(0, NAMED_MAX).join(', ')}${more}. Start each node, or ` +
+    `give up one that will not return with 'sexton parseable release URL'`;
+  return [{ kind: 'INGEST_NODE_DOWN', memberId: undefined, message, raisedMs: undefined }];
 }

@@ -11,10 +11,16 @@ import type { DiskSpace, LeaderView, NodeView, PeerView } from '../api/cluster-a
 import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
 import type { Engine } from '../engine.js';
 import { atCurrentAddresses } from '../membership/addresses.js';
-import { downNodeAlarms } from './down-node-alarms.js';
-import { guardAlarms } from './guard-alarms.js';
 import type { PendingPurges } from './pending-purges.js';
-import { clockAlarms, diskAlarms, linkAlarms, timeAlarms, type TimeView } from './view-alarms.js';
+import {
+  downNodeAlarms,
+  guardAlarms,
+  clockAlarms,
+  diskAlarms,
+  linkAlarms,
+  timeAlarms,
+  type TimeView,
+} from './view-alarms.js';
 
 /** Time for a new leader to apply earlier entries and to probe the bucket for the first time. */
 const NEW_LEADER_MS = 10_000;

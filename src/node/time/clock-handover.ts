@@ -7,10 +7,11 @@
 import type { MemberId, PeerStatus } from '../../raft/types.js';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
+import { HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 import type { ClockMeasurement } from '../../transport/transport.js';
 
-const AGAIN_AFTER_MS = 60_000;
-const AGAIN_AFTER_MS_MAX = 3_600_000;
+const AGAIN_AFTER_MS = MINUTE_MS;
+const AGAIN_AFTER_MS_MAX = HOUR_MS;
 
 export interface ClockHandoverDeps {
   /** Only its monotonic time is used. */

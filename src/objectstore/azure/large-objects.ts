@@ -2,7 +2,7 @@
 import type { Readable } from 'node:stream';
 import type { ContainerClient } from '@azure/storage-blob';
 import { abortable, onAbort } from '../../shared/abort.js';
-import { quoted } from '../../shared/shell-quote.js';
+import { quoted } from '../../shared/text.js';
 import { uploadContent, type LargeObjects } from '../large-objects.js';
 import { ObjectStoreError } from '../object-store.js';
 import { blobOf, describe, openService } from './account.js';

@@ -8,7 +8,7 @@
 import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { quoted } from '../../shared/shell-quote.js';
+import { quoted } from '../../shared/text.js';
 import { ObjectStoreError } from '../object-store.js';
 import { ignoreAbsent, isDiskFull } from './errors.js';
 import type { LocalFiles } from './files.js';

@@ -1,5 +1,5 @@
 /** The commands that show the settings and the objects of an S3 bucket. */
-import { quoted } from '../../shared/shell-quote.js';
+import { quoted } from '../../shared/text.js';
 import type { BucketSetting, VendorCommand } from '../object-store.js';
 import type { S3Config } from './config.js';
 import { softDeleteAt } from './retained-copies.js';

@@ -10,9 +10,9 @@
  */
 import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
 import type { Clock } from '../../shared/clock.js';
+import { WakeUp } from '../../shared/condition.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
-import { WakeUp } from '../../shared/wake-up.js';
 import type { Tombstone } from '../catalog-step.js';
 import { isTestedVersion, versionWarning } from '../node-answers.js';
 import {

@@ -5,11 +5,11 @@
 import type { AmendReceiptInput, SextonClient } from '../../client/index.js';
 import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
 import { sleep, type Clock } from '../../shared/clock.js';
+import { WakeUp } from '../../shared/condition.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
-import { WakeUp } from '../../shared/wake-up.js';
 import type { Tombstone } from '../catalog-step.js';
 import { StreamProblem } from '../parseable-node.js';
 import { TOMBSTONES_MAX } from './options.js';

@@ -3,14 +3,13 @@
  * before it left (P6: unaccounted and failed keys appear in the next listing).
  */
 import { assertDefined } from '../../shared/assert.js';
-import { deleteBatch } from './delete-batch.js';
+import { forEachParallel } from '../../shared/parallel.js';
 import { cutText, failureOf, PurgeFailure } from '../failure.js';
+import { deleteBatch } from './delete-batch.js';
 import type { ListedKey } from './listed-key.js';
 import { PassListing, type ListingPlan } from './pass-listing.js';
 import { PassTally } from './pass-tally.js';
-import { verdictOf } from './pass-verdict.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
-import { forEachParallel } from '../../shared/parallel.js';
 
 /** Limit for one key in a message. */
 const EXAMPLE_BYTES_MAX = 200;
@@ -147,4 +146,39 @@ function someKeys({ examples, found }: PassTally): string {
   const others = found - examples.length;
   const named = examples.map((key) => JSON.stringify(cutText(key, EXAMPLE_BYTES_MAX))).join(', ');
   return others > 0 ? `${named} and ${others} more` : named;
+}
+
+/** Passes in one attempt. */
+export const PASSES_MAX = 20;
+
+export interface PassFacts {
+  /** Counted from 1. */
+  readonly number: number;
+  readonly found: number;
+  /** The keys of `found` that the store reported as deleted. */
+  readonly deleted: number;
+  /** The keys of `found` that fail until an operator acts. */
+  readonly blocked: number;
+  /** The listing covered the whole prefix in one sequence of pages. */
+  readonly isWhole: boolean;
+  /** False: the pass before this one had a whole listing, and this one found neither fewer keys nor other old ones. */
+  readonly madeProgress: boolean;
+}
+
+export type PassVerdict =
+  /** A whole listing showed no key. */
+  | 'empty'
+  /** The store confirmed every key, and the caller trusts it. */
+  | 'confirmed'
+  | 'again'
+  | 'blocked'
+  | 'retry-later';
+
+/** Decides after each pass whether the deletion of a part is complete, continues, or has failed. Pure. */
+export function verdictOf(pass: PassFacts, trustAnswers: boolean): PassVerdict {
+  if (pass.found === 0 && pass.isWhole) return 'empty';
+  if (trustAnswers && pass.deleted === pass.found) return 'confirmed';
+  if (pass.blocked > 0 && (pass.blocked === pass.found || !pass.madeProgress)) return 'blocked';
+  if (!pass.madeProgress || pass.number === PASSES_MAX) return 'retry-later';
+  return 'again';
 }

@@ -20,12 +20,13 @@ import { mayHaveLostSuccessor } from '../../catalog/cluster/after-restore.js';
 import { dotSegmentViolations } from '../../catalog/names.js';
 import { firstDeadlineOf, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { PossibleSuccessor, PurgeFailure } from '../failure.js';
 import type { IncarnationCheck } from './incarnation-check.js';
 
 /** A writer may move a file into a local directory that it began before it created the stream. The file keeps its time. */
-const MOVED_FILE_AGE_MS_MAX = 3_600_000;
+const MOVED_FILE_AGE_MS_MAX = HOUR_MS;
 const NUMBERED_FOLDER = /^\d+\//;
 
 export class Occupants {

@@ -1,5 +1,5 @@
 /**
- * Counts what one pass over a listing found and did, key by key (P6). The decisions are in `pass-verdict.ts`.
+ * Counts what one pass over a listing found and did, key by key (P6). The decisions are in `delete-part.ts`.
  */
 import type { DeleteOutcome, ObjectStoreError } from '../../objectstore/object-store.js';
 import { addCounts } from '../../objectstore/store-numbers.js';

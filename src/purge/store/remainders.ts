@@ -14,8 +14,9 @@ import {
 import { abortable } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 
-const ANSWER_LIFETIME_MS = 60_000;
+const ANSWER_LIFETIME_MS = MINUTE_MS;
 /** Every purge that ends meanwhile waits for the answer. */
 const PATIENCE_MS = 5_000;
 const UNKNOWN_COPIES: RetainedCopies = {

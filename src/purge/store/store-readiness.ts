@@ -10,6 +10,7 @@ import { errorText } from '../../shared/error-text.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
 import { assertDefined } from '../../shared/assert.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 import { cutText } from '../failure.js';
 import type { PurgeMetrics } from '../metrics.js';
 import type { BucketOwnership } from './ownership-marker.js';
@@ -17,7 +18,7 @@ import { isUnrecoverable } from '../../shared/fatal.js';
 import { abortable } from '../../shared/abort.js';
 
 /** The longest time that two clusters may share a bucket before one of them notices. */
-const OWNERSHIP_INTERVAL_MS = 60_000;
+const OWNERSHIP_INTERVAL_MS = MINUTE_MS;
 
 export interface StoreReadinessDeps {
   readonly store: ObjectStore;

@@ -12,9 +12,10 @@ import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import { abortable } from '../../shared/abort.js';
 import { AssertionError } from '../../shared/assert.js';
+import { WakeUp } from '../../shared/condition.js';
 import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
-import { WakeUp } from '../../shared/wake-up.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 import type { PurgeEnvironment } from '../environment.js';
 import { PurgeStopped } from '../failure.js';
 import type { FailedCheck } from '../purge-status.js';
@@ -35,7 +36,7 @@ const BARRIER_POLL_MS = 5_000;
 const SCAN_SPACING_MS = 100;
 const SCAN_SPACING_FACTOR = 4;
 /** The longest pause between two scans. Without it, a lost event would leave a stream behind. */
-const IDLE_SCAN_MS = 60_000;
+const IDLE_SCAN_MS = MINUTE_MS;
 
 interface Slot {
   readonly lane: Lane;

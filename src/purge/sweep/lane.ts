@@ -12,9 +12,10 @@ import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import { abortable, onAbort } from '../../shared/abort.js';
 import { AssertionError, assertDefined } from '../../shared/assert.js';
 import { backoffMs } from '../../shared/backoff.js';
+import { WakeUp } from '../../shared/condition.js';
 import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
-import { WakeUp } from '../../shared/wake-up.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 import { propose, type PurgeEnvironment } from '../environment.js';
 import { cutText, PurgeStopped } from '../failure.js';
 import type { RetryingSweep } from '../purge-status.js';
@@ -25,10 +26,10 @@ import { SweepAttempt } from './sweep-attempt.js';
 /** The wait while sweeps are not allowed, and after a failed scan. */
 const LOOK_AGAIN_MS = 1_000;
 /** The longest pause between two scans, so that a changed clock delays a sweep by a minute at most. */
-const IDLE_SCAN_MS = 60_000;
+const IDLE_SCAN_MS = MINUTE_MS;
 /** Limit on deferred streams. Beyond it the oldest is dropped, and therefore retried early. */
 const DEFERRED_MAX = 1_024;
-const BACKOFF = { initialMs: 5_000, maxMs: 600_000 };
+const BACKOFF = { initialMs: 5_000, maxMs: 10 * MINUTE_MS };
 
 interface DeferredSweep {
   /** Monotonic. */

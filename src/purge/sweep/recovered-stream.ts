@@ -11,6 +11,7 @@
  */
 import { isFromBackup } from '../../catalog/cluster/after-restore.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 import { adoptCommand } from '../command-text.js';
 import { storeOffsetMs } from '../environment.js';
 import { PurgeFailure } from '../failure.js';
@@ -26,7 +27,7 @@ const COPY_SHARE_MIN = 0.1;
 /** Far more objects than the stream had come from a writer that is still active. */
 const COPY_SHARE_MAX = 2;
 /** A late object can have the time at which its upload began, or at which its file was written before it was moved. */
-const LATE_OBJECT_AGE_MS_MAX = 3_600_000;
+const LATE_OBJECT_AGE_MS_MAX = HOUR_MS;
 
 /** Throws PurgeFailure, PurgeStopped. */
 export async function assertNotRecovered(deletion: PrefixDeletion): Promise<void> {

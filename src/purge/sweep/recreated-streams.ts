@@ -4,6 +4,7 @@
  */
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import type { Clock } from '../../shared/clock.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 import type { RecreatedStream } from '../purge-status.js';
 
 /**
@@ -14,7 +15,7 @@ export type RecreatedPolicy = (typeof RECREATED_POLICIES)[number];
 
 const STREAMS_MAX = 1_024;
 /** How long an adopted stream is still shown. */
-const ADOPTED_SHOWN_MS = 3_600_000;
+const ADOPTED_SHOWN_MS = HOUR_MS;
 
 interface Noticed {
   readonly stream: RecreatedStream;

@@ -6,14 +6,15 @@
  * writer is still active, and another sweep follows after the same interval that lay between PURGED and the last one.
  */
 import { SextonError } from '../../shared/errors.js';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 
 /** An hour and a day: longer than any request is in flight, and longer than a node with staged data is usually offline. */
-const DEFAULT_SWEEP_AFTER_MS: readonly number[] = [3_600_000, 86_400_000];
+const DEFAULT_SWEEP_AFTER_MS: readonly number[] = [HOUR_MS, DAY_MS];
 /** After a sweep that a writer outran: time for a notified node to finish the uploads that it has begun. */
-const OUTRUN_AGAIN_MS = 60_000;
+const OUTRUN_AGAIN_MS = MINUTE_MS;
 const SWEEPS_MAX = 8;
 const SWEEP_AFTER_MS_MIN = 1_000;
-const SWEEP_AFTER_MS_MAX = 365 * 86_400_000;
+const SWEEP_AFTER_MS_MAX = 365 * DAY_MS;
 
 /**
  * Milliseconds after PURGED, in ascending order. Empty = no sweep. Throws INVALID_ARGUMENT unless there are at most 8 times,

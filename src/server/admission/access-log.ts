@@ -13,7 +13,7 @@ import type { ProcessAlarm } from '../../node/api/alarm.js';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { LogEvent } from '../../shared/log-events.js';
-import { printableJson } from '../../shared/printable.js';
+import { printableJson } from '../../shared/text.js';
 import type { AccessSubject } from './access-subject.js';
 import { LineOutput, type LineOutputOptions } from './line-output.js';
 

@@ -4,7 +4,7 @@ import { Writable } from 'node:stream';
 import { pino } from 'pino';
 import type * as Pretty from 'pino-pretty';
 import type { Logger } from '../../shared/logger.js';
-import { printableJson } from '../../shared/printable.js';
+import { printableJson } from '../../shared/text.js';
 import type { WriteBytes } from '../../shared/write-fully.js';
 import { LogOutput } from './log-output.js';
 

@@ -5,7 +5,7 @@ import type { CreateStreamRequest__Output } from '../../generated/sexton/v1/Crea
 import type { DeleteStreamRequest__Output } from '../../generated/sexton/v1/DeleteStreamRequest.js';
 import type { CommandsApi } from '../../node/api/calls.js';
 import { invalidArgument } from '../../shared/errors.js';
-import { joinNotes } from '../../shared/join-notes.js';
+import { joinNotes } from '../../shared/text.js';
 import type { WriteRequest } from '../convert/common-fields.js';
 import type { Caller } from '../grpc/call-scope.js';
 import { write } from '../grpc/write.js';

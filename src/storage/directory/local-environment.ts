@@ -8,21 +8,19 @@
  */
 import { access, constants, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { quoted } from '../../shared/shell-quote.js';
 import { errorText } from '../../shared/error-text.js';
 import { FatalError } from '../../shared/fatal.js';
 import { fileLimitAdvice } from '../../shared/file-limit-error.js';
+import { quoted } from '../../shared/text.js';
+import { LocalDurableFiles, makeDirectory, syncDirectory } from '../files/local-durable-files.js';
+import { damageError, type Damage } from '../files/rejoin-advice.js';
 import type { KeyValueStore } from '../key-value-store.js';
+import { isCorrupt, isHeldByAnother, lockedError, openLevelStore } from '../level-store.js';
 import { LevelDbDamage } from '../leveldb/damage.js';
 import { suspiciousLine } from '../leveldb/info-log.js';
-import { checkLevelDb } from '../leveldb/leveldb-check.js';
-import type { LevelDbCheck } from '../leveldb/leveldb-check.js';
+import { checkLevelDb, type LevelDbCheck } from '../leveldb/leveldb-check.js';
 import { cutAt, discardSetAside, earlierTear } from '../leveldb/set-aside.js';
-import { isCorrupt, isHeldByAnother, lockedError, openLevelStore } from '../level-store.js';
-import { LocalDurableFiles, makeDirectory, syncDirectory } from '../files/local-durable-files.js';
 import { DATABASE } from './recovery.js';
-import { damageError } from '../files/rejoin-advice.js';
-import type { Damage } from '../files/rejoin-advice.js';
 import type { NodeStorageOptions, OpenedDatabase, StorageEnvironment } from './storage-environment.js';
 
 /** Throws FatalError DATA_DIRECTORY_UNUSABLE. */

@@ -2,12 +2,12 @@
  * Log entries as protobuf (sexton/raft/v1: Entry). A received entry is complete, has a known kind and a
  * matching checksum; otherwise reading it throws a WireError. Its `data` is a view into the frame.
  */
-import type { Entry, EntryPayload, LogIndex, Term } from '../../raft/types.js';
-import { COUNT_MAX } from '../../raft/message-check.js';
-import { DecodeError } from '../../shared/binary.js';
+import { crc32c } from '@node-rs/crc32';
 import { decodeConfiguration, encodeConfiguration } from '../../raft/configuration-codec.js';
-import { entryChecksum } from './entry-checksum.js';
+import { COUNT_MAX } from '../../raft/message-check.js';
+import type { Entry, EntryPayload, LogIndex, Term } from '../../raft/types.js';
 import { type ProtoReader, type ReverseProtoWriter, WireError } from '../../rpc/protobuf-wire.js';
+import { DecodeError } from '../../shared/binary.js';
 
 /** The checksum of an entry does not match. This becomes DATA_LOSS; other errors become INVALID_ARGUMENT. */
 export class ChecksumError extends WireError {}
@@ -97,4 +97,24 @@ function toPayload(kind: number, data: Buffer, index: LogIndex): EntryPayload {
     if (!(cause instanceof DecodeError)) throw cause;
     throw new WireError(`configuration entry ${index}: ${cause.message}`, { cause });
   }
+}
+
+const header = new Uint8Array(17);
+const headerView = new DataView(header.buffer);
+
+/**
+ * The checksum that is sent with each log entry: CRC-32C over term and index (8 bytes each, big-endian), kind
+ * (1 byte) and data. It detects errors that TCP's checksum misses, and errors in the memory of a member. It
+ * is not the chained checksum of the log on disk, which each member computes for itself (S1).
+ *
+ * Tables in JavaScript would save 0.2 µs for an entry of 80 bytes, because short input costs less than the call into
+ * native code. That is 0.1 % of the CPU time that three members need for a write.
+ */
+export function entryChecksum(term: Term, index: LogIndex, kind: number, data: Uint8Array): number {
+  headerView.setUint32(0, Math.floor(term / 0x1_0000_0000));
+  headerView.setUint32(4, term >>> 0);
+  headerView.setUint32(8, Math.floor(index / 0x1_0000_0000));
+  headerView.setUint32(12, index >>> 0);
+  header[16] = kind;
+  return crc32c(data, crc32c(header));
 }

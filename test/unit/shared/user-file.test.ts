@@ -7,8 +7,7 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { lineOf, parseJson } from '../../../src/shared/json-file.js';
 import { parseCertificates, parsePrivateKey } from '../../../src/shared/pem-file.js';
-import { printableJson } from '../../../src/shared/printable.js';
-import { printable } from '../../../src/shared/printable.js';
+import { printableJson, printable } from '../../../src/shared/text.js';
 import {
   decodeText,
   FileProblem,

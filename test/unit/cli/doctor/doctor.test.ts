@@ -13,7 +13,7 @@ import {
 import type { Finding } from '../../../../src/cli/doctor/finding.js';
 import type { LeaderStatus, NodeStatus } from '../../../../src/client/index.js';
 import { SextonError } from '../../../../src/shared/errors.js';
-import { packageVersion } from '../../../../src/shared/package-version.js';
+import { packageVersion } from '../../../../src/shared/package-path.js';
 import { S3Endpoint } from '../../../support/s3-endpoint/endpoint.js';
 import { ScriptedNode } from '../../../support/scripted-node.js';
 import { pemPath } from '../../../support/tls/files.js';

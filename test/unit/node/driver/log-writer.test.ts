@@ -4,11 +4,14 @@ import {
   mergeJobs,
   type LogWriterDeps,
   type WriteJob,
+  compactionPoint,
+  type LogExtent,
 } from '../../../../src/node/driver/log-writer.js';
 import type { Entry, Message } from '../../../../src/raft/types.js';
 import { deferred, type Deferred } from '../../../../src/shared/deferred.js';
 import type { LogBatch } from '../../../../src/storage/node-storage.js';
 import { ManualClock } from '../../../support/manual-clock.js';
+import { configurationOf } from '../../raft/harness.js';
 
 const entry = (index: number, term = 1): Entry => ({ index, term, payload: { kind: 'noop' } });
 const job = (parts: Partial<WriteJob>): WriteJob => ({
@@ -136,5 +139,35 @@ describe('LogWriter', () => {
     writes[0]?.done.resolve();
     await writer.idle();
     expect(events).toEqual(['persisted 1/1', 'compact 1', 'compacted 1']);
+  });
+});
+
+const point = (extent: Partial<LogExtent>): number | undefined =>
+  compactionPoint({
+    options: { keepEntries: 10, snapshotEntries: 40 },
+    startIndex: 0,
+    appliedIndex: 0,
+    pinnedIndex: undefined,
+    configurationAt: () => configurationOf([1, 2, 3]),
+    ...extent,
+  });
+
+describe('the log is cut', () => {
+  it('in large steps, leaving a tail for followers that are a little behind', () => {
+    expect(point({ appliedIndex: 50 })).toBeUndefined();
+    expect(point({ appliedIndex: 51 })).toBe(41);
+    expect(point({ startIndex: 41, appliedIndex: 91 })).toBeUndefined();
+    expect(point({ startIndex: 41, appliedIndex: 92 })).toBe(82);
+  });
+
+  it('not beyond a snapshot that is being sent', () => {
+    expect(point({ appliedIndex: 100, pinnedIndex: 60 })).toBe(60);
+    expect(point({ startIndex: 60, appliedIndex: 200, pinnedIndex: 60 })).toBeUndefined();
+  });
+
+  it('on a member that joined, only after the entry that added it: before, its configuration lists nobody', () => {
+    const configurationAt = (index: number) => configurationOf(index < 45 ? [] : [1, 2, 3]);
+    expect(point({ appliedIndex: 51, configurationAt })).toBeUndefined();
+    expect(point({ appliedIndex: 55, configurationAt })).toBe(45);
   });
 });

@@ -2,11 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { decodeEnvelope, encodeCommand } from '../../../../src/catalog/codec.js';
 import type { CreateStream } from '../../../../src/catalog/types.js';
 import type { Leadership } from '../../../../src/node/driver/driver.js';
-import { Proposals } from '../../../../src/node/driver/proposals.js';
-import { encodeProposal } from '../../../../src/node/driver/proposal-codec.js';
-import type { PeerItem } from '../../../../src/transport/transport.js';
+import { Proposals, encodeProposal } from '../../../../src/node/driver/proposals.js';
 import type { EntryPayload, StepOutcome } from '../../../../src/raft/types.js';
 import { SextonError } from '../../../../src/shared/errors.js';
+import type { PeerItem } from '../../../../src/transport/transport.js';
 import { ManualClock } from '../../../support/manual-clock.js';
 
 const LEADER: Leadership = { isLeader: true, leader: 1, term: 3 };

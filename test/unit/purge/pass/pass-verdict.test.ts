@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { PASSES_MAX, verdictOf } from '../../../../src/purge/pass/pass-verdict.js';
+import { PASSES_MAX, verdictOf } from '../../../../src/purge/pass/delete-part.js';
 
 const PASS = { number: 2, found: 10, deleted: 10, blocked: 0, isWhole: true, madeProgress: true };
 

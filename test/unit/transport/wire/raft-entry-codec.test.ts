@@ -2,7 +2,7 @@
 import { crc32c } from '@node-rs/crc32';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { entryChecksum } from '../../../../src/transport/wire/entry-checksum.js';
+import { entryChecksum } from '../../../../src/transport/wire/raft-entry-codec.js';
 
 it('is CRC-32C over term, index, kind and data, at every size', () => {
   fc.assert(

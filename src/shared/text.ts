@@ -1,0 +1,41 @@
+/** Text for people: values that are safe to print, arguments of suggested commands, and lists of notes. */
+
+const UNPRINTABLE = /(?![\u200c\u200d])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+/** A quick test for the usual text, which has nothing to escape. */
+const NOT_ASCII = /[^\n -~]/;
+
+/**
+ * Keeps users' text from acting on a terminal or a log viewer. Control characters move the cursor (U+009B), and format characters
+ * reverse or hide text (U+202E). The joiners U+200C and U+200D stay, because several scripts and emoji need them.
+ *
+ * Replaces such characters, line ends included, with `\x9b` or `\u202e`.
+ */
+export function printable(text: string): string {
+  return text.replace(UNPRINTABLE, (char) =>
+    char <= '\xff' ? `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}` : unicodeEscape(char),
+  );
+}
+
+/** The same for the output of `JSON.stringify`, which escapes only characters below U+0020. The result parses to the same value. */
+export function printableJson(json: string): string {
+  if (!NOT_ASCII.test(json)) return json;
+  return json.replace(UNPRINTABLE, (char) => (char < ' ' ? char : unicodeEscape(char)));
+}
+
+function unicodeEscape(char: string): string {
+  return char
+    .split('')
+    .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+    .join('');
+}
+
+/** One argument of a command for a shell. */
+export function quoted(argument: string): string {
+  return `'${argument.replaceAll("'", String.raw`'\''`)}'`;
+}
+
+/** Joins the notes that exist into one text. Undefined: no note exists. */
+export function joinNotes(notes: readonly (string | undefined)[]): string | undefined {
+  const present = notes.filter((note) => note !== undefined);
+  return present.length === 0 ? undefined : present.join('; ');
+}
