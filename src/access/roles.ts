@@ -1,7 +1,6 @@
 /**
- * Who may do what. A principal has one role, a role has permissions, and every method needs one permission. The table is
- * closed: a method that is not in it is refused to everyone (`test/unit/server/access-control.test.ts` compares it with the proto files).
- * `server/admission/authorize.ts` applies the table, and the limits of a principal, to a request.
+ * Who may do what. A principal has one role, a role has permissions, and every method needs one permission. `server/methods.ts` says
+ * which, and applies it with the limits of a principal to a request.
  */
 import { SextonError } from '../shared/errors.js';
 
@@ -24,51 +23,6 @@ const PERMISSIONS: Readonly<Record<Role, readonly Permission[]>> = {
   operator: ['read', 'create', 'upload', 'delete', 'operate'],
   admin: ['read', 'create', 'upload', 'delete', 'operate', 'administer'],
 };
-
-/** `Service/Method`. Each mutation in MutateStreams and each call in MultiplexCalls is also checked like a call of its own. */
-const METHODS = [
-  ['StreamService/GetStream', 'read'],
-  ['StreamService/ListStreams', 'read'],
-  ['StreamService/WatchStreams', 'read'],
-  ['StreamService/MultiplexCalls', 'read'],
-  ['StreamService/CreateStream', 'create'],
-  ['StreamService/MutateStreams', 'create'],
-  ['StreamService/DeleteStream', 'delete'],
-  ['StreamService/UndeleteStream', 'delete'],
-  ['StreamService/HoldStream', 'operate'],
-  ['StreamService/ReleaseHold', 'administer'],
-  ['IngestService/OpenSession', 'upload'],
-  ['IngestService/KeepAlive', 'upload'],
-  ['IngestService/CloseSession', 'upload'],
-  ['IngestService/ListSessions', 'read'],
-  ['ClusterService/GetLeaderStatus', 'read'],
-  ['ClusterService/GetNodeStatus', 'read'],
-  ['ClusterService/TransferLeadership', 'operate'],
-  ['ClusterService/AddMember', 'administer'],
-  ['ClusterService/PromoteMember', 'administer'],
-  ['ClusterService/RemoveMember', 'administer'],
-  ['ClusterService/Backup', 'administer'],
-  ['StorageService/ListPurges', 'read'],
-  ['StorageService/RetryPurge', 'operate'],
-  ['StorageService/PausePurges', 'operate'],
-  ['StorageService/ResumePurges', 'operate'],
-  ['StorageService/AuditStorage', 'operate'],
-  ['StorageService/AdoptStream', 'operate'],
-  ['StorageService/CheckStreams', 'operate'],
-  ['StorageService/RepairStream', 'operate'],
-  ['StorageService/AcknowledgeDamage', 'operate'],
-  ['StorageService/ListUsage', 'read'],
-  ['StorageService/StartScan', 'operate'],
-  ['StorageService/ListReceipts', 'read'],
-  ['StorageService/AmendReceipt', 'operate'],
-  ['StorageService/GetPolicy', 'read'],
-  ['StorageService/SetPolicy', 'administer'],
-  ['StorageService/ApprovePurge', 'administer'],
-] as const satisfies readonly (readonly [string, Permission])[];
-
-export type Method = (typeof METHODS)[number][0];
-
-export const METHOD_PERMISSION: ReadonlyMap<string, Permission> = new Map(METHODS);
 
 export type Principal = NamedPrincipal | Anyone;
 

@@ -46,7 +46,7 @@ export function cutMessage(text: string, charactersMax = MESSAGE_CHARACTERS_MAX)
 }
 
 /** Converts `details` to a google.rpc.Status. Texts and lists above their limits are truncated. */
-export function packStatus(details: ErrorDetails): Status {
+export function packStatus(details: ErrorDetails): Status__Output {
   const any = (name: string, value: Buffer): { type_url: string; value: Buffer } => ({
     type_url: TYPE_URL_PREFIX + name,
     value,

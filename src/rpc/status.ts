@@ -78,7 +78,7 @@ export interface CallStatus {
  * An error within a stream of responses (MutateStreams). It has the same code and details as the end of a
  * call.
  */
-export function toRpcStatus(error: SextonError): Status {
+export function toRpcStatus(error: SextonError): Status__Output {
   return packStatus({
     code: STATUS_CODE[error.reason],
     message: error.rawMessage,

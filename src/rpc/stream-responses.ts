@@ -19,7 +19,7 @@ import { readStream, readTimestamp, writeStream, writeTimestamp } from './stream
 export interface MutationAnswer {
   readonly sequence: number;
   readonly stream?: Stream__Output;
-  readonly error?: Status;
+  readonly error?: Status__Output;
 }
 
 const { CreateStream, GetStream, ListStreams, MutateStreams } = streamServiceDefinition;

@@ -23,9 +23,7 @@ import { Calls } from '../../src/server/grpc/calls.js';
 import { ClusterBinding } from '../../src/server/grpc/cluster-binding.js';
 import { LeaderRouter } from '../../src/server/grpc/leader-router.js';
 import { SERVER_LIMITS } from '../../src/server/limits.js';
-import { storageService } from '../../src/server/purges/storage-service.js';
-import { ingestService } from '../../src/server/sessions/ingest-service.js';
-import { streamService } from '../../src/server/streams/stream-service.js';
+import { createServices } from '../../src/server/services.js';
 import { assertDefined } from '../../src/shared/assert.js';
 import { SextonError } from '../../src/shared/errors.js';
 import { FatalError, asFatal } from '../../src/shared/fatal.js';
@@ -355,18 +353,18 @@ export class Machine implements ObservedMachine {
     const leader = new LeaderRouter(cluster, gate);
     const seenBy = { auditFinished: () => undefined };
     const audits = new AuditRunner(node, clock, { store, random, metrics: seenBy }, GRACE_PERIOD_MS);
-    process.handlers = {
-      ...streamService({
-        streams,
-        cluster,
-        calls,
-        clock,
-        limits: SERVER_LIMITS,
-        defaultGracePeriodMs: GRACE_PERIOD_MS,
-      }),
-      ...storageService({ streams, purges, sessions, cluster, calls, leader, clock, audits }),
-      ...ingestService({ sessions, cluster, calls, leader, clock }),
-    };
+    process.handlers = createServices({
+      streams,
+      purges,
+      sessions,
+      cluster,
+      calls,
+      leader,
+      clock,
+      audits,
+      limits: SERVER_LIMITS,
+      defaultGracePeriodMs: GRACE_PERIOD_MS,
+    });
     await node.start();
   }
 

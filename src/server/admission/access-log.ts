@@ -8,12 +8,13 @@
  * Anybody can make a call that is refused. Such calls must not push the other lines out of the log, so their lines have nothing from
  * the request, and only a few are written. A line with `omitted` counts the rest.
  */
-import { METHOD_PERMISSION, type Principal } from '../../access/roles.js';
+import type { Principal } from '../../access/roles.js';
 import type { ProcessAlarm } from '../../node/api/alarm.js';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { LogEvent } from '../../shared/log-events.js';
 import { printableJson } from '../../shared/text.js';
+import { METHOD_PERMISSION } from '../methods.js';
 import type { AccessSubject } from './access-subject.js';
 import { LineOutput, type LineOutputOptions } from './line-output.js';
 

@@ -9,7 +9,6 @@ import type { Authenticator, Credentials } from '../../access/authenticator.js';
 import { RateLimits } from '../../access/rate-limits.js';
 import {
   ANYONE,
-  METHOD_PERMISSION,
   type Permission,
   type Principal,
   requirePermission,
@@ -21,6 +20,7 @@ import type { Clock, Timer } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { MemberId } from '../../shared/ids.js';
 import type { ConnectedCall, MemberAuthenticator } from '../../transport/member-authenticator.js';
+import type { ServedMethod } from '../methods.js';
 
 /** Marks a call that another member has forwarded. Such a call is never forwarded again. */
 export const FORWARDED_KEY = 'sexton-forwarded-by';
@@ -73,15 +73,15 @@ export class CallAccess {
     };
   }
 
-  /** `method`: `Service/Method`. Throws or rejects with UNAUTHENTICATED or PERMISSION_DENIED. */
-  admit(method: string, call: AccessedCall): Principal | Promise<Principal> {
+  /** Throws or rejects with UNAUTHENTICATED or PERMISSION_DENIED. */
+  admit(method: ServedMethod, call: AccessedCall): Principal | Promise<Principal> {
     if (call.metadata.get(FORWARDED_KEY).length > 0) return this.#forwarded(call);
     if (this.#authenticator === undefined) return ANYONE;
     const credentials = {
       certificateNames: this.#gate.certificateNames(call),
       authorization: call.metadata.get('authorization')[0]?.toString(),
     };
-    return this.check(credentials, METHOD_PERMISSION.get(method), method);
+    return this.check(credentials, method.permission, method.name);
   }
 
   /** As {@link admit}, for a caller that does not use gRPC. `what`: for messages. */

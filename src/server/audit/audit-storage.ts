@@ -9,12 +9,11 @@ import type { AuditMetrics } from '../../audit/metrics.js';
 import { CheckBudget } from '../../check/budget.js';
 import type { RequestDeps } from '../../check/open.js';
 import { IN_PROCESS_PARSER } from '../../check/parse-file.js';
-import type { AuditStorageRequest__Output } from '../../generated/sexton/v1/AuditStorageRequest.js';
-import type { AuditStorageResponse } from '../../generated/sexton/v1/AuditStorageResponse.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { ObjectStore } from '../../objectstore/object-store.js';
 import { markToken, unmarkToken } from '../../rpc/cluster-uid.js';
+import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Random } from '../../shared/random.js';
@@ -70,8 +69,8 @@ export class AuditRunner {
   }
 
   async serve(
-    request: AuditStorageRequest__Output,
-    { call: caller, signal, writer }: StreamScope<AuditStorageResponse>,
+    request: RequestOf<'AuditStorage'>,
+    { call: caller, signal, writer }: StreamScope<ResponseOf<'AuditStorage'>>,
   ): Promise<void> {
     const clusterUid = this.#cluster.clusterUid();
     const resumeToken = unmarkToken(request.resumeToken, clusterUid);

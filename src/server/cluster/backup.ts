@@ -4,9 +4,8 @@
  * their duration are limited.
  */
 import { onlineBackup } from '../../backup/online-backup.js';
-import type { BackupRequest__Output } from '../../generated/sexton/v1/BackupRequest.js';
-import type { BackupResponse } from '../../generated/sexton/v1/BackupResponse.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
+import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { StreamScope } from '../grpc/calls.js';
@@ -29,8 +28,8 @@ export class BackupRunner {
 
   /** Rejects with TOO_MANY_REQUESTS, and with NO_LEADER unless `allowLocal` is set. */
   async serve(
-    { allowLocal }: BackupRequest__Output,
-    { call, signal, writer }: StreamScope<BackupResponse>,
+    { allowLocal }: RequestOf<'Backup'>,
+    { call, signal, writer }: StreamScope<ResponseOf<'Backup'>>,
   ): Promise<void> {
     if (this.#running >= AT_ONCE_MAX) {
       const text = `this node already sends ${AT_ONCE_MAX} backups; wait until one ends, or use another node`;
@@ -46,7 +45,8 @@ export class BackupRunner {
             'DEADLINE_EXCEEDED',
             `the backup took longer than ${DURATION_MS_MAX / 60_000} minutes`,
           );
-        await writer.write(frame, signal);
+        // The frames are also the stored format, which must not gain the fields that the API adds to a member.
+        await writer.write(frame as ResponseOf<'Backup'>, signal);
       }
     } finally {
       this.#running--;

@@ -5,16 +5,17 @@
  *
  * Where tracing is on, a call has a span, below the caller's if the call names it.
  */
-import type {
-  handleBidiStreamingCall,
-  handleServerStreamingCall,
-  handleUnaryCall,
-  ServerDuplexStream,
+import {
+  type handleBidiStreamingCall,
+  type handleServerStreamingCall,
+  type handleUnaryCall,
+  type ServerDuplexStream,
+  status,
 } from '@grpc/grpc-js';
-import { status } from '@grpc/grpc-js';
 import { randomUUID } from 'node:crypto';
-import type { Method, Principal } from '../../access/roles.js';
+import type { Principal } from '../../access/roles.js';
 import { callSpanOptions, endCallSpan, TRACEPARENT_HEADER } from '../../rpc/call-span.js';
+import type { Method } from '../../rpc/methods.js';
 import { type CallStatus, toCallStatus } from '../../rpc/status.js';
 import { onAbort } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
@@ -24,13 +25,13 @@ import type { Logger } from '../../shared/logger.js';
 import type { Span, Tracer } from '../../shared/tracing.js';
 import type { AccessLog } from '../admission/access-log.js';
 import { accessSubject } from '../admission/access-subject.js';
-import { authorize } from '../admission/authorize.js';
 import { type CallAccess, limitsText } from '../admission/call-access.js';
 import type { ServerLimits } from '../limits.js';
+import { authorize, SERVED_METHODS, type ServedMethod } from '../methods.js';
 import { CallScope, type SurfaceCall } from './call-scope.js';
 import type { ClusterBinding } from './cluster-binding.js';
 import { ResponseWriter, type Sink } from './response-writer.js';
-import type { Guarded } from './tolerant-definition.js';
+import type { Decoded } from './tolerant-definition.js';
 
 export interface CallsDeps {
   readonly clock: Clock;
@@ -65,7 +66,7 @@ export interface StreamScope<Response> {
 }
 
 interface OpenStream {
-  readonly method: Method;
+  readonly method: ServedMethod;
   readonly call: SurfaceCall;
   readonly scope: CallScope;
   /** False while its credentials are still being verified. */
@@ -97,34 +98,31 @@ export class Calls {
           if (error !== undefined) ending.abort(error);
         },
         (cause: unknown) => {
-          const text = `the caller may no longer use ${method}: ${errorText(cause)}`;
+          const text = `the caller may no longer use ${method.name}: ${errorText(cause)}`;
           ending.abort(new SextonError('CREDENTIALS_EXPIRED', text));
         },
       );
     }
   }
 
-  unary<Request, Response>(
-    method: Method,
-    handle: (request: Request, call: CallScope) => Promise<Response>,
-    /**
-     * `ofAnyCluster`: the answer is about this node alone, so a caller that expects another cluster gets it
-     * too.
-     */
-    options: { readonly ofAnyCluster?: boolean } = {},
-  ): handleUnaryCall<Guarded<Request>, Response> {
+  unary(
+    method: ServedMethod,
+    handle: (request: unknown, call: CallScope) => Promise<unknown>,
+  ): handleUnaryCall<Decoded<unknown>, unknown> {
     return (call, callback) => {
       const done = this.#observe(method);
       const scope = new CallScope(call);
       const { cluster, access, tracer } = this.#deps;
       if (tracer !== undefined) scope.span = startSpan(tracer, method, call);
-      const answer = async (): Promise<Response> => {
+      const answer = async (): Promise<unknown> => {
         const principal = access.admit(method, call);
         // Waiting costs a turn, and only a new JWT needs one.
         scope.principal = principal instanceof Promise ? await principal : principal;
         access.count(scope.principal);
-        if (!options.ofAnyCluster) cluster.check(call.metadata);
-        return cluster.response(await handle(cluster.request(admit(method, scope, call.request)), scope));
+        if (!method.ofAnyCluster) cluster.check(call.metadata);
+        const response = await handle(cluster.request(admit(method, scope, call.request)), scope);
+        const { streams } = scope.principal;
+        return cluster.response(streams && method.visible ? method.visible(streams, response) : response);
       };
       answer().then(
         (response) => {
@@ -132,7 +130,7 @@ export class Calls {
           done(status.OK);
           this.#record(method, scope, requestOf(call), response);
           if (scope.span !== undefined) endCallSpan(scope.span, 'server');
-          if (!options.ofAnyCluster) call.sendMetadata(cluster.header);
+          if (!method.ofAnyCluster) call.sendMetadata(cluster.header);
           callback(null, response);
         },
         (error: unknown) => {
@@ -148,46 +146,40 @@ export class Calls {
   }
 
   serverStream<Request, Response>(
-    method: Method,
+    method: ServedMethod,
     handle: (request: Request, scope: StreamScope<Response>) => Promise<void>,
-  ): handleServerStreamingCall<Guarded<Request>, Response> {
+  ): handleServerStreamingCall<Decoded<Request>, Response> {
     return (call) => {
       this.#runStream(method, call, (scope) => handle(admit(method, scope.call, call.request), scope));
     };
   }
 
   bidi<Request, Response>(
-    method: Method,
+    method: ServedMethod,
     handle: (
-      call: ServerDuplexStream<Guarded<Request>, Response>,
+      call: ServerDuplexStream<Decoded<Request>, Response>,
       scope: StreamScope<Response>,
     ) => Promise<void>,
-    /**
-     * `carriesCalls`: the stream has no span and does not count against the caller's limit, because the calls in it do. An empty
-     * stream costs no more than a call above the limit.
-     */
-    { carriesCalls = false }: { readonly carriesCalls?: boolean } = {},
-  ): handleBidiStreamingCall<Guarded<Request>, Response> {
+  ): handleBidiStreamingCall<Decoded<Request>, Response> {
     return (call) => {
-      this.#runStream(method, call, (scope) => handle(call, scope), carriesCalls);
+      this.#runStream(method, call, (scope) => handle(call, scope));
     };
   }
 
   #runStream<Response>(
-    method: Method,
+    method: ServedMethod,
     call: SurfaceCall &
       Sink<Response> & {
-        readonly request?: Guarded<unknown>;
+        readonly request?: Decoded<unknown>;
         end(): unknown;
         emit(event: 'error', status: CallStatus): boolean;
       },
     run: (scope: StreamScope<Response>) => Promise<void>,
-    carriesCalls = false,
   ): void {
     const done = this.#observe(method);
     const scope = new CallScope(call);
     const { clock, limits, stopping, tracer } = this.#deps;
-    if (tracer !== undefined && !carriesCalls) scope.span = startSpan(tracer, method, call);
+    if (tracer !== undefined && !method.carriesCalls) scope.span = startSpan(tracer, method, call);
     // AbortSignal.any would leak: Node 20 keeps its signal for as long as one of the sources lives
     // (nodejs/node#64476).
     const ending = new AbortController();
@@ -204,14 +196,14 @@ export class Calls {
         const principal = access.admit(method, call);
         scope.principal = principal instanceof Promise ? await principal : principal;
         open.isAdmitted = true;
-        if (!carriesCalls) access.count(scope.principal);
+        if (!method.carriesCalls) access.count(scope.principal);
         cluster.check(call.metadata);
         call.sendMetadata(cluster.header);
         await run({
           call: scope,
           signal,
           writer,
-          change: (alone, request, handle) => this.#change(alone, scope, request, handle),
+          change: (alone, request, handle) => this.#change(SERVED_METHODS[alone], scope, request, handle),
         });
       } finally {
         this.#streams.delete(ending);
@@ -239,7 +231,7 @@ export class Calls {
   }
 
   async #change<Result>(
-    method: Method,
+    method: ServedMethod,
     scope: CallScope,
     request: object,
     handle: () => Promise<Result>,
@@ -257,9 +249,15 @@ export class Calls {
   }
 
   /** `error` undefined: the call succeeded. */
-  #record(method: Method, scope: CallScope, request: unknown, response?: unknown, error?: unknown): void {
+  #record(
+    method: ServedMethod,
+    scope: CallScope,
+    request: unknown,
+    response?: unknown,
+    error?: unknown,
+  ): void {
     this.#deps.accessLog?.record(
-      method,
+      method.name,
       scope.peer,
       scope.principal,
       accessSubject(request, response),
@@ -267,19 +265,19 @@ export class Calls {
     );
   }
 
-  #observe(method: string): (code: status) => void {
+  #observe(method: ServedMethod): (code: status) => void {
     const { clock, metrics } = this.#deps;
     const startedMs = clock.monotonicMs();
     return (code) => {
-      metrics.requestFinished(method, status[code] ?? String(code), clock.monotonicMs() - startedMs);
+      metrics.requestFinished(method.name, status[code] ?? String(code), clock.monotonicMs() - startedMs);
     };
   }
 
-  #statusOf(error: unknown, method: string): CallStatus {
+  #statusOf(error: unknown, method: ServedMethod): CallStatus {
     if (error instanceof SextonError && error.reason !== 'INTERNAL') return toCallStatus(error);
     const errorId = this.#deps.newErrorId?.() ?? randomUUID();
     this.#deps.logger.error(
-      { event: 'request.error', method, errorId, err: error },
+      { event: 'request.error', method: method.name, errorId, err: error },
       'unexpected error in RPC handler',
     );
     return toCallStatus(
@@ -290,17 +288,16 @@ export class Calls {
   }
 }
 
-/** `method`: `Service/Method`. */
 function startSpan(
   tracer: Tracer,
-  method: string,
-  call: SurfaceCall & { readonly request?: Guarded<unknown> },
+  method: ServedMethod,
+  call: SurfaceCall & { readonly request?: Decoded<unknown> },
 ): Span {
   const traceparent =
     call.traceparent === undefined ? call.metadata.get(TRACEPARENT_HEADER)[0] : call.traceparent();
   const span = tracer.start(
-    `sexton.v1.${method}`,
-    callSpanOptions('server', `sexton.v1.${method}`),
+    `sexton.v1.${method.name}`,
+    callSpanOptions('server', `sexton.v1.${method.name}`),
     traceparent?.toString(),
   );
   const { tenant, name } = (requestOf(call) ?? {}) as Readonly<Record<string, unknown>>;
@@ -309,24 +306,24 @@ function startSpan(
   return span;
 }
 
-function admit<Request>(method: Method, { principal }: CallScope, guarded: Guarded<Request>): Request {
-  if (!guarded.ok) throw guarded.error;
-  authorize(principal, method, guarded.request);
-  return guarded.request;
+function admit<Request>(method: ServedMethod, { principal }: CallScope, decoded: Decoded<Request>): Request {
+  if (!decoded.ok) throw decoded.error;
+  authorize(principal, method, decoded.request);
+  return decoded.request;
 }
 
 /** Undefined: the call has a stream of requests, or its request did not decode. */
-function requestOf({ request }: { readonly request?: Guarded<unknown> }): unknown {
+function requestOf({ request }: { readonly request?: Decoded<unknown> }): unknown {
   return request?.ok === true ? request.request : undefined;
 }
 
 /** The error that ends a streaming call of `before`. Undefined: the call may continue. */
-function accessChange(method: Method, before: Principal, after: Principal): SextonError | undefined {
+function accessChange(method: ServedMethod, before: Principal, after: Principal): SextonError | undefined {
   if (before === after) return undefined;
   const hasSameLimits = limitsText(before) === limitsText(after);
   if (hasSameLimits && before.name === after.name && before.role === after.role) return undefined;
   // A watch that only resumed would never hear of the streams that the caller has gained or lost.
-  if (!hasSameLimits && method === 'StreamService/WatchStreams')
+  if (!hasSameLimits && method === SERVED_METHODS.WatchStreams)
     return new SextonError('REVISION_COMPACTED', "the caller's limits have changed; list the streams again");
   return new SextonError('CREDENTIALS_EXPIRED', "the caller's role or limits have changed; call again");
 }

@@ -14,13 +14,7 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import type { NodeApi } from '../../node/api/node-api.js';
-import { multiplexCallsDefinition } from '../../rpc/multiplexed-calls.js';
-import {
-  clusterServiceDefinition,
-  ingestServiceDefinition,
-  storageServiceDefinition,
-} from '../../rpc/proto.js';
-import { streamMethods } from '../../rpc/stream-responses.js';
+import type { Method } from '../../rpc/methods.js';
 import { type Clock, systemClock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
@@ -31,17 +25,14 @@ import type { AccessLog } from '../admission/access-log.js';
 import { CallAccess } from '../admission/call-access.js';
 import type { Security } from '../admission/security.js';
 import { AuditRunner, type StorageAudits } from '../audit/audit-storage.js';
-import { BackupRunner } from '../cluster/backup.js';
-import { clusterService } from '../cluster/cluster-service.js';
 import { SERVER_LIMITS, type ServerLimits } from '../limits.js';
+import { SERVED_METHODS, SERVICES } from '../methods.js';
 import { bindError } from '../process/bind-error.js';
 import { ReadProbe } from '../process/read-probe.js';
-import { storageService } from '../purges/storage-service.js';
-import { ingestService } from '../sessions/ingest-service.js';
+import { createServices } from '../services.js';
 import { DefaultPrefixes } from '../streams/default-prefixes.js';
 import { PrefixContents } from '../streams/prefix-contents.js';
-import { streamService } from '../streams/stream-service.js';
-import type { CurrentScans } from '../usage/methods.js';
+import type { CurrentScans } from '../usage/handlers.js';
 import { Calls, type RequestMetrics } from './calls.js';
 import { ClusterBinding } from './cluster-binding.js';
 import { GrpcConnections, OPEN_CALLS_PER_CONNECTION_MAX } from './grpc-connections.js';
@@ -132,56 +123,25 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
     'grpc.keepalive_timeout_ms': 10_000,
     // Channelz must stay on, although nothing reads it. Without it, a forced shutdown of grpc-js leaves the connections open.
   });
-  const messageBytesMax: Readonly<Record<string, number>> = {
-    MutateStreams: limits.mutationFrameBytesMax,
-    MultiplexCalls: limits.multiplexedBytesMax,
-  };
-  const bytesMaxOf = (method: string): number => messageBytesMax[method] ?? limits.requestBytesMax;
-  const add = (definition: ServiceDefinition, implementation: UntypedServiceImplementation): void => {
-    server.addService(tolerantDefinition(definition, bytesMaxOf), implementation);
-  };
-  const store = options.audits?.store;
-  const defaultPrefixes = store === undefined ? undefined : new DefaultPrefixes(store, clock, logger);
-  const prefixContents = store === undefined ? undefined : new PrefixContents(store, clock);
-  add(
-    {
-      ...streamMethods,
-      MultiplexCalls: multiplexCallsDefinition,
-    },
-    streamService({
-      streams,
-      cluster,
-      calls,
-      clock,
-      limits,
-      defaultGracePeriodMs,
-      defaultPrefixes,
-      prefixContents,
-    }),
-  );
-  add(ingestServiceDefinition, ingestService({ sessions, cluster, calls, leader, clock }));
-  add(
-    clusterServiceDefinition,
-    clusterService({ cluster, calls, leader, backups: new BackupRunner(cluster, clock) }),
-  );
-  const audits =
-    options.audits === undefined
-      ? undefined
-      : new AuditRunner(node, clock, options.audits, defaultGracePeriodMs);
-  add(
-    storageServiceDefinition,
-    storageService({
-      streams,
-      purges,
-      sessions,
-      cluster,
-      calls,
-      leader,
-      clock,
-      audits,
-      scans: options.scans,
-    }),
-  );
+  const { audits, scans } = options;
+  const services = createServices({
+    streams,
+    purges,
+    sessions,
+    cluster,
+    calls,
+    leader,
+    clock,
+    limits,
+    defaultGracePeriodMs,
+    defaultPrefixes: audits && new DefaultPrefixes(audits.store, clock, logger),
+    prefixContents: audits && new PrefixContents(audits.store, clock),
+    audits: audits && new AuditRunner(node, clock, audits, defaultGracePeriodMs),
+    scans,
+  });
+  const bytesMaxOf = (method: string): number =>
+    limits[SERVED_METHODS[method as Method].bytesMax ?? 'requestBytesMax'];
+  for (const service of SERVICES) server.addService(tolerantDefinition(service, bytesMaxOf), services);
   for (const { definition, implementation } of options.extraServices ?? []) {
     server.addService(definition, implementation);
   }

@@ -8,14 +8,9 @@ import type { ClusterApi } from '../../node/api/cluster-api.js';
 import { noLeader, notLeader } from '../../node/driver/refusals.js';
 import { SextonError } from '../../shared/errors.js';
 import type { MemberAuthenticator } from '../../transport/member-authenticator.js';
+import type { ServedMethod } from '../methods.js';
 import { type CallScope, forwardingMetadata } from './call-scope.js';
 import { MemberCalls } from './member-calls.js';
-
-/** A method that only the leader can answer. */
-export interface LeaderMethod<Request, Response> {
-  readonly definition: MethodDefinition<Request, Response>;
-  readonly readOnly: boolean;
-}
 
 export class LeaderRouter {
   readonly #cluster: ClusterApi;
@@ -32,15 +27,19 @@ export class LeaderRouter {
   }
 
   /** `answer` resolves to undefined when this node does not lead. */
-  async call<Request, Response>(
-    method: LeaderMethod<Request, Response>,
-    request: Request,
+  async call<Response>(
+    { definition, permission }: ServedMethod,
+    request: unknown,
     call: CallScope,
     answer: () => Promise<Response | undefined>,
   ): Promise<Response> {
     const own = await answer();
     if (own !== undefined) return own;
     const address = this.#otherLeader(call);
+    const method = {
+      definition: definition as MethodDefinition<unknown, Response>,
+      readOnly: permission === 'read',
+    };
     return this.#members.unary(method, address, request, call).catch((error: unknown) => {
       throw forwardingError(error, address);
     });

@@ -10,18 +10,29 @@
  * no other call was executed. An error would not allow this: grpc-js drops messages that arrived just before
  * an error and were not read yet.
  */
-import type { ServerDuplexStream } from '@grpc/grpc-js';
-import type { AnswerItem, CallItem } from '../../rpc/multiplexed-calls.js';
-import { encodeCallStatus, toCallStatus } from '../../rpc/status.js';
+import {
+  type handleUnaryCall,
+  Metadata,
+  type ServerDuplexStream,
+  type ServerErrorResponse,
+  type ServerUnaryCall,
+  status,
+  type UntypedServiceImplementation,
+} from '@grpc/grpc-js';
+import { type AnswerItem, type CallItem, isMultiplexed, type MultiplexedMethod } from '../../rpc/multiplexed-calls.js';
+import { encodeCallStatus, toCallStatus, type CallStatus } from '../../rpc/status.js';
 import { onAbort } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
 import { type Deferred, deferred } from '../../shared/deferred.js';
+import { errorText } from '../../shared/error-text.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { DeadlineTimer } from '../../shared/time-limit.js';
+import type { AccessedCall } from '../admission/call-access.js';
 import type { ServerLimits } from '../limits.js';
+import { SERVED_METHODS } from '../methods.js';
+import type { SurfaceCall } from './call-scope.js';
 import type { StreamScope } from './calls.js';
-import { MultiplexedCall, type MultiplexedHandlers } from './multiplexed-call.js';
-import type { Guarded } from './tolerant-definition.js';
+import { type Decoded, tolerantDecoder } from './tolerant-definition.js';
 
 export interface MultiplexedCallsDeps {
   readonly handlers: MultiplexedHandlers;
@@ -29,7 +40,7 @@ export interface MultiplexedCallsDeps {
   readonly limits: ServerLimits;
 }
 
-type Incoming = ServerDuplexStream<Guarded<readonly CallItem[]>, readonly AnswerItem[]>;
+type Incoming = ServerDuplexStream<Decoded<readonly CallItem[]>, readonly AnswerItem[]>;
 
 export class MultiplexedCalls {
   readonly #deps: MultiplexedCallsDeps;
@@ -63,7 +74,7 @@ export class MultiplexedCalls {
    */
   async run(): Promise<void> {
     const stream = this.#stream;
-    stream.on('data', (message: Guarded<readonly CallItem[]>) => this.#onMessage(message));
+    stream.on('data', (message: Decoded<readonly CallItem[]>) => this.#onMessage(message));
     stream.on('end', () => this.#end(undefined));
     stream.on('error', (error: Error) => this.#finished.reject(error));
     // If the caller is gone, nothing can be answered. If the node stops, it first answers what is in flight.
@@ -82,7 +93,7 @@ export class MultiplexedCalls {
     }
   }
 
-  #onMessage(message: Guarded<readonly CallItem[]>): void {
+  #onMessage(message: Decoded<readonly CallItem[]>): void {
     if (this.#isOver || this.#ending?.error !== undefined) return;
     try {
       for (const item of this.#admit(message)) this.#start(item);
@@ -97,7 +108,7 @@ export class MultiplexedCalls {
   }
 
   /** Accepts a message as a whole or not at all. */
-  #admit(message: Guarded<readonly CallItem[]>): readonly CallItem[] {
+  #admit(message: Decoded<readonly CallItem[]>): readonly CallItem[] {
     if (!message.ok) throw message.error;
     const calls = message.request;
     const max = this.#deps.limits.multiplexedPerMessageMax;
@@ -216,4 +227,106 @@ function* inMessages(answers: readonly AnswerItem[], bytesTarget: number): Gener
 
 function unknownRequest(): SextonError {
   return new SextonError('UNIMPLEMENTED', 'this node does not know this request in MultiplexCalls');
+}
+
+/** Answers the call once: with an encoded response or an encoded google.rpc.Status. */
+type Answer = (result: AnswerItem['result'], bytes: Buffer) => void;
+
+type MultiplexedHandlers = Readonly<
+  Record<MultiplexedMethod, (call: MultiplexedCall, request: Buffer, answer: Answer) => void>
+>;
+
+type Handler = handleUnaryCall<Decoded<unknown>, unknown>;
+
+/** Wraps the handlers of the single methods. `requestBytesMax`: the limit of each request. */
+export function multiplexedHandlers(
+  service: UntypedServiceImplementation,
+  requestBytesMax: number,
+): MultiplexedHandlers {
+  const wrap = (method: MultiplexedMethod): MultiplexedHandlers[MultiplexedMethod] => {
+    const handle = service[method] as Handler;
+    const { definition } = SERVED_METHODS[method];
+    const decode = tolerantDecoder(definition.requestDeserialize, requestBytesMax);
+    return (call, request, answer) => {
+      call.request = decode(request);
+      handle(call as unknown as ServerUnaryCall<Decoded<unknown>, unknown>, (error, response) => {
+        if (error !== null) {
+          answer('error', encodeCallStatus(error as ServerErrorResponse as CallStatus));
+          return;
+        }
+        let bytes: Buffer;
+        try {
+          bytes = definition.responseSerialize(response);
+        } catch (cause) {
+          // As grpc-js ends a single call.
+          const details = `Error serializing response: ${errorText(cause)}`;
+          answer('error', encodeCallStatus({ code: status.INTERNAL, details, metadata: new Metadata() }));
+          return;
+        }
+        answer(method, bytes);
+      });
+    };
+  };
+  const methods = Object.keys(service).filter(isMultiplexed);
+  return Object.fromEntries(methods.map((method) => [method, wrap(method)])) as MultiplexedHandlers;
+}
+
+/** One call inside the stream. To the handler of its method it looks like a call of grpc-js. */
+class MultiplexedCall implements SurfaceCall {
+  /** By the monotonic clock; Infinity: none. */
+  readonly deadlineMs: number;
+  request: Decoded<unknown> | undefined;
+  cancelled = false;
+  readonly #stream: AccessedCall;
+  readonly #clock: Clock;
+  readonly #traceparent: string | undefined;
+  #onCancelled: (() => void) | undefined;
+
+  /** The caller of `stream`, with its credentials, is the caller of every call in it. */
+  constructor(stream: AccessedCall, clock: Clock, deadlineMs: number, traceparent: string | undefined) {
+    this.#stream = stream;
+    this.#clock = clock;
+    this.#traceparent = traceparent;
+    this.deadlineMs = deadlineMs;
+  }
+
+  get metadata(): Metadata {
+    return this.#stream.metadata;
+  }
+
+  getPeer(): string {
+    return this.#stream.getPeer();
+  }
+
+  getAuthContext(): ReturnType<AccessedCall['getAuthContext']> {
+    return this.#stream.getAuthContext();
+  }
+
+  /** Does nothing: the stream has sent the same header. */
+  sendMetadata(): void {
+    return;
+  }
+
+  getDeadline(): number {
+    return Infinity;
+  }
+
+  traceparent(): string | undefined {
+    return this.#traceparent;
+  }
+
+  remainingMs(): number {
+    return this.deadlineMs - this.#clock.monotonicMs();
+  }
+
+  on(_event: 'cancelled', listener: () => void): void {
+    this.#onCancelled = listener;
+  }
+
+  /** The caller no longer waits, or its time is over. */
+  cancel(): void {
+    if (this.cancelled) return;
+    this.cancelled = true;
+    this.#onCancelled?.();
+  }
 }

@@ -7,7 +7,7 @@ import type { MethodDefinition, ServiceDefinition } from '@grpc/grpc-js';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument, type SextonError } from '../../shared/errors.js';
 
-export type Guarded<Request> =
+export type Decoded<Request> =
   | { readonly ok: true; readonly request: Request }
   | { readonly ok: false; readonly error: SextonError };
 
@@ -16,20 +16,23 @@ export function tolerantDefinition(
   definition: ServiceDefinition,
   bytesMaxOf: (method: string) => number,
 ): ServiceDefinition {
-  const guarded: Record<string, MethodDefinition<unknown, unknown>> = {};
+  const tolerant: Record<string, MethodDefinition<unknown, unknown>> = {};
   for (const [name, method] of Object.entries(definition)) {
-    guarded[name] = {
+    tolerant[name] = {
       ...method,
-      requestDeserialize: guard(method.requestDeserialize as (bytes: Buffer) => unknown, bytesMaxOf(name)),
+      requestDeserialize: tolerantDecoder(
+        method.requestDeserialize as (bytes: Buffer) => unknown,
+        bytesMaxOf(name),
+      ),
     };
   }
-  return guarded;
+  return tolerant;
 }
 
-export function guard<Request>(
+export function tolerantDecoder<Request>(
   deserialize: (bytes: Buffer) => Request,
   bytesMax: number,
-): (bytes: Buffer) => Guarded<Request> {
+): (bytes: Buffer) => Decoded<Request> {
   return (bytes) => {
     if (bytes.length > bytesMax) {
       return {

@@ -33,7 +33,7 @@ import type { Metrics } from '../metrics.js';
 import { StatusPage } from '../page/status-page.js';
 import { bindError } from '../process/bind-error.js';
 import { ReadProbe } from '../process/read-probe.js';
-import type { CurrentScans } from '../usage/methods.js';
+import type { CurrentScans } from '../usage/handlers.js';
 
 export interface HttpServerOptions {
   readonly node: NodeApi;

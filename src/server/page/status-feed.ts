@@ -9,7 +9,7 @@ import { isInScope } from '../../catalog/sessions/scope.js';
 import { type Clock, sleep } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { StreamName } from '../admission/principal-limits.js';
-import { withVisibleAlarms } from '../grpc/limited-reads.js';
+import { withVisibleAlarms } from '../cluster/visible-status.js';
 import type { StatusDocument } from './status-document.js';
 import { StatusRound } from './status-round.js';
 import type { StatusSourcesDeps } from './status-sources.js';

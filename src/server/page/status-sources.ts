@@ -27,12 +27,12 @@ import { withTimeLimit } from '../../shared/time-limit.js';
 import type { MemberAuthenticator } from '../../transport/member-authenticator.js';
 import { toLeaderStatus, toNodeStatus } from '../cluster/messages.js';
 import { MemberCalls, type MemberMethod } from '../grpc/member-calls.js';
+import { listPurges } from '../purges/handlers.js';
 import { fromListPurges } from '../purges/messages.js';
-import { listPurges } from '../purges/storage-service.js';
-import { listSessions } from '../sessions/ingest-service.js';
+import { listSessions } from '../sessions/handlers.js';
 import { fromListSessions } from '../sessions/messages.js';
+import { type CurrentScans, listUsage } from '../usage/handlers.js';
 import { fromListUsage } from '../usage/messages.js';
-import { type CurrentScans, listUsage } from '../usage/methods.js';
 
 const ANSWER_TIMEOUT_MS = 3_000;
 const PURGES_MAX = 60;

@@ -7,10 +7,9 @@
  */
 import type { ClientDuplexStream, ServerDuplexStream } from '@grpc/grpc-js';
 import { sessionOwner } from '../../access/roles.js';
-import type { KeepAliveRequest__Output } from '../../generated/sexton/v1/KeepAliveRequest.js';
-import type { KeepAliveResponse } from '../../generated/sexton/v1/KeepAliveResponse.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { SessionsApi } from '../../node/api/session-api.js';
+import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import { ingestServiceDefinition } from '../../rpc/proto.js';
 import { fromCallError } from '../../rpc/status.js';
 import { onAbort } from '../../shared/abort.js';
@@ -19,7 +18,7 @@ import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { sessionScopeOf } from '../admission/principal-limits.js';
 import type { StreamScope } from '../grpc/calls.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
-import type { Guarded } from '../grpc/tolerant-definition.js';
+import type { Decoded } from '../grpc/tolerant-definition.js';
 import { fromKeepAlive, sessionIdOf, toKeepAliveResponse } from './messages.js';
 
 export interface KeepAliveDeps {
@@ -28,21 +27,21 @@ export interface KeepAliveDeps {
   readonly leader: LeaderRouter;
 }
 
-type IncomingCall = ServerDuplexStream<Guarded<KeepAliveRequest__Output>, KeepAliveResponse>;
-type LeaderCall = ClientDuplexStream<KeepAliveRequest__Output, KeepAliveResponse>;
+type IncomingCall = ServerDuplexStream<Decoded<RequestOf<'KeepAlive'>>, ResponseOf<'KeepAlive'>>;
+type LeaderCall = ClientDuplexStream<RequestOf<'KeepAlive'>, ResponseOf<'KeepAlive'>>;
 
 export class KeepAliveCall {
   readonly #deps: KeepAliveDeps;
   readonly #call: IncomingCall;
-  readonly #scope: StreamScope<KeepAliveResponse>;
+  readonly #scope: StreamScope<ResponseOf<'KeepAlive'>>;
   readonly #ended: Deferred<void> = deferred();
   #sessionId: string | undefined;
   #lastSequence = 0;
   /** The answer to the frame that the leader has not answered yet. There is at most one. */
-  #forwarded: Deferred<KeepAliveResponse> | undefined;
+  #forwarded: Deferred<ResponseOf<'KeepAlive'>> | undefined;
   #atLeader: LeaderCall | undefined;
 
-  constructor(deps: KeepAliveDeps, call: IncomingCall, scope: StreamScope<KeepAliveResponse>) {
+  constructor(deps: KeepAliveDeps, call: IncomingCall, scope: StreamScope<ResponseOf<'KeepAlive'>>) {
     this.#deps = deps;
     this.#call = call;
     this.#scope = scope;
@@ -53,7 +52,7 @@ export class KeepAliveCall {
     const call = this.#call;
     const { signal } = this.#scope;
     const forget = onAbort(signal, () => this.#ended.reject(signal.reason));
-    call.on('data', (frame: Guarded<KeepAliveRequest__Output>) => {
+    call.on('data', (frame: Decoded<RequestOf<'KeepAlive'>>) => {
       call.pause();
       this.#answer(frame).then(
         () => call.resume(),
@@ -76,11 +75,11 @@ export class KeepAliveCall {
     }
   }
 
-  async #answer(guarded: Guarded<KeepAliveRequest__Output>): Promise<void> {
-    if (!guarded.ok) throw guarded.error;
+  async #answer(decoded: Decoded<RequestOf<'KeepAlive'>>): Promise<void> {
+    if (!decoded.ok) throw decoded.error;
     // The first released API had only this meaning of a drained revision, and its programs cannot know the header.
     const { isForwarded, namesCluster } = this.#scope.call;
-    const frame = isForwarded || namesCluster ? guarded.request : { ...guarded.request, countsDeletes: true };
+    const frame = isForwarded || namesCluster ? decoded.request : { ...decoded.request, countsDeletes: true };
     const sessionId = sessionIdOf(frame.sessionId, this.#deps.cluster.clusterUid());
     this.#sessionId ??= frame.sessionId;
     if (frame.sessionId !== this.#sessionId) {
@@ -105,8 +104,8 @@ export class KeepAliveCall {
     await this.#scope.writer.write(toKeepAliveResponse(frame.sequence, lease));
   }
 
-  #forward(frame: KeepAliveRequest__Output): Promise<KeepAliveResponse> {
-    const answer = deferred<KeepAliveResponse>();
+  #forward(frame: RequestOf<'KeepAlive'>): Promise<ResponseOf<'KeepAlive'>> {
+    const answer = deferred<ResponseOf<'KeepAlive'>>();
     this.#forwarded = answer;
     this.#atLeader ??= this.#openAtLeader();
     this.#atLeader.write(frame);
@@ -115,7 +114,7 @@ export class KeepAliveCall {
 
   #openAtLeader(): LeaderCall {
     const call = this.#deps.leader.openAtLeader(ingestServiceDefinition.KeepAlive, this.#scope.call);
-    call.on('data', (response: KeepAliveResponse) => {
+    call.on('data', (response: ResponseOf<'KeepAlive'>) => {
       this.#forwarded?.resolve(response);
       this.#forwarded = undefined;
     });

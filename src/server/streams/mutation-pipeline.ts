@@ -12,26 +12,25 @@
  */
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { StreamRecord } from '../../catalog/types.js';
-import type { MutateStreamsRequest__Output } from '../../generated/sexton/v1/MutateStreamsRequest.js';
-import type { MutateStreamsResponse } from '../../generated/sexton/v1/MutateStreamsResponse.js';
 import type { StreamMutation__Output } from '../../generated/sexton/v1/StreamMutation.js';
+import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import { toRpcStatus } from '../../rpc/status.js';
 import type { MutationAnswer } from '../../rpc/stream-responses.js';
 import { onAbort } from '../../shared/abort.js';
 import { type Deferred, deferred } from '../../shared/deferred.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import type { StreamScope } from '../grpc/calls.js';
-import type { Guarded } from '../grpc/tolerant-definition.js';
-import { answerWith } from '../grpc/write.js';
+import type { Decoded } from '../grpc/tolerant-definition.js';
 import type { ServerLimits } from '../limits.js';
 import { estimateStreamBytes } from './messages.js';
 import { createStream, deleteStream, type StreamWritesDeps } from './stream-writes.js';
+import { answerWith } from './write.js';
 
 export interface PipelineDeps extends StreamWritesDeps {
   readonly limits: ServerLimits;
 }
 
-type MutationCall = ServerDuplexStream<Guarded<MutateStreamsRequest__Output>, MutateStreamsResponse>;
+type MutationCall = ServerDuplexStream<Decoded<RequestOf<'MutateStreams'>>, ResponseOf<'MutateStreams'>>;
 
 /** `bytes`: the approximate size of the answer on the wire. */
 type Outcome = ReturnType<typeof answerWith> & { readonly bytes: number };
@@ -44,7 +43,7 @@ const TRACED_MUTATIONS_MAX = 1_000;
 export class MutationPipeline {
   readonly #deps: PipelineDeps;
   readonly #call: MutationCall;
-  readonly #scope: StreamScope<MutateStreamsResponse>;
+  readonly #scope: StreamScope<ResponseOf<'MutateStreams'>>;
   /** Taken once, because all mutations have the deadline of the call. */
   readonly #deadlineMs: number;
   readonly #finished: Deferred<void> = deferred();
@@ -60,7 +59,7 @@ export class MutationPipeline {
   #answerBytes = 0;
   #sending = false;
 
-  constructor(deps: PipelineDeps, call: MutationCall, scope: StreamScope<MutateStreamsResponse>) {
+  constructor(deps: PipelineDeps, call: MutationCall, scope: StreamScope<ResponseOf<'MutateStreams'>>) {
     this.#deps = deps;
     this.#call = call;
     this.#scope = scope;
@@ -81,7 +80,7 @@ export class MutationPipeline {
         if (this.#reading) call.resume();
       });
     }
-    call.on('data', (frame: Guarded<MutateStreamsRequest__Output>) => this.#onFrame(frame));
+    call.on('data', (frame: Decoded<RequestOf<'MutateStreams'>>) => this.#onFrame(frame));
     call.on('end', () => this.#end(undefined));
     call.on('error', (error: Error) => this.#finished.reject(error));
     // If the caller is gone, nothing can be answered. If the node stops, it first answers what is in flight.
@@ -92,7 +91,7 @@ export class MutationPipeline {
     return this.#finished.promise;
   }
 
-  #onFrame(frame: Guarded<MutateStreamsRequest__Output>): void {
+  #onFrame(frame: Decoded<RequestOf<'MutateStreams'>>): void {
     if (this.#ending !== undefined) return;
     try {
       for (const mutation of this.#admit(frame)) this.#start(mutation);
@@ -107,7 +106,7 @@ export class MutationPipeline {
   }
 
   /** Accepts a frame as a whole or not at all: all sequences are checked before anything is proposed. */
-  #admit(frame: Guarded<MutateStreamsRequest__Output>): readonly StreamMutation__Output[] {
+  #admit(frame: Decoded<RequestOf<'MutateStreams'>>): readonly StreamMutation__Output[] {
     if (!frame.ok) throw frame.error;
     const { mutations } = frame.request;
     const max = this.#deps.limits.mutationsPerFrameMax;
@@ -146,16 +145,16 @@ export class MutationPipeline {
     const span = ++this.#started <= TRACED_MUTATIONS_MAX ? call.span : undefined;
     const caller = { principal: call.principal, signal: call.signal, deadlineMs: this.#deadlineMs, span };
     if (create) {
-      return change('StreamService/CreateStream', create, async () =>
+      return change('CreateStream', create, async () =>
         outcomeOf((await createStream(this.#deps, create, caller, true)).record),
       );
     }
     if (remove) {
-      return change('StreamService/DeleteStream', remove, async () =>
+      return change('DeleteStream', remove, async () =>
         outcomeOf(await deleteStream(this.#deps, remove, caller, true)),
       );
     }
-    return change('StreamService/MutateStreams', {}, () =>
+    return change('MutateStreams', {}, () =>
       Promise.reject(invalidArgument('mutation', 'is required: create_stream or delete_stream')),
     );
   }

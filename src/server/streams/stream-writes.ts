@@ -1,17 +1,16 @@
 /** The handlers of CreateStream and DeleteStream. Single calls, multiplexed calls and pipelines all end here. */
 import { internalPrefixNote, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import type { MarkDeleted, StreamRecord } from '../../catalog/types.js';
-import type { CreateStreamRequest__Output } from '../../generated/sexton/v1/CreateStreamRequest.js';
-import type { DeleteStreamRequest__Output } from '../../generated/sexton/v1/DeleteStreamRequest.js';
 import type { CommandsApi } from '../../node/api/calls.js';
+import type { RequestOf } from '../../rpc/methods.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { joinNotes } from '../../shared/text.js';
 import type { WriteRequest } from '../convert/common-fields.js';
 import type { Caller } from '../grpc/call-scope.js';
-import { write } from '../grpc/write.js';
 import type { DefaultPrefixes } from './default-prefixes.js';
 import { fromCreateStream, fromDeleteStream } from './messages.js';
 import type { PrefixContents } from './prefix-contents.js';
+import { write } from './write.js';
 
 export interface StreamWritesDeps {
   readonly streams: CommandsApi;
@@ -26,7 +25,7 @@ export interface StreamWritesDeps {
 /** `keepsOrder`: propose before the first wait, and therefore do not wait for the bucket. */
 export async function createStream(
   { streams, defaultPrefixes, prefixContents }: StreamWritesDeps,
-  request: CreateStreamRequest__Output,
+  request: RequestOf<'CreateStream'>,
   caller: Caller,
   keepsOrder = false,
 ): Promise<{ readonly record: StreamRecord | undefined; readonly note: string }> {
@@ -50,7 +49,7 @@ export async function createStream(
 /** `keepsOrder`: propose before the first wait. Only the purger then protects an internal stream. */
 export function deleteStream(
   deps: StreamWritesDeps,
-  request: DeleteStreamRequest__Output,
+  request: RequestOf<'DeleteStream'>,
   caller: Caller,
   keepsOrder = false,
 ): Promise<StreamRecord | undefined> {

@@ -5,29 +5,31 @@
  */
 import { isInScope } from '../../catalog/sessions/scope.js';
 import type { StreamRecord } from '../../catalog/types.js';
-import type { StreamEvent as WireEvent } from '../../generated/sexton/v1/StreamEvent.js';
-import type { WatchStreamsRequest__Output } from '../../generated/sexton/v1/WatchStreamsRequest.js';
-import type { WatchStreamsResponse } from '../../generated/sexton/v1/WatchStreamsResponse.js';
+import type { StreamEvent__Output as WireEvent } from '../../generated/sexton/v1/StreamEvent.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { WatchItem } from '../../node/api/streams-api.js';
+import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import { assertNever } from '../../shared/assert.js';
 import { SextonError } from '../../shared/errors.js';
 import { toTimestamp } from '../convert/time.js';
 import type { StreamScope } from '../grpc/calls.js';
 import type { ServerLimits } from '../limits.js';
-import { estimateStreamBytes, toEvent, toProgressEvent, fromWatchStreams } from './messages.js';
+import { estimateStreamBytes, fromWatchStreams, toEvent, toProgressEvent } from './messages.js';
+
+/** The time is added when the message is sent. */
+type Message = Omit<ResponseOf<'WatchStreams'>, 'clusterTime'>;
 
 /** Runs until the caller is gone, the node stops or the watch cannot continue. All three reject. */
 export async function serveWatch(
   { streams, cluster }: Pick<NodeApi, 'streams' | 'cluster'>,
   limits: ServerLimits,
-  request: WatchStreamsRequest__Output,
-  scope: StreamScope<WatchStreamsResponse>,
+  request: RequestOf<'WatchStreams'>,
+  scope: StreamScope<ResponseOf<'WatchStreams'>>,
 ): Promise<void> {
   const { signal } = scope;
   const writer = {
-    write: (message: WatchStreamsResponse, until: AbortSignal): Promise<void> =>
+    write: (message: Message, until: AbortSignal): Promise<void> =>
       scope.writer.write({ ...message, clusterTime: toTimestamp(cluster.clusterTimeMs() ?? 0) }, until),
   };
   const options = fromWatchStreams(request);
@@ -92,7 +94,7 @@ class EventBatch {
     );
   }
 
-  take(): WatchStreamsResponse {
+  take(): Message {
     const message = { revision: this.#revision, events: { events: this.#events } };
     this.#events = [];
     this.#bytes = 0;
@@ -100,7 +102,7 @@ class EventBatch {
   }
 }
 
-function toMessage(cluster: ClusterApi, item: Exclude<WatchItem, StreamItem>): WatchStreamsResponse {
+function toMessage(cluster: ClusterApi, item: Exclude<WatchItem, StreamItem>): Message {
   switch (item.kind) {
     case 'header': {
       const { clusterId, memberId } = cluster;

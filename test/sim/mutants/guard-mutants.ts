@@ -37,7 +37,7 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
     "A limited principal pauses and resumes other tenants' purges.",
     50,
     {
-      file: 'src/server/admission/authorize.ts',
+      file: 'src/server/methods.ts',
       find: 'if (target) requireStream(principal, target);',
       replace: 'if (target) return;',
     },

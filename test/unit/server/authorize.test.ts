@@ -3,11 +3,10 @@ import type { MethodDefinition } from '@grpc/proto-loader';
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { parseAccessRules } from '../../../src/access/access-rules.js';
-import { METHOD_PERMISSION } from '../../../src/access/roles.js';
 import type { Status__Output } from '../../../src/generated/google/rpc/Status.js';
 import { packageDefinition } from '../../../src/rpc/proto.js';
 import { fromRpcStatus } from '../../../src/rpc/status.js';
-import { authorize } from '../../../src/server/admission/authorize.js';
+import { authorize, METHOD_PERMISSION, SERVED_METHODS } from '../../../src/server/methods.js';
 import { definitionOf, securedCluster } from './secured-cluster.js';
 
 const ACME = { role: 'admin', tenants: ['acme'], namePrefixes: ['web-'] };
@@ -139,18 +138,14 @@ describe('a principal with limits', () => {
 });
 
 describe('the prefixes of a principal', () => {
-  function isAllowed(
-    limits: object,
-    method: 'StreamService/CreateStream' | 'StorageService/AuditStorage',
-    request: object,
-  ) {
+  function isAllowed(limits: object, method: 'CreateStream' | 'AuditStorage', request: object) {
     const principals = [
       { name: 'it', role: 'operator', certificates: ['it'], ...limits },
       { name: 'other', role: 'ingest', tenants: ['globex'] },
     ];
     const principal = parseAccessRules(JSON.stringify({ principals })).certificates.get('it')!;
     try {
-      authorize(principal, method, request);
+      authorize(principal, SERVED_METHODS[method], request);
       return true;
     } catch (error) {
       expect(error).toMatchObject({ reason: 'PERMISSION_DENIED' });
@@ -173,7 +168,7 @@ describe('the prefixes of a principal', () => {
     [{ tenants: [''] }, '', 'web', 'globex/orders/', false],
     [{}, '', 'web', 'globex/', true],
   ])('%j: the stream %j %j with the prefix %j is allowed: %s', (limits, tenant, name, prefix, expected) => {
-    expect(isAllowed(limits, 'StreamService/CreateStream', { tenant, name, prefix })).toBe(expected);
+    expect(isAllowed(limits, 'CreateStream', { tenant, name, prefix })).toBe(expected);
   });
 
   it.each([
@@ -184,6 +179,6 @@ describe('the prefixes of a principal', () => {
     [{ namePrefixes: ['web-'] }, 'globex/web-', true],
     [{ tenants: [''] }, 'glo', false],
   ])('%j: an audit of %j is allowed: %s', (limits, prefix, expected) => {
-    expect(isAllowed(limits, 'StorageService/AuditStorage', { prefix })).toBe(expected);
+    expect(isAllowed(limits, 'AuditStorage', { prefix })).toBe(expected);
   });
 });

@@ -6,11 +6,9 @@ import { listingKey } from '../../../src/catalog/keys.js';
 import type { WatchStreamsResponse__Output } from '../../../src/generated/sexton/v1/WatchStreamsResponse.js';
 import type { PurgeListPage } from '../../../src/node/api/purges-api.js';
 import type { StreamPage } from '../../../src/node/api/streams-api.js';
-import {
-  listVisiblePurges,
-  listVisibleStreams,
-  withVisibleAlarms,
-} from '../../../src/server/grpc/limited-reads.js';
+import { withVisibleAlarms } from '../../../src/server/cluster/visible-status.js';
+import { listVisiblePurges } from '../../../src/server/purges/handlers.js';
+import { listVisibleStreams } from '../../../src/server/streams/visible-streams.js';
 import { WatchQuota } from '../../../src/server/streams/watch-quota.js';
 import { KeepAlives } from './grpc/keep-alives.js';
 import { reasonOf, securedCluster } from './secured-cluster.js';

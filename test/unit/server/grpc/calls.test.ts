@@ -1,17 +1,18 @@
 /** Streaming calls: how they end, and that they leave no listeners or signals behind. */
-import { CallAccess } from '../../../../src/server/admission/call-access.js';
-import { MemberAuthenticator } from '../../../../src/transport/member-authenticator.js';
 import { Metadata, type ServerDuplexStream } from '@grpc/grpc-js';
 import { EventEmitter } from 'node:events';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
+import { CallAccess } from '../../../../src/server/admission/call-access.js';
 import { Calls, type StreamScope } from '../../../../src/server/grpc/calls.js';
 import { ClusterBinding } from '../../../../src/server/grpc/cluster-binding.js';
-import type { Guarded } from '../../../../src/server/grpc/tolerant-definition.js';
+import type { Decoded } from '../../../../src/server/grpc/tolerant-definition.js';
 import { SERVER_LIMITS } from '../../../../src/server/limits.js';
+import { SERVED_METHODS } from '../../../../src/server/methods.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
+import { MemberAuthenticator } from '../../../../src/transport/member-authenticator.js';
 import { ManualClock } from '../../../support/manual-clock.js';
 
 setFlagsFromString('--expose-gc');
@@ -74,9 +75,9 @@ function run<T>(
   handle: (scope: StreamScope<unknown>) => Promise<T>,
 ): Promise<T> {
   return new Promise((resolve) => {
-    calls.bidi<unknown, unknown>('StreamService/MutateStreams', async (_call, scope) =>
+    calls.bidi<unknown, unknown>(SERVED_METHODS.MutateStreams, async (_call, scope) =>
       resolve(await handle(scope)),
-    )(call as unknown as ServerDuplexStream<Guarded<unknown>, unknown>);
+    )(call as unknown as ServerDuplexStream<Decoded<unknown>, unknown>);
   });
 }
 

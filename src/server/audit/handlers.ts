@@ -1,16 +1,13 @@
-/**
- * AdoptStream: asks the catalog whether it would accept the prefix, lists the prefix again, and then
- * proposes. The catalog checks once more when the entry is applied, so changes in between are not missed.
- */
+/** Audits and adoptions. They run on the node that receives the call. */
 import { inspectForAdoption } from '../../audit/adoption.js';
 import type { Totals } from '../../audit/findings.js';
-import type { AdoptStreamRequest__Output } from '../../generated/sexton/v1/AdoptStreamRequest.js';
-import type { AdoptStreamResponse } from '../../generated/sexton/v1/AdoptStreamResponse.js';
 import type { StreamsApi } from '../../node/api/streams-api.js';
-import type { AuditRunner } from '../audit/audit-storage.js';
-import { fromAdoptStream, toAdoptAnswer } from '../audit/messages.js';
+import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import type { CallScope } from '../grpc/call-scope.js';
-import { write } from '../grpc/write.js';
+import type { HandlersOf } from '../grpc/handlers.js';
+import { write } from '../streams/write.js';
+import type { AuditRunner } from './audit-storage.js';
+import { fromAdoptStream, toAdoptAnswer } from './messages.js';
 
 const NOTHING: Totals = {
   objects: 0,
@@ -22,12 +19,26 @@ const NOTHING: Totals = {
   writerNodeIds: [],
 };
 
-export async function adoptStream(
+export function auditHandlers(
   streams: StreamsApi,
   audits: AuditRunner,
-  request: AdoptStreamRequest__Output,
+): HandlersOf<'AuditStorage' | 'AdoptStream'> {
+  return {
+    AuditStorage: (request, scope) => audits.serve(request, scope),
+    AdoptStream: (request, call) => adoptStream(streams, audits, request, call),
+  };
+}
+
+/**
+ * Asks the catalog whether it would accept the prefix, lists the prefix again, and then proposes. The catalog checks once more when the
+ * entry is applied, so changes in between are not missed.
+ */
+async function adoptStream(
+  streams: StreamsApi,
+  audits: AuditRunner,
+  request: RequestOf<'AdoptStream'>,
   call: CallScope,
-): Promise<AdoptStreamResponse> {
+): Promise<ResponseOf<'AdoptStream'>> {
   const adopt = fromAdoptStream(request, audits.defaultGracePeriodMs);
   const { command, minimumAgeMs, force } = adopt;
   const { prefix, state } = command;

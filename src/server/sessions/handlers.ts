@@ -1,32 +1,23 @@
 /**
- * IngestService: the sessions of ingest nodes, which delay purges. The leader answers OpenSession and
+ * The sessions of ingest nodes, which delay purges. The leader answers OpenSession and
  * ListSessions, because only it has the leases and drained revisions. Any node can propose the entry that
  * closes a session.
  */
-import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import { type Principal, sessionOwner } from '../../access/roles.js';
 import type { OpenSession } from '../../catalog/types.js';
-import type { CloseSessionRequest__Output } from '../../generated/sexton/v1/CloseSessionRequest.js';
-import type { CloseSessionResponse } from '../../generated/sexton/v1/CloseSessionResponse.js';
-import type { KeepAliveRequest__Output } from '../../generated/sexton/v1/KeepAliveRequest.js';
-import type { KeepAliveResponse } from '../../generated/sexton/v1/KeepAliveResponse.js';
-import type { ListSessionsRequest__Output } from '../../generated/sexton/v1/ListSessionsRequest.js';
-import type { ListSessionsResponse } from '../../generated/sexton/v1/ListSessionsResponse.js';
-import type { OpenSessionRequest__Output } from '../../generated/sexton/v1/OpenSessionRequest.js';
-import type { OpenSessionResponse } from '../../generated/sexton/v1/OpenSessionResponse.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { NodeApi } from '../../node/api/node-api.js';
-import { type SessionsApi, compareSessions } from '../../node/api/session-api.js';
-import { ingestServiceDefinition } from '../../rpc/proto.js';
+import { compareSessions, type SessionsApi } from '../../node/api/session-api.js';
+import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import { asRevision } from '../../shared/ids.js';
 import { sessionScopeOf } from '../admission/principal-limits.js';
 import { toWrite, type WriteRequest } from '../convert/common-fields.js';
 import type { CallScope } from '../grpc/call-scope.js';
-import type { Calls } from '../grpc/calls.js';
+import type { HandlersOf } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
-import { propose } from '../grpc/write.js';
+import { propose } from '../streams/write.js';
 import { KeepAliveCall } from './keep-alive-call.js';
 import {
   fromListSessions,
@@ -36,50 +27,30 @@ import {
   toSession,
 } from './messages.js';
 
-export interface IngestServiceDeps {
+export interface SessionHandlersDeps {
   readonly sessions: SessionsApi;
   readonly cluster: ClusterApi;
-  readonly calls: Calls;
   readonly leader: LeaderRouter;
   readonly clock: Clock;
 }
 
-export function ingestService(deps: IngestServiceDeps): UntypedServiceImplementation {
-  const { sessions, cluster, calls, leader } = deps;
+export function sessionHandlers(
+  deps: SessionHandlersDeps,
+): HandlersOf<'OpenSession' | 'KeepAlive' | 'CloseSession' | 'ListSessions'> {
   return {
-    OpenSession: calls.unary<OpenSessionRequest__Output, OpenSessionResponse>(
-      'IngestService/OpenSession',
-      (request, call) => {
-        const open = fromOpenSession(request);
-        const method = { definition: ingestServiceDefinition.OpenSession, readOnly: false };
-        return leader.call(method, request, call, () => openSession(deps, open, call));
-      },
-    ),
-    KeepAlive: calls.bidi<KeepAliveRequest__Output, KeepAliveResponse>(
-      'IngestService/KeepAlive',
-      (call, scope) => new KeepAliveCall({ sessions, cluster, leader }, call, scope).run(),
-    ),
-    CloseSession: calls.unary<CloseSessionRequest__Output, CloseSessionResponse>(
-      'IngestService/CloseSession',
-      (request, call) => closeSession(deps, request, call),
-    ),
-    ListSessions: calls.unary<ListSessionsRequest__Output, ListSessionsResponse>(
-      'IngestService/ListSessions',
-      (request, call) => {
-        const list = fromListSessions(request);
-        const method = { definition: ingestServiceDefinition.ListSessions, readOnly: true };
-        return leader.call(method, request, call, () => listSessions(deps, list, call.principal));
-      },
-    ),
+    OpenSession: (request, call) => openSession(deps, fromOpenSession(request), call),
+    KeepAlive: (call, scope) => new KeepAliveCall(deps, call, scope).run(),
+    CloseSession: (request, call) => closeSession(deps, request, call),
+    ListSessions: (request, call) => listSessions(deps, fromListSessions(request), call.principal),
   };
 }
 
 /** Undefined when this node does not lead. */
 async function openSession(
-  { sessions, cluster }: IngestServiceDeps,
+  { sessions, cluster }: SessionHandlersDeps,
   open: WriteRequest<OpenSession>,
   context: CallScope,
-): Promise<OpenSessionResponse | undefined> {
+): Promise<ResponseOf<'OpenSession'> | undefined> {
   const held = sessions.asLeader();
   if (held === undefined) return undefined;
   const scope = sessionScopeOf(context.principal);
@@ -98,10 +69,10 @@ async function openSession(
 }
 
 async function closeSession(
-  { sessions, cluster, clock }: IngestServiceDeps,
-  request: CloseSessionRequest__Output,
+  { sessions, cluster, clock }: SessionHandlersDeps,
+  request: RequestOf<'CloseSession'>,
   context: CallScope,
-): Promise<CloseSessionResponse> {
+): Promise<ResponseOf<'CloseSession'>> {
   const { settled } = request;
   const by = sessionOwner(context.principal);
   const caller = by === undefined ? { operator: context.principal.name } : { by };
@@ -125,7 +96,7 @@ export async function listSessions(
   { sessions, cluster }: Pick<NodeApi, 'sessions' | 'cluster'>,
   { nodeId, waitingOnly, pageSize, after, nextToken }: ListSessionsCall,
   principal: Principal,
-): Promise<ListSessionsResponse | undefined> {
+): Promise<ResponseOf<'ListSessions'> | undefined> {
   // Confirms leadership with a majority first.
   const view = await cluster.leaderView();
   const held = sessions.asLeader();

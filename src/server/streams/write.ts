@@ -3,8 +3,8 @@ import type { Command, StreamRecord } from '../../catalog/types.js';
 import type { Stream__Output } from '../../generated/sexton/v1/Stream.js';
 import type { CommandsApi, ProposeOptions, ProposeResult } from '../../node/api/calls.js';
 import type { WriteRequest } from '../convert/common-fields.js';
-import { toStream } from '../streams/messages.js';
-import type { Caller } from './call-scope.js';
+import type { Caller } from '../grpc/call-scope.js';
+import { toStream } from './messages.js';
 
 /** The commands that record who asked. Request ids belong to that principal. */
 type SignedCommand = WithBy<Command>;

@@ -1,5 +1,5 @@
 /**
- * What a principal with limits sees of lists and alarms. It sees nothing of other streams, not even in a page token, which
+ * What a principal with limits sees of the list of streams. It sees nothing of other streams, not even in a page token, which
  * contains the key at which a scan stopped.
  */
 import type { StreamLimits } from '../../access/roles.js';
@@ -7,11 +7,9 @@ import { decodeStreamListKey, listingKey } from '../../catalog/keys.js';
 import { tenantViolations } from '../../catalog/names.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
 import type { StreamRecord } from '../../catalog/types.js';
-import type { AlarmKind } from '../../node/api/alarm.js';
 import type { Consistency } from '../../node/api/calls.js';
-import type { PurgeListPage, PurgeListQuery, PurgesApi } from '../../node/api/purges-api.js';
 import type { ListStreamsQuery, StreamPage, StreamsApi } from '../../node/api/streams-api.js';
-import type { Caller } from './call-scope.js';
+import type { Caller } from '../grpc/call-scope.js';
 
 /** A page has the streams of one read. Its revision is that of the first read, so that a watch from there misses nothing. */
 export async function listVisibleStreams(
@@ -58,62 +56,6 @@ function narrowed(namePrefix: string, { namePrefixes = [] }: StreamLimits): stri
   return namePrefixes.length === 1 && only?.startsWith(namePrefix) ? only : namePrefix;
 }
 
-function isVisibleKey(limits: StreamLimits | undefined, key: Uint8Array | undefined): boolean {
+export function isVisibleKey(limits: StreamLimits | undefined, key: Uint8Array | undefined): boolean {
   return key !== undefined && isInScope(limits, decodeStreamListKey(key));
-}
-
-/** Reads what this node has applied. */
-export async function listVisiblePurges(
-  purges: Pick<PurgesApi, 'listPurges'>,
-  query: PurgeListQuery,
-  caller: Caller,
-): Promise<PurgeListPage> {
-  const limits = caller.principal.streams;
-  const select: PurgeListQuery['select'] = (summary) => {
-    const isSelected = query.select(summary);
-    return (record) => isInScope(limits, record) && isSelected(record);
-  };
-  const streams: StreamRecord[] = [];
-  for (let { from } = query; ;) {
-    const pageSize = query.pageSize - streams.length;
-    const page = await purges.listPurges({ ...query, from, pageSize, select }, 'local', caller);
-    streams.push(...page.streams);
-    const { next } = page;
-    // Only the keys of purged streams contain names. A full page ends at a visible one.
-    if (next?.list !== 'purged' || next.after === undefined || isVisibleKey(limits, next.after))
-      return { ...page, streams };
-    caller.signal.throwIfAborted();
-    from = next;
-  }
-}
-
-/** Alarms about members, clocks and the store. The text of any other kind, also of a future one, may name streams or principals. */
-const NAMELESS_ALARMS: ReadonlySet<string> = new Set<AlarmKind>([
-  'COMMITTED_ENTRIES_LOST',
-  'DIGEST_MISMATCH',
-  'TIME_UNKNOWN',
-  'NO_FAULT_TOLERANCE',
-  'MEMBER_UNREACHABLE',
-  'MEMBERS_DISCONNECTED',
-  'DISK_NEARLY_FULL',
-  'STORAGE_NOT_READY',
-  'FOREIGN_MARKER',
-  'PURGES_PAUSED_AFTER_RESTORE',
-  'PURGES_STOPPED',
-  'COMMITTED_TIME_AHEAD',
-  'CLOCK_OFFSET',
-  'INSECURE',
-]);
-
-/** `kind` is spelled with or without `ALARM_KIND_`. */
-export function withVisibleAlarms<
-  Status extends { readonly alarms?: readonly { readonly kind?: string | number }[] },
->(limits: StreamLimits | undefined, status: Status): Status {
-  if (limits === undefined) return status;
-  const alarms = status.alarms?.map((alarm) =>
-    NAMELESS_ALARMS.has(String(alarm.kind).replace('ALARM_KIND_', ''))
-      ? alarm
-      : { ...alarm, message: 'only a principal without limits sees the details of this alarm' },
-  );
-  return { ...status, alarms };
 }

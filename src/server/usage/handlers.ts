@@ -2,21 +2,18 @@
  * ListUsage and StartScan. The leader answers from the report of its last scan. A principal with limits gets totals and a history
  * that are added up from its own streams.
  */
-import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { Principal } from '../../access/roles.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
 import type { CatalogSummary } from '../../catalog/types.js';
-import type { ListUsageRequest__Output } from '../../generated/sexton/v1/ListUsageRequest.js';
-import type { ListUsageResponse__Output } from '../../generated/sexton/v1/ListUsageResponse.js';
-import type { StartScanResponse } from '../../generated/sexton/v1/StartScanResponse.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
-import { storageServiceDefinition } from '../../rpc/proto.js';
+import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import { type Amount, sumOf } from '../../scan/history.js';
 import type { ScannedStream, Scans } from '../../scan/report.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import type { CallScope } from '../grpc/call-scope.js';
-import type { Calls } from '../grpc/calls.js';
+import type { HandlersOf } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
+import { SERVED_METHODS } from '../methods.js';
 import { fromListUsage, type ListUsageCall, toScanState, toStreamUsage, toUsageTotals } from './messages.js';
 import { viewsOf } from './report-views.js';
 
@@ -29,36 +26,26 @@ export interface UsageDeps {
   readonly scans?: CurrentScans | undefined;
 }
 
-export function usageMethods(deps: UsageDeps, calls: Calls): UntypedServiceImplementation {
-  const start = async (): Promise<StartScanResponse | undefined> => {
-    const number = deps.leader.isLeader ? await scansOf(deps)?.scanNow() : undefined;
-    return number === undefined ? undefined : { number };
-  };
+export function usageHandlers(deps: UsageDeps): HandlersOf<'ListUsage' | 'StartScan'> {
   return {
-    ListUsage: calls.unary<ListUsageRequest__Output, ListUsageResponse__Output>(
-      'StorageService/ListUsage',
-      (request, call) => askUsage(deps, request, call),
-    ),
-    StartScan: calls.unary<object, StartScanResponse>('StorageService/StartScan', (request, call) =>
-      deps.leader.call(
-        { definition: storageServiceDefinition.StartScan, readOnly: false },
-        request,
-        call,
-        start,
-      ),
-    ),
+    ListUsage: (request, call) => listUsage(deps, fromListUsage(request), call.principal),
+    StartScan: async () => {
+      const number = deps.leader.isLeader ? await scansOf(deps)?.scanNow() : undefined;
+      return number === undefined ? undefined : { number };
+    },
   };
 }
 
 /** ListUsage on any node. */
 export function askUsage(
   deps: UsageDeps,
-  request: ListUsageRequest__Output,
+  request: RequestOf<'ListUsage'>,
   call: CallScope,
-): Promise<ListUsageResponse__Output> {
+): Promise<ResponseOf<'ListUsage'>> {
   const list = fromListUsage(request);
-  const method = { definition: storageServiceDefinition.ListUsage, readOnly: true };
-  return deps.leader.call(method, request, call, () => listUsage(deps, list, call.principal));
+  return deps.leader.call(SERVED_METHODS.ListUsage, request, call, () =>
+    listUsage(deps, list, call.principal),
+  );
 }
 
 /** Undefined when this node does not lead. */
@@ -66,7 +53,7 @@ export async function listUsage(
   deps: Omit<UsageDeps, 'leader'>,
   list: ListUsageCall,
   principal: Principal,
-): Promise<ListUsageResponse__Output | undefined> {
+): Promise<ResponseOf<'ListUsage'> | undefined> {
   const view = await deps.cluster.leaderView();
   const scans = view && scansOf(deps);
   if (view === undefined || scans === undefined) return undefined;

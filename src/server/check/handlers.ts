@@ -2,7 +2,6 @@
  * CheckStreams, RepairStream and AcknowledgeDamage. Like an audit, they run on the node that receives the call, in a limited number, and end when the
  * caller is gone. A check runs no faster than the caller reads.
  */
-import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import { parseObject } from '../../bucket-layout/json-object.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
 import { acknowledge } from '../../check/acknowledged.js';
@@ -11,19 +10,14 @@ import type { CheckMemo } from '../../check/findings.js';
 import { repair } from '../../check/repair.js';
 import { isCheckMemo } from '../../check/stored.js';
 import type { CheckedStream } from '../../check/targets.js';
-import type { AcknowledgeDamageRequest__Output } from '../../generated/sexton/v1/AcknowledgeDamageRequest.js';
-import type { CheckStreamsRequest__Output } from '../../generated/sexton/v1/CheckStreamsRequest.js';
-import type { CheckStreamsResponse } from '../../generated/sexton/v1/CheckStreamsResponse.js';
-import type { RepairStreamRequest__Output } from '../../generated/sexton/v1/RepairStreamRequest.js';
-import type { RepairStreamResponse } from '../../generated/sexton/v1/RepairStreamResponse.js';
 import type { StreamUsage__Output } from '../../generated/sexton/v1/StreamUsage.js';
 import { SextonError } from '../../shared/errors.js';
 import type { AuditRunner } from '../audit/audit-storage.js';
 import { fromTimestamp } from '../convert/time.js';
 import type { CallScope } from '../grpc/call-scope.js';
-import type { Calls } from '../grpc/calls.js';
+import type { HandlersOf } from '../grpc/handlers.js';
+import { askUsage, type UsageDeps } from '../usage/handlers.js';
 import { ALL_USAGE } from '../usage/messages.js';
-import { askUsage, type UsageDeps } from '../usage/methods.js';
 import {
   fromAcknowledgeDamage,
   fromCheckStreams,
@@ -37,41 +31,31 @@ const NO_SCAN =
 /** A memo can have several kilobytes. */
 const MEMOS_PER_PAGE = 250;
 
-export function checkMethods(
+export function checkHandlers(
   audits: AuditRunner,
   usage: UsageDeps,
-  calls: Calls,
-): UntypedServiceImplementation {
+): HandlersOf<'CheckStreams' | 'RepairStream' | 'AcknowledgeDamage'> {
   return {
-    CheckStreams: calls.serverStream<CheckStreamsRequest__Output, CheckStreamsResponse>(
-      'StorageService/CheckStreams',
-      async (request, { call, signal, writer }) => {
-        const asked = fromCheckStreams(request);
-        const mayRead = (tenant: string, name: string): boolean =>
-          isInScope(call.principal.streams, { tenant, name });
-        await audits.limited('checks', async () => {
-          const memos = asked.retentionOnly ? new Map<number, CheckMemo>() : await scanMemos(usage, call);
-          const previous = ({ incarnation }: CheckedStream): CheckMemo | undefined => memos?.get(incarnation);
-          for await (const item of check({ ...audits.deps, previous }, { ...asked, mayRead }, signal))
-            await writer.write(toCheckMessage(item, memos === undefined ? NO_SCAN : ''), signal);
-        });
-      },
-    ),
-    RepairStream: calls.unary<RepairStreamRequest__Output, RepairStreamResponse>(
-      'StorageService/RepairStream',
-      async (request, call) => {
-        const asked = fromRepairStream(request);
-        return toRepairAnswer(await audits.limited('repairs', () => repair(audits.deps, asked, call.signal)));
-      },
-    ),
-    AcknowledgeDamage: calls.unary<AcknowledgeDamageRequest__Output, object>(
-      'StorageService/AcknowledgeDamage',
-      async (request, { principal, signal }) => {
-        const asked = { ...fromAcknowledgeDamage(request), by: principal.name };
-        await audits.limited('repairs', () => acknowledge(audits.deps, asked, signal));
-        return {};
-      },
-    ),
+    CheckStreams: async (request, { call, signal, writer }) => {
+      const asked = fromCheckStreams(request);
+      const mayRead = (tenant: string, name: string): boolean =>
+        isInScope(call.principal.streams, { tenant, name });
+      await audits.limited('checks', async () => {
+        const memos = asked.retentionOnly ? new Map<number, CheckMemo>() : await scanMemos(usage, call);
+        const previous = ({ incarnation }: CheckedStream): CheckMemo | undefined => memos?.get(incarnation);
+        for await (const item of check({ ...audits.deps, previous }, { ...asked, mayRead }, signal))
+          await writer.write(toCheckMessage(item, memos === undefined ? NO_SCAN : ''), signal);
+      });
+    },
+    RepairStream: async (request, call) => {
+      const asked = fromRepairStream(request);
+      return toRepairAnswer(await audits.limited('repairs', () => repair(audits.deps, asked, call.signal)));
+    },
+    AcknowledgeDamage: async (request, { principal, signal }) => {
+      const asked = { ...fromAcknowledgeDamage(request), by: principal.name };
+      await audits.limited('repairs', () => acknowledge(audits.deps, asked, signal));
+      return {};
+    },
   };
 }
 

@@ -1,0 +1,47 @@
+/** What a principal with limits sees of a status. It sees nothing of other streams. */
+import type { StreamLimits } from '../../access/roles.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
+import type { AlarmKind } from '../../node/api/alarm.js';
+import type { ResponseOf } from '../../rpc/methods.js';
+
+/** Alarms about members, clocks and the store. The text of any other kind, also of a future one, may name streams or principals. */
+const NAMELESS_ALARMS: ReadonlySet<string> = new Set<AlarmKind>([
+  'COMMITTED_ENTRIES_LOST',
+  'DIGEST_MISMATCH',
+  'TIME_UNKNOWN',
+  'NO_FAULT_TOLERANCE',
+  'MEMBER_UNREACHABLE',
+  'MEMBERS_DISCONNECTED',
+  'DISK_NEARLY_FULL',
+  'STORAGE_NOT_READY',
+  'FOREIGN_MARKER',
+  'PURGES_PAUSED_AFTER_RESTORE',
+  'PURGES_STOPPED',
+  'COMMITTED_TIME_AHEAD',
+  'CLOCK_OFFSET',
+  'INSECURE',
+]);
+
+/** `kind` is spelled with or without `ALARM_KIND_`. */
+export function withVisibleAlarms<
+  Status extends { readonly alarms?: readonly { readonly kind?: string | number }[] },
+>(limits: StreamLimits | undefined, status: Status): Status {
+  if (limits === undefined) return status;
+  const alarms = status.alarms?.map((alarm) =>
+    NAMELESS_ALARMS.has(String(alarm.kind).replace('ALARM_KIND_', ''))
+      ? alarm
+      : { ...alarm, message: 'only a principal without limits sees the details of this alarm' },
+  );
+  return { ...status, alarms };
+}
+
+export function visibleLeaderStatus(
+  limits: StreamLimits,
+  status: ResponseOf<'GetLeaderStatus'>,
+): ResponseOf<'GetLeaderStatus'> {
+  const next = status.nextPurge?.stream;
+  return withVisibleAlarms(
+    limits,
+    !next || isInScope(limits, next) ? status : { ...status, nextPurge: null },
+  );
+}

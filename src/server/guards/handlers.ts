@@ -1,0 +1,67 @@
+/** Holds, the policy, approvals and receipts. The node that receives a call answers it. */
+import { hasPermission } from '../../access/roles.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
+import type { RetryPurge, SetPurgePaused } from '../../catalog/types.js';
+import type { NodeApi } from '../../node/api/node-api.js';
+import type { WriteRequest } from '../convert/common-fields.js';
+import type { Caller } from '../grpc/call-scope.js';
+import type { HandlersOf } from '../grpc/handlers.js';
+import { answerWith, write } from '../streams/write.js';
+import {
+  fromAmendReceipt,
+  fromApprovePurge,
+  fromGetPolicy,
+  fromHoldStream,
+  fromListReceipts,
+  fromReleaseHold,
+  fromSetPolicy,
+  toPolicy,
+  toPolicyAnswer,
+  toReceipt,
+} from './messages.js';
+
+export function guardHandlers({
+  streams,
+  purges,
+}: Pick<NodeApi, 'streams' | 'purges'>): HandlersOf<
+  'HoldStream' | 'ReleaseHold' | 'ApprovePurge' | 'GetPolicy' | 'SetPolicy' | 'AmendReceipt' | 'ListReceipts'
+> {
+  return {
+    HoldStream: async (request, call) => {
+      const hold = fromHoldStream(request);
+      const allIncarnations = hold.command.incarnation === undefined;
+      return { ...answerWith(await write(streams, hold, call)), allIncarnations };
+    },
+    ReleaseHold: async (request, call) => answerWith(await write(streams, fromReleaseHold(request), call)),
+    ApprovePurge: async (request, call) => answerWith(await write(purges, fromApprovePurge(request), call)),
+    GetPolicy: async (request, call) => toPolicyAnswer(await purges.getGuards(fromGetPolicy(request), call)),
+    SetPolicy: async (request, call) => {
+      await write(purges, fromSetPolicy(request), call);
+      // A write returns when this node has applied it.
+      return { policy: toPolicy((await purges.getGuards('local', call)).policy) };
+    },
+    AmendReceipt: async (request, call) => {
+      await write(purges, fromAmendReceipt(request), call);
+      return {};
+    },
+    ListReceipts: async (request, call) => {
+      const { query, matches, consistency, nextToken } = fromListReceipts(request);
+      const page = await purges.listReceipts(
+        { ...query, select: (receipt) => isInScope(call.principal.streams, receipt) && matches(receipt) },
+        consistency,
+        call,
+      );
+      return { receipts: page.receipts.map(toReceipt), nextPageToken: nextToken(page) };
+    },
+  };
+}
+
+/** Adds the caller's role to a command that the policy may reserve for admins. Apply decides, because the policy may change meanwhile. */
+export function withRole<Command extends RetryPurge | SetPurgePaused>(
+  request: WriteRequest<Command>,
+  { principal }: Caller,
+): WriteRequest<Command> {
+  return hasPermission(principal, 'administer')
+    ? request
+    : { ...request, command: { ...request.command, isNotAdmin: true } };
+}
