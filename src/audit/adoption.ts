@@ -116,7 +116,10 @@ async function refuseInsideStream(lister: Lister, prefix: string): Promise<void>
   }
 }
 
-/** P13. `occupant`: see {@link occupantOf}. The bucket's marker has been checked, and the catalog checks the prefix. */
+/**
+ * An adoption as DELETED starts the destruction of data, so it must pass the gate (P13). `occupant`: see {@link occupantOf}.
+ * The bucket's marker has been checked, and the catalog checks the prefix.
+ */
 function askGate(prefix: string, { owner }: PrefixView, occupant: string | undefined): void {
   const decided = clearStream('adopt', {
     target: { prefix, incarnation: owner?.incarnation },

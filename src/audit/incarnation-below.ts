@@ -1,10 +1,14 @@
 /**
- * P12 for the audit: determines to which incarnation the metadata below a purged prefix belongs. Sweeps use the same rules
+ * Determines for the audit to which incarnation the metadata below a purged prefix belongs (P12). Sweeps use the same rules
  * (`bucket-layout/incarnation-of-metadata.ts`). A sweep therefore removes exactly what the audit calls residue, and spares
  * what the audit calls a stream.
  */
 import { CAUTIOUS_KEYS } from '../bucket-layout/default-layout.js';
-import { type MetadataFile, incarnationOfMetadata, type IncarnationVerdict } from '../bucket-layout/incarnation-of-metadata.js';
+import {
+  type MetadataFile,
+  incarnationOfMetadata,
+  type IncarnationVerdict,
+} from '../bucket-layout/incarnation-of-metadata.js';
 import { tombstoneOf } from '../catalog/streams/milestones.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { forEachParallel } from '../shared/parallel.js';

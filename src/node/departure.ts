@@ -105,7 +105,7 @@ export class Departure {
     try {
       await storage.condemn(what, as);
     } catch (markFailed) {
-      // S5. The reason is in the log, and the next start finds it again.
+      // A failed write stops the process (S5). The reason is in the log, and the next start finds it again.
       fatal(markFailed);
       return;
     }

@@ -44,7 +44,7 @@ export interface PurgeEnvironment {
   /** The purge or sweep that this environment is for, if it is traced. */
   readonly span?: Span | undefined;
   readonly batchSize: BatchSize;
-  /** P2: a quorum round trip. */
+  /** Confirms by a quorum round trip that this node still leads (P2). */
   readonly leadership: SharedRound<void>;
   readonly noProgress: NoProgressCounter;
   readonly confirmed: ConfirmedKeys;
@@ -92,7 +92,7 @@ export async function propose(env: PurgeEnvironment, command: Command): Promise<
   }
 }
 
-/** P2: a quorum round trip that began after this call. Throws PurgeStopped when it fails. */
+/** Confirms leadership by a quorum round trip that began after this call (P2). Throws PurgeStopped when it fails. */
 export async function confirmLeadership(env: PurgeEnvironment): Promise<void> {
   try {
     await abortable(env.leadership.answer(), env.leading);

@@ -34,7 +34,7 @@ export interface RetryingSweep {
 }
 
 /** P10: why a DELETED stream from a backup does not pass its point of no return. Only this leader knows it. */
-export interface FailedCheck extends Omit<RetryingSweep, 'incarnation'> {
+export interface SuspectedUndelete extends Omit<RetryingSweep, 'incarnation'> {
   /** NONE: the listing failed for a temporary reason. */
   readonly blockedReason: BlockedReason;
 }
@@ -68,7 +68,7 @@ export interface PurgeStatus {
   readonly active: readonly ActivePurge[];
   /** At most 1,024, the most recent failures. */
   readonly retryingSweeps: readonly RetryingSweep[];
-  readonly failedChecks: ReadonlyMap<Incarnation, FailedCheck>;
+  readonly suspectedUndeletes: ReadonlyMap<Incarnation, SuspectedUndelete>;
   /** The number of those that need an operator. The catalog counts them as waiting. */
   readonly blockedChecks: number;
   /** At most 1,024, the most recently found. Adopted ones are shown for an hour. */
@@ -100,7 +100,7 @@ export const IDLE_PURGES: PurgeStatus = {
   notReadyReason: 'the new leader is starting',
   active: [],
   retryingSweeps: [],
-  failedChecks: new Map(),
+  suspectedUndeletes: new Map(),
   blockedChecks: 0,
   rebornStreams: [],
   waiting: 0,

@@ -50,9 +50,9 @@ export interface PurgerDeps {
   readonly sweepAfterMs?: readonly number[];
   /** P9: the id of a cluster whose marker on the bucket is replaced by ours. Default: none. */
   readonly takeOverBucketFrom?: string | undefined;
-  /** P9: see `--bucket-replaces`. Default: none. */
+  /** The id of a lost bucket that this one replaces (P9), see `--bucket-replaces`. Default: none. */
   readonly bucketReplaces?: string | undefined;
-  /** P12. Default: adopt. */
+  /** What to do with a stream that was re-created outside Sexton below a purged prefix (P12). Default: adopt. */
   readonly recreatedPolicy?: RecreatedPolicy;
 }
 
@@ -203,7 +203,7 @@ function describe(
   const { oldestPendingMs } = scheduler;
   const stop = stopOf(env, readiness);
   let blockedChecks = 0;
-  for (const { blockedReason } of scheduler.failedChecks.values())
+  for (const { blockedReason } of scheduler.suspectedUndeletes.values())
     if (blockedReason !== 'NONE') blockedChecks++;
   return {
     running: stop === undefined,
@@ -211,7 +211,7 @@ function describe(
     notReadyReason: stop?.because,
     active: scheduler.attempts.map((attempt) => attempt.describe()),
     retryingSweeps: sweeps.retrying,
-    failedChecks: scheduler.failedChecks,
+    suspectedUndeletes: scheduler.suspectedUndeletes,
     blockedChecks,
     rebornStreams: env.recreated.list(),
     waiting: scheduler.waiting,

@@ -1,7 +1,7 @@
 /**
  * R20: committed entries that were lost elsewhere. Every later leader has all committed entries in its log (§5.4). If
  * a leader has another entry at the same index, the members that elected it no longer have what they acknowledged.
- * Their disks were set back, for example by restoring a snapshot of a virtual machine. No quorum can prevent that,
+ * Their disks were restored from an older copy, such as a snapshot of a virtual machine. No quorum can prevent that,
  * but the member that still has the entries can prove it. It then takes part in nothing: it gives no vote, accepts no
  * entry and serves no read. It only sends a refusal that reports the reason to the leader. It may hold the only copy of
  * the entries.
@@ -38,7 +38,7 @@ export function differsFromCommitted(state: RaftState, request: AppendRequest): 
 }
 
 /**
- * A member with a disk that was set back has forgotten its term too, so a term can get a second leader. Then only the
+ * A member with a restored disk has forgotten its term too, so a term can get a second leader. Then only the
  * contents differ. This reads the log only if a request repeats committed entries, which is rare.
  */
 function otherContent(

@@ -77,7 +77,8 @@ export class RaftCore {
       hardState.commitIndex <= log.lastIndex,
       () => `entry ${hardState.commitIndex} was committed, but the log ends at ${log.lastIndex}`,
     );
-    // R1. An installed snapshot may bring a later term, and it is durable before the hard state follows. This node
+    // R1: the term only grows, also over a restart.
+    // An installed snapshot may bring a later term, and it is durable before the hard state follows. This node
     // cannot have voted in that term, because the hard state would then contain it.
     const isSnapshotAhead = log.lastTerm > hardState.term && log.lastIndex === log.start.index;
     assert(

@@ -18,7 +18,7 @@ import {
   refuseForGood,
   snapshotContradicts,
 } from './contradiction.js';
-import { isSoundOffer } from './message-check.js';
+import { isSoundOffer } from './message-validation.js';
 import type { FollowerRole, RaftState } from './state.js';
 import type {
   AppendRequest,
@@ -198,7 +198,10 @@ export function handleReadIndexResponse(
   if (difference !== undefined) leaveForGood(state, difference);
 }
 
-/** R31; see {@link SnapshotVerdict}. Installing drops the whole log, so it must not lose an acknowledged entry. */
+/**
+ * R31: a snapshot is installed only if it has entries that the log lacks; see {@link SnapshotVerdict}. Installing drops the
+ * whole log, so it must not lose an acknowledged entry.
+ */
 export function judgeSnapshot(
   state: RaftState,
   offer: { readonly from: MemberId | undefined; readonly term: Term; readonly meta: SnapshotMeta },

@@ -14,12 +14,13 @@ import type { Configuration, MemberId, MembershipChange, StepOutcome } from './t
 
 export function changeMembership(state: RaftState, role: LeaderRole, change: MembershipChange): StepOutcome {
   if (role.transfer !== undefined) return { kind: 'transferring', target: role.transfer.target };
-  // R26: without this rule two leaders can each complete a change that the other does not know, and the majorities of
+  // R26: a new leader commits an entry of its own term first.
+  // Without this rule two leaders can each complete a change that the other does not know, and the majorities of
   // the two results need not overlap (Ongaro, raft-dev, July 2015).
   if (state.commitIndex < role.firstOwnIndex) {
     return pending(`the leader has not committed an entry of its term ${state.term} yet`);
   }
-  // R27.
+  // R27: a change waits until the one before is committed.
   if (state.membership.currentIndex > state.commitIndex) {
     return pending(`the change at index ${state.membership.currentIndex} is not committed yet`);
   }

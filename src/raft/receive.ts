@@ -2,7 +2,7 @@
  * What the term of a message means, and which function handles it. These are the rules common to all roles (§5.1);
  * each role has its own file.
  *
- *     not for this node, malformed, an answer from a stranger   ignored (R34)
+ *     not for this node, malformed, an answer from a non-member ignored (R34)
  *     higher term                                               entered, then handled
  *     lower term                                                answered with this node's term where that helps (R7)
  */
@@ -16,7 +16,7 @@ import {
   handleTimeoutNow,
 } from './follower.js';
 import { maybeCommit } from './leader.js';
-import { isWellFormed } from './message-check.js';
+import { isWellFormed } from './message-validation.js';
 import { handleAppendResponse, handleHeartbeatResponse, peerOf } from './replication.js';
 import type { RaftState } from './state.js';
 import { maybeHandOver } from './transfer.js';
@@ -49,7 +49,8 @@ function enterTermOf(state: RaftState, message: Message): void {
       if (!message.granted) state.becomeFollower(message.term, undefined);
       return;
     case 'voteRequest':
-      // R6, thesis §4.2.3. Does not hold if the leader itself asked for the election: it would refuse its own
+      // R6: a member that hears a leader votes for nobody else (thesis §4.2.3).
+      // This does not hold if the leader itself asked for the election: it would refuse its own
       // successor.
       if (message.leadershipTransfer || !state.hasFreshLeader) state.becomeFollower(message.term, undefined);
       return;

@@ -374,7 +374,7 @@ export interface ReadState {
 /**
  * The evidence that a leader of the current term has another entry where this node has a committed one. That cannot
  * happen while all disks are sound (leader completeness, §5.4). It means that the cluster lost acknowledged entries,
- * because the disks of other members were set back to an earlier state. This node may hold the only copy of them
+ * because the disks of other members were restored from an older copy. This node may hold the only copy of them
  * (R20).
  */
 export interface Contradiction {

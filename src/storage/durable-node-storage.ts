@@ -407,7 +407,7 @@ export class DurableNodeStorage implements NodeStorage {
     });
   }
 
-  /** The record first: where it is gone, what it spoke of is residue. */
+  /** The record is deleted first. Without it, the keys that it described are residue. */
   async #abortInstall(install: StoredSnapshotInstall): Promise<void> {
     if (this.#install === install) this.#install = undefined;
     await this.#write('giving up a snapshot', [{ kind: 'delete', key: INSTALL_KEY }], false);

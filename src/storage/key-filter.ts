@@ -6,7 +6,7 @@
  * compacting.
  *
  * This is a Bloom filter whose bits for one key lie in one word (Putze, Sanders and Singler 2007), so a key costs one access to memory.
- * It never denies a key that was added, and cannot forget one. Request ids come and go, so the filter is filled anew from time to
+ * It never denies a key that was added, and cannot forget one. Request ids come and go, so the filter is filled again from time to
  * time. Its size is fixed: with more than about ten keys for each word, many reads reach LevelDB, as they would without it.
  */
 import { hashBytes } from '../shared/binary.js';

@@ -185,7 +185,7 @@ export class LevelStore implements KeyValueStore {
     return value;
   }
 
-  /** Fills the filter for one kind of catalog keys anew. Never rejects: the next batch reports a failure. */
+  /** Fills the filter for one kind of catalog keys again. Never rejects: the next batch reports a failure. */
   async fillFilter(space: number): Promise<void> {
     try {
       await this.#filters.get(space)?.fill(this.#storedKeys(space));

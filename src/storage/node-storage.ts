@@ -103,7 +103,7 @@ export interface SnapshotInstall {
 
 /**
  * Why a directory is never used again: a majority contradicts its state (S7), it holds committed entries that the
- * others have lost, or it was set back to an earlier state itself.
+ * others have lost, or it was itself restored from an older copy.
  */
 export type CondemnedAs =
   | 'CATALOG_DIVERGED'

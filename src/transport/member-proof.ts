@@ -65,7 +65,7 @@ function isProof(expected: Buffer, actual: Uint8Array): boolean {
 
 /**
  * Proves this member to the other end of one client's connection before its first call, and again after a call was refused
- * because gRPC had connected anew. Calls wait for the proof.
+ * because gRPC had connected again. Calls wait for the proof.
  */
 export class ProvenClient {
   readonly #secrets: () => readonly Buffer[];

@@ -7,7 +7,7 @@
  *   <prefix>.stream.json                             in versions without that folder
  *
  * For Parseable a stream exists exactly if one of these objects exists. Each node writes its object before it uploads its
- * first event. A node that takes a stream up again copies an existing object, including `created-at`. Only if there is none
+ * first event. A node that loads a stream again copies an existing object, including `created-at`. Only if there is none
  * does it create a new one, with a new `created-at`.
  */
 import type { StreamMetadata } from '../bucket-layout.js';

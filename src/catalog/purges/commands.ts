@@ -234,7 +234,7 @@ export function retryPurge(context: ExecutionContext, command: RetryPurge): Outc
   });
 }
 
-/** P10: the purge is due, and new writes keep it from its point of no return. See `purge/streams/undelete-check.ts`. */
+/** P10: the purge is due, and new writes keep it from its point of no return. See `purge/streams/undelete-detector.ts`. */
 function awaitsUndeleteCheck({ reader, nowMs }: ExecutionContext, stream: StreamRecord): boolean {
   return (
     hasFeature(reader, 'recovery') &&

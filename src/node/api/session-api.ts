@@ -62,7 +62,7 @@ export interface SessionView {
   readonly leaseRemainingMs: number;
   /** Purges that are draining and wait for it. */
   readonly waitingPurges: number;
-  /** Streams that it reports as taken up again. */
+  /** Streams that it reports as loaded again. */
   readonly takenUpStreams: number;
   /** Undefined: no keep-alive has reached this leader. */
   readonly libraryLevel?: number | undefined;

@@ -159,7 +159,7 @@ export class LeadershipServices {
         continue;
       }
       if (this.#tenure !== tenure) return;
-      // P3: before the purger asks whom it has to wait for.
+      // A purge waits for sessions (P3), so they are loaded before the purger starts.
       await this.#run(tenure.sessions.load(this.#deps.appliedIndex));
       if (this.#tenure !== tenure) return;
       logger.info({ event: 'leadership.taken', term: tenure.term }, 'leader services start');

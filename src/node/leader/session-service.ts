@@ -130,7 +130,7 @@ export class SessionService implements LeaderSessions {
     for (const stream of streams) if (stream !== undefined) this.#barrier.streamChanged(stream);
   }
 
-  /** P3. */
+  /** Whether every session that the purge waits for has drained the stream (P3). */
   readyToBegin(stream: StreamRecord): boolean {
     return this.#barrier.readyToBegin(stream);
   }

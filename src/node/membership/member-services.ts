@@ -44,7 +44,7 @@ export interface MemberServicesDeps {
   readonly removed: (by: string, message: string) => void;
   /** The cluster knows this member with another data directory. Called at most once, instead of `removed`. */
   readonly wiped: (by: string, message: string) => void;
-  /** This member's disk was set back to an earlier state. */
+  /** This member's disk was restored from an older copy. */
   readonly setBack: (by: string, message: string) => void;
   readonly fatal: (error: unknown) => void;
 }

@@ -1,5 +1,5 @@
 /**
- * S7 on the leader: compares the digests that members report with this node's own. It does no I/O and has no clock;
+ * Compares, on the leader, the digests that members report with its own (S7). It does no I/O and has no clock;
  * `digest-monitor.ts` acts on the results.
  *
  * In the data corruption of etcd 3.5 (postmortem of 2022) the checks passed although the data differed. Hence these rules:

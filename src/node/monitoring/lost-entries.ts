@@ -1,5 +1,5 @@
 /**
- * Acknowledged entries that the cluster has lost, because disks of some members were set back to an earlier state
+ * Acknowledged entries that the cluster has lost, because disks of some members were restored from an older copy
  * (`raft/contradiction.ts` finds it). Two sides:
  *
  *   the member that still has them   stops serving at once, marks its directory durably, and ends with its own exit

@@ -11,7 +11,6 @@ import type { DiskSpace, LeaderView, NodeView, PeerView } from '../api/cluster-a
 import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
 import type { Engine } from '../engine.js';
 import { atCurrentAddresses } from '../membership/addresses.js';
-import type { PendingPurges } from './pending-purges.js';
 import {
   downNodeAlarms,
   guardAlarms,
@@ -20,7 +19,8 @@ import {
   linkAlarms,
   timeAlarms,
   type TimeView,
-} from './view-alarms.js';
+} from './alarms.js';
+import type { PendingPurges } from './pending-purges.js';
 
 /** Time for a new leader to apply earlier entries and to probe the bucket for the first time. */
 const NEW_LEADER_MS = 10_000;

@@ -65,10 +65,11 @@ async function abortOne(deletion: PrefixDeletion, upload: UploadInfo): Promise<O
   for (;;) {
     try {
       await env.requests.run('abort', deletion.stopSignal, async () => {
-        await deletion.incarnation.assertNoNewIncarnation(); // P12: an upload of a new incarnation must not be aborted.
-        await confirmLeadership(env); // P2
-        await deletion.incarnation.assertNoNewIncarnation(); // P12
-        await abortUpload(deletion.clearance(), env.store, upload, { signal: env.leading }); // P1, P13
+        await deletion.verifier.assertNoNewIncarnation(); // P12: an upload of a new incarnation must not be aborted.
+        await confirmLeadership(env); // A deposed leader must not send (P2).
+        await deletion.verifier.assertNoNewIncarnation(); // Again, after the round trip.
+        // The gate decides last, by the state that is applied here (P1, P13).
+        await abortUpload(deletion.clearance(), env.store, upload, { signal: env.leading });
       });
       env.metrics.keysAnswered('deleted', 1, 0);
       return undefined;

@@ -20,8 +20,8 @@ const PROOF_ROUNDS_MAX = 3;
 
 /** Returns when a listing has proved the prefix empty. Throws PurgeFailure, PurgeStopped. */
 export async function deleteAll(deletion: PrefixDeletion): Promise<void> {
-  deletion.assertMayProceed(); // P1
-  await assertNotHidden(deletion); // P7: the metadata may be listed although the data is not.
+  deletion.assertMayProceed(); // Nothing is deleted before beginPurge is applied here (P1).
+  await assertNotHidden(deletion); // Metadata goes last (P7), but may be listed while the data is hidden.
   await survey(deletion);
   let versions = deletion.env.capabilities().versioning !== 'never';
   /** Rounds in a row after which only the listing of objects showed something. One can be a race with a writer. */
@@ -34,7 +34,7 @@ export async function deleteAll(deletion: PrefixDeletion): Promise<void> {
     const ofData = await deletePart(deletion, data, { trustAnswers: false });
     let { kept } = ofData;
     if (kept === undefined) {
-      deletion.step = 'metadata'; // P7: a listing has just shown no data.
+      deletion.step = 'metadata'; // Metadata goes last (P7): a listing has just shown no data.
       const metadata: ListingPlan = { part: 'metadata', ...kind, inRanges: false };
       // After a proof has found something, responses are not trusted any more: the listing may have been cut short.
       const options = isFirst ? { trustAnswers: true, listed: ofData.others } : { trustAnswers: false };

@@ -12,7 +12,7 @@ import type { Permit } from '../../objectstore/pacing/throttle.js';
 import { assert } from '../../shared/assert.js';
 import { confirmLeadership } from '../environment.js';
 import { prepareDelete } from './cleared-requests.js';
-import { EXPOSED_EXPIRY_MS } from './incarnation-check.js';
+import { EXPOSED_EXPIRY_MS } from './incarnation-verifier.js';
 import type { ListedKey } from './listed-key.js';
 import { totalBytes, type PassTally } from './pass-tally.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
@@ -59,9 +59,10 @@ async function sendOnce(
   const { env } = deletion;
   const call = { signal: env.leading };
   return env.requests.run('delete', deletion.stopSignal, async (permit) => {
-    await deletion.incarnation.assertNoNewIncarnation(); // P12: after the keys were listed.
+    // The keys were listed before this, so they cannot belong to an incarnation that it does not see (P12).
+    await deletion.verifier.assertNoNewIncarnation();
     deletion.clearance(); // Before a sweep raises a fence for nothing.
-    await deletion.coverRequests(); // P11
+    await deletion.coverRequests(); // The prefix gets no new owner while this request can land (P11).
     const prepared = await prepareDelete(
       deletion.clearance(),
       env.store,
@@ -69,10 +70,10 @@ async function sendOnce(
       { ...call, expiryMs: expiryFor(deletion, batch, expired) },
     );
     deletion.fence.prepared(prepared.expiresAtMs, env.clock.wallMs());
-    await confirmLeadership(env); // P2: after the prepare.
-    await deletion.incarnation.assertNoNewIncarnation(); // P12: again, after the round trip.
-    const clearance = deletion.clearance(); // P1, P13
-    deletion.assertFenced(prepared.expiresAtMs); // P11
+    await confirmLeadership(env); // After the prepare: a deposed leader must not send (P2).
+    await deletion.verifier.assertNoNewIncarnation(); // Again, after the round trip.
+    const clearance = deletion.clearance(); // The gate decides last, by the state applied here (P1, P13).
+    deletion.assertFenced(prepared.expiresAtMs); // The request expires before the fence ends (P11).
     if (env.clock.wallMs() >= prepared.expiresAtMs) {
       // P11: a process that slept here must not rely on the store's clock alone.
       throw new ObjectStoreError('EXPIRED', undefined, 'the prepared delete expired before it was sent');

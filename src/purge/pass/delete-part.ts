@@ -32,7 +32,7 @@ export interface PartResult {
 }
 
 /**
- * P7 relies on the last pass of the data part: metadata is deleted only after a listing without data keys. Throws PurgeStopped, and
+ * Metadata is deleted only after a listing without data keys (P7), which is the last pass of the data part. Throws PurgeStopped, and
  * PurgeFailure when the store fails.
  */
 export async function deletePart(

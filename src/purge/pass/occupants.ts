@@ -9,7 +9,7 @@
  *   an object in a numbered folder that is older than the stream      another program, which has years or shards
  *   after a restore: an object that is newer than the grace period    perhaps an incarnation that the backup does not contain
  *
- * `incarnation-check.ts` finds the incarnations that Parseable begins outside Sexton.
+ * `incarnation-verifier.ts` finds the incarnations that Parseable begins outside Sexton.
  */
 import type { KeyRules } from '../../bucket-layout/bucket-layout.js';
 import { endsInIncarnation } from '../../bucket-layout/default-layout.js';
@@ -23,7 +23,7 @@ import type { StreamRecord } from '../../catalog/types.js';
 import { HOUR_MS } from '../../shared/time-units.js';
 import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { PossibleSuccessor, PurgeFailure } from '../failure.js';
-import type { IncarnationCheck } from './incarnation-check.js';
+import type { IncarnationVerifier } from './incarnation-verifier.js';
 
 /** A writer may move a file into a local directory that it began before it created the stream. The file keeps its time. */
 const MOVED_FILE_AGE_MS_MAX = HOUR_MS;
@@ -32,7 +32,7 @@ const NUMBERED_FOLDER = /^\d+\//;
 export class Occupants {
   readonly #stream: StreamRecord;
   readonly #keyRules: KeyRules;
-  readonly #incarnation: IncarnationCheck;
+  readonly #verifier: IncarnationVerifier;
   /** The store's clock minus real time. */
   readonly #offsetMs: number;
   readonly #isDiscarded: boolean;
@@ -45,11 +45,11 @@ export class Occupants {
     env: PurgeEnvironment,
     stream: StreamRecord,
     keyRules: KeyRules,
-    incarnation: IncarnationCheck,
+    verifier: IncarnationVerifier,
   ) {
     this.#stream = stream;
     this.#keyRules = keyRules;
-    this.#incarnation = incarnation;
+    this.#verifier = verifier;
     this.#offsetMs = storeOffsetMs(env);
     // Below an adopted prefix of the default layout, everything belonged to one stream.
     this.#inheritedBeforeMs = endsInIncarnation(stream.prefix) ? -Infinity : stream.createTimeMs - SKEW_MS;
@@ -71,7 +71,7 @@ export class Occupants {
 
   /** Metadata of the deleted incarnation proves that the old cluster never finished the purge, because it is deleted last (P7). */
   get mayHaveSuccessor(): boolean {
-    return this.#isRestored && !this.#incarnation.sawMetadata;
+    return this.#isRestored && !this.#verifier.sawMetadata;
   }
 
   /** For each listed object, version and upload. `isCurrent`: false for a delete marker, an older version and an upload. */

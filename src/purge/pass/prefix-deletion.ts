@@ -15,7 +15,7 @@ import { PurgeFailure, PurgeStopped, type StopReason } from '../failure.js';
 import type { ActivePurge } from '../purge-status.js';
 import { DeletionSpan } from './deletion-span.js';
 import { RemainderEstimate } from './estimate.js';
-import { IncarnationCheck } from './incarnation-check.js';
+import { IncarnationVerifier } from './incarnation-verifier.js';
 import type { KeySample } from './key-sample.js';
 import type { Part } from './listed-key.js';
 import { Occupants } from './occupants.js';
@@ -49,12 +49,12 @@ export class PrefixDeletion {
   readonly fence = new ReuseFence();
   /** Undefined: tracing is off. */
   readonly span: DeletionSpan | undefined;
-  /** P12. */
-  readonly incarnation: IncarnationCheck;
+  /** Stops the deletion if an incarnation has begun below the prefix outside Sexton (P12). */
+  readonly verifier: IncarnationVerifier;
   readonly occupants: Occupants;
   /** P11: deletes carry a condition, so that only the object that was listed is deleted. */
   readonly conditional: boolean;
-  /** P12: the same for keys with recurring names, even where it costs one request for each key. */
+  /** The same for keys with recurring names, even where it costs one request for each key. */
   readonly recurringConditional: boolean;
   readonly startedMs: number;
   /** The start of the purge, by the store's clock. Undefined: not recorded. */
@@ -74,8 +74,8 @@ export class PrefixDeletion {
     this.env = this.span?.env ?? env;
     this.stream = stream;
     this.keyRules = layoutOf(stream).keys;
-    this.incarnation = new IncarnationCheck(this.env, stream, this.keyRules);
-    this.occupants = new Occupants(env, stream, this.keyRules, this.incarnation);
+    this.verifier = new IncarnationVerifier(this.env, stream, this.keyRules);
+    this.occupants = new Occupants(env, stream, this.keyRules, this.verifier);
     this.conditional = stream.prefixReusable && sendsConditions(env.capabilities());
     this.recurringConditional = stream.prefixReusable && env.capabilities().conditionalDelete;
     this.startedMs = env.clock.monotonicMs();
@@ -121,7 +121,8 @@ export class PrefixDeletion {
       target: this.stream,
       stream: record,
       isClusterPaused: cluster.summary().purgesPaused,
-      ownsPrefix: ownsPrefix && ownership.obstacle === undefined, // P9
+      // The bucket must be ours too: two clusters never purge one bucket (P9).
+      ownsPrefix: ownsPrefix && ownership.obstacle === undefined,
       occupant: this.occupants.found === undefined ? 'none' : 'other',
     });
     if (typeof decided !== 'string' || decided === 'occupied') return decided;
@@ -170,8 +171,9 @@ export class PrefixDeletion {
 }
 
 /**
- * Checks C6 again, at the last place before keys are deleted. The catalog never accepts such a prefix, and a deletion
- * below one would be the worst possible fault of this program.
+ * A prefix never names the root, a dot directory, or an empty, `.` or `..` segment (C6). This checks it again, at the last
+ * place before keys are deleted. The catalog never accepts such a prefix, and a deletion below one
+ * would be the worst possible fault of this program.
  */
 function assertPurgeablePrefix(prefix: string): void {
   const segments = prefix.split('/');

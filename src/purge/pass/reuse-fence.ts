@@ -1,7 +1,7 @@
 /**
  * P11: computes when a prefix may be reassigned (`reusableAfterMs`, committed with markPurged). A process can sleep for
- * any time between the round trip of P2 and the send. Therefore the store itself must stop a late request, by one of three
- * fences:
+ * any time between the confirmation of its leadership (P2) and the send. Therefore the store itself must stop a late
+ * request, by one of three fences:
  *
  * - expiry: the store refuses a request after its expiry, however long the sender slept. The expiry uses the store's own
  *   time, taken from its responses and never later than the true time (`objectstore/store-time.ts`). A request

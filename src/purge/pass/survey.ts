@@ -39,7 +39,7 @@ async function checkMetadata(deletion: PrefixDeletion): Promise<void> {
   const retry = new RequestRetry(deletion, 'listMetadata');
   for (;;) {
     try {
-      await deletion.incarnation.assertNoNewIncarnation();
+      await deletion.verifier.assertNoNewIncarnation();
       return;
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;

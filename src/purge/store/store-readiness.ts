@@ -121,7 +121,7 @@ export class StoreReadiness {
     }
   }
 
-  /** P9. */
+  /** Verifies by its marker that the bucket is ours: two clusters never purge one bucket (P9). */
   async #verify(capabilities: Capabilities, leading: AbortSignal): Promise<void> {
     const { clock, logger, ownership, store } = this.#deps;
     const before = ownership.obstacle;

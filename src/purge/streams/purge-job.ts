@@ -103,7 +103,7 @@ export async function runPurge(attempt: PurgeAttempt): Promise<AttemptOutcome> {
 }
 
 /**
- * P4 and P12: deletes everything of the deleted incarnation. If its writer has begun a new incarnation meanwhile, the
+ * Deletes everything of the deleted incarnation (P4, P12). If its writer has begun a new incarnation meanwhile, the
  * deletion is complete when everything left below the prefix is younger than the new incarnation; the next sweep handles
  * the new incarnation. If objects of both incarnations lie side by side, an operator must decide: nothing shows which
  * object belongs to which incarnation.

@@ -18,13 +18,13 @@ import { isUnrecoverable } from '../../shared/fatal.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import type { PurgeEnvironment } from '../environment.js';
 import { PurgeStopped } from '../failure.js';
-import type { FailedCheck } from '../purge-status.js';
+import type { SuspectedUndelete } from '../purge-status.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
 import { dueTimeOf, type DueTime, type Lane } from './due-time.js';
 import { DueWindow } from './due-window.js';
 import { PurgeAttempt } from './purge-attempt.js';
 import { beginDrain, beginPurge, runPurge, type AttemptOutcome } from './purge-job.js';
-import { UndeleteCheck } from './undelete-check.js';
+import { UndeleteDetector } from './undelete-detector.js';
 
 /** How long a stream is deferred when its attempt ended without a commit. A failed catalog scan is retried after the same time. */
 const DEFER_MS = 1_000;
@@ -50,7 +50,7 @@ export class PurgeScheduler {
   readonly #readiness: StoreReadiness;
   readonly #onUnrecoverable: (error: unknown) => void;
   readonly #wakeUp: WakeUp;
-  readonly #undeleteCheck: UndeleteCheck;
+  readonly #undeleteDetector: UndeleteDetector;
   readonly #windows: Readonly<Record<Lane, DueWindow>>;
   readonly #slots = new Map<Incarnation, Slot>();
   readonly #ends = new Set<Promise<void>>();
@@ -71,7 +71,7 @@ export class PurgeScheduler {
     this.#readiness = readiness;
     this.#onUnrecoverable = onUnrecoverable;
     this.#wakeUp = new WakeUp(env.clock);
-    this.#undeleteCheck = new UndeleteCheck(env);
+    this.#undeleteDetector = new UndeleteDetector(env);
     const max = env.options.dueWindowMax;
     this.#windows = { fresh: new DueWindow(max), retry: new DueWindow(max) };
   }
@@ -80,8 +80,8 @@ export class PurgeScheduler {
     return [...this.#slots.values()].flatMap(({ attempt }) => (attempt === undefined ? [] : [attempt]));
   }
 
-  get failedChecks(): ReadonlyMap<Incarnation, FailedCheck> {
-    return this.#undeleteCheck.failed;
+  get suspectedUndeletes(): ReadonlyMap<Incarnation, SuspectedUndelete> {
+    return this.#undeleteDetector.failed;
   }
 
   /** Number of due streams that wait for a slot. */
@@ -146,7 +146,7 @@ export class PurgeScheduler {
     } else {
       const attempt = this.#slots.get(stream.incarnation)?.attempt;
       if (purgeObstacleOf(stream) !== undefined) attempt?.stop('paused');
-      this.#undeleteCheck.forget(stream.incarnation);
+      this.#undeleteDetector.forget(stream.incarnation);
       if (stream.state === 'PURGED') this.#deferred.delete(stream.incarnation);
       if (attempt === undefined) this.#consider(stream);
     }
@@ -169,7 +169,7 @@ export class PurgeScheduler {
       if (deferredUntilMs > nowMs) return { kind: 'at', timeMs: deferredUntilMs };
       this.#deferred.delete(stream.incarnation);
     }
-    const checkAgainMs = this.failedChecks.get(stream.incarnation)?.nextTryTimeMs;
+    const checkAgainMs = this.suspectedUndeletes.get(stream.incarnation)?.nextTryTimeMs;
     if (checkAgainMs !== undefined)
       return checkAgainMs > nowMs ? { kind: 'at', timeMs: checkAgainMs } : { kind: 'now', lane: 'retry' };
     const aheadMs = this.#aheadOfTombstoneMs(stream, nowMs);
@@ -265,7 +265,7 @@ export class PurgeScheduler {
 
   async #work(stream: StreamRecord, slot: Slot): Promise<void> {
     const { incarnation } = stream;
-    if (this.#undeleteCheck.isNeeded(stream) && !(await this.#passesUndeleteCheck(stream, slot))) return;
+    if (this.#undeleteDetector.isNeeded(stream) && !(await this.#isStillDeleted(stream, slot))) return;
     const purging = await this.#begun(stream);
     if (purging === 'refused') this.#defer(incarnation);
     if (purging === 'refused' || purging === 'draining') return;
@@ -279,12 +279,15 @@ export class PurgeScheduler {
     }
   }
 
-  /** P10. The attempt only lists: the gate refuses every delete of a DELETED stream. */
-  async #passesUndeleteCheck(stream: StreamRecord, slot: Slot): Promise<boolean> {
+  /**
+   * After a restore, objects from after the delete stop the purge before its point of no return (P10). The attempt only
+   * lists: the gate refuses every delete of a DELETED stream.
+   */
+  async #isStillDeleted(stream: StreamRecord, slot: Slot): Promise<boolean> {
     const attempt = new PurgeAttempt(this.#env, stream, false, () => this.#slots.size);
     slot.attempt = attempt;
     try {
-      const failure = await this.#undeleteCheck.run(attempt.deletion);
+      const failure = await this.#undeleteDetector.run(attempt.deletion);
       if (failure !== undefined)
         this.#settle(stream.incarnation, { kind: failure.outcome, storeWide: failure.storeWide });
       return failure === undefined;

@@ -122,8 +122,8 @@ function isOutrun(attempt: SweepAttempt, error: unknown): boolean {
   );
 }
 
-function isDataOnly({ stream, incarnation }: PrefixDeletion): boolean {
-  return stream.prefixReusable && !incarnation.sawMetadata;
+function isDataOnly({ stream, verifier }: PrefixDeletion): boolean {
+  return stream.prefixReusable && !verifier.sawMetadata;
 }
 
 /** False: the prefix no longer belongs to this stream. */
@@ -131,7 +131,7 @@ async function sweep(deletion: PrefixDeletion): Promise<boolean> {
   if (!isOwn(deletion)) return false;
   try {
     if (await isEmpty(deletion)) return true;
-    await deletion.incarnation.assertNoNewIncarnation(); // P12: before a fence is raised unnecessarily.
+    await deletion.verifier.assertNoNewIncarnation(); // P12: before a fence is raised unnecessarily.
     await assertNotRecovered(deletion);
     await deleteAll(deletion);
     return true;

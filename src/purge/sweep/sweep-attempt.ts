@@ -65,7 +65,7 @@ export class SweepAttempt implements DeletionPolicy {
       throw new PurgeFailure('retrying', 'the fence of the prefix ends before the request would die');
   }
 
-  /** P11. Throws PurgeStopped when the prefix has been reassigned. */
+  /** Extends the fence beyond the expiry of the next delete (P11). Throws PurgeStopped when the prefix has been reassigned. */
   async coverRequests(): Promise<void> {
     const { env, stream } = this.deletion;
     const neededMs = this.#fenceFor(env.clock.wallMs() + DELETE_EXPIRY_MS);

@@ -19,11 +19,27 @@ import type { StopReason } from '../../generated/sexton/v1/StopReason.js';
 import type { StoreLoad__Output } from '../../generated/sexton/v1/StoreLoad.js';
 import type { LeaderView } from '../../node/api/cluster-api.js';
 import type { LeaderSessions, WaitingSessions } from '../../node/api/session-api.js';
-import type { ActivePurge, PurgeStatus as LivePurges, PurgeStopKind, RetryingSweep } from '../../purge/purge-status.js';
+import type {
+  ActivePurge,
+  PurgeStatus as LivePurges,
+  PurgeStopKind,
+  RetryingSweep,
+} from '../../purge/purge-status.js';
 import { unlessZero } from '../../shared/absent.js';
 import { assertNever } from '../../shared/assert.js';
-import { pageSizeOf, targetOf, tenantFilterOf, toWrite, type WriteRequest } from '../convert/common-fields.js';
-import { decodePageToken, encodePageToken, type KeyValidator, type PagePosition } from '../convert/page-token.js';
+import {
+  pageSizeOf,
+  targetOf,
+  tenantFilterOf,
+  toWrite,
+  type WriteRequest,
+} from '../convert/common-fields.js';
+import {
+  decodePageToken,
+  encodePageToken,
+  type KeyValidator,
+  type PagePosition,
+} from '../convert/page-token.js';
 import { toDuration, toTimestamp, toPositiveDuration } from '../convert/time.js';
 import { Violations } from '../convert/violations.js';
 import { toApproval } from '../guards/messages.js';
@@ -153,7 +169,7 @@ export function purgePhase(record: StreamRecord, live: LivePurgeView | undefined
   if (record.hold !== undefined || record.purge.paused || live?.purgesPaused === true)
     return 'PURGE_PHASE_PAUSED';
   if (record.awaitsApproval) return 'PURGE_PHASE_WAITING';
-  const check = live?.purges.failedChecks.get(record.incarnation);
+  const check = live?.purges.suspectedUndeletes.get(record.incarnation);
   if (check !== undefined)
     return check.blockedReason === 'NONE' ? 'PURGE_PHASE_RETRYING' : 'PURGE_PHASE_BLOCKED';
   // HELD applies only to purges that would run now. One that waits for its time or is blocked keeps its own
@@ -195,7 +211,7 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
   const { purge } = record;
   const active = live?.active.get(record.incarnation);
   const waiting = waitingSessions(record, live);
-  const check = live?.purges.failedChecks.get(record.incarnation);
+  const check = live?.purges.suspectedUndeletes.get(record.incarnation);
   const failure = record.state === 'PURGED' ? live?.retryingSweeps.get(record.incarnation) : check;
   const { blockedReason } = check ?? purge;
   return {
@@ -259,9 +275,9 @@ export function toPurgeSummary({
 }: Pick<LeaderView, 'summary' | 'purge' | 'clientsStillSending'>): PurgeSummary__Output {
   const { blockedChecks } = purges;
   return {
-    waiting: summary.streams.DELETED - purges.failedChecks.size,
+    waiting: summary.streams.DELETED - purges.suspectedUndeletes.size,
     running: summary.purges.RUNNING,
-    retrying: summary.purges.RETRYING + purges.failedChecks.size - blockedChecks,
+    retrying: summary.purges.RETRYING + purges.suspectedUndeletes.size - blockedChecks,
     blocked: summary.purges.BLOCKED + blockedChecks,
     draining: summary.purges.DRAINING,
     paused: summary.pausedStreams,

@@ -18,8 +18,8 @@ import type { KeyValueStore } from '../key-value-store.js';
 import { isCorrupt, isHeldByAnother, lockedError, openLevelStore } from '../level-store.js';
 import { LevelDbDamage } from '../leveldb/damage.js';
 import { suspiciousLine } from '../leveldb/info-log.js';
-import { checkLevelDb, type LevelDbCheck } from '../leveldb/leveldb-check.js';
 import { cutAt, discardSetAside, earlierTear } from '../leveldb/set-aside.js';
+import { checkLevelDb, type LevelDbVerification } from '../leveldb/verify-directory.js';
 import { DATABASE } from './recovery.js';
 import type { NodeStorageOptions, OpenedDatabase, StorageEnvironment } from './storage-environment.js';
 
@@ -111,7 +111,7 @@ class LocalEnvironment implements StorageEnvironment {
     return { store, tear: cut === undefined ? undefined : { ...cut, file: join(DATABASE, cut.file) } };
   }
 
-  async #check(): Promise<LevelDbCheck> {
+  async #check(): Promise<LevelDbVerification> {
     const startedAtMs = performance.now();
     try {
       const check = await checkLevelDb(this.#database, this.#options.onUncheckedBytes);

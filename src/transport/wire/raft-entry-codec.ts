@@ -4,7 +4,7 @@
  */
 import { crc32c } from '@node-rs/crc32';
 import { decodeConfiguration, encodeConfiguration } from '../../raft/configuration-codec.js';
-import { COUNT_MAX } from '../../raft/message-check.js';
+import { COUNT_MAX } from '../../raft/message-validation.js';
 import type { Entry, EntryPayload, LogIndex, Term } from '../../raft/types.js';
 import { type ProtoReader, type ReverseProtoWriter, WireError } from '../../rpc/protobuf-wire.js';
 import { DecodeError } from '../../shared/binary.js';

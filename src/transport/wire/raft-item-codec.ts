@@ -7,7 +7,7 @@ import type { DigestNotice__Output } from '../../generated/sexton/raft/v1/Digest
 import type { ForwardedProposal__Output } from '../../generated/sexton/raft/v1/ForwardedProposal.js';
 import type { ProposalRefusal__Output } from '../../generated/sexton/raft/v1/ProposalRefusal.js';
 import type { StateDigest__Output } from '../../generated/sexton/raft/v1/StateDigest.js';
-import { COUNT_MAX } from '../../raft/message-check.js';
+import { COUNT_MAX } from '../../raft/message-validation.js';
 import { WireError } from '../../rpc/protobuf-wire.js';
 import { unlessZero } from '../../shared/absent.js';
 import { TRACEPARENT_LENGTH } from '../../shared/tracing.js';

@@ -12,12 +12,12 @@ import type {
   SnapshotHeader as SnapshotHeaderMessage,
   SnapshotHeader__Output,
 } from '../../generated/sexton/raft/v1/SnapshotHeader.js';
-import type { SnapshotHeader, SnapshotProgress } from '../../storage/node-storage.js';
-import { COUNT_MAX } from '../../raft/message-check.js';
+import { decodeConfiguration, encodeConfiguration } from '../../raft/configuration-codec.js';
+import { COUNT_MAX } from '../../raft/message-validation.js';
 import type { MemberId, Term } from '../../raft/types.js';
 import { assert } from '../../shared/assert.js';
 import { DecodeError } from '../../shared/binary.js';
-import { decodeConfiguration, encodeConfiguration } from '../../raft/configuration-codec.js';
+import type { SnapshotHeader, SnapshotProgress } from '../../storage/node-storage.js';
 import type { Decoded } from './decoded.js';
 import { PEER_PROTOCOL_VERSION } from './raft-wire.js';
 

@@ -7,7 +7,7 @@ import { requesterOf } from '../../../src/catalog/idempotency.js';
 import { readReceipt, readReceiptNumbers } from '../../../src/catalog/purges/receipts.js';
 import { readSummary } from '../../../src/catalog/queries.js';
 import type { CatalogReader } from '../../../src/catalog/types.js';
-import { guardAlarms } from '../../../src/node/status/view-alarms.js';
+import { guardAlarms } from '../../../src/node/status/alarms.js';
 import { Machine } from '../machine.js';
 import type { Invariant, SentDelete } from '../observer.js';
 import type { Ledger, Incarnation } from './ledger.js';

@@ -30,7 +30,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
     about: 'A sweep deletes a life that the writer began after PURGED, as if it were residue (P12).',
     edits: [
       {
-        file: 'src/purge/pass/incarnation-check.ts',
+        file: 'src/purge/pass/incarnation-verifier.ts',
         find: '    if (!this.#stream.prefixReusable) return;\n',
         replace: "    if (!this.#stream.prefixReusable || this.#stream.state === 'PURGED') return;\n",
       },

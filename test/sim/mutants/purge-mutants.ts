@@ -38,7 +38,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/purge/pass/delete-batch.ts',
-        find: 'await deletion.incarnation.assertNoNewIncarnation(); // P12: again, after the round trip.',
+        find: 'await deletion.verifier.assertNoNewIncarnation(); // Again, after the round trip.',
         replace: '',
       },
     ],
@@ -50,7 +50,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/purge/pass/delete-batch.ts',
-        find: 'await confirmLeadership(env); // P2: after the prepare.',
+        find: 'await confirmLeadership(env); // After the prepare: a deposed leader must not send (P2).',
         replace: 'if (env.clock.wallMs() < 0) await confirmLeadership(env);',
       },
     ],

@@ -2,7 +2,7 @@
 import { mutant } from './guard-mutants.js';
 import type { Mutant } from './mutant.js';
 
-const UNDELETE_CHECK = 'src/purge/streams/undelete-check.ts';
+const UNDELETE_CHECK = 'src/purge/streams/undelete-detector.ts';
 const RECOVERED_STREAM = 'src/purge/sweep/recovered-stream.ts';
 
 export const RECOVERY_MUTANTS: readonly Mutant[] = [

@@ -1,7 +1,7 @@
 /** The store's time by its `Date` headers: never later than the true time (P11), however long the response took. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { clockAlarms } from '../../../src/node/status/view-alarms.js';
+import { clockAlarms } from '../../../src/node/status/alarms.js';
 import type { Capabilities } from '../../../src/objectstore/object-store.js';
 import { StoreTime } from '../../../src/objectstore/store-time.js';
 import { ManualClock } from '../../support/manual-clock.js';

@@ -92,7 +92,7 @@ describe('a stream that is DELETED in the backup', () => {
   }
 
   const checkOf = ({ terms }: PurgeWorld, { incarnation }: StreamRecord) =>
-    terms.at(-1)?.purger.status().failedChecks.get(incarnation);
+    terms.at(-1)?.purger.status().suspectedUndeletes.get(incarnation);
   const undelete = {
     kind: 'undelete',
     tenant: '',

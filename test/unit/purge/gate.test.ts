@@ -200,7 +200,7 @@ describe('after a restore', () => {
     world.catalog.pause(undefined, false);
     world.catalog.release('web');
     const { purger } = world.lead();
-    await world.clock.runUntil(() => purger.status().failedChecks.has(stream.incarnation));
+    await world.clock.runUntil(() => purger.status().suspectedUndeletes.has(stream.incarnation));
     expect(world.store.keys('web/')).toEqual(['web/second.log']);
     await world.assertClean();
   });

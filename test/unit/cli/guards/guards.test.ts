@@ -7,7 +7,7 @@ import { timeFlag } from '../../../../src/cli/flags/parsers.js';
 import type { CliIo } from '../../../../src/cli/io.js';
 import { csvLine } from '../../../../src/cli/terminal/csv.js';
 import { type PolicyAnswer, SextonClient, type Stream } from '../../../../src/client/index.js';
-import { guardAlarms } from '../../../../src/node/status/view-alarms.js';
+import { guardAlarms } from '../../../../src/node/status/alarms.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
 import { clock, World } from '../../audit/world.js';
 import { openSession } from '../../catalog/support/memory-catalog.js';

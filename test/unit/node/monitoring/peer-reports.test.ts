@@ -1,18 +1,18 @@
 /** Who hears whom and how far clocks are apart: PeerReports over a network of given delays, with given clocks. */
 import { describe, expect, it } from 'vitest';
 import type { AlarmView } from '../../../../src/node/api/alarm.js';
+import type { LinkView, PeerView } from '../../../../src/node/api/cluster-api.js';
+import { PeerReports } from '../../../../src/node/monitoring/peer-reports.js';
 import {
   clockAlarms,
   diskAlarms,
   linkAlarms,
   timeAlarms,
   type TimeView,
-} from '../../../../src/node/status/view-alarms.js';
-import type { LinkView, PeerView } from '../../../../src/node/api/cluster-api.js';
-import { PeerReports } from '../../../../src/node/monitoring/peer-reports.js';
-import type { PeerItem, PeerReport } from '../../../../src/transport/transport.js';
+} from '../../../../src/node/status/alarms.js';
 import type { Clock } from '../../../../src/shared/clock.js';
 import type { Logger } from '../../../../src/shared/logger.js';
+import type { PeerItem, PeerReport } from '../../../../src/transport/transport.js';
 
 const TICK_MS = 50;
 const REPORT_TICKS = 20;

@@ -287,7 +287,7 @@ describe('ListPurges', () => {
     } as const;
     leader.cluster.purges = {
       ...leader.cluster.purges,
-      failedChecks: new Map([[incarnation, check]]),
+      suspectedUndeletes: new Map([[incarnation, check]]),
       blockedChecks: 1,
     };
     const { summary, purges } = await list({ phases: ['PURGE_PHASE_BLOCKED'] });

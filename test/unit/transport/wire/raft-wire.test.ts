@@ -1,11 +1,11 @@
 /** Frames between members: what is written can be read again, and no input makes the reader throw. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { COUNT_MAX } from '../../../../src/raft/message-check.js';
-import { unlessEmpty, unlessZero } from '../../../../src/shared/absent.js';
-import type { PeerItem } from '../../../../src/transport/transport.js';
+import { COUNT_MAX } from '../../../../src/raft/message-validation.js';
 import type { Entry, EntryPayload, Message } from '../../../../src/raft/types.js';
 import { messageType } from '../../../../src/rpc/proto.js';
+import { unlessEmpty, unlessZero } from '../../../../src/shared/absent.js';
+import type { PeerItem } from '../../../../src/transport/transport.js';
 import {
   checkEnvelopes,
   decodeFrame,

@@ -1,5 +1,5 @@
 /**
- * R34: the gateway for messages. The rules behind it rely on what it has checked. A message that does not pass is
+ * R34: validates each message. The rules behind it rely on what it has checked. A message that does not pass is
  * ignored, as if the network had lost it. The core never throws because of something that a peer sent.
  */
 import { isValidConfiguration } from './membership.js';

@@ -15,7 +15,11 @@
  * and with a limit of one a request cannot wait for itself. Looks are shared: one at a time for each attempt.
  */
 import type { KeyRules, StreamMetadata } from '../../bucket-layout/bucket-layout.js';
-import { type MetadataFile, incarnationOfMetadata, type IncarnationVerdict } from '../../bucket-layout/incarnation-of-metadata.js';
+import {
+  type MetadataFile,
+  incarnationOfMetadata,
+  type IncarnationVerdict,
+} from '../../bucket-layout/incarnation-of-metadata.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { listPages } from '../../objectstore/lister.js';
@@ -42,7 +46,7 @@ interface Judged {
   readonly metadata: StreamMetadata | undefined;
 }
 
-export class IncarnationCheck {
+export class IncarnationVerifier {
   readonly #env: PurgeEnvironment;
   readonly #stream: StreamRecord;
   readonly #keyRules: KeyRules;
@@ -73,19 +77,19 @@ export class IncarnationCheck {
     if (!this.#stream.prefixReusable) return;
     const record = cluster.stream(this.#stream.incarnation);
     if (record?.state === 'PURGING' && record.purge.discardNewWrites) return;
-    const incarnation = await abortable(this.#round.answer(), leading);
-    switch (incarnation.kind) {
+    const verdict = await abortable(this.#round.answer(), leading);
+    switch (verdict.kind) {
       case 'none':
         return;
       case 'dead':
         this.#sawMetadata = true;
         return;
       case 'recreated':
-        throw new StreamRecreated(incarnation.createdMs, incarnation.key);
+        throw new StreamRecreated(verdict.createdMs, verdict.key);
       case 'unclear':
         throw new PurgeFailure(
           'METADATA_UNCLEAR',
-          `nothing more is deleted below ${JSON.stringify(this.#stream.prefix)} in ${store.description}: ${incarnation.why}. ` +
+          `nothing more is deleted below ${JSON.stringify(this.#stream.prefix)} in ${store.description}: ${verdict.why}. ` +
             remedyFor(this.#stream),
         );
     }

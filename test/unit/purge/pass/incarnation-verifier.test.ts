@@ -6,7 +6,7 @@ import type { StreamRecord } from '../../../../src/catalog/types.js';
 import { ObjectStoreError, type ObjectStore } from '../../../../src/objectstore/object-store.js';
 import type { PurgeEnvironment } from '../../../../src/purge/environment.js';
 import { PurgeFailure, StreamRecreated } from '../../../../src/purge/failure.js';
-import { IncarnationCheck } from '../../../../src/purge/pass/incarnation-check.js';
+import { IncarnationVerifier } from '../../../../src/purge/pass/incarnation-verifier.js';
 import { MemoryObjectStore, storeError } from '../../../support/memory-object-store.js';
 import { VirtualClock } from '../../../support/virtual-clock.js';
 import { streamJson } from '../purge-world.js';
@@ -21,7 +21,7 @@ class Scene {
   readonly finished: string[] = [];
   readonly deletedMs = this.clock.wallMs();
   record: StreamRecord;
-  readonly check: IncarnationCheck;
+  readonly check: IncarnationVerifier;
 
   constructor(options: { readonly pageKeys?: number; readonly store?: Partial<ObjectStore> } = {}) {
     const { store = {}, ...rest } = options;
@@ -40,7 +40,7 @@ class Scene {
     this.check = this.checkOf(this.record, store);
   }
 
-  checkOf(record: StreamRecord, store: Partial<ObjectStore> = {}): IncarnationCheck {
+  checkOf(record: StreamRecord, store: Partial<ObjectStore> = {}): IncarnationVerifier {
     const env = {
       cluster: { stream: () => this.record },
       store: { ...this.bucket.as('leader'), ...store },
@@ -50,7 +50,7 @@ class Scene {
         requestFinished: (kind: string, outcome: string) => this.finished.push(`${kind} ${outcome}`),
       },
     };
-    return new IncarnationCheck(env as unknown as PurgeEnvironment, record, CAUTIOUS_KEYS);
+    return new IncarnationVerifier(env as unknown as PurgeEnvironment, record, CAUTIOUS_KEYS);
   }
 
   put(key: string, createdMs = this.deletedMs - 3_600_000): void {

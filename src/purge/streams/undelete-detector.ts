@@ -19,18 +19,18 @@ import { assertNotHidden } from '../pass/hidden-prefix.js';
 import { internalStreamNote } from '../pass/internal-stream.js';
 import { listObjects, listUploads } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
-import type { FailedCheck } from '../purge-status.js';
+import type { SuspectedUndelete } from '../purge-status.js';
 
-export class UndeleteCheck {
+export class UndeleteDetector {
   readonly #env: PurgeEnvironment;
   /** At most one entry for each tombstone in the backup. */
-  readonly #failed = new Map<Incarnation, FailedCheck>();
+  readonly #failed = new Map<Incarnation, SuspectedUndelete>();
 
   constructor(env: PurgeEnvironment) {
     this.#env = env;
   }
 
-  get failed(): ReadonlyMap<Incarnation, FailedCheck> {
+  get failed(): ReadonlyMap<Incarnation, SuspectedUndelete> {
     return this.#failed;
   }
 

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { Level } from 'level';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { LevelDbDamage } from '../../../../src/storage/leveldb/damage.js';
-import { checkLevelDb } from '../../../../src/storage/leveldb/leveldb-check.js';
 import { decompress } from '../../../../src/storage/leveldb/snappy.js';
-import { checkTable } from '../../../../src/storage/leveldb/table-check.js';
+import { checkLevelDb } from '../../../../src/storage/leveldb/verify-directory.js';
+import { checkTable } from '../../../../src/storage/leveldb/verify-table.js';
 import { seededRandom } from '../seeded-random.js';
 import { temporaryDirectory } from '../temporary-directory.js';
 

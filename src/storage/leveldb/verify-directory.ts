@@ -11,16 +11,14 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LevelDbDamage } from './damage.js';
 import { parseFileName } from './file-names.js';
-import { findTear } from './log-stream.js';
-import type { Tear } from './log-stream.js';
-import { readManifest } from './manifest.js';
-import type { LiveTable, Manifest } from './manifest.js';
-import { checkTable } from './table-check.js';
+import { findTear, type Tear } from './log-stream.js';
+import { readManifest, type LiveTable, type Manifest } from './manifest.js';
+import { checkTable } from './verify-table.js';
 
 /** Tables that are read and verified in parallel. A table has 2 to 15 MiB. */
 const TABLES_AT_ONCE = 4;
 
-export interface LevelDbCheck {
+export interface LevelDbVerification {
   /** Names of the live write-ahead logs, in order. */
   readonly logs: readonly string[];
   /** The place at which the logs must be cut before LevelDB replays them. Undefined: the logs are intact. */
@@ -32,7 +30,7 @@ export interface LevelDbCheck {
 export async function checkLevelDb(
   database: string,
   onBytesLeft?: (bytes: number) => void,
-): Promise<LevelDbCheck> {
+): Promise<LevelDbVerification> {
   const manifest = await readCurrentManifest(database);
   const logs = await liveLogs(database, manifest);
   const contents = [];
