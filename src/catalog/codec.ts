@@ -2,15 +2,13 @@
  * The encoding of commands: the bytes of a Raft entry of kind `command`.
  *
  *   envelope = version:u8  member processEpoch sequence  requestId:string  stampMs  command
- *   command  = version:u8  tag:u8  fields  [principal]  [extension]
+ *   command  = version:u8  tag:u8  fields
  *
  * The command is the last field and needs no length. Therefore a leader can stamp a command that a follower encoded, without
  * decoding it ({@link stampCommand}). Versions are single bytes and come first; a newer version is a NewerVersionError. The tags
- * are in `features.ts`. Encoders require a command that `validateCommand` accepted; integers out of range are
- * AssertionErrors.
+ * are in `features.ts`. Encoders require a command that `validateCommand` accepted; integers out of range are AssertionErrors.
  */
-import { unlessEmpty, unlessZero } from '../shared/absent.js';
-import { assertNever } from '../shared/assert.js';
+import { unlessEmpty } from '../shared/absent.js';
 import {
   BinaryReader,
   BinaryWriter,
@@ -19,99 +17,193 @@ import {
   NewerVersionError,
   readVersion,
 } from '../shared/binary.js';
-import { hasExtension, isExtensible, readExtension, writeExtension } from './command-extension.js';
 import { COMMAND_TAGS, NEWEST_LEVEL } from './features.js';
 import {
-  readAmendment,
-  readChoice,
-  readLabels,
-  readOptional,
-  readPolicy,
-  writeAmendment,
-  writeLabels,
-  writeOptional,
-  writePolicy,
+  AMENDMENT_FIELDS,
+  BLOCKED_REASON,
+  LABELS,
+  MAY_REMAIN,
+  POLICY_FIELDS,
+  principal,
+  SCOPE,
 } from './field-codec.js';
-import { normalizeLabels } from './names.js';
 import {
-  BLOCKED_REASONS,
-  type Command,
-  type CommandEnvelope,
-  type CommandKind,
-  type Incarnation,
-  type ProposalId,
-} from './types.js';
+  added,
+  bool,
+  choice,
+  type Fields,
+  Layout,
+  object,
+  optional,
+  since,
+  text,
+  textOrNone,
+  trueOrNone,
+  varint,
+  varintOrNone,
+} from './layout.js';
+import { normalizeLabels } from './names.js';
+import type { Command, CommandEnvelope, CommandKind, ProposalId } from './types.js';
 
 const ENVELOPE_VERSION = 1;
 
-/**
- * The versions that are written; one more for a command with an extension (`command-extension.ts`). Older versions stay readable
- * forever: log entries and request digests use them.
- */
-const COMMAND_VERSIONS: Readonly<Record<CommandKind, number>> = {
-  /** 2: by. */
-  createStream: 2,
-  markDeleted: 2,
-  undelete: 2,
-  /** 2: tombstoneRevision. */
-  beginPurgeUndrained: 2,
-  beginDrain: 1,
-  beginPurge: 1,
-  /** 2: blockedReason, uploadsAborted. */
-  recordPurgeProgress: 2,
-  /** 2: nextSweepTimeMs. 3: uploadsAborted. */
-  markPurged: 3,
-  forgetStream: 1,
-  /** 2: discardNewWrites. 3: by. */
-  retryPurge: 3,
-  setPurgePaused: 2,
-  /** 2: coversEarlier. 3: by. */
-  openSession: 3,
-  /** 2: by. */
-  closeSession: 2,
-  expireSession: 1,
-  /** 2: foundDataOnly. */
-  recordSweep: 2,
-  adoptStream: 2,
-  beginSweep: 1,
-  bindBucket: 1,
-  assignClusterUid: 1,
-  raiseFeatureLevel: 1,
-  holdStream: 2,
-  releaseHold: 2,
-  approvePurge: 2,
-  setPolicy: 2,
-  amendReceipt: 2,
+/** Sorted by key, so that one map has one encoding (AIP-155). */
+const SORTED_LABELS: typeof LABELS = {
+  write: (writer, labels) => LABELS.write(writer, normalizeLabels(labels)),
+  read: LABELS.read,
 };
 
-/**
- * The kinds that end with the name of a principal, and the version that is written without one. Every member can read that version,
- * also during an upgrade.
- */
-const VERSIONS_WITHOUT_PRINCIPAL: Readonly<Partial<Record<CommandKind, number>>> = {
-  createStream: 1,
-  markDeleted: 1,
-  adoptStream: 1,
-  openSession: 2,
-  closeSession: 1,
-  undelete: 1,
-  retryPurge: 2,
-  setPurgePaused: 1,
-  holdStream: 1,
-  releaseHold: 1,
-  approvePurge: 1,
-  setPolicy: 1,
-  amendReceipt: 1,
+const TARGET = { tenant: text, name: text, incarnation: varintOrNone };
+
+/** A command without a principal has an empty one before its first added field, like the commands that have one. */
+function noPrincipal(version: number): object {
+  return { by: added(version, textOrNone) };
+}
+
+/** For each command: the version that is written without added fields, and the fields. See `layout.ts`. */
+const COMMANDS: { readonly [C in Command as C['kind']]: readonly [number, Fields<Omit<C, 'kind'>>] } = {
+  createStream: [
+    1,
+    { tenant: text, name: text, prefix: textOrNone, labels: SORTED_LABELS, by: principal(2) },
+  ],
+  adoptStream: [
+    1,
+    {
+      tenant: text,
+      name: text,
+      prefix: text,
+      labels: SORTED_LABELS,
+      state: choice(['ACTIVE', 'DELETED'], 'adopted state'),
+      gracePeriodMs: varint,
+      by: principal(2),
+      usesDefaultGrace: added(3, trueOrNone),
+    },
+  ],
+  markDeleted: [
+    1,
+    {
+      ...TARGET,
+      gracePeriodMs: varint,
+      ifRevision: varintOrNone,
+      allowMissing: bool,
+      by: principal(2),
+      usesDefaultGrace: added(3, trueOrNone),
+    },
+  ],
+  undelete: [1, { ...TARGET, ifRevision: varintOrNone, by: principal(2) }],
+
+  beginDrain: [1, { incarnation: varint }],
+  beginPurge: [1, { incarnation: varint, drainRevision: varint }],
+  beginPurgeUndrained: [2, { incarnation: varint, tombstoneRevision: since(2, varintOrNone, undefined) }],
+  recordPurgeProgress: [
+    2,
+    {
+      incarnation: varint,
+      phase: choice(['RUNNING', 'RETRYING', 'BLOCKED'], 'phase'),
+      objectsDeleted: varint,
+      bytesDeleted: varint,
+      attempts: varint,
+      lastError: textOrNone,
+      nextAttemptTimeMs: varintOrNone,
+      blockedReason: since(2, BLOCKED_REASON, 'NONE'),
+      uploadsAborted: since(2, varint, 0),
+      ...noPrincipal(3),
+      versionsDeleted: added(3, optional(varint)),
+    },
+  ],
+  markPurged: [
+    3,
+    {
+      incarnation: varint,
+      objectsDeleted: varint,
+      bytesDeleted: varint,
+      reusableAfterMs: varint,
+      nextSweepTimeMs: since(2, varintOrNone, undefined),
+      uploadsAborted: since(3, varint, 0),
+      ...noPrincipal(4),
+      versionsDeleted: added(4, optional(varint)),
+      countsExact: added(4, optional(bool)),
+      mayRemain: added(4, optional(MAY_REMAIN)),
+    },
+  ],
+  amendReceipt: [1, { tenant: text, name: text, incarnation: varint, ...AMENDMENT_FIELDS, by: principal(2) }],
+  retryPurge: [
+    2,
+    {
+      ...TARGET,
+      discardNewWrites: since(2, bool, false),
+      by: principal(3),
+      isNotAdmin: added(4, trueOrNone),
+    },
+  ],
+  setPurgePaused: [
+    1,
+    {
+      tenant: text,
+      name: textOrNone,
+      incarnation: varintOrNone,
+      paused: bool,
+      by: principal(2),
+      isNotAdmin: added(3, trueOrNone),
+    },
+  ],
+  beginSweep: [1, { incarnation: varint, reusableAfterMs: varint }],
+  recordSweep: [
+    2,
+    {
+      incarnation: varint,
+      objectsFound: varint,
+      bytesFound: varint,
+      newestWriteMs: varintOrNone,
+      nextSweepTimeMs: varintOrNone,
+      foundDataOnly: since(2, bool, false),
+      ...noPrincipal(3),
+      countsExact: added(3, optional(bool)),
+    },
+  ],
+  forgetStream: [1, { incarnation: varint }],
+
+  holdStream: [1, { ...TARGET, reason: text, by: principal(2) }],
+  releaseHold: [1, { ...TARGET, by: principal(2) }],
+  approvePurge: [1, { ...TARGET, ifRevision: varintOrNone, by: principal(2) }],
+  setPolicy: [1, { policy: optional(object(POLICY_FIELDS)), ifRevision: varintOrNone, by: principal(2) }],
+
+  openSession: [
+    2,
+    {
+      nodeId: text,
+      ttlMs: varint,
+      uploadDeadlineMs: varint,
+      coversEarlier: since(2, bool, false),
+      by: principal(3),
+      scope: added(4, optional(SCOPE)),
+    },
+  ],
+  closeSession: [
+    1,
+    { sessionId: varint, settled: bool, by: principal(2), operator: added(3, optional(text)) },
+  ],
+  expireSession: [1, { sessionId: varint }],
+
+  bindBucket: [1, { bucketId: text, replaces: textOrNone }],
+  assignClusterUid: [1, { clusterUid: text }],
+  raiseFeatureLevel: [1, { level: varint, programVersion: text }],
 };
 
-const COMMAND_VERSION_MAX = Math.max(...Object.values(COMMAND_VERSIONS)) + 1;
-
+const KINDS = Object.keys(COMMANDS) as CommandKind[];
 const KINDS_BY_TAG: ReadonlyMap<number, CommandKind> = new Map(
-  (Object.keys(COMMAND_TAGS) as CommandKind[]).map((kind) => [COMMAND_TAGS[kind], kind]),
+  KINDS.map((kind) => [COMMAND_TAGS[kind], kind]),
 );
 
-const ADOPTED_STATES = ['ACTIVE', 'DELETED'] as const;
-const PROGRESS_PHASES = ['RUNNING', 'RETRYING', 'BLOCKED'] as const;
+/** Each layout gets only commands of its kind. */
+const LAYOUTS = Object.fromEntries(
+  Object.entries(COMMANDS).map(([kind, [version, fields]]) => [
+    kind,
+    new Layout<object>(kind, version, fields),
+  ]),
+) as Record<CommandKind, Layout<Command>>;
+
+const COMMAND_VERSION_MAX = Math.max(...KINDS.map((kind) => LAYOUTS[kind].newestVersion));
 
 // ----------------------------------------------------------------------------------------- envelope
 
@@ -153,119 +245,18 @@ export function decodeEnvelope(bytes: Uint8Array): CommandEnvelope {
 
 // ------------------------------------------------------------------------------------------ command
 
-/** Labels are written sorted by key, so that one map has one encoding (AIP-155). */
 export function encodeCommand(command: Command): Uint8Array {
-  const by = 'by' in command ? command.by : undefined;
-  const newest = COMMAND_VERSIONS[command.kind];
-  const version = by === undefined ? (VERSIONS_WITHOUT_PRINCIPAL[command.kind] ?? newest) : newest;
-  const isExtended = hasExtension(command);
-  const writer = new BinaryWriter(96).u8(isExtended ? newest + 1 : version).u8(COMMAND_TAGS[command.kind]);
-  switch (command.kind) {
-    case 'createStream':
-      writer
-        .string(command.tenant)
-        .string(command.name)
-        .string(command.prefix ?? '');
-      writeLabels(writer, normalizeLabels(command.labels));
-      break;
-    case 'markDeleted':
-      writeTarget(writer, command);
-      writer
-        .varint(command.gracePeriodMs)
-        .varint(command.ifRevision ?? 0)
-        .bool(command.allowMissing);
-      break;
-    case 'undelete':
-    case 'approvePurge':
-      writeTarget(writer, command);
-      writer.varint(command.ifRevision ?? 0);
-      break;
-    case 'beginPurge':
-      writer.varint(command.incarnation).varint(command.drainRevision);
-      break;
-    case 'beginPurgeUndrained':
-      writer.varint(command.incarnation).varint(command.tombstoneRevision ?? 0);
-      break;
-    case 'beginDrain':
-    case 'forgetStream':
-      writer.varint(command.incarnation);
-      break;
-    case 'recordPurgeProgress':
-      writer.varint(command.incarnation).u8(PROGRESS_PHASES.indexOf(command.phase));
-      writer.varint(command.objectsDeleted).varint(command.bytesDeleted).varint(command.attempts);
-      writer.string(command.lastError ?? '').varint(command.nextAttemptTimeMs ?? 0);
-      writer.u8(BLOCKED_REASONS.indexOf(command.blockedReason)).varint(command.uploadsAborted);
-      break;
-    case 'markPurged':
-      writer.varint(command.incarnation).varint(command.objectsDeleted).varint(command.bytesDeleted);
-      writer.varint(command.reusableAfterMs).varint(command.nextSweepTimeMs ?? 0);
-      writer.varint(command.uploadsAborted);
-      break;
-    case 'retryPurge':
-      writeTarget(writer, command);
-      writer.bool(command.discardNewWrites);
-      break;
-    case 'setPurgePaused':
-      writeTarget(writer, { ...command, name: command.name ?? '' });
-      writer.bool(command.paused);
-      break;
-    case 'openSession':
-      writer.string(command.nodeId).varint(command.ttlMs).varint(command.uploadDeadlineMs);
-      writer.bool(command.coversEarlier);
-      break;
-    case 'closeSession':
-      writer.varint(command.sessionId).bool(command.settled);
-      break;
-    case 'expireSession':
-      writer.varint(command.sessionId);
-      break;
-    case 'bindBucket':
-      writer.string(command.bucketId).string(command.replaces ?? '');
-      break;
-    case 'assignClusterUid':
-      writer.string(command.clusterUid);
-      break;
-    case 'raiseFeatureLevel':
-      writer.varint(command.level).string(command.programVersion);
-      break;
-    case 'beginSweep':
-      writer.varint(command.incarnation).varint(command.reusableAfterMs);
-      break;
-    case 'recordSweep':
-      writer.varint(command.incarnation).varint(command.objectsFound).varint(command.bytesFound);
-      writer
-        .varint(command.newestWriteMs ?? 0)
-        .varint(command.nextSweepTimeMs ?? 0)
-        .bool(command.foundDataOnly);
-      break;
-    case 'adoptStream':
-      writer.string(command.tenant).string(command.name).string(command.prefix);
-      writeLabels(writer, normalizeLabels(command.labels));
-      writer.u8(ADOPTED_STATES.indexOf(command.state)).varint(command.gracePeriodMs);
-      break;
-    case 'holdStream':
-      writeTarget(writer, command);
-      writer.string(command.reason);
-      break;
-    case 'releaseHold':
-      writeTarget(writer, command);
-      break;
-    case 'amendReceipt':
-      writeTarget(writer, command);
-      writeAmendment(writer, command);
-      break;
-    case 'setPolicy':
-      writeOptional(writer, command.policy, (policy) => {
-        writePolicy(writer, policy);
-      });
-      writer.varint(command.ifRevision ?? 0);
-      break;
-    default:
-      assertNever(command);
-  }
-  if (isExtended) writeExtension(writer.string(by ?? ''), command);
-  else if (by !== undefined) writer.string(by);
-  return writer.finish();
+  return encodeInVersion(command, LAYOUTS[command.kind].versionOf(command));
+}
+
+/** Leaves out the principal and every other added field. */
+export function encodeBaseCommand(command: Command): Uint8Array {
+  return encodeInVersion(command, LAYOUTS[command.kind].baseVersion);
+}
+
+function encodeInVersion(command: Command, version: number): Uint8Array {
+  const writer = new BinaryWriter().u8(version).u8(COMMAND_TAGS[command.kind]);
+  return LAYOUTS[command.kind].writeFields(writer, command, version).finish();
 }
 
 /** Throws DecodeError. The result has the right types; `validateCommand` checks the values. */
@@ -280,152 +271,17 @@ export function decodeCommand(bytes: Uint8Array): Command {
     );
   }
   if (kind === undefined) throw new DecodeError(`unknown command tag ${tag}`);
-  checkVersion(version, COMMAND_VERSIONS[kind] + (isExtensible(kind) ? 1 : 0), kind);
-  const isExtended = version > COMMAND_VERSIONS[kind];
-  const command = readFields(reader, kind, version);
-  const hasPrincipal = version > (VERSIONS_WITHOUT_PRINCIPAL[kind] ?? version);
-  const by = isExtended ? unlessEmpty(reader.string()) : hasPrincipal ? reader.string() : undefined;
-  const extension = isExtended ? readExtension(reader, kind) : {};
+  const layout = LAYOUTS[kind];
+  const command = layout.readFields(reader, checkVersion(version, layout.newestVersion, kind), { kind });
   reader.end();
-  return { ...command, ...(by === undefined ? {} : { by }), ...extension };
+  return command;
 }
 
-// Object literals evaluate their properties in order, so the fields are read in the order in which they were written.
-function readFields(reader: BinaryReader, kind: CommandKind, version: number): Command {
-  switch (kind) {
-    case 'createStream':
-      return {
-        kind,
-        tenant: reader.string(),
-        name: reader.string(),
-        prefix: unlessEmpty(reader.string()),
-        labels: readLabels(reader),
-      };
-    case 'markDeleted':
-      return {
-        kind,
-        ...readTarget(reader),
-        gracePeriodMs: reader.varint(),
-        ifRevision: unlessZero(reader.varint()),
-        allowMissing: reader.bool(),
-      };
-    case 'undelete':
-    case 'approvePurge':
-      return { kind, ...readTarget(reader), ifRevision: unlessZero(reader.varint()) };
-    case 'beginPurge':
-      return { kind, incarnation: reader.varint(), drainRevision: reader.varint() };
-    case 'beginPurgeUndrained':
-      return {
-        kind,
-        incarnation: reader.varint(),
-        tombstoneRevision: version >= 2 ? unlessZero(reader.varint()) : undefined,
-      };
-    case 'beginDrain':
-    case 'forgetStream':
-      return { kind, incarnation: reader.varint() };
-    case 'recordPurgeProgress':
-      return {
-        kind,
-        incarnation: reader.varint(),
-        phase: readChoice(reader, PROGRESS_PHASES, 'phase'),
-        objectsDeleted: reader.varint(),
-        bytesDeleted: reader.varint(),
-        attempts: reader.varint(),
-        lastError: unlessEmpty(reader.string()),
-        nextAttemptTimeMs: unlessZero(reader.varint()),
-        blockedReason: version >= 2 ? readChoice(reader, BLOCKED_REASONS, 'blocked reason') : 'NONE',
-        uploadsAborted: version >= 2 ? reader.varint() : 0,
-      };
-    case 'markPurged':
-      return {
-        kind,
-        incarnation: reader.varint(),
-        objectsDeleted: reader.varint(),
-        bytesDeleted: reader.varint(),
-        reusableAfterMs: reader.varint(),
-        nextSweepTimeMs: version >= 2 ? unlessZero(reader.varint()) : undefined,
-        uploadsAborted: version >= 3 ? reader.varint() : 0,
-      };
-    case 'retryPurge':
-      return { kind, ...readTarget(reader), discardNewWrites: version >= 2 && reader.bool() };
-    case 'setPurgePaused': {
-      const target = readTarget(reader);
-      return { kind, ...target, name: unlessEmpty(target.name), paused: reader.bool() };
-    }
-    case 'openSession':
-      return {
-        kind,
-        nodeId: reader.string(),
-        ttlMs: reader.varint(),
-        uploadDeadlineMs: reader.varint(),
-        coversEarlier: version >= 2 && reader.bool(),
-      };
-    case 'closeSession':
-      return { kind, sessionId: reader.varint(), settled: reader.bool() };
-    case 'expireSession':
-      return { kind, sessionId: reader.varint() };
-    case 'bindBucket':
-      return { kind, bucketId: reader.string(), replaces: unlessEmpty(reader.string()) };
-    case 'assignClusterUid':
-      return { kind, clusterUid: reader.string() };
-    case 'raiseFeatureLevel':
-      return { kind, level: reader.varint(), programVersion: reader.string() };
-    case 'beginSweep':
-      return { kind, incarnation: reader.varint(), reusableAfterMs: reader.varint() };
-    case 'recordSweep':
-      return {
-        kind,
-        incarnation: reader.varint(),
-        objectsFound: reader.varint(),
-        bytesFound: reader.varint(),
-        newestWriteMs: unlessZero(reader.varint()),
-        nextSweepTimeMs: unlessZero(reader.varint()),
-        foundDataOnly: version >= 2 && reader.bool(),
-      };
-    case 'adoptStream':
-      return {
-        kind,
-        tenant: reader.string(),
-        name: reader.string(),
-        prefix: reader.string(),
-        labels: readLabels(reader),
-        state: readChoice(reader, ADOPTED_STATES, 'adopted state'),
-        gracePeriodMs: reader.varint(),
-      };
-    case 'holdStream':
-      return { kind, ...readTarget(reader), reason: reader.string() };
-    case 'releaseHold':
-      return { kind, ...readTarget(reader) };
-    case 'amendReceipt': {
-      const { incarnation = 0, ...target } = readTarget(reader);
-      return { kind, ...target, incarnation, ...readAmendment(reader) };
-    }
-    case 'setPolicy':
-      return {
-        kind,
-        policy: readOptional(reader, () => readPolicy(reader)),
-        ifRevision: unlessZero(reader.varint()),
-      };
-    default:
-      return assertNever(kind);
-  }
-}
-
-// ------------------------------------------------------------------------------------------- pieces
-
-interface Target {
-  readonly tenant: string;
-  readonly name: string;
-  readonly incarnation: Incarnation | undefined;
-}
-
-function writeTarget(writer: BinaryWriter, target: Target): void {
-  writer
-    .string(target.tenant)
-    .string(target.name)
-    .varint(target.incarnation ?? 0);
-}
-
-function readTarget(reader: BinaryReader): Target {
-  return { tenant: reader.string(), name: reader.string(), incarnation: unlessZero(reader.varint()) };
+/** Keeps the principal, and no other added field. Returns the same object if it has none of them. */
+export function withoutAddedFields(command: Command): Command {
+  const keys = LAYOUTS[command.kind].addedKeys.filter((key: string) => key !== 'by');
+  if (keys.every((key) => command[key] === undefined)) return command;
+  const plain = { ...command };
+  for (const key of keys) Reflect.deleteProperty(plain, key);
+  return plain;
 }

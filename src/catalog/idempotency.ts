@@ -16,11 +16,9 @@
 import { unlessZero } from '../shared/absent.js';
 import { assertDefined } from '../shared/assert.js';
 import { BinaryReader, BinaryWriter, DecodeError, readVersion } from '../shared/binary.js';
-import { REASONS, type Reason } from '../shared/errors.js';
-import { withoutPrincipal } from './agreed-command.js';
-import { encodeCommand } from './codec.js';
-import { withoutExtension } from './command-extension.js';
-import { digestBytes, type CatalogDigest } from './digest.js';
+import { type Reason, REASONS } from '../shared/errors.js';
+import { encodeBaseCommand } from './codec.js';
+import { type CatalogDigest, digestBytes } from './digest.js';
 import { requestKey, requestQueueKey } from './keys.js';
 import { REQUEST_RETENTION_MS, REQUESTS_EVICTED_PER_ENTRY_MAX, REQUESTS_MAX } from './limits.js';
 import type { CatalogMeta } from './record-codec.js';
@@ -59,9 +57,9 @@ export const REQUEST_LIMITS: RequestLimits = {
   evictedPerEntryMax: REQUESTS_EVICTED_PER_ENTRY_MAX,
 };
 
-/** Without the principal and the extension: during an upgrade, the same request can be proposed with them and without them. */
+/** Without the principal and the other added fields: during an upgrade, the same request can be proposed with them and without them. */
 export function digestCommand(command: Command): CatalogDigest {
-  return digestBytes(encodeCommand(withoutExtension(withoutPrincipal(command))));
+  return digestBytes(encodeBaseCommand(command));
 }
 
 /** `requestId`: a UUID with 36 characters. Upper and lower case are the same id. */

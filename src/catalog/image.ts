@@ -6,7 +6,7 @@ import { DecodeError } from '../shared/binary.js';
 import { decodeLostRevisions, type LostRevisions } from './cluster/after-restore.js';
 import { decodeFeatureLevel, type FeatureLevel } from './cluster/feature-level.js';
 import { decodeClusterUid } from './cluster/identity.js';
-import { decodeGuards, type Guards, NO_GUARDS } from './guards/state.js';
+import { type Guards, GUARDS, NO_GUARDS } from './guards/state.js';
 import { decodeQueued, decodeRequest, type QueuedRequest } from './idempotency.js';
 import {
   decodeCurrentKey,
@@ -17,15 +17,16 @@ import {
   decodeSweepQueueKey,
   KEY_SPACE,
 } from './keys.js';
-import { decodeRepresentedNodes } from './purges/given-up-nodes.js';
+import { REPRESENTED_NODES } from './purges/given-up-nodes.js';
 import {
-  type PurgeReceipt,
   decodeReceipt,
-  decodeReceiptNumbers,
   NO_RECEIPTS,
+  type PurgeReceipt,
+  RECEIPT_NUMBERS,
   type ReceiptNumbers,
 } from './purges/receipts.js';
 import {
+  type CatalogMeta,
   decodeEvent,
   decodeIncarnation,
   decodeMeta,
@@ -33,10 +34,9 @@ import {
   decodeSession,
   decodeStream,
   EMPTY_META,
-  type CatalogMeta,
   type PrefixNode,
 } from './record-codec.js';
-import { decodeSessionCount } from './sessions/commands.js';
+import { SESSION_COUNT } from './sessions/commands.js';
 import type { Incarnation, SessionId, SessionRecord, StreamEvent, StreamRecord } from './types.js';
 
 /** A key space, decoded. */
@@ -147,16 +147,16 @@ function readEntry(image: CatalogImage, key: Uint8Array, value: Uint8Array): voi
       image.featureLevel = decodeFeatureLevel(value);
       return;
     case KEY_SPACE.SESSION_COUNT:
-      image.sessionCounts.set(decodeSessionCountKey(key), decodeSessionCount(value));
+      image.sessionCounts.set(decodeSessionCountKey(key), SESSION_COUNT.decode(value).count);
       return;
     case KEY_SPACE.REPRESENTED_NODES:
-      decodeRepresentedNodes(value);
+      REPRESENTED_NODES.decode(value);
       return;
     case KEY_SPACE.GUARDS:
-      image.guards = decodeGuards(value);
+      image.guards = GUARDS.decode(value);
       return;
     case KEY_SPACE.RECEIPT_NUMBERS:
-      image.receiptNumbers = decodeReceiptNumbers(value);
+      image.receiptNumbers = RECEIPT_NUMBERS.decode(value);
       return;
     case KEY_SPACE.RECEIPT:
       image.receipts.set(numberIn(key), decodeReceipt(value));

@@ -194,3 +194,8 @@ export function bucketIdViolations(field: string, id: string): FieldViolation[] 
 export function defaultPrefix(tenant: string, name: string, incarnation: Incarnation): string {
   return tenant === '' ? `${name}/${incarnation}/` : `${tenant}/${name}/${incarnation}/`;
 }
+
+export function countViolations(field: string, value: number | undefined): FieldViolation[] {
+  if (value === undefined || (Number.isSafeInteger(value) && value >= 0)) return [];
+  return [{ field, description: 'must be a whole number from 0 to 2^53 - 1' }];
+}

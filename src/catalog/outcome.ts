@@ -4,8 +4,21 @@
  */
 import { assert } from '../shared/assert.js';
 import { LIFECYCLE, type Transition, lifecycleStateOf } from './lifecycle.js';
+import { isSameTotals } from './purges/totals.js';
 import { incarnationNotFound, refuseStream } from './refusals.js';
-import type { CatalogReader, CatalogWrite, CommandResult, EventKind, Incarnation, PurgeProgress, Refusal, Revision, SessionRecord, StreamCommandKind, StreamRecord } from './types.js';
+import type {
+  CatalogReader,
+  CatalogWrite,
+  CommandResult,
+  EventKind,
+  Incarnation,
+  PurgeProgress,
+  Refusal,
+  Revision,
+  SessionRecord,
+  StreamCommandKind,
+  StreamRecord,
+} from './types.js';
 
 export interface ExecutionContext {
   readonly reader: CatalogReader;
@@ -62,23 +75,6 @@ export function resultOf(outcome: Outcome): CommandResult {
       return { ok: true, stream: undefined, session: outcome.after ?? outcome.before, changed: true };
   }
 }
-
-export const NO_PROGRESS: PurgeProgress = {
-  phase: 'NONE',
-  blockedReason: 'NONE',
-  objectsDeleted: 0,
-  bytesDeleted: 0,
-  uploadsAborted: 0,
-  attempts: 0,
-  lastError: undefined,
-  lastErrorTimeMs: undefined,
-  nextAttemptTimeMs: undefined,
-  drainTimeMs: undefined,
-  beginTimeMs: undefined,
-  discardNewWrites: false,
-  paused: false,
-  pauseTimeMs: undefined,
-};
 
 export function transitionOf(stream: StreamRecord | undefined, command: StreamCommandKind): Transition {
   return LIFECYCLE[lifecycleStateOf(stream)][command];
@@ -139,10 +135,7 @@ function isSameProgress(a: PurgeProgress, b: PurgeProgress): boolean {
   return (
     a.phase === b.phase &&
     a.blockedReason === b.blockedReason &&
-    a.objectsDeleted === b.objectsDeleted &&
-    a.versionsDeleted === b.versionsDeleted &&
-    a.bytesDeleted === b.bytesDeleted &&
-    a.uploadsAborted === b.uploadsAborted &&
+    isSameTotals(a, b) &&
     a.attempts === b.attempts &&
     a.lastError === b.lastError &&
     a.nextAttemptTimeMs === b.nextAttemptTimeMs &&

@@ -2,40 +2,42 @@
  * The encoding of the catalog's values: stream records, sessions, events, prefix nodes, meta. (`idempotency.ts` encodes request
  * outcomes.) Every value starts with its version byte. Decoding is total and throws DecodeError. For stored bytes this means
  * damage (S4).
+ *
+ * The records that every create writes are encoded by hand, because a table (`layout.ts`) takes longer for each field.
  */
 import { unlessEmpty, unlessZero } from '../shared/absent.js';
+import { assertDefined } from '../shared/assert.js';
 import { BinaryReader, BinaryWriter, readVersion } from '../shared/binary.js';
+import { asIncarnation, asRevision, type LogIndex } from '../shared/ids.js';
 import type { CatalogDigest } from './digest.js';
 import {
-  readAmendment,
-  readChoice,
-  readLabels,
-  readScope,
-  readSweep,
-  writeAmendment,
-  writeLabels,
-  writeScope,
-  writeSweep,
+  AMENDMENT_FIELDS,
+  BLOCKED_REASON,
+  LABELS,
+  principal,
+  SCOPE,
+  SIGNATURE_FIELDS,
+  SWEEP,
 } from './field-codec.js';
-import { hasGuardFields, readGuardFields, writeGuardFields } from './guard-field-codec.js';
+import { added, choice, Layout, object, optional, text, trueOrNone, varint, varintOrNone } from './layout.js';
+import { NO_TOTALS } from './purges/totals.js';
 import {
   BLOCKED_REASONS,
+  type CatalogSummary,
   EVENT_KINDS,
   type EventKind,
+  type Hold,
   type Incarnation,
   PURGE_PHASES,
-  type PurgingPhase,
+  type PurgeProgress,
   type Revision,
   SESSION_STATES,
   type SessionRecord,
-  type SessionState,
   STREAM_STATES,
   type StreamEvent,
   type StreamRecord,
-  type StreamState,
   type StreamSweep,
 } from './types.js';
-import { asIncarnation, asRevision, type LogIndex } from '../shared/ids.js';
 
 /**
  * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. 6: guards.
@@ -46,8 +48,6 @@ const RECORD_VERSION = 7;
 const EVENT_VERSION = 1;
 /** 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`. */
 const META_VERSION = 7;
-/** 2: by. 3: scope. A session gets the lowest version that holds its fields, like a stream. */
-const SESSION_VERSION = 3;
 const NODE_VERSION = 1;
 const POINTER_VERSION = 1;
 
@@ -56,19 +56,32 @@ export const NO_VALUE: Uint8Array = new Uint8Array(0);
 
 // ------------------------------------------------------------------------------------------ streams
 
+const STREAM_STATE = choice(STREAM_STATES, 'stream state');
+const PURGE_PHASE = choice(PURGE_PHASES, 'purge phase');
+const AMENDMENT = object(AMENDMENT_FIELDS);
+
+const HOLD = optional(object<Hold>({ reason: text, ...SIGNATURE_FIELDS }));
+const APPROVAL = optional(object(SIGNATURE_FIELDS));
+
+function streamVersionOf(stream: StreamRecord): number {
+  if (stream.amendment !== undefined) return 7;
+  const { hold, approval, awaitsApproval, gracePeriodRaised, postponedMs, receiptNumber, purge } = stream;
+  const guardField = hold ?? approval ?? awaitsApproval ?? gracePeriodRaised ?? postponedMs;
+  if ((guardField ?? receiptNumber ?? purge.versionsDeleted) !== undefined) return 6;
+  return (stream.createdBy ?? stream.deletedBy) === undefined ? 4 : 5;
+}
+
 export function encodeStream(stream: StreamRecord): Uint8Array {
-  const { createdBy, deletedBy, amendment } = stream;
-  const isGuarded = amendment !== undefined || hasGuardFields(stream);
-  const hasNames = isGuarded || createdBy !== undefined || deletedBy !== undefined;
+  const version = streamVersionOf(stream);
   const writer = new BinaryWriter(160)
-    .u8(amendment !== undefined ? 7 : isGuarded ? 6 : hasNames ? 5 : 4)
+    .u8(version)
     .string(stream.tenant)
     .string(stream.name)
     .varint(stream.incarnation)
     .u8(STREAM_STATES.indexOf(stream.state))
     .string(stream.prefix)
     .bool(stream.prefixReusable);
-  writeLabels(writer, stream.labels);
+  LABELS.write(writer, stream.labels);
   writer
     .varint(stream.revision)
     .varint(stream.createTimeMs)
@@ -89,14 +102,23 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
     .varint(stream.purge.lastErrorTimeMs ?? 0)
     .varint(stream.purge.beginTimeMs ?? 0)
     .varint(stream.purge.pauseTimeMs ?? 0);
-  writeSweep(writer, stream.sweep);
+  SWEEP.write(writer, stream.sweep);
   writer
     .varint(stream.drainRevision ?? 0)
     .varint(stream.purge.drainTimeMs ?? 0)
     .bool(stream.purge.discardNewWrites);
-  if (hasNames) writer.string(createdBy ?? '').string(deletedBy ?? '');
-  if (isGuarded) writeGuardFields(writer, stream);
-  if (amendment !== undefined) writeAmendment(writer, amendment);
+  if (version >= 5) writer.string(stream.createdBy ?? '').string(stream.deletedBy ?? '');
+  if (version >= 6) {
+    HOLD.write(writer, stream.hold);
+    APPROVAL.write(writer, stream.approval);
+    writer
+      .bool(stream.awaitsApproval ?? false)
+      .bool(stream.gracePeriodRaised ?? false)
+      .varint(stream.postponedMs ?? 0)
+      .varint(stream.receiptNumber ?? 0)
+      .varint(stream.purge.versionsDeleted ?? 0);
+  }
+  if (stream.amendment !== undefined) AMENDMENT.write(writer, stream.amendment);
   return writer.finish();
 }
 
@@ -107,16 +129,16 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
   const tenant = reader.string();
   const name = reader.string();
   const incarnation = asIncarnation(reader.varint());
-  const state = readChoice(reader, STREAM_STATES, 'stream state');
+  const state = STREAM_STATE.read(reader);
   // Object literals evaluate their properties in order, so the fields are read in the order in which they were written.
-  const stream = {
+  const stream: Mutable<StreamRecord> & { purge: Mutable<PurgeProgress> } = {
     tenant,
     name,
     incarnation,
     state,
     prefix: reader.string(),
     prefixReusable: reader.bool(),
-    labels: readLabels(reader),
+    labels: LABELS.read(reader),
     revision: reader.varint(),
     createTimeMs: reader.varint(),
     deleteTimeMs: readTime(reader, state !== 'ACTIVE'),
@@ -125,40 +147,51 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
     purgeTimeMs: readTime(reader, state === 'PURGED'),
     reusableAfterMs: readTime(reader, state === 'PURGED'),
     purge: {
-      phase: readChoice(reader, PURGE_PHASES, 'purge phase'),
+      phase: PURGE_PHASE.read(reader),
       objectsDeleted: reader.varint(),
       bytesDeleted: reader.varint(),
       attempts: reader.varint(),
       lastError: unlessEmpty(reader.string()),
       nextAttemptTimeMs: unlessZero(reader.varint()),
       paused: reader.bool(),
-      blockedReason: version >= 3 ? readChoice(reader, BLOCKED_REASONS, 'blocked reason') : 'NONE',
+      blockedReason: version >= 3 ? BLOCKED_REASON.read(reader) : 'NONE',
       uploadsAborted: version >= 3 ? reader.varint() : 0,
       lastErrorTimeMs: version >= 3 ? unlessZero(reader.varint()) : undefined,
       beginTimeMs: version >= 3 ? unlessZero(reader.varint()) : undefined,
       pauseTimeMs: version >= 3 ? unlessZero(reader.varint()) : undefined,
-      drainTimeMs: undefined as number | undefined,
+      drainTimeMs: undefined,
       discardNewWrites: false,
     },
     // Purged by a version without sweeps: none will follow.
-    sweep: version >= 2 ? readSweep(reader) : NO_SWEEP,
+    sweep: version >= 2 ? SWEEP.read(reader) : NO_SWEEP,
     drainRevision: version >= 4 ? unlessZero(asRevision(reader.varint())) : undefined,
   };
   if (version >= 4) {
     stream.purge.drainTimeMs = unlessZero(reader.varint());
     stream.purge.discardNewWrites = reader.bool();
   }
-  const createdBy = version >= 5 ? reader.string() : '';
-  const deletedBy = version >= 5 ? reader.string() : '';
-  const guarded = version >= 6 ? readGuardFields(reader, stream) : stream;
-  const record = version >= 7 ? { ...guarded, amendment: readAmendment(reader) } : guarded;
+  const createdBy = version >= 5 ? unlessEmpty(reader.string()) : undefined;
+  const deletedBy = version >= 5 ? unlessEmpty(reader.string()) : undefined;
+  if (version >= 6) {
+    setIfPresent(stream, 'hold', HOLD.read(reader));
+    setIfPresent(stream, 'approval', APPROVAL.read(reader));
+    setIfPresent(stream, 'awaitsApproval', trueOrNone.read(reader));
+    setIfPresent(stream, 'gracePeriodRaised', trueOrNone.read(reader));
+    setIfPresent(stream, 'postponedMs', unlessZero(reader.varint()));
+    setIfPresent(stream, 'receiptNumber', unlessZero(reader.varint()));
+    setIfPresent(stream.purge, 'versionsDeleted', unlessZero(reader.varint()));
+  }
+  if (version >= 7) stream.amendment = AMENDMENT.read(reader);
+  setIfPresent(stream, 'createdBy', createdBy);
+  setIfPresent(stream, 'deletedBy', deletedBy);
   reader.end();
-  if (createdBy === '' && deletedBy === '') return record;
-  return {
-    ...record,
-    ...(createdBy === '' ? {} : { createdBy }),
-    ...(deletedBy === '' ? {} : { deletedBy }),
-  };
+  return stream;
+}
+
+type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
+
+function setIfPresent<T, Key extends keyof T>(record: T, key: Key, value: T[Key] | undefined): void {
+  if (value !== undefined) record[key] = value;
 }
 
 /** In a state that requires the time, 0 is the start of the epoch: a command may contain it. */
@@ -166,6 +199,22 @@ function readTime(reader: BinaryReader, isRequired: boolean): number | undefined
   const timeMs = reader.varint();
   return isRequired ? timeMs : unlessZero(timeMs);
 }
+
+/** The value while the stream is ACTIVE. */
+export const NO_PROGRESS: PurgeProgress = {
+  phase: 'NONE',
+  blockedReason: 'NONE',
+  ...NO_TOTALS,
+  attempts: 0,
+  lastError: undefined,
+  lastErrorTimeMs: undefined,
+  nextAttemptTimeMs: undefined,
+  drainTimeMs: undefined,
+  beginTimeMs: undefined,
+  discardNewWrites: false,
+  paused: false,
+  pauseTimeMs: undefined,
+};
 
 /** The value while the stream is not PURGED. */
 export const NO_SWEEP: StreamSweep = {
@@ -192,44 +241,35 @@ export function decodeIncarnation(bytes: Uint8Array): Incarnation {
 
 // ----------------------------------------------------------------------------------------- sessions
 
+const SESSION = new Layout<SessionRecord>('session record', 1, {
+  id: varint,
+  nodeId: text,
+  state: choice(SESSION_STATES, 'session state'),
+  ttlMs: varint,
+  uploadDeadlineMs: varint,
+  openedRevision: varint,
+  openTimeMs: varint,
+  settledAfterMs: varintOrNone,
+  by: principal(2),
+  scope: added(3, {
+    write: (writer, scope) =>
+      SCOPE.write(writer, assertDefined(scope, 'version 3 has no mark for an absent scope')),
+    read: SCOPE.read,
+  }),
+});
+
 export function encodeSession(session: SessionRecord): Uint8Array {
-  const version = session.scope === undefined ? (session.by === undefined ? 1 : 2) : SESSION_VERSION;
-  const writer = new BinaryWriter(96)
-    .u8(version)
-    .varint(session.id)
-    .string(session.nodeId)
-    .u8(SESSION_STATES.indexOf(session.state))
-    .varint(session.ttlMs)
-    .varint(session.uploadDeadlineMs)
-    .varint(session.openedRevision)
-    .varint(session.openTimeMs)
-    .varint(session.settledAfterMs ?? 0);
-  if (version >= 2) writer.string(session.by ?? '');
-  if (session.scope !== undefined) writeScope(writer, session.scope);
-  return writer.finish();
+  return SESSION.encode(session);
 }
 
 /** Throws DecodeError. */
 export function decodeSession(bytes: Uint8Array): SessionRecord {
-  const reader = new BinaryReader(bytes);
-  const version = readVersion(reader, SESSION_VERSION, 'session record');
-  const session: SessionRecord = {
-    id: reader.varint(),
-    nodeId: reader.string(),
-    state: readChoice(reader, SESSION_STATES, 'session state'),
-    ttlMs: reader.varint(),
-    uploadDeadlineMs: reader.varint(),
-    openedRevision: reader.varint(),
-    openTimeMs: reader.varint(),
-    settledAfterMs: unlessZero(reader.varint()),
-  };
-  const by = version >= 3 ? unlessEmpty(reader.string()) : version === 2 ? reader.string() : undefined;
-  const scope = version >= 3 ? { scope: readScope(reader) } : {};
-  reader.end();
-  return { ...session, ...(by === undefined ? {} : { by }), ...scope };
+  return SESSION.decode(bytes);
 }
 
 // ------------------------------------------------------------------------------------------- events
+
+const EVENT_KIND = choice(EVENT_KINDS, 'event kind');
 
 /** `streamBytes`: the record after the change, as encoded by `encodeStream`. */
 export function encodeEventAround(
@@ -254,7 +294,7 @@ export function decodeEvent(bytes: Uint8Array): StreamEvent {
   const reader = new BinaryReader(bytes);
   readVersion(reader, EVENT_VERSION, 'event');
   return {
-    kind: readChoice(reader, EVENT_KINDS, 'event kind'),
+    kind: EVENT_KIND.read(reader),
     revision: reader.varint(),
     timeMs: reader.varint(),
     stream: decodeStream(reader.rest()),
@@ -306,27 +346,9 @@ export function decodePrefixNode(bytes: Uint8Array): PrefixNode {
 // --------------------------------------------------------------------------------------------- meta
 
 /** The record that every entry rewrites. `CatalogSummary` is the public part of it. */
-export interface CatalogMeta {
+export interface CatalogMeta extends Omit<CatalogSummary, 'digest'> {
   /** The index of the last applied entry. It only grows. */
   readonly lastIndex: LogIndex;
-  readonly committedTimeMs: number;
-  readonly revision: Revision;
-  readonly streams: Readonly<Record<StreamState, number>>;
-  readonly purges: Readonly<Record<PurgingPhase, number>>;
-  readonly purgesPaused: boolean;
-  /** P10: purges are paused because the state came from a backup, and no operator has resumed them since. */
-  readonly pausedByRestore: boolean;
-  /** P9: the id in the bucket's marker. Undefined: no bucket has been marked yet. */
-  readonly bucketId: string | undefined;
-  /** Number of streams that are paused by name, in any state. */
-  readonly pausedStreams: number;
-  readonly objectsDeletedTotal: number;
-  readonly bytesDeletedTotal: number;
-  readonly objectsSweptTotal: number;
-  readonly bytesSweptTotal: number;
-  readonly sessions: Readonly<Record<SessionState, number>>;
-  /** Events up to this revision are deleted. */
-  readonly eventFloor: Revision;
   /** The ordinals of the remembered requests: first inclusive, end exclusive. */
   readonly requestsFirst: number;
   readonly requestsEnd: number;

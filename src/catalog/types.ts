@@ -11,6 +11,7 @@
 import * as api from '../shared/enum-names.js';
 import type { FieldViolation, Reason } from '../shared/errors.js';
 import type { Incarnation, MemberId, Revision, SessionId } from '../shared/ids.js';
+import type { PurgeTotals } from './purges/totals.js';
 import type { StreamScope } from './sessions/scope.js';
 
 export type { Incarnation, Revision, SessionId };
@@ -61,17 +62,11 @@ export const BLOCKED_REASONS = [
 ] as const;
 export type BlockedReason = (typeof BLOCKED_REASONS)[number];
 
-export interface PurgeProgress {
+/** The totals survive a failover, and may lag slightly. */
+export interface PurgeProgress extends PurgeTotals {
   readonly phase: PurgePhase;
   /** NONE unless BLOCKED. */
   readonly blockedReason: BlockedReason;
-  /** Objects, versions and delete markers removed so far. Survives a failover, and may lag slightly. */
-  readonly objectsDeleted: number;
-  /** The part of `objectsDeleted` that was versions and delete markers. Absent: none. */
-  readonly versionsDeleted?: number | undefined;
-  readonly bytesDeleted: number;
-  /** Unfinished multipart uploads. */
-  readonly uploadsAborted: number;
   readonly attempts: number;
   /** Undefined if the last attempt had no error. At most 1,024 bytes; the purger cuts longer text. */
   readonly lastError: string | undefined;
@@ -284,36 +279,26 @@ export interface BeginPurgeUndrained {
   readonly tombstoneRevision: Revision | undefined;
 }
 /** Committed at intervals, not for each batch: the progress that survives a failover of the purger. */
-export interface RecordPurgeProgress {
+export interface RecordPurgeProgress extends PurgeTotals {
   readonly kind: 'recordPurgeProgress';
   readonly incarnation: Incarnation;
   readonly phase: 'RUNNING' | 'RETRYING' | 'BLOCKED';
   /** NONE unless BLOCKED. */
   readonly blockedReason: BlockedReason;
-  /** Totals, not increments: proposing the same values twice changes nothing. Never smaller than recorded. */
-  readonly objectsDeleted: number;
-  readonly versionsDeleted?: number | undefined;
-  readonly bytesDeleted: number;
-  readonly uploadsAborted: number;
   readonly attempts: number;
   readonly lastError: string | undefined;
   readonly nextAttemptTimeMs: number | undefined;
 }
 /** What only the purger knows about a finished purge. */
 export interface PurgeFindings {
-  /** The part of `objectsDeleted` that was versions and delete markers. */
-  readonly versionsDeleted?: number | undefined;
   /** Absent or false: the counts are a lower bound. */
   readonly countsExact?: boolean | undefined;
   readonly mayRemain?: readonly Remainder[] | undefined;
 }
 /** P4: only after a complete listing was empty after the last delete. */
-export interface MarkPurged extends PurgeFindings {
+export interface MarkPurged extends PurgeTotals, PurgeFindings {
   readonly kind: 'markPurged';
   readonly incarnation: Incarnation;
-  readonly objectsDeleted: number;
-  readonly bytesDeleted: number;
-  readonly uploadsAborted: number;
   readonly reusableAfterMs: number;
   /** P8. Undefined: no sweep. */
   readonly nextSweepTimeMs: number | undefined;
@@ -596,7 +581,7 @@ export interface CatalogSummary {
   /** Number of PURGING streams in each phase. */
   readonly purges: Readonly<Record<PurgingPhase, number>>;
   readonly purgesPaused: boolean;
-  /** P10: paused since a restore from a backup, see `cluster/after-restore.ts`. */
+  /** P10: paused because the state came from a backup, and no operator has resumed purges since. See `cluster/after-restore.ts`. */
   readonly pausedByRestore: boolean;
   /** P9: the id that the marker of the bucket must have. Undefined: no bucket has been marked yet. */
   readonly bucketId: string | undefined;

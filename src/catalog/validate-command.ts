@@ -19,7 +19,9 @@ import {
   UPLOAD_DEADLINE_MS_MIN,
 } from './limits.js';
 import {
+  type Alphabet,
   bucketIdViolations,
+  countViolations,
   gracePeriodViolations,
   holdReasonViolations,
   labelsViolations,
@@ -28,15 +30,15 @@ import {
   prefixViolations,
   tenantViolations,
   utf8Bytes,
-  type Alphabet,
 } from './names.js';
+import { totalsViolations } from './purges/totals.js';
 import type { StreamScope } from './sessions/scope.js';
 import {
+  type Command,
+  type Incarnation,
   type Policy,
   type Remainder,
   REMAINDERS,
-  type Command,
-  type Incarnation,
   type SessionId,
 } from './types.js';
 
@@ -62,25 +64,25 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
       return [
         ...targetViolations(command, alphabet),
         ...gracePeriodViolations(command.gracePeriodMs),
-        ...count('etag', command.ifRevision),
+        ...countViolations('etag', command.ifRevision),
       ];
     case 'undelete':
     case 'approvePurge':
-      return [...targetViolations(command, alphabet), ...count('etag', command.ifRevision)];
+      return [...targetViolations(command, alphabet), ...countViolations('etag', command.ifRevision)];
     case 'holdStream':
       return [...targetViolations(command, alphabet), ...holdReasonViolations(command.reason)];
     case 'setPolicy':
       return [
         ...(command.policy === undefined ? [] : policyViolations(command.policy)),
-        ...count('etag', command.ifRevision),
+        ...countViolations('etag', command.ifRevision),
       ];
     case 'amendReceipt':
       return [
         ...tenantViolations(command.tenant),
         ...nameViolations(command.name, alphabet),
         ...incarnationViolations(command.incarnation),
-        ...count('deleted_by_node.object_count', command.deletedByNode?.objects),
-        ...count('deleted_by_node.byte_count', command.deletedByNode?.bytes),
+        ...countViolations('deleted_by_node.object_count', command.deletedByNode?.objects),
+        ...countViolations('deleted_by_node.byte_count', command.deletedByNode?.bytes),
         ...remainderViolations(command.mayRemain),
       ];
     case 'releaseHold':
@@ -94,12 +96,12 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
     case 'beginPurge':
       return [
         ...incarnationViolations(command.incarnation),
-        ...count('drain_revision', command.drainRevision),
+        ...countViolations('drain_revision', command.drainRevision),
       ];
     case 'beginPurgeUndrained':
       return [
         ...incarnationViolations(command.incarnation),
-        ...count('tombstone_revision', command.tombstoneRevision),
+        ...countViolations('tombstone_revision', command.tombstoneRevision),
       ];
     case 'beginDrain':
     case 'forgetStream':
@@ -108,7 +110,7 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
       return [
         ...incarnationViolations(command.incarnation),
         ...totalsViolations(command),
-        ...count('attempts', command.attempts),
+        ...countViolations('attempts', command.attempts),
         ...(command.phase === 'BLOCKED' || command.blockedReason === 'NONE'
           ? []
           : [{ field: 'blocked_reason', description: 'belongs to the phase BLOCKED' }]),
@@ -133,8 +135,8 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
     case 'recordSweep':
       return [
         ...incarnationViolations(command.incarnation),
-        ...count('objects_found', command.objectsFound),
-        ...count('bytes_found', command.bytesFound),
+        ...countViolations('objects_found', command.objectsFound),
+        ...countViolations('bytes_found', command.bytesFound),
         ...time('newest_write_time', command.newestWriteMs),
         ...time('next_sweep_time', command.nextSweepTimeMs),
       ];
@@ -201,27 +203,13 @@ function targetViolations(
   return [
     ...tenantViolations(target.tenant),
     ...nameViolations(target.name, alphabet),
-    ...count('incarnation', target.incarnation),
+    ...countViolations('incarnation', target.incarnation),
   ];
 }
 
 function incarnationViolations(incarnation: Incarnation): FieldViolation[] {
   if (Number.isSafeInteger(incarnation) && incarnation > 0) return [];
   return [{ field: 'incarnation', description: 'must be a positive whole number below 2^53' }];
-}
-
-function totalsViolations(command: {
-  readonly objectsDeleted: number;
-  readonly versionsDeleted?: number | undefined;
-  readonly bytesDeleted: number;
-  readonly uploadsAborted: number;
-}): FieldViolation[] {
-  return [
-    ...count('objects_deleted', command.objectsDeleted),
-    ...count('versions_deleted', command.versionsDeleted),
-    ...count('bytes_deleted', command.bytesDeleted),
-    ...count('uploads_aborted', command.uploadsAborted),
-  ];
 }
 
 function remainderViolations(remainders: readonly Remainder[] = []): FieldViolation[] {
@@ -241,7 +229,7 @@ function policyViolations(policy: Policy): FieldViolation[] {
     ...((defaultGracePeriodMs ?? Infinity) < minGracePeriodMs
       ? [{ field: 'default_grace_period', description: 'must not be shorter than the minimum grace period' }]
       : []),
-    ...count('purges_per_hour_max', policy.purgesPerHourMax),
+    ...countViolations('purges_per_hour_max', policy.purgesPerHourMax),
     ...(isRetention
       ? []
       : [{ field: 'receipt_retention', description: 'must be from 1 day to 10 years (3,650 days)' }]),
@@ -261,11 +249,6 @@ function sessionIdViolations(sessionId: SessionId): FieldViolation[] {
 function principalViolations(by: string | undefined): FieldViolation[] {
   if (by === undefined || (typeof by === 'string' && PRINCIPAL.test(by))) return [];
   return [{ field: 'by', description: 'must be 1 to 128 printable ASCII characters without spaces' }];
-}
-
-function count(field: string, value: number | undefined): FieldViolation[] {
-  if (value === undefined || (Number.isSafeInteger(value) && value >= 0)) return [];
-  return [{ field, description: 'must be a whole number from 0 to 2^53 - 1' }];
 }
 
 function duration(field: string, valueMs: number, minMs: number, maxMs: number): FieldViolation[] {

@@ -3,13 +3,13 @@
  * point. One {@link FakeCatalog} outlives any number of {@link FakeLeader}s, as the log does.
  */
 import { setMaxListeners } from 'node:events';
-import { forAgreedLevel } from '../../src/catalog/agreed-command.js';
 import { applyEntry } from '../../src/catalog/apply.js';
 import {
   readLostRevisions,
   writesAfterRestore,
   type LostRevisions,
 } from '../../src/catalog/cluster/after-restore.js';
+import { forAgreedLevel } from '../../src/catalog/cluster/feature-level.js';
 import { decodeCommand, encodeCommand } from '../../src/catalog/codec.js';
 import { NEWEST_LEVEL } from '../../src/catalog/features.js';
 import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/catalog/keys.js';

@@ -1,14 +1,16 @@
 /**
- * The feature level that the members have agreed on (`features.ts`). It has a separate key, because members that do not know it
+ * The feature level that the members have agreed on (`catalog/features.ts`). It has a separate key, because members that do not know it
  * must write the same bytes until it is raised for the first time (S7).
  */
-import { BinaryReader, BinaryWriter, NewerVersionError, readVersion } from '../../shared/binary.js';
+import { NewerVersionError } from '../../shared/binary.js';
+import { withoutAddedFields } from '../codec.js';
 import { type Feature, LEVEL_BEFORE_AGREEMENT, levelOf, NEWEST_LEVEL } from '../features.js';
 import { FEATURE_LEVEL_KEY } from '../keys.js';
-import { unchanged, type ExecutionContext, type Outcome } from '../outcome.js';
-import type { CatalogReader, CatalogWrite, Command, RaiseFeatureLevel } from '../types.js';
+import { Layout, text, varint } from '../layout.js';
+import { type ExecutionContext, type Outcome, unchanged } from '../outcome.js';
+import { readMeta } from '../queries.js';
+import type { CatalogReader, CatalogWrite, Command, GuardCommand, RaiseFeatureLevel } from '../types.js';
 
-const VERSION = 1;
 /** Programs up to this level continue the digest at the first agreement. */
 const LAST_LEVEL_WITHOUT_RESTART = 23;
 
@@ -18,10 +20,15 @@ export interface FeatureLevel {
   readonly programVersion: string;
 }
 
+const FEATURE_LEVEL = new Layout<FeatureLevel>('feature level', 1, {
+  level: varint,
+  programVersion: text,
+});
+
 /** Undefined: the members have not agreed on a level yet. */
 export function readFeatureLevel(reader: CatalogReader): FeatureLevel | undefined {
   const bytes = reader.get(FEATURE_LEVEL_KEY);
-  return bytes === undefined ? undefined : decodeFeatureLevel(bytes);
+  return bytes === undefined ? undefined : FEATURE_LEVEL.decode(bytes);
 }
 
 /** For apply: whether the members have agreed on the level of this feature. */
@@ -31,16 +38,11 @@ export function hasFeature(reader: CatalogReader, feature: Feature): boolean {
 
 /** Throws DecodeError. Whoever brings the record from elsewhere must call {@link assertKnownLevel}. */
 export function decodeFeatureLevel(bytes: Uint8Array): FeatureLevel {
-  const reader = new BinaryReader(bytes);
-  readVersion(reader, VERSION, 'feature level');
-  const agreed = { level: reader.varint(), programVersion: reader.string() };
-  reader.end();
-  return agreed;
+  return FEATURE_LEVEL.decode(bytes);
 }
 
-export function featureLevelWrite({ level, programVersion }: FeatureLevel): CatalogWrite {
-  const value = new BinaryWriter().u8(VERSION).varint(level).string(programVersion).finish();
-  return { key: FEATURE_LEVEL_KEY, value };
+export function featureLevelWrite(agreed: FeatureLevel): CatalogWrite {
+  return { key: FEATURE_LEVEL_KEY, value: FEATURE_LEVEL.encode(agreed) };
 }
 
 /** Throws NewerVersionError for a level that this program does not know. */
@@ -87,4 +89,27 @@ export function raiseFeatureLevel(
   if (level <= (readFeatureLevel(reader)?.level ?? 0)) return unchanged(undefined);
   const write = featureLevelWrite({ level, programVersion });
   return { kind: 'clusterRecordChanged', write, enablesGuards: level >= levelOf('guards') };
+}
+
+// --------------------------------------------------------------------------------------- proposals
+
+/** These commands cannot be proposed at all below the level of the feature `guards`. */
+export function isGuardCommand(command: Command): command is GuardCommand {
+  const { kind } = command;
+  return kind === 'holdStream' || kind === 'releaseHold' || kind === 'approvePurge' || kind === 'setPolicy';
+}
+
+/** The command in a form that every member can read: without what the feature `guards` added, until its level is agreed. */
+export function forAgreedLevel(command: Command, catalog: CatalogReader): Command {
+  const { kind } = command;
+  const gainedPrincipal = kind === 'undelete' || kind === 'retryPurge' || kind === 'setPurgePaused';
+  const plain = withoutAddedFields(gainedPrincipal ? withoutPrincipal(command) : command);
+  return plain === command || readMeta(catalog).hasGuards ? command : plain;
+}
+
+/** Returns the same object if it names no principal. */
+export function withoutPrincipal(command: Command): Command {
+  if (!('by' in command)) return command;
+  const { by: _by, ...anonymous } = command;
+  return anonymous;
 }

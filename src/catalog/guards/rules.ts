@@ -6,8 +6,9 @@
  * check at the point of no return is the guarantee: deletes of different hours can become due together, because of their grace
  * periods or a pause.
  */
-import { annotated, NO_PROGRESS, refused, type ExecutionContext, type Outcome } from '../outcome.js';
+import { annotated, refused, type ExecutionContext, type Outcome } from '../outcome.js';
 import { readMeta } from '../queries.js';
+import { NO_PROGRESS } from '../record-codec.js';
 import { needsAdmin, refuseStream, streamHeld } from '../refusals.js';
 import type { Policy, AdoptStream, MarkDeleted, RetryPurge, SetPurgePaused, StreamRecord } from '../types.js';
 import { countInWindow, type HourWindow } from './hour-window.js';

@@ -3,24 +3,13 @@
  * from the changes of stream records alone ({@link guardWrites}), so that no command can forget them. A cluster that never had a
  * policy or a hold does not have this record.
  */
-import { BinaryReader, BinaryWriter, readVersion } from '../../shared/binary.js';
-import {
-  readList,
-  readOptional,
-  readPolicy,
-  readSignature,
-  writeList,
-  writeOptional,
-  writePolicy,
-  writeSignature,
-} from '../field-codec.js';
+import { POLICY_FIELDS, SIGNATURE_FIELDS } from '../field-codec.js';
 import { GUARDS_KEY } from '../keys.js';
+import { type Field, Layout, list, object, optional, text, varint } from '../layout.js';
 import { COUNTED_PRINCIPALS_MAX } from '../limits.js';
 import { tombstoneOf } from '../streams/milestones.js';
 import type { CatalogReader, CatalogWrite, Policy, Revision, Signature, StreamRecord } from '../types.js';
 import { addToWindow, type HourWindow, removeFromWindow } from './hour-window.js';
-
-const VERSION = 1;
 
 export interface PolicyRecord extends Policy, Signature {
   /** The index of the entry that set it. Serves as the etag. */
@@ -47,6 +36,22 @@ export interface Guards {
   readonly passed: HourWindow;
 }
 
+const PRINCIPAL_COUNTS = list(object<PrincipalCount>({ principal: text, streams: varint }));
+
+const HOUR_WINDOW: Field<HourWindow> = list({
+  write: (writer, [minute, streams]) => writer.varint(minute).varint(streams),
+  read: (reader) => [reader.varint(), reader.varint()],
+});
+
+export const GUARDS = new Layout<Guards>('guards', 1, {
+  policy: optional(object<PolicyRecord>({ ...POLICY_FIELDS, ...SIGNATURE_FIELDS, revision: varint })),
+  heldStreams: varint,
+  awaitingApproval: PRINCIPAL_COUNTS,
+  gracePeriodRaised: PRINCIPAL_COUNTS,
+  ordered: HOUR_WINDOW,
+  passed: HOUR_WINDOW,
+});
+
 export const NO_GUARDS: Guards = {
   policy: undefined,
   heldStreams: 0,
@@ -58,7 +63,11 @@ export const NO_GUARDS: Guards = {
 
 export function readGuards(reader: CatalogReader): Guards {
   const bytes = reader.get(GUARDS_KEY);
-  return bytes === undefined ? NO_GUARDS : decodeGuards(bytes);
+  return bytes === undefined ? NO_GUARDS : GUARDS.decode(bytes);
+}
+
+export function guardsWrite(guards: Guards): CatalogWrite {
+  return { key: GUARDS_KEY, value: GUARDS.encode(guards) };
 }
 
 /** The write that brings the record up to date with a change of a stream, if it needs one. */
@@ -128,44 +137,4 @@ function recount(
   const principal = streamsOf.has(name) || (is && streamsOf.size < COUNTED_PRINCIPALS_MAX) ? name : '';
   streamsOf.set(principal, (streamsOf.get(principal) ?? 0) + (is ? 1 : -1));
   return [...streamsOf].flatMap(([one, streams]) => (streams > 0 ? [{ principal: one, streams }] : []));
-}
-
-// ----------------------------------------------------------------------------------------- encoding
-
-export function guardsWrite(guards: Guards): CatalogWrite {
-  const writer = new BinaryWriter(96).u8(VERSION);
-  writeOptional(writer, guards.policy, (policy) => {
-    writePolicy(writer, policy);
-    writeSignature(writer, policy);
-    writer.varint(policy.revision);
-  });
-  writer.varint(guards.heldStreams);
-  for (const counts of [guards.awaitingApproval, guards.gracePeriodRaised])
-    writeList(writer, counts, ({ principal, streams }) => writer.string(principal).varint(streams));
-  for (const window of [guards.ordered, guards.passed])
-    writeList(writer, window, ([minute, streams]) => writer.varint(minute).varint(streams));
-  return { key: GUARDS_KEY, value: writer.finish() };
-}
-
-/** Throws DecodeError. */
-export function decodeGuards(bytes: Uint8Array): Guards {
-  const reader = new BinaryReader(bytes);
-  readVersion(reader, VERSION, 'guards');
-  const readCounts = (): readonly PrincipalCount[] =>
-    readList(reader, () => ({ principal: reader.string(), streams: reader.varint() }));
-  const readWindow = (): HourWindow => readList(reader, () => [reader.varint(), reader.varint()] as const);
-  const guards: Guards = {
-    policy: readOptional(reader, () => ({
-      ...readPolicy(reader),
-      ...readSignature(reader),
-      revision: reader.varint(),
-    })),
-    heldStreams: reader.varint(),
-    awaitingApproval: readCounts(),
-    gracePeriodRaised: readCounts(),
-    ordered: readWindow(),
-    passed: readWindow(),
-  };
-  reader.end();
-  return guards;
 }

@@ -2,20 +2,20 @@
  * Commands of the purger about streams, and commands of operators about purges. The purger names an incarnation. Operators name a
  * stream, and address an older incarnation of it by its number.
  */
-import { readLostRevisions, mayHaveLostUndelete } from '../cluster/after-restore.js';
+import { mayHaveLostUndelete, readLostRevisions } from '../cluster/after-restore.js';
 import { hasFeature } from '../cluster/feature-level.js';
 import { refusedWhileHeld, stoppedByBudget } from '../guards/rules.js';
 import {
   annotated,
   changed,
+  type ExecutionContext,
   moved,
+  type Outcome,
   refused,
   settled,
   transitionOf,
   unchanged,
   updated,
-  type ExecutionContext,
-  type Outcome,
 } from '../outcome.js';
 import { readMeta, readStream, readStreamByIncarnation } from '../queries.js';
 import { NO_SWEEP } from '../record-codec.js';
@@ -36,6 +36,7 @@ import type {
 } from '../types.js';
 import { mayBeStaged } from './given-up-nodes.js';
 import { addReceipt, amendStoredReceipt, mergeAmendments } from './receipts.js';
+import { largerTotals } from './totals.js';
 
 // ------------------------------------------------------------------------------------------- purger
 
@@ -133,7 +134,7 @@ export function recordPurgeProgress(context: ExecutionContext, command: RecordPu
     ...before.purge,
     phase: command.phase,
     blockedReason: command.blockedReason,
-    ...totalsAfter(before, command),
+    ...largerTotals(before.purge, command),
     attempts: Math.max(before.purge.attempts, command.attempts),
     lastError: command.lastError,
     lastErrorTimeMs: command.lastError === undefined ? undefined : context.nowMs,
@@ -150,7 +151,7 @@ export function markPurged(context: ExecutionContext, command: MarkPurged): Outc
   // A held stream keeps its prefix. Otherwise another stream could adopt what arrives there, and have it purged.
   const held = refusedWhileHeld(before);
   if (held !== undefined) return held;
-  const totals = totalsAfter(before, command);
+  const totals = largerTotals(before.purge, command);
   const { objects = 0, bytes = 0 } = before.amendment?.deletedByNode ?? {};
   // Allowed while paused: the listing is empty, and recording that deletes nothing.
   const purge: PurgeProgress = {
@@ -259,17 +260,4 @@ export function pauseCluster({ reader }: ExecutionContext, paused: boolean): Out
   return readMeta(reader).purgesPaused === paused
     ? unchanged(undefined)
     : { kind: 'clusterPauseChanged', paused };
-}
-
-type Totals = Pick<PurgeProgress, 'objectsDeleted' | 'versionsDeleted' | 'bytesDeleted' | 'uploadsAborted'>;
-
-/** Totals never shrink: a new leader that has not read the latest totals cannot reduce them. */
-function totalsAfter({ purge }: StreamRecord, said: Totals): Totals {
-  const versionsDeleted = Math.max(purge.versionsDeleted ?? 0, said.versionsDeleted ?? 0);
-  return {
-    ...(versionsDeleted === 0 ? {} : { versionsDeleted }),
-    objectsDeleted: Math.max(purge.objectsDeleted, said.objectsDeleted),
-    bytesDeleted: Math.max(purge.bytesDeleted, said.bytesDeleted),
-    uploadsAborted: Math.max(purge.uploadsAborted, said.uploadsAborted),
-  };
 }

@@ -3,40 +3,28 @@
  * purges, which is also the order of their times. Each new receipt removes a bounded number of the oldest ones that are past the
  * retention or beyond the count. Readers skip expired receipts that are still stored.
  */
-import { unlessEmpty } from '../../shared/absent.js';
 import { assertDefined } from '../../shared/assert.js';
-import { BinaryReader, BinaryWriter, readVersion } from '../../shared/binary.js';
-import {
-  readOptional,
-  readRemainders,
-  readSignature,
-  readSweep,
-  writeOptional,
-  writeRemainders,
-  writeSignature,
-  writeSweep,
-} from '../field-codec.js';
+import { MAY_REMAIN, SIGNATURE_FIELDS, SWEEP } from '../field-codec.js';
 import { readGuards } from '../guards/state.js';
 import { RECEIPT_NUMBERS_KEY, receiptKey } from '../keys.js';
+import { bool, Layout, object, optional, text, textOrNone, varint } from '../layout.js';
 import { RECEIPT_RETENTION_MS_DEFAULT, RECEIPTS_EVICTED_PER_PURGE_MAX, RECEIPTS_MAX } from '../limits.js';
 import { purgeEndOf, tombstoneOf } from '../streams/milestones.js';
 import type {
   Amendment,
-  PurgeFindings,
   CatalogReader,
   CatalogWrite,
   Incarnation,
+  PurgeFindings,
   Remainder,
   Signature,
   StreamRecord,
   StreamSweep,
 } from '../types.js';
-
-const RECEIPT_VERSION = 1;
-const NUMBERS_VERSION = 1;
+import { largerTotals, NO_TOTALS, type PurgeTotals } from './totals.js';
 
 /** The record of one purge. It outlasts the record of the stream. */
-export interface PurgeReceipt {
+export interface PurgeReceipt extends PurgeTotals {
   readonly tenant: string;
   readonly name: string;
   readonly incarnation: Incarnation;
@@ -52,16 +40,41 @@ export interface PurgeReceipt {
   readonly drainTimeMs: number | undefined;
   /** When the proof that the prefix is empty was committed. */
   readonly purgeTimeMs: number;
-  /** Objects, versions and delete markers. */
-  readonly objectsDeleted: number;
+  /** Always present in a receipt. */
   readonly versionsDeleted: number;
-  readonly bytesDeleted: number;
-  readonly uploadsAborted: number;
   /** False: the counts of the purge or of a sweep are a lower bound. */
   readonly countsExact: boolean;
   readonly discardedNewWrites: boolean;
   readonly mayRemain: readonly Remainder[];
   readonly sweep: StreamSweep;
+}
+
+const RECEIPT = new Layout<PurgeReceipt>('receipt', 1, {
+  tenant: text,
+  name: text,
+  incarnation: varint,
+  prefix: text,
+  createdBy: textOrNone,
+  createTimeMs: varint,
+  deletedBy: textOrNone,
+  deleteTimeMs: varint,
+  gracePeriodMs: varint,
+  approval: optional(object(SIGNATURE_FIELDS)),
+  drainTimeMs: optional(varint),
+  purgeTimeMs: varint,
+  objectsDeleted: varint,
+  versionsDeleted: varint,
+  bytesDeleted: varint,
+  uploadsAborted: varint,
+  countsExact: bool,
+  discardedNewWrites: bool,
+  mayRemain: MAY_REMAIN,
+  sweep: SWEEP,
+});
+
+/** Throws DecodeError. */
+export function decodeReceipt(bytes: Uint8Array): PurgeReceipt {
+  return RECEIPT.decode(bytes);
 }
 
 /** The stored receipts: `first` inclusive, `end` exclusive. */
@@ -70,16 +83,21 @@ export interface ReceiptNumbers {
   readonly end: number;
 }
 
+export const RECEIPT_NUMBERS = new Layout<ReceiptNumbers>('receipt numbers', 1, {
+  first: varint,
+  end: varint,
+});
+
 export const NO_RECEIPTS: ReceiptNumbers = { first: 1, end: 1 };
 
 export function readReceiptNumbers(reader: CatalogReader): ReceiptNumbers {
   const bytes = reader.get(RECEIPT_NUMBERS_KEY);
-  return bytes === undefined ? NO_RECEIPTS : decodeReceiptNumbers(bytes);
+  return bytes === undefined ? NO_RECEIPTS : RECEIPT_NUMBERS.decode(bytes);
 }
 
 /** `number` is one of {@link readReceiptNumbers}. */
 export function readReceipt(reader: CatalogReader, number: number): PurgeReceipt {
-  return decodeReceipt(assertDefined(reader.get(receiptKey(number)), `receipt ${number} is missing`));
+  return RECEIPT.decode(assertDefined(reader.get(receiptKey(number)), `receipt ${number} is missing`));
 }
 
 /** The receipt of a PURGED stream. Undefined: it has none, or that is no longer stored. */
@@ -112,12 +130,8 @@ export function addReceipt(
     if (end - oldest < countMax && readReceipt(reader, oldest).purgeTimeMs >= oldestMs) break;
     writes.push({ key: receiptKey(oldest), value: undefined });
   }
-  const numbers = new BinaryWriter(16)
-    .u8(NUMBERS_VERSION)
-    .varint(oldest)
-    .varint(end + 1);
-  writes.push({ key: receiptKey(end), value: encodeReceipt(receipt) });
-  writes.push({ key: RECEIPT_NUMBERS_KEY, value: numbers.finish() });
+  writes.push({ key: receiptKey(end), value: RECEIPT.encode(receipt) });
+  writes.push({ key: RECEIPT_NUMBERS_KEY, value: RECEIPT_NUMBERS.encode({ first: oldest, end: end + 1 }) });
   return { receiptNumber: end, writes };
 }
 
@@ -132,7 +146,7 @@ export function updateReceipt(
   if (receiptNumber === undefined || receipt === undefined) return [];
   // A sweep that lists the prefix also finds what a skipped one has missed.
   const others = receipt.mayRemain.filter((remainder) => remainder !== 'LATE_OBJECTS_NOT_CHECKED');
-  const value = encodeReceipt({
+  const value = RECEIPT.encode({
     ...receipt,
     sweep: { ...sweep, done: receipt.sweep.done + (isSkipped ? 0 : 1) },
     countsExact: receipt.countsExact && isExact,
@@ -148,7 +162,7 @@ export function amendStoredReceipt(
   amendment: Amendment,
 ): readonly CatalogWrite[] {
   if (receiptNumber === undefined || receiptNumber < readReceiptNumbers(reader).first) return [];
-  const value = encodeReceipt(amended(readReceipt(reader, receiptNumber), amendment));
+  const value = RECEIPT.encode(amended(readReceipt(reader, receiptNumber), amendment));
   return [{ key: receiptKey(receiptNumber), value }];
 }
 
@@ -192,83 +206,11 @@ function receiptOf(
     approval: stream.approval,
     drainTimeMs: purge.drainTimeMs,
     purgeTimeMs: purgeEndOf(stream).purgeTimeMs,
-    objectsDeleted: purge.objectsDeleted,
+    ...largerTotals(NO_TOTALS, purge),
     versionsDeleted: purge.versionsDeleted ?? 0,
-    bytesDeleted: purge.bytesDeleted,
-    uploadsAborted: purge.uploadsAborted,
     countsExact,
     discardedNewWrites: purge.discardNewWrites,
     mayRemain,
     sweep: stream.sweep,
   };
-}
-
-// ----------------------------------------------------------------------------------------- encoding
-
-function encodeReceipt(receipt: PurgeReceipt): Uint8Array {
-  const writer = new BinaryWriter(160)
-    .u8(RECEIPT_VERSION)
-    .string(receipt.tenant)
-    .string(receipt.name)
-    .varint(receipt.incarnation)
-    .string(receipt.prefix)
-    .string(receipt.createdBy ?? '')
-    .varint(receipt.createTimeMs)
-    .string(receipt.deletedBy ?? '')
-    .varint(receipt.deleteTimeMs)
-    .varint(receipt.gracePeriodMs);
-  writeOptional(writer, receipt.approval, (approval) => {
-    writeSignature(writer, approval);
-  });
-  writeOptional(writer, receipt.drainTimeMs, (timeMs) => writer.varint(timeMs));
-  writer
-    .varint(receipt.purgeTimeMs)
-    .varint(receipt.objectsDeleted)
-    .varint(receipt.versionsDeleted)
-    .varint(receipt.bytesDeleted)
-    .varint(receipt.uploadsAborted)
-    .bool(receipt.countsExact)
-    .bool(receipt.discardedNewWrites);
-  writeRemainders(writer, receipt.mayRemain);
-  writeSweep(writer, receipt.sweep);
-  return writer.finish();
-}
-
-/** Throws DecodeError. */
-export function decodeReceipt(bytes: Uint8Array): PurgeReceipt {
-  const reader = new BinaryReader(bytes);
-  readVersion(reader, RECEIPT_VERSION, 'receipt');
-  const receipt: PurgeReceipt = {
-    tenant: reader.string(),
-    name: reader.string(),
-    incarnation: reader.varint(),
-    prefix: reader.string(),
-    createdBy: unlessEmpty(reader.string()),
-    createTimeMs: reader.varint(),
-    deletedBy: unlessEmpty(reader.string()),
-    deleteTimeMs: reader.varint(),
-    gracePeriodMs: reader.varint(),
-    approval: readOptional(reader, () => readSignature(reader)),
-    drainTimeMs: readOptional(reader, () => reader.varint()),
-    purgeTimeMs: reader.varint(),
-    objectsDeleted: reader.varint(),
-    versionsDeleted: reader.varint(),
-    bytesDeleted: reader.varint(),
-    uploadsAborted: reader.varint(),
-    countsExact: reader.bool(),
-    discardedNewWrites: reader.bool(),
-    mayRemain: readRemainders(reader),
-    sweep: readSweep(reader),
-  };
-  reader.end();
-  return receipt;
-}
-
-/** Throws DecodeError. */
-export function decodeReceiptNumbers(bytes: Uint8Array): ReceiptNumbers {
-  const reader = new BinaryReader(bytes);
-  readVersion(reader, NUMBERS_VERSION, 'receipt numbers');
-  const numbers = { first: reader.varint(), end: reader.varint() };
-  reader.end();
-  return numbers;
 }

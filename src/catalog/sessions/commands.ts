@@ -11,9 +11,9 @@
  * The leader decides by its monotonic clock when a lease is over. The deadline is in committed time (C3, C5), so that a failover
  * does not shorten it.
  */
-import { BinaryReader, BinaryWriter, readVersion } from '../../shared/binary.js';
 import { asSessionId } from '../../shared/ids.js';
 import { sessionCountKey } from '../keys.js';
+import { Layout, varint } from '../layout.js';
 import { SESSION_LIFECYCLE, type SessionEnding } from '../lifecycle.js';
 import { SESSIONS_MAX } from '../limits.js';
 import { type ExecutionContext, type Outcome, refused } from '../outcome.js';
@@ -100,12 +100,12 @@ function end({ reader, nowMs }: ExecutionContext, sessionId: SessionId, ending: 
 // A limited principal may open another session only while it holds fewer than are free, so that it cannot keep other tenants
 // from opening theirs.
 
-const VERSION = 1;
+export const SESSION_COUNT = new Layout<{ count: number }>('session count', 1, { count: varint });
 
 /** The limited sessions of the principal that opens or opened this one. 0 for a session without limits. */
 function heldSessions(reader: CatalogReader, { by, scope }: OpenSession | SessionRecord): number {
   const bytes = by === undefined || scope === undefined ? undefined : reader.get(sessionCountKey(by));
-  return bytes === undefined ? 0 : decodeSessionCount(bytes);
+  return bytes === undefined ? 0 : SESSION_COUNT.decode(bytes).count;
 }
 
 /** `more`: 1 when the session is opened, -1 when it is gone, otherwise 0. */
@@ -116,15 +116,6 @@ export function sessionCountWrites(
 ): readonly CatalogWrite[] {
   if (more === 0 || session.by === undefined || session.scope === undefined) return [];
   const count = heldSessions(reader, session) + more;
-  const value = count === 0 ? undefined : new BinaryWriter(4).u8(VERSION).varint(count).finish();
+  const value = count === 0 ? undefined : SESSION_COUNT.encode({ count });
   return [{ key: sessionCountKey(session.by), value }];
-}
-
-/** Throws DecodeError. */
-export function decodeSessionCount(bytes: Uint8Array): number {
-  const reader = new BinaryReader(bytes);
-  readVersion(reader, VERSION, 'session count');
-  const count = reader.varint();
-  reader.end();
-  return count;
 }

@@ -10,7 +10,6 @@ import { defaultPrefix, dotSegmentViolations, normalizeLabels } from '../names.j
 import {
   changed,
   moved,
-  NO_PROGRESS,
   refused,
   settled,
   transitionOf,
@@ -19,7 +18,7 @@ import {
   type Outcome,
 } from '../outcome.js';
 import { readCurrent, readMeta, readStream } from '../queries.js';
-import { NO_SWEEP } from '../record-codec.js';
+import { NO_PROGRESS, NO_SWEEP } from '../record-codec.js';
 import { etagMismatch, incarnationMismatch, invalidArgumentRefusal, streamExists } from '../refusals.js';
 import type { AdoptStream, CreateStream, MarkDeleted, Revision, StreamRecord, Undelete } from '../types.js';
 import { acquirePrefix } from './ownership.js';

@@ -1,6 +1,11 @@
 /** Changes of the catalog, as calls: checked before they are proposed, answered once they are applied here. */
-import { forAgreedLevel, isGuardCommand, withoutPrincipal } from '../../catalog/agreed-command.js';
-import { hasFeature, readFeatureLevel } from '../../catalog/cluster/feature-level.js';
+import {
+  forAgreedLevel,
+  isGuardCommand,
+  withoutPrincipal,
+  hasFeature,
+  readFeatureLevel,
+} from '../../catalog/cluster/feature-level.js';
 import { encodeCommand } from '../../catalog/codec.js';
 import { validateAgainst } from '../../catalog/execute.js';
 import { levelOf } from '../../catalog/features.js';

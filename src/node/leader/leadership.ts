@@ -3,8 +3,8 @@
  * leader then knows everything that its predecessors committed (P1). Their signal fires in the same turn in which the
  * core stops leading.
  */
-import { forAgreedLevel } from '../../catalog/agreed-command.js';
 import { readLostRevisions } from '../../catalog/cluster/after-restore.js';
+import { forAgreedLevel } from '../../catalog/cluster/feature-level.js';
 import { encodeCommand } from '../../catalog/codec.js';
 import {
   decodePurgeQueueKey,

@@ -1,6 +1,6 @@
 /** The guards on real consensus: the first start, the alarms, and a cluster whose upgrade has not finished. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { forAgreedLevel } from '../../../src/catalog/agreed-command.js';
+import { forAgreedLevel } from '../../../src/catalog/cluster/feature-level.js';
 import { encodeCommand } from '../../../src/catalog/codec.js';
 import type { Command } from '../../../src/catalog/types.js';
 import { NodeCluster } from '../../support/node-cluster.js';
