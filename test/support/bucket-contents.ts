@@ -1,5 +1,5 @@
 /**
- * The contents of a simulated bucket, with the listings and deletes of S3: keys in UTF-8 order, versions from newest to oldest,
+ * The contents of every fake bucket, with the listings and deletes of S3: keys in UTF-8 order, versions from newest to oldest,
  * delete markers, and unfinished uploads. It is strongly consistent, and has no delays and no faults.
  */
 import { ObjectStoreError } from '../../src/objectstore/object-store.js';
@@ -43,12 +43,14 @@ export interface NewObject<Upload> {
 }
 
 /** The page token for the start of a listing. */
-const BEGINNING = 'k';
+export const FIRST_PAGE = 'k';
 const NOT_ASCII = /[\u0080-\uffff]/;
 
 /** `Upload`: the caller's record of the request that wrote a version. */
 export class BucketContents<Upload = never> {
   versioning: Capabilities['versioning'];
+  /** False: unlike in S3, folders do not count towards the size of a page. */
+  countsFolders = true;
   /** By key in UTF-8 order. Versions are ordered from newest to oldest, and the list is never empty. */
   readonly #objects = new OrderedMap<readonly Version<Upload>[]>();
   /** Ordered by key, then by age. */
@@ -126,12 +128,12 @@ export class BucketContents<Upload = never> {
     const prefix = utf8(options.prefix);
     const items: ObjectInfo[] = [];
     const commonPrefixes: string[] = [];
-    let token = BEGINNING;
+    let token = FIRST_PAGE;
     let from = startOf(prefix, options);
     for (;;) {
       const next = this.#nextObject(prefix, from);
       if (next === undefined) return { items, commonPrefixes, next: undefined };
-      if (items.length + commonPrefixes.length === maxKeys) return { items, commonPrefixes, next: token };
+      if (this.#entries(items, commonPrefixes) === maxKeys) return { items, commonPrefixes, next: token };
       const [name, version] = next;
       const slash = options.delimiter === undefined ? -1 : name.indexOf('/', prefix.length);
       if (slash < 0) {
@@ -145,6 +147,10 @@ export class BucketContents<Upload = never> {
         from = afterAllUnder(common);
       }
     }
+  }
+
+  #entries(items: readonly ObjectInfo[], folders: readonly string[]): number {
+    return items.length + (this.countsFolders ? folders.length : 0);
   }
 
   #nextObject(prefix: string, from: string): readonly [string, Version<Upload>] | undefined {
@@ -162,13 +168,13 @@ export class BucketContents<Upload = never> {
     const items: VersionInfo[] = [];
     const commonPrefixes: string[] = [];
     let folder = '\0';
-    let token = BEGINNING;
+    let token = FIRST_PAGE;
     for (const [name, versions] of this.#objects.scan(from)) {
       if (!name.startsWith(prefix)) break;
       if (name.startsWith(folder)) continue;
       const slash = options.delimiter === undefined ? -1 : name.indexOf('/', prefix.length);
       if (slash >= 0) {
-        if (items.length + commonPrefixes.length === maxKeys) return { items, commonPrefixes, next: token };
+        if (this.#entries(items, commonPrefixes) === maxKeys) return { items, commonPrefixes, next: token };
         folder = name.slice(0, slash + 1);
         commonPrefixes.push(Buffer.from(folder, 'latin1').toString());
         token = versionToken(`${folder}\xff`, -1);
@@ -176,7 +182,7 @@ export class BucketContents<Upload = never> {
       }
       for (const [at, version] of versions.entries()) {
         if (name === from && version.sequence >= before) continue;
-        if (items.length + commonPrefixes.length === maxKeys) return { items, commonPrefixes, next: token };
+        if (this.#entries(items, commonPrefixes) === maxKeys) return { items, commonPrefixes, next: token };
         const { versionId, isDeleteMarker } = version;
         items.push({ ...infoOf(version), versionId, isDeleteMarker, isLatest: at === 0 });
         token = versionToken(name, version.sequence);
@@ -192,7 +198,7 @@ export class BucketContents<Upload = never> {
     const prefix = utf8(options.prefix);
     const from = startOf(prefix, options);
     const items: UploadInfo[] = [];
-    let token = BEGINNING;
+    let token = FIRST_PAGE;
     for (const [name, { key, uploadId, initiatedMs }] of this.#uploads.scan(from)) {
       if (!name.startsWith(prefix)) break;
       if (items.length === maxKeys) return { items, next: token };
@@ -235,7 +241,7 @@ export function etagOf({ sequence }: { readonly sequence: number }): string {
   return `"${sequence.toString(16).padStart(8, '0')}"`;
 }
 
-function infoOf(version: Version<unknown>): ObjectInfo {
+export function infoOf(version: Version<unknown>): ObjectInfo {
   const { key, sizeBytes, lastModifiedMs } = version;
   return { key, sizeBytes, lastModifiedMs, etag: etagOf(version) };
 }
@@ -282,13 +288,13 @@ function versionToken(name: string, before: number): string {
 
 /** Returns a page token for the start of a listing of versions. */
 export function firstVersionToken({ startAfter }: Pick<ListOptions, 'startAfter'>): string {
-  return startAfter === undefined ? BEGINNING : versionToken(utf8(startAfter), -1);
+  return startAfter === undefined ? FIRST_PAGE : versionToken(utf8(startAfter), -1);
 }
 
 /** Returns where a page of versions begins: the name, and the sequence number below which its versions follow. */
 function startOfVersions(prefix: string, options: ListOptions): readonly [from: string, before: number] {
   const { page = firstVersionToken(options) } = options;
-  if (page === BEGINNING) return [prefix, Infinity];
+  if (page === FIRST_PAGE) return [prefix, Infinity];
   checkToken(page);
   const end = page.lastIndexOf('\n');
   const from = page.slice(1, end);

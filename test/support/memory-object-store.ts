@@ -1,42 +1,28 @@
 /**
- * An object store over {@link BucketContents} that records every request and injects faults. It can throttle, refuse single
- * keys, omit keys from an answer, and apply a delete after it reported a failure or after the caller gave up. Its listings can
- * be truncated or unsorted, and can have empty pages.
+ * The bucket for purges. It adds deletes and latency to {@link MemoryBucket}, records every request, and injects faults. It can
+ * throttle, refuse single keys, omit keys from an answer, and apply a delete after it reported a failure or after the caller gave
+ * up. Its listings can be truncated or unsorted, and can have empty pages.
  */
 import { compareKeys } from '../../src/objectstore/key-order.js';
-import { ObjectStoreError } from '../../src/objectstore/object-store.js';
-import type {
-  CallOptions,
-  Capabilities,
-  DeleteOutcome,
-  DeleteTarget,
-  ListOptions,
-  ObjectInfo,
-  ObjectPage,
-  ObjectStore,
-  Page,
-  PreparedDelete,
-  PrepareDeleteOptions,
-  StoreErrorKind,
-  UploadInfo,
-  VersionInfo,
-  VersionPage,
+import {
+  ObjectStoreError,
+  type CallOptions,
+  type DeleteOutcome,
+  type DeleteTarget,
+  type ListOptions,
+  type ObjectInfo,
+  type ObjectPage,
+  type ObjectStore,
+  type Page,
+  type PreparedDelete,
+  type PrepareDeleteOptions,
+  type StoreErrorKind,
+  type UploadInfo,
+  type VersionPage,
 } from '../../src/objectstore/object-store.js';
 import { delay, type Clock } from '../../src/shared/clock.js';
-import { BucketContents, etagOf, type StoredUpload, type Version } from './bucket-contents.js';
-
-export type StoreRequest =
-  | { readonly kind: 'probe' }
-  | {
-      readonly kind: 'listObjects' | 'listVersions' | 'listUploads';
-      readonly prefix: string;
-      readonly page: string | undefined;
-      readonly startAfter: string | undefined;
-      readonly delimiter: string | undefined;
-    }
-  | { readonly kind: 'delete'; readonly targets: readonly DeleteTarget[] }
-  | { readonly kind: 'get' | 'put'; readonly key: string }
-  | { readonly kind: 'abort'; readonly upload: UploadInfo };
+import { etagOf, FIRST_PAGE, firstVersionToken, infoOf, type Version } from './bucket-contents.js';
+import { MemoryBucket, NO_BODY, type StoreRequest } from './memory-bucket.js';
 
 export interface RecordedRequest {
   readonly sequence: number;
@@ -74,10 +60,6 @@ export interface MemoryStoreOptions {
 }
 
 const EXPIRY_MS = 60_000;
-/** Stands for a body of zeros, which is allocated only when it is read. */
-const ZEROS = new Uint8Array(0);
-/** A page token that means the beginning. */
-const EMPTY_START = '\n';
 
 export function storeError(
   kind: StoreErrorKind,
@@ -87,7 +69,7 @@ export function storeError(
   return new ObjectStoreError(kind, code, message);
 }
 
-export class MemoryObjectStore {
+export class MemoryObjectStore extends MemoryBucket {
   readonly clock: Clock;
   readonly requests: RecordedRequest[] = [];
   latencyMs: number;
@@ -127,82 +109,30 @@ export class MemoryObjectStore {
   }) => void = () => undefined;
   /** Markers that were written through the port. They are kept separately, so that no test has to count them. */
   readonly small = new Map<string, Uint8Array>();
-  readonly #supports: Pick<Capabilities, 'requestExpiry' | 'conditionalDelete' | 'conditionalCreate'>;
-  readonly #pageKeys: number;
-  readonly #deleteBatchMax: number;
-  readonly #contents: BucketContents;
   /** The keys in the order of an unsorted listing. It may contain deleted keys. */
   #reversed: { readonly key: string; readonly text: string }[] | undefined;
 
   constructor(options: MemoryStoreOptions) {
-    this.clock = options.clock;
-    this.#contents = new BucketContents(options.versioning ?? 'never');
-    this.latencyMs = options.latencyMs ?? 5;
-    this.#supports = {
+    const { clock, latencyMs = 5, pageKeys = 1_000, conditionalDelete = false } = options;
+    super(() => clock.wallMs(), {
+      versioning: options.versioning ?? 'never',
       requestExpiry: options.requestExpiry ?? true,
-      conditionalDelete: options.conditionalDelete ?? false,
+      conditionalDelete,
+      conditionalBatches: conditionalDelete,
       conditionalCreate: options.conditionalCreate ?? true,
-    };
-    this.#pageKeys = options.pageKeys ?? 1_000;
-    this.#deleteBatchMax = options.deleteBatchMax ?? 1_000;
+      deleteBatchMax: options.deleteBatchMax ?? 1_000,
+      clockOffsetMs: 250,
+    });
+    this.clock = clock;
+    this.latencyMs = latencyMs;
+    this.pageKeys = pageKeys;
+    // Tests make pages small to get many batches. A real page still holds all folders of a level.
+    this.contents.countsFolders = false;
   }
 
-  // ------------------------------------------------------------------------------ what a test does
-
-  get versioning(): Capabilities['versioning'] {
-    return this.#contents.versioning;
-  }
-
-  set versioning(versioning: Capabilities['versioning']) {
-    this.#contents.versioning = versioning;
-  }
-
-  /** `content`: the text of the object, or the size of an object that contains zeros. */
-  put(key: string, content: number | string = 10, lastModifiedMs = this.clock.wallMs()): void {
-    const body = typeof content === 'string' ? Buffer.from(content) : ZEROS;
-    const sizeBytes = typeof content === 'string' ? body.length : content;
-    this.#contents.put({ key, body, sizeBytes, lastModifiedMs });
+  override put(...object: Parameters<MemoryBucket['put']>): void {
+    super.put(...object);
     this.#reversed = undefined;
-  }
-
-  /** Deletes like another client of the bucket: no request is recorded. */
-  remove(key: string): void {
-    this.#remove({ key });
-  }
-
-  putUpload(key: string, sequence?: number): StoredUpload {
-    return this.#contents.beginUpload(key, this.clock.wallMs(), sequence);
-  }
-
-  /** Current objects. */
-  keys(prefix = ''): string[] {
-    return Array.from(this.#contents.objectsUnder(prefix), ({ key }) => key);
-  }
-
-  versionCount(prefix = ''): number {
-    return [...this.#contents.versionsUnder(prefix)].length;
-  }
-
-  uploadCount(prefix = ''): number {
-    return [...this.#contents.uploadsUnder(prefix)].length;
-  }
-
-  /** The names of everything below a prefix, for the message of a failing test. */
-  leftBelow(prefix: string): string[] {
-    const versions = Array.from(
-      this.#contents.versionsUnder(prefix),
-      ({ key, versionId }) => `${key}@${versionId}`,
-    );
-    const uploads = Array.from(
-      this.#contents.uploadsUnder(prefix),
-      ({ key, uploadId }) => `${key}#${uploadId}`,
-    );
-    return [...versions, ...uploads];
-  }
-
-  /** Objects, versions, markers and uploads. */
-  residue(prefix: string): number {
-    return this.versionCount(prefix) + this.uploadCount(prefix);
   }
 
   requestsOf(kind: StoreRequest['kind']): RecordedRequest[] {
@@ -212,32 +142,19 @@ export class MemoryObjectStore {
   /** The port, for one caller whose name is on each of its requests. */
   as(caller: string): ObjectStore {
     return {
-      description: 'memory bucket',
-      probe: (call) => this.#serve(caller, { kind: 'probe' }, call, () => this.#capabilities()),
-      listObjects: (options, call) =>
-        this.#serve(caller, listRequest('listObjects', options), call, () =>
-          this.#listObjects(this.#understood(options)),
-        ),
-      listVersions: (options, call) =>
-        this.#serve(caller, listRequest('listVersions', options), call, () =>
-          this.#listVersions(this.#understood(options)),
-        ),
-      listUploads: (options, call) =>
-        this.#serve(caller, listRequest('listUploads', options), call, () => this.#listUploads(options)),
+      ...this.port((request, call, serve) => this.#serve(caller, request, call, serve)),
       prepareDelete: (targets, call) => Promise.resolve(this.#prepare(caller, targets, call)),
       abortUpload: (upload, call) =>
         this.#serve(caller, { kind: 'abort', upload }, call, () => {
-          this.#contents.endUpload(upload);
+          this.contents.endUpload(upload);
         }),
       putObject: (key, body, { ifNoneMatch }, call) =>
         this.#serve(caller, { kind: 'put', key }, call, () => {
-          const createOnly = ifNoneMatch === true && this.#supports.conditionalCreate;
+          const createOnly = ifNoneMatch === true && this.capabilities.conditionalCreate;
           if (createOnly && this.small.has(key)) throw storeError('PRECONDITION_FAILED');
           this.small.set(key, body);
         }),
       getObject: (key, call) => this.#serve(caller, { kind: 'get', key }, call, () => this.#get(key)),
-      deleteObject: () => Promise.reject(new Error('the purger deletes by prepared requests only')),
-      close: () => Promise.resolve(),
     };
   }
 
@@ -277,17 +194,18 @@ export class MemoryObjectStore {
     }
   }
 
+  /** An object of which a test has given only the size contains zeros. */
   #get(key: string): Uint8Array | undefined {
-    const current = this.#contents.current(key);
+    const current = this.contents.current(key);
     return (
       this.small.get(key) ??
-      (current && (current.body === ZEROS ? new Uint8Array(current.sizeBytes) : current.body))
+      (current && (current.body === NO_BODY ? new Uint8Array(current.sizeBytes) : current.body))
     );
   }
 
   #prepare(caller: string, targets: readonly DeleteTarget[], call: PrepareDeleteOptions): PreparedDelete {
     call.signal.throwIfAborted();
-    if (targets.length < 1 || targets.length > this.#deleteBatchMax)
+    if (targets.length < 1 || targets.length > this.capabilities.deleteBatchMax)
       throw new Error(`a batch of ${targets.length}`);
     const preparedSequence = this.nextSequence++;
     const expiresAtMs = this.clock.wallMs() + (call.expiryMs ?? EXPIRY_MS);
@@ -301,7 +219,8 @@ export class MemoryObjectStore {
         const sentSequence = this.nextSequence++;
         this.onSend({ caller, preparedSequence, sentSequence, targets, expiresAtMs });
         return this.#serve(caller, { kind: 'delete', targets }, sendCall, () => {
-          if (this.#supports.requestExpiry && this.clock.wallMs() >= expiresAtMs) throw storeError('EXPIRED');
+          if (this.capabilities.requestExpiry && this.clock.wallMs() >= expiresAtMs)
+            throw storeError('EXPIRED');
           return targets.map((target) => this.#delete(target));
         });
       },
@@ -309,9 +228,9 @@ export class MemoryObjectStore {
   }
 
   #delete(target: DeleteTarget): DeleteOutcome {
-    const current = this.#contents.current(target.key);
+    const current = this.contents.current(target.key);
     const isOther = current !== undefined && target.ifMatch !== etagOf(current);
-    if (this.#supports.conditionalDelete && target.ifMatch !== undefined && isOther)
+    if (this.capabilities.conditionalDelete && target.ifMatch !== undefined && isOther)
       return { kind: 'failed', error: storeError('PRECONDITION_FAILED') };
     const fault = this.onKey(target);
     if (fault?.kind === 'lie') return { kind: 'deleted' };
@@ -325,20 +244,38 @@ export class MemoryObjectStore {
   }
 
   #remove(target: DeleteTarget): void {
-    this.#contents.delete(target, this.clock.wallMs());
+    this.contents.delete(target, this.clock.wallMs());
   }
 
   // --------------------------------------------------------------------------------------- listings
 
-  #capabilities(): Capabilities {
-    return {
-      versioning: this.versioning,
-      ...this.#supports,
-      conditionalBatches: this.#supports.conditionalDelete,
-      deleteBatchMax: this.#deleteBatchMax,
-      multipartUploads: true,
-      clockOffsetMs: 250,
-    };
+  protected override listObjects(asked: ListOptions): ObjectPage {
+    const options = this.#understood(asked);
+    if (this.emptyPages && options.page === undefined && options.startAfter === undefined)
+      return { items: [], commonPrefixes: [], next: FIRST_PAGE };
+    const page = this.#cut(
+      this.unsorted ? this.#unsortedPage(options) : super.listObjects(options),
+      this.objectsCut,
+    );
+    if (this.strayKey === undefined) return page;
+    const stray = { key: this.strayKey, sizeBytes: 1, lastModifiedMs: 0, etag: '"stray"' };
+    return { ...page, items: [stray, ...page.items] };
+  }
+
+  protected override listVersions(asked: ListOptions): VersionPage {
+    const options = this.#understood(asked);
+    if (this.emptyPages && options.page === undefined) return { items: [], next: firstVersionToken(options) };
+    return this.#cut(super.listVersions(options), this.versionsCut);
+  }
+
+  protected override listUploads(options: ListOptions): Page<UploadInfo> {
+    if (this.emptyPages && options.page === undefined) return { items: [], next: FIRST_PAGE };
+    const { items, next } = super.listUploads(options);
+    const reported = (upload: UploadInfo): UploadInfo => ({
+      ...upload,
+      initiatedMs: this.numbersOf(upload.key).writtenMs ?? upload.initiatedMs,
+    });
+    return { items: items.map(reported), next };
   }
 
   /** The options that this store does not ignore. */
@@ -351,102 +288,46 @@ export class MemoryObjectStore {
     };
   }
 
-  #listObjects(options: ListOptions): ObjectPage {
-    if (this.emptyPages && options.page === undefined && options.startAfter === undefined) {
-      return { items: [], commonPrefixes: [], next: 'k' };
-    }
-    const after = options.page === undefined ? options.startAfter : options.page.slice(1);
-    const items: ObjectInfo[] = [];
-    if (this.strayKey !== undefined) {
-      items.push({ key: this.strayKey, sizeBytes: 1, lastModifiedMs: 0, etag: '"stray"' });
-    }
-    let next: string | undefined;
-    // Folders do not count towards the size of a page.
-    const folders = new Set<string>();
-    const objects = this.unsorted
-      ? this.#unsortedObjects(options.prefix, after)
-      : this.#contents.objectsUnder(options.prefix, after);
-    for (const version of objects) {
-      const { key } = version;
-      const folderEnd = key.indexOf('/', options.prefix.length);
-      if (options.delimiter !== undefined && folderEnd >= 0) {
-        if (folders.size < this.foldersCut) folders.add(key.slice(0, folderEnd + 1));
-        continue;
-      }
-      if (items.length >= this.objectsCut) break;
-      if (items.length === this.#pageKeys) {
-        next = `k${items.at(-1)?.key ?? ''}`;
-        break;
-      }
-      items.push(this.#reported(version));
-    }
-    return { items, commonPrefixes: [...folders], next };
+  /** Applies the cuts and {@link numbersOf}. */
+  #cut<T extends ObjectInfo>(
+    { items, commonPrefixes = [], next }: Page<T> & Pick<VersionPage, 'commonPrefixes'>,
+    itemsCut: number,
+  ): Page<T> & Pick<ObjectPage, 'commonPrefixes'> {
+    const isCut = items.length >= itemsCut || commonPrefixes.length >= this.foldersCut;
+    return {
+      items: items.slice(0, itemsCut).map((item) => {
+        const { sizeBytes = item.sizeBytes, writtenMs = item.lastModifiedMs } = this.numbersOf(item.key);
+        return { ...item, sizeBytes, lastModifiedMs: writtenMs };
+      }),
+      commonPrefixes: commonPrefixes.slice(0, this.foldersCut),
+      next: isCut ? undefined : next,
+    };
   }
 
-  #listVersions(options: ListOptions): VersionPage {
-    const { startAfter = '', delimiter } = options;
-    // Versions of a key come after this sequence, and no version has a negative one.
-    const start = startAfter === '' ? EMPTY_START : `${startAfter}\n-1`;
-    if (this.emptyPages && options.page === undefined) return { items: [], next: start };
-    const [afterKey, afterSequence] = (options.page ?? start).split('\n');
-    const items: VersionInfo[] = [];
+  #unsortedPage({ prefix, page, startAfter, delimiter }: ListOptions): ObjectPage {
+    const items: ObjectInfo[] = [];
     const folders = new Set<string>();
-    let previousKey: string | undefined;
-    let next = start;
-    for (const version of this.#contents.versionsUnder(options.prefix)) {
-      const { key, versionId, isDeleteMarker, sequence } = version;
-      const isLatest = key !== previousKey;
-      previousKey = key;
-      if (afterKey !== undefined && compareKeys(key, afterKey) < 0) continue;
-      const folderEnd = key.indexOf('/', options.prefix.length);
-      if (delimiter !== undefined && folderEnd >= 0) {
-        if (folders.size < this.foldersCut) folders.add(key.slice(0, folderEnd + 1));
-        continue;
-      }
-      if (key === afterKey && sequence >= Number(afterSequence)) continue;
-      if (items.length >= this.versionsCut) break;
-      if (items.length === this.#pageKeys) return { items, commonPrefixes: [...folders], next };
-      const { sizeBytes, lastModifiedMs, etag } = this.#reported(version);
-      items.push({ key, sizeBytes, lastModifiedMs, etag, versionId, isDeleteMarker, isLatest });
-      next = `${key}\n${sequence}`;
+    for (const version of this.#unsortedObjects(prefix, page?.slice(1) ?? startAfter)) {
+      const folderEnd = version.key.indexOf('/', prefix.length);
+      if (delimiter !== undefined && folderEnd >= 0) folders.add(version.key.slice(0, folderEnd + 1));
+      else if (items.length < this.pageKeys) items.push(infoOf(version));
+      else return { items, commonPrefixes: [...folders], next: `k${items.at(-1)?.key ?? ''}` };
     }
     return { items, commonPrefixes: [...folders], next: undefined };
   }
 
-  #listUploads({ prefix, page }: Omit<ListOptions, 'startAfter' | 'delimiter'>): Page<UploadInfo> {
-    if (this.emptyPages && page === undefined) return { items: [], next: EMPTY_START };
-    const items = this.#contents.listUploads({ prefix }, this.#pageKeys).items.map((upload) => ({
-      ...upload,
-      initiatedMs: this.numbersOf(upload.key).writtenMs ?? upload.initiatedMs,
-    }));
-    return { items, next: undefined };
-  }
-
-  #reported(version: Version): ObjectInfo {
-    const { sizeBytes = version.sizeBytes, writtenMs = version.lastModifiedMs } = this.numbersOf(version.key);
-    return { key: version.key, sizeBytes, lastModifiedMs: writtenMs, etag: etagOf(version) };
-  }
-
   /** Orders objects by their reversed keys. Like that of a directory bucket, this order is stable but not lexicographic. */
   *#unsortedObjects(prefix: string, after: string | undefined): Generator<Version> {
-    this.#reversed ??= [...new Set(Array.from(this.#contents.versionsUnder(''), ({ key }) => key))]
+    this.#reversed ??= [...new Set(Array.from(this.contents.versionsUnder(''), ({ key }) => key))]
       .map((key) => ({ key, text: reversed(key) }))
       .sort((a, b) => compareKeys(a.text, b.text));
     const start = after === undefined ? undefined : reversed(after);
     for (const { key, text } of this.#reversed) {
       if (!key.startsWith(prefix) || (start !== undefined && compareKeys(text, start) <= 0)) continue;
-      const version = this.#contents.current(key);
+      const version = this.contents.current(key);
       if (version !== undefined) yield version;
     }
   }
-}
-
-function listRequest(
-  kind: 'listObjects' | 'listVersions' | 'listUploads',
-  options: ListOptions,
-): StoreRequest {
-  const { prefix, page, startAfter, delimiter } = options;
-  return { kind, prefix, page, startAfter, delimiter };
 }
 
 function reversed(text: string): string {

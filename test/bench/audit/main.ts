@@ -157,10 +157,10 @@ async function open(): Promise<{
     const bucket = new Bucket();
     bucket.remember = false;
     const target = {
-      put: (key: string, body: string, timeMs: number) => bucket.put(key, timeMs, body),
-      upload: (key: string) => bucket.putUpload(key, OLD_MS),
+      put: (key: string, body: string, timeMs: number) => bucket.put(key, body, timeMs),
+      upload: (key: string) => void bucket.putUpload(key),
     };
-    return { store: bucket, target, close: () => Promise.resolve() };
+    return { store: bucket.store, target, close: () => Promise.resolve() };
   }
   const endpoint = await S3Endpoint.start();
   const bucket = endpoint.createBucket('bench');

@@ -216,12 +216,12 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'any-folder-inside',
     "The name of another folder may end in the stream's name.",
-    edit('deployment', 'base.endsWith(`/${own}`)', 'base.endsWith(own)'),
+    edit('snapshots', 'base.endsWith(`/${own}`)', 'base.endsWith(own)'),
   ),
   mutant(
     'directory-in-bucket',
     'Only on a local disk do paths begin with a directory.',
-    edit('deployment', 'liveFormat.mayBeOnDisk(await lister.get(deployment.key))', 'true'),
+    edit('snapshots', 'liveFormat.mayBeOnDisk(await lister.get(deployment.key))', 'true'),
   ),
   mutant(
     'manifest-paths-ignored',

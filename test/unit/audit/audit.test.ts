@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { audit } from '../../../src/audit/audit.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
-import { Bucket } from './bucket.js';
+import { Bucket, NOW_MS, OLD_MS } from './bucket.js';
 import {
   answerOf,
   dataKey,
@@ -10,8 +10,6 @@ import {
   HOUR_MS,
   NODE_A,
   NODE_B,
-  NOW_MS,
-  OLD_MS,
   request,
   STREAM_JSON,
   ulidAt,
@@ -42,7 +40,7 @@ describe('objects without an owner', () => {
       adoptable: true,
     });
     expect(summary).toMatchObject({ complete: true, findings: 2, leftoverObjects: 2, leftoverBytes: 110 });
-    expect(world.bucket.changes).toEqual([]);
+    expect(world.bucket.refused).toEqual([]);
   });
 
   it('ignores the objects of living streams, in both layouts', async () => {
@@ -62,7 +60,7 @@ describe('objects without an owner', () => {
     const second = world.create('app');
     world.purge(world.remove('app'));
     const third = world.create('app');
-    for (const { prefix } of [first, second, third]) world.bucket.put(`${prefix}any/name.bin`, OLD_MS);
+    for (const { prefix } of [first, second, third]) world.bucket.put(`${prefix}any/name.bin`);
     const { said, findings } = await world.audit();
     expect(said).toEqual([`PURGED_PREFIX ${first.prefix}`, `PURGED_PREFIX ${second.prefix}`].sort());
     const byPrefix = new Map(findings.map((each) => [each.prefix, each]));
@@ -92,7 +90,7 @@ describe('objects without an owner', () => {
     world.create('app');
     world.purge(world.remove('app'));
     world.data('app/9999');
-    world.bucket.put('app/8888/anything', OLD_MS);
+    world.bucket.put('app/8888/anything');
     const { findings } = await world.audit();
     expect(findings.filter(({ kind }) => kind !== 'FOREIGN')).toMatchObject([
       {
@@ -119,7 +117,7 @@ describe('objects without an owner', () => {
     const { deleteTimeMs } = world.remove('web');
     expect((await world.audit()).said).toEqual([]);
     const ulid = ulidAt(deleteTimeMs! + 50_000);
-    world.bucket.put(dataKey('web', '2026-06-01', NODE_B, 0, ulid), deleteTimeMs! + 60_000, 7);
+    world.bucket.put(dataKey('web', '2026-06-01', NODE_B, 0, ulid), 7, deleteTimeMs! + 60_000);
     const { said, findings } = await world.audit();
     expect(said).toEqual(['LATE_OBJECTS web/']);
     expect(findings[0]).toMatchObject({
@@ -140,7 +138,7 @@ describe('objects without an owner', () => {
     const world = new World();
     world.create('web', 'web/');
     const deleted = world.remove('web');
-    world.bucket.put(dataKey('web'), deleted.deleteTimeMs! + 60_000, 7);
+    world.bucket.put(dataKey('web'), 7, deleted.deleteTimeMs! + 60_000);
     expect((await world.audit()).summary).toMatchObject({
       findings: 1,
       leftoverObjects: 0,
@@ -157,9 +155,9 @@ describe('objects without an owner', () => {
     const world = new World(new Bucket({ clockOffsetMs: 90_000, clockErrorMs: 500 }));
     world.create('web', 'web/');
     world.remove('web');
-    world.bucket.put(dataKey('web'), NOW_MS + 60_000, 7);
+    world.bucket.put(dataKey('web'), 7, NOW_MS + 60_000);
     expect((await world.audit()).said).toEqual([]);
-    world.bucket.put(dataKey('web', '2026-05-03'), NOW_MS + 100_000, 7);
+    world.bucket.put(dataKey('web', '2026-05-03'), 7, NOW_MS + 100_000);
     expect((await world.audit()).findings).toMatchObject([{ kind: 'LATE_OBJECTS', objects: 1 }]);
   });
 
@@ -171,10 +169,10 @@ describe('objects without an owner', () => {
     const past = world.create('app');
     world.purge(world.remove('app'));
     for (const prefix of ['web', 'dead', 'lone', past.prefix.slice(0, -1)])
-      world.bucket.putUpload(dataKey(prefix), OLD_MS);
-    world.bucket.putUpload('backup/db.dump', OLD_MS);
-    world.bucket.putUpload('.parseable/x', OLD_MS);
-    world.bucket.putUpload('at-the-root', OLD_MS);
+      world.bucket.putUpload(dataKey(prefix));
+    world.bucket.putUpload('backup/db.dump');
+    world.bucket.putUpload('.parseable/x');
+    world.bucket.putUpload('at-the-root');
     world.bucket.putUpload(dataKey('web', '2026-06-01'), NOW_MS - 1_000);
     const { said, findings } = await world.audit();
     expect(said).toEqual(
@@ -199,8 +197,8 @@ describe('objects without an owner', () => {
     world.create('dead', 'app/dead/');
     world.remove('dead');
     for (const prefix of ['app', 'app/dead', 'app/zoo', 'app/zulu']) {
-      world.bucket.putUpload(dataKey(prefix), OLD_MS);
-      world.bucket.putUpload(dataKey(prefix, '2026-05-03'), OLD_MS);
+      world.bucket.putUpload(dataKey(prefix));
+      world.bucket.putUpload(dataKey(prefix, '2026-05-03'));
     }
     const { findings } = await world.audit();
     expect(findings.map(({ kind, prefix, objects }) => [kind, prefix, objects]).sort()).toEqual([
@@ -216,7 +214,7 @@ describe('objects without an owner', () => {
     world.create('day', 'lake/date=2026-05-02/');
     world.create('hour', 'lake/date=2026-05-04/hour=07/');
     world.data('lake');
-    for (const day of ['2026-05-03', '2026-05-04']) world.bucket.put(dataKey('lake', day), OLD_MS, 7);
+    for (const day of ['2026-05-03', '2026-05-04']) world.bucket.put(dataKey('lake', day), 7);
     const { findings, said } = await world.audit();
     expect(said).toEqual(['RESIDUE lake/']);
     expect(findings).toMatchObject([{ objects: 1, bytes: 7, adoptable: false }]);
@@ -230,7 +228,7 @@ describe('objects without an owner', () => {
       world.data(tenant);
       world.live(`${tenant}/app`);
     }
-    world.bucket.put('acme/.parseable.json', OLD_MS, '{}');
+    world.bucket.put('acme/.parseable.json', '{}');
     const { findings } = await world.audit();
     expect(findings.map(({ kind, prefix, adoptable }) => [kind, prefix, adoptable]).sort()).toEqual([
       ['FOREIGN', 'corp/', false],
@@ -244,7 +242,7 @@ describe('objects without an owner', () => {
     const world = new World();
     world.create('web', 'web/');
     world.live('web', OLD_MS, NODE_A);
-    world.bucket.put(`web/.stream/.ingestor.${NODE_B}.stream.json`, OLD_MS, STREAM_JSON);
+    world.bucket.put(`web/.stream/.ingestor.${NODE_B}.stream.json`, STREAM_JSON);
     const { findings, summary } = await world.audit();
     expect(findings).toMatchObject([
       { kind: 'GONE_NODE_METADATA', prefix: 'web/', writerNodeIds: [NODE_B], adoptable: false },
@@ -256,8 +254,8 @@ describe('objects without an owner', () => {
 
   it('looks into tenants', async () => {
     const world = new World();
-    world.bucket.put('acme/.parseable.json', OLD_MS, DEPLOYMENT_OF_TENANT);
-    world.bucket.put('acme/.users/admin/filters/web/1.json', OLD_MS);
+    world.bucket.put('acme/.parseable.json', DEPLOYMENT_OF_TENANT);
+    world.bucket.put('acme/.users/admin/filters/web/1.json');
     world.live('acme/web');
     world.live('acme/12');
     world.data('acme/gone');
@@ -288,11 +286,11 @@ describe('objects of other programs', () => {
   it('never reports dot folders, and reports other unknown data as foreign', async () => {
     const world = new World();
     for (const key of ['.alerts/1.json', '.users/a/b.json', '.tombstones/t/s/.tombstone', '.sexton/probe/x'])
-      world.bucket.put(key, OLD_MS);
-    world.bucket.put('README.txt', OLD_MS);
-    world.bucket.put('photos/2024/12/cat.jpg', OLD_MS);
-    world.bucket.put('lake/date=2026-01-01/part-0.parquet', OLD_MS);
-    world.bucket.put('my.data/date=2026-01-01/manifest.json', OLD_MS);
+      world.bucket.put(key);
+    world.bucket.put('README.txt');
+    world.bucket.put('photos/2024/12/cat.jpg');
+    world.bucket.put('lake/date=2026-01-01/part-0.parquet');
+    world.bucket.put('my.data/date=2026-01-01/manifest.json');
     const { said, findings } = await world.audit();
     expect(said).toEqual(['FOREIGN lake/', 'FOREIGN my.data/', 'FOREIGN photos/']);
     for (const each of findings) expect(each).toMatchObject({ objects: 0, adoptable: false });
@@ -301,11 +299,11 @@ describe('objects of other programs', () => {
   it('reports residue that shares its prefix with foreign objects, but refuses to adopt it', async () => {
     const world = new World();
     world.data('gone');
-    world.bucket.put('gone/notes.txt', OLD_MS);
+    world.bucket.put('gone/notes.txt');
     world.data('gone2');
-    world.bucket.put('gone2/stuff/notes.txt', OLD_MS);
+    world.bucket.put('gone2/stuff/notes.txt');
     world.data('gone3');
-    world.bucket.put('gone3/.git/HEAD', OLD_MS);
+    world.bucket.put('gone3/.git/HEAD');
     const residue = (await world.audit()).findings.filter(({ kind }) => kind === 'RESIDUE');
     expect(residue.map(({ prefix, objects, adoptable }) => [prefix, objects, adoptable])).toEqual([
       ['gone/', 2, false],
@@ -317,7 +315,7 @@ describe('objects of other programs', () => {
   it('requires names with a ULID if no Parseable deployment uses the bucket', async () => {
     const world = new World(new Bucket(), { parseable: false });
     world.data('gone');
-    world.bucket.put('lake/date=2026-01-01/manifest.json', OLD_MS);
+    world.bucket.put('lake/date=2026-01-01/manifest.json');
     const { said, items } = await world.audit();
     expect(said).toEqual(['FOREIGN lake/', 'RESIDUE gone/']);
     expect(items[0]).toMatchObject({
@@ -339,7 +337,7 @@ describe('objects of other programs', () => {
   it('reports an invalid stream.json, and still considers the stream complete', async () => {
     const world = new World();
     world.live('web');
-    world.bucket.put('web/.stream/.stream.json', OLD_MS, '{"version":');
+    world.bucket.put('web/.stream/.stream.json', '{"version":');
     expect((await world.audit()).findings).toMatchObject([
       { kind: 'UNKNOWN_STREAM', adoptable: true, note: 'web/.stream/.stream.json does not parse as JSON' },
     ]);
@@ -349,10 +347,10 @@ describe('objects of other programs', () => {
 describe('versions', () => {
   it('counts every version and marker, and ignores an old version of stream.json', async () => {
     const world = new World(new Bucket({ versioning: 'enabled' }));
-    const marker = { sizeBytes: 0, lastModifiedMs: OLD_MS, versionId: 'm', isDeleteMarker: true };
-    const old = { sizeBytes: 50, lastModifiedMs: OLD_MS, versionId: 'o', isDeleteMarker: false };
-    world.bucket.putVersions('gone/.stream/.stream.json', [marker, old]);
-    world.bucket.putVersions(dataKey('gone'), [marker, old]);
+    for (const key of ['gone/.stream/.stream.json', dataKey('gone')]) {
+      world.bucket.put(key, 50);
+      world.bucket.remove(key);
+    }
     world.live('web');
     const { said, findings } = await world.audit();
     expect(said).toEqual(['RESIDUE gone/', 'UNKNOWN_STREAM web/']);
@@ -432,7 +430,7 @@ describe('a part of the bucket', () => {
   it('contains the keys that start with the prefix, down to one day', async () => {
     const world = new World();
     for (const name of ['gone', 'gone2', 'other']) world.data(name);
-    world.bucket.put(dataKey('gone', '2026-05-03'), OLD_MS, 1);
+    world.bucket.put(dataKey('gone', '2026-05-03'), 1);
     expect((await world.audit({ prefix: 'gone' })).said).toEqual(['RESIDUE gone/', 'RESIDUE gone2/']);
     expect((await world.audit({ prefix: 'gone/' })).findings).toMatchObject([
       { prefix: 'gone/', objects: 3 },
@@ -445,7 +443,7 @@ describe('a part of the bucket', () => {
   it('includes the metadata of the old layout beside the days', async () => {
     const world = new World();
     world.data('web');
-    world.bucket.put('web/.stream.json', OLD_MS, STREAM_JSON);
+    world.bucket.put('web/.stream.json', STREAM_JSON);
     expect((await world.audit()).said).toEqual(['UNKNOWN_STREAM web/']);
     expect((await world.audit({ prefix: 'web/date=2026-05-02/' })).said).toEqual(['UNKNOWN_STREAM web/']);
   });

@@ -3,13 +3,14 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { SextonClient } from '../../../src/client/index.js';
 import type { CliIo } from '../../../src/cli/io.js';
+import { SextonClient } from '../../../src/client/index.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
 import { systemRandom } from '../../../src/shared/random.js';
-import { run, type CliRun } from '../cli/run.js';
 import { type GrpcFixture, startGrpc } from '../../support/grpc-fixture.js';
-import { clock, DAY_MS, HOUR_MS, NODE_B, NOW_MS, OLD_MS, World } from './world.js';
+import { run, type CliRun } from '../cli/run.js';
+import { NOW_MS, OLD_MS } from './bucket.js';
+import { clock, DAY_MS, HOUR_MS, NODE_B, World } from './world.js';
 
 let world: World;
 let servers: GrpcFixture[];
@@ -27,7 +28,10 @@ afterEach(async () => {
 
 function serve(): Promise<GrpcFixture> {
   const metrics = { auditFinished: () => undefined };
-  return startGrpc(world.node, { clock, audits: { store: world.bucket, random: systemRandom, metrics } });
+  return startGrpc(world.node, {
+    clock,
+    audits: { store: world.bucket.store, random: systemRandom, metrics },
+  });
 }
 
 function sexton(args: readonly string[], io: Partial<CliIo> = {}): Promise<CliRun> {
@@ -117,7 +121,7 @@ describe('sexton audit', () => {
     const file = join(directory, 'state');
     await writeFile(file, 'a shopping list');
     expect(await sexton(['audit', '--resume', file])).toMatchObject({ status: 3 });
-    world.bucket.put('.sexton/owner.json', OLD_MS, '{"cluster_id":"other"}');
+    world.bucket.put('.sexton/owner.json', '{"cluster_id":"other"}');
     const refused = await sexton(['audit']);
     expect([refused.status, refused.stderr]).toEqual([4, expect.stringContaining("cluster 'other'")]);
   });

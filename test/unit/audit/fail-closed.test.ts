@@ -4,7 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { audit } from '../../../src/audit/audit.js';
 import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
-import { clock, dataKey, NODE_A, NOW_MS, OLD_MS, request, World } from './world.js';
+import { NOW_MS } from './bucket.js';
+import { clock, dataKey, NODE_A, request, World } from './world.js';
 
 /** Waits for nothing. */
 const hasty = { ...clock, setTimer: (_ms: number, run: () => void) => clock.setTimer(0, run) };
@@ -19,7 +20,7 @@ describe('failing closed', () => {
 
   it('reports nothing about a prefix with a failed listing, and is not complete', async () => {
     const world = new World();
-    for (let day = 10; day < 20; day++) world.bucket.put(dataKey('gone', `2026-05-${day}`), OLD_MS);
+    for (let day = 10; day < 20; day++) world.bucket.put(dataKey('gone', `2026-05-${day}`));
     world.data('other');
     world.bucket.onRequest = ({ prefix }) => {
       if (prefix === 'gone/date=2026-05-15/') throw broken;
@@ -37,9 +38,9 @@ describe('failing closed', () => {
     world.live('web');
     world.create('web', 'web/');
     world.data('gone');
-    const { bucket } = world;
-    const listObjects = bucket.listObjects.bind(bucket);
-    bucket.listObjects = async (options, call) => {
+    const { store } = world.bucket;
+    const listObjects = store.listObjects.bind(store);
+    store.listObjects = async (options, call) => {
       const page = await listObjects(options, call);
       const isBelow = options.delimiter !== undefined && options.prefix === 'gone/';
       return isBelow ? { ...page, commonPrefixes: [...page.commonPrefixes, 'web/date=2026-05-02/'] } : page;
@@ -58,11 +59,11 @@ describe('failing closed', () => {
     await fc.assert(
       fc.asyncProperty(written, size, async (writtenMs, sizeBytes) => {
         const world = new World();
-        const { bucket } = world;
+        const { store } = world.bucket;
         world.data('gone');
-        bucket.putUpload('gone/part', OLD_MS);
-        const listObjects = bucket.listObjects.bind(bucket);
-        bucket.listObjects = async (options, call) => {
+        world.bucket.putUpload('gone/part');
+        const listObjects = store.listObjects.bind(store);
+        store.listObjects = async (options, call) => {
           const page = await listObjects(options, call);
           const hostile = page.items.map((item) =>
             item.key.startsWith('gone/') ? { ...item, sizeBytes, lastModifiedMs: writtenMs } : item,
@@ -89,10 +90,10 @@ describe('failing closed', () => {
   it('ends when the pages of a listing repeat', async () => {
     const world = new World();
     world.data('gone');
-    const { bucket } = world;
-    const listUploads = bucket.listUploads.bind(bucket);
+    const { store } = world.bucket;
+    const listUploads = store.listUploads.bind(store);
     let pages = 0;
-    bucket.listUploads = async (options, call) => {
+    store.listUploads = async (options, call) => {
       const page = await listUploads({ prefix: options.prefix }, call);
       if (++pages > 100) throw new Error('it continues forever');
       return { ...page, next: `p${pages % 3}` };
@@ -115,7 +116,7 @@ describe('failing closed', () => {
   it('reports no uploads below a prefix if a stream is created there during the listing', async () => {
     const world = new World();
     world.bucket.pageKeys = 1;
-    world.bucket.putUpload(dataKey('app'), OLD_MS);
+    world.bucket.putUpload(dataKey('app'));
     world.bucket.putUpload(dataKey('app/zoo'), NOW_MS);
     world.bucket.onRequest = ({ kind, page }) => {
       if (kind === 'listUploads' && page !== undefined) world.create('zoo', 'app/zoo/');
@@ -148,7 +149,7 @@ describe('failing closed', () => {
 
   it('reports nothing below a prefix that a stream has owned since the listing began', async () => {
     const world = new World();
-    world.bucket.put('acme/.parseable.json', OLD_MS, '{}');
+    world.bucket.put('acme/.parseable.json', '{}');
     world.data('acme/gone');
     let isTaken = false;
     world.bucket.onRequest = ({ kind, prefix }) => {
@@ -216,17 +217,13 @@ describe('failing closed', () => {
     ['not json', 'has an owner that cannot be read'],
   ])('refuses a bucket with a marker of %s', async (body, text) => {
     const world = new World();
-    world.bucket.put('.sexton/owner.json', OLD_MS, body);
+    world.bucket.put('.sexton/owner.json', body);
     world.data('gone');
     await expect(world.audit()).rejects.toMatchObject({
       reason: 'STORAGE_NOT_READY',
       message: expect.stringContaining(text),
     });
-    world.bucket.put(
-      '.sexton/owner.json',
-      OLD_MS,
-      JSON.stringify({ cluster_id: world.node.cluster.clusterId }),
-    );
+    world.bucket.put('.sexton/owner.json', JSON.stringify({ cluster_id: world.node.cluster.clusterId }));
     expect((await world.audit()).said).toEqual(['RESIDUE gone/']);
   });
 

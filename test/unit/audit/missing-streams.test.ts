@@ -2,10 +2,10 @@
 import { describe, expect, it } from 'vitest';
 import type { AuditDeps } from '../../../src/audit/audit.js';
 import type { Finding } from '../../../src/audit/findings.js';
-import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
 import { prefixOfParseableStream } from '../../../src/bucket-layout/parseable/prefix.js';
-import { Bucket } from './bucket.js';
-import { clock, DAY_MS, NODE_A, NOW_MS, OLD_MS, STREAM_JSON, World } from './world.js';
+import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { Bucket, NOW_MS } from './bucket.js';
+import { clock, DAY_MS, NODE_A, STREAM_JSON, World } from './world.js';
 
 describe('streams of the catalog that Parseable does not have', () => {
   const LATER: Partial<AuditDeps> = { clock: { ...clock, wallMs: () => NOW_MS + 2 * DAY_MS } };
@@ -65,14 +65,14 @@ describe('streams of the catalog that Parseable does not have', () => {
       'of the old layout',
       (world) => {
         world.create('web', 'web/');
-        world.bucket.put('web/.stream.json', OLD_MS);
+        world.bucket.put('web/.stream.json');
       },
     ],
     [
       'known to an ingest node only',
       (world) => {
         world.create('web', 'web/');
-        world.bucket.put(`web/.stream/.ingestor.${NODE_A}.stream.json`, OLD_MS, STREAM_JSON);
+        world.bucket.put(`web/.stream/.ingestor.${NODE_A}.stream.json`, STREAM_JSON);
       },
     ],
     ['deleted in the catalog', (world) => (world.create('web', 'web/'), world.remove('web'))],
@@ -93,7 +93,7 @@ describe('streams of the catalog that Parseable does not have', () => {
   it('do not include one that was deleted, or created in Parseable, during the audit', async () => {
     for (const meanwhile of [
       (world: World) => void world.remove('web'),
-      (world: World) => world.bucket.put('web/.stream/.stream.json', NOW_MS, STREAM_JSON),
+      (world: World) => world.bucket.put('web/.stream/.stream.json', STREAM_JSON, NOW_MS),
     ]) {
       const world = new World();
       world.create('web', 'web/');

@@ -5,7 +5,8 @@
 import { describe, expect, it } from 'vitest';
 import { inspectForAdoption } from '../../../src/audit/adoption.js';
 import { SextonError } from '../../../src/shared/errors.js';
-import { DAY_MS, NOW_MS, OLD_MS, World } from './world.js';
+import { NOW_MS, OLD_MS } from './bucket.js';
+import { DAY_MS, World } from './world.js';
 
 const CREATED = (timeMs: number): string =>
   JSON.stringify({ version: 'v7', 'created-at': new Date(timeMs).toISOString() });
@@ -22,7 +23,7 @@ describe('metadata below a purged prefix', () => {
   it('is residue if it is older than the tombstone, with the data beside it', async () => {
     const world = purgedWorld();
     world.data('web');
-    world.bucket.put('web/.stream/.ingestor.0a1b2c3d4e5f6a7.stream.json', OLD_MS, CREATED(OLD_MS));
+    world.bucket.put('web/.stream/.ingestor.0a1b2c3d4e5f6a7.stream.json', CREATED(OLD_MS));
     const { findings } = await world.audit();
     expect(findings).toMatchObject([{ kind: 'PURGED_PREFIX', prefix: 'web/', objects: 3 }]);
   });
@@ -30,8 +31,8 @@ describe('metadata below a purged prefix', () => {
   it('is a stream if it is newer, whatever older metadata lies beside it', async () => {
     const world = purgedWorld();
     world.data('web');
-    world.bucket.put('web/.stream/.ingestor.0a1b2c3d4e5f6a7.stream.json', OLD_MS, CREATED(OLD_MS));
-    world.bucket.put('web/.stream/.stream.json', OLD_MS, CREATED(NOW_MS + DAY_MS));
+    world.bucket.put('web/.stream/.ingestor.0a1b2c3d4e5f6a7.stream.json', CREATED(OLD_MS));
+    world.bucket.put('web/.stream/.stream.json', CREATED(NOW_MS + DAY_MS));
     const { findings } = await world.audit();
     expect(findings).toMatchObject([{ kind: 'UNKNOWN_STREAM', prefix: 'web/' }]);
     expect(findings[0]?.note).toContain('created again without the catalog');
@@ -42,7 +43,7 @@ describe('metadata below a purged prefix', () => {
     ['that is not JSON', 'PAR1'],
   ])('%s counts as a stream, with a note that it is unclear', async (_, body) => {
     const world = purgedWorld();
-    world.bucket.put('web/.stream/.stream.json', OLD_MS, body);
+    world.bucket.put('web/.stream/.stream.json', body);
     const { findings } = await world.audit();
     expect(findings).toMatchObject([{ kind: 'UNKNOWN_STREAM', prefix: 'web/' }]);
     expect(findings[0]?.note).toContain('it is unclear whether this is a new life');
@@ -53,11 +54,11 @@ describe('adoption as deleted', () => {
   it('accepts the dead incarnation and refuses the new one', async () => {
     const world = purgedWorld();
     world.data('web');
-    world.bucket.put('web/.stream/.stream.json', OLD_MS, CREATED(OLD_MS));
+    world.bucket.put('web/.stream/.stream.json', CREATED(OLD_MS));
     const request = { prefix: 'web/', as: 'DELETED', minimumAgeMs: DAY_MS, force: false } as const;
     const inspect = () => inspectForAdoption(world.deps, request, new AbortController().signal);
     await expect(inspect()).resolves.toMatchObject({ objects: 3 });
-    world.bucket.put('web/.stream/.stream.json', OLD_MS, CREATED(NOW_MS + DAY_MS));
+    world.bucket.put('web/.stream/.stream.json', CREATED(NOW_MS + DAY_MS));
     await expect(inspect()).rejects.toSatisfy(
       (error) => error instanceof SextonError && error.reason === 'PREFIX_NOT_RESIDUE',
     );

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { inspectForAdoption } from '../../../src/audit/adoption.js';
 import type { AuditCatalog } from '../../../src/audit/catalog-port.js';
-import { DAY_MS, OLD_MS, World } from './world.js';
+import { DAY_MS, World } from './world.js';
 
 function adopt(
   world: World,
@@ -26,7 +26,7 @@ describe('adoption', () => {
   ])('refuses a folder with %s, in any state and by force', async (key) => {
     const world = new World();
     world.data('acme');
-    world.bucket.put(key, OLD_MS, '{}');
+    world.bucket.put(key, '{}');
     await expect(adopt(world, 'acme/', 'ACTIVE')).rejects.toMatchObject(REFUSED);
     await expect(adopt(world, 'acme/', 'DELETED', true)).rejects.toMatchObject(REFUSED);
   });
@@ -34,7 +34,7 @@ describe('adoption', () => {
   it('accepts a complete stream with a stray dot folder as ACTIVE', async () => {
     const world = new World();
     world.live('web');
-    world.bucket.put('web/.tmp/a', OLD_MS, '{}');
+    world.bucket.put('web/.tmp/a', '{}');
     await expect(adopt(world, 'web/', 'ACTIVE')).resolves.toMatchObject({ objects: 6 });
   });
 });
@@ -53,7 +53,7 @@ describe('after a restore', () => {
     const world = new World(undefined, { parseable: false });
     world.create('web', 'web/');
     const { deleteTimeMs } = world.remove('web');
-    world.bucket.put('web/new.log', deleteTimeMs! + 60_000, 5);
+    world.bucket.put('web/new.log', 5, deleteTimeMs! + 60_000);
     const { findings } = await world.audit({}, {}, { catalog: restored(world) });
     expect(findings).toMatchObject([
       { kind: 'LATE_OBJECTS', note: expect.stringContaining('may have been undeleted') as string },
@@ -70,7 +70,7 @@ describe('after a restore', () => {
       const world = new World(undefined, { parseable: false });
       world.create('web', 'web/');
       world.purge(world.remove('web'));
-      world.bucket.put(`${prefix}logs/minute-01.log`, OLD_MS, 5);
+      world.bucket.put(`${prefix}logs/minute-01.log`, 5);
       const catalog = restored(world);
       const { findings } = await world.audit({}, {}, { catalog });
       expect(findings).toMatchObject([

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { inspectForAdoption } from '../../../src/audit/adoption.js';
 import type { AuditCatalog } from '../../../src/audit/catalog-port.js';
-import { DAY_MS, OLD_MS, World } from './world.js';
+import { DAY_MS, World } from './world.js';
 
 /** The folder that somebody might adopt, and its keys. */
 const FOLDERS = [
@@ -38,8 +38,8 @@ describe.each(Object.entries(CATALOGS))('with %s', (_, state) => {
         world.purge(world.remove(name, tenant), { forget: true });
         world.create(name, undefined, tenant);
       }
-      for (const [prefix, keys] of FOLDERS) for (const key of keys) world.bucket.put(prefix + key, OLD_MS);
-      world.bucket.putUpload('sales/date=2025-01-18/manifest.json', OLD_MS);
+      for (const [prefix, keys] of FOLDERS) for (const key of keys) world.bucket.put(prefix + key);
+      world.bucket.putUpload('sales/date=2025-01-18/manifest.json');
       const real = world.deps.catalog;
       const catalog: AuditCatalog = {
         ...real,
@@ -69,7 +69,7 @@ it("Parseable's files in a numbered folder prove nothing about the other objects
   world.create('other');
   world.create('third');
   world.data('web/2');
-  world.bucket.put('web/2/invoice.pdf', OLD_MS);
+  world.bucket.put('web/2/invoice.pdf');
   const { findings } = await world.audit();
   expect(findings.filter(({ leftover }) => leftover)).toMatchObject([
     { prefix: 'web/2/', objects: 2, adoptable: false },

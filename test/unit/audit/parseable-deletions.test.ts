@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { inspectForAdoption } from '../../../src/audit/adoption.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
 import { SextonError } from '../../../src/shared/errors.js';
-import { DAY_MS, OLD_MS, World } from './world.js';
+import { DAY_MS, World } from './world.js';
 
 const GROESSE = 'Gr%C3%B6%C3%9Fe';
 
@@ -28,9 +28,9 @@ const OTHERS = [
 
 function markedWorld(stream: string, marker: string): World {
   const world = new World();
-  if (stream.startsWith('acme/')) world.bucket.put('acme/.parseable.json', OLD_MS, '{"version":"v8"}');
+  if (stream.startsWith('acme/')) world.bucket.put('acme/.parseable.json', '{"version":"v8"}');
   world.live(stream);
-  world.bucket.put(marker, OLD_MS);
+  world.bucket.put(marker);
   return world;
 }
 
@@ -69,7 +69,7 @@ describe("Parseable's own deletion in progress", () => {
   it('is noted for the rest of the stream, which can still be adopted as DELETED', async () => {
     const world = new World();
     world.data('web');
-    world.bucket.put('.tombstones/web/.tombstone', OLD_MS);
+    world.bucket.put('.tombstones/web/.tombstone');
     const { findings } = await world.audit();
     expect(findings).toMatchObject([{ kind: 'RESIDUE', prefix: 'web/', adoptable: true }]);
     expect(findings[0]?.note).toContain('.tombstones/web/.tombstone');
@@ -80,7 +80,7 @@ describe("Parseable's own deletion in progress", () => {
     const world = new World();
     world.create('web', 'web/');
     world.data('web');
-    world.bucket.put('.tombstones/web/.tombstone', OLD_MS);
+    world.bucket.put('.tombstones/web/.tombstone');
     const { findings } = await world.audit({ minimumAgeMs: 0 });
     expect(findings).toMatchObject([{ kind: 'MISSING_METADATA', prefix: 'web/' }]);
     expect(findings[0]?.note).toContain('.tombstones/web/.tombstone');

@@ -9,7 +9,8 @@ import type { AuditStorageResponse__Output } from '../../../src/generated/sexton
 import { createMetrics } from '../../../src/server/metrics.js';
 import { systemRandom } from '../../../src/shared/random.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../support/grpc-fixture.js';
-import { clock, dataKey, DAY_MS, HOUR_MS, NODE_A, NOW_MS, OLD_MS, ulidAt, World } from './world.js';
+import { NOW_MS, OLD_MS } from './bucket.js';
+import { clock, dataKey, DAY_MS, HOUR_MS, NODE_A, ulidAt, World } from './world.js';
 
 let world: World;
 let grpc: GrpcFixture;
@@ -21,7 +22,7 @@ beforeEach(async () => {
   const metrics: AuditMetrics = { auditFinished: (result) => void finished.push(result) };
   grpc = await startGrpc(world.node, {
     clock,
-    audits: { store: world.bucket, random: systemRandom, metrics },
+    audits: { store: world.bucket.store, random: systemRandom, metrics },
   });
 });
 afterEach(() => grpc.close());
@@ -94,7 +95,7 @@ describe('AuditStorage', () => {
   });
 
   it('refuses a bucket of another cluster', async () => {
-    world.bucket.put('.sexton/owner.json', OLD_MS, '{"cluster_id":"other"}');
+    world.bucket.put('.sexton/owner.json', '{"cluster_id":"other"}');
     expect(await failure(audited())).toMatchObject({
       code: status.FAILED_PRECONDITION,
       reason: 'STORAGE_NOT_READY',
@@ -185,7 +186,7 @@ describe('AdoptStream', () => {
     const prefix = 'Gr%C3%B6%C3%9Fe/';
     world.live('Gr%C3%B6%C3%9Fe');
     world.data('acme/%E6%97%A5%E5%BF%97');
-    world.bucket.put('acme/.parseable.json', OLD_MS, '{}');
+    world.bucket.put('acme/.parseable.json', '{}');
     const { findings } = await world.audit();
     expect(findings).toMatchObject([
       { kind: 'UNKNOWN_STREAM', prefix, tenant: '', name: 'Größe', adoptable: true, note: undefined },
@@ -215,7 +216,7 @@ describe('AdoptStream', () => {
 
   it('judges residue that a node uploads repeatedly by the age in its names', async () => {
     const put = (madeMs: number): void =>
-      world.bucket.put(dataKey('gone', undefined, NODE_A, undefined, ulidAt(madeMs)), NOW_MS - 60_000);
+      world.bucket.put(dataKey('gone', undefined, NODE_A, undefined, ulidAt(madeMs)), 10, NOW_MS - 60_000);
     put(NOW_MS - 2 * DAY_MS);
     expect((await world.audit()).findings).toMatchObject([
       { kind: 'RESIDUE', tooYoung: false, adoptable: true, newestWriteMs: NOW_MS - 60_000 },
@@ -283,11 +284,11 @@ describe('AdoptStream', () => {
       deleted,
     ],
     ['PREFIX_NOT_RESIDUE', 'a complete stream', () => world.live('web'), deleted],
-    ['PREFIX_NOT_RESIDUE', 'no log data', () => world.bucket.put('web/cat.jpg', OLD_MS), deleted],
+    ['PREFIX_NOT_RESIDUE', 'no log data', () => world.bucket.put('web/cat.jpg'), deleted],
     [
       'PREFIX_NOT_RESIDUE',
       'a folder of another program',
-      () => world.bucket.put('web/.git/HEAD', OLD_MS),
+      () => world.bucket.put('web/.git/HEAD'),
       { ...deleted, force: true },
     ],
     ['PREFIX_NOT_RESIDUE', 'a tenant', () => world.live('web/app'), { ...deleted, force: true }],
@@ -308,7 +309,7 @@ describe('AdoptStream', () => {
       'a day of a stream of the old layout',
       () => {
         world.data('web');
-        world.bucket.put('web/.stream.json', OLD_MS, '{}');
+        world.bucket.put('web/.stream.json', '{}');
       },
       { ...deleted, force: true, prefix: 'web/date=2026-05-02/' },
     ],
@@ -332,7 +333,7 @@ describe('AdoptStream', () => {
     [
       'STORAGE_NOT_READY',
       'a foreign bucket',
-      () => world.bucket.put('.sexton/owner.json', OLD_MS, '{"cluster_id":"x"}'),
+      () => world.bucket.put('.sexton/owner.json', '{"cluster_id":"x"}'),
       deleted,
     ],
   ];
@@ -341,7 +342,7 @@ describe('AdoptStream', () => {
     const before = world.node.cluster.appliedIndex();
     expect(await failure(adopt({ name: 'web', ...more, execute: true }))).toMatchObject({ reason });
     expect(world.node.cluster.appliedIndex()).toBe(before);
-    expect(world.bucket.changes).toEqual([]);
+    expect(world.bucket.refused).toEqual([]);
   });
 
   it('fails when the listing is incomplete', async () => {
@@ -359,7 +360,7 @@ describe('AdoptStream', () => {
 
   it.each([
     ['a complete stream', () => world.live('web')],
-    ['what is no log data', () => world.bucket.put('web/cat.jpg', OLD_MS)],
+    ['what is no log data', () => world.bucket.put('web/cat.jpg')],
   ])('adopts %s by force', async (_, plant) => {
     plant();
     expect(await adopt({ name: 'web', ...deleted, force: true, execute: true })).toMatchObject({
@@ -368,7 +369,7 @@ describe('AdoptStream', () => {
   });
 
   it('adopts a prefix that contains only unfinished uploads', async () => {
-    world.bucket.putUpload(dataKey('web'), OLD_MS);
+    world.bucket.putUpload(dataKey('web'));
     expect(await adopt({ name: 'web', ...deleted, execute: true })).toMatchObject({
       executed: true,
       objectCount: 0,

@@ -7,13 +7,10 @@ import { nodeCatalog } from '../../../src/server/audit/audit-catalog.js';
 import { systemClock, type Clock } from '../../../src/shared/clock.js';
 import { systemRandom } from '../../../src/shared/random.js';
 import { FakeNode } from '../../support/fake-node/node.js';
-import { Bucket } from './bucket.js';
+import { Bucket, NOW_MS, OLD_MS } from './bucket.js';
 
 export const HOUR_MS = 3_600_000;
 export const DAY_MS = 24 * HOUR_MS;
-export const NOW_MS = Date.UTC(2026, 5, 1, 12);
-/** Long enough ago for anything. */
-export const OLD_MS = NOW_MS - 30 * DAY_MS;
 
 export const DEPLOYMENT = JSON.stringify({
   version: 'v8',
@@ -75,13 +72,13 @@ export class World {
   constructor(bucket = new Bucket(), options: { readonly parseable?: boolean } = {}) {
     this.bucket = bucket;
     if (options.parseable === false) return;
-    bucket.put('.parseable/.parseable.json', OLD_MS, DEPLOYMENT);
+    bucket.put('.parseable/.parseable.json', DEPLOYMENT);
     this.register(NODE_A);
   }
 
   get deps(): AuditDeps {
     return {
-      store: this.bucket,
+      store: this.bucket.store,
       catalog: nodeCatalog(this.node, clock),
       clusterId: this.node.cluster.clusterId,
       clock,
@@ -90,21 +87,21 @@ export class World {
   }
 
   register(nodeId: string): void {
-    this.bucket.put(`.parseable/ingestor.${nodeId}.json`, OLD_MS, '{"token":"Basic U0VDUkVU"}');
+    this.bucket.put(`.parseable/ingestor.${nodeId}.json`, '{"token":"Basic U0VDUkVU"}');
   }
 
   /** A stream as Parseable leaves it, complete. */
   live(stream: string, writtenMs = OLD_MS, nodeId = NODE_A): void {
-    this.bucket.put(`${stream}/.stream/.stream.json`, writtenMs, STREAM_JSON);
-    this.bucket.put(`${stream}/.stream/.schema`, writtenMs, '{}');
-    this.bucket.put(`${stream}/.stream/.ingestor.${nodeId}.stream.json`, writtenMs, STREAM_JSON);
+    this.bucket.put(`${stream}/.stream/.stream.json`, STREAM_JSON, writtenMs);
+    this.bucket.put(`${stream}/.stream/.schema`, '{}', writtenMs);
+    this.bucket.put(`${stream}/.stream/.ingestor.${nodeId}.stream.json`, STREAM_JSON, writtenMs);
     this.data(stream, writtenMs, nodeId);
   }
 
   /** Its data alone: two objects, 110 bytes. */
   data(stream: string, writtenMs = OLD_MS, nodeId = NODE_A): void {
-    this.bucket.put(dataKey(stream, '2026-05-02', nodeId), writtenMs, 100);
-    this.bucket.put(manifestKey(stream, '2026-05-02', nodeId), writtenMs, 10);
+    this.bucket.put(dataKey(stream, '2026-05-02', nodeId), 100, writtenMs);
+    this.bucket.put(manifestKey(stream, '2026-05-02', nodeId), 10, writtenMs);
   }
 
   create(name: string, prefix?: string, tenant = ''): StreamRecord {

@@ -4,11 +4,11 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { RESIDUE_KINDS } from '../../../src/audit/findings.js';
 import { madeMs } from '../../../src/audit/contents.js';
+import { RESIDUE_KINDS } from '../../../src/audit/findings.js';
 import { nameOfPrefix, ownerByLooks, WRITER_LAYOUT } from '../../../src/bucket-layout/layouts.js';
-import { Bucket } from '../audit/bucket.js';
-import { dataKey, DAY_MS, NODE_A, NODE_B, NOW_MS, OLD_MS, ulidAt, World } from '../audit/world.js';
+import { Bucket, NOW_MS, OLD_MS } from '../audit/bucket.js';
+import { dataKey, DAY_MS, NODE_A, NODE_B, ulidAt, World } from '../audit/world.js';
 
 const { keys, deployment } = WRITER_LAYOUT;
 
@@ -120,29 +120,29 @@ const PLANTS: Readonly<Record<string, Plant>> = {
   },
   ownStream: (world, name) => (world.data(world.create(name).prefix.slice(0, -1)), []),
   emptyStream: (world, name) => (world.create(name), []),
-  foreign: (world, name) => (world.bucket.put(`${name}/2024/cat.jpg`, OLD_MS), []),
-  lake: (world, name) => (world.bucket.put(`${name}/date=2026-01-01/part-0.parquet`, OLD_MS), []),
+  foreign: (world, name) => (world.bucket.put(`${name}/2024/cat.jpg`), []),
+  lake: (world, name) => (world.bucket.put(`${name}/date=2026-01-01/part-0.parquet`), []),
   residue: (world, name) => (world.data(name, OLD_MS, NODE_B), [`RESIDUE ${name}/`]),
   metadataOnly: (world, name) => (
-    world.bucket.put(`${name}/.stream/.ingestor.${NODE_B}.schema`, OLD_MS),
+    world.bucket.put(`${name}/.stream/.ingestor.${NODE_B}.schema`),
     [`RESIDUE ${name}/`]
   ),
   mixed: (world, name) => {
     world.data(name);
-    world.bucket.put(`${name}/notes.txt`, OLD_MS);
+    world.bucket.put(`${name}/notes.txt`);
     return [`RESIDUE ${name}/`];
   },
   waiting: (world, name) => (world.live(name), world.create(name, `${name}/`), world.remove(name), []),
   late: (world, name) => {
     world.create(name, `${name}/`);
     const { deleteTimeMs } = world.remove(name);
-    world.bucket.put(dataKey(name), deleteTimeMs! + DAY_MS);
+    world.bucket.put(dataKey(name), 10, deleteTimeMs! + DAY_MS);
     return [`LATE_OBJECTS ${name}/`];
   },
   purged: (world, name) => {
     const { prefix } = world.create(name);
     world.purge(world.remove(name));
-    world.bucket.put(`${prefix}anything`, OLD_MS);
+    world.bucket.put(`${prefix}anything`);
     return [`PURGED_PREFIX ${prefix}`];
   },
   forgotten: (world, name) => {
@@ -155,7 +155,7 @@ const PLANTS: Readonly<Record<string, Plant>> = {
     const { prefix } = world.create(name);
     world.purge(world.remove(name), { forget: true });
     world.data(world.create(name).prefix.slice(0, -1));
-    world.bucket.put(`${prefix}anything`, OLD_MS);
+    world.bucket.put(`${prefix}anything`);
     return [`PURGED_PREFIX ${prefix}`];
   },
   sharedPrefixPurged: (world, name) => {
@@ -170,14 +170,14 @@ const PLANTS: Readonly<Record<string, Plant>> = {
     world.live(name);
     return [];
   },
-  upload: (world, name) => (world.bucket.putUpload(dataKey(name), OLD_MS), [`UNFINISHED_UPLOAD ${name}/`]),
+  upload: (world, name) => (world.bucket.putUpload(dataKey(name)), [`UNFINISHED_UPLOAD ${name}/`]),
   liveUpload: (world, name) => {
     world.create(name, `${name}/`);
     world.live(name);
-    world.bucket.putUpload(dataKey(name, '2026-05-03'), OLD_MS);
+    world.bucket.putUpload(dataKey(name, '2026-05-03'));
     return [`UNFINISHED_UPLOAD ${name}/`];
   },
-  foreignUpload: (world, name) => (world.bucket.putUpload(`${name}/big.iso`, OLD_MS), []),
+  foreignUpload: (world, name) => (world.bucket.putUpload(`${name}/big.iso`), []),
   goneNode: (world, name) => (world.live(name, OLD_MS, NODE_B), []),
   nothing: () => [],
 };
@@ -201,7 +201,7 @@ describe('random buckets', () => {
           bucket.pageKeys = pageKeys;
           const world = new World(bucket);
           world.node.raiseFeatureLevel();
-          bucket.put('.users/admin/date=2026-01-01/manifest.json', OLD_MS);
+          bucket.put('.users/admin/date=2026-01-01/manifest.json');
           const expected: string[] = [];
           const names = new Set<string>();
           for (const { name, plant } of entries) {
@@ -213,7 +213,7 @@ describe('random buckets', () => {
           expect(summary).toMatchObject({ complete: true, incompleteReason: '' });
           const residue = findings.filter(({ kind }) => RESIDUE_KINDS.has(kind));
           expect(residue.map(({ kind, prefix }) => `${kind} ${prefix}`).sort()).toEqual(expected.sort());
-          expect(bucket.changes).toEqual([]);
+          expect(bucket.refused).toEqual([]);
         }),
         { numRuns: Number(process.env['AUDIT_RUNS'] ?? 60) },
       );

@@ -7,7 +7,7 @@ import type { CheckMemo } from '../../../src/check/findings.js';
 import { isCheckMemo } from '../../../src/check/stored.js';
 import { DAY_MS } from '../../../src/shared/time-units.js';
 import { dataKey, manifestJson, manifestKey, snapshotKey } from '../../sim/live/files.js';
-import { NOW_MS } from '../audit/world.js';
+import { NOW_MS } from '../audit/bucket.js';
 import { signal, Streams } from './streams.js';
 
 const DAYS = ['2026-05-30', '2026-05-31'] as const;

@@ -1,15 +1,16 @@
 /** A catalog and a bucket with Parseable streams that stand still, and checks and repairs over both. */
+import type { StreamRecord } from '../../../src/catalog/types.js';
 import { CheckBudget } from '../../../src/check/budget.js';
-import { IN_PROCESS_PARSER } from '../../../src/check/parse-file.js';
 import { checkStream } from '../../../src/check/check-stream.js';
 import { check, type CheckRequest, type CheckRunDeps } from '../../../src/check/check.js';
 import type { CheckItem, CheckMemo, StreamCheck } from '../../../src/check/findings.js';
 import { openCheck } from '../../../src/check/open.js';
 import type { CheckDeps } from '../../../src/check/options.js';
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import { IN_PROCESS_PARSER } from '../../../src/check/parse-file.js';
 import { LiveBucket, type Request } from '../../sim/live/bucket.js';
 import * as files from '../../sim/live/files.js';
-import { NOW_MS, OLD_MS, World } from '../audit/world.js';
+import { NOW_MS, OLD_MS } from '../audit/bucket.js';
+import { World } from '../audit/world.js';
 
 export const { signal } = new AbortController();
 

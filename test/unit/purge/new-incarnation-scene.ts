@@ -1,6 +1,6 @@
 /** A deleted stream whose writer may create it again, for the tests of P12. */
 import type { StreamRecord } from '../../../src/catalog/types.js';
-import type { StoreRequest } from '../../support/memory-object-store.js';
+import type { StoreRequest } from '../../support/memory-bucket.js';
 import { PurgeWorld } from './purge-world.js';
 
 export const MINUTE_MS = 60_000;

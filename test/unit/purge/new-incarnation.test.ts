@@ -6,7 +6,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EXPOSED_EXPIRY_MS } from '../../../src/purge/pass/incarnation-verifier.js';
 import { unlessEmpty } from '../../../src/shared/absent.js';
-import { storeError, type StoreRequest } from '../../support/memory-object-store.js';
+import type { StoreRequest } from '../../support/memory-bucket.js';
+import { storeError } from '../../support/memory-object-store.js';
 import {
   DAY_MS,
   HOUR_MS,

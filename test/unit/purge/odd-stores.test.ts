@@ -219,7 +219,8 @@ describe('unfinished uploads of a stream with keys that remain', () => {
     const upload = world.store.putUpload(`${stream.prefix}date=2026-01-01/part`);
     let stays = 3;
     world.onRequest = ({ kind }) => {
-      if (kind === 'listUploads' && stays-- > 0) world.store.putUpload(upload.key, upload.sequence);
+      if (kind === 'listUploads' && stays-- > 0)
+        world.store.contents.beginUpload(upload.key, world.clock.wallMs(), upload.sequence);
       return undefined;
     };
     world.catalog.markDeleted('app');

@@ -5,18 +5,18 @@
  * also proves that leaders leave nothing behind: no timer, no listener.
  */
 import { expect } from 'vitest';
-import type { Logger } from '../../../src/shared/logger.js';
-import { startPurger, type Purger, type PurgerDeps } from '../../../src/purge/purger.js';
 import { lifecycleStateOf } from '../../../src/catalog/lifecycle.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
+import { startPurger, type Purger, type PurgerDeps } from '../../../src/purge/purger.js';
+import type { Logger } from '../../../src/shared/logger.js';
+import { FakeCatalog, FakeLeader } from '../../support/fake-purge-cluster.js';
+import type { StoreRequest } from '../../support/memory-bucket.js';
 import {
   MemoryObjectStore,
   type MemoryStoreOptions,
   type RequestFault,
-  type StoreRequest,
 } from '../../support/memory-object-store.js';
 import { seededRandom, TimerCount, VirtualClock } from '../../support/virtual-clock.js';
-import { FakeCatalog, FakeLeader } from '../../support/fake-purge-cluster.js';
 
 export interface Term {
   readonly leader: FakeLeader;

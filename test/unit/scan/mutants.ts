@@ -26,14 +26,14 @@ export const SCAN_MUTANTS: readonly ScanMutant[] = [
   mutant(
     10,
     'takes a stream that it could not list for empty',
-    'scan/conclusion.ts',
+    'scan/scan-bucket.ts',
     'if (isListed) {',
     'if (true) {',
   ),
   mutant(
     10,
     'forgets residue that it could not list',
-    'scan/conclusion.ts',
+    'scan/scan-bucket.ts',
     'isListed || previous.report === undefined',
     'true',
   ),

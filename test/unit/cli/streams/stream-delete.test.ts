@@ -4,7 +4,8 @@ import { waitForPurge } from '../../../../src/cli/purges/wait-for-purge.js';
 import type { Purge, Stream } from '../../../../src/client/index.js';
 import { systemRandom } from '../../../../src/shared/random.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
-import { clock, OLD_MS, World } from '../../audit/world.js';
+import { OLD_MS } from '../../audit/bucket.js';
+import { clock, World } from '../../audit/world.js';
 import { run, testIo, type CliRun } from '../run.js';
 
 let world: World;
@@ -25,7 +26,7 @@ beforeEach(async () => {
   const metrics = { auditFinished: () => undefined };
   server = await startGrpc(world.node, {
     clock,
-    audits: { store: world.bucket, random: systemRandom, metrics },
+    audits: { store: world.bucket.store, random: systemRandom, metrics },
   });
   world.create('web', 'web/');
   world.live('web', OLD_MS);

@@ -1,8 +1,9 @@
 /** How a purge lists a stream of many pages: in several ranges at once, and completely whatever the store makes of it. */
 import { describe, expect, it } from 'vitest';
-import type { ObjectStore } from '../../../../src/objectstore/object-store.js';
 import type { StreamRecord } from '../../../../src/catalog/types.js';
-import { storeError, type StoreRequest } from '../../../support/memory-object-store.js';
+import type { ObjectStore } from '../../../../src/objectstore/object-store.js';
+import type { StoreRequest } from '../../../support/memory-bucket.js';
+import { storeError } from '../../../support/memory-object-store.js';
 import { PurgeWorld, type WorldOptions } from '../purge-world.js';
 
 /** Names that a careless division would lose: unusual characters, empty segments, keys beside folders of the same name. */

@@ -133,7 +133,9 @@ describe('CreateStream without a prefix', () => {
 
   async function serve(bucket: World): Promise<void> {
     const metrics = { auditFinished: () => undefined };
-    grpc = await startGrpc(bucket.node, { audits: { store: bucket.bucket, random: systemRandom, metrics } });
+    grpc = await startGrpc(bucket.node, {
+      audits: { store: bucket.bucket.store, random: systemRandom, metrics },
+    });
   }
   const create = (request: CreateStreamRequest) => unary(grpc.streams, grpc.streams.CreateStream, request);
 

@@ -12,7 +12,7 @@ import { systemRandom } from '../../../../src/shared/random.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
 import { VirtualClock } from '../../../support/virtual-clock.js';
 import { Bucket } from '../../audit/bucket.js';
-import { OLD_MS, World } from '../../audit/world.js';
+import { World } from '../../audit/world.js';
 import { run } from '../../cli/run.js';
 
 const LATE = { key: 'web/late.parquet', sizeBytes: 1, lastModifiedMs: Date.UTC(2026, 0, 2), etag: '"e"' };
@@ -111,7 +111,9 @@ describe('CreateStream with check_prefix', () => {
   async function serve(parseable = false): Promise<World> {
     const world = new World(new Bucket(), { parseable });
     const metrics = { auditFinished: () => undefined };
-    grpc = await startGrpc(world.node, { audits: { store: world.bucket, random: systemRandom, metrics } });
+    grpc = await startGrpc(world.node, {
+      audits: { store: world.bucket.store, random: systemRandom, metrics },
+    });
     return world;
   }
   const create = (request: CreateStreamRequest) => unary(grpc.streams, grpc.streams.CreateStream, request);
@@ -119,7 +121,7 @@ describe('CreateStream with check_prefix', () => {
 
   it('reports that the prefix is not empty, whether it was named or not, and before anything is created', async () => {
     const { bucket } = await serve(true);
-    bucket.put('web/late.parquet', OLD_MS);
+    bucket.put('web/late.parquet');
     const dry = await create({ name: 'web', checkPrefix: true, validateOnly: true });
     expect(dry).toMatchObject({
       note: expect.stringMatching(
@@ -131,7 +133,7 @@ describe('CreateStream with check_prefix', () => {
 
   it('returns no note for an empty prefix, for one that only this incarnation has, and without the flag', async () => {
     const { bucket } = await serve();
-    bucket.put('web/1/late.parquet', OLD_MS);
+    bucket.put('web/1/late.parquet');
     expect(await create({ name: 'a', prefix: 'elsewhere/', checkPrefix: true })).toMatchObject({ note: '' });
     expect(await create({ name: 'web', checkPrefix: true })).toMatchObject({ note: '' });
     expect(await create({ name: 'b', prefix: 'web/1/' })).toMatchObject({ note: '' });
@@ -152,7 +154,7 @@ describe('CreateStream with check_prefix', () => {
 
   it('is what the command line sends', async () => {
     const { bucket } = await serve();
-    bucket.put('web/late.parquet', OLD_MS);
+    bucket.put('web/late.parquet');
     const { status, stdout, stderr } = await run([
       'stream',
       'create',
