@@ -1,8 +1,8 @@
 /**
- * Options of every command that calls a cluster, and the client made from them. The client and gRPC are loaded only
+ * Commands that call a cluster: their common flags, their client and their errors. The client and gRPC are loaded only
  * when a command needs them, so that help, invalid flags and `serve` do not load them.
  */
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 import type { SextonClient, SextonClientOptions } from '../client/index.js';
 import { parseEndpoints } from '../client/options.js';
 import { onAbort } from '../shared/abort.js';
@@ -10,48 +10,81 @@ import { errorText } from '../shared/error-text.js';
 import { SextonError } from '../shared/errors.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { printable } from '../shared/text.js';
-import { parseDuration } from './duration.js';
+import { MINUTE_MS } from '../shared/time-units.js';
+import { type AddCommand, type CommandSyntax, localCommand, type Outcome } from './command.js';
 import { adviceLine, forCaller, localAdviceLine, nextCommandFor, nextForFile } from './error-advice.js';
 import { EXIT_STATUS_HELP, exitStatusOf } from './exit-status.js';
+import { durationFlag, flag, type Flag, type FlagValues, onlyGiven } from './flags/flag.js';
 import type { CliIo } from './io.js';
+import { jsonLine } from './terminal/print.js';
 
 export type OutputFormat = 'table' | 'json';
 
-export interface ClientFlags {
-  readonly endpoints: string;
-  readonly output: OutputFormat;
-  readonly timeout: number;
-  readonly tls: boolean;
-  readonly tlsCaFile?: string;
-  readonly tlsCertFile?: string;
-  readonly tlsKeyFile?: string;
-  readonly tokenFile?: string;
+const DEFAULT_ENDPOINTS = '127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403';
+
+export const OUTPUT = flag('-o, --output <format>', 'output format', {
+  choices: ['table', 'json'] as const,
+  default: 'table',
+});
+
+export const CLIENT_FLAGS = [
+  flag('--endpoints <list>', 'host:port of one or more nodes, separated by commas', {
+    parse: validEndpoints,
+    default: DEFAULT_ENDPOINTS,
+  }),
+  OUTPUT,
+  durationFlag(
+    '--timeout <duration>',
+    'time limit for each call, including retries',
+    '10s',
+    1,
+    10 * MINUTE_MS,
+  ),
+  flag('--tls', 'use TLS; a node must show a certificate of an authority that the system trusts'),
+  flag('--tls-ca-file <path>', 'use TLS; authorities (PEM) of the nodes'),
+  flag('--tls-cert-file <path>', "use TLS; the caller's certificate (PEM)"),
+  flag('--tls-key-file <path>', 'private key (PEM) of the certificate'),
+  flag('--token-file <path>', 'file with a bearer token: one of Sexton, or a JWT'),
+];
+
+/** The values of the common flags, and of those in `Table`. */
+export type ClientFlags<Table extends readonly Flag[] = []> = FlagValues<typeof CLIENT_FLAGS> &
+  FlagValues<Table>;
+
+interface ClientCommand<Table extends readonly Flag[], Arg> extends CommandSyntax<Table> {
+  /** Runs before there is a client. It refuses invalid input with `command.error`. */
+  readonly validate?: (command: Command, flags: ClientFlags<Table>, argument: Arg) => void;
+  readonly run: (
+    io: CliIo,
+    flags: ClientFlags<Table>,
+    client: SextonClient,
+    argument: Arg,
+    command: Command,
+  ) => Outcome;
 }
 
-const DEFAULT_ENDPOINTS = '127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403';
-const TIMEOUT = { minMs: 1, maxMs: 600_000 };
+/** A command that runs with a client. The common flags come first, unless its table gives them another place. */
+export function clientCommand<Table extends readonly Flag[] = [], Arg = undefined>({
+  validate,
+  run,
+  ...syntax
+}: ClientCommand<Table, Arg>): AddCommand {
+  const own: readonly Flag[] = syntax.flags ?? [];
+  return localCommand({
+    ...syntax,
+    flags: own.includes(OUTPUT) ? own : [...CLIENT_FLAGS, ...own],
+    help: clientHelp(syntax.help),
+    run: (io, values, argument: Arg, command) => {
+      const flags = values as ClientFlags<Table>;
+      validate?.(command, flags, argument);
+      return withClient(io, flags, (client) => run(io, flags, client, argument, command));
+    },
+  });
+}
 
-export function addClientOptions(command: Command, formats: readonly string[] = ['table', 'json']): Command {
-  return command
-    .addOption(
-      new Option('--endpoints <list>', 'host:port of one or more nodes, separated by commas')
-        .default(DEFAULT_ENDPOINTS)
-        .argParser(checkedEndpoints),
-    )
-    .addOption(new Option('-o, --output <format>', 'output format').choices(formats).default('table'))
-    .addOption(
-      new Option('--timeout <duration>', 'time limit for each call, including retries')
-        .default(10_000, '10s')
-        .argParser((text) => parseDuration(text, TIMEOUT)),
-    )
-    .addOption(
-      new Option('--tls', 'use TLS; a node must show a certificate of an authority that the system trusts'),
-    )
-    .addOption(new Option('--tls-ca-file <path>', 'use TLS; authorities (PEM) of the nodes'))
-    .addOption(new Option('--tls-cert-file <path>', "use TLS; the caller's certificate (PEM)"))
-    .addOption(new Option('--tls-key-file <path>', 'private key (PEM) of the certificate'))
-    .addOption(new Option('--token-file <path>', 'file with a bearer token: one of Sexton, or a JWT'))
-    .addHelpText('after', EXIT_STATUS_HELP);
+/** The help of a command with the common flags begins with the exit statuses. */
+export function clientHelp(help: string | undefined): string {
+  return help === undefined ? EXIT_STATUS_HELP : `${EXIT_STATUS_HELP}\n${help}`;
 }
 
 /** The options of the client that the flags set. */
@@ -59,22 +92,17 @@ export function clientOptions(flags: ClientFlags): SextonClientOptions {
   const {
     endpoints,
     timeout,
-    tls,
+    tokenFile,
     tlsCaFile: caFile,
     tlsCertFile: certFile,
     tlsKeyFile: keyFile,
-    tokenFile,
   } = flags;
   const hasFiles = (caFile ?? certFile ?? keyFile) !== undefined;
-  return {
-    endpoints,
-    requestTimeoutMs: timeout,
-    tls: hasFiles ? { caFile, certFile, keyFile } : tls,
-    ...(tokenFile === undefined ? {} : { tokenFile }),
-  };
+  const tls = hasFiles ? { caFile, certFile, keyFile } : flags.tls;
+  return { endpoints, requestTimeoutMs: timeout, ...onlyGiven({ tls, tokenFile }) };
 }
 
-function checkedEndpoints(text: string): string {
+function validEndpoints(text: string): string {
   try {
     parseEndpoints(text, '--endpoints');
     return text;
@@ -91,7 +119,7 @@ function checkedEndpoints(text: string): string {
 export async function withClient(
   io: CliIo,
   flags: ClientFlags,
-  act: (client: SextonClient) => Promise<number | void>,
+  act: (client: SextonClient) => Outcome,
   nextFor: (error: unknown) => string | undefined = nextForFile,
 ): Promise<number> {
   const loaded = await import('../client/index.js');
@@ -124,7 +152,7 @@ export function reportError(
 ): number {
   const status = exitStatusOf(error);
   if (output === 'json') {
-    io.stderr(`${JSON.stringify({ error: describeError(io, error, nextCommand) })}\n`);
+    io.stderr(jsonLine({ error: describeError(io, error, nextCommand) }));
     return status;
   }
   const text = errorText(error);

@@ -2,6 +2,7 @@
 /** The `sexton` program: runs the command line in this process. */
 import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
+import { HOUR_MS } from '../shared/time-units.js';
 import { processOutput } from './process-output.js';
 import { runCli } from './run-cli.js';
 import { stopSignal } from './stop-signal.js';
@@ -10,7 +11,7 @@ import { stopSignal } from './stop-signal.js';
 process.noDeprecation = true;
 const interrupt = stopSignal();
 // The timers of `systemClock` keep no process alive. Without this one, a command that only waits would end with status 13.
-const keepAlive = setInterval(() => undefined, 3_600_000);
+const keepAlive = setInterval(() => undefined, HOUR_MS);
 const status = await runCli(process.argv.slice(2), {
   ...processOutput(),
   env: process.env,

@@ -3,33 +3,60 @@ import { Command, CommanderError, Help, type Option } from 'commander';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { packageVersion } from '../shared/package-path.js';
 import { printableJson } from '../shared/text.js';
-import { addPermissions } from './access/permissions.js';
-import { addToken } from './access/token.js';
-import { addAdopt } from './audit/adopt.js';
-import { addAudit } from './audit/audit.js';
-import { addBackup } from './backup/backup.js';
-import { addRestore } from './backup/restore.js';
-import { addCheck } from './check/check.js';
+import { permissionsCommand } from './access/permissions.js';
+import { tokenCommands } from './access/token.js';
+import { adoptCommand } from './audit/adopt.js';
+import { auditCommand } from './audit/audit.js';
+import { backupCommands } from './backup/backup.js';
+import { restoreCommand } from './backup/restore.js';
+import { checkCommand } from './check/check.js';
 import { reportError } from './client-command.js';
-import { addCluster } from './cluster/leader.js';
-import { addMember } from './cluster/member.js';
-import { addStatus } from './cluster/status.js';
-import { addCompletion } from './completion/completion.js';
-import { addConformance } from './conformance/conformance.js';
-import { addDoctor } from './doctor/doctor.js';
+import { healthCommand, leaderCommands } from './cluster/leader.js';
+import { memberCommands } from './cluster/member.js';
+import { statusCommand } from './cluster/status.js';
+import { completionCommand } from './completion/completion.js';
+import { conformanceCommands } from './conformance/conformance.js';
+import { doctorCommand } from './doctor/doctor.js';
 import { seeHelp } from './error-advice.js';
 import { applyEnvironment, variableOf } from './flags/environment.js';
 import { checkTargetVariables } from './flags/target-variables.js';
 import { unknownVariables } from './flags/unknown-variables.js';
-import { addPolicy } from './guards/policy.js';
+import { policyCommands } from './guards/policy.js';
 import type { CliIo } from './io.js';
-import { addParseable } from './parseable/parseable.js';
-import { addPurge } from './purges/purge.js';
-import { addLocal } from './serve/local.js';
-import { addServe } from './serve/serve.js';
-import { addSession } from './sessions/session.js';
-import { addStream } from './streams/stream.js';
-import { addUsage } from './usage/usage.js';
+import { parseableCommands } from './parseable/parseable.js';
+import { purgeCommands } from './purges/purge.js';
+import { demoCommand, devCommand } from './serve/local.js';
+import { serveCommand } from './serve/serve.js';
+import { sessionCommands } from './sessions/session.js';
+import { streamCommands } from './streams/stream.js';
+import { usageCommand } from './usage/usage.js';
+
+/** In the order of --help. */
+const COMMANDS = [
+  serveCommand,
+  devCommand,
+  demoCommand,
+  statusCommand,
+  doctorCommand,
+  permissionsCommand,
+  healthCommand,
+  leaderCommands,
+  memberCommands,
+  streamCommands,
+  purgeCommands,
+  policyCommands,
+  usageCommand,
+  checkCommand,
+  auditCommand,
+  adoptCommand,
+  sessionCommands,
+  backupCommands,
+  restoreCommand,
+  parseableCommands,
+  conformanceCommands,
+  tokenCommands,
+  completionCommand,
+];
 
 export async function runCli(args: readonly string[], outer: CliIo): Promise<number> {
   const io = {
@@ -76,27 +103,7 @@ export function createProgram(io: CliIo, exit: (status: number) => void): Comman
       'after',
       '\nEvery flag can also be set as an environment variable: for example, --data-dir as SEXTON_DATA_DIR.',
     );
-  addServe(program, io, exit);
-  addLocal(program, io, exit);
-  addStatus(program, io, exit);
-  addDoctor(program, io, exit);
-  addPermissions(program, io);
-  addCluster(program, io, exit);
-  addMember(program, io, exit);
-  addStream(program, io, exit);
-  addPurge(program, io, exit);
-  addPolicy(program, io, exit);
-  addUsage(program, io, exit);
-  addCheck(program, io, exit);
-  addAudit(program, io, exit);
-  addAdopt(program, io, exit);
-  addSession(program, io, exit);
-  addBackup(program, io, exit);
-  addRestore(program, io, exit);
-  addParseable(program, io, exit);
-  addConformance(program, io, exit);
-  addToken(program, io);
-  addCompletion(program, io);
+  for (const add of COMMANDS) add(program, io, exit);
   inherit(program);
   return program;
 }

@@ -1,12 +1,14 @@
 /** `sexton token`: bearer tokens for the access file of `sexton serve`. */
 import { existsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
-import { type Command, Option } from 'commander';
+import { Argument } from 'commander';
 import type { Role } from '../../access/roles.js';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { ACCESS_FILE_BYTES_MAX, decodeText, readUserFile } from '../../shared/user-file.js';
+import { commandGroup, localCommand } from '../command.js';
 import { quoted } from '../completion/command-tree.js';
+import { flag, type FlagValues } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 
 const CREATE_HELP = `
@@ -31,40 +33,36 @@ Examples:
 
 const ROLES = ['reader', 'ingest', 'operator', 'admin'] satisfies Role[];
 
-interface CreateFlags {
-  readonly name: string;
-  readonly role?: string;
-  readonly rotate?: boolean;
-  readonly tokenTo?: string;
-  readonly entryTo?: string;
-}
+const CREATE_FLAGS = [
+  flag('--name <name>', 'who will use it', { isRequired: true }),
+  flag('--role <role>', 'what it allows; required without --rotate', { choices: ROLES }),
+  flag('--rotate', 'give a principal in --entry-to one more token; its old ones stay valid'),
+  flag('--token-to <file>', 'write the token to a new file, and do not show it'),
+  flag('--entry-to <file>', 'add the entry to this access file; create it if there is none'),
+];
+type CreateFlags = FlagValues<typeof CREATE_FLAGS>;
 
-export function addToken(program: Command, io: CliIo): void {
-  const token = program.command('token').description('create and revoke bearer tokens for access control');
-  token
-    .command('create')
-    .description('create a token; needs no node')
-    .addOption(new Option('--name <name>', 'who will use it').makeOptionMandatory())
-    .addOption(new Option('--role <role>', 'what it allows; required without --rotate').choices(ROLES))
-    .addOption(
-      new Option('--rotate', 'give a principal in --entry-to one more token; its old ones stay valid'),
-    )
-    .addOption(new Option('--token-to <file>', 'write the token to a new file, and do not show it'))
-    .addOption(
-      new Option('--entry-to <file>', 'add the entry to this access file; create it if there is none'),
-    )
-    .addHelpText('after', CREATE_HELP)
-    .action((flags: CreateFlags) => create(io, flags));
-  token
-    .command('revoke')
-    .description('withdraw a token from an access file; needs no node')
-    .argument('<id-or-name>', 'the id of a token, or the name of a principal for all its tokens')
-    .addOption(new Option('--access-file <path>', 'the access file to change').makeOptionMandatory())
-    .addHelpText('after', REVOKE_HELP)
-    .action((which: string, { accessFile }: { readonly accessFile: string }) =>
-      revoke(io, which, accessFile),
-    );
-}
+const createCommand = localCommand({
+  name: 'create',
+  description: 'create a token; needs no node',
+  flags: CREATE_FLAGS,
+  help: CREATE_HELP,
+  run: create,
+});
+
+const revokeCommand = localCommand({
+  name: 'revoke',
+  description: 'withdraw a token from an access file; needs no node',
+  argument: new Argument('<id-or-name>', 'the id of a token, or the name of a principal for all its tokens'),
+  flags: [flag('--access-file <path>', 'the access file to change', { isRequired: true })],
+  help: REVOKE_HELP,
+  run: (io, { accessFile }, which: string) => revoke(io, which, accessFile),
+});
+
+export const tokenCommands = commandGroup('token', 'create and revoke bearer tokens for access control', [
+  createCommand,
+  revokeCommand,
+]);
 
 async function create(io: CliIo, flags: CreateFlags): Promise<void> {
   const { tokenTo, entryTo } = flags;

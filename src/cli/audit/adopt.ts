@@ -1,89 +1,67 @@
 /**
  * `sexton adopt`: adds prefixes that exist in the bucket to the catalog. Without --yes it only shows what it would do.
  */
-import { type Command, Option } from 'commander';
 import type { AdoptStreamInput, AuditFinding, AuditProgress, SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-command.js';
-import { CHECK_BUCKET, seeHelp } from '../error-advice.js';
-import { gracePeriodOption, labelOption, minimumAgeOption } from '../flags/common.js';
-import { parseStreamName } from '../flags/parsers.js';
-import { type CliIo, tableColumns } from '../io.js';
-import { waitOption, whenPrefixIsFree } from '../streams/wait-for-prefix.js';
+import { HOUR_MS } from '../../shared/time-units.js';
+import { type ClientFlags, reportError, clientCommand } from '../client-command.js';
+import { CHECK_BUCKET } from '../error-advice.js';
+import { gracePeriodFlag, LABEL, TEN_YEARS_MS } from '../flags/common.js';
+import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
+import { duration } from '../flags/parsers.js';
+import type { CliIo } from '../io.js';
+import { parseStreamName } from '../streams/selection.js';
+import { whenPrefixIsFree, WAIT_FOR_PREFIX } from '../streams/wait-for-prefix.js';
 import { qualifiedName } from '../terminal/format.js';
+import { jsonLine, tableLook } from '../terminal/print.js';
 import { RowBuffer } from '../terminal/row-buffer.js';
-import { paintFor } from '../terminal/style.js';
 import { TableWriter } from '../terminal/table.js';
 import { AuditProgressLine } from './progress.js';
 import { adoptionColumns, adoptionRow } from './render.js';
 
-interface AdoptFlags extends ClientFlags {
-  readonly all: boolean;
-  readonly as: 'active' | 'deleted';
-  readonly prefix?: string;
-  readonly gracePeriod?: number;
-  readonly minimumAge?: number;
-  readonly label: Readonly<Record<string, string>>;
-  readonly force: boolean;
-  readonly wait?: number;
-  readonly yes: boolean;
-}
+const ADOPT_FLAGS = [
+  switchFlag(
+    '--all',
+    'everything that an audit finds: complete streams with --as active, residue with --as deleted',
+  ),
+  flag('--as <state>', 'state of the adopted stream; a deleted one is purged after the grace period', {
+    choices: ['active', 'deleted'] as const,
+    default: 'active',
+  }),
+  flag(
+    '--prefix <prefix>',
+    'prefix of the stream, if exactly one is named; default: NAME/ or TENANT/NAME/, percent-encoded',
+  ),
+  gracePeriodFlag('with --as deleted: '),
+  flag(
+    '--minimum-age <duration>',
+    'with --as deleted: refuse a prefix that holds data younger than this; default: 24h',
+    { parse: duration(HOUR_MS, TEN_YEARS_MS) },
+  ),
+  LABEL,
+  switchFlag('--force', 'with --as deleted: also adopt a complete stream, or objects that are not log data'),
+  WAIT_FOR_PREFIX,
+  switchFlag('--yes', 'make the changes'),
+];
+type AdoptFlags = ClientFlags<typeof ADOPT_FLAGS>;
 
-export function addAdopt(program: Command, io: CliIo, exit: (status: number) => void): void {
-  addClientOptions(
-    program
-      .command('adopt [streams...]')
-      .description(
-        'add prefixes that exist in the bucket to the catalog; without --yes, only show what would be done',
-      ),
-  )
-    .option(
-      '--all',
-      'everything that an audit finds: complete streams with --as active, residue with --as deleted',
-      false,
-    )
-    .addOption(
-      new Option(
-        '--as <state>',
-        'state of the adopted stream; a deleted one is purged after the grace period',
-      )
-        .choices(['active', 'deleted'])
-        .default('active'),
-    )
-    .option(
-      '--prefix <prefix>',
-      'prefix of the stream, if exactly one is named; default: NAME/ or TENANT/NAME/, percent-encoded',
-    )
-    .addOption(gracePeriodOption('with --as deleted: '))
-    .addOption(
-      minimumAgeOption('with --as deleted: refuse a prefix that holds data younger than this; default: 24h'),
-    )
-    .addOption(labelOption())
-    .option(
-      '--force',
-      'with --as deleted: also adopt a complete stream, or objects that are not log data',
-      false,
-    )
-    .addOption(waitOption())
-    .option('--yes', 'make the changes', false)
-    .addHelpText(
-      'after',
-      '\nExamples:\n  sexton adopt --all                      # show what would be adopted\n  sexton adopt --all --yes' +
-        '\n  sexton adopt web acme/api --yes\n  sexton adopt --all --as deleted --grace-period 7d --yes' +
-        '\n  sexton adopt old-web --prefix web/1234/ --as deleted --yes',
-    )
-    .action(async (streams: readonly string[], flags: AdoptFlags) => {
-      const problem = problemOf(streams, flags);
-      if (problem !== undefined) {
-        io.stderr(`error: ${problem}\n${seeHelp(io)}\n`);
-        exit(EXIT_STATUS.INVALID_INPUT);
-        return;
-      }
-      exit(await withClient(io, flags, (client) => run(io, streams, flags, client)));
-    });
-}
+export const adoptCommand = clientCommand({
+  name: 'adopt [streams...]',
+  description:
+    'add prefixes that exist in the bucket to the catalog; without --yes, only show what would be done',
+  flags: ADOPT_FLAGS,
+  help:
+    '\nExamples:\n  sexton adopt --all                      # show what would be adopted\n  sexton adopt --all --yes' +
+    '\n  sexton adopt web acme/api --yes\n  sexton adopt --all --as deleted --grace-period 7d --yes' +
+    '\n  sexton adopt old-web --prefix web/1234/ --as deleted --yes',
+  validate: (command, flags, names: readonly string[]) => {
+    const problem = problemOf(names, flags);
+    if (problem !== undefined) command.error(`error: ${problem}`);
+  },
+  run,
+});
 
 function problemOf(streams: readonly string[], flags: AdoptFlags): string | undefined {
   if (streams.length > 0 === flags.all)
@@ -108,9 +86,9 @@ function problemOf(streams: readonly string[], flags: AdoptFlags): string | unde
 
 async function run(
   io: CliIo,
-  streams: readonly string[],
   flags: AdoptFlags,
   client: SextonClient,
+  streams: readonly string[],
 ): Promise<number> {
   const adoption = new Adoption(io, flags, client);
   try {
@@ -129,14 +107,11 @@ async function adoptStreams(
   client: SextonClient,
 ): Promise<void> {
   if (!flags.all) {
-    for (const stream of streams) {
-      const prefix = flags.prefix === undefined ? {} : { prefix: flags.prefix };
-      await adoption.adopt({ ...parseStreamName(stream), ...prefix });
-    }
+    for (const stream of streams) await adoption.adopt({ ...parseStreamName(stream), prefix: flags.prefix });
     return;
   }
-  const settings = flags.minimumAge === undefined ? {} : { minimumAgeMs: flags.minimumAge };
-  for await (const item of client.auditStorage(settings)) {
+
+  for await (const item of client.auditStorage(onlyGiven({ minimumAgeMs: flags.minimumAge }))) {
     if (item.kind === 'progress') adoption.progress(item);
     if (item.kind === 'finding' && isCandidate(item, flags)) {
       if (item.adoptable) await adoption.adopt(item);
@@ -175,10 +150,7 @@ class Adoption {
     this.#io = io;
     this.#flags = flags;
     this.#client = client;
-    const table = new TableWriter(adoptionColumns(flags.as), {
-      columns: tableColumns(io),
-      paint: paintFor(io),
-    });
+    const table = new TableWriter(adoptionColumns(flags.as), tableLook(io));
     const line = new AuditProgressLine(io, client, '');
     this.#line = line;
     this.#rows = new RowBuffer(table, (text) => {
@@ -191,17 +163,16 @@ class Adoption {
   async adopt(target: {
     readonly tenant: string;
     readonly name: string;
-    readonly prefix?: string;
+    readonly prefix?: string | undefined;
   }): Promise<void> {
     const { as, gracePeriod, minimumAge, force, label, wait, yes, output } = this.#flags;
     const input: AdoptStreamInput = {
       tenant: target.tenant,
       name: target.name,
-      ...(target.prefix === undefined ? {} : { prefix: target.prefix }),
+
       as: as === 'active' ? 'ACTIVE' : 'DELETED',
       labels: label,
-      ...(gracePeriod === undefined ? {} : { gracePeriodMs: gracePeriod }),
-      ...(minimumAge === undefined ? {} : { minimumAgeMs: minimumAge }),
+      ...onlyGiven({ prefix: target.prefix, gracePeriodMs: gracePeriod, minimumAgeMs: minimumAge }),
       force,
       execute: yes,
     };
@@ -210,7 +181,7 @@ class Adoption {
       this.#count++;
       if (output === 'json') {
         this.#line.clear();
-        this.#io.stdout(`${JSON.stringify(answer)}\n`);
+        this.#io.stdout(jsonLine(answer));
       } else this.#rows.add(adoptionRow(answer, as));
       this.#rows.flushIfDue();
       await this.#io.drained();

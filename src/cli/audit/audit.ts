@@ -1,53 +1,45 @@
 /** `sexton audit`: lists the objects in the bucket that no stream owns. It does not change the bucket. */
-import type { Command } from 'commander';
 import type { AuditFinding, AuditItem, AuditProgress, SextonClient } from '../../client/index.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-command.js';
+import { HOUR_MS } from '../../shared/time-units.js';
+import { type ClientFlags, reportError, clientCommand } from '../client-command.js';
 import { CHECK_BUCKET } from '../error-advice.js';
-import { minimumAgeOption } from '../flags/common.js';
-import { type CliIo, tableColumns } from '../io.js';
+import { TEN_YEARS_MS } from '../flags/common.js';
+import { durationFlag, flag, switchFlag } from '../flags/flag.js';
+import type { CliIo } from '../io.js';
+import { jsonLine, tableLook } from '../terminal/print.js';
 import { RowBuffer } from '../terminal/row-buffer.js';
-import { paintFor } from '../terminal/style.js';
 import { TableWriter } from '../terminal/table.js';
 import { AuditProgressLine } from './progress.js';
 import { FINDING_COLUMNS, findingRow, headerText, summaryText } from './render.js';
 import { AuditState } from './state.js';
 
-interface AuditFlags extends ClientFlags {
-  readonly prefix: string;
-  readonly minimumAge: number;
-  readonly includeUsage: boolean;
-  readonly resume?: string;
-}
+const AUDIT_FLAGS = [
+  flag('--prefix <prefix>', 'only keys that start with this text', { default: '' }),
+  durationFlag(
+    '--minimum-age <duration>',
+    'data younger than this may belong to an upload in progress',
+    '24h',
+    HOUR_MS,
+    TEN_YEARS_MS,
+  ),
+  switchFlag('--include-usage', 'also count the objects of each stream; lists the whole bucket'),
+  flag('--resume <file>', 'store the position in this file, and resume from it if the file exists'),
+];
+type AuditFlags = ClientFlags<typeof AUDIT_FLAGS>;
 
-export function addAudit(program: Command, io: CliIo, exit: (status: number) => void): void {
-  addClientOptions(
-    program
-      .command('audit')
-      .description(
-        'list objects in the bucket that no stream owns; changes nothing; exit status 1 if not complete',
-      ),
-  )
-    .option('--prefix <prefix>', 'only keys that start with this text', '')
-    .addOption(
-      minimumAgeOption('data younger than this may belong to an upload in progress').default(
-        24 * 3_600_000,
-        '24h',
-      ),
-    )
-    .option('--include-usage', 'also count the objects of each stream; lists the whole bucket', false)
-    .option('--resume <file>', 'store the position in this file, and resume from it if the file exists')
-    .addHelpText(
-      'after',
-      '\nExamples:\n  sexton audit\n  sexton audit -o json --resume audit.state >> findings.jsonl' +
-        '\n\nA resumed audit repeats at most the findings since the last save. JSON output has one line for each finding.',
-    )
-    .action(async (flags: AuditFlags) => {
-      exit(await withClient(io, flags, (client) => run(io, flags, client)));
-    });
-}
+export const auditCommand = clientCommand({
+  name: 'audit',
+  description:
+    'list objects in the bucket that no stream owns; changes nothing; exit status 1 if not complete',
+  flags: AUDIT_FLAGS,
+  help:
+    '\nExamples:\n  sexton audit\n  sexton audit -o json --resume audit.state >> findings.jsonl' +
+    '\n\nA resumed audit repeats at most the findings since the last save. JSON output has one line for each finding.',
+  run,
+});
 
 async function run(io: CliIo, flags: AuditFlags, client: SextonClient): Promise<number> {
   const settings = { prefix: flags.prefix, minimumAgeMs: flags.minimumAge, includeUsage: flags.includeUsage };
@@ -109,7 +101,7 @@ class Printer {
     this.#io = io;
     this.#line = line;
     this.#isTable = flags.output === 'table';
-    const table = new TableWriter(FINDING_COLUMNS, { columns: tableColumns(io), paint: paintFor(io) });
+    const table = new TableWriter(FINDING_COLUMNS, tableLook(io));
     this.#rows = new RowBuffer(table, (text) => {
       line.clear();
       io.stdout(text);
@@ -119,7 +111,7 @@ class Printer {
   json(item: AuditItem): void {
     if (this.#isTable) return;
     this.#line.clear();
-    this.#io.stdout(`${JSON.stringify(item)}\n`);
+    this.#io.stdout(jsonLine(item));
   }
 
   text(text: string): void {

@@ -1,33 +1,32 @@
 /** `sexton backup`: saves the catalog of a cluster to a file or a bucket, and checks such a backup. */
 import { tmpdir } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { type Command, Option } from 'commander';
+import { Argument } from 'commander';
 import type { BackupSummary } from '../../backup/backup-check.js';
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { silentLogger } from '../../shared/logger.js';
 import { printable } from '../../shared/text.js';
 import {
-  addClientOptions,
-  type ClientFlags,
+  CLIENT_FLAGS,
+  clientHelp,
+  OUTPUT,
   type OutputFormat,
   reportError,
   withClient,
 } from '../client-command.js';
+import { commandGroup, localCommand } from '../command.js';
 import { nextForBackup, nextForNode } from '../error-advice.js';
 import { exitStatusOf } from '../exit-status.js';
+import { flag, type FlagValues, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { bytes, count, counted, time } from '../terminal/format.js';
+import { jsonLine } from '../terminal/print.js';
 import { withStepProgress } from '../terminal/steps.js';
 import { renderFields } from '../terminal/table.js';
 import { withByteProgress } from './progress.js';
 
 const STDOUT = '-';
-
-interface SaveFlags extends ClientFlags {
-  readonly allowLocal: boolean;
-  readonly fromDataDir?: string;
-}
 
 type Frames = Parameters<typeof import('../../backup/backup-file.js').encodeBackup>[0];
 
@@ -38,54 +37,58 @@ Examples:
   sexton backup save - | ssh vault 'cat > sexton.backup'
   sexton backup save --from-data-dir /var/lib/sexton sexton.backup   # after the loss of the other members`;
 
-export function addBackup(program: Command, io: CliIo, exit: (status: number) => void): void {
-  const backup = program.command('backup').description('save the catalog of a cluster to a file');
-  addClientOptions(
-    backup
-      .command('save')
-      .description('save everything that the cluster knows; the cluster keeps running')
-      .argument(
-        '<file>',
-        "where to save it: a path, s3://BUCKET/PATH, azure://CONTAINER/PATH, or '-' for stdout",
-      ),
-  )
-    .option(
-      '--allow-local',
-      'for a cluster without a majority: save the state of one node, which may lack the latest changes',
-      false,
-    )
-    .option(
-      '--from-data-dir <path>',
-      'read the data directory of a stopped member instead; needs the same space again for a copy',
-    )
-    .addHelpText('after', SAVE_HELP)
-    .action(async (file: string, flags: SaveFlags) => {
-      exit(
-        flags.fromDataDir === undefined
-          ? await saveOnline(io, file, flags)
-          : await saveOffline(io, file, flags, flags.fromDataDir),
+const SAVE_FLAGS = [
+  ...CLIENT_FLAGS,
+  switchFlag(
+    '--allow-local',
+    'for a cluster without a majority: save the state of one node, which may lack the latest changes',
+  ),
+  flag(
+    '--from-data-dir <path>',
+    'read the data directory of a stopped member instead; needs the same space again for a copy',
+  ),
+];
+type SaveFlags = FlagValues<typeof SAVE_FLAGS>;
+
+const saveCommand = localCommand({
+  name: 'save',
+  description: 'save everything that the cluster knows; the cluster keeps running',
+  argument: new Argument(
+    '<file>',
+    "where to save it: a path, s3://BUCKET/PATH, azure://CONTAINER/PATH, or '-' for stdout",
+  ),
+  flags: SAVE_FLAGS,
+  help: clientHelp(SAVE_HELP),
+  run: (io, flags, file: string) =>
+    flags.fromDataDir === undefined
+      ? saveOnline(io, file, flags)
+      : saveOffline(io, file, flags, flags.fromDataDir),
+});
+
+const verifyCommand = localCommand({
+  name: 'verify',
+  description: 'read a backup completely, and check it',
+  argument: new Argument('<file>', 'a path, s3://BUCKET/PATH or azure://CONTAINER/PATH'),
+  flags: [OUTPUT],
+  run: async (io, { output }, file: string) => {
+    try {
+      const { verifyBackup } = await import('../../backup/restore.js');
+      const { withBackupFile } = await import('../../backup/backup-place.js');
+      const summary = await withByteProgress(io, (report) =>
+        withBackupFile(file, io.env, (opened) => verifyBackup(opened, report)),
       );
-    });
-  backup
-    .command('verify')
-    .description('read a backup completely, and check it')
-    .argument('<file>', 'a path, s3://BUCKET/PATH or azure://CONTAINER/PATH')
-    .addOption(
-      new Option('-o, --output <format>', 'output format').choices(['table', 'json']).default('table'),
-    )
-    .action(async (file: string, { output }: { readonly output: OutputFormat }) => {
-      try {
-        const { verifyBackup } = await import('../../backup/restore.js');
-        const { withBackupFile } = await import('../../backup/backup-place.js');
-        const summary = await withByteProgress(io, (report) =>
-          withBackupFile(file, io.env, (opened) => verifyBackup(opened, report)),
-        );
-        io.stdout(described(summary, output));
-      } catch (error) {
-        exit(reportError(io, error, output, nextForBackup(error, file)));
-      }
-    });
-}
+      io.stdout(described(summary, output));
+      return EXIT_STATUS.OK;
+    } catch (error) {
+      return reportError(io, error, output, nextForBackup(error, file));
+    }
+  },
+});
+
+export const backupCommands = commandGroup('backup', 'save the catalog of a cluster to a file', [
+  saveCommand,
+  verifyCommand,
+]);
 
 async function saveOnline(io: CliIo, file: string, flags: SaveFlags): Promise<number> {
   let { endpoints } = flags;
@@ -180,7 +183,7 @@ async function* reported(
 }
 
 function described(summary: BackupSummary, output: OutputFormat): string {
-  if (output === 'json') return `${JSON.stringify(summary)}\n`;
+  if (output === 'json') return jsonLine(summary);
   const { clusterId, createTimeMs, revision, streamCounts, recordCount, byteCount, sha256 } = summary;
   const streams = Object.entries(streamCounts).map(
     ([state, value]) => `${count(value)} ${state.toLowerCase()}`,

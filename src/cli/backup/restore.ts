@@ -1,17 +1,18 @@
 /** `sexton restore`: makes the data directory of an initial member of a new cluster from a backup. */
-import { type Command, Option } from 'commander';
+import { Argument } from 'commander';
 import { unlessZero } from '../../shared/absent.js';
-import { assertDefined } from '../../shared/assert.js';
 import { invalidArgument } from '../../shared/errors.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
 import { silentLogger } from '../../shared/logger.js';
 import { printable, quoted } from '../../shared/text.js';
 import { reportError } from '../client-command.js';
+import { localCommand } from '../command.js';
 import { nextForBackup, nextForNode } from '../error-advice.js';
 import { exitStatusOf } from '../exit-status.js';
-import { numberOption } from '../flags/common.js';
+import { type FlagValues, numberFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
-import { SERVE_FLAGS } from '../serve/flags.js';
-import { type MemberFlags, memberSettings } from '../serve/options.js';
+import { MEMBER_FLAGS } from '../serve/flags.js';
+import { memberSettings } from '../serve/options.js';
 import { time } from '../terminal/format.js';
 import { type ReportBytes, withByteProgress } from './progress.js';
 
@@ -22,45 +23,34 @@ Example, on each of three machines with its own --member-id:
   sexton restore sexton.backup --cluster-id logs-eu-2 --member-id 1 --data-dir /var/lib/sexton \\
     --members 1=sexton-1:7401,2=sexton-2:7401,3=sexton-3:7401`;
 
-interface RestoreFlags extends MemberFlags {
-  readonly afterRevision: number;
-}
+const RESTORE_FLAGS = [
+  ...MEMBER_FLAGS,
+  numberFlag(
+    '--after-revision <number>',
+    'only if this backup was restored before: the last revision of that cluster; the same for each member',
+    0,
+    0,
+    9e15,
+  ),
+];
+type RestoreFlags = FlagValues<typeof RESTORE_FLAGS>;
 
-export function addRestore(program: Command, io: CliIo, exit: (status: number) => void): void {
-  program
-    .command('restore')
-    .description('make the data directory of a member of a new cluster from a backup')
-    .argument('<file>', 'the backup: a path, s3://BUCKET/PATH or azure://CONTAINER/PATH')
-    .addOption(serveOption('--cluster-id'))
-    .addOption(serveOption('--member-id'))
-    .addOption(serveOption('--data-dir'))
-    .addOption(serveOption('--members'))
-    .addOption(
-      numberOption(
-        '--after-revision <number>',
-        'only if this backup was restored before: the last revision of that cluster; the same for each member',
-        0,
-        0,
-        9e15,
-      ),
-    )
-    .addHelpText('after', HELP)
-    .action(async (file: string, flags: RestoreFlags) => {
-      try {
-        io.stdout(await withByteProgress(io, (report) => restore(file, flags, io.env, report)));
-      } catch (error) {
-        const next = nextForBackup(error, file) ?? nextForNode(exitStatusOf(error), flags.dataDir ?? '.');
-        exit(reportError(io, error, 'table', next));
-      }
-    });
-}
-
-/** With the same meaning as in `sexton serve`. */
-function serveOption(name: '--cluster-id' | '--member-id' | '--data-dir' | '--members'): Option {
-  const row = SERVE_FLAGS.find((each) => each.flags.startsWith(`${name} `));
-  const { flags, description, parse } = assertDefined(row, name);
-  return new Option(flags, description).argParser(parse);
-}
+export const restoreCommand = localCommand({
+  name: 'restore',
+  description: 'make the data directory of a member of a new cluster from a backup',
+  argument: new Argument('<file>', 'the backup: a path, s3://BUCKET/PATH or azure://CONTAINER/PATH'),
+  flags: RESTORE_FLAGS,
+  help: HELP,
+  run: async (io, flags, file: string) => {
+    try {
+      io.stdout(await withByteProgress(io, (report) => restore(file, flags, io.env, report)));
+      return EXIT_STATUS.OK;
+    } catch (error) {
+      const next = nextForBackup(error, file) ?? nextForNode(exitStatusOf(error), flags.dataDir ?? '.');
+      return reportError(io, error, 'table', next);
+    }
+  },
+});
 
 async function restore(
   location: string,

@@ -7,6 +7,7 @@ import type { OutputFormat } from '../client-command.js';
 import type { CliIo } from '../io.js';
 import { isYes } from '../streams/many-streams.js';
 import { counted } from '../terminal/format.js';
+import { jsonLine } from '../terminal/print.js';
 import { checkedName } from './render.js';
 
 /** Returns an exit status, unless that of the check stands. */
@@ -42,7 +43,7 @@ export async function acknowledgeStreams(
     await client.storage.acknowledgeDamage(stream);
     io.stdout(
       output === 'json'
-        ? `${JSON.stringify({ kind: 'acknowledged', tenant, name, incarnation })}\n`
+        ? jsonLine({ kind: 'acknowledged', tenant, name, incarnation })
         : `\nAcknowledged the damage in ${printable(checkedName(stream))}.\n`,
     );
   }

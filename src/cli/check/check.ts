@@ -1,25 +1,18 @@
 /** `sexton check`: compares the snapshots and manifests of live streams with the bucket. Only --repair and --acknowledge write. */
-import { type Command, Option } from 'commander';
 import type { SextonClient, StreamCheck, StreamName } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-command.js';
-import { parseDuration } from '../duration.js';
+import { DAY_MS } from '../../shared/time-units.js';
+import { clientCommand, type ClientFlags, reportError } from '../client-command.js';
 import { CHECK_BUCKET } from '../error-advice.js';
-import { parseStreamName } from '../flags/parsers.js';
+import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
+import { duration } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
+import { parseStreamName } from '../streams/selection.js';
 import { qualifiedName } from '../terminal/format.js';
 import { acknowledgeStreams } from './acknowledge.js';
 import { CheckPrinter } from './printer.js';
 import { repairStreams } from './repair.js';
-
-interface CheckFlags extends ClientFlags {
-  readonly settleTime?: number;
-  readonly files: boolean;
-  readonly repair: boolean;
-  readonly acknowledge: boolean;
-  readonly yes: boolean;
-}
 
 const HELP = `  6  'check' found damage; notices alone give 0, and an incomplete check without damage gives 1
 
@@ -30,49 +23,47 @@ Examples:
   sexton check web --repair                    # shows what it would write, and asks
   sexton check web --acknowledge               # the alarm then shows only new damage`;
 
-export function addCheck(program: Command, io: CliIo, exit: (status: number) => void): void {
-  addClientOptions(
-    program
-      .command('check [streams...]')
-      .description(
-        'find hidden, repeated and missing data in streams; default: all that are ACTIVE, DELETED or held',
-      ),
-  )
-    .addOption(
-      new Option(
-        '--settle-time <duration>',
-        'younger files may still be on their way into a manifest, and are left out; default: 15m',
-      ).argParser((text) => parseDuration(text, { minMs: 0, maxMs: 7 * 24 * 3_600_000 })),
-    )
-    .option('--files', 'print the key of every hidden file; the tables then go to stderr', false)
-    .option('--repair', 'heal dangling entries, after a preview; deletes and rewrites nothing', false)
-    .addOption(
-      new Option(
-        '--acknowledge',
-        'record the damage of the named streams as known; it is then a notice until it grows',
-      )
-        .default(false)
-        .conflicts('repair'),
-    )
-    .option('--yes', 'with --repair or --acknowledge: do not ask', false)
-    .addHelpText('after', HELP)
-    .action(async (names: readonly string[], flags: CheckFlags, command: Command) => {
-      if (!flags.repair && !flags.acknowledge && command.getOptionValueSource('yes') === 'cli')
-        command.error('error: --yes has no effect without --repair or --acknowledge: add one, or omit --yes');
-      if (flags.acknowledge && names.length === 0)
-        command.error(
-          'error: --acknowledge needs the names of the streams, as in: sexton check web --acknowledge',
-        );
-      exit(await withClient(io, flags, (client) => run(io, names.map(parseStreamName), flags, client)));
-    });
-}
+const CHECK_FLAGS = [
+  flag(
+    '--settle-time <duration>',
+    'younger files may still be on their way into a manifest, and are left out; default: 15m',
+    { parse: duration(0, 7 * DAY_MS) },
+  ),
+  switchFlag('--files', 'print the key of every hidden file; the tables then go to stderr'),
+  switchFlag('--repair', 'heal dangling entries, after a preview; deletes and rewrites nothing'),
+  flag(
+    '--acknowledge',
+    'record the damage of the named streams as known; it is then a notice until it grows',
+    { default: false, conflicts: 'repair' },
+  ),
+  switchFlag('--yes', 'with --repair or --acknowledge: do not ask'),
+];
+type CheckFlags = ClientFlags<typeof CHECK_FLAGS>;
+
+export const checkCommand = clientCommand({
+  name: 'check [streams...]',
+  description:
+    'find hidden, repeated and missing data in streams; default: all that are ACTIVE, DELETED or held',
+  flags: CHECK_FLAGS,
+  help: HELP,
+  validate: (command, flags, names: readonly string[]) => {
+    if (!flags.repair && !flags.acknowledge && command.getOptionValueSource('yes') === 'cli')
+      command.error('error: --yes has no effect without --repair or --acknowledge: add one, or omit --yes');
+    if (flags.acknowledge && names.length === 0)
+      command.error(
+        'error: --acknowledge needs the names of the streams, as in: sexton check web --acknowledge',
+      );
+  },
+  run,
+});
 
 async function run(
   io: CliIo,
-  streams: readonly StreamName[],
   flags: CheckFlags,
   client: SextonClient,
+  names: readonly string[],
 ): Promise<number> {
+  const streams = names.map(parseStreamName);
   const { settleTime, files, output } = flags;
   // The list of keys has stdout to itself.
   const reportIo =
@@ -82,7 +73,7 @@ async function run(
   const items = client.storage.check({
     streams,
     listHiddenFiles: files,
-    ...(settleTime === undefined ? {} : { settleTimeMs: settleTime }),
+    ...onlyGiven({ settleTimeMs: settleTime }),
   });
   const dangling = new Map<string, StreamName>();
   const checked: StreamCheck[] = [];

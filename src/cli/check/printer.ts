@@ -5,11 +5,11 @@
 import type { CheckHeader, CheckItem, PurgedStreamCheck, StreamCheck } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
 import type { OutputFormat } from '../client-command.js';
-import { type CliIo, tableColumns } from '../io.js';
+import type { CliIo } from '../io.js';
 import { counted } from '../terminal/format.js';
+import { jsonLine, tableLook } from '../terminal/print.js';
 import { ProgressLine } from '../terminal/progress-line.js';
 import { RowBuffer } from '../terminal/row-buffer.js';
-import { paintFor } from '../terminal/style.js';
 import { type TableLook, TableWriter } from '../terminal/table.js';
 import {
   CHECK_COLUMNS,
@@ -44,7 +44,7 @@ export class CheckPrinter {
     this.#io = io;
     this.#output = output;
     this.#writeKeys = writeKeys;
-    this.#look = { columns: tableColumns(io), paint: paintFor(io) };
+    this.#look = tableLook(io);
     this.#line = new ProgressLine(io);
     this.#rows = new RowBuffer(new TableWriter(CHECK_COLUMNS, this.#look), (text) => this.#write(text));
   }
@@ -54,7 +54,7 @@ export class CheckPrinter {
       this.#rows.flushIfDue();
       this.#line.show(checkProgressText(item, this.expectedObjects));
     } else if (this.#output === 'json') {
-      this.#write(`${JSON.stringify(item)}\n`);
+      this.#write(jsonLine(item));
     } else if (item.kind === 'header') {
       this.#header = item;
       this.#write(checkHeaderText(item));

@@ -6,6 +6,7 @@ import type { OutputFormat } from '../client-command.js';
 import type { CliIo } from '../io.js';
 import { isYes } from '../streams/many-streams.js';
 import { counted, qualifiedName } from '../terminal/format.js';
+import { jsonLine } from '../terminal/print.js';
 import { renderTable } from '../terminal/table.js';
 import { REPAIR_COLUMNS, repairRow } from './render.js';
 
@@ -60,8 +61,7 @@ async function repairEach(
       const { tenant = '', name, execute: executed = false } = input;
       const answer = await client.storage.repair(input);
       repairs.push({ tenant, name, ...answer });
-      if (output === 'json')
-        io.stdout(`${JSON.stringify({ kind: 'repair', tenant, name, executed, ...answer })}\n`);
+      if (output === 'json') io.stdout(jsonLine({ kind: 'repair', tenant, name, executed, ...answer }));
     }
     return repairs;
   } finally {

@@ -1,112 +1,16 @@
 /** `member`: lists the members of the cluster, and adds, promotes or removes one at a time. */
-import { type Command, InvalidArgumentError, Option } from 'commander';
-import type {
-  AddMemberAnswer,
-  LeaderStatus,
-  Member,
-  MemberProgress,
-  PromoteMemberAnswer,
-  RemoveMemberAnswer,
-} from '../../client/index.js';
+import { Argument, InvalidArgumentError } from 'commander';
+import type { AddMemberAnswer, LeaderStatus, Member, MemberProgress, PromoteMemberAnswer, RemoveMemberAnswer } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
-import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
+import { CLIENT_FLAGS, clientCommand } from '../client-command.js';
+import { commandGroup } from '../command.js';
 import { formatDuration } from '../duration.js';
-import { wholeNumberFlag } from '../flags/parsers.js';
-import { type CliIo, tableColumns } from '../io.js';
-import { hostPort } from '../serve/flags.js';
-import { paintFor } from '../terminal/style.js';
+import { flag } from '../flags/flag.js';
+import { hostPort, wholeNumber } from '../flags/parsers.js';
+import { printAnswer, tableLook } from '../terminal/print.js';
 import { type Column, renderTable, type TableLook } from '../terminal/table.js';
 import { promoteWithProgress } from './promotion.js';
 import { memberState } from './render.js';
-
-const ID_MAX = 0xffff_ffff;
-const memberId = wholeNumberFlag(1, ID_MAX);
-
-interface AddFlags extends ClientFlags {
-  readonly address: string;
-  readonly directoryId: string;
-}
-
-export function addMember(program: Command, io: CliIo, exit: (status: number) => void): void {
-  const member = program.command('member').description('list, add, promote and remove members');
-  const print = (flags: ClientFlags, answer: unknown, text: () => string): void => {
-    io.stdout(flags.output === 'json' ? `${JSON.stringify(answer, undefined, 2)}\n` : text());
-  };
-
-  addClientOptions(member.command('list').description('list all members as the leader sees them'))
-    .addHelpText('after', '\nExample:\n  sexton member list -o json')
-    .action(async (flags: ClientFlags) => {
-      exit(
-        await withClient(io, flags, async (client) => {
-          const status = await client.leaderStatus();
-          const look = { columns: tableColumns(io), paint: paintFor(io) };
-          print(flags, status.members, () => memberTable(status, look));
-        }),
-      );
-    });
-
-  addClientOptions(
-    member
-      .command('add')
-      .description('add a member as a learner; it votes after it is promoted')
-      .argument('[member-id]', 'id that is higher than every id used so far; default: the next one', memberId)
-      .requiredOption('--address <host:port>', 'address at which clients and members reach it', hostPort)
-      .addOption(
-        new Option('--directory-id <id>', 'accept only this data directory as the member')
-          .default('', 'the first one that answers at the address')
-          .argParser(directoryId),
-      ),
-  )
-    .addHelpText('after', ADD_HELP)
-    .action(async (id: number | undefined, { address, directoryId: directory, ...flags }: AddFlags) => {
-      exit(
-        await withClient(io, flags, async (client) => {
-          const answer = await client.addMember({ address, memberId: id ?? 0, directoryId: directory });
-          print(flags, answer, () => addedText(answer));
-        }),
-      );
-    });
-
-  addClientOptions(
-    member
-      .command('promote')
-      .description('make a learner a voter; waits up to --timeout until it has caught up')
-      .argument('<member-id>', 'id of the learner', memberId),
-  )
-    .addHelpText('after', '\nExample:\n  sexton member promote 4 --timeout 10m')
-    .action(async (id: number, flags: ClientFlags) => {
-      exit(
-        await withClient(io, flags, async (client) => {
-          const answer = await promoteWithProgress(io, client, id, flags.timeout);
-          print(flags, answer, () => promotedText(answer));
-        }),
-      );
-    });
-
-  addClientOptions(
-    member
-      .command('remove')
-      .description('remove a member permanently; its id is never used again')
-      .argument('<member-id>', 'id of the voter or learner', memberId),
-  )
-    .addHelpText('after', REMOVE_HELP)
-    .action(async (id: number, flags: ClientFlags) => {
-      exit(
-        await withClient(io, flags, async (client) => {
-          const answer = await client.removeMember(id);
-          print(flags, answer, () => removedText(id, answer));
-        }),
-      );
-    });
-}
-
-function directoryId(text: string): string {
-  if (!/^[0-9a-f]{32}$/.test(text))
-    throw new InvalidArgumentError(
-      "It must be 32 lower-case hexadecimal digits: the directory_id in the file 'identity' of the data directory.",
-    );
-  return text;
-}
 
 const ADD_HELP = `
 Example:
@@ -120,6 +24,83 @@ Examples:
 
 Refused (exit status 4) if the remaining voters that the leader has heard from would not be a majority.
 The removed node stops taking part, reports this in its log and status, and does not start again (exit status 89).`;
+
+const ID_MAX = 0xffff_ffff;
+const memberId = wholeNumber(1, ID_MAX);
+
+const listCommand = clientCommand({
+  name: 'list',
+  description: 'list all members as the leader sees them',
+  help: '\nExample:\n  sexton member list -o json',
+  run: async (io, flags, client) => {
+    const status = await client.leaderStatus();
+    printAnswer(io, flags, status.members, () => memberTable(status, tableLook(io)));
+  },
+});
+
+const addCommand = clientCommand({
+  name: 'add',
+  description: 'add a member as a learner; it votes after it is promoted',
+  argument: new Argument(
+    '[member-id]',
+    'id that is higher than every id used so far; default: the next one',
+  ).argParser(memberId),
+  flags: [
+    flag('--address <host:port>', 'address at which clients and members reach it', {
+      parse: hostPort,
+      isRequired: true,
+    }),
+    flag('--directory-id <id>', 'accept only this data directory as the member', {
+      parse: parseDirectoryId,
+      default: '',
+      defaultText: 'the first one that answers at the address',
+    }),
+    ...CLIENT_FLAGS,
+  ],
+  help: ADD_HELP,
+  run: async (io, flags, client, id: number | undefined) => {
+    const { address, directoryId } = flags;
+    const answer = await client.addMember({ address, memberId: id ?? 0, directoryId });
+    printAnswer(io, flags, answer, () => addedText(answer));
+  },
+});
+
+const promoteCommand = clientCommand({
+  name: 'promote',
+  description: 'make a learner a voter; waits up to --timeout until it has caught up',
+  argument: new Argument('<member-id>', 'id of the learner').argParser(memberId),
+  help: '\nExample:\n  sexton member promote 4 --timeout 10m',
+  run: async (io, flags, client, id: number) => {
+    const answer = await promoteWithProgress(io, client, id, flags.timeout);
+    printAnswer(io, flags, answer, () => promotedText(answer));
+  },
+});
+
+const removeCommand = clientCommand({
+  name: 'remove',
+  description: 'remove a member permanently; its id is never used again',
+  argument: new Argument('<member-id>', 'id of the voter or learner').argParser(memberId),
+  help: REMOVE_HELP,
+  run: async (io, flags, client, id: number) => {
+    const answer = await client.removeMember(id);
+    printAnswer(io, flags, answer, () => removedText(id, answer));
+  },
+});
+
+export const memberCommands = commandGroup('member', 'list, add, promote and remove members', [
+  listCommand,
+  addCommand,
+  promoteCommand,
+  removeCommand,
+]);
+
+function parseDirectoryId(text: string): string {
+  if (!/^[0-9a-f]{32}$/.test(text))
+    throw new InvalidArgumentError(
+      "It must be 32 lower-case hexadecimal digits: the directory_id in the file 'identity' of the data directory.",
+    );
+  return text;
+}
 
 const COLUMNS: readonly Column[] = [
   { title: 'ID', align: 'right' },

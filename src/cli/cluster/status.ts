@@ -1,23 +1,19 @@
 /** `sexton status`: whether all is well, and the state of the cluster. With --watch it is updated until interrupted. */
 import { setTimeout } from 'node:timers/promises';
-import type { Command } from 'commander';
 import type { LeaderStatus, NodeStatus, SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-command.js';
-import { intervalOption } from '../flags/common.js';
-import { type CliIo, tableColumns } from '../io.js';
+import { clientCommand, type ClientFlags, reportError } from '../client-command.js';
+import { INTERVAL } from '../flags/common.js';
+import { switchFlag } from '../flags/flag.js';
+import type { CliIo } from '../io.js';
 import { time } from '../terminal/format.js';
 import { LiveView } from '../terminal/live.js';
+import { jsonLine, printAnswer, tableLook } from '../terminal/print.js';
 import { paintFor } from '../terminal/style.js';
 import { withNodeAlarms } from './alarm-advice.js';
 import { leaderStatusText, nodeStatusTable } from './render.js';
 import { noLeaderLine, verdictLine } from './verdict.js';
-
-interface StatusFlags extends ClientFlags {
-  readonly watch: boolean;
-  readonly interval: number;
-}
 
 interface NodeAnswer {
   readonly endpoint: string;
@@ -33,33 +29,28 @@ const LEADER_TIMEOUT_MS = 5_000;
 /** The leader does not know the alarms of other nodes about themselves. A node that is slower than this has one at the leader. */
 const NODE_ALARMS_WAIT_MS = 500;
 
-export function addStatus(program: Command, io: CliIo, exit: (status: number) => void): void {
-  addClientOptions(
-    program
-      .command('status')
-      .description('show whether all is well, the leader, the members, streams, purges and alarms'),
-  )
-    .option(
-      '-w, --watch',
-      'update until interrupted: in place on a terminal, otherwise one line when the first line changes',
-      false,
-    )
-    .addOption(intervalOption())
-    .addHelpText(
-      'after',
-      '\nWithout a leader it shows what each node reports about itself, and the exit status is 2.' +
-        '\n\nExamples:\n  sexton status\n  sexton status --watch',
-    )
-    .action(async (flags: StatusFlags) => {
-      exit(await withClient(io, flags, (client) => (flags.watch ? watch : status)(io, flags, client)));
-    });
-}
+const STATUS_FLAGS = [
+  switchFlag(
+    '-w, --watch',
+    'update until interrupted: in place on a terminal, otherwise one line when the first line changes',
+  ),
+  INTERVAL,
+];
+type StatusFlags = ClientFlags<typeof STATUS_FLAGS>;
+
+export const statusCommand = clientCommand({
+  name: 'status',
+  description: 'show whether all is well, the leader, the members, streams, purges and alarms',
+  flags: STATUS_FLAGS,
+  help:
+    '\nWithout a leader it shows what each node reports about itself, and the exit status is 2.' +
+    '\n\nExamples:\n  sexton status\n  sexton status --watch',
+  run: (io, flags, client) => (flags.watch ? watch : status)(io, flags, client),
+});
 
 async function status(io: CliIo, flags: StatusFlags, client: SextonClient): Promise<number> {
   const reading = await read(flags, client);
-  io.stdout(
-    flags.output === 'json' ? `${JSON.stringify(asJson(reading), undefined, 2)}\n` : asText(io, reading),
-  );
+  printAnswer(io, flags, asJson(reading), () => asText(io, reading));
   if (reading.leader !== undefined) return EXIT_STATUS.OK;
   reportError(io, reading.error, flags.output);
   return EXIT_STATUS.UNAVAILABLE;
@@ -72,7 +63,7 @@ async function watch(io: CliIo, flags: StatusFlags, client: SextonClient): Promi
     while (!io.interrupt.aborted) {
       const reading = await read(flags, client);
       if (flags.output === 'json') {
-        io.stdout(`${JSON.stringify(asJson(reading))}\n`);
+        io.stdout(jsonLine(asJson(reading)));
       } else if (io.isTerminal) {
         view.show(asText(io, reading));
       } else {
@@ -139,7 +130,7 @@ function firstLine(io: CliIo, reading: Reading): string {
 }
 
 function asText(io: CliIo, reading: Reading): string {
-  const look = { columns: tableColumns(io), paint: paintFor(io) };
+  const look = tableLook(io);
   return reading.leader === undefined
     ? `${firstLine(io, reading)}\n${nodeStatusTable(reading.nodes, look)}`
     : leaderStatusText(reading.leader, Date.now(), look);

@@ -1,6 +1,6 @@
 /** `sexton completion`: prints a script that completes commands and options in a shell. */
-import { Argument, type Command } from 'commander';
-import type { CliIo } from '../io.js';
+import { Argument } from 'commander';
+import { localCommand } from '../command.js';
 
 const HELP = `
 To use it, add the line for your shell to its start file:
@@ -10,17 +10,16 @@ To use it, add the line for your shell to its start file:
 
 const SHELLS = ['bash', 'zsh', 'fish'] as const;
 
-export function addCompletion(program: Command, io: CliIo): void {
-  program
-    .command('completion')
-    .description('print a script that completes commands and options in a shell')
-    .addArgument(new Argument('<shell>', 'the shell').choices(SHELLS))
-    .addHelpText('after', HELP)
-    .action(async (shell: (typeof SHELLS)[number]) => {
-      const { commandTree } = await import('./command-tree.js');
-      io.stdout((await scriptFor(shell))(commandTree(program)));
-    });
-}
+export const completionCommand = localCommand({
+  name: 'completion',
+  description: 'print a script that completes commands and options in a shell',
+  argument: new Argument('<shell>', 'the shell').choices(SHELLS),
+  help: HELP,
+  run: async (io, _flags, shell: (typeof SHELLS)[number], command) => {
+    const { commandTree } = await import('./command-tree.js');
+    io.stdout((await scriptFor(shell))(commandTree(command.parent ?? command)));
+  },
+});
 
 async function scriptFor(shell: (typeof SHELLS)[number]) {
   switch (shell) {

@@ -1,19 +1,15 @@
 /** `sexton conformance ingest`: runs a client in any language through the rules for ingest clients. */
-import { type Command, Option } from 'commander';
+import { Argument } from 'commander';
 import type { ScenarioResult } from '../../conformance/run.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import { type OutputFormat, reportError } from '../client-command.js';
+import { reportError, OUTPUT } from '../client-command.js';
+import { commandGroup, localCommand } from '../command.js';
 import { shellWord } from '../error-advice.js';
-import { numberOption } from '../flags/common.js';
+import { flag, type FlagValues, numberFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
+import { jsonLine } from '../terminal/print.js';
 import { type Paint, paintFor } from '../terminal/style.js';
-
-interface ConformanceFlags {
-  readonly scenario: readonly string[];
-  readonly parallel: number;
-  readonly output: OutputFormat;
-}
 
 const HELP = `
 The program is started once for each scenario. It gets SEXTON_ENDPOINTS, the nodes of a scripted cluster; SEXTON_STREAMS, the names
@@ -28,31 +24,34 @@ Examples:
   sexton conformance ingest -- ./my-client --verbose
   sexton conformance ingest --scenario tombstone -o json -- python3 client.py`;
 
-export function addConformance(program: Command, io: CliIo, exit: (status: number) => void): void {
-  program
-    .command('conformance')
-    .description('check a client library that you have written')
-    .command('ingest')
-    .description('run a program through the rules for ingest clients, against a scripted cluster')
-    .argument('<command...>', 'the program and its arguments, after --')
-    .addOption(
-      new Option('--scenario <name>', 'run only this scenario; may be repeated')
-        .argParser((name, names: readonly string[]) => [...names, name])
-        .default([], 'all'),
-    )
-    .addOption(numberOption('--parallel <number>', 'scenarios that run at the same time', 4, 1, 50))
-    .addOption(
-      new Option('-o, --output <format>', 'output format').choices(['table', 'json']).default('table'),
-    )
-    .addHelpText('after', HELP)
-    .action(async (command: readonly string[], flags: ConformanceFlags) => {
-      try {
-        exit(await conformance(io, command, flags));
-      } catch (error) {
-        exit(io.interrupt.aborted ? EXIT_STATUS.INTERRUPTED : reportError(io, error, flags.output));
-      }
-    });
-}
+const CONFORMANCE_FLAGS = [
+  flag('--scenario <name>', 'run only this scenario; may be repeated', {
+    parse: (name, names: readonly string[]) => [...names, name],
+    default: [],
+    defaultText: 'all',
+  }),
+  numberFlag('--parallel <number>', 'scenarios that run at the same time', 4, 1, 50),
+  OUTPUT,
+];
+type ConformanceFlags = FlagValues<typeof CONFORMANCE_FLAGS>;
+
+const ingestCommand = localCommand({
+  name: 'ingest',
+  description: 'run a program through the rules for ingest clients, against a scripted cluster',
+  argument: new Argument('<command...>', 'the program and its arguments, after --'),
+  flags: CONFORMANCE_FLAGS,
+  help: HELP,
+  run: (io, flags, command: readonly string[]) =>
+    conformance(io, command, flags).catch((error: unknown) =>
+      io.interrupt.aborted ? EXIT_STATUS.INTERRUPTED : reportError(io, error, flags.output),
+    ),
+});
+
+export const conformanceCommands = commandGroup(
+  'conformance',
+  'check a client library that you have written',
+  [ingestCommand],
+);
 
 async function conformance(
   io: CliIo,
@@ -66,7 +65,7 @@ async function conformance(
   let failed: string | undefined;
   const onResult = (result: ScenarioResult): void => {
     if (!result.passed) failed ??= result.scenario;
-    io.stdout(output === 'json' ? `${JSON.stringify(result)}\n` : resultText(result, paint));
+    io.stdout(output === 'json' ? jsonLine(result) : resultText(result, paint));
     if (output !== 'table' || result.output === '') return;
     // Indented, so that no line of the program can pass for a result.
     const lines = result.output

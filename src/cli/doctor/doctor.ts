@@ -1,12 +1,13 @@
 /** `sexton doctor`: checks a deployment from outside, and reports what is wrong in order of importance. */
-import type { Command } from 'commander';
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
+import { type ClientFlags, clientCommand } from '../client-command.js';
 import { retryingText } from '../cluster/verdict.js';
 import { forCaller, PURGES } from '../error-advice.js';
+import { flag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
+import { printAnswer } from '../terminal/print.js';
 import { type ReportStep, withStepProgress } from '../terminal/steps.js';
 import { paintFor } from '../terminal/style.js';
 import { examineBucket, judgeBucket } from './bucket.js';
@@ -15,10 +16,6 @@ import type { TlsPaths } from './examine.js';
 import { type Finding, ok, type Severity, warning, worstFirst } from './finding.js';
 import { examineOldPrograms } from './old-programs.js';
 import { examinePolicy } from './policy.js';
-
-interface DoctorFlags extends ClientFlags {
-  readonly objectStore?: string;
-}
 
 const STATUS_OF: Readonly<Record<Severity, number>> = {
   ok: EXIT_STATUS.OK,
@@ -38,18 +35,18 @@ Examples:
   sexton doctor --endpoints sexton-1:7401,sexton-2:7401,sexton-3:7401
   sexton doctor --object-store s3://logs -o json`;
 
-export function addDoctor(program: Command, io: CliIo, exit: (status: number) => void): void {
-  addClientOptions(
-    program
-      .command('doctor')
-      .description('check a deployment from outside, and say what is wrong and what to do'),
-  )
-    .option('--object-store <url>', 'also check this bucket, as --object-store of the nodes names it')
-    .addHelpText('after', HELP)
-    .action(async (flags: DoctorFlags) => {
-      exit(await withClient(io, flags, (client) => doctor(io, flags, client)));
-    });
-}
+const DOCTOR_FLAGS = [
+  flag('--object-store <url>', 'also check this bucket, as --object-store of the nodes names it'),
+];
+type DoctorFlags = ClientFlags<typeof DOCTOR_FLAGS>;
+
+export const doctorCommand = clientCommand({
+  name: 'doctor',
+  description: 'check a deployment from outside, and say what is wrong and what to do',
+  flags: DOCTOR_FLAGS,
+  help: HELP,
+  run: doctor,
+});
 
 async function doctor(io: CliIo, flags: DoctorFlags, client: SextonClient): Promise<number> {
   const findings = await withStepProgress(io, { name: 'starting' }, (report) =>
@@ -63,8 +60,9 @@ async function doctor(io: CliIo, flags: DoctorFlags, client: SextonClient): Prom
       : { ...finding, severity: finding.severity === 'notice' ? ('ok' as const) : finding.severity },
   );
   const worst = forJson[0]?.severity ?? 'ok';
-  if (flags.output === 'json') io.stdout(`${JSON.stringify({ worst, findings: forJson }, undefined, 2)}\n`);
-  else for (const finding of sorted) io.stdout(findingText(finding, io));
+  printAnswer(io, flags, { worst, findings: forJson }, () =>
+    sorted.map((finding) => findingText(finding, io)).join(''),
+  );
   return STATUS_OF[worst];
 }
 
@@ -75,7 +73,11 @@ async function examine(
   report: ReportStep,
 ): Promise<readonly Finding[]> {
   const { objectStore, tlsCaFile: caFile, tlsCertFile: certFile } = flags;
-  const tls: TlsPaths = { usesTls: flags.tls || (caFile ?? certFile) !== undefined, caFile, certFile };
+  const tls: TlsPaths = {
+    usesTls: flags.tls === true || (caFile ?? certFile) !== undefined,
+    caFile,
+    certFile,
+  };
   // Loaded here, so that other commands do not load TLS.
   const { examineCertificates, examineDeployment } = await import('./examine.js');
   const look = await examineDeployment(client, flags.timeout, tls, report);

@@ -10,9 +10,13 @@ import { type Command, InvalidArgumentError, type Option } from 'commander';
 
 /** Returns SEXTON_DATA_DIR for `--data-dir`, and undefined for flags that only print something. */
 export function variableOf(option: Option): string | undefined {
-  const name = option.long?.slice(2);
-  if (name === undefined || name === 'help' || name === 'version') return undefined;
-  return `SEXTON_${name.toUpperCase().replaceAll('-', '_')}`;
+  const { long } = option;
+  return long === undefined || long === '--help' || long === '--version' ? undefined : variableFor(long);
+}
+
+/** `flags`: a long flag, with or without its value. */
+export function variableFor(flags: string): string {
+  return `SEXTON_${flags.slice(2).replace(/ .*/, '').toUpperCase().replaceAll('-', '_')}`;
 }
 
 /**

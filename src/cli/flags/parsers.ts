@@ -1,8 +1,9 @@
 /** Parsers for flags that several commands share. */
 import { InvalidArgumentError } from 'commander';
+import { isHostPort } from '../../shared/host-port.js';
 import { parseDuration } from '../duration.js';
 
-export function wholeNumberFlag(min: number, max: number): (text: string) => number {
+export function wholeNumber(min: number, max: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
     if (!/^\d+$/.test(text) || value < min || value > max) {
@@ -12,8 +13,13 @@ export function wholeNumberFlag(min: number, max: number): (text: string) => num
   };
 }
 
+/** The value is in milliseconds. */
+export function duration(minMs: number, maxMs: number): (text: string) => number {
+  return (text) => parseDuration(text, { minMs, maxMs });
+}
+
 /** `key=value`; the flag may be repeated, once for each label. */
-export function labelFlag(text: string, before: Readonly<Record<string, string>>): Record<string, string> {
+export function parseLabel(text: string, before: Readonly<Record<string, string>>): Record<string, string> {
   const at = text.indexOf('=');
   if (at < 1) throw new InvalidArgumentError('It must be key=value, for example team=shop.');
   const key = text.slice(0, at);
@@ -22,36 +28,10 @@ export function labelFlag(text: string, before: Readonly<Record<string, string>>
   return { ...before, [key]: text.slice(at + 1) };
 }
 
-/** `tenant/name` or `name`. */
-export function parseStreamName(text: string): { readonly tenant: string; readonly name: string } {
-  const at = text.indexOf('/');
-  return at < 0 ? { tenant: '', name: text } : { tenant: text.slice(0, at), name: text.slice(at + 1) };
-}
-
-/** One or more of `choices`, separated by commas, in upper or lower case. */
-export function listFlag<Choice extends string>(
-  choices: readonly Choice[],
-): (text: string) => readonly Choice[] {
-  return (text) =>
-    text.split(',').map((part) => {
-      const found = choices.find((choice) => choice === part.trim().toUpperCase());
-      if (found === undefined)
-        throw new InvalidArgumentError(`'${part}' is not valid; use one or more of ${choices.join(', ')}.`);
-      return found;
-    });
-}
-
-/** Parses a revision, `now` or `list`. */
-export function watchStartFlag(text: string): number | 'now' | 'list' {
-  if (text === 'now' || text === 'list') return text;
-  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError("It must be a revision, 'now' or 'list'.");
-  return Number(text);
-}
-
 const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d:?\d\d)?)?$/i;
 
 /** A date or a time of ISO 8601, or a duration before `nowMs`. Without a zone it is UTC, like every time that a command prints. */
-export function timeFlag(text: string, nowMs: number): number {
+export function parseTime(text: string, nowMs: number): number {
   const [, day, clock = '00:00', zone = 'Z'] = TIME.exec(text.trim()) ?? [];
   if (day === undefined && !/[-:/]/.test(text))
     return nowMs - parseDuration(text, { minMs: 0, maxMs: nowMs });
@@ -63,4 +43,9 @@ export function timeFlag(text: string, nowMs: number): number {
     );
   }
   return timeMs;
+}
+
+export function hostPort(value: string): string {
+  if (!isHostPort(value)) throw new InvalidArgumentError('It must be host:port, like 127.0.0.1:7401.');
+  return value;
 }

@@ -1,24 +1,14 @@
 /** `sexton stream hold` and `release`. */
-import type { Command } from 'commander';
 import type { SextonClient, Stream } from '../../client/index.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { printable } from '../../shared/text.js';
-import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
-import {
-  incarnationOption,
-  type RequestIdFlag,
-  requestIdOption,
-  selectedStream,
-  type StreamSelectionFlags,
-  writeOptions,
-} from '../flags/common.js';
+import { clientCommand } from '../client-command.js';
+import { writeOptions, REQUEST_ID } from '../flags/common.js';
+import { flag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { printChange } from '../streams/other-incarnations.js';
+import { selectedStream, incarnationFlag } from '../streams/selection.js';
 import { bytes, counted, qualifiedName } from '../terminal/format.js';
-
-interface HoldFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
-  readonly reason?: string;
-}
 
 const HOLD_HELP = `
 A held stream cannot be deleted. The grace period of a deleted one stops running, and the deletes of a purge stop.
@@ -28,46 +18,34 @@ A hold does not stop Parseable's retention. The command warns if the stream has 
 Example:
   sexton stream hold web --reason case-2041`;
 
-export function addStreamHold(stream: Command, io: CliIo, exit: (status: number) => void): void {
-  addClientOptions(
-    stream.command('hold <stream>').description('keep a stream and its data until an admin releases it'),
-  )
-    .option('--reason <text>', 'why it is held; required')
-    .addOption(incarnationOption('all that still have data'))
-    .addOption(requestIdOption())
-    .addHelpText('after', HOLD_HELP)
-    .action(async (name: string, flags: HoldFlags) => {
-      exit(
-        await withClient(io, flags, async (client) => {
-          const { reason } = flags;
-          if (reason === undefined) throw invalidArgument('--reason', 'is required');
-          const held = await client.guards.hold(
-            { ...selectedStream(name, flags), reason },
-            writeOptions(flags),
-          );
-          const others = await printChange(io, flags, client, held);
-          for (const each of [held, ...others]) warnOfBegunPurge(io, each);
-          await warnOfRetention(io, client, held);
-        }),
-      );
-    });
+export const holdCommand = clientCommand({
+  name: 'hold <stream>',
+  description: 'keep a stream and its data until an admin releases it',
+  flags: [
+    flag('--reason <text>', 'why it is held; required'),
+    incarnationFlag('all that still have data'),
+    REQUEST_ID,
+  ],
+  help: HOLD_HELP,
+  run: async (io, flags, client, name: string) => {
+    const { reason } = flags;
+    if (reason === undefined) throw invalidArgument('--reason', 'is required');
+    const held = await client.guards.hold({ ...selectedStream(name, flags), reason }, writeOptions(flags));
+    const others = await printChange(io, flags, client, held);
+    for (const each of [held, ...others]) warnOfBegunPurge(io, each);
+    await warnOfRetention(io, client, held);
+  },
+});
 
-  addClientOptions(stream.command('release <stream>').description('end the hold of a stream; for admins'))
-    .addOption(incarnationOption())
-    .addOption(requestIdOption())
-    .action(async (name: string, flags: HoldFlags) => {
-      exit(
-        await withClient(io, flags, async (client) => {
-          await printChange(
-            io,
-            flags,
-            client,
-            await client.guards.release(selectedStream(name, flags), writeOptions(flags)),
-          );
-        }),
-      );
-    });
-}
+export const releaseCommand = clientCommand({
+  name: 'release <stream>',
+  description: 'end the hold of a stream; for admins',
+  flags: [incarnationFlag(), REQUEST_ID],
+  run: async (io, flags, client, name: string) => {
+    const stream = await client.guards.release(selectedStream(name, flags), writeOptions(flags));
+    await printChange(io, flags, client, stream);
+  },
+});
 
 function warnOfBegunPurge(io: CliIo, stream: Stream): void {
   const { hold, purge, incarnation } = stream;

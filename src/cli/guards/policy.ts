@@ -1,22 +1,17 @@
 /** `sexton policy ...`: the cluster's rules for deletes. */
-import { type Command, Option } from 'commander';
 import type { PolicyAnswer, SextonClient } from '../../client/index.js';
 import { invalidArgument } from '../../shared/errors.js';
-import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
-import { formatDuration, parseDuration } from '../duration.js';
+import { DAY_MS } from '../../shared/time-units.js';
+import { clientCommand, type ClientFlags } from '../client-command.js';
+import { commandGroup } from '../command.js';
+import { formatDuration } from '../duration.js';
 import { TEN_YEARS_MS } from '../flags/common.js';
-import { wholeNumberFlag } from '../flags/parsers.js';
+import { flag, switchFlag } from '../flags/flag.js';
+import { duration, wholeNumber } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
 import { count, counted, time } from '../terminal/format.js';
+import { printAnswer } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
-
-interface SetFlags extends ClientFlags {
-  readonly defaultGracePeriod?: number | 'off';
-  readonly minGracePeriod?: number;
-  readonly maxPurgesPerHour?: number | 'off';
-  readonly receiptRetention?: number;
-  readonly ifUnset: boolean;
-}
 
 const PURGES_PER_HOUR_MAX = 1_000_000;
 
@@ -27,78 +22,68 @@ SEXTON_DEFAULT_GRACE_PERIOD is the setting of a node, and is ignored here.
 Example:
   sexton policy set --default-grace-period 7d --min-grace-period 1d --max-purges-per-hour 20`;
 
-const duration =
-  (minMs: number) =>
-  (text: string): number =>
-    parseDuration(text, { minMs, maxMs: TEN_YEARS_MS });
 const orOff =
   (parse: (text: string) => number) =>
   (text: string): number | 'off' =>
     text === 'off' ? text : parse(text);
 
-export function addPolicy(program: Command, io: CliIo, exit: (status: number) => void): void {
-  const policy = program
-    .command('policy')
-    .description("show and set the cluster's grace periods and its budget of purges");
-  const showAfter = async (
-    flags: ClientFlags,
-    change?: (client: SextonClient) => Promise<void>,
-  ): Promise<void> => {
-    exit(
-      await withClient(io, flags, async (client) => {
-        await change?.(client);
-        const answer = await client.guards.getPolicy();
-        const json = { ...answer, policy: answer.policy ?? null };
-        io.stdout(flags.output === 'json' ? `${JSON.stringify(json, undefined, 2)}\n` : policyText(answer));
-      }),
-    );
-  };
+const getCommand = clientCommand({
+  name: 'get',
+  description: 'show the policy',
+  isDefault: true,
+  run: show,
+});
 
-  addClientOptions(policy.command('get', { isDefault: true }).description('show the policy')).action(
-    (flags: ClientFlags) => showAfter(flags),
-  );
+const SET_FLAGS = [
+  flag('--default-grace-period <duration>', "for a delete that names none; 'off': that of the node", {
+    parse: orOff(duration(0, TEN_YEARS_MS)),
+  }),
+  flag('--min-grace-period <duration>', 'a shorter grace period is raised to this one', {
+    parse: duration(0, TEN_YEARS_MS),
+  }),
+  flag(
+    '--max-purges-per-hour <number>',
+    "further purges wait for an admin's approval; 0: all do; 'off': none do",
+    { parse: orOff(wholeNumber(0, PURGES_PER_HOUR_MAX)) },
+  ),
+  flag('--receipt-retention <duration>', 'how long receipts are kept; at first 400d', {
+    parse: duration(DAY_MS, TEN_YEARS_MS),
+  }),
+  switchFlag('--if-unset', 'change nothing if the cluster has a policy; for scripts that run at every start'),
+];
+type SetFlags = ClientFlags<typeof SET_FLAGS>;
 
-  addClientOptions(policy.command('set').description('change rules of the policy; for admins'))
-    .addOption(
-      new Option(
-        '--default-grace-period <duration>',
-        "for a delete that names none; 'off': that of the node",
-      ).argParser(orOff(duration(0))),
-    )
-    .addOption(
-      new Option('--min-grace-period <duration>', 'a shorter grace period is raised to this one').argParser(
-        duration(0),
-      ),
-    )
-    .addOption(
-      new Option(
-        '--max-purges-per-hour <number>',
-        "further purges wait for an admin's approval; 0: all do; 'off': none do",
-      ).argParser(orOff(wholeNumberFlag(0, PURGES_PER_HOUR_MAX))),
-    )
-    .addOption(
-      new Option('--receipt-retention <duration>', 'how long receipts are kept; at first 400d').argParser(
-        duration(86_400_000),
-      ),
-    )
-    .option(
-      '--if-unset',
-      'change nothing if the cluster has a policy; for scripts that run at every start',
-      false,
-    )
-    .addHelpText('after', SET_HELP)
-    .action(({ defaultGracePeriod, ...flags }: SetFlags, command: Command) => {
-      // The variable of this flag is also the setting of a node, whose environment must not change the policy.
-      const isGiven =
-        defaultGracePeriod !== undefined && command.getOptionValueSource('defaultGracePeriod') === 'cli';
-      return showAfter(flags, (client) =>
-        set(io, isGiven ? { ...flags, defaultGracePeriod } : flags, client),
-      );
-    });
+const setCommand = clientCommand({
+  name: 'set',
+  description: 'change rules of the policy; for admins',
+  flags: SET_FLAGS,
+  help: SET_HELP,
+  run: async (io, flags, client, _argument, command) => {
+    // The variable of this flag is also the setting of a node, whose environment must not change the policy.
+    const isGiven = command.getOptionValueSource('defaultGracePeriod') === 'cli';
+    await set(io, isGiven ? flags : { ...flags, defaultGracePeriod: undefined }, client);
+    await show(io, flags, client);
+  },
+});
 
-  addClientOptions(policy.command('remove').description('remove the policy; for admins')).action(
-    (flags: ClientFlags) => showAfter(flags, (client) => client.guards.removePolicy()),
-  );
+const removeCommand = clientCommand({
+  name: 'remove',
+  description: 'remove the policy; for admins',
+  run: async (io, flags, client) => {
+    await client.guards.removePolicy();
+    await show(io, flags, client);
+  },
+});
+
+export const policyCommands = commandGroup(
+  'policy',
+  "show and set the cluster's grace periods and its budget of purges",
+  [getCommand, setCommand, removeCommand],
+);
+
+async function show(io: CliIo, flags: ClientFlags, client: SextonClient): Promise<void> {
+  const answer = await client.guards.getPolicy();
+  printAnswer(io, flags, { ...answer, policy: answer.policy ?? null }, () => policyText(answer));
 }
 
 /** The call replaces the whole policy. A flag that is left out must not weaken it. */

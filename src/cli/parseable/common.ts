@@ -2,11 +2,23 @@
 import { parseCertificates } from '../../shared/pem-file.js';
 import { readUserFile } from '../../shared/user-file.js';
 import type { ClientFlags } from '../client-command.js';
+import { flag, type Flag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
+import { jsonLine } from '../terminal/print.js';
 
-/** A list of nodes: separated by commas, or with the flag repeated. */
-export function nodesFlag(text: string, before: readonly string[]): readonly string[] {
-  return [...before, ...text.split(',').map((part) => part.trim())].filter((part) => part !== '');
+export const CA_FILE = flag(
+  '--ca-file <path>',
+  'PEM file with certificates to trust for https, in addition to those of Node',
+);
+
+/** A flag for a list of nodes: separated by commas, or with the flag repeated. */
+export function nodesFlag<Syntax extends string>(
+  flags: Syntax,
+  description: string,
+): Flag<Syntax, readonly string[]> {
+  const parse = (text: string, before: readonly string[]): readonly string[] =>
+    [...before, ...text.split(',').map((part) => part.trim())].filter((part) => part !== '');
+  return { flags, description, parse, default: [], defaultText: 'none' };
 }
 
 /**
@@ -18,7 +30,7 @@ export function logger(io: CliIo, flags: ClientFlags) {
   return (level: string, fields: object, message: string): void => {
     if (silent) return;
     const time = new Date().toISOString();
-    io.stderr(`${JSON.stringify({ time, level, message, ...fields })}\n`);
+    io.stderr(jsonLine({ time, level, message, ...fields }));
   };
 }
 

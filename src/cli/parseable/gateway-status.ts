@@ -3,10 +3,10 @@
  * it is one JSON object on a line, printed after a relevant change and once a minute.
  */
 import type { GatewayStatus } from '../../parseable/gateway/create.js';
-import { type CliIo, tableColumns } from '../io.js';
+import type { CliIo } from '../io.js';
 import { count } from '../terminal/format.js';
 import { LiveView } from '../terminal/live.js';
-import { paintFor } from '../terminal/style.js';
+import { jsonLine, tableLook } from '../terminal/print.js';
 import { renderFields, renderTable, type TableLook } from '../terminal/table.js';
 
 const EVERY_MS = 1_000;
@@ -36,7 +36,7 @@ export function showGateway(
   const isLive = io.isTerminal && output === 'table';
   let shown = '';
   let shownAtMs = -Infinity;
-  const table = (): string => gatewayTable(status(), { columns: tableColumns(io), paint: paintFor(io) });
+  const table = (): string => gatewayTable(status(), tableLook(io));
   const show = (): void => {
     if (isLive) {
       view.show(table());
@@ -50,7 +50,7 @@ export function showGateway(
     if (news === shown && nowMs - shownAtMs < ALL_EVERY_MS) return;
     shown = news;
     shownAtMs = nowMs;
-    io.stdout(`${JSON.stringify({ time: new Date(nowMs).toISOString(), kind: 'gateway', ...now })}\n`);
+    io.stdout(jsonLine({ time: new Date(nowMs).toISOString(), kind: 'gateway', ...now }));
   };
   const timer = setInterval(show, EVERY_MS);
   return {

@@ -1,11 +1,13 @@
 /** `sexton parseable gateway`: a reverse proxy for a Parseable deployment that sends deletes through the catalog. */
-import { type Command, Option } from 'commander';
 import { unlessEmpty } from '../../shared/absent.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { addClientOptions, type ClientFlags, clientOptions, reportError } from '../client-command.js';
-import { caFileOption, durationOption, numberOption } from '../flags/common.js';
+import { HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
+import { CLIENT_FLAGS, clientHelp, clientOptions, reportError } from '../client-command.js';
+import { localCommand } from '../command.js';
+import { TEN_YEARS_MS } from '../flags/common.js';
+import { durationFlag, flag, type FlagValues, numberFlag, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
-import { logger, nodesFlag, readCertificates } from './common.js';
+import { CA_FILE, logger, nodesFlag, readCertificates } from './common.js';
 import { showGateway } from './gateway-status.js';
 
 const HELP = `
@@ -21,125 +23,78 @@ Examples:
   sexton parseable gateway --node 127.0.0.1:8000
   sexton parseable gateway --listen 0.0.0.0:8080 --ingest ingest-1:8000,ingest-2:8000 --query query-1:8000`;
 
-interface GatewayFlags extends ClientFlags {
-  readonly listen: string;
-  readonly ingest: readonly string[];
-  readonly query: string;
-  readonly node: string;
-  readonly gracePeriod: number;
-  readonly staleAfter: number;
-  readonly unknownStreams: 'pass' | 'refuse';
-  readonly trustTenantHeader: boolean;
-  readonly nodeId: string;
-  readonly caFile?: string;
-  readonly writeTimeout: number;
-  readonly brokenWrite: number;
-  readonly connectTimeout: number;
-  readonly idleTimeout: number;
-  readonly maxRequests: number;
-  readonly maxHeaderBytes: number;
-  readonly drainTimeout: number;
-}
+const GATEWAY_FLAGS = [
+  ...CLIENT_FLAGS,
+  flag('--listen <address>', 'host:port to listen on', { default: '127.0.0.1:8080' }),
+  nodesFlag('--ingest <urls>', 'ingest nodes, separated by commas; may be repeated'),
+  flag('--query <url>', 'the query node, for everything except events', { default: '' }),
+  flag('--node <url>', 'a Parseable that runs as a single process, instead of --ingest and --query', {
+    default: '',
+  }),
+  durationFlag(
+    '--grace-period <duration>',
+    "how long a stream can be undeleted; without this flag, a default of the cluster's policy comes first",
+    '24h',
+    0,
+    TEN_YEARS_MS,
+  ),
+  durationFlag(
+    '--stale-after <duration>',
+    'refuse writes when the catalog has not answered for this long',
+    '30s',
+    1_000,
+    10 * MINUTE_MS,
+  ),
+  flag('--unknown-streams <rule>', 'what to do with events for streams that are not in the catalog', {
+    choices: ['pass', 'refuse'] as const,
+    default: 'pass',
+  }),
+  switchFlag(
+    '--trust-tenant-header',
+    'trust the X-P-Tenant header of creates, deletes and retentions; only if a proxy that knows the tenant sets it',
+  ),
+  flag('--node-id <id>', "name of the session; '' = host name and --listen", { default: '' }),
+  CA_FILE,
+  durationFlag('--write-timeout <duration>', 'time limit for a whole write', '5m', 1_000, 30 * MINUTE_MS),
+  durationFlag(
+    '--broken-write <duration>',
+    'how long a node may continue to process a write after its connection broke',
+    '1m',
+    1_000,
+    10 * MINUTE_MS,
+  ),
+  durationFlag('--connect-timeout <duration>', 'time limit to connect to a node', '2s', 100, 60_000),
+  durationFlag(
+    '--idle-timeout <duration>',
+    'close a connection after this long without a byte in either direction',
+    '5m',
+    1_000,
+    HOUR_MS,
+  ),
+  numberFlag('--max-requests <count>', 'limit of concurrent requests and WebSockets', 10_000, 1, 100_000),
+  numberFlag('--max-header-bytes <bytes>', 'size limit of request headers', 32_768, 4_096, 1_048_576),
+  durationFlag(
+    '--drain-timeout <duration>',
+    'how long to wait for requests in flight when stopping',
+    '30s',
+    0,
+    10 * MINUTE_MS,
+  ),
+];
+type GatewayFlags = FlagValues<typeof GATEWAY_FLAGS>;
 
-export function addGateway(parseable: Command, io: CliIo, exit: (status: number) => void): void {
-  addClientOptions(
-    parseable
-      .command('gateway')
-      .description('run a reverse proxy in front of the nodes that sends deletes through the catalog'),
-  )
-    .option('--listen <address>', 'host:port to listen on', '127.0.0.1:8080')
-    .addOption(
-      new Option('--ingest <urls>', 'ingest nodes, separated by commas; may be repeated')
-        .argParser(nodesFlag)
-        .default([], 'none'),
-    )
-    .option('--query <url>', 'the query node, for everything except events', '')
-    .option('--node <url>', 'a Parseable that runs as a single process, instead of --ingest and --query', '')
-    .addOption(
-      durationOption(
-        '--grace-period <duration>',
-        "how long a stream can be undeleted; without this flag, a default of the cluster's policy comes first",
-        '24h',
-        0,
-        3_650 * 86_400_000,
-      ),
-    )
-    .addOption(
-      durationOption(
-        '--stale-after <duration>',
-        'refuse writes when the catalog has not answered for this long',
-        '30s',
-        1_000,
-        600_000,
-      ),
-    )
-    .addOption(
-      new Option('--unknown-streams <rule>', 'what to do with events for streams that are not in the catalog')
-        .choices(['pass', 'refuse'])
-        .default('pass'),
-    )
-    .option(
-      '--trust-tenant-header',
-      'trust the X-P-Tenant header of creates, deletes and retentions; only if a proxy that knows the tenant sets it',
-      false,
-    )
-    .option('--node-id <id>', "name of the session; '' = host name and --listen", '')
-    .addOption(caFileOption())
-    .addOption(
-      durationOption('--write-timeout <duration>', 'time limit for a whole write', '5m', 1_000, 1_800_000),
-    )
-    .addOption(
-      durationOption(
-        '--broken-write <duration>',
-        'how long a node may continue to process a write after its connection broke',
-        '1m',
-        1_000,
-        600_000,
-      ),
-    )
-    .addOption(
-      durationOption('--connect-timeout <duration>', 'time limit to connect to a node', '2s', 100, 60_000),
-    )
-    .addOption(
-      durationOption(
-        '--idle-timeout <duration>',
-        'close a connection after this long without a byte in either direction',
-        '5m',
-        1_000,
-        3_600_000,
-      ),
-    )
-    .addOption(
-      numberOption(
-        '--max-requests <count>',
-        'limit of concurrent requests and WebSockets',
-        10_000,
-        1,
-        100_000,
-      ),
-    )
-    .addOption(
-      numberOption('--max-header-bytes <bytes>', 'size limit of request headers', 32_768, 4_096, 1_048_576),
-    )
-    .addOption(
-      durationOption(
-        '--drain-timeout <duration>',
-        'how long to wait for requests in flight when stopping',
-        '30s',
-        0,
-        600_000,
-      ),
-    )
-    .addHelpText('after', HELP)
-    .action(async (flags: GatewayFlags, command: Command) => {
-      const isGraceChosen = command.getOptionValueSource('gracePeriod') !== 'default';
-      try {
-        exit(await gateway(io, flags, isGraceChosen ? flags.gracePeriod : undefined));
-      } catch (error) {
-        exit(reportError(io, error, flags.output));
-      }
-    });
-}
+export const gatewayCommand = localCommand({
+  name: 'gateway',
+  description: 'run a reverse proxy in front of the nodes that sends deletes through the catalog',
+  flags: GATEWAY_FLAGS,
+  help: clientHelp(HELP),
+  run: (io, flags, _argument, command) => {
+    const isGraceChosen = command.getOptionValueSource('gracePeriod') !== 'default';
+    return gateway(io, flags, isGraceChosen ? flags.gracePeriod : undefined).catch((error: unknown) =>
+      reportError(io, error, flags.output),
+    );
+  },
+});
 
 async function gateway(io: CliIo, flags: GatewayFlags, gracePeriodMs: number | undefined): Promise<number> {
   // Loaded here, so that help and other commands load neither the client nor the proxy.

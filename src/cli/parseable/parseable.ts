@@ -1,21 +1,17 @@
 /** `sexton parseable ...`: keeps the nodes of a Parseable deployment in step with the catalog. */
-import { type Command, Option } from 'commander';
 import type { SextonClient } from '../../client/index.js';
 import { unlessEmpty } from '../../shared/absent.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import {
-  addClientOptions,
-  type ClientFlags,
-  clientOptions,
-  reportError,
-  withClient,
-} from '../client-command.js';
-import { caFileOption, durationOption } from '../flags/common.js';
+import { DAY_MS, HOUR_MS } from '../../shared/time-units.js';
+import { type ClientFlags, clientOptions, reportError, CLIENT_FLAGS, clientCommand, clientHelp } from '../client-command.js';
+import { commandGroup, localCommand } from '../command.js';
+import { durationFlag, flag, type FlagValues, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
-import { logger, nodesFlag, readCertificates } from './common.js';
+import { jsonLine } from '../terminal/print.js';
+import { logger, nodesFlag, readCertificates, CA_FILE } from './common.js';
 import { ParseableCredentials } from './credentials.js';
-import { addGateway } from './gateway.js';
+import { gatewayCommand } from './gateway.js';
 import { showSync } from './sync-status.js';
 
 const HELP = `
@@ -40,126 +36,80 @@ Examples:
   sexton parseable sync --standalone-node logs:8000
   sexton parseable sync --discover https://query-1:8000 --ca-file /etc/ssl/logs-ca.pem -o json`;
 
-interface SyncFlags extends ClientFlags {
-  readonly ingestNode: readonly string[];
-  readonly queryNode: readonly string[];
-  readonly standaloneNode: readonly string[];
-  readonly discover: string;
-  readonly deploymentId: string;
-  readonly tenant?: string;
-  readonly credentialsFile?: string;
-  readonly caFile?: string;
-  readonly sessionTtl: number;
-  readonly uploadDeadline: number;
-  readonly callTimeout: number;
-  readonly compareEvery: number;
-  readonly adoptNew: 'on' | 'off';
-  readonly missingAfter: number;
-  readonly followDeletes: boolean;
-}
+const SYNC_FLAGS = [
+  ...CLIENT_FLAGS,
+  nodesFlag('--ingest-node <urls>', 'ingest nodes, separated by commas; may be repeated'),
+  nodesFlag('--query-node <urls>', 'query nodes'),
+  nodesFlag('--standalone-node <urls>', 'Parseable deployments that run as a single process each'),
+  flag(
+    '--discover <url>',
+    'a query node that lists the nodes of the deployment; they are used in addition to the named ones',
+    { default: '' },
+  ),
+  flag('--deployment-id <id>', "accept only nodes of this deployment (see /api/v1/about); '' = any", {
+    default: '',
+  }),
+  flag(
+    '--tenant <name>',
+    "in a deployment with tenants: the tenant of the credentials, '' for the default one; no other tenant's stream is touched",
+  ),
+  flag(
+    '--credentials-file <path>',
+    'file with lines P_USERNAME=... and P_PASSWORD=...; default: the environment',
+  ),
+  CA_FILE,
+  durationFlag(
+    '--session-ttl <duration>',
+    'how long purges wait for this helper after it has stopped',
+    '1h',
+    5_000,
+    HOUR_MS,
+  ),
+  durationFlag(
+    '--upload-deadline <duration>',
+    'longest time from an event to the last upload try on a node that has forgotten the stream',
+    '5m',
+    1_000,
+    HOUR_MS,
+  ),
+  durationFlag('--call-timeout <duration>', 'time limit for each call to a node', '10s', 100, 60_000),
+  durationFlag(
+    '--compare-every <duration>',
+    "how often to compare Parseable's streams with the catalog",
+    '60s',
+    10_000,
+    HOUR_MS,
+  ),
+  flag('--adopt-new <choice>', 'adopt streams that were created only in Parseable', {
+    choices: ['on', 'off'] as const,
+    default: 'on',
+  }),
+  durationFlag(
+    '--missing-after <duration>',
+    'show a stream as missing after no node has listed or held it for this long',
+    '10m',
+    60_000,
+    DAY_MS,
+  ),
+  switchFlag(
+    '--follow-deletes',
+    "also delete missing streams in the catalog, with the cluster's grace period",
+  ),
+];
+type SyncFlags = FlagValues<typeof SYNC_FLAGS>;
 
-export function addParseable(program: Command, io: CliIo, exit: (status: number) => void): void {
-  const parseable = program
-    .command('parseable')
-    .description('work with a Parseable deployment: forget deleted streams, proxy deletes');
+const syncCommand = localCommand({
+  name: 'sync',
+  description: 'make nodes forget deleted streams, until interrupted',
+  flags: SYNC_FLAGS,
+  help: clientHelp(HELP),
+  run: (io, flags) => sync(io, flags).catch((error: unknown) => reportError(io, error, flags.output)),
+});
 
-  addGateway(parseable, io, exit);
-
-  addClientOptions(
-    parseable.command('sync').description('make nodes forget deleted streams, until interrupted'),
-  )
-    .addOption(
-      new Option('--ingest-node <urls>', 'ingest nodes, separated by commas; may be repeated')
-        .argParser(nodesFlag)
-        .default([], 'none'),
-    )
-    .addOption(new Option('--query-node <urls>', 'query nodes').argParser(nodesFlag).default([], 'none'))
-    .addOption(
-      new Option('--standalone-node <urls>', 'Parseable deployments that run as a single process each')
-        .argParser(nodesFlag)
-        .default([], 'none'),
-    )
-    .option(
-      '--discover <url>',
-      'a query node that lists the nodes of the deployment; they are used in addition to the named ones',
-      '',
-    )
-    .option('--deployment-id <id>', "accept only nodes of this deployment (see /api/v1/about); '' = any", '')
-    .option(
-      '--tenant <name>',
-      "in a deployment with tenants: the tenant of the credentials, '' for the default one; no other tenant's stream is touched",
-    )
-    .option(
-      '--credentials-file <path>',
-      'file with lines P_USERNAME=... and P_PASSWORD=...; default: the environment',
-    )
-    .addOption(caFileOption())
-    .addOption(
-      durationOption(
-        '--session-ttl <duration>',
-        'how long purges wait for this helper after it has stopped',
-        '1h',
-        5_000,
-        3_600_000,
-      ),
-    )
-    .addOption(
-      durationOption(
-        '--upload-deadline <duration>',
-        'longest time from an event to the last upload try on a node that has forgotten the stream',
-        '5m',
-        1_000,
-        3_600_000,
-      ),
-    )
-    .addOption(
-      durationOption('--call-timeout <duration>', 'time limit for each call to a node', '10s', 100, 60_000),
-    )
-    .addOption(
-      durationOption(
-        '--compare-every <duration>',
-        "how often to compare Parseable's streams with the catalog",
-        '60s',
-        10_000,
-        3_600_000,
-      ),
-    )
-    .addOption(
-      new Option('--adopt-new <choice>', 'adopt streams that were created only in Parseable')
-        .choices(['on', 'off'])
-        .default('on'),
-    )
-    .addOption(
-      durationOption(
-        '--missing-after <duration>',
-        'show a stream as missing after no node has listed or held it for this long',
-        '10m',
-        60_000,
-        86_400_000,
-      ),
-    )
-    .option(
-      '--follow-deletes',
-      "also delete missing streams in the catalog, with the cluster's grace period",
-      false,
-    )
-    .addHelpText('after', HELP)
-    .action(async (flags: SyncFlags) => {
-      try {
-        exit(await sync(io, flags));
-      } catch (error) {
-        exit(reportError(io, error, flags.output));
-      }
-    });
-
-  addClientOptions(
-    parseable
-      .command('release <nodes...>')
-      .description('give up nodes that will never come back, so that no purge waits for them'),
-  )
-    .addHelpText(
-      'after',
-      `
+const releaseCommand = clientCommand({
+  name: 'release <nodes...>',
+  description: 'give up nodes that will never come back, so that no purge waits for them',
+  help: `
 Closes the sessions of these nodes as unsettled. Purges then wait for one more --session-ttl and --upload-deadline, because
 the last uploads of such a node may still arrive. A running helper detects the release, and opens a new session if the node
 answers again. Also remove the node from the flags of the helper, or purges wait for it again after the next start.
@@ -170,11 +120,14 @@ stream of the same name. Keep the other folders: they have events of live stream
 
 Example:
   sexton parseable release http://ingest-2:8000`,
-    )
-    .action(async (nodes: readonly string[], flags: ClientFlags) => {
-      exit(await withClient(io, flags, (client) => release(io, flags, nodes, client)));
-    });
-}
+  run: release,
+});
+
+export const parseableCommands = commandGroup(
+  'parseable',
+  'work with a Parseable deployment: forget deleted streams, proxy deletes',
+  [gatewayCommand, syncCommand, releaseCommand],
+);
 
 async function sync(io: CliIo, flags: SyncFlags): Promise<number> {
   // Loaded here, so that help and other commands load neither the client nor the helper.
@@ -234,8 +187,8 @@ function stagingWarning(nodeId: string): string {
 async function release(
   io: CliIo,
   flags: ClientFlags,
-  nodes: readonly string[],
   client: SextonClient,
+  nodes: readonly string[],
 ): Promise<number> {
   const { parseNodeUrl } = await import('../../parseable/node-address.js');
   let status: number = EXIT_STATUS.OK;
@@ -245,7 +198,7 @@ async function release(
       if (session.nodeId === nodeId && session.state === 'OPEN') sessionIds.push(session.sessionId);
     }
     for (const sessionId of sessionIds) await client.sessions.close(sessionId, { settled: false });
-    if (flags.output === 'json') io.stdout(`${JSON.stringify({ nodeId, released: sessionIds })}\n`);
+    if (flags.output === 'json') io.stdout(jsonLine({ nodeId, released: sessionIds }));
     else if (sessionIds.length > 0) io.stdout(`released ${printable(nodeId)}\n`);
     if (sessionIds.length > 0) {
       io.stderr(stagingWarning(nodeId));

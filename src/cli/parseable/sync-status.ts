@@ -5,10 +5,10 @@
 import type { ComparisonStatus } from '../../parseable/compare/catalog-comparison.js';
 import type { NodeStatus, SyncStatus } from '../../parseable/sync/status.js';
 import { formatDuration } from '../duration.js';
-import { type CliIo, tableColumns } from '../io.js';
+import type { CliIo } from '../io.js';
 import { count, qualifiedName, time } from '../terminal/format.js';
 import { LiveView } from '../terminal/live.js';
-import { paintFor } from '../terminal/style.js';
+import { jsonLine, tableLook } from '../terminal/print.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
 
 const EVERY_MS = 1_000;
@@ -122,8 +122,7 @@ export function showSync(
   const lines = new StatusLines();
   const view = new LiveView(io);
   const isLive = io.isTerminal && output === 'table';
-  const table = (): string =>
-    syncTable(status(), Date.now(), { columns: tableColumns(io), paint: paintFor(io) });
+  const table = (): string => syncTable(status(), Date.now(), tableLook(io));
   const show = (): void => {
     if (isLive) view.show(table());
     else io.stdout(lines.next(status(), Date.now()));
@@ -185,6 +184,6 @@ export class StatusLines {
   #line(key: string, news: string, record: object, always: boolean): string {
     if (!always && this.#shown.get(key) === news) return '';
     this.#shown.set(key, news);
-    return `${JSON.stringify(record)}\n`;
+    return jsonLine(record);
   }
 }

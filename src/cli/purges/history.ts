@@ -1,24 +1,16 @@
 /** `sexton purge history`: the receipts of finished purges. */
-import { type Command, Option } from 'commander';
 import type { PurgeReceipt, SextonClient } from '../../client/index.js';
-import { addClientOptions, type ClientFlags, type OutputFormat, withClient } from '../client-command.js';
-import { namePrefixOption, tenantOption, timeOption } from '../flags/common.js';
-import { parseStreamName, wholeNumberFlag } from '../flags/parsers.js';
+import { CLIENT_FLAGS, clientHelp, OUTPUT, withClient } from '../client-command.js';
+import { localCommand } from '../command.js';
+import { timeFlag } from '../flags/common.js';
+import { flag, type FlagValues, onlyGiven } from '../flags/flag.js';
+import { wholeNumber } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
+import { NAME_PREFIX, parseStreamName, TENANT } from '../streams/selection.js';
 import { CSV_START, type CsvCell, csvLine } from '../terminal/csv.js';
 import { bytes, count, qualifiedName, time } from '../terminal/format.js';
-import { printPages } from '../terminal/print.js';
+import { itemsOf, pagesUpTo, printPages } from '../terminal/print.js';
 import type { Column } from '../terminal/table.js';
-
-interface HistoryFlags extends Omit<ClientFlags, 'output'> {
-  readonly output: OutputFormat | 'csv';
-  readonly tenant?: string;
-  readonly namePrefix: string;
-  readonly principal?: string;
-  readonly since?: number;
-  readonly until?: number;
-  readonly limit?: number;
-}
 
 const PAGE_RECEIPTS = 1_000;
 
@@ -29,64 +21,54 @@ Examples:
   sexton purge history acme/web
   sexton purge history --principal ci --since 30d -o csv`;
 
-export function addPurgeHistory(purge: Command, io: CliIo, exit: (status: number) => void): void {
-  addClientOptions(
-    purge.command('history [stream]').description('list the receipts of finished purges, newest first'),
-    ['table', 'json', 'csv'],
-  )
-    .addOption(tenantOption())
-    .addOption(namePrefixOption())
-    .option('--principal <name>', 'only purges that this principal ordered or approved')
-    .addOption(timeOption('--since', 'only purges that finished since then'))
-    .addOption(timeOption('--until', 'only purges that finished before then'))
-    .addOption(
-      new Option('--limit <number>', 'show at most this many; default: all').argParser(
-        wholeNumberFlag(1, 1_000_000),
-      ),
-    )
-    .addHelpText('after', HELP)
-    .action(async (name: string | undefined, flags: HistoryFlags) => {
-      const { output } = flags;
-      exit(
-        await withClient(io, { ...flags, output: output === 'csv' ? 'table' : output }, (client) => {
-          const receipts = pages(name, flags, client);
-          if (output === 'csv') return printCsv(io, receipts);
-          return printPages(io, output, receipts, { columns: RECEIPT_COLUMNS, row: receiptRow });
-        }),
-      );
-    });
-}
+const OUTPUT_WITH_CSV = flag(OUTPUT.flags, OUTPUT.description, {
+  choices: ['table', 'json', 'csv'] as const,
+  default: 'table',
+});
 
-async function* pages(
-  name: string | undefined,
-  flags: HistoryFlags,
-  client: SextonClient,
-): AsyncGenerator<readonly PurgeReceipt[]> {
-  const { tenant, namePrefix, principal, since, until } = flags;
+const HISTORY_FLAGS = [
+  ...CLIENT_FLAGS.map((row) => (row.flags === OUTPUT.flags ? OUTPUT_WITH_CSV : row)),
+  TENANT,
+  NAME_PREFIX,
+  flag('--principal <name>', 'only purges that this principal ordered or approved'),
+  timeFlag('--since', 'only purges that finished since then'),
+  timeFlag('--until', 'only purges that finished before then'),
+  flag('--limit <number>', 'show at most this many; default: all', { parse: wholeNumber(1, 1_000_000) }),
+];
+type HistoryFlags = FlagValues<typeof HISTORY_FLAGS>;
+
+export const historyCommand = localCommand({
+  name: 'history [stream]',
+  description: 'list the receipts of finished purges, newest first',
+  flags: HISTORY_FLAGS,
+  help: clientHelp(HELP),
+  run: (io, flags, name: string | undefined) => {
+    const { output } = flags;
+    return withClient(io, { ...flags, output: output === 'csv' ? 'table' : output }, (client) => {
+      const receipts = itemsOf(pages(name, flags, client), (page) => page.receipts);
+      if (output === 'csv') return printCsv(io, receipts);
+      return printPages(io, output, receipts, { columns: RECEIPT_COLUMNS, row: receiptRow });
+    });
+  },
+});
+
+function pages(name: string | undefined, flags: HistoryFlags, client: SextonClient) {
+  const { tenant, namePrefix, principal, since, until, limit = Infinity } = flags;
   const filter = {
     namePrefix,
-    ...(tenant === undefined ? {} : { tenant }),
+    ...onlyGiven({ tenant, principal, sinceMs: since, untilMs: until }),
     ...(name === undefined
       ? {}
       : name.includes('/')
         ? parseStreamName(name)
         : { tenant: tenant ?? '', name }),
-    ...(principal === undefined ? {} : { principal }),
-    ...(since === undefined ? {} : { sinceMs: since }),
-    ...(until === undefined ? {} : { untilMs: until }),
   };
-  let left = flags.limit ?? Infinity;
-  let pageToken = '';
-  do {
-    const page = await client.guards.listReceiptsPage({
-      ...filter,
-      pageSize: Math.min(left, PAGE_RECEIPTS),
-      pageToken,
-    });
-    yield page.receipts;
-    left -= page.receipts.length;
-    pageToken = page.nextPageToken;
-  } while (pageToken !== '' && left > 0);
+  return pagesUpTo(
+    limit,
+    PAGE_RECEIPTS,
+    (page) => client.guards.listReceiptsPage({ ...filter, ...page }),
+    ({ receipts }) => receipts.length,
+  );
 }
 
 async function printCsv(io: CliIo, receipts: AsyncIterable<readonly PurgeReceipt[]>): Promise<void> {

@@ -2,68 +2,21 @@
  * The settings of `sexton serve`, from its flags (`flags.ts`). {@link serveSettings} checks the settings that depend on each
  * other.
  */
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import type { SecuritySettings } from '../../server/admission/security.js';
 import type { ServeSettings } from '../../server/serve.js';
 import { SextonError } from '../../shared/errors.js';
-import { type MemberAddress, OFF, SERVE_FLAGS } from './flags.js';
+import { variableFor } from '../flags/environment.js';
+import type { FlagValues } from '../flags/flag.js';
+import { MEMBER_FLAGS, OFF, SERVE_FLAGS } from './flags.js';
 
-export function addServeOptions(command: Command): Command {
-  for (const { flags, description, parse, default: byDefault, defaultText } of SERVE_FLAGS) {
-    const option = new Option(flags, description);
-    if (flags.includes('<')) option.argParser(parse);
-    if (byDefault !== undefined) option.default(byDefault, defaultText);
-    command.addOption(option);
-  }
-  return command;
-}
+type Parsed = FlagValues<typeof SERVE_FLAGS>;
+type UnlessOff<Value> = Value extends typeof OFF ? undefined : Value;
 
-/** The flags as commander returns them: camel-cased and parsed. */
-export interface ServeFlags {
-  readonly clusterId?: string;
-  readonly memberId?: number;
-  readonly dataDir?: string;
-  readonly members?: readonly MemberAddress[];
-  readonly listen: string;
-  readonly advertise?: string;
-  readonly httpListen: string;
-  readonly join: boolean;
-  readonly objectStore?: string;
-  readonly defaultGracePeriod: number;
-  readonly tickInterval: number;
-  readonly electionTicks: number;
-  readonly heartbeatTicks: number;
-  readonly snapshotEntries: number;
-  readonly proposalTimeout: number;
-  readonly maxPendingProposals: number;
-  readonly clockOffsetAlarm: number;
-  readonly rollbackWindow: number;
-  readonly purgeStreamConcurrency: number;
-  readonly purgeRequestConcurrency: number;
-  readonly purgeRequestsPerSecond: number;
-  readonly sweepAfter: readonly number[];
-  readonly rebornStreams: 'adopt' | 'alarm';
-  readonly scanEvery?: number;
-  readonly scanRequestsPerSecond: number;
-  readonly takeOverBucketFrom?: string;
-  readonly bucketReplaces?: string;
-  readonly tlsCertFile?: string;
-  readonly tlsKeyFile?: string;
-  readonly tlsClientCaFile?: string;
-  readonly tlsPeerNames?: readonly string[];
-  readonly certificateExpiryAlarm: number;
-  readonly clusterSecretFile?: string;
-  readonly accessFile?: string;
-  readonly accessLog?: string;
-  readonly insecure: boolean;
-  readonly backupTo?: string;
-  readonly backupEvery: number;
-  readonly backupKeep: number;
-  readonly logLevel: ServeSettings['logLevel'];
-  readonly logFormat: ServeSettings['logFormat'];
+export type ServeFlags = { readonly [Name in keyof Parsed]: UnlessOff<Parsed[Name]> } & {
   /** The flags that neither the command line nor a variable has set. */
   readonly unset: ReadonlySet<string>;
-}
+};
 
 /** The flags of a command that has parsed its arguments. A flag that is `off` is absent. */
 export function serveFlags(command: Command): ServeFlags {
@@ -74,10 +27,8 @@ export function serveFlags(command: Command): ServeFlags {
   return { ...(Object.fromEntries(values) as Omit<ServeFlags, 'unset'>), unset: new Set(unset) };
 }
 
-export type MemberFlags = Pick<ServeFlags, 'clusterId' | 'memberId' | 'dataDir' | 'members'>;
-
 /** The settings that identify a member. Throws SextonError INVALID_ARGUMENT, which names the flag and the variable. */
-export function memberSettings(flags: MemberFlags) {
+export function memberSettings(flags: FlagValues<typeof MEMBER_FLAGS>) {
   const memberId = required(flags.memberId, 'member-id');
   const members = required(flags.members, 'members');
   return {
@@ -187,9 +138,8 @@ function required<T>(value: T | undefined, flag: string): T {
 }
 
 function invalid(flag: string, description: string): SextonError {
-  const env = `SEXTON_${flag.toUpperCase().replaceAll('-', '_')}`;
   const field = `--${flag}`;
-  return new SextonError('INVALID_ARGUMENT', `${field} (or ${env}) ${description}`, {
+  return new SextonError('INVALID_ARGUMENT', `${field} (or ${variableFor(field)}) ${description}`, {
     violations: [{ field, description }],
   });
 }

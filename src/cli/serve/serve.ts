@@ -1,10 +1,10 @@
 /** `sexton serve`: runs one node of a cluster in this process. Its flags are in cli/serve/flags.ts. */
-import type { Command } from 'commander';
 import type { ServeHooks } from '../../server/serve.js';
-import { reportError } from '../client-command.js';
+import { localCommand } from '../command.js';
 import { nextForNode } from '../error-advice.js';
 import type { CliIo } from '../io.js';
-import { addServeOptions, serveFlags, type ServeFlags, serveSettings } from './options.js';
+import { SERVE_FLAGS } from './flags.js';
+import { serveFlags, type ServeFlags, serveSettings } from './options.js';
 
 const HELP = `
 Example:
@@ -36,25 +36,23 @@ Exit status:
   91  this member's own disk was set back: rejoin as a new member
   92  the cluster uses a newer version: start the version that the message names`;
 
-export function addServe(program: Command, io: CliIo, exit: (status: number) => void): void {
-  addServeOptions(program.command('serve').description('run one node of a cluster'))
-    .addHelpText('after', HELP)
-    .action(async (_options: unknown, command: Command) => {
-      try {
-        const flags = serveFlags(command);
-        const settings = serveSettings(flags);
-        // Loaded here, so that client commands load neither the database nor the object store SDK.
-        const { runServe } = await import('../../server/serve.js');
-        const whileLeading = await scheduledBackups(flags, io.env);
-        const status = await runServe(settings, { stop: io.interrupt, env: io.env, whileLeading });
-        const next = nextForNode(status, settings.dataDirectory);
-        if (next !== undefined) io.stderr(`Next: ${next}\n`);
-        exit(status);
-      } catch (error) {
-        exit(reportError(io, error));
-      }
-    });
-}
+export const serveCommand = localCommand({
+  name: 'serve',
+  description: 'run one node of a cluster',
+  flags: SERVE_FLAGS,
+  help: HELP,
+  run: async (io, _flags, _argument, command) => {
+    const flags = serveFlags(command);
+    const settings = serveSettings(flags);
+    // Loaded here, so that client commands load neither the database nor the object store SDK.
+    const { runServe } = await import('../../server/serve.js');
+    const whileLeading = await scheduledBackups(flags, io.env);
+    const status = await runServe(settings, { stop: io.interrupt, env: io.env, whileLeading });
+    const next = nextForNode(status, settings.dataDirectory);
+    if (next !== undefined) io.stderr(`Next: ${next}\n`);
+    return status;
+  },
+});
 
 /** Undefined: `--backup-to` is not set. */
 async function scheduledBackups(

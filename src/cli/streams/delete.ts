@@ -1,89 +1,62 @@
 /** `sexton stream delete`: shows what it will delete, and asks before it does. */
-import { type Command, Option } from 'commander';
 import type { DeleteStreamInput, SextonClient, Stream } from '../../client/index.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
-import { parseDuration } from '../duration.js';
-import {
-  etagOption,
-  gracePeriodOption,
-  incarnationOption,
-  type RequestIdFlag,
-  requestIdOption,
-  requireOneOrMany,
-  selectedStream,
-  type StreamSelectionFlags,
-  validateOnlyOption,
-  writeOptions,
-} from '../flags/common.js';
+import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
+import { type ClientFlags, clientCommand } from '../client-command.js';
+import { writeOptions, gracePeriodFlag, REQUEST_ID, VALIDATE_ONLY } from '../flags/common.js';
+import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
+import { duration } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
 import { waitForPurge } from '../purges/wait-for-purge.js';
 import { counted, qualifiedName } from '../terminal/format.js';
+import { printAnswer } from '../terminal/print.js';
 import { deletePreview, gracePeriodText } from './delete-preview.js';
 import { asListed, changeEach, confirmMany, isYes, previewOf, selectStreams } from './many-streams.js';
 import { printChange } from './other-incarnations.js';
+import { requireOneOrMany, selectedStream, ETAG, incarnationFlag } from './selection.js';
 
-interface DeleteFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
-  readonly gracePeriod?: number;
-  readonly allowMissing: boolean;
-  readonly validateOnly: boolean;
-  readonly wait?: number;
-  readonly yes: boolean;
-  readonly namePrefix?: string;
-  readonly tenant?: string;
-}
-
-const WAIT = { minMs: 1_000, maxMs: 30 * 86_400_000 };
 const WAIT_DEFAULT = '1h';
 
-export function addStreamDelete(stream: Command, io: CliIo, exit: (status: number) => void): void {
-  addClientOptions(
-    stream
-      .command('delete [stream]')
-      .description(
-        'mark a stream or many as deleted, on a terminal after a question; objects are removed after the grace period',
-      ),
-  )
-    .addOption(incarnationOption('the current one'))
-    .addOption(gracePeriodOption())
-    .addOption(etagOption())
-    .option('--name-prefix <text>', 'instead of one stream: all whose names start with this text')
-    .option('--tenant <tenant>', 'with --name-prefix: of this tenant; default: streams without a tenant')
-    .option('--allow-missing', 'succeed if the stream does not exist', false)
-    .option('--yes', 'do not ask; without a terminal only --name-prefix needs it', false)
-    .addOption(
-      new Option(
-        '--wait [duration]',
-        `wait until the objects are removed; at most ${WAIT_DEFAULT} if no duration is given`,
-      )
-        .preset(WAIT_DEFAULT)
-        .argParser((text) => parseDuration(text, WAIT)),
-    )
-    .addOption(requestIdOption())
-    .addOption(validateOnlyOption())
-    .addHelpText(
-      'after',
-      '\nExamples:\n  sexton stream delete web --grace-period 7d\n  sexton stream delete web --grace-period 0s --yes --wait' +
-        '\n  sexton stream delete --name-prefix test-',
-    )
-    .action(async (name: string | undefined, flags: DeleteFlags, command: Command) => {
-      requireOneOrMany(command, name, ['namePrefix'], ['tenant']);
-      exit(
-        await withClient(io, flags, (client) =>
-          name === undefined ? deleteMany(io, flags, client) : run(io, name, flags, client),
-        ),
-      );
-    });
-}
+const DELETE_FLAGS = [
+  incarnationFlag('the current one'),
+  gracePeriodFlag(),
+  ETAG,
+  flag('--name-prefix <text>', 'instead of one stream: all whose names start with this text'),
+  flag('--tenant <tenant>', 'with --name-prefix: of this tenant; default: streams without a tenant'),
+  switchFlag('--allow-missing', 'succeed if the stream does not exist'),
+  switchFlag('--yes', 'do not ask; without a terminal only --name-prefix needs it'),
+  flag(
+    '--wait [duration]',
+    `wait until the objects are removed; at most ${WAIT_DEFAULT} if no duration is given`,
+    { parse: duration(SECOND_MS, 30 * DAY_MS), preset: WAIT_DEFAULT },
+  ),
+  REQUEST_ID,
+  VALIDATE_ONLY,
+];
+type DeleteFlags = ClientFlags<typeof DELETE_FLAGS>;
 
-async function run(io: CliIo, name: string, flags: DeleteFlags, client: SextonClient): Promise<number> {
+export const deleteCommand = clientCommand({
+  name: 'delete [stream]',
+  description:
+    'mark a stream or many as deleted, on a terminal after a question; objects are removed after the grace period',
+  flags: DELETE_FLAGS,
+  help:
+    '\nExamples:\n  sexton stream delete web --grace-period 7d\n  sexton stream delete web --grace-period 0s --yes --wait' +
+    '\n  sexton stream delete --name-prefix test-',
+  validate: (command, _flags, name: string | undefined) =>
+    requireOneOrMany(command, name, ['namePrefix'], ['tenant']),
+  run: (io, flags, client, name) =>
+    name === undefined ? deleteMany(io, flags, client) : deleteOne(io, name, flags, client),
+});
+
+async function deleteOne(io: CliIo, name: string, flags: DeleteFlags, client: SextonClient): Promise<number> {
   const { gracePeriod, allowMissing, validateOnly, wait } = flags;
   let input: DeleteStreamInput = {
     ...selectedStream(name, flags),
     allowMissing,
-    ...(gracePeriod === undefined ? {} : { gracePeriodMs: gracePeriod }),
+    ...onlyGiven({ gracePeriodMs: gracePeriod }),
   };
   if (!flags.yes && !validateOnly && io.ask !== undefined) {
     const planned = await client.deleteStream(input, { validateOnly: true });
@@ -96,11 +69,11 @@ async function run(io: CliIo, name: string, flags: DeleteFlags, client: SextonCl
       input = { ...input, incarnation: planned.incarnation };
     }
   }
-  let deleted = await client.deleteStream(input, { ...writeOptions(flags), validateOnly });
+  let deleted = await client.deleteStream(input, writeOptions(flags));
   if (deleted !== undefined && wait !== undefined && !validateOnly)
     deleted = await waitForPurge(io, client, deleted, { limitMs: wait });
   if (deleted !== undefined) await printChange(io, flags, client, deleted);
-  else io.stdout(flags.output === 'json' ? 'null\n' : `there is no stream '${printable(name)}'\n`);
+  else printAnswer(io, flags, null, () => `there is no stream '${printable(name)}'\n`);
   return EXIT_STATUS.OK;
 }
 
@@ -119,7 +92,7 @@ async function deleteMany(io: CliIo, flags: DeleteFlags, client: SextonClient): 
   if (namePrefix === '') throw invalidArgument('--name-prefix', 'must not be empty');
   const remove = (stream: Stream, isTrial: boolean): Promise<Stream | undefined> =>
     client.deleteStream(
-      { ...asListed(stream), ...(gracePeriod === undefined ? {} : { gracePeriodMs: gracePeriod }) },
+      { ...asListed(stream), ...onlyGiven({ gracePeriodMs: gracePeriod }) },
       { validateOnly: isTrial },
     );
   const { streams } = await selectStreams(client, { tenant, namePrefix }, 'refuse');

@@ -7,6 +7,7 @@ import { printable } from '../../shared/text.js';
 import type { OutputFormat } from '../client-command.js';
 import { type CliIo, tableColumns } from '../io.js';
 import { count, counted, qualifiedName } from '../terminal/format.js';
+import { jsonLine } from '../terminal/print.js';
 import { renderTable } from '../terminal/table.js';
 import { STREAM_COLUMNS, streamRow } from './render.js';
 
@@ -98,7 +99,7 @@ export async function changeEach(
     try {
       const after = await change(stream);
       changed++;
-      io.stdout(output === 'json' ? `${JSON.stringify(after)}\n` : `${name}: ${verb}\n`);
+      io.stdout(output === 'json' ? jsonLine(after) : `${name}: ${verb}\n`);
     } catch (error) {
       if (!(error instanceof SextonError) || !OF_ONE_STREAM.has(error.reason)) throw error;
       io.stderr(`${name}: not ${done}: ${printable(error.message)}\n`);

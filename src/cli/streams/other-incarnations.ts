@@ -5,6 +5,7 @@ import { printable } from '../../shared/text.js';
 import type { OutputFormat } from '../client-command.js';
 import { type CliIo, tableColumns } from '../io.js';
 import { count, qualifiedName, time } from '../terminal/format.js';
+import { jsonDocument } from '../terminal/print.js';
 import { type Column, renderTable } from '../terminal/table.js';
 import { streamDetails, validatedLine } from './render.js';
 
@@ -63,7 +64,7 @@ export function printWithOthers(
 ): void {
   if (output === 'json') {
     const whole = others.length === 0 ? json : { ...json, otherIncarnations: others };
-    io.stdout(`${JSON.stringify(whole, undefined, 2)}\n`);
+    io.stdout(jsonDocument(whole));
     return;
   }
   io.stdout((validateOnly === true ? validatedLine : streamDetails)(stream));

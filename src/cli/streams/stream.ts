@@ -2,182 +2,135 @@
  * `sexton stream ...`: creates, lists, deletes, undeletes and watches streams. A stream is named `name` or
  * `tenant/name`.
  */
-import { type Command, Option } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import type { SextonClient, Stream, WatchItem } from '../../client/index.js';
 import { STREAM_STATES } from '../../shared/enum-names.js';
 import { SextonError } from '../../shared/errors.js';
-import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
-import { seeHelp } from '../error-advice.js';
-import {
-  deletedByOption,
-  incarnationOption,
-  labelOption,
-  localOption,
-  namePrefixOption,
-  type RequestIdFlag,
-  requestIdOption,
-  selectedStream,
-  type StreamSelectionFlags,
-  tenantOption,
-  validateOnlyOption,
-  writeOptions,
-} from '../flags/common.js';
-import { listFlag, parseStreamName, watchStartFlag } from '../flags/parsers.js';
-import { addStreamHold } from '../guards/hold.js';
+import { type ClientFlags, clientCommand } from '../client-command.js';
+import { commandGroup } from '../command.js';
+import { writeOptions, LABEL, REQUEST_ID, VALIDATE_ONLY } from '../flags/common.js';
+import { listFlag, flag, onlyGiven, switchFlag } from '../flags/flag.js';
+import { holdCommand, releaseCommand } from '../guards/hold.js';
 import type { CliIo } from '../io.js';
 import { qualifiedName, time } from '../terminal/format.js';
-import { printPages } from '../terminal/print.js';
+import { printPages, itemsOf, jsonLine } from '../terminal/print.js';
 import { paintFor } from '../terminal/style.js';
-import { addStreamDelete } from './delete.js';
+import { deleteCommand } from './delete.js';
 import { HiddenIncarnations, othersWithData, printChange, printWithOthers } from './other-incarnations.js';
 import { STREAM_COLUMNS, streamRow } from './render.js';
-import { addStreamUndelete } from './undelete.js';
-import { waitOption, waitProblem, whenPrefixIsFree } from './wait-for-prefix.js';
+import { selectedStream, parseStreamName, DELETED_BY, incarnationFlag, NAME_PREFIX, TENANT } from './selection.js';
+import { undeleteCommand } from './undelete.js';
+import { whenPrefixIsFree, WAIT_FOR_PREFIX } from './wait-for-prefix.js';
 
-interface StreamFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
-  readonly validateOnly: boolean;
-}
+const LOCAL = switchFlag(
+  '--local',
+  'read the local state of a node, which may be old, without asking the leader',
+);
 
-interface CreateFlags extends StreamFlags {
-  readonly prefix?: string;
-  readonly prefixPerLife: boolean;
-  readonly wait?: number;
-  readonly label: Readonly<Record<string, string>>;
-}
-
-interface GetFlags extends StreamFlags {
-  readonly local: boolean;
-}
-
-interface ListFlags extends ClientFlags {
-  readonly tenant?: string;
-  readonly namePrefix: string;
-  readonly state: readonly (typeof STREAM_STATES)[number][];
-  readonly all: boolean;
-  readonly held: boolean;
-  readonly awaitsApproval: boolean;
-  readonly deletedBy?: string;
-  readonly local: boolean;
-}
-
-interface WatchFlags extends ClientFlags {
-  readonly from: number | 'now' | 'list';
-  readonly tenant?: string;
-  readonly namePrefix: string;
-  readonly purgeProgress: boolean;
-  readonly relist: boolean;
-}
-
-function writing(flags: StreamFlags) {
-  return { ...writeOptions(flags), validateOnly: flags.validateOnly };
-}
-
-export function addStream(program: Command, io: CliIo, exit: (status: number) => void): void {
-  const stream = program
-    .command('stream')
-    .description('create, list, watch, delete, undelete and hold streams');
-
-  addClientOptions(stream.command('create <stream>').description('create a stream'))
-    .option(
+const createCommand = clientCommand({
+  name: 'create <stream>',
+  description: 'create a stream',
+  flags: [
+    flag(
       '--prefix <prefix>',
       "prefix of the stream's objects, ending in '/'; default: NAME/INCARNATION/, or NAME/ in a bucket that Parseable uses",
-    )
-    .addOption(
-      new Option('--prefix-per-life', 'use NAME/INCARNATION/ also in a bucket that Parseable uses')
-        .default(false)
-        .conflicts('prefix'),
-    )
-    .addOption(labelOption())
-    .addOption(waitOption())
-    .addOption(requestIdOption())
-    .addOption(validateOnlyOption())
-    .addHelpText(
-      'after',
-      '\nExamples:\n  sexton stream create web --label team=shop\n  sexton stream create acme/web --prefix acme/web/' +
-        '\n  sexton stream create web --prefix web/ --wait=2m    # also right after the purge of an earlier stream',
-    )
-    .action(async (name: string, flags: CreateFlags) => {
-      const { prefix, prefixPerLife, label: labels, wait } = flags;
-      const problem = waitProblem(flags);
-      if (problem !== undefined) {
-        io.stderr(`error: ${problem}\n${seeHelp(io)}\n`);
-        exit(EXIT_STATUS.INVALID_INPUT);
-        return;
-      }
-      exit(
-        await withClient(io, flags, async (client) => {
-          const input = {
-            ...parseStreamName(name),
-            labels,
-            prefixPerLife,
-            ...(prefix === undefined ? {} : { prefix }),
-          };
-          const onNote = (note: string): void => io.stderr(`${printable(note)}\n`);
-          const create = (): Promise<Stream> => client.createStream(input, { ...writing(flags), onNote });
-          await printChange(io, flags, client, await whenPrefixIsFree(io, wait, create));
-        }),
+    ),
+    flag('--prefix-per-life', 'use NAME/INCARNATION/ also in a bucket that Parseable uses', {
+      default: false,
+      conflicts: 'prefix',
+    }),
+    LABEL,
+    WAIT_FOR_PREFIX,
+    REQUEST_ID,
+    VALIDATE_ONLY,
+  ],
+  help:
+    '\nExamples:\n  sexton stream create web --label team=shop\n  sexton stream create acme/web --prefix acme/web/' +
+    '\n  sexton stream create web --prefix web/ --wait=2m    # also right after the purge of an earlier stream',
+  validate: (command, { wait, requestId }) => {
+    if (wait !== undefined && requestId !== undefined)
+      command.error(
+        'error: --request-id cannot be used with --wait, which needs a new request id for each try: omit one of them',
       );
-    });
+  },
+  run: async (io, flags, client, name: string) => {
+    const { prefix, prefixPerLife, label: labels, wait } = flags;
+    const input = { ...parseStreamName(name), labels, prefixPerLife, ...onlyGiven({ prefix }) };
+    const onNote = (note: string): void => io.stderr(`${printable(note)}\n`);
+    const create = (): Promise<Stream> => client.createStream(input, { ...writeOptions(flags), onNote });
+    await printChange(io, flags, client, await whenPrefixIsFree(io, wait, create));
+  },
+});
 
-  addClientOptions(stream.command('get <stream>').description('show one stream, even if it is deleted'))
-    .addOption(incarnationOption('the current one'))
-    .addOption(localOption())
-    .addHelpText('after', '\nExample:\n  sexton stream get web -o json')
-    .action(async (name: string, flags: GetFlags) => {
-      exit(await withClient(io, flags, (client) => get(io, name, flags, client)));
-    });
+const GET_FLAGS = [incarnationFlag('the current one'), LOCAL];
+type GetFlags = ClientFlags<typeof GET_FLAGS>;
 
-  addClientOptions(stream.command('list').description('list streams, by tenant and name'))
-    .addOption(tenantOption())
-    .addOption(namePrefixOption())
-    .addOption(
-      new Option('--state <list>', `only these states, separated by commas: ${STREAM_STATES.join(', ')}`)
-        .argParser(listFlag(STREAM_STATES))
-        .default([], 'ACTIVE'),
-    )
-    .option('-a, --all', 'also list streams that are not ACTIVE', false)
-    .option('--held', 'only streams with a hold', false)
-    .option('--awaits-approval', 'only streams whose purge waits for approval', false)
-    .addOption(deletedByOption())
-    .addOption(localOption())
-    .addHelpText('after', '\nExample:\n  sexton stream list --all -o json | jq .name')
-    .action(async (flags: ListFlags) => {
-      exit(await withClient(io, flags, (client) => list(io, flags, client)));
-    });
+const getCommand = clientCommand({
+  name: 'get <stream>',
+  description: 'show one stream, even if it is deleted',
+  flags: GET_FLAGS,
+  help: '\nExample:\n  sexton stream get web -o json',
+  run: get,
+});
 
-  addStreamDelete(stream, io, exit);
-  addStreamUndelete(stream, io, exit);
-  addStreamHold(stream, io, exit);
+const LIST_FLAGS = [
+  TENANT,
+  NAME_PREFIX,
+  listFlag('--state <list>', 'only these states', STREAM_STATES, 'ACTIVE'),
+  switchFlag('-a, --all', 'also list streams that are not ACTIVE'),
+  switchFlag('--held', 'only streams with a hold'),
+  switchFlag('--awaits-approval', 'only streams whose purge waits for approval'),
+  DELETED_BY,
+  LOCAL,
+];
+type ListFlags = ClientFlags<typeof LIST_FLAGS>;
 
-  addClientOptions(stream.command('watch').description('print every change as it happens, until interrupted'))
-    .addOption(
-      new Option(
-        '--from <revision>',
-        "start after this revision; 'now': only new changes; 'list': first all existing streams",
-      )
-        .argParser(watchStartFlag)
-        .default('now'),
-    )
-    .addOption(tenantOption())
-    .addOption(namePrefixOption())
-    .option('--purge-progress', 'also print each step of a purge', false)
-    .option(
-      '--relist',
-      'list all streams again if the changes since the last revision are no longer kept',
-      false,
-    )
-    .addHelpText(
-      'after',
-      '\nExamples:\n  sexton stream watch --from list\n  sexton stream watch --from 0 -o json',
-    )
-    .action(async (flags: WatchFlags) => {
-      exit(await withClient(io, flags, (client) => watch(io, flags, client)));
-    });
-}
+const listCommand = clientCommand({
+  name: 'list',
+  description: 'list streams, by tenant and name',
+  flags: LIST_FLAGS,
+  help: '\nExample:\n  sexton stream list --all -o json | jq .name',
+  run: list,
+});
 
-async function get(io: CliIo, name: string, flags: GetFlags, client: SextonClient): Promise<void> {
+const WATCH_FLAGS = [
+  flag(
+    '--from <revision>',
+    "start after this revision; 'now': only new changes; 'list': first all existing streams",
+    { parse: parseWatchStart, default: 'now' },
+  ),
+  TENANT,
+  NAME_PREFIX,
+  switchFlag('--purge-progress', 'also print each step of a purge'),
+  switchFlag('--relist', 'list all streams again if the changes since the last revision are no longer kept'),
+];
+type WatchFlags = ClientFlags<typeof WATCH_FLAGS>;
+
+const watchCommand = clientCommand({
+  name: 'watch',
+  description: 'print every change as it happens, until interrupted',
+  flags: WATCH_FLAGS,
+  help: '\nExamples:\n  sexton stream watch --from list\n  sexton stream watch --from 0 -o json',
+  run: watch,
+});
+
+export const streamCommands = commandGroup(
+  'stream',
+  'create, list, watch, delete, undelete and hold streams',
+  [
+    createCommand,
+    getCommand,
+    listCommand,
+    deleteCommand,
+    undeleteCommand,
+    holdCommand,
+    releaseCommand,
+    watchCommand,
+  ],
+);
+
+async function get(io: CliIo, flags: GetFlags, client: SextonClient, name: string): Promise<void> {
   const options = { consistency: flags.local ? 'local' : 'linearizable' } as const;
   const target = selectedStream(name, flags);
   let stream: Stream | undefined;
@@ -205,15 +158,12 @@ async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<
     states: showsAll ? [] : STREAM_STATES.filter((state) => state !== 'PURGED' || shown.includes(state)),
     held,
     awaitsApproval,
-    ...(deletedBy === undefined ? {} : { deletedBy }),
-    ...(tenant === undefined ? {} : { tenant }),
+    ...onlyGiven({ deletedBy, tenant }),
   };
   const pages = client.listStreamPages(input, { consistency: flags.local ? 'local' : 'linearizable' });
   const hidden = new HiddenIncarnations(({ state }) => showsAll || shown.includes(state));
-  async function* shownPages(): AsyncGenerator<readonly Stream[]> {
-    for await (const { streams } of pages) yield hidden.shownOf(streams);
-  }
-  await printPages(io, flags.output, shownPages(), { columns: STREAM_COLUMNS, row: streamRow });
+  const shownPages = itemsOf(pages, ({ streams }) => hidden.shownOf(streams));
+  await printPages(io, flags.output, shownPages, { columns: STREAM_COLUMNS, row: streamRow });
   if (hidden.note() !== '') io.stderr(hidden.note());
 }
 
@@ -225,10 +175,10 @@ async function watch(io: CliIo, flags: WatchFlags, client: SextonClient): Promis
     includePurgeProgress: flags.purgeProgress,
     onCompacted: flags.relist ? ('relist' as const) : ('throw' as const),
     onDisconnect: (error: Error) => io.stderr(`${printable(error.message)}; continuing with another node\n`),
-    ...(flags.tenant === undefined ? {} : { tenant: flags.tenant }),
+    ...onlyGiven({ tenant: flags.tenant }),
   };
   for await (const item of client.watchStreams(options)) {
-    if (flags.output === 'json') io.stdout(`${JSON.stringify(item)}\n`);
+    if (flags.output === 'json') io.stdout(jsonLine(item));
     else
       io.stdout(
         watchLines(item)
@@ -260,4 +210,11 @@ function watchWords(revision: number, what: string, stream: Stream): readonly st
     stream.prefix,
   ];
   return stream.purgeAfterMs === undefined ? words : [...words, `purge after ${time(stream.purgeAfterMs)}`];
+}
+
+/** Parses a revision, `now` or `list`. */
+function parseWatchStart(text: string): number | 'now' | 'list' {
+  if (text === 'now' || text === 'list') return text;
+  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError("It must be a revision, 'now' or 'list'.");
+  return Number(text);
 }

@@ -1,37 +1,24 @@
 /** `sexton stream undelete`: restores one stream, or all that one principal has deleted. */
-import type { Command } from 'commander';
 import type { SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { addClientOptions, type ClientFlags, withClient } from '../client-command.js';
-import {
-  deletedByOption,
-  etagOption,
-  incarnationOption,
-  namePrefixOption,
-  type RequestIdFlag,
-  requestIdOption,
-  requireOneOrMany,
-  selectedStream,
-  type StreamSelectionFlags,
-  tenantOption,
-  timeOption,
-  validateOnlyOption,
-  writeOptions,
-} from '../flags/common.js';
-import { parseStreamName } from '../flags/parsers.js';
+import { clientCommand, type ClientFlags } from '../client-command.js';
+import { REQUEST_ID, timeFlag, VALIDATE_ONLY, writeOptions } from '../flags/common.js';
+import { onlyGiven } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { qualifiedName } from '../terminal/format.js';
 import { asListed, changeEach, selectStreams } from './many-streams.js';
 import { othersWithData, printChange } from './other-incarnations.js';
-
-interface UndeleteFlags extends ClientFlags, StreamSelectionFlags, RequestIdFlag {
-  readonly validateOnly: boolean;
-  readonly deletedBy?: string;
-  readonly since?: number;
-  readonly tenant?: string;
-  readonly namePrefix: string;
-}
+import {
+  DELETED_BY,
+  ETAG,
+  incarnationFlag,
+  NAME_PREFIX,
+  parseStreamName,
+  requireOneOrMany,
+  selectedStream,
+  TENANT,
+} from './selection.js';
 
 const HELP = `
 With --deleted-by, a stream whose name is in use again cannot be restored. It gets a hold instead, so that its data stays.
@@ -41,39 +28,37 @@ Examples:
   sexton stream undelete web
   sexton stream undelete --deleted-by ci --since 2h`;
 
-export function addStreamUndelete(stream: Command, io: CliIo, exit: (status: number) => void): void {
-  addClientOptions(
-    stream
-      .command('undelete [stream]')
-      .description(
-        'restore a deleted stream, or all that a principal deleted; possible until the grace period ends',
-      ),
-  )
-    .addOption(incarnationOption())
-    .addOption(etagOption())
-    .addOption(deletedByOption())
-    .addOption(timeOption('--since', 'with --deleted-by: only streams deleted since then'))
-    .addOption(tenantOption())
-    .addOption(namePrefixOption())
-    .addOption(requestIdOption())
-    .addOption(validateOnlyOption())
-    .addHelpText('after', HELP)
-    .action(async (name: string | undefined, flags: UndeleteFlags, command: Command) => {
-      requireOneOrMany(command, name, ['deletedBy'], ['since', 'tenant', 'namePrefix']);
-      exit(
-        await withClient(io, flags, async (client) => {
-          if (name === undefined) return undeleteMany(io, flags, client);
-          await printChange(io, flags, client, await undeleteOne(name, flags, client));
-          return EXIT_STATUS.OK;
-        }),
-      );
-    });
-}
+const UNDELETE_FLAGS = [
+  incarnationFlag(),
+  ETAG,
+  DELETED_BY,
+  timeFlag('--since', 'with --deleted-by: only streams deleted since then'),
+  TENANT,
+  NAME_PREFIX,
+  REQUEST_ID,
+  VALIDATE_ONLY,
+];
+type UndeleteFlags = ClientFlags<typeof UNDELETE_FLAGS>;
+
+export const undeleteCommand = clientCommand({
+  name: 'undelete [stream]',
+  description:
+    'restore a deleted stream, or all that a principal deleted; possible until the grace period ends',
+  flags: UNDELETE_FLAGS,
+  help: HELP,
+  validate: (command, _flags, name: string | undefined) =>
+    requireOneOrMany(command, name, ['deletedBy'], ['since', 'tenant', 'namePrefix']),
+  run: async (io, flags, client, name) => {
+    if (name === undefined) return undeleteMany(io, flags, client);
+    await printChange(io, flags, client, await undeleteOne(name, flags, client));
+    return EXIT_STATUS.OK;
+  },
+});
 
 async function undeleteOne(name: string, flags: UndeleteFlags, client: SextonClient): Promise<Stream> {
   const target = selectedStream(name, flags);
   try {
-    return await client.undeleteStream(target, { ...writeOptions(flags), validateOnly: flags.validateOnly });
+    return await client.undeleteStream(target, writeOptions(flags));
   } catch (error) {
     if (!(error instanceof SextonError) || error.reason !== 'STREAM_EXISTS') throw error;
     const all = await othersWithData(client, parseStreamName(name));
@@ -117,8 +102,7 @@ async function undeleteMany(io: CliIo, flags: UndeleteFlags, client: SextonClien
   const filter = {
     deletedBy,
     namePrefix,
-    ...(since === undefined ? {} : { deletedSinceMs: since }),
-    ...(tenant === undefined ? {} : { tenant }),
+    ...onlyGiven({ deletedSinceMs: since, tenant }),
   };
   const { streams, hasMore } = await selectStreams(client, { ...filter, states: ['DELETED'] }, 'truncate');
   const status = await changeEach(

@@ -4,15 +4,16 @@
  * purge there is no such time, and the request is repeated at intervals. Each try uses a new request id, because the
  * cluster remembers a refusal under its request id.
  */
-import { InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import { type Clock, delay, systemClock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import { printable } from '../../shared/text.js';
+import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
 import { formatDuration, parseDuration } from '../duration.js';
+import { flag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { time } from '../terminal/format.js';
 
-const LIMIT = { minMs: 1_000, maxMs: 24 * 3_600_000 };
 const DEFAULT_LIMIT = '5m';
 /**
  * If the local clock is ahead of the leader's, the minimum prevents a busy loop. If it is behind, the maximum limits
@@ -23,33 +24,20 @@ const PAUSE_MS_MAX = 10_000;
 /** The interval between two tries while the purge is running. */
 const PURGE_PAUSE_MS = 2_000;
 
-export function waitOption(): Option {
-  return new Option(
-    '--wait [duration]',
-    `wait until the purge of an earlier stream frees the prefix; at most ${DEFAULT_LIMIT} if no duration is given`,
-  )
-    .preset(DEFAULT_LIMIT)
-    .argParser(limitFlag);
-}
+export const WAIT_FOR_PREFIX = flag(
+  '--wait [duration]',
+  `wait until the purge of an earlier stream frees the prefix; at most ${DEFAULT_LIMIT} if no duration is given`,
+  { parse: parseLimit, preset: DEFAULT_LIMIT },
+);
 
-function limitFlag(text: string): number {
+function parseLimit(text: string): number {
   try {
-    return parseDuration(text, LIMIT);
+    return parseDuration(text, { minMs: SECOND_MS, maxMs: DAY_MS });
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
     // Commander takes the next argument as the optional value, even if it is a stream name.
     throw new InvalidArgumentError(`${error.message} Put stream names before --wait, or write --wait=5m.`);
   }
-}
-
-/** Returns why the flags cannot be combined, or undefined. */
-export function waitProblem(flags: {
-  readonly wait?: number;
-  readonly requestId?: string;
-}): string | undefined {
-  return flags.wait !== undefined && flags.requestId !== undefined
-    ? '--request-id cannot be used with --wait, which needs a new request id for each try: omit one of them'
-    : undefined;
 }
 
 /**

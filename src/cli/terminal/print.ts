@@ -1,26 +1,75 @@
-/**
- * Prints long lists. Each page is printed before the next one is requested, so that memory does not grow with the list.
- */
+/** Prints answers and lists, as text or as JSON. */
 import { type CliIo, tableColumns } from '../io.js';
 import { paintFor } from './style.js';
-import { type Column, TableWriter } from './table.js';
+import { type Column, type TableLook, TableWriter } from './table.js';
+
+export function tableLook(io: CliIo): TableLook {
+  return { columns: tableColumns(io), paint: paintFor(io) };
+}
+
+/** Prints the one answer of a command: `json` with indentation, or the text. */
+export function printAnswer(
+  io: CliIo,
+  { output }: { readonly output: 'table' | 'json' },
+  json: unknown,
+  text: () => string,
+): void {
+  io.stdout(output === 'json' ? jsonDocument(json) : text());
+}
+
+export function jsonDocument(json: unknown): string {
+  return `${JSON.stringify(json, undefined, 2)}\n`;
+}
+
+/** For output with one JSON document on each line. */
+export function jsonLine(json: unknown): string {
+  return `${JSON.stringify(json)}\n`;
+}
 
 export interface ListFormat<Item> {
   readonly columns: readonly Column[];
   readonly row: (item: Item) => readonly string[];
 }
 
-/** JSON output has one object on each line. A table has its titles even if the list is empty. */
+/**
+ * Each page is printed before the next one is requested, so that memory does not grow with the list. JSON output has one object on each
+ * line. A table has its titles even if the list is empty.
+ */
 export async function printPages<Item>(
   io: CliIo,
   output: 'table' | 'json',
   pages: AsyncIterable<readonly Item[]>,
   { columns, row }: ListFormat<Item>,
 ): Promise<void> {
-  const table = new TableWriter(columns, { columns: tableColumns(io), paint: paintFor(io) });
+  const table = new TableWriter(columns, tableLook(io));
   for await (const items of pages) {
-    if (output === 'json') for (const item of items) io.stdout(`${JSON.stringify(item)}\n`);
+    if (output === 'json') for (const item of items) io.stdout(jsonLine(item));
     else io.stdout(table.add(items.map(row)));
     await io.drained();
   }
+}
+
+/** Reads pages until the list ends or `limit` items have been read. `countOf` returns the number of items on a page. */
+export async function* pagesUpTo<Page extends { readonly nextPageToken: string }>(
+  limit: number,
+  pageSizeMax: number,
+  read: (page: { readonly pageSize: number; readonly pageToken: string }) => Promise<Page>,
+  countOf: (page: Page) => number,
+): AsyncGenerator<Page> {
+  let left = limit;
+  let pageToken = '';
+  do {
+    const page = await read({ pageSize: Math.min(left, pageSizeMax), pageToken });
+    yield page;
+    left -= countOf(page);
+    pageToken = page.nextPageToken;
+  } while (pageToken !== '' && left > 0);
+}
+
+/** Only the items of each page. */
+export async function* itemsOf<Page, Item>(
+  pages: AsyncIterable<Page>,
+  pick: (page: Page) => readonly Item[],
+): AsyncGenerator<readonly Item[]> {
+  for await (const page of pages) yield pick(page);
 }

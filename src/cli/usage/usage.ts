@@ -1,62 +1,50 @@
 /** `sexton usage`: how much each stream stores, and how that changes, from the leader's last scan. */
-import { type Command, Option } from 'commander';
 import type { ListUsageInput, ScanState, SextonClient, StreamUsage, UsagePage } from '../../client/index.js';
 import { delay, systemClock } from '../../shared/clock.js';
 import { USAGE_ORDERS } from '../../shared/enum-names.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import { addClientOptions, type ClientFlags, reportError, withClient } from '../client-command.js';
-import { limitOption, tenantOption } from '../flags/common.js';
-import { parseStreamName } from '../flags/parsers.js';
-import { type CliIo, tableColumns } from '../io.js';
+import { type ClientFlags, reportError, clientCommand } from '../client-command.js';
+import { limitFlag } from '../flags/common.js';
+import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
+import type { CliIo } from '../io.js';
+import { parseStreamName, TENANT } from '../streams/selection.js';
 import { count } from '../terminal/format.js';
-import { paintFor } from '../terminal/style.js';
+import { jsonDocument, tableLook } from '../terminal/print.js';
 import type { TableLook } from '../terminal/table.js';
 import { ago, nextScanText, streamUsageText, totalsText, usageTable } from './render.js';
 import { scanAndWait } from './wait-for-scan.js';
-
-interface UsageFlags extends ClientFlags {
-  readonly tenant?: string;
-  readonly sort: string;
-  readonly limit: number;
-  readonly scan: boolean;
-}
 
 const SCAN_NOW = 'sexton usage --scan';
 const FASTEST_SHOWN = 3;
 const LOADING_POLL_MS = 200;
 
-export function addUsage(program: Command, io: CliIo, exit: (status: number) => void): void {
-  addClientOptions(
-    program
-      .command('usage [stream]')
-      .description(
-        'show the size and growth of streams, from the last scan; exit status 1 if there was none',
-      ),
-  )
-    .addOption(tenantOption())
-    .addOption(
-      new Option('--sort <order>', 'order of the streams; growth is that of 7 days')
-        .choices(USAGE_ORDERS.map((order) => order.toLowerCase()))
-        .default('size'),
-    )
-    .addOption(limitOption(20))
-    .option('--scan', 'scan the whole bucket now, and wait for the results', false)
-    .addHelpText(
-      'after',
-      '\nExamples:\n  sexton usage\n  sexton usage --sort growth --limit 5\n  sexton usage acme/web     # with its history and findings' +
-        '\n  sexton usage --scan',
-    )
-    .action(async (name: string | undefined, flags: UsageFlags) => {
-      exit(await withClient(io, flags, (client) => run(io, name, flags, client)));
-    });
-}
+const USAGE_FLAGS = [
+  TENANT,
+  flag('--sort <order>', 'order of the streams; growth is that of 7 days', {
+    choices: USAGE_ORDERS.map((order) => order.toLowerCase()),
+    default: 'size',
+  }),
+  limitFlag(20),
+  switchFlag('--scan', 'scan the whole bucket now, and wait for the results'),
+];
+type UsageFlags = ClientFlags<typeof USAGE_FLAGS>;
+
+export const usageCommand = clientCommand({
+  name: 'usage [stream]',
+  description: 'show the size and growth of streams, from the last scan; exit status 1 if there was none',
+  flags: USAGE_FLAGS,
+  help:
+    '\nExamples:\n  sexton usage\n  sexton usage --sort growth --limit 5\n  sexton usage acme/web     # with its history and findings' +
+    '\n  sexton usage --scan',
+  run,
+});
 
 async function run(
   io: CliIo,
-  name: string | undefined,
   flags: UsageFlags,
   client: SextonClient,
+  name: string | undefined,
 ): Promise<number> {
   const { tenant, output } = flags;
   const named = name === undefined ? undefined : parseStreamName(name);
@@ -65,7 +53,7 @@ async function run(
   if (stream !== undefined && (await client.listIncarnations(stream)).length === 0)
     await client.getStream(stream);
   if (flags.scan) await scanAndWait(io, client);
-  const ofTenant = tenant === undefined ? {} : { tenant };
+  const ofTenant = onlyGiven({ tenant });
   const order = USAGE_ORDERS.find((each) => each.toLowerCase() === flags.sort) ?? 'SIZE';
   const listed = await read(
     io,
@@ -79,10 +67,10 @@ async function run(
   if (output === 'json') {
     const whole =
       stream === undefined ? { scans, totals, streams, hasMore: nextPageToken !== '' } : { scans, streams };
-    io.stdout(`${JSON.stringify(whole, undefined, 2)}\n`);
+    io.stdout(jsonDocument(whole));
     return EXIT_STATUS.OK;
   }
-  const look = { columns: tableColumns(io), paint: paintFor(io) };
+  const look = tableLook(io);
   if (name !== undefined) {
     io.stdout(oneStreamText(name, listed, nowMs, look));
     return EXIT_STATUS.OK;

@@ -4,10 +4,11 @@
  */
 import { readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { Command } from 'commander';
+
 import { describe, expect, it } from 'vitest';
-import { addClientOptions } from '../../../src/cli/client-command.js';
+import { CLIENT_FLAGS } from '../../../src/cli/client-command.js';
 import { variableOf } from '../../../src/cli/flags/environment.js';
+import { optionOf } from '../../../src/cli/flags/flag.js';
 import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from '../../../src/objectstore/object-store-url.js';
 import { readEnvFile, readText, root } from './deploy-files.js';
@@ -60,7 +61,7 @@ describe('deploy/sexton.env.example', () => {
 
 describe.each(elsewhere)('%s', (file) => {
   it('sets and mentions only settings that the example explains', () => {
-    const ofClients = addClientOptions(new Command()).options.map(variableOf);
+    const ofClients = CLIENT_FLAGS.map(optionOf).map(variableOf);
     const known = [...example.map((setting) => setting.name), ...ofClients];
     // SEXTON_PORT is in a comment: it is a variable that Kubernetes would create.
     const used = (readText(file).match(/\bSEXTON_[A-Z_]*[A-Z]\b/g) ?? []).filter(

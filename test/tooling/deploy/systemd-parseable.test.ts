@@ -6,14 +6,14 @@ import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { variableOf } from '../../../src/cli/flags/environment.js';
 import type { CliIo } from '../../../src/cli/io.js';
-import { addParseable } from '../../../src/cli/parseable/parseable.js';
+import { parseableCommands } from '../../../src/cli/parseable/parseable.js';
 import { readText, readUnit } from './deploy-files.js';
 
 const node = readUnit('deploy/systemd/sexton.service');
 
 function optionsOf(name: string): readonly (string | undefined)[] {
   const program = new Command();
-  addParseable(program, {} as CliIo, () => undefined);
+  parseableCommands(program, {} as CliIo, () => undefined);
   const command = program.commands[0]?.commands.find((candidate) => candidate.name() === name);
   return command?.options.map(variableOf) ?? [];
 }

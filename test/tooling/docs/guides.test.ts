@@ -5,7 +5,7 @@ import { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { variableOf } from '../../../src/cli/flags/environment.js';
 import type { CliIo } from '../../../src/cli/io.js';
-import { addParseable } from '../../../src/cli/parseable/parseable.js';
+import { parseableCommands } from '../../../src/cli/parseable/parseable.js';
 import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
 import { run } from '../../unit/cli/run.js';
 import { readText, root } from '../deploy/deploy-files.js';
@@ -23,7 +23,7 @@ const textOf = (folder: string, ending: string): string =>
 
 function variablesOf(name: string): readonly (string | undefined)[] {
   const program = new Command();
-  addParseable(program, {} as CliIo, () => undefined);
+  parseableCommands(program, {} as CliIo, () => undefined);
   const command = program.commands[0]?.commands.find((candidate) => candidate.name() === name);
   return command?.options.map(variableOf) ?? [];
 }

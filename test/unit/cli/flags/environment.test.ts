@@ -2,7 +2,7 @@
 import { Command, Option } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { applyEnvironment, variableOf } from '../../../../src/cli/flags/environment.js';
-import { wholeNumberFlag } from '../../../../src/cli/flags/parsers.js';
+import { wholeNumber } from '../../../../src/cli/flags/parsers.js';
 import { run } from '../run.js';
 
 interface Flags {
@@ -17,7 +17,7 @@ function flagsFrom(args: readonly string[], env: NodeJS.ProcessEnv): Flags {
     .exitOverride()
     .configureOutput({ writeErr: () => undefined })
     .option('--data-dir <path>', '', './data')
-    .addOption(new Option('--count <number>').default(3).argParser(wholeNumberFlag(1, 9)))
+    .addOption(new Option('--count <number>').default(3).argParser(wholeNumber(1, 9)))
     .option('--keep', '', false)
     .hook('preAction', (_program, command) => {
       applyEnvironment(command, env);

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vit
 import { readGuards } from '../../../../src/catalog/guards/state.js';
 import { readCurrent } from '../../../../src/catalog/queries.js';
 import { adviceFor } from '../../../../src/cli/cluster/alarm-advice.js';
-import { timeFlag } from '../../../../src/cli/flags/parsers.js';
+import { parseTime } from '../../../../src/cli/flags/parsers.js';
 import type { CliIo } from '../../../../src/cli/io.js';
 import { csvLine } from '../../../../src/cli/terminal/csv.js';
 import { type PolicyAnswer, SextonClient, type Stream } from '../../../../src/client/index.js';
@@ -215,13 +215,13 @@ describe('a time', () => {
     ['2026-02-28T14:30:05.120Z', '2026-02-28T14:30:05.120Z'],
     ['2026-02-28T14:30+02:00', '2026-02-28T12:30:00.000Z'],
   ])('%s is %s', (text, expected) => {
-    expect(new Date(timeFlag(text, nowMs)).toISOString()).toBe(expected);
+    expect(new Date(parseTime(text, nowMs)).toISOString()).toBe(expected);
   });
 
   it.each(['2026-02-30', '2026-13-01', '03/01/2026', '14:30', 'yesterday', '2026'])(
     '%s is refused',
     (text) => {
-      expect(() => timeFlag(text, nowMs)).toThrow(/^It must be/);
+      expect(() => parseTime(text, nowMs)).toThrow(/^It must be/);
     },
   );
 });

@@ -1,6 +1,8 @@
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { addServeOptions, serveFlags, serveSettings } from '../../../../src/cli/serve/options.js';
+import { optionOf } from '../../../../src/cli/flags/flag.js';
+import { SERVE_FLAGS } from '../../../../src/cli/serve/flags.js';
+import { serveFlags, serveSettings } from '../../../../src/cli/serve/options.js';
 import type { ServeSettings } from '../../../../src/server/serve.js';
 import { run } from '../run.js';
 
@@ -9,9 +11,9 @@ const REQUIRED = ['--cluster-id=logs', '--member-id=2', '--data-dir=/data', `--m
 
 function settings(...args: string[]): ServeSettings {
   let parsed: ServeSettings | undefined;
-  const program = addServeOptions(
-    new Command().exitOverride().configureOutput({ writeErr: () => undefined }),
-  ).action(() => {
+  const program = new Command().exitOverride().configureOutput({ writeErr: () => undefined });
+  for (const row of SERVE_FLAGS) program.addOption(optionOf(row));
+  program.action(() => {
     parsed = serveSettings(serveFlags(program));
   });
   program.parse(args, { from: 'user' });

@@ -1,0 +1,134 @@
+/** A flag is declared once, in the table of its command. The help, the parser and the type of the value all follow from that row. */
+import { InvalidArgumentError, Option } from 'commander';
+import { duration, wholeNumber } from './parsers.js';
+
+interface Settings<Value> {
+  /** `before`: the value so far, for a flag that may be repeated. Throws InvalidArgumentError. */
+  readonly parse?: (text: string, before: never) => Value;
+  readonly choices?: readonly (Value & string)[];
+  /** How the help shows the default. */
+  readonly defaultText?: string | undefined;
+  /** The text that counts if the flag is given without its optional value. */
+  readonly preset?: string;
+  /** The name of the value of another flag that must not be given with this one. */
+  readonly conflicts?: string;
+}
+
+export interface Flag<Syntax extends string = string, Value = unknown> extends Settings<Value> {
+  /** As the help shows it: `-w, --watch` or `--data-dir <path>`. */
+  readonly flags: Syntax;
+  readonly description: string;
+  readonly default?: Value;
+  readonly isRequired?: true;
+}
+
+/** The parsed flags of a table. The value of `--data-dir <path>` is `dataDir`. */
+export type FlagValues<Table extends readonly Flag[]> = {
+  readonly [Row in Table[number] as NameOf<Row['flags']>]: Row extends Flag<string, infer Value>
+    ? Value
+    : never;
+};
+
+/** Commander's rule for the name of a value. */
+type NameOf<Syntax> = Syntax extends `${string}--no-${infer Long}`
+  ? CamelCase<Long>
+  : Syntax extends `${string}--${infer Long}`
+    ? CamelCase<FirstWord<Long>>
+    : never;
+type FirstWord<Text> = Text extends `${infer Word} ${string}` ? Word : Text;
+type CamelCase<Text> = Text extends `${infer Head}-${infer Rest}`
+  ? `${Head}${Capitalize<CamelCase<Rest>>}`
+  : Text & string;
+
+/** The value of a flag without a parser. */
+type Unparsed<Syntax> = Syntax extends `${string}...>`
+  ? readonly string[]
+  : Syntax extends `${string}>`
+    ? string
+    : boolean;
+
+/** The value may be undefined, unless the flag has a default or is required. */
+export function flag<Syntax extends string, Value = Unparsed<Syntax>>(
+  flags: Syntax,
+  description: string,
+  settings: Settings<Value> & ({ readonly default: NoInfer<Value> } | { readonly isRequired: true }),
+): Flag<Syntax, NoInfer<Value>>;
+export function flag<Syntax extends string, Value = Unparsed<Syntax>>(
+  flags: Syntax,
+  description: string,
+  settings?: Settings<Value>,
+): Flag<Syntax, NoInfer<Value> | undefined>;
+export function flag(flags: string, description: string, settings: Settings<unknown> = {}): Flag {
+  return { flags, description, ...settings };
+}
+
+/** A flag without a value, which is off by default. */
+export function switchFlag<Syntax extends string>(flags: Syntax, description: string): Flag<Syntax, boolean> {
+  return { flags, description, default: false };
+}
+
+/** A whole number from `min` to `max`. */
+export function numberFlag<Syntax extends string>(
+  flags: Syntax,
+  description: string,
+  byDefault: number,
+  min: number,
+  max: number,
+): Flag<Syntax, number> {
+  return { flags, description, parse: wholeNumber(min, max), default: byDefault };
+}
+
+/** The value is in milliseconds. `defaultText`: as a user would write it. */
+export function durationFlag<Syntax extends string>(
+  flags: Syntax,
+  description: string,
+  defaultText: string,
+  minMs: number,
+  maxMs: number,
+): Flag<Syntax, number> {
+  const parse = duration(minMs, maxMs);
+  return { flags, description, parse, default: parse(defaultText), defaultText };
+}
+
+/** One or more of `choices`, separated by commas, in upper or lower case. The default is an empty list. */
+export function listFlag<Syntax extends string, Choice extends string>(
+  flags: Syntax,
+  description: string,
+  choices: readonly Choice[],
+  defaultText: string,
+): Flag<Syntax, readonly Choice[]> {
+  const choiceOf = (part: string): Choice => {
+    const found = choices.find((choice) => choice === part.trim().toUpperCase());
+    if (found === undefined)
+      throw new InvalidArgumentError(`'${part}' is not valid; use one or more of ${choices.join(', ')}.`);
+    return found;
+  };
+  return {
+    flags,
+    description: `${description}, separated by commas: ${choices.join(', ')}`,
+    parse: (text) => text.split(',').map(choiceOf),
+    default: [],
+    defaultText,
+  };
+}
+
+export function optionOf(row: Flag): Option {
+  const option = new Option(row.flags, row.description).makeOptionMandatory(row.isRequired === true);
+  const { parse } = row;
+  if (parse !== undefined && !option.isBoolean())
+    option.argParser((text, before) => parse(text, before as never));
+  if (row.choices !== undefined) option.choices(row.choices);
+  if (row.default !== undefined) option.default(row.default, row.defaultText);
+  if (row.preset !== undefined) option.preset(row.preset);
+  if (row.conflicts !== undefined) option.conflicts(row.conflicts);
+  return option;
+}
+
+/** Leaves out the fields whose flag was not given. The client's inputs have absent fields, never undefined ones. */
+export function onlyGiven<Fields extends object>(
+  fields: Fields,
+): { [Key in keyof Fields]?: Exclude<Fields[Key], undefined> } {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as ReturnType<
+    typeof onlyGiven<Fields>
+  >;
+}
