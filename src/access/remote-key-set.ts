@@ -7,13 +7,14 @@ import type { Clock, Timer } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
 import type { Logger } from '../shared/logger.js';
 import { withTimeLimit } from '../shared/time-limit.js';
+import { DAY_MS, MINUTE_MS } from '../shared/time-units.js';
 
-const FETCH_EVERY_MS = 5 * 60_000;
+const FETCH_EVERY_MS = 5 * MINUTE_MS;
 /** Between two tries. Anybody can send a token with an unknown key, and must not make the node flood the issuer. */
 const PAUSE_MS = 10_000;
 const FETCH_MS_MAX = 5_000;
 /** The issuer may have withdrawn a key in the meantime. */
-const KEYS_AGE_MS_MAX = 24 * 3_600_000;
+const KEYS_AGE_MS_MAX = DAY_MS;
 const KEY_SET_BYTES_MAX = 1024 * 1024;
 
 export interface RemoteKeySetDeps {

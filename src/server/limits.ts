@@ -37,7 +37,7 @@ export interface ServerLimits {
    */
   readonly pageBytesMax: number;
   /**
-   * The watches that the principals of a node share: see `admission/watch-quota.ts`. Default 24,000, so that one principal can have a
+   * The watches that the principals of a node share: see `streams/watch-quota.ts`. Default 24,000, so that one principal can have a
    * watch for each of the 10,000 possible sessions.
    */
   readonly watchesMax: number;

@@ -51,7 +51,7 @@ const METHODS = {
   WatchStreams: { permission: 'read', limits: requireListedTenant },
   DeleteStream: { permission: 'delete', limits: requireStream },
   UndeleteStream: { permission: 'delete', limits: requireStream },
-  // Each mutation and each call in these two is also authorised like a call of its own.
+  // Each mutation and each call in these two is also authorised like a single call.
   MutateStreams: { permission: 'create', limits: inHandler, bytesMax: 'mutationFrameBytesMax' },
   MultiplexCalls: {
     permission: 'read',

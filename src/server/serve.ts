@@ -9,22 +9,22 @@ import { levelOf } from '../catalog/features.js';
 import { CheckBudget } from '../check/budget.js';
 import { ParserProcess } from '../check/parser-process.js';
 import type { DiskSpace } from '../node/api/cluster-api.js';
-import { resolveNodeOptions, type NodeSettings } from '../node/api/options.js';
+import { type NodeSettings, resolveNodeOptions } from '../node/api/options.js';
 import { SextonNode } from '../node/node.js';
 import { ClusterClock } from '../node/time/cluster-clock.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from '../objectstore/object-store-url.js';
 import type { ObjectStore } from '../objectstore/object-store.js';
 import { openObjectStore } from '../objectstore/open-object-store.js';
-import { resolvePurgeOptions, type PurgeOptions } from '../purge/options.js';
+import { type PurgeOptions, resolvePurgeOptions } from '../purge/options.js';
 import { IDLE_PURGES, type PurgeStatus } from '../purge/purge-status.js';
-import { startPurger, type Purger } from '../purge/purger.js';
+import { type Purger, startPurger } from '../purge/purger.js';
 import type { RecreatedPolicy } from '../purge/sweep/recreated-streams.js';
 import { resolveSweepAfter } from '../purge/sweep/schedule.js';
 import type { ScanSettings } from '../scan/options.js';
 import { aborted } from '../shared/abort.js';
 import { systemClock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
-import { EXIT_STATUS, FatalError, asFatal } from '../shared/fatal.js';
+import { asFatal, EXIT_STATUS, FatalError } from '../shared/fatal.js';
 import { reachableAt } from '../shared/host-port.js';
 import type { Logger } from '../shared/logger.js';
 import { packageVersion } from '../shared/package-path.js';
@@ -49,7 +49,7 @@ import { createGrpcServer, type GrpcServer } from './grpc/grpc-server.js';
 import { createHttpServer, type HttpServer } from './http/http-server.js';
 import { createMetrics } from './metrics.js';
 import { AlarmLog } from './process/alarm-log.js';
-import { checkObjectStore } from './process/object-store-check.js';
+import { probeObjectStore } from './process/object-store-probe.js';
 import { connectionShares, lowLimitWarning, openFilesMax } from './process/open-files.js';
 import {
   createProcessLogger,
@@ -69,13 +69,13 @@ export interface ServeSettings extends Listeners {
   readonly objectStore: string | undefined;
   readonly defaultGracePeriodMs: number;
   readonly purge: PurgeOptions;
-  /** P8: see `resolveSweepAfter`. */
+  /** When the prefix of a purged stream is swept again for late objects (P8). See `resolveSweepAfter`. */
   readonly sweepAfterMs: readonly number[];
-  /** P12. */
+  /** What happens to a stream that was re-created outside Sexton below a purged prefix. Its data is never deleted (P12). */
   readonly recreatedPolicy: RecreatedPolicy;
   /**
-   * P9: if this cluster's ownership marker is on the bucket, replace it with ours. Undefined: never replace a
-   * marker.
+   * If this cluster's ownership marker is on the bucket, replace it with ours. Undefined: never replace a marker, because two clusters
+   * must not purge one bucket (P9).
    */
   readonly takeOverBucketFrom: string | undefined;
   readonly bucketReplaces: string | undefined;
@@ -201,7 +201,7 @@ class RunningNode {
     const tracer = this.#tracing?.tracer;
     const { security, listen, httpListen } = await this.#openAdmission();
     const isFirstStart = isNewDirectory(settings.dataDirectory);
-    await checkObjectStore(store, { isFirstStart, clock: systemClock, logger, signal: this.#closing.signal });
+    await probeObjectStore(store, { isFirstStart, clock: systemClock, logger, signal: this.#closing.signal });
     const storage = await openNodeStorage({
       directory: settings.dataDirectory,
       clusterId,
@@ -238,7 +238,7 @@ class RunningNode {
       random: systemRandom,
       logger,
       processEpoch,
-      authenticator: security.gate,
+      authenticator: security.memberAuthenticator,
       defer,
       info: (to) => node.handshakeInfo(to),
       featureLevel: () => readFeatureLevel(storage.catalog),

@@ -338,7 +338,7 @@ export class Machine implements ObservedMachine {
       fatal: (error) => this.#ended(process, error),
     });
     process.node = node;
-    const gate = new MemberAuthenticator({ clock });
+    const memberAuthenticator = new MemberAuthenticator({ clock });
     const calls = new Calls({
       clock,
       logger,
@@ -346,11 +346,11 @@ export class Machine implements ObservedMachine {
       limits: SERVER_LIMITS,
       metrics: { requestFinished: () => undefined },
       cluster: new ClusterBinding(() => node.cluster.clusterUid()),
-      access: new CallAccess({ clock, gate, authenticator: undefined }),
+      access: new CallAccess({ clock, memberAuthenticator, authenticator: undefined }),
       stopping: process.stopping.signal,
     });
     const { streams, purges, sessions, cluster } = node;
-    const leader = new LeaderRouter(cluster, gate);
+    const leader = new LeaderRouter(cluster, memberAuthenticator);
     const seenBy = { auditFinished: () => undefined };
     const audits = new AuditRunner(node, clock, { store, random, metrics: seenBy }, GRACE_PERIOD_MS);
     process.handlers = createServices({

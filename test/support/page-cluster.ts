@@ -38,7 +38,7 @@ export class PageCluster {
     const cluster = new PageCluster();
     const security = {
       certificate: undefined,
-      gate: new MemberAuthenticator({ clock: systemClock }),
+      memberAuthenticator: new MemberAuthenticator({ clock: systemClock }),
       authenticator,
     };
     for (const node of cluster.nodes) {

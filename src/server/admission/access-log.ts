@@ -9,13 +9,17 @@
  * the request, and only a few are written. A line with `omitted` counts the rest.
  */
 import type { Principal } from '../../access/roles.js';
+import type { Duration__Output } from '../../generated/google/protobuf/Duration.js';
+import type { Policy__Output } from '../../generated/sexton/v1/Policy.js';
+import type { Stream__Output } from '../../generated/sexton/v1/Stream.js';
 import type { ProcessAlarm } from '../../node/api/alarm.js';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { LogEvent } from '../../shared/log-events.js';
 import { printableJson } from '../../shared/text.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
+import { fromTimestamp } from '../convert/time.js';
 import { METHOD_PERMISSION } from '../methods.js';
-import type { AccessSubject } from './access-subject.js';
 import { LineOutput, type LineOutputOptions } from './line-output.js';
 
 /** No valid value is longer. */
@@ -23,7 +27,7 @@ const VALUE_LENGTH_MAX = 1_024;
 const METHOD_LENGTH_MAX = 100;
 /** Unauthenticated callers get this many lines at once, and then one each minute: less than 1 MiB a day. */
 const ANONYMOUS_LINES_MAX = 100;
-const ANONYMOUS_LINE_EVERY_MS = 60_000;
+const ANONYMOUS_LINE_EVERY_MS = MINUTE_MS;
 
 /** On the line of a refused call. */
 const DENIED: { readonly event: LogEvent } = { event: 'access.denied' };
@@ -122,4 +126,66 @@ export function isRefusal(error: unknown): boolean {
 
 function shortened(text: string, lengthMax: number): string {
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax)}… (${text.length} characters)`;
+}
+
+/** What a line says about a call: what was asked for, and what a change made of it. None of it is a secret. */
+type AccessSubject = Readonly<Record<string, string | number | boolean>>;
+
+/** Copied from the request, unless they are empty, 0 or false. */
+const PLAIN_FIELDS = [
+  'tenant',
+  'name',
+  'incarnation',
+  'prefix',
+  'nodeId',
+  'sessionId',
+  'memberId',
+  'targetMemberId',
+  'address',
+  'requestId',
+  'validateOnly',
+  'allowMissing',
+  'adoptAs',
+  'force',
+  'execute',
+  'discardNewWrites',
+  'settled',
+  'reason',
+  'remove',
+] as const;
+
+type Request = Partial<Readonly<Record<(typeof PLAIN_FIELDS)[number], string | number | boolean>>> & {
+  readonly target?: object | null;
+  readonly gracePeriod?: Duration__Output | null;
+  readonly policy?: Policy__Output | null;
+};
+
+/** `response` undefined: the call failed. */
+export function accessSubject(request: unknown, response: unknown): AccessSubject {
+  const { target, gracePeriod, policy, ...asked } = (request ?? {}) as Request;
+  const { stream } = (response ?? {}) as { readonly stream?: Stream__Output | null };
+  // A request may leave these to the catalog. The line says which incarnation and which data were meant.
+  const found = stream ? { incarnation: stream.incarnation, prefix: stream.prefix } : {};
+  const fields: Request = { ...asked, ...target, ...found };
+  const all = {
+    ...Object.fromEntries(PLAIN_FIELDS.map((field) => [field, fields[field] || undefined])),
+    requestedGracePeriodMs: msOf(gracePeriod),
+    gracePeriodMs: gracePeriodMsOf(stream),
+    awaitsApproval: stream?.purge?.awaitsApproval === true || undefined,
+    defaultGracePeriodMs: msOf(policy?.defaultGracePeriod),
+    minGracePeriodMs: msOf(policy?.minGracePeriod),
+    purgesPerHourMax: policy?.purgesPerHourMax,
+    receiptRetentionMs: msOf(policy?.receiptRetention),
+  };
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as AccessSubject;
+}
+
+function gracePeriodMsOf(stream: Stream__Output | null | undefined): number | undefined {
+  const deleteTimeMs = fromTimestamp(stream?.deleteTime ?? null);
+  const purgeAfterMs = fromTimestamp(stream?.purgeAfter ?? null);
+  return deleteTimeMs === undefined || purgeAfterMs === undefined ? undefined : purgeAfterMs - deleteTimeMs;
+}
+
+function msOf(duration: Duration__Output | null | undefined): number | undefined {
+  return duration ? duration.seconds * 1000 + duration.nanos / 1_000_000 : undefined;
 }

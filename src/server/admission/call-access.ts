@@ -38,21 +38,21 @@ const CHECK_AGAIN_EVERY_MS = 30_000;
 
 export interface CallAccessDeps {
   readonly clock: Clock;
-  readonly gate: MemberAuthenticator;
+  readonly memberAuthenticator: MemberAuthenticator;
   /** Undefined: access control is off. */
   readonly authenticator: Authenticator | undefined;
 }
 
 export class CallAccess {
   readonly #clock: Clock;
-  readonly #gate: MemberAuthenticator;
+  readonly #memberAuthenticator: MemberAuthenticator;
   readonly #authenticator: Authenticator | undefined;
   readonly #rateLimits: RateLimits;
 
-  constructor({ clock, gate, authenticator }: CallAccessDeps) {
+  constructor({ clock, memberAuthenticator, authenticator }: CallAccessDeps) {
     this.#clock = clock;
     this.#rateLimits = new RateLimits(clock);
-    this.#gate = gate;
+    this.#memberAuthenticator = memberAuthenticator;
     this.#authenticator = authenticator;
   }
 
@@ -78,7 +78,7 @@ export class CallAccess {
     if (call.metadata.get(FORWARDED_KEY).length > 0) return this.#forwarded(call);
     if (this.#authenticator === undefined) return ANYONE;
     const credentials = {
-      certificateNames: this.#gate.certificateNames(call),
+      certificateNames: this.#memberAuthenticator.certificateNames(call),
       authorization: call.metadata.get('authorization')[0]?.toString(),
     };
     return this.check(credentials, method.permission, method.name);
@@ -102,7 +102,7 @@ export class CallAccess {
   }
 
   #forwarded(call: AccessedCall): Principal {
-    if (!this.#gate.isMember(call)) {
+    if (!this.#memberAuthenticator.isMember(call)) {
       // The member connected again and has not proved itself on the new connection. It will before the next call.
       throw new SextonError('CREDENTIALS_EXPIRED', `'${FORWARDED_KEY}' is for members of the cluster`);
     }

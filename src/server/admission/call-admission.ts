@@ -2,7 +2,7 @@
  * Limits how many calls of clients begin in one turn of the event loop.
  *
  * Node reads up to 2 MiB from each socket in a turn, which can be tens of thousands of calls. gRPC sets up each of them before its
- * credentials are checked. A stranger could thereby stall a leader for longer than an election timeout.
+ * credentials are checked. An unauthenticated client could thereby stall a leader for longer than an election timeout.
  *
  * Calls beyond the limit wait, and their connections take turns. Node cannot stop reading from an HTTP/2 connection, so a connection
  * that adds much to a full backlog is closed.

@@ -1,8 +1,8 @@
 /**
  * Limits the memory that the open calls of all clients hold. gRPC keeps the metadata and the request of a call before a handler can
- * check its credentials. Without a limit, a stranger could fill the memory with calls that never end.
+ * check its credentials. Without a limit, an unauthenticated client could fill the memory with calls that never end.
  *
- * Above the limit, the connection that holds the most is closed. Refusing new calls instead would let the stranger lock others out.
+ * Above the limit, the connection that holds the most is closed. Refusing new calls instead would let that client lock others out.
  */
 export class CallMemory<Connection> {
   readonly #limitBytes: number;

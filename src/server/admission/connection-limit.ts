@@ -12,7 +12,7 @@
 import type { Clock, Timer } from '../../shared/clock.js';
 
 const IDLE_MAX_MS = 300_000;
-const LOOK_EVERY_MS = 30_000;
+const POLL_EVERY_MS = 30_000;
 /** A member makes its first call within a round trip. */
 const RESERVE_MS = 5_000;
 /** At most a quarter of all places. */
@@ -62,7 +62,7 @@ export class ConnectionLimit<Connection> {
   opened(connection: Connection): void {
     const { clock } = this.#options;
     this.#open.set(connection, { calls: 0, memberCalls: 0, idleSinceMs: clock.monotonicMs() });
-    this.#timer ??= clock.setTimer(LOOK_EVERY_MS, () => this.#closeStale());
+    this.#timer ??= clock.setTimer(POLL_EVERY_MS, () => this.#closeStale());
     if (!this.#isOver()) {
       this.#idle.add(connection);
       return;
@@ -148,7 +148,7 @@ export class ConnectionLimit<Connection> {
     this.#timer =
       this.#open.size === 0
         ? undefined
-        : this.#options.clock.setTimer(LOOK_EVERY_MS, () => this.#closeStale());
+        : this.#options.clock.setTimer(POLL_EVERY_MS, () => this.#closeStale());
   }
 
   #pressure(): void {

@@ -6,6 +6,7 @@ import { open, rename, stat } from 'node:fs/promises';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import type { Logger } from '../../shared/logger.js';
+import { HOUR_MS } from '../../shared/time-units.js';
 
 const QUEUE_LENGTH_MAX = 16 * 1024 * 1024;
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
@@ -13,7 +14,7 @@ const FILE_BYTES_MAX = 64 * 1024 * 1024;
 const OLD_FILES = 5;
 const RETRY_MS = 10_000;
 /** A loss is over in a moment, but an operator must have the time to see it. */
-const LOSS_SHOWN_MS = 3_600_000;
+const LOSS_SHOWN_MS = HOUR_MS;
 
 export interface LineOutputOptions {
   /** '-' = stdout. */

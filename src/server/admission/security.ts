@@ -42,7 +42,7 @@ export interface SecurityDeps {
 
 export interface Security {
   readonly certificate: CertificateFiles | undefined;
-  readonly gate: MemberAuthenticator;
+  readonly memberAuthenticator: MemberAuthenticator;
   /** Undefined: everybody may do everything. */
   readonly authenticator: Authenticator | undefined;
   readonly alarms: () => readonly ProcessAlarm[];
@@ -75,7 +75,7 @@ export function openSecurity(settings: SecuritySettings, deps: SecurityDeps): Se
   // The node starts nevertheless: there is no other certificate, its own clock may be wrong, and it takes corrected files by itself.
   for (const { text } of certificate === undefined ? [] : relevantProblems(certificate, hasPeers()))
     logger.error({ event: 'certificate.invalid', path: tls?.certFile }, `connections will fail: ${text}`);
-  const gate = new MemberAuthenticator({
+  const memberAuthenticator = new MemberAuthenticator({
     clock,
     certificate,
     secrets: secrets === undefined ? undefined : () => secrets.current,
@@ -85,7 +85,7 @@ export function openSecurity(settings: SecuritySettings, deps: SecurityDeps): Se
     accessFile === undefined ? undefined : new Authenticator({ accessFile, clock, logger });
   return {
     certificate,
-    gate,
+    memberAuthenticator,
     authenticator,
     alarms: () => [
       ...(certificate === undefined

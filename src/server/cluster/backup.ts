@@ -8,13 +8,14 @@ import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
+import { HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 import type { StreamScope } from '../grpc/calls.js';
 
 /** Per node. */
 const AT_ONCE_MAX = 2;
 const RETRY_AFTER_MS = 10_000;
 /** Enough for more than three gigabytes at 1 MB/s. */
-const DURATION_MS_MAX = 3_600_000;
+const DURATION_MS_MAX = HOUR_MS;
 
 export class BackupRunner {
   readonly #cluster: ClusterApi;
@@ -43,7 +44,7 @@ export class BackupRunner {
         if (clock.monotonicMs() > endMs)
           throw new SextonError(
             'DEADLINE_EXCEEDED',
-            `the backup took longer than ${DURATION_MS_MAX / 60_000} minutes`,
+            `the backup took longer than ${DURATION_MS_MAX / MINUTE_MS} minutes`,
           );
         // The frames are also the stored format, which must not gain the fields that the API adds to a member.
         await writer.write(frame as ResponseOf<'Backup'>, signal);

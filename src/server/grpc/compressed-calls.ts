@@ -1,6 +1,6 @@
 /**
  * Replaces the decompression of grpc-js, which expands any number of messages at once and has no setting for that. This uses two
- * private members of its calls. `test/unit/server/compressed-calls.test.ts` fails if a new version of the library renames them.
+ * private members of its calls. `test/unit/server/grpc/compressed-calls.test.ts` fails if a new version of the library renames them.
  */
 import type { ServerHttp2Stream } from 'node:http2';
 import { type ServerInterceptingCall, type ServerInterceptor, status } from '@grpc/grpc-js';

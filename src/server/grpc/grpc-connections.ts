@@ -2,16 +2,16 @@
  * The connections of the gRPC listener. Calls show which ones belong to members; those are never closed to
  * make room.
  */
+import { type Server, type ServerInterceptor, status } from '@grpc/grpc-js';
 import {
   constants,
-  type IncomingHttpHeaders,
   type Http2Server,
+  type IncomingHttpHeaders,
   type ServerHttp2Session,
   type ServerHttp2Stream,
 } from 'node:http2';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { type Server, type ServerInterceptor, status } from '@grpc/grpc-js';
 import { ingestServiceDefinition, RAFT_SERVICE, streamServiceDefinition } from '../../rpc/proto.js';
 import { assert } from '../../shared/assert.js';
 import type { Clock } from '../../shared/clock.js';
@@ -69,7 +69,7 @@ export class GrpcConnections {
   readonly #memory: CallMemory<ServerHttp2Session>;
   readonly #admission: CallAdmission<ServerHttp2Session>;
   readonly #expelled = new WeakSet<ServerHttp2Session>();
-  readonly #gate: MemberAuthenticator;
+  readonly #memberAuthenticator: MemberAuthenticator;
   readonly #clock: Clock;
   readonly sockets = new AcceptedSockets();
 
@@ -77,12 +77,12 @@ export class GrpcConnections {
     clock: Clock,
     logger: Logger,
     connectionsMax: number,
-    gate: MemberAuthenticator,
+    memberAuthenticator: MemberAuthenticator,
     { openCallBytesMax, requestBytesMax }: ServerLimits,
   ) {
     this.#inflater = new Inflater(clock, requestBytesMax);
     this.interceptor = decompression(this.#expanders, requestBytesMax);
-    this.#gate = gate;
+    this.#memberAuthenticator = memberAuthenticator;
     this.#clock = clock;
     this.#limit = new ConnectionLimit({
       connectionsMax,
@@ -143,7 +143,7 @@ export class GrpcConnections {
       this.#memory.closed(session);
       this.#admission.closed(session);
       this.#inflater.closed(session);
-      this.#gate.connectionClosed(caller.getPeer());
+      this.#memberAuthenticator.connectionClosed(caller.getPeer());
     });
     session.on(
       'stream',
@@ -155,7 +155,7 @@ export class GrpcConnections {
       ) => {
         stream.on('error', ignoreReset);
         if (session.destroyed || this.#expelled.has(session)) return;
-        const isMembers = claimsMembership(headers) && this.#gate.isMember(caller);
+        const isMembers = claimsMembership(headers) && this.#memberAuthenticator.isMember(caller);
         this.#limit.callBegan(session, isMembers);
         stream.on('close', () => {
           this.#limit.callEnded(session, isMembers);
@@ -244,7 +244,7 @@ export class GrpcConnections {
 
 /**
  * Node 22.24 aborts the process if a session is destroyed during a read that contains another call with data ("Assertion failed:
- * onread->IsFunction()"). Node itself destroys a session when it reads a GOAWAY, so any stranger could end a node with one packet.
+ * onread->IsFunction()"). Node itself destroys a session when it reads a GOAWAY, so any client could end a node with one packet.
  */
 function deferDestruction(session: ServerHttp2Session): void {
   const destroy = session.destroy.bind(session);

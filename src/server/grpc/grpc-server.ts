@@ -64,7 +64,7 @@ export interface GrpcServerOptions {
   /** The maximum number of open connections, without those of members. Default: no limit. */
   readonly connectionsMax?: number;
   /** Default: plain text, and everybody may do everything. */
-  readonly security?: Pick<Security, 'certificate' | 'gate' | 'authenticator'>;
+  readonly security?: Pick<Security, 'certificate' | 'memberAuthenticator' | 'authenticator'>;
   /** Default: none. */
   readonly accessLog?: AccessLog | undefined;
   /** Default: no tracing. */
@@ -89,12 +89,12 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   const limits: ServerLimits = { ...SERVER_LIMITS, ...options.limits };
   routeLibraryLog(logger);
   const stopping = new AbortController();
-  const { certificate, gate, authenticator } = options.security ?? {
-    gate: new MemberAuthenticator({ clock }),
+  const { certificate, memberAuthenticator, authenticator } = options.security ?? {
+    memberAuthenticator: new MemberAuthenticator({ clock }),
     certificate: undefined,
     authenticator: undefined,
   };
-  const access = new CallAccess({ clock, gate, authenticator });
+  const access = new CallAccess({ clock, memberAuthenticator, authenticator });
   const binding = new ClusterBinding(() => cluster.clusterUid());
   const calls = new Calls({
     clock,
@@ -108,11 +108,17 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
     stopping: stopping.signal,
   });
   const stopChecks = access.whenChanged(() => calls.checkAccessAgain());
-  const leader = new LeaderRouter(cluster, gate);
+  const leader = new LeaderRouter(cluster, memberAuthenticator);
   const probe = new ReadProbe({ cluster, clock, timeoutMs: limits.readProbeTimeoutMs });
   const health = new Health({ cluster, clock, probe, intervalMs: limits.healthIntervalMs });
 
-  const connections = new GrpcConnections(clock, logger, options.connectionsMax ?? Infinity, gate, limits);
+  const connections = new GrpcConnections(
+    clock,
+    logger,
+    options.connectionsMax ?? Infinity,
+    memberAuthenticator,
+    limits,
+  );
   const server = new Server({
     interceptors: [connections.interceptor],
     'grpc.max_receive_message_length': limits.transportBytesMax,

@@ -39,10 +39,10 @@ export class Health {
     this.#set(PROCESS, true);
     for (const service of [STREAM_SERVICE, READINESS, LEADER]) this.#set(service, false);
     this.#unsubscribe = deps.cluster.onLeaderChanged(() => {
-      this.#lookAtLeader();
-      void this.#lookAtReads();
+      this.#observeLeader();
+      void this.#observeReads();
     });
-    this.#lookAtLeader();
+    this.#observeLeader();
     void this.#round();
   }
 
@@ -62,19 +62,19 @@ export class Health {
   }
 
   async #round(): Promise<void> {
-    await this.#lookAtReads();
+    await this.#observeReads();
     if (this.#stopped) return;
-    this.#lookAtLeader();
+    this.#observeLeader();
     this.#timer = this.#deps.clock.setTimer(this.#deps.intervalMs, () => void this.#round());
   }
 
-  async #lookAtReads(): Promise<void> {
+  async #observeReads(): Promise<void> {
     const { ready } = await this.#deps.probe.check();
     this.#set(STREAM_SERVICE, ready);
     this.#set(READINESS, ready);
   }
 
-  #lookAtLeader(): void {
+  #observeLeader(): void {
     const { cluster } = this.#deps;
     this.#set(LEADER, cluster.leaderHint()?.id === cluster.memberId);
   }

@@ -16,9 +16,9 @@ export class LeaderRouter {
   readonly #cluster: ClusterApi;
   readonly #members: MemberCalls;
 
-  constructor(cluster: ClusterApi, gate: MemberAuthenticator) {
+  constructor(cluster: ClusterApi, memberAuthenticator: MemberAuthenticator) {
     this.#cluster = cluster;
-    this.#members = new MemberCalls(cluster.memberId, gate);
+    this.#members = new MemberCalls(cluster.memberId, memberAuthenticator);
   }
 
   /** True when this node believes that it leads. To be certain, confirm it with a majority. */

@@ -24,13 +24,13 @@ export interface MemberMethod<Request, Response> {
 
 export class MemberCalls {
   readonly #memberId: MemberId;
-  readonly #gate: MemberAuthenticator;
+  readonly #memberAuthenticator: MemberAuthenticator;
   readonly #connections = new Map<string, Client>();
 
   /** `memberId`: this node's. */
-  constructor(memberId: MemberId, gate: MemberAuthenticator) {
+  constructor(memberId: MemberId, memberAuthenticator: MemberAuthenticator) {
     this.#memberId = memberId;
-    this.#gate = gate;
+    this.#memberAuthenticator = memberAuthenticator;
   }
 
   unary<Request, Response>(
@@ -69,7 +69,7 @@ export class MemberCalls {
         break;
       }
     }
-    const connection = this.#gate.connect(Client, address, {
+    const connection = this.#memberAuthenticator.connect(Client, address, {
       'grpc.max_receive_message_length': RESPONSE_BYTES_MAX,
       'grpc.max_reconnect_backoff_ms': 1000,
       'grpc.initial_reconnect_backoff_ms': 100,

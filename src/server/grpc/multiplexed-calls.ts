@@ -1,6 +1,6 @@
 /**
  * One MultiplexCalls stream: many single calls at once. Each call goes through the handler of its own method,
- * as if it had come alone, so that checks, errors, deadlines and metrics are the same.
+ * as if it had come alone, so that validation, errors, deadlines and metrics are the same.
  *
  *   messages ---> one handler for each call ---> answers of one turn of the event loop ---> one message
  *     ^                                                                                        |
@@ -19,8 +19,13 @@ import {
   status,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import { type AnswerItem, type CallItem, isMultiplexed, type MultiplexedMethod } from '../../rpc/multiplexed-calls.js';
-import { encodeCallStatus, toCallStatus, type CallStatus } from '../../rpc/status.js';
+import {
+  type AnswerItem,
+  type CallItem,
+  isMultiplexed,
+  type MultiplexedMethod,
+} from '../../rpc/multiplexed-calls.js';
+import { type CallStatus, encodeCallStatus, toCallStatus } from '../../rpc/status.js';
 import { onAbort } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
 import { type Deferred, deferred } from '../../shared/deferred.js';

@@ -47,7 +47,7 @@ export interface HttpServerOptions {
   /** The maximum number of open connections. Default: no limit. */
   readonly connectionsMax?: number;
   /** Default: plain text, and everybody may read the metrics. Probes are open to everybody, because a kubelet shows nothing. */
-  readonly security?: Pick<Security, 'certificate' | 'gate' | 'authenticator'>;
+  readonly security?: Pick<Security, 'certificate' | 'memberAuthenticator' | 'authenticator'>;
   /** Records refused callers. Default: none. */
   readonly accessLog?: AccessLog | undefined;
 }
@@ -85,7 +85,7 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
     logger,
     clock,
     scans: options.scans,
-    gate: options.security?.gate ?? new MemberAuthenticator({ clock }),
+    memberAuthenticator: options.security?.memberAuthenticator ?? new MemberAuthenticator({ clock }),
     onAccessChanged: (check) => access?.whenChanged(check) ?? (() => undefined),
   });
 

@@ -67,7 +67,7 @@ type Method<Request, Sent, Received> = Pick<
 export interface StatusSourcesDeps {
   readonly logger: Logger;
   readonly node: NodeApi;
-  readonly gate: MemberAuthenticator;
+  readonly memberAuthenticator: MemberAuthenticator;
   readonly clock: Clock;
   readonly scans?: CurrentScans | undefined;
 }
@@ -79,7 +79,7 @@ export class StatusSources {
 
   constructor(deps: StatusSourcesDeps) {
     this.#deps = deps;
-    this.#members = new MemberCalls(deps.node.cluster.memberId, deps.gate);
+    this.#members = new MemberCalls(deps.node.cluster.memberId, deps.memberAuthenticator);
   }
 
   /** Rejects with NO_LEADER when this node neither leads nor knows who does. */

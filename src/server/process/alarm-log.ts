@@ -16,7 +16,7 @@ export interface AlarmLogOptions {
   readonly logger: Logger;
 }
 
-const LOOK_EVERY_MS = 10_000;
+const POLL_EVERY_MS = 10_000;
 
 export class AlarmLog {
   readonly #options: AlarmLogOptions;
@@ -62,7 +62,7 @@ export class AlarmLog {
   }
 
   #schedule(): void {
-    this.#timer = this.#options.clock.setTimer(LOOK_EVERY_MS, () => {
+    this.#timer = this.#options.clock.setTimer(POLL_EVERY_MS, () => {
       void this.look().then(() => {
         if (!this.#isClosed) this.#schedule();
       });

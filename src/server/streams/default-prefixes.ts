@@ -20,14 +20,15 @@ import { type Clock, delay } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import type { Logger } from '../../shared/logger.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 
-const LOOK_AGAIN_MS = 60_000;
+const REFRESH_EVERY_MS = MINUTE_MS;
 /** After a failed check, if there is no result yet. */
 const RETRY_MS = 10_000;
 /** How long creates wait for a check, counted from its start. */
 const PATIENCE_MS = 2_000;
 /** The maximum duration of a check. */
-const LOOK_TIMEOUT_MS = 10_000;
+const REFRESH_TIMEOUT_MS = 10_000;
 
 export class DefaultPrefixes {
   readonly #store: ObjectStore;
@@ -36,8 +37,8 @@ export class DefaultPrefixes {
   #hasChecked = false;
   /** Undefined: no check has succeeded yet, or no Parseable deployment uses the bucket. */
   #deploymentId: string | undefined;
-  #nextLookMs = -Infinity;
-  #looking: Promise<void> | undefined;
+  #nextRefreshMs = -Infinity;
+  #refreshing: Promise<void> | undefined;
   /** The same check, but it resolves after `PATIENCE_MS` at the latest. */
   #awaited: Promise<void> | undefined;
   #problem: string | undefined;
@@ -50,10 +51,10 @@ export class DefaultPrefixes {
 
   /** Await this before a create. Undefined: no wait is necessary. Never rejects. */
   ready(): Promise<void> | undefined {
-    if (this.#looking === undefined) {
-      if (this.#clock.monotonicMs() < this.#nextLookMs) return undefined;
-      this.#looking = this.#look().finally(() => (this.#looking = undefined));
-      this.#awaited = this.#withPatience(this.#looking).finally(() => (this.#awaited = undefined));
+    if (this.#refreshing === undefined) {
+      if (this.#clock.monotonicMs() < this.#nextRefreshMs) return undefined;
+      this.#refreshing = this.#refresh().finally(() => (this.#refreshing = undefined));
+      this.#awaited = this.#withPatience(this.#refreshing).finally(() => (this.#awaited = undefined));
     }
     // A deployment rarely stops using a bucket: creates rely on the last result while the node checks again.
     return this.#isParseable ? undefined : this.#awaited;
@@ -89,22 +90,22 @@ export class DefaultPrefixes {
     over.abort(new Error('no longer needed'));
   }
 
-  async #look(): Promise<void> {
+  async #refresh(): Promise<void> {
     const { deployment } = WRITER_LAYOUT;
     const before = this.#deploymentId;
     try {
       const bytes = await withTimeLimit(
         {
           clock: this.#clock,
-          limitMs: LOOK_TIMEOUT_MS,
-          error: () => new Error(`no answer within ${LOOK_TIMEOUT_MS / 1000} s`),
+          limitMs: REFRESH_TIMEOUT_MS,
+          error: () => new Error(`no answer within ${REFRESH_TIMEOUT_MS / 1000} s`),
         },
         (signal) => this.#store.getObject(deployment.key, { signal }),
       );
       this.#deploymentId = bytes === undefined ? undefined : unlessEmpty(deployment.idOf(bytes));
       this.#hasChecked = true;
       this.#problem = undefined;
-      this.#nextLookMs = this.#clock.monotonicMs() + LOOK_AGAIN_MS;
+      this.#nextRefreshMs = this.#clock.monotonicMs() + REFRESH_EVERY_MS;
       if (this.#deploymentId !== before) {
         this.#logger.info(
           { parseableDeploymentId: this.#deploymentId ?? '' },
@@ -116,7 +117,7 @@ export class DefaultPrefixes {
     } catch (error) {
       this.#problem = errorText(error);
       const isKnown = this.#hasChecked;
-      this.#nextLookMs = this.#clock.monotonicMs() + (isKnown ? LOOK_AGAIN_MS : RETRY_MS);
+      this.#nextRefreshMs = this.#clock.monotonicMs() + (isKnown ? REFRESH_EVERY_MS : RETRY_MS);
       this.#logger.warn(
         { cause: this.#problem },
         'could not check whether a Parseable deployment uses the bucket',

@@ -1,4 +1,4 @@
-/** The one way from a checked request to the catalog, for every command of a caller. */
+/** The one way from a validated request to the catalog, for every command of a caller. */
 import type { Command, StreamRecord } from '../../catalog/types.js';
 import type { Stream__Output } from '../../generated/sexton/v1/Stream.js';
 import type { CommandsApi, ProposeOptions, ProposeResult } from '../../node/api/calls.js';

@@ -82,7 +82,7 @@ const jwt = (
 const node = new FakeNode({ memberId: 1 });
 let authenticator: Authenticator;
 let certificate: CertificateFiles;
-let gate: MemberAuthenticator;
+let memberAuthenticator: MemberAuthenticator;
 let plain: GrpcFixture;
 let secure: GrpcFixture;
 const clients: SextonClient[] = [];
@@ -94,7 +94,11 @@ beforeAll(async () => {
   authenticator = new Authenticator({ accessFile, ...deps });
   const fields = { cert: '--tls-cert-file', key: '--tls-key-file', ca: '--tls-client-ca-file' };
   certificate = new CertificateFiles(clientTls('member'), fields, deps);
-  gate = new MemberAuthenticator({ clock: systemClock, certificate, memberNames: () => ['127.0.0.1'] });
+  memberAuthenticator = new MemberAuthenticator({
+    clock: systemClock,
+    certificate,
+    memberNames: () => ['127.0.0.1'],
+  });
   const limits = { healthIntervalMs: 3_600_000 };
   const audits = {
     store: new MemoryObjectStore({ clock: systemClock }).as('node'),
@@ -105,9 +109,9 @@ beforeAll(async () => {
   plain = await startGrpc(node, {
     limits,
     audits,
-    security: { certificate: undefined, gate: closed, authenticator },
+    security: { certificate: undefined, memberAuthenticator: closed, authenticator },
   });
-  secure = await startGrpc(node, { limits, security: { certificate, gate, authenticator } });
+  secure = await startGrpc(node, { limits, security: { certificate, memberAuthenticator, authenticator } });
   node.setLeader({ id: 1, address: plain.address });
 });
 afterEach(() => {
@@ -408,7 +412,7 @@ describe('the HTTP port', () => {
   let url: string;
   beforeAll(async () => {
     const metrics = createMetrics({ version: '1', droppedLogLines: () => 0 });
-    const security = { certificate: undefined, gate, authenticator };
+    const security = { certificate: undefined, memberAuthenticator, authenticator };
     http = createHttpServer({ node, metrics, logger: silentLogger, security });
     url = `http://127.0.0.1:${await http.listen('127.0.0.1:0')}`;
   });
@@ -456,7 +460,7 @@ describe('a replaced certificate', () => {
     );
     const open = new MemberAuthenticator({ clock: systemClock });
     const server = await startGrpc(node, {
-      security: { certificate: files, gate: open, authenticator: undefined },
+      security: { certificate: files, memberAuthenticator: open, authenticator: undefined },
     });
     const before = client(server, { tls: clientTls() });
     await before.nodeStatus(server.address);

@@ -164,8 +164,16 @@ describe('with idle connections of unknown clients', () => {
       { cert: 'cert', key: 'key', ca: 'ca' },
       deps,
     );
-    const gate = new MemberAuthenticator({ ...deps, certificate, memberNames: () => ['127.0.0.1'] });
-    const options = { ...deps, connectionsMax: 4, security: { certificate, gate, authenticator: undefined } };
+    const memberAuthenticator = new MemberAuthenticator({
+      ...deps,
+      certificate,
+      memberNames: () => ['127.0.0.1'],
+    });
+    const options = {
+      ...deps,
+      connectionsMax: 4,
+      security: { certificate, memberAuthenticator, authenticator: undefined },
+    };
     if (kind === 'gRPC') {
       const { address, server } = await startGrpc(new FakeNode(), options);
       return { port: Number(address.split(':')[1]), stop: () => server.stop(MINUTE_MS) };

@@ -10,8 +10,8 @@ import { withVisibleAlarms } from '../../../src/server/cluster/visible-status.js
 import { listVisiblePurges } from '../../../src/server/purges/handlers.js';
 import { listVisibleStreams } from '../../../src/server/streams/visible-streams.js';
 import { WatchQuota } from '../../../src/server/streams/watch-quota.js';
-import { KeepAlives } from './grpc/keep-alives.js';
 import { reasonOf, securedCluster } from './secured-cluster.js';
+import { KeepAlives } from './sessions/keep-alives.js';
 
 const PRINCIPALS = {
   root: { role: 'admin' },

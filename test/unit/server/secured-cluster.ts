@@ -56,7 +56,7 @@ export async function securedCluster(principals: Principals, options: Partial<Gr
   const authenticator = new Authenticator({ accessFile, clock: systemClock, logger: silentLogger });
   const security = {
     certificate: undefined,
-    gate: new MemberAuthenticator({ clock: systemClock }),
+    memberAuthenticator: new MemberAuthenticator({ clock: systemClock }),
     authenticator,
   };
   const bucket = new MemoryObjectStore({ clock: systemClock });

@@ -55,7 +55,11 @@ function server(): { readonly calls: Calls; readonly stop: AbortController } {
     limits: SERVER_LIMITS,
     metrics: { requestFinished: () => undefined },
     cluster: new ClusterBinding(() => undefined),
-    access: new CallAccess({ clock, gate: new MemberAuthenticator({ clock }), authenticator: undefined }),
+    access: new CallAccess({
+      clock,
+      memberAuthenticator: new MemberAuthenticator({ clock }),
+      authenticator: undefined,
+    }),
     stopping: stop.signal,
   });
   return { calls, stop };

@@ -1,7 +1,7 @@
 /** Trouble with the object store ends a node only at its first start, and only if it is not temporary. */
 import { expect, it } from 'vitest';
 import { ObjectStoreError, type StoreErrorKind } from '../../../src/objectstore/object-store.js';
-import { checkObjectStore } from '../../../src/server/process/object-store-check.js';
+import { probeObjectStore } from '../../../src/server/process/object-store-probe.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { ManualClock } from '../../support/manual-clock.js';
 
@@ -17,7 +17,7 @@ function check(isFirstStart: boolean, kind?: StoreErrorKind) {
   return {
     clock,
     events,
-    done: checkObjectStore({ probe, description: 'bucket' }, { isFirstStart, clock, logger, signal }),
+    done: probeObjectStore({ probe, description: 'bucket' }, { isFirstStart, clock, logger, signal }),
   };
 }
 

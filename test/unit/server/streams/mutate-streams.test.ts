@@ -2,14 +2,14 @@
 import type { ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
 import { status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { MutateStreamsRequest } from '../../../src/generated/sexton/v1/MutateStreamsRequest.js';
-import type { MutateStreamsResponse__Output } from '../../../src/generated/sexton/v1/MutateStreamsResponse.js';
-import type { StreamMutation } from '../../../src/generated/sexton/v1/StreamMutation.js';
-import type { StreamMutationResult__Output } from '../../../src/generated/sexton/v1/StreamMutationResult.js';
-import { errorDetails, fromRpcStatus } from '../../../src/rpc/status.js';
-import { SextonError } from '../../../src/shared/errors.js';
-import { FakeNode } from '../../support/fake-node/node.js';
-import { type GrpcFixture, startGrpc } from '../../support/grpc-fixture.js';
+import type { MutateStreamsRequest } from '../../../../src/generated/sexton/v1/MutateStreamsRequest.js';
+import type { MutateStreamsResponse__Output } from '../../../../src/generated/sexton/v1/MutateStreamsResponse.js';
+import type { StreamMutation } from '../../../../src/generated/sexton/v1/StreamMutation.js';
+import type { StreamMutationResult__Output } from '../../../../src/generated/sexton/v1/StreamMutationResult.js';
+import { errorDetails, fromRpcStatus } from '../../../../src/rpc/status.js';
+import { SextonError } from '../../../../src/shared/errors.js';
+import { FakeNode } from '../../../support/fake-node/node.js';
+import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
 
 const IN_FLIGHT_MAX = 64;
 

@@ -4,12 +4,12 @@ import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { StreamClient, streamServiceDefinition } from '../../../src/rpc/proto.js';
-import { Inflater } from '../../../src/server/admission/inflater.js';
-import type { ServerLimits } from '../../../src/server/limits.js';
-import { FakeNode } from '../../support/fake-node/node.js';
-import { startGrpc, unary } from '../../support/grpc-fixture.js';
-import { ManualClock } from '../../support/manual-clock.js';
+import { StreamClient, streamServiceDefinition } from '../../../../src/rpc/proto.js';
+import { Inflater } from '../../../../src/server/admission/inflater.js';
+import type { ServerLimits } from '../../../../src/server/limits.js';
+import { FakeNode } from '../../../support/fake-node/node.js';
+import { startGrpc, unary } from '../../../support/grpc-fixture.js';
+import { ManualClock } from '../../../support/manual-clock.js';
 
 async function start(limits: Partial<ServerLimits> = {}) {
   const grpc = await startGrpc(new FakeNode(), { limits });

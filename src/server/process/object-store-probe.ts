@@ -20,7 +20,7 @@ const NEEDS_AN_OPERATOR: ReadonlySet<StoreErrorKind> = new Set([
   'INVALID',
 ]);
 
-export interface StoreCheck {
+export interface StoreProbeOptions {
   readonly isFirstStart: boolean;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -29,9 +29,9 @@ export interface StoreCheck {
 }
 
 /** Only the first start waits for the result. It rejects with FatalError OBJECT_STORE_UNUSABLE. */
-export async function checkObjectStore(
+export async function probeObjectStore(
   store: Pick<ObjectStore, 'probe' | 'description'>,
-  check: StoreCheck,
+  check: StoreProbeOptions,
 ): Promise<void> {
   const checked = probe(store, check);
   if (check.isFirstStart) await checked;
@@ -39,7 +39,7 @@ export async function checkObjectStore(
 
 async function probe(
   store: Pick<ObjectStore, 'probe' | 'description'>,
-  { isFirstStart, clock, logger, signal }: StoreCheck,
+  { isFirstStart, clock, logger, signal }: StoreProbeOptions,
 ): Promise<void> {
   try {
     const late = (): Error => new Error(`no answer within ${PROBE_MS_MAX} ms`);

@@ -1,11 +1,11 @@
 /** WatchStreams over real gRPC: order, resume, progress, slow receivers, and how a watch ends. */
 import { type ClientReadableStream, type ServiceError, status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { WatchStreamsRequest } from '../../../src/generated/sexton/v1/WatchStreamsRequest.js';
-import type { WatchStreamsResponse__Output } from '../../../src/generated/sexton/v1/WatchStreamsResponse.js';
-import { errorDetails } from '../../../src/rpc/status.js';
-import { FakeNode } from '../../support/fake-node/node.js';
-import { type GrpcFixture, startGrpc } from '../../support/grpc-fixture.js';
+import type { WatchStreamsRequest } from '../../../../src/generated/sexton/v1/WatchStreamsRequest.js';
+import type { WatchStreamsResponse__Output } from '../../../../src/generated/sexton/v1/WatchStreamsResponse.js';
+import { errorDetails } from '../../../../src/rpc/status.js';
+import { FakeNode } from '../../../support/fake-node/node.js';
+import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
 
 let node: FakeNode;
 let grpc: GrpcFixture;

@@ -1,10 +1,10 @@
 /** Holds, the policy, approvals and receipts over gRPC, and what the access log says about them. */
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import type { DeleteStreamResponse__Output } from '../../../src/generated/sexton/v1/DeleteStreamResponse.js';
-import type { AccessLog } from '../../../src/server/admission/access-log.js';
-import { failure } from '../../support/grpc-fixture.js';
-import { securedCluster } from './secured-cluster.js';
+import type { DeleteStreamResponse__Output } from '../../../../src/generated/sexton/v1/DeleteStreamResponse.js';
+import type { AccessLog } from '../../../../src/server/admission/access-log.js';
+import { failure } from '../../../support/grpc-fixture.js';
+import { securedCluster } from '../secured-cluster.js';
 
 const PRINCIPALS = { root: { role: 'admin' }, second: { role: 'admin' }, bob: { role: 'operator' } };
 const HOUR = { seconds: 3_600, nanos: 0 };

@@ -2,15 +2,15 @@
 import type { ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
 import { Metadata, status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { MultiplexCallsRequest } from '../../../src/generated/sexton/v1/MultiplexCallsRequest.js';
-import type { MultiplexCallsResponse__Output } from '../../../src/generated/sexton/v1/MultiplexCallsResponse.js';
-import type { MultiplexedAnswer__Output } from '../../../src/generated/sexton/v1/MultiplexedAnswer.js';
-import type { MultiplexedCall } from '../../../src/generated/sexton/v1/MultiplexedCall.js';
-import { CLUSTER_UID_HEADER } from '../../../src/rpc/cluster-uid.js';
-import { decodeCallStatus, errorDetails, fromRpcStatus } from '../../../src/rpc/status.js';
-import { serializeStatus } from '../../../src/rpc/status-details.js';
-import { FakeNode } from '../../support/fake-node/node.js';
-import { failure, type GrpcFixture, startGrpc, unary } from '../../support/grpc-fixture.js';
+import type { MultiplexCallsRequest } from '../../../../src/generated/sexton/v1/MultiplexCallsRequest.js';
+import type { MultiplexCallsResponse__Output } from '../../../../src/generated/sexton/v1/MultiplexCallsResponse.js';
+import type { MultiplexedAnswer__Output } from '../../../../src/generated/sexton/v1/MultiplexedAnswer.js';
+import type { MultiplexedCall } from '../../../../src/generated/sexton/v1/MultiplexedCall.js';
+import { CLUSTER_UID_HEADER } from '../../../../src/rpc/cluster-uid.js';
+import { serializeStatus } from '../../../../src/rpc/status-details.js';
+import { decodeCallStatus, errorDetails, fromRpcStatus } from '../../../../src/rpc/status.js';
+import { FakeNode } from '../../../support/fake-node/node.js';
+import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
 
 const IN_FLIGHT_MAX = 64;
 const UID = 'ab'.repeat(16);
