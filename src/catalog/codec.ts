@@ -60,15 +60,20 @@ function noPrincipal(version: number): object {
   return { by: added(version, textOrNone) };
 }
 
-/** For each command: the version that is written without added fields, and the fields. See `layout.ts`. */
-const COMMANDS: { readonly [C in Command as C['kind']]: readonly [number, Fields<Omit<C, 'kind'>>] } = {
-  createStream: [
-    1,
-    { tenant: text, name: text, prefix: textOrNone, labels: SORTED_LABELS, by: principal(2) },
-  ],
-  adoptStream: [
-    1,
-    {
+interface CommandLayout<C extends Command> {
+  /** The version that is written without added fields. */
+  readonly version: number;
+  readonly fields: Fields<Omit<C, 'kind'>>;
+}
+
+const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
+  createStream: {
+    version: 1,
+    fields: { tenant: text, name: text, prefix: textOrNone, labels: SORTED_LABELS, by: principal(2) },
+  },
+  adoptStream: {
+    version: 1,
+    fields: {
       tenant: text,
       name: text,
       prefix: text,
@@ -78,10 +83,10 @@ const COMMANDS: { readonly [C in Command as C['kind']]: readonly [number, Fields
       by: principal(2),
       usesDefaultGrace: added(3, trueOrNone),
     },
-  ],
-  markDeleted: [
-    1,
-    {
+  },
+  markDeleted: {
+    version: 1,
+    fields: {
       ...TARGET,
       gracePeriodMs: varint,
       ifRevision: varintOrNone,
@@ -89,15 +94,18 @@ const COMMANDS: { readonly [C in Command as C['kind']]: readonly [number, Fields
       by: principal(2),
       usesDefaultGrace: added(3, trueOrNone),
     },
-  ],
-  undelete: [1, { ...TARGET, ifRevision: varintOrNone, by: principal(2) }],
+  },
+  undelete: { version: 1, fields: { ...TARGET, ifRevision: varintOrNone, by: principal(2) } },
 
-  beginDrain: [1, { incarnation: varint }],
-  beginPurge: [1, { incarnation: varint, drainRevision: varint }],
-  beginPurgeUndrained: [2, { incarnation: varint, tombstoneRevision: since(2, varintOrNone, undefined) }],
-  recordPurgeProgress: [
-    2,
-    {
+  beginDrain: { version: 1, fields: { incarnation: varint } },
+  beginPurge: { version: 1, fields: { incarnation: varint, drainRevision: varint } },
+  beginPurgeUndrained: {
+    version: 2,
+    fields: { incarnation: varint, tombstoneRevision: since(2, varintOrNone, undefined) },
+  },
+  recordPurgeProgress: {
+    version: 2,
+    fields: {
       incarnation: varint,
       phase: choice(['RUNNING', 'RETRYING', 'BLOCKED'], 'phase'),
       objectsDeleted: varint,
@@ -110,10 +118,10 @@ const COMMANDS: { readonly [C in Command as C['kind']]: readonly [number, Fields
       ...noPrincipal(3),
       versionsDeleted: added(3, optional(varint)),
     },
-  ],
-  markPurged: [
-    3,
-    {
+  },
+  markPurged: {
+    version: 3,
+    fields: {
       incarnation: varint,
       objectsDeleted: varint,
       bytesDeleted: varint,
@@ -125,20 +133,23 @@ const COMMANDS: { readonly [C in Command as C['kind']]: readonly [number, Fields
       countsExact: added(4, optional(bool)),
       mayRemain: added(4, optional(MAY_REMAIN)),
     },
-  ],
-  amendReceipt: [1, { tenant: text, name: text, incarnation: varint, ...AMENDMENT_FIELDS, by: principal(2) }],
-  retryPurge: [
-    2,
-    {
+  },
+  amendReceipt: {
+    version: 1,
+    fields: { tenant: text, name: text, incarnation: varint, ...AMENDMENT_FIELDS, by: principal(2) },
+  },
+  retryPurge: {
+    version: 2,
+    fields: {
       ...TARGET,
       discardNewWrites: since(2, bool, false),
       by: principal(3),
       isNotAdmin: added(4, trueOrNone),
     },
-  ],
-  setPurgePaused: [
-    1,
-    {
+  },
+  setPurgePaused: {
+    version: 1,
+    fields: {
       tenant: text,
       name: textOrNone,
       incarnation: varintOrNone,
@@ -146,11 +157,11 @@ const COMMANDS: { readonly [C in Command as C['kind']]: readonly [number, Fields
       by: principal(2),
       isNotAdmin: added(3, trueOrNone),
     },
-  ],
-  beginSweep: [1, { incarnation: varint, reusableAfterMs: varint }],
-  recordSweep: [
-    2,
-    {
+  },
+  beginSweep: { version: 1, fields: { incarnation: varint, reusableAfterMs: varint } },
+  recordSweep: {
+    version: 2,
+    fields: {
       incarnation: varint,
       objectsFound: varint,
       bytesFound: varint,
@@ -160,17 +171,20 @@ const COMMANDS: { readonly [C in Command as C['kind']]: readonly [number, Fields
       ...noPrincipal(3),
       countsExact: added(3, optional(bool)),
     },
-  ],
-  forgetStream: [1, { incarnation: varint }],
+  },
+  forgetStream: { version: 1, fields: { incarnation: varint } },
 
-  holdStream: [1, { ...TARGET, reason: text, by: principal(2) }],
-  releaseHold: [1, { ...TARGET, by: principal(2) }],
-  approvePurge: [1, { ...TARGET, ifRevision: varintOrNone, by: principal(2) }],
-  setPolicy: [1, { policy: optional(object(POLICY_FIELDS)), ifRevision: varintOrNone, by: principal(2) }],
+  holdStream: { version: 1, fields: { ...TARGET, reason: text, by: principal(2) } },
+  releaseHold: { version: 1, fields: { ...TARGET, by: principal(2) } },
+  approvePurge: { version: 1, fields: { ...TARGET, ifRevision: varintOrNone, by: principal(2) } },
+  setPolicy: {
+    version: 1,
+    fields: { policy: optional(object(POLICY_FIELDS)), ifRevision: varintOrNone, by: principal(2) },
+  },
 
-  openSession: [
-    2,
-    {
+  openSession: {
+    version: 2,
+    fields: {
       nodeId: text,
       ttlMs: varint,
       uploadDeadlineMs: varint,
@@ -178,16 +192,16 @@ const COMMANDS: { readonly [C in Command as C['kind']]: readonly [number, Fields
       by: principal(3),
       scope: added(4, optional(SCOPE)),
     },
-  ],
-  closeSession: [
-    1,
-    { sessionId: varint, settled: bool, by: principal(2), operator: added(3, optional(text)) },
-  ],
-  expireSession: [1, { sessionId: varint }],
+  },
+  closeSession: {
+    version: 1,
+    fields: { sessionId: varint, settled: bool, by: principal(2), operator: added(3, optional(text)) },
+  },
+  expireSession: { version: 1, fields: { sessionId: varint } },
 
-  bindBucket: [1, { bucketId: text, replaces: textOrNone }],
-  assignClusterUid: [1, { clusterUid: text }],
-  raiseFeatureLevel: [1, { level: varint, programVersion: text }],
+  bindBucket: { version: 1, fields: { bucketId: text, replaces: textOrNone } },
+  assignClusterUid: { version: 1, fields: { clusterUid: text } },
+  raiseFeatureLevel: { version: 1, fields: { level: varint, programVersion: text } },
 };
 
 const KINDS = Object.keys(COMMANDS) as CommandKind[];
@@ -197,7 +211,7 @@ const KINDS_BY_TAG: ReadonlyMap<number, CommandKind> = new Map(
 
 /** Each layout gets only commands of its kind. */
 const LAYOUTS = Object.fromEntries(
-  Object.entries(COMMANDS).map(([kind, [version, fields]]) => [
+  Object.entries(COMMANDS).map(([kind, { version, fields }]) => [
     kind,
     new Layout<object>(kind, version, fields),
   ]),

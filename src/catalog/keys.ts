@@ -5,7 +5,7 @@
  *   02 incarnation:u64                     stream record
  *   03 tenant 00 name                      current incarnation of the name
  *   04 tenant 00 name 00 incarnation:u64   listing order; no value
- *   05 prefix                              prefix node (C1)
+ *   05 prefix                              prefix node: its owner and its fence
  *   06 purgeAfterMs:u64 incarnation:u64    DELETED and PURGING streams, earliest due time first; no value
  *   07 request id:16                       outcome of a request
  *   08 ordinal:u64                         request ids in the order of their arrival

@@ -7,7 +7,7 @@
  */
 import { DAY_MS, HOUR_MS, SECOND_MS } from '../shared/time-units.js';
 
-/** C6. Bytes of UTF-8. */
+/** Bytes of UTF-8. */
 export const NAME_BYTES_MAX = 255;
 export const TENANT_CHARACTERS_MAX = 36;
 
@@ -31,7 +31,7 @@ export const LAST_ERROR_BYTES_MAX = 1024;
 
 /** OPEN and EXPIRED together. The leader holds all of them in memory and checks each before a purge. */
 export const SESSIONS_MAX = 10_000;
-/** Limit on the streams that one session report may name as taken up again. A holder with more reports a lower revision. */
+/** Limit on the streams that one session report may name as loaded again by their node. A holder with more reports a lower revision. */
 export const TAKEN_UP_MAX = 1_000;
 /** Bytes of UTF-8. */
 export const NODE_ID_BYTES_MAX = 255;

@@ -1,7 +1,7 @@
 /**
  * C6: the rules for names, tenants, prefixes, labels and request ids.
  *
- * Checks return violations as data, with the field in proto spelling, so that the server and the command line report the same
+ * The functions return violations as data, with the field in proto spelling, so that the server and the command line report the same
  * text. Nothing here throws.
  *
  * Names use Parseable's alphabet: Unicode letters and digits (Rust's `char::is_alphanumeric`, which is Alphabetic or Number),
@@ -184,7 +184,7 @@ export function requestIdViolations(requestId: string | undefined, field = 'requ
   return [{ field, description }];
 }
 
-/** P9: the id in a bucket's marker. */
+/** The id in the marker that identifies a bucket. */
 export function bucketIdViolations(field: string, id: string): FieldViolation[] {
   if (/^[!-~]{1,64}$/.test(id)) return [];
   return [{ field, description: 'must be 1 to 64 characters of printable ASCII, without spaces' }];

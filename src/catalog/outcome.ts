@@ -36,7 +36,7 @@ export interface StreamChange {
   readonly event: EventKind | undefined;
   /** The new value of the name's `current` key. Undefined: unchanged. */
   readonly current: Incarnation | 'deleted' | undefined;
-  /** Prefix nodes (C1) and receipts. */
+  /** Prefix nodes and receipts. */
   readonly writes: readonly CatalogWrite[];
 }
 
@@ -90,7 +90,7 @@ export function settled(
   if (transition.kind === 'notFound') return refused(incarnationNotFound(incarnation));
   assert(
     transition.kind === 'refuse' && stream !== undefined,
-    () => `no guard for a ${transition.kind} transition`,
+    () => `a ${transition.kind} transition cannot be settled`,
   );
   return refused(refuseStream(transition.reason, stream, transition.because));
 }

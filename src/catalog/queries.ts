@@ -43,7 +43,7 @@ export function readMeta(reader: CatalogReader): CatalogMeta {
   return bytes === undefined ? EMPTY_META : decodeMeta(bytes);
 }
 
-/** S7: the digest of `readSummary` alone, for callers that need nothing else after each batch. */
+/** The digest of `readSummary` alone, for callers that need nothing else after each batch. */
 export function readDigest(reader: CatalogReader): string {
   const bytes = reader.get(META_KEY);
   return formatDigest(bytes === undefined ? EMPTY_META.digest : decodeMetaDigest(bytes));

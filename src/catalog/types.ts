@@ -79,8 +79,8 @@ export interface PurgeProgress extends PurgeTotals {
   /** Committed time of beginPurge; undefined before. */
   readonly beginTimeMs: number | undefined;
   /**
-   * An operator decided to delete what nodes write after the tombstone too. The purge then does not wait for nodes that take the
-   * stream up again, and does not look for a new incarnation below the prefix.
+   * An operator decided to delete what nodes write after the tombstone too. The purge then does not wait for nodes that load the
+   * stream again, and does not look for a new incarnation below the prefix.
    */
   readonly discardNewWrites: boolean;
   /** An operator paused the purge of this stream. */
@@ -300,7 +300,7 @@ export interface MarkPurged extends PurgeTotals, PurgeFindings {
   readonly kind: 'markPurged';
   readonly incarnation: Incarnation;
   readonly reusableAfterMs: number;
-  /** P8. Undefined: no sweep. */
+  /** P8: when the prefix is first listed again, for objects that arrived late. Undefined: no sweep. */
   readonly nextSweepTimeMs: number | undefined;
 }
 /** Adds to the receipt of a purge that has passed its point of no return. Counts only grow, so a repetition changes nothing. */

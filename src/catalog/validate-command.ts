@@ -1,5 +1,5 @@
 /**
- * Checks whether a command is well-formed. Total over all commands and over any JavaScript value in their fields.
+ * Validates that a command is well-formed. Total over all commands and over any JavaScript value in their fields.
  *
  * It is called before the proposal, so that no malformed command enters the log, and again by apply, so that nothing depends on the
  * proposer. It reads only the command; `execute.ts` checks it against the catalog.

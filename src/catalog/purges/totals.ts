@@ -38,6 +38,12 @@ export function largerTotals(a: PurgeTotals, b: PurgeTotals): PurgeTotals {
   return totals;
 }
 
+/** A copy with every counter, and nothing else. An absent counter is 0. In a command, a 0 takes more bytes than an absent counter. */
+export function totalsOf(totals: PurgeTotals): Record<keyof PurgeTotals, number> {
+  const entries = COUNTERS.map((counter) => [counter, totals[counter] ?? 0]);
+  return Object.fromEntries(entries) as Record<keyof PurgeTotals, number>;
+}
+
 export function isSameTotals(a: PurgeTotals, b: PurgeTotals): boolean {
   return COUNTERS.every((counter) => a[counter] === b[counter]);
 }

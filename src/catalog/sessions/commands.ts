@@ -43,7 +43,7 @@ export function openSession({ reader, index, nowMs }: ExecutionContext, command:
     ttlMs: command.ttlMs,
     uploadDeadlineMs: command.uploadDeadlineMs,
     // If a stream drained before this entry, the holder's view shows it as deleted once the view has reached this entry. This is
-    // not enough if the holder represents a node that may have taken the stream up long before.
+    // not enough if the holder represents a node that may have loaded the stream long before.
     openedRevision: command.coversEarlier ? 0 : index,
     openTimeMs: nowMs,
     settledAfterMs: undefined,
@@ -80,7 +80,7 @@ function end({ reader, nowMs }: ExecutionContext, sessionId: SessionId, ending: 
   const leaseLeftMs = ending === 'closeUnsettled' ? before.ttlMs : 0;
   switch (SESSION_LIFECYCLE[before.state][ending]) {
     case 'expire': {
-      // An upload that `guard` has just allowed may reach the store for one more full deadline.
+      // An upload that the session has just allowed may reach the store for one more full deadline.
       const settledAfterMs = nowMs + leaseLeftMs + before.uploadDeadlineMs;
       return { kind: 'sessionChanged', before, after: { ...before, state: 'EXPIRED', settledAfterMs } };
     }

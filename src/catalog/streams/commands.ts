@@ -1,7 +1,7 @@
 /**
  * The commands of callers about streams: create, adopt, delete, undelete.
  *
- * The checks have the order in which a caller can correct the errors: first the incarnation, then the revision, then the
+ * Refusals have the order in which a caller can correct the errors: first the incarnation, then the revision, then the
  * state, and only then other incarnations and prefixes.
  */
 import { asIncarnation } from '../../shared/ids.js';

@@ -143,9 +143,9 @@ describe('the checker detects', () => {
     ['a missing listing', gone(listingKey('', 'one', 1)), 'listing: 1'],
     ['a stray listing', { key: listingKey('', 'x', 77), value: NO_VALUE }, '77 has no record'],
     ['a missing deadline', gone(purgeQueueKey(START_MS + 1000, 2)), 'purge queue: 2'],
-    ['an ACTIVE life that is not current', gone(currentKey('', 'one')), 'current: 1'],
+    ['an ACTIVE incarnation that is not current', gone(currentKey('', 'one')), 'current: 1'],
     [
-      'a current life of another name',
+      'a current incarnation of another name',
       { key: currentKey('', 'one'), value: encodeIncarnation(2) },
       'not its own',
     ],
@@ -218,7 +218,7 @@ describe('the checker detects', () => {
     ['a step back', record(2, { state: 'ACTIVE' }), ''],
     ['a step too far', record(1, { state: 'PURGING' }), 'C2: 1 went from ACTIVE to PURGING'],
     ['a way back from PURGED', record(4, { state: 'DELETED' }), 'C2: 4 went from PURGED to DELETED'],
-    ['a life that ends early', gone(streamKey(2)), 'C2: 2 went from DELETED to ABSENT'],
+    ['an incarnation that ends early', gone(streamKey(2)), 'C2: 2 went from DELETED to ABSENT'],
     [
       'a way back from the drain',
       draining({ phase: 'WAITING' }, 'DELETED'),

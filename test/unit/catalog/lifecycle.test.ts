@@ -28,12 +28,12 @@ import {
 } from './support/memory-catalog.js';
 
 /** The state afterwards, with or without an event; '=' for a success that changes nothing; otherwise the reason. */
-type Expected = Shown | `${Shown} (no event)` | 'new life' | 'FORGOTTEN' | '=' | `! ${string}`;
+type Expected = Shown | `${Shown} (no event)` | 'new incarnation' | 'FORGOTTEN' | '=' | `! ${string}`;
 type Shown = Exclude<LifecycleState, 'ABSENT'>;
 
 const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
   ABSENT: {
-    createStream: 'new life',
+    createStream: 'new incarnation',
     markDeleted: '! STREAM_NOT_FOUND',
     undelete: '! STREAM_NOT_FOUND',
     beginDrain: '! STREAM_NOT_FOUND',
@@ -46,7 +46,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     setPurgePaused: '! STREAM_NOT_FOUND',
     beginSweep: '! STREAM_NOT_FOUND',
     recordSweep: '! STREAM_NOT_FOUND',
-    adoptStream: 'new life',
+    adoptStream: 'new incarnation',
     holdStream: '! STREAM_NOT_FOUND',
     releaseHold: '! STREAM_NOT_FOUND',
     approvePurge: '! STREAM_NOT_FOUND',
@@ -73,7 +73,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     amendReceipt: '! STREAM_NOT_DELETED',
   },
   DELETED: {
-    createStream: 'new life',
+    createStream: 'new incarnation',
     markDeleted: '=',
     undelete: 'ACTIVE',
     beginDrain: 'DRAINING',
@@ -86,14 +86,14 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     setPurgePaused: 'DELETED (no event)',
     beginSweep: '! PURGE_PENDING',
     recordSweep: '! PURGE_PENDING',
-    adoptStream: 'new life',
+    adoptStream: 'new incarnation',
     holdStream: 'DELETED (no event)',
     releaseHold: '=',
     approvePurge: 'DELETED (no event)',
     amendReceipt: '! PURGE_PENDING',
   },
   DRAINING: {
-    createStream: 'new life',
+    createStream: 'new incarnation',
     markDeleted: '=',
     undelete: '! PURGE_STARTED',
     beginDrain: '=',
@@ -107,14 +107,14 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     setPurgePaused: 'DRAINING (no event)',
     beginSweep: '! PURGE_PENDING',
     recordSweep: '! PURGE_PENDING',
-    adoptStream: 'new life',
+    adoptStream: 'new incarnation',
     holdStream: 'DRAINING (no event)',
     releaseHold: '=',
     approvePurge: '=',
     amendReceipt: 'DRAINING (no event)',
   },
   PURGING: {
-    createStream: 'new life',
+    createStream: 'new incarnation',
     markDeleted: '=',
     undelete: '! PURGE_STARTED',
     beginDrain: '=',
@@ -128,14 +128,14 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     setPurgePaused: 'PURGING (no event)',
     beginSweep: '! PURGE_PENDING',
     recordSweep: '! PURGE_PENDING',
-    adoptStream: 'new life',
+    adoptStream: 'new incarnation',
     holdStream: 'PURGING (no event)',
     releaseHold: '=',
     approvePurge: '=',
     amendReceipt: 'PURGING (no event)',
   },
   PURGED: {
-    createStream: 'new life',
+    createStream: 'new incarnation',
     markDeleted: '=',
     undelete: '! PURGE_STARTED',
     beginDrain: '! PURGE_STARTED',
@@ -149,7 +149,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     // No sweep is planned here. `sweep.test.ts` tests sweeps that are due.
     beginSweep: '=',
     recordSweep: '=',
-    adoptStream: 'new life',
+    adoptStream: 'new incarnation',
     holdStream: '! PURGE_STARTED',
     releaseHold: '=',
     approvePurge: '=',
@@ -197,7 +197,7 @@ function observe(state: LifecycleState, kind: StreamCommandKind): Expected {
   const after = lifecycleStateOf(result.stream);
   if (after === 'ABSENT') throw new Error(`${kind}: no stream in the answer`);
   if (event === undefined) return `${after} (no event)`;
-  return event.kind === 'CREATED' ? 'new life' : after;
+  return event.kind === 'CREATED' ? 'new incarnation' : after;
 }
 
 describe('the transition table', () => {

@@ -18,7 +18,7 @@ import {
 } from '../support/memory-catalog.js';
 
 describe('a drain', () => {
-  it('begins once in a life, at its entry and in committed time, and nothing is deleted yet', () => {
+  it('begins once for an incarnation, at its entry and in committed time, and nothing is deleted yet', () => {
     const catalog = new TestCatalog();
     const { incarnation } = catalog.streamIn('DELETED');
     catalog.nowMs = START_MS + 5;

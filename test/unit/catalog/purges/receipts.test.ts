@@ -145,7 +145,7 @@ describe('a receipt', () => {
       return readReceipt(catalog.store, 1).mayRemain;
     }
 
-    it('of a node that was given up during the life of the stream', () => {
+    it('of a node that was given up while the stream existed', () => {
       expect(remainsAfter((catalog) => giveUp(catalog, open(catalog)))).toEqual(['STAGED_EVENTS']);
     });
 

@@ -6,7 +6,18 @@ import { NEWEST_LEVEL } from '../../../../src/catalog/features.js';
 import { readImage } from '../../../../src/catalog/image.js';
 import type { LifecycleState } from '../../../../src/catalog/lifecycle.js';
 import { RECEIPT_RETENTION_MS_DEFAULT } from '../../../../src/catalog/limits.js';
-import type { Policy, AppliedEntry, CatalogReader, CatalogWrite, Command, CommandEnvelope, CommandResult, Refusal, SessionRecord, StreamRecord } from '../../../../src/catalog/types.js';
+import type {
+  Policy,
+  AppliedEntry,
+  CatalogReader,
+  CatalogWrite,
+  Command,
+  CommandEnvelope,
+  CommandResult,
+  Refusal,
+  SessionRecord,
+  StreamRecord,
+} from '../../../../src/catalog/types.js';
 import { checkImage, checkStep } from '../../../support/catalog/invariants.js';
 
 export const START_MS = 1_700_000_000_000;

@@ -374,7 +374,7 @@ export class ModelCatalog {
         return done(changed);
       }
       default:
-        throw new Error(`no life is needed for ${command.kind}`);
+        throw new Error(`no incarnation is needed for ${command.kind}`);
     }
   }
 
