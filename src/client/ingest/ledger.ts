@@ -1,7 +1,8 @@
 /**
  * The state of one session: the uploads in flight, the uploads that the store may still apply, the revision of the
  * view, and the end of the lease. From these it computes the revision that may be reported as drained. This is the
- * ingest node's part of the barrier (P3). The ledger is pure: time is an argument, from one monotonic clock.
+ * ingest node's part of the barrier: no stream is purged before its uploads have settled (P3). The ledger is pure: time
+ * is an argument, from one monotonic clock.
  *
  * - An upload is admitted only if its stream is ACTIVE in the view, the view has reached the revision at which the
  *   session opened, and the lease is certainly valid.

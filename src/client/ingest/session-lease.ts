@@ -4,7 +4,7 @@
  * node needs `openIngestSession` instead, which determines what has drained.
  *
  * - The revision from the holder is reported unchanged, but it never decreases, and is never lower than where the
- *   session began. The holder is responsible for its upper limit (P3).
+ *   session began. The holder must not report a revision before everything up to it has drained, because purges then begin (P3).
  * - `resume` continues the newest OPEN session of the same node that an earlier run has left. If another process still
  *   holds that session, both keep it alive, and the cluster refuses the one that reports a lower revision.
  * - Released versions differ in what a report covers: deletes, or only drains. If the holder does not say which, a

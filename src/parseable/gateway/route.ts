@@ -4,10 +4,9 @@
  * - The target is forwarded byte for byte, and the gateway must read it exactly as the node will. A path is
  *   therefore read as Parseable's router (actix-web) reads it: split at literal slashes, each segment percent-decoded
  *   once, compared case-sensitively.
- * - Some paths lead to a call that the gateway intercepts only for a more lenient reader:
- *   decoded twice, with dot segments, double or trailing
- *   slashes, backslashes, other case, or matrix parameters. Such a path is AMBIGUOUS and is not forwarded, because a
- *   proxy or a later router between the gateway and the node may be such a reader.
+ * - Some paths lead to an intercepted call only for a more lenient reader: decoded twice, with dot segments, double or
+ *   trailing slashes, backslashes, other case, or matrix parameters. Such a path is AMBIGUOUS and is not forwarded,
+ *   because a proxy or a later router between the gateway and the node may be such a reader.
  * - The stream of an event is the one that Parseable will use: the stream in the path, otherwise the header
  *   `X-P-Stream`. Amazon Firehose names it inside another header, which replaces the first one. Such an event counts
  *   for both names.

@@ -1,14 +1,14 @@
 /**
- * Collects the facts for the gate, which every destructive act passes (P13), right before each request that makes a node forget a stream. An ingest node
- * then drops the events that it has staged. Other nodes also empty the prefix in the bucket.
+ * Collects the facts for the gate right before each request that makes a node forget a stream. The request is destructive, and must
+ * therefore pass the gate (P13): an ingest node drops the events that it has staged, and other nodes also empty the prefix in the bucket.
  *
  * - The node is asked first whether it holds the stream. A node that does not hold it receives no delete, unless
  *   a purge waits for it and it may still be deleting the stream in the background.
  * - The stream and the pause of the cluster are read last, linearizably, and for every request. The watch may lag, and
  *   it reports neither holds nor pauses.
  * - Parseable knows a stream only by its name. While a stream drains, the time of creation shows whether the node holds
- *   the deleted incarnation or a later one, which must be spared (P12). A restored catalog, for example, still drains a stream that was
- *   purged and created again after the backup.
+ *   the deleted incarnation or a later one, which must be spared (P12). A restored catalog, for example, still drains a
+ *   stream that was purged and created again after the backup.
  * - After PURGED a node's memory may be stale, and only the bucket shows a later incarnation. {@link queryWindowEndMs} has
  *   the rules for that time.
  */

@@ -44,7 +44,7 @@ export class FakeCatalog {
   /** Linearizable reads. */
   reads = 0;
   /** A listing waits for this. */
-  listGate: Promise<void> = Promise.resolve();
+  listingMayBegin: Promise<void> = Promise.resolve();
   /** The answer to a read waits for this. */
   readGate: Promise<void> | undefined;
   /** What a read fails with. */
@@ -188,7 +188,7 @@ export class FakeCatalog {
 
   async *#watch(signal: AbortSignal | undefined): AsyncGenerator<Timed<WatchItem>, void, undefined> {
     this.listings += 1;
-    await this.listGate;
+    await this.listingMayBegin;
     this.#events = [];
     const streams = [...this.streams.values()];
     const page = { kind: 'snapshot', revision: this.revision, clusterTimeMs: this.timeMs() } as const;

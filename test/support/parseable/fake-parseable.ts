@@ -1,13 +1,6 @@
-/**
- * One Parseable node, as visible on its HTTP port and in its bucket: the streams in its memory, its handling of events,
- * and its answers. It behaves like the nodes of Parseable 2.9, and produces faults on request.
- *
- * When an event names a stream that the node does not hold, the node loads the stream from the bucket or creates it
- * there. In both cases it writes its own metadata with an empty list of manifests, and everything that it uploaded
- * before becomes invisible.
- */
+/** A Parseable node for the tests of the helper and the gateway: parseable-model.ts on a loopback port or in memory, with faults. */
 import http from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import {
   HttpFailure,
   type HttpAnswer,
@@ -15,8 +8,7 @@ import {
   type HttpRequest,
 } from '../../../src/parseable/http-call.js';
 import type { Clock } from '../../../src/shared/clock.js';
-
-export type Mode = 'Distributed (Ingest)' | 'Distributed (Query)' | 'Standalone';
+import { ParseableModel, type Mode, type NodeAnswer, type NodeRequest } from './parseable-model.js';
 
 /** What happens to the next calls. */
 export type Fault =
@@ -32,42 +24,18 @@ export type Fault =
   | { readonly kind: 'flood' };
 
 export const NONE: Fault = { kind: 'none' };
-export const USER = { username: 'admin', password: 'correct horse' };
 
-export interface SeenRequest {
-  readonly method: string;
-  readonly path: string;
-  readonly authorization: string;
-  readonly tenant: string;
-}
-
-export class FakeParseable {
-  /** `tenant/name` or `name`, in memory. */
-  readonly streams = new Set<string>();
-  /** Objects by key; of metadata, the number of events in its manifests. */
-  bucket = new Map<string, string>();
-  /** By stream: events acknowledged and not uploaded. */
-  readonly staged = new Map<string, number>();
-  readonly requests: SeenRequest[] = [];
-  mode: Mode;
-  version = 'v2.9.5';
-  deploymentId = '01ARZ3NDEKTSV4RRFFQ69G5FAV';
+export class FakeParseable extends ParseableModel {
+  readonly requests: NodeRequest[] = [];
+  readonly sockets = new Set<Socket>();
   /** For deletes; {@link aboutFault} for the rest. */
   fault: Fault = NONE;
   aboutFault: Fault = NONE;
-  /** Deletes of these names alone are answered with 500. */
-  readonly poisoned = new Set<string>();
-  clusterInfo: unknown = [];
-  /** The tenant of the credentials, which every call gets whatever it names. Undefined: the deployment has no tenants. */
-  tenant: string | undefined;
-  /** By stream: the time of creation that the node reports. Default: long ago. */
-  readonly createdAt = new Map<string, string>();
+  /** Sees each request on the port before its body is read. True: it has taken over the request. */
+  handler: (request: http.IncomingMessage, response: http.ServerResponse) => boolean = () => false;
+  onUpgrade: (socket: Socket, head: Buffer) => void = (socket) => socket.destroy();
   #server: http.Server | undefined;
   #port = 0;
-
-  private constructor(mode: Mode) {
-    this.mode = mode;
-  }
 
   static async start(mode: Mode = 'Distributed (Ingest)'): Promise<FakeParseable> {
     const node = new FakeParseable(mode);
@@ -77,6 +45,17 @@ export class FakeParseable {
 
   get url(): string {
     return `http://127.0.0.1:${this.#port}`;
+  }
+
+  protected get id(): string {
+    return String(this.#port);
+  }
+
+  /** The requests with these methods, or all of them, as `METHOD target`. */
+  calls(...methods: readonly string[]): readonly string[] {
+    return this.requests
+      .filter(({ method }) => methods.length === 0 || methods.includes(method))
+      .map(({ method, target }) => `${method} ${target}`);
   }
 
   get deletes(): readonly string[] {
@@ -90,7 +69,20 @@ export class FakeParseable {
 
   /** On the same port as before, when there was one. */
   async listen(): Promise<void> {
-    const server = http.createServer((request, response) => this.#serve(request, response));
+    const server = http.createServer((request, response) => {
+      if (this.handler(request, response)) return;
+      const chunks: Buffer[] = [];
+      request.on('data', (chunk: Buffer) => chunks.push(chunk));
+      request.on('end', () => this.#serve(request, Buffer.concat(chunks).toString('utf8'), response));
+    });
+    server.on('connection', (socket) => {
+      this.sockets.add(socket);
+      socket.once('close', () => this.sockets.delete(socket));
+    });
+    server.on('upgrade', (_request, socket: Socket, head: Buffer) => {
+      socket.on('error', () => undefined);
+      this.onUpgrade(socket, head);
+    });
     this.#server = server;
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
@@ -106,57 +98,23 @@ export class FakeParseable {
     this.#server = undefined;
     await new Promise<void>((resolve) => {
       server.close(() => resolve());
-      server.closeAllConnections();
+      for (const socket of this.sockets) socket.destroy();
     });
   }
 
-  /** A client sends one event; 200 in any case. */
-  post(stream: string): void {
-    if (!this.streams.has(stream)) {
-      this.streams.add(stream);
-      this.bucket.set(this.#metadataKey(stream), '0');
-    }
-    this.staged.set(stream, (this.staged.get(stream) ?? 0) + 1);
-  }
-
-  /** What is staged goes to the bucket: data first, then the metadata that makes it visible, where there is any. */
-  upload(stream: string): void {
-    const events = this.staged.get(stream) ?? 0;
-    if (events === 0) return;
-    this.staged.delete(stream);
-    this.bucket.set(`${stream}/date=2026-01-01/${this.#port}.${this.bucket.size}.parquet`, String(events));
-    const before = this.bucket.get(this.#metadataKey(stream));
-    if (before !== undefined) this.bucket.set(this.#metadataKey(stream), String(Number(before) + events));
-  }
-
-  /** What a query counts: the events in the manifests of all nodes. */
-  visibleEvents(stream: string): number {
-    let events = 0;
-    for (const [key, value] of this.bucket) if (isMetadataOf(stream, key)) events += Number(value);
-    return events;
-  }
-
-  #metadataKey(stream: string): string {
-    return `${stream}/.stream/.ingestor.${this.#port}.stream.json`;
-  }
-
-  #isInBucket(stream: string): boolean {
-    return [...this.bucket.keys()].some((key) => isMetadataOf(stream, key));
-  }
-
-  #serve(request: http.IncomingMessage, response: http.ServerResponse): void {
-    const { method = '', url: path = '', headers } = request;
-    const fault = method === 'DELETE' ? this.fault : this.aboutFault;
-    const answer = this.#take({ ...headers }, method, path);
-    if (fault.kind === 'hang') return;
-    if (fault.kind === 'status') {
-      const location = fault.location === undefined ? {} : { location: fault.location };
-      response.writeHead(fault.status, location).end(fault.body ?? 'as ordered');
-      return;
-    }
+  #serve(request: http.IncomingMessage, body: string, response: http.ServerResponse): void {
+    const { method = '', url: target = '', headers } = request;
+    const { answer, fault } = this.#take({ method, target, headers: { ...headers }, body });
     switch (fault.kind) {
       case 'none':
-        response.writeHead(answer.status, { 'content-type': 'application/json' }).end(answer.body);
+      case 'status': {
+        const type = answer.isJson ? 'application/json' : 'text/plain; charset=utf-8';
+        if (fault.kind === 'status' && fault.location !== undefined)
+          response.setHeader('location', fault.location);
+        response.writeHead(answer.status, { 'content-type': type, 'x-served-by': this.url }).end(answer.body);
+        return;
+      }
+      case 'hang':
         return;
       case 'reset-after-effect':
         request.socket.resetAndDestroy();
@@ -177,16 +135,15 @@ export class FakeParseable {
   }
 
   /** The same node without a network: what it answers, it answers in the same turn of virtual time. */
-  answerTo(request: HttpRequest): HttpAnswer | undefined {
-    const { pathname } = new URL(request.url);
-    const fault = request.method === 'DELETE' ? this.fault : this.aboutFault;
+  answerTo({ method, url, headers }: HttpRequest): HttpAnswer | undefined {
     if (this.#server === undefined) throw new HttpFailure('connect ECONNREFUSED');
-    const answer = this.#take(request.headers, request.method, pathname);
+    const { answer, fault } = this.#take({ method, target: new URL(url).pathname, headers, body: '' });
+    const { status, body } = answer;
     switch (fault.kind) {
       case 'none':
-        return { ...answer, location: undefined };
+        return { status, body, location: undefined };
       case 'status':
-        return { status: fault.status, body: fault.body ?? 'as ordered', location: fault.location };
+        return { status, body, location: fault.location };
       case 'hang':
         return undefined;
       default:
@@ -194,81 +151,15 @@ export class FakeParseable {
     }
   }
 
-  /** Remembers a request and does what it asks for, unless it is answered with a status as ordered. */
-  #take(headers: Readonly<Record<string, string | string[] | undefined>>, method: string, path: string) {
-    const tenant = String(headers['x-p-tenant'] ?? '');
-    const authorization = String(headers['authorization'] ?? '');
-    this.requests.push({ method, path, authorization, tenant });
-    const fault = method === 'DELETE' ? this.fault : this.aboutFault;
-    const expected = `Basic ${Buffer.from(`${USER.username}:${USER.password}`).toString('base64')}`;
-    if (fault.kind === 'status' || fault.kind === 'hang') return { status: 0, body: '' };
-    return authorization === expected ? this.#answer(method, path, tenant) : { status: 401, body: '' };
+  /** Remembers a request, and executes it unless the fault replaces or withholds its answer. */
+  #take(received: Omit<NodeRequest, 'path'>): { readonly answer: NodeAnswer; readonly fault: Fault } {
+    const request = { ...received, path: new URL(received.target, this.url).pathname };
+    this.requests.push(request);
+    const fault = request.method === 'DELETE' ? this.fault : this.aboutFault;
+    if (fault.kind === 'status')
+      return { answer: { status: fault.status, body: fault.body ?? 'as ordered' }, fault };
+    return { answer: fault.kind === 'hang' ? { status: 0, body: '' } : this.execute(request), fault };
   }
-
-  #answer(method: string, path: string, claimed: string): { readonly status: number; readonly body: string } {
-    if (this.tenant === undefined && claimed !== '')
-      return { status: 400, body: 'Unexpected header found- x-p-tenant' };
-    const tenant = this.tenant ?? '';
-    if (method === 'GET' && path === '/api/v1/about') {
-      const about = {
-        version: this.version,
-        mode: this.mode,
-        deploymentId: this.deploymentId,
-        staging: '/staging',
-      };
-      return { status: 200, body: JSON.stringify(about) };
-    }
-    if (method === 'GET' && path === '/api/v1/cluster/info' && this.mode === 'Distributed (Query)') {
-      return { status: 200, body: JSON.stringify(this.clusterInfo) };
-    }
-    const isIngest = this.mode === 'Distributed (Ingest)';
-    if (method === 'GET' && path === '/api/v1/logstream' && !isIngest) return this.#list(tenant);
-    const info = /^\/api\/v1\/logstream\/([^/]+)\/info$/.exec(path)?.[1];
-    if (method === 'GET' && info !== undefined) {
-      const named = streamOf(tenant, decodeURIComponent(info));
-      if (this.mode === 'Distributed (Query)' && this.#isInBucket(named)) this.streams.add(named);
-      const createdAt = this.createdAt.get(named) ?? '2020-01-01T00:00:00.123456789+00:00';
-      return this.streams.has(named)
-        ? { status: 200, body: JSON.stringify({ createdAt }) }
-        : { status: 404, body: `Stream not found: ${decodeURIComponent(info)}` };
-    }
-    const form = isIngest ? /^\/api\/v1\/logstream\/([^/]+)\/sync$/ : /^\/api\/v1\/logstream\/([^/]+)$/;
-    const name = decodeURIComponent(form.exec(path)?.[1] ?? '');
-    if (method !== 'DELETE' || name === '') return { status: 404, body: '' };
-    if (this.poisoned.has(name)) return { status: 500, body: `cannot remove ${name}` };
-    const stream = streamOf(tenant, name);
-    let isKnown = this.streams.delete(stream);
-    if (isKnown) this.staged.delete(stream);
-    if (!isIngest) {
-      isKnown ||= this.#isInBucket(stream);
-      const isBelow = (key: string): boolean => isKnown && key.startsWith(`${stream}/`);
-      for (const key of [...this.bucket.keys()].filter(isBelow)) this.bucket.delete(key);
-    }
-    return isKnown
-      ? { status: 200, body: `log stream ${name} deleted` }
-      : { status: 404, body: `Stream not found: ${name}` };
-  }
-
-  /** The streams of a tenant that have metadata in the bucket, whatever the node holds in memory. */
-  #list(tenant: string): { readonly status: number; readonly body: string } {
-    const names = new Set<string>();
-    for (const key of this.bucket.keys()) {
-      const parts = key.split('/');
-      const name = tenant === '' ? parts[0] : parts[0] === tenant ? parts[1] : undefined;
-      // Parseable never lists a name that it encodes in its keys.
-      if (name !== undefined && /^[\w-]+$/.test(name) && isMetadataOf(streamOf(tenant, name), key))
-        names.add(name);
-    }
-    return { status: 200, body: JSON.stringify(Array.from(names, (name) => ({ name }))) };
-  }
-}
-
-function streamOf(tenant: string, name: string): string {
-  return tenant === '' ? name : `${tenant}/${name}`;
-}
-
-function isMetadataOf(stream: string, key: string): boolean {
-  return key.startsWith(`${stream}/.stream/`) && key.endsWith('stream.json');
 }
 
 /** Calls to these nodes without a network, on the test's clock. */

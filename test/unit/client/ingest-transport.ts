@@ -83,7 +83,7 @@ export class FakeIngestTransport implements ClientTransport {
     queueMicrotask(() => link.answer({ sequence: Number(sequence) }));
   };
   /** A listing waits for this promise. */
-  listGate: Promise<void> = Promise.resolve();
+  listingMayBegin: Promise<void> = Promise.resolve();
   /** While it is set, every new watch is refused with it. */
   watchRefusal: SextonError | undefined;
   /** By the method, for calls about one stream. */
@@ -200,7 +200,7 @@ export class FakeIngestTransport implements ClientTransport {
           },
         };
       case 'ListStreams':
-        await this.listGate;
+        await this.listingMayBegin;
         return { streams: this.streams, nextPageToken: '', revision };
       case 'GetStream':
       case 'CreateStream':

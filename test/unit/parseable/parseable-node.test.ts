@@ -10,7 +10,8 @@ import {
 import { systemClock } from '../../../src/shared/clock.js';
 import { clearStream } from '../../../src/shared/destruction-gate.js';
 import { streamOf } from '../../support/parseable/fixtures.js';
-import { FakeParseable, USER, type Fault, type Mode } from '../../support/parseable/fake-parseable.js';
+import { FakeParseable, type Fault } from '../../support/parseable/fake-parseable.js';
+import { USER, type Mode } from '../../support/parseable/parseable-model.js';
 
 const never = new AbortController().signal;
 const ends: (() => unknown)[] = [];

@@ -121,7 +121,7 @@ describe('opening', () => {
 
   it('keeps the lease alive during a long first listing, and fails at its timeout', async () => {
     const { clock, transport, client } = cluster();
-    transport.listGate = never();
+    transport.listingMayBegin = never();
     const opening = reasonOf(client.openIngestSession({ nodeId: 'n', openTimeoutMs: 50_000 }));
     expect(await clock.run(opening)).toBe('DEADLINE_EXCEEDED');
     expect(clock.monotonicMs()).toBe(50_000);
@@ -134,7 +134,7 @@ describe('opening', () => {
 
   it('ends with the caller’s signal, and closes the session', async () => {
     const { clock, transport, client } = cluster();
-    transport.listGate = never();
+    transport.listingMayBegin = never();
     const aborter = new AbortController();
     const opening = client.openIngestSession({ nodeId: 'n', signal: aborter.signal });
     await clock.advance(100);

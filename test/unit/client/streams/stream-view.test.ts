@@ -67,7 +67,7 @@ describe('a view of the streams', () => {
     await clock.advance(10_000);
     expect(view.state).toBe('CURRENT');
     let answer = (): void => undefined;
-    transport.listGate = new Promise((resolve) => (answer = resolve));
+    transport.listingMayBegin = new Promise((resolve) => (answer = resolve));
     transport.event(deleted(WEB));
     await clock.advance(4_001);
     expect([view.state, names(view)]).toEqual(['STALE', ['app']]);

@@ -285,13 +285,13 @@ describe('nothing is concluded', () => {
     const sync = start();
     await clock.advance(2 * MINUTE_MS);
     put(query, 'app');
-    const gate = deferred<void>();
-    catalog.listGate = gate.promise;
+    const listing = deferred<void>();
+    catalog.listingMayBegin = listing.promise;
     catalog.breakWatch(new SextonError('NO_LEADER', 'nobody leads'));
     await clock.advance(5 * MINUTE_MS);
     expect(catalog.adoptions).toEqual([]);
     expect(comparison(sync).problem).toMatch(/^the catalog is not followed: .*nobody leads/);
-    gate.resolve();
+    listing.resolve();
     await clock.advance(5 * MINUTE_MS);
     expect(comparison(sync)).toMatchObject({ problem: '', adoptedTotal: 1 });
   });

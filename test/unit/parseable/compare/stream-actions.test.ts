@@ -10,12 +10,8 @@ import { ParseableNode, type NodeKind } from '../../../../src/parseable/parseabl
 import type { NodeState } from '../../../../src/parseable/parseable-node.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { FakeCatalog } from '../../../support/parseable/fake-catalog.js';
-import {
-  memoryHttp,
-  USER,
-  type FakeParseable,
-  type Mode,
-} from '../../../support/parseable/fake-parseable.js';
+import { memoryHttp, type FakeParseable } from '../../../support/parseable/fake-parseable.js';
+import { USER, type Mode } from '../../../support/parseable/parseable-model.js';
 import { findingOf, streamOf } from '../../../support/parseable/fixtures.js';
 import { clock, node, useSyncWorld } from '../sync/sync-world.js';
 

@@ -1,7 +1,8 @@
 /** The command: flags and output. end-to-end.test.ts tests its effects. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { gatewayTable } from '../../../../src/cli/parseable/gateway-status.js';
-import { FakeUpstream } from '../../../support/parseable/fake-upstream.js';
+import { FakeParseable } from '../../../support/parseable/fake-parseable.js';
+import { EDITOR } from '../../../support/parseable/parseable-model.js';
 import { run } from '../../cli/run.js';
 import { call } from './world.js';
 
@@ -42,7 +43,7 @@ describe('sexton parseable gateway', () => {
   });
 
   it('serves requests that need no cluster without one, until it is interrupted', async () => {
-    const node = await FakeUpstream.start();
+    const node = await FakeParseable.start('Standalone');
     ends.push(() => node.stop());
     const interrupt = new AbortController();
     let printed = '';
@@ -57,9 +58,9 @@ describe('sexton parseable gateway', () => {
       },
     });
     const at = await port;
-    expect((await call(at, 'GET', '/api/v1/about', { headers: { authorization: 'x' } })).status).toBe(200);
+    expect((await call(at, 'GET', '/api/v1/about', { headers: { authorization: EDITOR } })).status).toBe(200);
     expect(
-      (await call(at, 'DELETE', '/api/v1/logstream/web', { headers: { authorization: 'x' } })).status,
+      (await call(at, 'DELETE', '/api/v1/logstream/web', { headers: { authorization: EDITOR } })).status,
     ).toBe(503);
     interrupt.abort(new Error('enough'));
     expect((await done).status).toBe(0);

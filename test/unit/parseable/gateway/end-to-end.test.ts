@@ -14,13 +14,14 @@ import { systemRandom } from '../../../../src/shared/random.js';
 import { MemoryObjectStore } from '../../../support/memory-object-store.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
 import { OLD_STREAM_JSON } from '../../../support/parseable/fixtures.js';
-import { EDITOR, FakeUpstream } from '../../../support/parseable/fake-upstream.js';
+import { FakeParseable } from '../../../support/parseable/fake-parseable.js';
+import { EDITOR } from '../../../support/parseable/parseable-model.js';
 import { call, SETTINGS } from './world.js';
 
 let cluster: NodeCluster;
 let store: MemoryObjectStore;
 let client: SextonClient;
-let node: FakeUpstream;
+let node: FakeParseable;
 const ends: (() => unknown)[] = [];
 
 beforeEach(async () => {
@@ -53,7 +54,7 @@ beforeEach(async () => {
   ends.push(() => server.stop(0));
   client = new SextonClient({ endpoints: `127.0.0.1:${await server.listen('127.0.0.1:0')}` });
   ends.push(() => client.close());
-  node = await FakeUpstream.start();
+  node = await FakeParseable.start('Standalone');
   ends.push(() => node.stop());
 });
 
@@ -91,7 +92,7 @@ const stateOf = async (name = 'web') => (await client.getStream({ name })).strea
 
 /** As Parseable lays a stream out. */
 function fill(name = 'web'): void {
-  node.streams.add(name);
+  node.create(name);
   store.put(`${name}/.stream/.stream.json`, OLD_STREAM_JSON);
   store.put(`${name}/date=2026-01-01/1.parquet`);
 }
@@ -144,7 +145,7 @@ describe('sexton parseable gateway', () => {
     expect((await put('/api/v1/logstream/free/retention')).status).toBe(200);
     await client.guards.release({ name: 'web' });
     expect((await put(target)).status).toBe(200);
-    expect(node.seen.at(-1)?.body).toBe(rule);
+    expect(node.requests.at(-1)?.body).toBe(rule);
     await change(port, 'DELETE');
     expect([(await put(target)).status, (await put(target, '[]')).status]).toEqual([410, 200]);
   });

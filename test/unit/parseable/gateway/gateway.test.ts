@@ -3,7 +3,7 @@ import http from 'node:http';
 import net from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { SextonError } from '../../../../src/client/index.js';
-import { EDITOR, WRITER } from '../../../support/parseable/fake-upstream.js';
+import { EDITOR, WRITER } from '../../../support/parseable/parseable-model.js';
 import {
   call,
   fakeNode,
@@ -41,7 +41,7 @@ describe('forwarding', () => {
       body: '{}',
     });
     expect(asked.headers['x-served-by']).toBe(query.url);
-    expect(query.seen[0]).toMatchObject({
+    expect(query.requests[0]).toMatchObject({
       target,
       body: '{}',
       headers: {
@@ -67,9 +67,9 @@ describe('forwarding', () => {
       'x-kept': 'yes',
     };
     await call(world.port, 'POST', '/api/v1/ingest', { headers, body: '{}' });
-    expect(node.seen[0]?.headers).toMatchObject({ 'x-kept': 'yes' });
-    expect(node.seen[0]?.headers['x-p-stream']).toBeUndefined();
-    expect(node.seen[0]?.headers['te']).toBeUndefined();
+    expect(node.requests[0]?.headers).toMatchObject({ 'x-kept': 'yes' });
+    expect(node.requests[0]?.headers['x-p-stream']).toBeUndefined();
+    expect(node.requests[0]?.headers['te']).toBeUndefined();
   });
 
   it('streams in both directions without buffering a body', async () => {
@@ -303,7 +303,7 @@ describe('refusals', () => {
 
   it('removes dead names from the list', async () => {
     const node = await fakeNode();
-    for (const name of ['web', 'dead', 'other']) node.streams.add(name);
+    for (const name of ['web', 'dead', 'other']) node.create(name);
     const world = await gateway({ node: node.url });
     await untilReady(world);
     const list = async (): Promise<unknown> =>
@@ -323,7 +323,7 @@ describe('refusals', () => {
     ['DELETE', 'http://other/api/v1/logstream/web', 400],
   ])('does not forward %s %s', async (method, target, status) => {
     const node = await fakeNode();
-    node.streams.add('web');
+    node.create('web');
     const world = await gateway({ node: node.url });
     await untilReady(world);
     expect((await call(world.port, method, target, { headers: { authorization: EDITOR } })).status).toBe(
@@ -336,7 +336,7 @@ describe('refusals', () => {
     const node = await fakeNode();
     let list = (): void => undefined;
     const world = await gateway({ node: node.url }, (catalog) => {
-      catalog.listGate = new Promise((resolve) => (list = resolve));
+      catalog.listingMayBegin = new Promise((resolve) => (list = resolve));
     });
     const post = () =>
       call(world.port, 'POST', '/api/v1/ingest', { headers: { ...auth, 'x-p-stream': 'web' } });

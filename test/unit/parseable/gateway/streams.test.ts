@@ -2,7 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { SextonError, type AdoptAnswer, type DeleteStreamInput } from '../../../../src/client/index.js';
 import { streamOf } from '../../../support/parseable/fixtures.js';
-import { EDITOR, WRITER, type FakeUpstream } from '../../../support/parseable/fake-upstream.js';
+import type { FakeParseable } from '../../../support/parseable/fake-parseable.js';
+import { EDITOR, WRITER } from '../../../support/parseable/parseable-model.js';
 import {
   answerOf,
   call,
@@ -24,7 +25,7 @@ const DELETED = streamOf({ ...ACTIVE, state: 'DELETED', purgeAfterMs: 2_000_000_
 
 async function world(
   settings: Parameters<typeof gateway>[0] = {},
-): Promise<{ node: FakeUpstream; world: World }> {
+): Promise<{ node: FakeParseable; world: World }> {
   const node = await fakeNode();
   const made = await gateway({ node: node.url, ...settings });
   await untilReady(made);
@@ -49,7 +50,7 @@ const refuses = (reason: ConstructorParameters<typeof SextonError>[0]) => () =>
 describe('DELETE /api/v1/logstream/NAME', () => {
   it('is executed by the catalog, with the grace period, and answered like Parseable', async () => {
     const { node, world: at } = await world();
-    node.streams.add('web');
+    node.create('web');
     const asked: DeleteStreamInput[] = [];
     Object.assign(at.calls, {
       getStream: () => answerOf(ACTIVE),
@@ -101,7 +102,7 @@ describe('DELETE /api/v1/logstream/NAME', () => {
     const { node, world: at } = await world({ trustsTenantHeader: true });
     for (const method of ['DELETE', 'PUT'] as const) {
       for (const hasTenants of [true, false]) {
-        node.hasTenants = hasTenants;
+        node.tenant = hasTenants ? 'acme' : undefined;
         const answer = await change(at, method, hasTenants ? {} : { 'x-p-tenant': 'acme' });
         expect([answer.status, reasonOf(answer)]).toEqual([400, 'TENANT_UNPROVED']);
       }
@@ -142,7 +143,7 @@ describe('DELETE /api/v1/logstream/NAME', () => {
 
   it('adopts a stream that only Parseable knows, and then deletes it', async () => {
     const { node, world: at } = await world();
-    node.streams.add('web');
+    node.create('web');
     const done: unknown[] = [];
     Object.assign(at.calls, {
       getStream: notFound,
@@ -174,7 +175,7 @@ describe('DELETE /api/v1/logstream/NAME', () => {
 
   it('reports why a stream cannot be adopted or deleted, and forwards nothing', async () => {
     const { node, world: at } = await world();
-    node.streams.add('web');
+    node.create('web');
     Object.assign(at.calls, { getStream: notFound, adoptStream: refuses('PREFIX_OVERLAP') });
     const conflict = await change(at, 'DELETE');
     expect([conflict.status, JSON.parse(conflict.body)]).toMatchObject([
@@ -207,7 +208,7 @@ describe('DELETE /api/v1/logstream/NAME', () => {
     expect([refused.status, reasonOf(refused)]).toEqual([400, 'TENANT_UNPROVED']);
     expect(node.calls()).toEqual([]);
     const { node: withTenants, world: trusting } = await world({ trustsTenantHeader: true });
-    withTenants.hasTenants = true;
+    withTenants.tenant = 'acme';
     const asked: DeleteStreamInput[] = [];
     Object.assign(trusting.calls, {
       getStream: () => answerOf({ ...ACTIVE, tenant: 'acme', prefix: 'acme/web/' }),
@@ -242,7 +243,7 @@ describe('PUT /api/v1/logstream/NAME', () => {
     });
     expect(created).toEqual([{ tenant: '', name: 'web', prefix: 'web/' }]);
     expect(node.calls()).toEqual([TENANT_PROBE, PROBE, 'PUT /api/v1/logstream/web']);
-    expect(node.seen[2]?.headers['x-p-log-source']).toBe('json');
+    expect(node.requests[2]?.headers['x-p-log-source']).toBe('json');
   });
 
   it('only forwards updates, and creates of ACTIVE streams', async () => {
@@ -255,7 +256,7 @@ describe('PUT /api/v1/logstream/NAME', () => {
 
   it('adopts a stream that already exists, and never deletes it again', async () => {
     const { node, world: at } = await world();
-    node.streams.add('web');
+    node.create('web');
     Object.assign(at.calls, { getStream: notFound, adoptStream: adopted });
     const answer = await change(at, 'PUT');
     expect(answer).toMatchObject({ status: 400, body: 'Logstream web already exists' });

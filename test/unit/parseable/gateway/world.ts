@@ -9,7 +9,7 @@ import { SextonError, type Stream } from '../../../../src/client/index.js';
 import type { GatewaySettings } from '../../../../src/parseable/gateway/options.js';
 import type { FakeCatalog, FakeSessions } from '../../../support/parseable/fake-catalog.js';
 import { assembleGateway, type World } from './assemble.js';
-import { FakeUpstream } from '../../../support/parseable/fake-upstream.js';
+import { FakeParseable } from '../../../support/parseable/fake-parseable.js';
 
 export { NODE_ID, SETTINGS, type World } from './assemble.js';
 
@@ -22,8 +22,8 @@ export function useGatewayWorld(): void {
   });
 }
 
-export async function fakeNode(): Promise<FakeUpstream> {
-  const node = await FakeUpstream.start();
+export async function fakeNode(): Promise<FakeParseable> {
+  const node = await FakeParseable.start('Standalone');
   ends.push(() => node.stop());
   return node;
 }

@@ -23,7 +23,8 @@ import { NEWEST_LEVEL } from '../../../../src/catalog/features.js';
 import { run as runCommand } from '../../cli/run.js';
 import { MemoryObjectStore } from '../../../support/memory-object-store.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
-import { FakeParseable, USER, type Mode } from '../../../support/parseable/fake-parseable.js';
+import { FakeParseable } from '../../../support/parseable/fake-parseable.js';
+import { USER, type Mode } from '../../../support/parseable/parseable-model.js';
 import { OLD_STREAM_JSON } from '../../../support/parseable/fixtures.js';
 
 const OBJECTS = 50;

@@ -1,7 +1,8 @@
 /** The complete helper at the gate: pauses, holds, later incarnations, names that are never listed, and tenants. */
 import { describe, expect, it } from 'vitest';
 import type { Stream } from '../../../../src/client/index.js';
-import type { FakeParseable, Mode } from '../../../support/parseable/fake-parseable.js';
+import type { FakeParseable } from '../../../support/parseable/fake-parseable.js';
+import type { Mode } from '../../../support/parseable/parseable-model.js';
 import { findingOf, purgeOf, streamOf } from '../../../support/parseable/fixtures.js';
 import { VIRTUAL_EPOCH_MS } from '../../../support/virtual-clock.js';
 import {

@@ -4,7 +4,8 @@ import { ParseableSync } from '../../../../src/parseable/sync/parseable-sync.js'
 import { deferred } from '../../../../src/shared/deferred.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { VIRTUAL_EPOCH_MS } from '../../../support/virtual-clock.js';
-import { NONE, USER } from '../../../support/parseable/fake-parseable.js';
+import { NONE } from '../../../support/parseable/fake-parseable.js';
+import { USER } from '../../../support/parseable/parseable-model.js';
 import { streamOf } from '../../../support/parseable/fixtures.js';
 import {
   catalog,
@@ -294,14 +295,14 @@ describe('clients that never stop', () => {
     // An earlier run has reported everything, and named the stream.
     sessions.initialDrainWatermark = catalog.revision;
     sessions.named.set(ingest.url, [{ incarnation: 7, lastSeenTimeMs: VIRTUAL_EPOCH_MS }]);
-    const gate = deferred<void>();
-    catalog.listGate = gate.promise;
+    const listing = deferred<void>();
+    catalog.listingMayBegin = listing.promise;
     const sync = run({ ingestNodes: [ingest.url] });
     await clock.runUntil(() => sessions.holders.has(ingest.url));
     // Until the catalog was seen only the lease is renewed, and what was named stays so.
     expect(sessions.holdsUp(ingest.url, web)).toBe(true);
     expect(sessions.renewals).toBe(1);
-    gate.resolve();
+    listing.resolve();
     await clock.runUntil(() => sync.status().revision !== undefined);
     expect(sessions.holdsUp(ingest.url, web)).toBe(true);
     expect(sessions.renewals).toBe(1);

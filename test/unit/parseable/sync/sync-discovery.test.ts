@@ -21,13 +21,13 @@ describe('discovery', () => {
     await clock.runUntil(() => sync.status().nodes.length === 2);
     await clock.runUntil(() => sessions.holders.has(ingest.url));
     // Until it has received everything, it reports nothing, however far the catalog has come.
-    const gate = deferred<void>();
-    catalog.listGate = gate.promise;
+    const listing = deferred<void>();
+    catalog.listingMayBegin = listing.promise;
     catalog.progress();
     await clock.advance(MINUTE_MS);
     expect(catalog.listings).toBe(2);
     expect(sessions.drained(ingest.url)).toBe(sessions.initialDrainWatermark);
-    gate.resolve();
+    listing.resolve();
     await clock.runUntil(() => ingest.streams.size === 0);
     await clock.advance(DEADLINE_MS + MINUTE_MS);
     expect(sessions.drained(ingest.url)).toBe(catalog.revision);

@@ -10,7 +10,8 @@ import type { NodeStatus } from '../../../../src/parseable/sync/status.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { seededRandom, VIRTUAL_EPOCH_MS, VirtualClock } from '../../../support/virtual-clock.js';
 import { FakeCatalog, FakeSessions } from '../../../support/parseable/fake-catalog.js';
-import { FakeParseable, memoryHttp, USER, type Mode } from '../../../support/parseable/fake-parseable.js';
+import { FakeParseable, memoryHttp } from '../../../support/parseable/fake-parseable.js';
+import { USER, type Mode } from '../../../support/parseable/parseable-model.js';
 
 export const MINUTE_MS = 60_000;
 export const DEADLINE_MS = 5 * MINUTE_MS;
