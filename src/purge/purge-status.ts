@@ -1,4 +1,5 @@
 /** The purger's status: the leader's live view, more detailed and more recent than the committed progress. */
+import type { PurgeTotals } from '../catalog/purges/totals.js';
 import type { BlockedReason } from '../catalog/types.js';
 import type { Capabilities } from '../objectstore/object-store.js';
 import type { Incarnation } from '../shared/ids.js';
@@ -9,14 +10,11 @@ export interface PurgeEstimate {
   readonly objectsLeft: number;
 }
 
-export interface ActivePurge {
+/** Its totals are over all attempts and leaders: they continue from the committed ones. */
+export interface ActivePurge extends PurgeTotals {
   readonly incarnation: Incarnation;
   /** The current step: data objects first, metadata last (P7), then proof by listing (P4). */
   readonly step: 'data' | 'metadata' | 'uploads' | 'verifying' | 'committing';
-  /** Over all attempts and leaders, continued from the committed totals. */
-  readonly objectsDeleted: number;
-  readonly bytesDeleted: number;
-  readonly uploadsAborted: number;
   /** Average over about the last ten seconds. */
   readonly objectsPerSecond: number;
   readonly bytesPerSecond: number;

@@ -10,10 +10,10 @@
  * The interval grows with the attempt, to 1/50 of its age. Therefore a failover loses the count of at most 1/50 of the
  * work, or of one second. A purge of a million objects needs some tens of log entries; one that takes days, a few hundred.
  */
-import type { PurgeProgress } from '../../catalog/types.js';
+import { type PurgeTotals, totalsOf } from '../../catalog/purges/totals.js';
+import { Rate } from '../../objectstore/pacing/rate.js';
 import { addCounts } from '../../objectstore/store-numbers.js';
 import type { Clock } from '../../shared/clock.js';
-import { Rate } from '../../objectstore/pacing/rate.js';
 
 /** The interval between two commits, as a fraction of the attempt's age. */
 const INTERVAL_PER_AGE = 1 / 50;
@@ -26,10 +26,7 @@ export class ProgressCount {
   readonly #everyObjects: number;
   readonly #startedMs: number;
   readonly #atStart: number;
-  #objects: number;
-  #versions: number;
-  #bytes: number;
-  #uploads: number;
+  readonly #totals: Record<keyof PurgeTotals, number>;
   /** Objects and uploads together. */
   #committedRemovals: number;
   #committedMs: number;
@@ -37,17 +34,14 @@ export class ProgressCount {
   readonly #byteRate: Rate;
 
   constructor(
-    record: PurgeProgress,
+    committed: PurgeTotals,
     clock: Clock,
     options: { readonly intervalMs: number; readonly everyObjects: number },
   ) {
     this.#clock = clock;
     this.#intervalMs = options.intervalMs;
     this.#everyObjects = options.everyObjects;
-    this.#objects = record.objectsDeleted;
-    this.#versions = record.versionsDeleted ?? 0;
-    this.#bytes = record.bytesDeleted;
-    this.#uploads = record.uploadsAborted;
+    this.#totals = totalsOf(committed);
     this.#atStart = this.removals;
     this.#committedRemovals = this.#atStart;
     this.#startedMs = clock.monotonicMs();
@@ -56,26 +50,14 @@ export class ProgressCount {
     this.#byteRate = new Rate(clock);
   }
 
-  get objects(): number {
-    return this.#objects;
-  }
-
-  /** The part of {@link objects} that was deleted by version id. */
-  get versions(): number {
-    return this.#versions;
-  }
-
-  get bytes(): number {
-    return this.#bytes;
-  }
-
-  get uploads(): number {
-    return this.#uploads;
+  /** A copy of the totals at this moment. */
+  get totals(): PurgeTotals {
+    return { ...this.#totals };
   }
 
   /** Objects and uploads together. If this has not changed, a commit would contain nothing new. */
   get removals(): number {
-    return this.#objects + this.#uploads;
+    return this.#totals.objectsDeleted + this.#totals.uploadsAborted;
   }
 
   /** Removed by this attempt alone. */
@@ -98,15 +80,16 @@ export class ProgressCount {
 
   add(objects: number, bytes: number, areVersions = false): void {
     if (objects === 0) return;
-    if (areVersions) this.#versions = addCounts(this.#versions, objects);
-    this.#objects = addCounts(this.#objects, objects);
-    this.#bytes = addCounts(this.#bytes, bytes);
+    const totals = this.#totals;
+    if (areVersions) totals.versionsDeleted = addCounts(totals.versionsDeleted, objects);
+    totals.objectsDeleted = addCounts(totals.objectsDeleted, objects);
+    totals.bytesDeleted = addCounts(totals.bytesDeleted, bytes);
     this.#objectRate.add(objects);
     this.#byteRate.add(bytes);
   }
 
   addUpload(): void {
-    this.#uploads++;
+    this.#totals.uploadsAborted++;
   }
 
   /** `removals`: the value at the time when the commit was proposed. */

@@ -84,16 +84,13 @@ export class PurgeAttempt implements DeletionPolicy {
   /** Commits the totals with a phase. True: applied. False: the catalog refused, because the stream has changed. */
   async record(change: ProgressChange): Promise<boolean> {
     const { env, stream, progress } = this.deletion;
-    const { objects, bytes, uploads, removals } = progress;
+    const { totals, removals } = progress;
     const running = change.phase === 'RUNNING';
     const command: RecordPurgeProgress = {
       kind: 'recordPurgeProgress',
       incarnation: stream.incarnation,
       phase: change.phase,
-      objectsDeleted: objects,
-      versionsDeleted: progress.versions,
-      bytesDeleted: bytes,
-      uploadsAborted: uploads,
+      ...totals,
       blockedReason: running ? 'NONE' : change.blockedReason,
       attempts: stream.purge.attempts + (running ? 0 : 1),
       lastError: running ? undefined : cutText(change.lastError),
@@ -130,9 +127,7 @@ export class PurgeAttempt implements DeletionPolicy {
     return {
       incarnation: stream.incarnation,
       step,
-      objectsDeleted: progress.objects,
-      bytesDeleted: progress.bytes,
-      uploadsAborted: progress.uploads,
+      ...progress.totals,
       objectsPerSecond: progress.objectsPerSecond(),
       bytesPerSecond: progress.bytesPerSecond(),
       estimate: estimate.current(),

@@ -85,7 +85,7 @@ export async function runPurge(attempt: PurgeAttempt): Promise<AttemptOutcome> {
   try {
     const recreated = await deleteAllButNewIncarnation(attempt.deletion);
     await markPurged(attempt, recreated !== undefined);
-    const facts = { ...log, objectsDeleted: attempt.deletion.progress.objects };
+    const facts = { ...log, objectsDeleted: attempt.deletion.progress.totals.objectsDeleted };
     if (recreated === undefined)
       env.logger.info({ event: 'purge.finished', ...facts }, 'stream purged, its prefix is proved empty');
     else
@@ -142,15 +142,13 @@ async function markPurged(attempt: PurgeAttempt, isRecreated: boolean): Promise<
     marginMs: env.options.clockMarginMs,
     prefixReusable: stream.prefixReusable,
   });
+  const { totals, isExact } = progress;
   const result = await propose(env, {
     kind: 'markPurged',
     incarnation: stream.incarnation,
-    objectsDeleted: progress.objects,
-    versionsDeleted: progress.versions,
-    bytesDeleted: progress.bytes,
-    uploadsAborted: progress.uploads,
+    ...totals,
     // Every stream of Parseable has metadata. If nothing was there, a node has emptied the prefix, perhaps without a count.
-    countsExact: progress.isExact && (progress.objects > 0 || layoutOf(stream).deployment === undefined),
+    countsExact: isExact && (totals.objectsDeleted > 0 || layoutOf(stream).deployment === undefined),
     mayRemain: isRecreated ? [...remainders, 'NEW_INCARNATION'] : remainders,
     reusableAfterMs,
     // The next sweep handles a new incarnation as soon as the catalog may reassign the prefix.

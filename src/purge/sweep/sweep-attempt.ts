@@ -40,7 +40,7 @@ export class SweepAttempt implements DeletionPolicy {
   }
 
   get bytesFound(): number {
-    return this.deletion.progress.bytes - this.deletion.stream.purge.bytesDeleted;
+    return this.deletion.progress.totals.bytesDeleted - this.deletion.stream.purge.bytesDeleted;
   }
 
   /**

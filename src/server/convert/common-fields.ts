@@ -1,4 +1,9 @@
-/** Fields that many requests share: tenants, pages, consistency, and those of every write. */
+/**
+ * Fields that many requests share: tenants, pages, consistency, and those of every write.
+ *
+ * Each feature converts its own messages in its `messages.ts`. A `to…` function there returns the generated `…__Output` type, so a
+ * forgotten field does not compile. It may spread a record: the encoder sends the fields that the proto file names, and no others.
+ */
 import { GRACE_PERIOD_MS_MAX } from '../../catalog/limits.js';
 import { namePrefixViolations, requestIdViolations, tenantViolations } from '../../catalog/names.js';
 import type { Command } from '../../catalog/types.js';

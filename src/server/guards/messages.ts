@@ -1,5 +1,5 @@
 /** Holds, approvals, the policy and receipts: validates their requests, and converts their records to messages. */
-import type { PolicyRecord, Guards } from '../../catalog/guards/state.js';
+import type { Guards, PolicyRecord } from '../../catalog/guards/state.js';
 import {
   RECEIPT_RETENTION_MS_DEFAULT,
   RECEIPT_RETENTION_MS_MAX,
@@ -7,15 +7,16 @@ import {
 } from '../../catalog/limits.js';
 import { nameViolations } from '../../catalog/names.js';
 import type { PurgeReceipt } from '../../catalog/purges/receipts.js';
+import { totalsOf } from '../../catalog/purges/totals.js';
 import type {
-  Policy,
   AmendReceipt,
   ApprovePurge,
+  Hold,
   HoldStream,
+  Policy,
   ReleaseHold,
   Remainder,
   SetPolicy,
-  Hold,
   Signature,
 } from '../../catalog/types.js';
 import type { AmendReceiptRequest__Output } from '../../generated/sexton/v1/AmendReceiptRequest.js';
@@ -43,15 +44,15 @@ import {
   toWrite,
   type WriteRequest,
 } from '../convert/common-fields.js';
-import { toEtag, fromEtag } from '../convert/etag.js';
+import { fromEtag, toEtag } from '../convert/etag.js';
 import { decodePageToken, encodePageToken } from '../convert/page-token.js';
 import {
-  toDuration,
-  toTimestamp,
   type DurationBounds,
   durationMs,
   timestampMs,
+  toDuration,
   toOptionalDuration,
+  toTimestamp,
 } from '../convert/time.js';
 import { Violations } from '../convert/violations.js';
 
@@ -216,6 +217,7 @@ export function countAwaitingApproval({ awaitingApproval }: Guards): number {
 export function toReceipt(receipt: PurgeReceipt): PurgeReceipt__Output {
   return {
     ...receipt,
+    ...totalsOf(receipt),
     createdBy: receipt.createdBy ?? '',
     createTime: toTimestamp(receipt.createTimeMs),
     deletedBy: receipt.deletedBy ?? '',

@@ -4,8 +4,9 @@
  */
 import { decodePurgeQueueKey, decodeStreamListKey } from '../../catalog/keys.js';
 import { nameViolations } from '../../catalog/names.js';
+import { largerTotals, totalsOf } from '../../catalog/purges/totals.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
-import type { CatalogSummary, StreamRecord, RetryPurge, SetPurgePaused } from '../../catalog/types.js';
+import type { CatalogSummary, RetryPurge, SetPurgePaused, StreamRecord } from '../../catalog/types.js';
 import type { DrainWait__Output } from '../../generated/sexton/v1/DrainWait.js';
 import type { EstimateBasis } from '../../generated/sexton/v1/EstimateBasis.js';
 import type { ListPurgesRequest__Output } from '../../generated/sexton/v1/ListPurgesRequest.js';
@@ -40,7 +41,7 @@ import {
   type KeyValidator,
   type PagePosition,
 } from '../convert/page-token.js';
-import { toDuration, toTimestamp, toPositiveDuration } from '../convert/time.js';
+import { toDuration, toPositiveDuration, toTimestamp } from '../convert/time.js';
 import { Violations } from '../convert/violations.js';
 import { toApproval } from '../guards/messages.js';
 
@@ -216,9 +217,9 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
   const { blockedReason } = check ?? purge;
   return {
     phase,
-    objectsDeleted: Math.max(purge.objectsDeleted, active?.objectsDeleted ?? 0),
-    bytesDeleted: Math.max(purge.bytesDeleted, active?.bytesDeleted ?? 0),
-    uploadsAborted: Math.max(purge.uploadsAborted, active?.uploadsAborted ?? 0),
+    ...totalsOf(active === undefined ? purge : largerTotals(purge, active)),
+    // This counter is shown as committed, without the live count.
+    versionsDeleted: purge.versionsDeleted ?? 0,
     attempts: Math.min(purge.attempts + (isTried(record, live) ? 1 : 0), 0xffff_ffff),
     lastError: failure?.lastError ?? purge.lastError ?? '',
     lastErrorTime: toTimestamp(failure?.failedTimeMs ?? purge.lastErrorTimeMs),
@@ -234,7 +235,6 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
     awaitsApproval: record.awaitsApproval === true,
     approval: toApproval(record.approval),
     gracePeriodRaised: record.gracePeriodRaised === true,
-    versionsDeleted: purge.versionsDeleted ?? 0,
   };
 }
 

@@ -136,7 +136,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
       'A standalone node has emptied the prefix, and the receipt says that exactly 0 objects were deleted.',
     edits: [
       { file: CHECK, find: 'await this.#deps.amender.recordContents(tombstone, signal);', replace: '' },
-      { file: 'src/purge/streams/purge-job.ts', find: 'progress.objects > 0 ||', replace: 'true ||' },
+      { file: 'src/purge/streams/purge-job.ts', find: 'totals.objectsDeleted > 0 ||', replace: 'true ||' },
     ],
     withinSeeds: 60,
     inParseableWorlds: true,

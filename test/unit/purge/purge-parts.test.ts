@@ -187,7 +187,7 @@ describe('ProgressCount', () => {
     expect(progress.commitIsDue).toBe(false);
     progress.add(1, 10);
     expect(progress.commitIsDue).toBe(true);
-    progress.committed(progress.objects);
+    progress.committed(progress.removals);
     progress.add(4_999, 10);
     expect(progress.commitIsDue).toBe(false);
     progress.add(1, 10);
@@ -203,7 +203,10 @@ describe('ProgressCount', () => {
       progress.add(100, 1);
       await clock.advance(1_000);
     }
-    expect(progress).toMatchObject({ objects: 3_500, bytes: 37, removalsThisTry: 3_000 });
+    expect(progress).toMatchObject({
+      totals: { objectsDeleted: 3_500, bytesDeleted: 37 },
+      removalsThisTry: 3_000,
+    });
     expect(progress.objectsPerSecond()).toBeGreaterThanOrEqual(90);
     expect(progress.objectsPerSecond()).toBeLessThanOrEqual(100);
     await clock.advance(60_000);
