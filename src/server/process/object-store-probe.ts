@@ -24,17 +24,17 @@ export interface StoreProbeOptions {
   readonly isFirstStart: boolean;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Ends the check without a message. */
+  /** Ends the probe without a message. */
   readonly signal: AbortSignal;
 }
 
 /** Only the first start waits for the result. It rejects with FatalError OBJECT_STORE_UNUSABLE. */
 export async function probeObjectStore(
   store: Pick<ObjectStore, 'probe' | 'description'>,
-  check: StoreProbeOptions,
+  options: StoreProbeOptions,
 ): Promise<void> {
-  const checked = probe(store, check);
-  if (check.isFirstStart) await checked;
+  const probed = probe(store, options);
+  if (options.isFirstStart) await probed;
 }
 
 async function probe(
