@@ -2,6 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { FatalError } from '../../src/shared/fatal.js';
 import type { Operation } from '../../src/storage/key-value-store.js';
+import { settle } from '../support/clocks.js';
+import { keyValueStoreSuite } from '../unit/storage/key-value-store-suite.js';
 import {
   append,
   commands,
@@ -10,11 +12,9 @@ import {
   readCatalog,
   readLog,
 } from '../unit/storage/node-fixture.js';
-import { keyValueStoreSuite } from '../unit/storage/key-value-store-suite.js';
+import { Machine } from './disk-fixture.js';
 import { Prng } from './prng.js';
 import { ProcessScope } from './process-scope.js';
-import { settle } from '../support/virtual-clock.js';
-import { Machine } from './disk-fixture.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (value: Uint8Array | undefined): string | undefined =>

@@ -3,11 +3,15 @@ import { setMaxListeners } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { DELETE_EXPIRY_MS } from '../../src/objectstore/limits.js';
 import type { DeleteOutcome, ObjectStore, Page } from '../../src/objectstore/object-store.js';
+import { SkewedClock, settle } from '../support/clocks.js';
 import { objectStoreContract, ODD_KEYS, PATH_LIKE_KEYS } from '../unit/objectstore/contract.js';
-import { SkewedClock } from '../unit/objectstore/skewed-clock.js';
-import { settle } from '../support/virtual-clock.js';
-import { healthyBucket, SimulatedBucket } from './object-store.js';
-import type { BucketFaults, SimulatedBucketOptions, Uploader } from './object-store.js';
+import {
+  healthyBucket,
+  SimulatedBucket,
+  type BucketFaults,
+  type SimulatedBucketOptions,
+  type Uploader,
+} from './object-store.js';
 import { Prng } from './prng.js';
 import { ProcessScope } from './process-scope.js';
 import { Scheduler } from './scheduler.js';

@@ -5,28 +5,25 @@
  *
  * Like S3 it is strongly consistent: a listing shows the contents at the moment when it is executed.
  */
-import type { Clock } from '../../src/shared/clock.js';
 import { checkKey, PAGE_KEYS_MAX } from '../../src/objectstore/limits.js';
-import { ObjectStoreError } from '../../src/objectstore/object-store.js';
-import type {
-  Capabilities,
-  DeleteOutcome,
-  ListOptions,
-  ObjectStore,
-  UploadInfo,
+import {
+  ObjectStoreError,
+  type Capabilities,
+  type DeleteOutcome,
+  type ListOptions,
+  type ObjectStore,
+  type UploadInfo,
 } from '../../src/objectstore/object-store.js';
-import { VIRTUAL_EPOCH_MS } from '../support/virtual-clock.js';
-import { BucketClient } from './object-store-client.js';
+import type { Clock } from '../../src/shared/clock.js';
 import { BucketContents, type StoredUpload } from '../support/bucket-contents.js';
-import { deleteTargets, isUnder } from './object-store-delete.js';
-import { noBucketCounts } from './object-store-faults.js';
-import type { BucketCounts, BucketFaults } from './object-store-faults.js';
-import type { DeleteRecord, Removed, UploadRecord } from './object-store-records.js';
-import { BucketUploader } from './object-store-uploader.js';
-import type { Uploader } from './object-store-uploader.js';
-import { failure, Wire } from './object-store-wire.js';
-import type { Caller } from './object-store-wire.js';
+import { VIRTUAL_EPOCH_MS } from '../support/clocks.js';
 import { copyOf } from '../support/ordered-map.js';
+import { BucketClient } from './object-store-client.js';
+import { deleteTargets, isUnder } from './object-store-delete.js';
+import { noBucketCounts, type BucketCounts, type BucketFaults } from './object-store-faults.js';
+import type { DeleteRecord, Removed, UploadRecord } from './object-store-records.js';
+import { BucketUploader, type Uploader } from './object-store-uploader.js';
+import { failure, Wire, type Caller } from './object-store-wire.js';
 import type { Prng } from './prng.js';
 import type { ProcessScope } from './process-scope.js';
 import type { Scheduler } from './scheduler.js';

@@ -3,7 +3,7 @@
  * not change the numbers of the others. After a small change of the code, a seed therefore still produces a similar run.
  */
 import type { Random } from '../../src/shared/random.js';
-import { seededRandom } from '../support/virtual-clock.js';
+import { seededRandom } from '../support/clocks.js';
 
 export class Prng implements Random {
   readonly #seed: number;

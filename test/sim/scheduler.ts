@@ -3,7 +3,7 @@
  * After each event, all continuations of settled promises run before the next event starts. Therefore the seed determines the
  * whole run, down to the last microtask.
  */
-import { settle } from '../support/virtual-clock.js';
+import { settle } from '../support/clocks.js';
 
 interface Event {
   readonly atMs: number;

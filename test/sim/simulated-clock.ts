@@ -3,7 +3,7 @@
  * reach a process through its scope: a paused process gets them late, and a dead one never.
  */
 import type { Clock, Timer } from '../../src/shared/clock.js';
-import { VIRTUAL_EPOCH_MS } from '../support/virtual-clock.js';
+import { VIRTUAL_EPOCH_MS } from '../support/clocks.js';
 import type { ProcessScope } from './process-scope.js';
 import type { Scheduler } from './scheduler.js';
 

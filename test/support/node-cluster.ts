@@ -6,15 +6,15 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { SextonNode, type NodeDeps } from '../../src/node/node.js';
 import { resolveNodeOptions, type NodeSettings } from '../../src/node/api/options.js';
+import { SextonNode, type NodeDeps } from '../../src/node/node.js';
 import { IDLE_PURGES } from '../../src/purge/purge-status.js';
 import { silentLogger } from '../../src/shared/logger.js';
 import { systemRandom } from '../../src/shared/random.js';
-import type { NodeStorage } from '../../src/storage/node-storage.js';
 import { openNodeStorage } from '../../src/storage/directory/open-node-storage.js';
+import type { NodeStorage } from '../../src/storage/node-storage.js';
+import { SteadyClock } from './clocks.js';
 import { MemoryNetwork } from './memory-network.js';
-import { SteadyClock } from './steady-clock.js';
 
 const POLL_MS = 5;
 const PATIENCE_MS = 60_000;

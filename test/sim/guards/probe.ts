@@ -8,7 +8,7 @@ import { findUploadDialect } from '../../../src/objectstore/s3/probe.js';
 import { Scratch } from '../../../src/objectstore/s3/scratch.js';
 import type { S3Request, S3Transport } from '../../../src/objectstore/s3/transport.js';
 import { silentLogger } from '../../../src/shared/logger.js';
-import { VIRTUAL_EPOCH_MS as NOW_MS } from '../../support/virtual-clock.js';
+import { VIRTUAL_EPOCH_MS as NOW_MS } from '../../support/clocks.js';
 import type { Prng } from '../prng.js';
 import type { RunLoop } from '../run-loop.js';
 import { Violation } from '../violation.js';

@@ -17,9 +17,6 @@ import type {
   WatchOptions,
   Timed,
 } from '../../../src/client/index.js';
-import { deferred, type Deferred } from '../../../src/shared/deferred.js';
-import { STREAM_STATES } from '../../../src/shared/enum-names.js';
-import { SextonError } from '../../../src/shared/errors.js';
 import type {
   HeldSession,
   LeaseHolder,
@@ -28,8 +25,11 @@ import type {
   SessionPort,
 } from '../../../src/parseable/session-keeper.js';
 import type { ParseableSyncDeps } from '../../../src/parseable/sync/parseable-sync.js';
+import { deferred, type Deferred } from '../../../src/shared/deferred.js';
+import { STREAM_STATES } from '../../../src/shared/enum-names.js';
+import { SextonError } from '../../../src/shared/errors.js';
+import { VIRTUAL_EPOCH_MS } from '../clocks.js';
 import { purgeOf, streamOf } from './fixtures.js';
-import { VIRTUAL_EPOCH_MS } from '../virtual-clock.js';
 
 export class FakeCatalog {
   readonly streams = new Map<string, Stream>();

@@ -10,7 +10,7 @@ import { afterAll, afterEach, beforeEach, expect, it } from 'vitest';
 import { Authenticator } from '../../../src/access/authenticator.js';
 import type { SextonError } from '../../../src/shared/errors.js';
 import { type LogFields, silentLogger } from '../../../src/shared/logger.js';
-import { ManualClock } from '../../support/manual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 
 async function keyPair(kid: string) {
   const { publicKey, privateKey } = await generateKeyPair('ES256');
@@ -45,11 +45,11 @@ function writeAccess(name: string): void {
   );
 }
 
-let clock: ManualClock;
+let clock: VirtualClock;
 let events: unknown[];
 let authenticator: Authenticator;
 beforeEach(async () => {
-  [answer, requests, events, clock] = [[200, first.set], 0, [], new ManualClock()];
+  [answer, requests, events, clock] = [[200, first.set], 0, [], new VirtualClock()];
   writeAccess('pod');
   const log = ({ event }: LogFields) => events.push(event);
   authenticator = new Authenticator({
@@ -75,7 +75,7 @@ it('forgets a remembered token within five minutes after its key was withdrawn, 
   expect(await caller(token)).toBe('pod');
   answer = [200, second.set];
   const replaced = new Promise<void>((resolve) => authenticator.onReplaced(resolve));
-  clock.advance(5 * 60_000);
+  clock.advanceSync(5 * 60_000);
   await replaced;
   expect(await caller(token)).toBe('UNAUTHENTICATED');
 });
@@ -88,7 +88,7 @@ it('asks for an unknown key, but not for each token', async () => {
     'UNAUTHENTICATED',
     1,
   ]);
-  clock.advance(10_000);
+  clock.advanceSync(10_000);
   expect([await caller(token), requests]).toEqual(['pod', 2]);
 });
 
@@ -114,7 +114,7 @@ it('keeps them also when the access file is replaced, but only for a day', async
   writeAccess('renamed');
   await authenticator.refresh();
   expect(await caller(token)).toBe('renamed');
-  clock.advance(24 * 3_600_000 + 1);
+  clock.advanceSync(24 * 3_600_000 + 1);
   await authenticator.refresh();
   expect(await caller(token)).toBe('UNREACHABLE');
   expect(authenticator.issuerProblems).toEqual([expect.stringContaining('its tokens are refused')]);

@@ -4,7 +4,7 @@ import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { BackupPlace } from '../../../src/backup/backup-place.js';
 import { backupName, backupsOf, runBackupSchedule } from '../../../src/backup/schedule.js';
 import { silentLogger } from '../../../src/shared/logger.js';
-import { ManualClock } from '../../support/manual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 import { backupFixture } from './support.js';
 
 const HOUR_MS = 3_600_000;
@@ -27,14 +27,14 @@ let reads: string[];
 let warnings: object[];
 let isPaused: boolean;
 let clusterUid: string | undefined;
-let clock: ManualClock;
+let clock: VirtualClock;
 let names: string[];
 let refuses: boolean;
 let failures: number;
 let leading: AbortController;
 let running: Promise<void>[];
 beforeEach(() => {
-  clock = new ManualClock();
+  clock = new VirtualClock();
   others = new Map();
   reads = [];
   warnings = [];
@@ -101,7 +101,7 @@ function lead(): void {
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 const after = async (durationMs: number): Promise<void> => {
   await settled();
-  clock.advance(durationMs);
+  clock.advanceSync(durationMs);
   await settled();
 };
 

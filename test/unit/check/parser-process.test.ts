@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { joinParts } from '../../../src/check/parse-file.js';
 import { PARSER_LIMITS, ParserProcess } from '../../../src/check/parser-process.js';
 import { dataKey, manifestJson } from '../../sim/live/files.js';
-import { VirtualClock } from '../../support/virtual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 
 const REQUEST = {
   kind: 'manifest',

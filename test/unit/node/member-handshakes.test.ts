@@ -4,13 +4,13 @@ import { DirectoryBinding } from '../../../src/node/membership/binding.js';
 import { MemberDiscovery } from '../../../src/node/membership/discovery.js';
 import { joinCluster } from '../../../src/node/membership/join.js';
 import { MembershipWatch } from '../../../src/node/membership/removal-watch.js';
-import type { HandshakeInfo, HandshakeOutcome, HandshakeRefusal } from '../../../src/transport/transport.js';
 import type { Configuration, Member, StepOutcome } from '../../../src/raft/types.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import type { NodeStorage } from '../../../src/storage/node-storage.js';
+import type { HandshakeInfo, HandshakeOutcome, HandshakeRefusal } from '../../../src/transport/transport.js';
+import { VirtualClock } from '../../support/clocks.js';
 import { configurationOf, member } from '../raft/harness.js';
 import { heartbeatRequest, nodeWith } from '../raft/messages.js';
-import { ManualClock } from '../../support/manual-clock.js';
 
 const OWN = 'a'.repeat(32);
 const OTHER = 'b'.repeat(32);
@@ -48,7 +48,7 @@ const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resol
 
 describe('a leader binds the directory of a new member', () => {
   function binding(learner: Member) {
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
     const transport = new Peers();
     const bound: string[] = [];
     const state: { configuration: Configuration; isLeader: boolean; outcome: StepOutcome } = {
@@ -71,7 +71,7 @@ describe('a leader binds the directory of a new member', () => {
     const tick = async (): Promise<void> => {
       service.tick();
       await settled();
-      clock.advance(500);
+      clock.advanceSync(500);
     };
     return { transport, bound, state, tick };
   }
@@ -122,7 +122,7 @@ describe('a leader binds the directory of a new member', () => {
 describe('a member without a leader', () => {
   function watch() {
     const node = nodeWith();
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
     const transport = new Peers();
     const reported: string[] = [];
     const service = new MembershipWatch({
@@ -153,7 +153,7 @@ describe('a member without a leader', () => {
     await tick();
     await tick();
     expect(transport.asked).toEqual([2, 3]);
-    clock.advance(1_000);
+    clock.advanceSync(1_000);
     await tick();
     expect(transport.asked).toEqual([2, 3, 2, 3]);
   });
@@ -164,15 +164,15 @@ describe('a member without a leader', () => {
     await tick();
     // The peers may remember more than a disk that was set back holds.
     expect(transport.asked.splice(0)).toEqual([2, 3]);
-    clock.advance(5_000);
+    clock.advanceSync(5_000);
     await tick();
     expect(transport.asked).toEqual([]);
     node.tick(2 * node.config.electionTicks);
     expect(node.core.leader).toBeUndefined();
-    clock.advance(999);
+    clock.advanceSync(999);
     await tick();
     expect(transport.asked).toEqual([]);
-    clock.advance(1);
+    clock.advanceSync(1);
     await tick();
     expect(transport.asked).toEqual([2, 3]);
   });
@@ -188,7 +188,7 @@ describe('a member without a leader', () => {
     const { clock, transport, reported, tick } = watch();
     transport.answers = () => refused(refusal);
     await tick();
-    clock.advance(1_000);
+    clock.advanceSync(1_000);
     await tick();
     expect(reported).toEqual(expected);
   });
@@ -196,7 +196,7 @@ describe('a member without a leader', () => {
 
 describe('a member that hears from a stranger', () => {
   it('asks those it knows where everybody is, not more often than it may', async () => {
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
     const transport = new Peers();
     const found: string[] = [];
     const discovery = new MemberDiscovery({
@@ -214,7 +214,7 @@ describe('a member that hears from a stranger', () => {
     discovery.seek();
     await settled();
     expect([transport.asked, found]).toEqual([[2, 3], ['4 at host-4:7401']]);
-    clock.advance(500);
+    clock.advanceSync(500);
     discovery.seek();
     expect(transport.asked).toEqual([2, 3, 2, 3]);
   });
@@ -223,7 +223,7 @@ describe('a member that hears from a stranger', () => {
     const transport = new Peers();
     const found: string[] = [];
     const discovery = new MemberDiscovery({
-      clock: new ManualClock(),
+      clock: new VirtualClock(),
       transport,
       known: () => [member(2)],
       info: (to) => info(1, to!),
@@ -245,7 +245,7 @@ describe('a node that joins', () => {
   function joining(
     contacts: readonly Member[] = [member(1), member(2), { ...member(3), address: 'own:7401' }],
   ) {
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
     const transport = new Peers();
     const initialized: { readonly configuration: Configuration; readonly directories: object }[] = [];
     const storage = {
@@ -289,7 +289,7 @@ describe('a node that joins', () => {
     await settled();
     expect([transport.asked, initialized]).toEqual([[1, 2], []]);
     transport.answers = ({ id }) => (id === 1 ? refused('WRONG_MEMBER') : knowing(OWN));
-    clock.advance(200);
+    clock.advanceSync(200);
     await joined;
     expect(initialized).toEqual([
       { configuration: { voters: [], learners: [] }, directories: { 2: OTHER, 4: OWN } },

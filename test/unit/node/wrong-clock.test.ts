@@ -1,17 +1,18 @@
 /** A member whose clock is two hours ahead takes the lead: on real consensus, with a real purger. */
 import { afterEach, describe, expect, it } from 'vitest';
-import type { Command, StreamRecord } from '../../../src/catalog/types.js';
 import { readStreamByIncarnation, readSummary } from '../../../src/catalog/queries.js';
-import { ClusterClock } from '../../../src/node/time/cluster-clock.js';
-import type { NodeSettings } from '../../../src/node/api/options.js';
+import type { Command, StreamRecord } from '../../../src/catalog/types.js';
 import type { ProposeResult } from '../../../src/node/api/calls.js';
+import type { NodeSettings } from '../../../src/node/api/options.js';
+import { ClusterClock } from '../../../src/node/time/cluster-clock.js';
 import { startPurger } from '../../../src/purge/purger.js';
-import { systemClock, type Clock } from '../../../src/shared/clock.js';
+import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';
-import { create, markDeleted } from '../catalog/support/memory-catalog.js';
+import { SkewedClock } from '../../support/clocks.js';
 import { MemoryObjectStore } from '../../support/memory-object-store.js';
 import { NodeCluster } from '../../support/node-cluster.js';
+import { create, markDeleted } from '../catalog/support/memory-catalog.js';
 
 const HOUR_MS = 3_600_000;
 const WRONG = 2;
@@ -23,19 +24,10 @@ afterEach(async () => {
   cluster = undefined;
 });
 
-/** Its wall clock alone is wrong. */
-function off(clock: Clock, byMs: number): Clock {
-  return {
-    monotonicMs: () => clock.monotonicMs(),
-    wallMs: () => clock.wallMs() + byMs,
-    setTimer: (delayMs, callback) => clock.setTimer(delayMs, callback),
-  };
-}
-
 async function start(settings: Partial<NodeSettings> = {}): Promise<NodeCluster> {
   const store = new MemoryObjectStore({ clock: systemClock });
   cluster = await NodeCluster.start(3, { electionTicks: 50, ...settings }, (id) => {
-    const clock = off(systemClock, id === WRONG ? 2 * HOUR_MS : 0);
+    const clock = new SkewedClock(id === WRONG ? 2 * HOUR_MS : 0);
     const clusterClock = new ClusterClock(clock);
     return {
       clock,

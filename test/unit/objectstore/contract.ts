@@ -12,8 +12,8 @@ import type {
   ObjectStore,
   Page,
 } from '../../../src/objectstore/object-store.js';
-import type { SkewedClock } from './skewed-clock.js';
 import { mapParallel } from '../../../src/shared/parallel.js';
+import type { SkewedClock } from '../../support/clocks.js';
 
 export interface Subject {
   readonly store: ObjectStore;

@@ -20,7 +20,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { LocalStore } from '../../../src/objectstore/local/store.js';
-import { SkewedClock } from './skewed-clock.js';
+import { SkewedClock } from '../../support/clocks.js';
 
 type Call = (...args: unknown[]) => Promise<unknown>;
 

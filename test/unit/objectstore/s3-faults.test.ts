@@ -4,12 +4,12 @@ import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
 import type { ListOptions, ObjectStore } from '../../../src/objectstore/object-store.js';
 import { S3Store } from '../../../src/objectstore/s3/store.js';
 import { silentLogger } from '../../../src/shared/logger.js';
+import { SkewedClock } from '../../support/clocks.js';
 import type { Bucket } from '../../support/s3-endpoint/bucket.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import type { Operation } from '../../support/s3-endpoint/exchange.js';
 import type { Action } from '../../support/s3-endpoint/faults.js';
 import { s3Config } from './s3-subject.js';
-import { SkewedClock } from './skewed-clock.js';
 
 describe('the S3 store, when the server', () => {
   let endpoint: S3Endpoint;

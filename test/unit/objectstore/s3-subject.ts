@@ -1,13 +1,13 @@
 /** A temporary S3 bucket as a subject of the contract: created over the network, emptied and removed afterwards. */
-import type { Capabilities } from '../../../src/objectstore/object-store.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from '../../../src/objectstore/object-store-url.js';
-import type { Environment } from '../../../src/objectstore/settings.js';
+import type { Capabilities } from '../../../src/objectstore/object-store.js';
 import type { S3Config } from '../../../src/objectstore/s3/config.js';
 import { S3Store } from '../../../src/objectstore/s3/store.js';
 import { S3Transport } from '../../../src/objectstore/s3/transport.js';
+import type { Environment } from '../../../src/objectstore/settings.js';
 import { silentLogger } from '../../../src/shared/logger.js';
+import { SkewedClock } from '../../support/clocks.js';
 import { ODD_KEYS, PATH_LIKE_KEYS, type Subject } from './contract.js';
-import { SkewedClock } from './skewed-clock.js';
 
 export interface S3SubjectOptions {
   readonly url: string;

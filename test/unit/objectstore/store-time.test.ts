@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { clockAlarms } from '../../../src/node/status/alarms.js';
 import type { Capabilities } from '../../../src/objectstore/object-store.js';
 import { StoreTime } from '../../../src/objectstore/store-time.js';
-import { ManualClock } from '../../support/manual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 
 const ALARM_BOUND_MS = 500;
 
@@ -19,7 +19,7 @@ const dateOf = (ms: number): string => new Date(ms).toUTCString();
 
 describe('the time of the store', () => {
   it('is our own time before the first response, and while responses have no date', () => {
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
     const time = new StoreTime(clock);
     expect(time).toMatchObject({ hasAnswer: false, isReported: false, offsetMs: undefined });
     expect(time.nowMs()).toBe(clock.wallMs());
@@ -33,14 +33,14 @@ describe('the time of the store', () => {
   });
 
   it('follows the newest response, even when the clock of the store was set back', () => {
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
     const time = new StoreTime(clock);
     const midnightMs = Date.UTC(2026, 0, 1);
     time.answered(dateOf(midnightMs), clock.monotonicMs());
-    clock.advance(5_000);
+    clock.advanceSync(5_000);
     expect(time.nowMs()).toBe(midnightMs + 5_000);
     time.answered(dateOf(midnightMs - 3_600_000), clock.monotonicMs());
-    clock.advance(1_500);
+    clock.advanceSync(1_500);
     expect(time.nowMs()).toBe(midnightMs - 3_600_000 + 1_500);
   });
 
@@ -55,17 +55,17 @@ describe('the time of the store', () => {
     });
     fc.assert(
       fc.property(fc.integer(), fc.array(exchange, { minLength: 1, maxLength: 5 }), (skewMs, exchanges) => {
-        const clock = new ManualClock();
+        const clock = new VirtualClock();
         const time = new StoreTime(clock);
         const truthMs = (): number => clock.wallMs() + skewMs;
         for (const { idleMs, thereMs, cachedMs, backMs, laterMs } of exchanges) {
-          clock.advance(idleMs);
+          clock.advanceSync(idleMs);
           const sentMs = clock.monotonicMs();
-          clock.advance(thereMs);
+          clock.advanceSync(thereMs);
           const date = dateOf(truthMs() - cachedMs);
-          clock.advance(backMs);
+          clock.advanceSync(backMs);
           time.answered(date, sentMs);
-          clock.advance(laterMs);
+          clock.advanceSync(laterMs);
           expect(time.nowMs()).toBeLessThanOrEqual(truthMs());
           expect(time.nowMs()).toBeGreaterThan(truthMs() - backMs - cachedMs - 1_000);
           const { offsetMs = NaN, errorMs } = time;
@@ -76,15 +76,15 @@ describe('the time of the store', () => {
   });
 
   it('causes no alarm for a server that renews its header once a second', () => {
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
     // For every moment at which the server's timer fires, and every moment of a response between two firings.
     for (let phaseMs = 0; phaseMs < 1_000; phaseMs += 125) {
       const time = new StoreTime(clock);
       let cachedAtMs = clock.wallMs() + phaseMs;
-      clock.advance(phaseMs);
+      clock.advanceSync(phaseMs);
       for (let answers = 0; answers < 40; answers++) {
         const sentMs = clock.monotonicMs();
-        clock.advance(70);
+        clock.advanceSync(70);
         while (clock.wallMs() - cachedAtMs >= 1_000) cachedAtMs += 1_000;
         time.answered(dateOf(cachedAtMs), sentMs);
         expect(alarmsOf(time)).toEqual([]);
@@ -93,10 +93,10 @@ describe('the time of the store', () => {
   });
 
   it.each([1_600, -3_200])('causes an alarm for a clock that is %i ms off', (skewMs) => {
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
     const time = new StoreTime(clock);
     const sentMs = clock.monotonicMs();
-    clock.advance(20);
+    clock.advanceSync(20);
     time.answered(dateOf(clock.wallMs() + skewMs), sentMs);
     expect(alarmsOf(time)).toHaveLength(1);
   });

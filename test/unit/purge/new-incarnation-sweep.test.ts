@@ -5,7 +5,7 @@ import type { StreamRecord } from '../../../src/catalog/types.js';
 import { noPurgeMetrics } from '../../../src/purge/metrics.js';
 import { RecreatedStreams } from '../../../src/purge/sweep/recreated-streams.js';
 import { unlessEmpty } from '../../../src/shared/absent.js';
-import { VirtualClock } from '../../support/virtual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 import {
   DAY_MS,
   HOUR_MS,

@@ -4,15 +4,15 @@ import { describe, expect, it } from 'vitest';
 import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
 import type { PurgeProgress, StreamRecord } from '../../../src/catalog/types.js';
 import type { Capabilities } from '../../../src/objectstore/object-store.js';
-import { DueWindow } from '../../../src/purge/streams/due-window.js';
-import { dueTimeOf, type DueTimeContext } from '../../../src/purge/streams/due-time.js';
 import { cutText, failureOf } from '../../../src/purge/failure.js';
 import { resolvePurgeOptions } from '../../../src/purge/options.js';
 import { ProgressCount } from '../../../src/purge/pass/progress.js';
 import { ReuseFence, sendsConditions } from '../../../src/purge/pass/reuse-fence.js';
+import { dueTimeOf, type DueTimeContext } from '../../../src/purge/streams/due-time.js';
+import { DueWindow } from '../../../src/purge/streams/due-window.js';
 import { SextonError } from '../../../src/shared/errors.js';
+import { VirtualClock } from '../../support/clocks.js';
 import { storeError } from '../../support/memory-object-store.js';
-import { VirtualClock } from '../../support/virtual-clock.js';
 
 const PROGRESS: PurgeProgress = {
   phase: 'RUNNING',

@@ -5,10 +5,10 @@
  */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { randomBelow } from '../../../src/shared/random.js';
 import { STORE_ERROR_KINDS } from '../../../src/objectstore/object-store.js';
+import { randomBelow } from '../../../src/shared/random.js';
+import { seededRandom } from '../../support/clocks.js';
 import { storeError } from '../../support/memory-object-store.js';
-import { seededRandom } from '../../support/virtual-clock.js';
 import { PurgeWorld } from './purge-world.js';
 
 const STREAMS = 8;

@@ -10,7 +10,7 @@ import { startPurger } from '../../../src/purge/purger.js';
 import { delay, systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';
-import { settle, VirtualClock } from '../../support/virtual-clock.js';
+import { settle, VirtualClock } from '../../support/clocks.js';
 import { FakeCatalog, FakeLeader } from '../../support/fake-purge-cluster.js';
 import { PurgeWorld } from './purge-world.js';
 

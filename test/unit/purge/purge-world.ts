@@ -9,14 +9,10 @@ import { lifecycleStateOf } from '../../../src/catalog/lifecycle.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { startPurger, type Purger, type PurgerDeps } from '../../../src/purge/purger.js';
 import type { Logger } from '../../../src/shared/logger.js';
+import { seededRandom, TimerCount, VirtualClock } from '../../support/clocks.js';
 import { FakeCatalog, FakeLeader } from '../../support/fake-purge-cluster.js';
 import type { StoreRequest } from '../../support/memory-bucket.js';
-import {
-  MemoryObjectStore,
-  type MemoryStoreOptions,
-  type RequestFault,
-} from '../../support/memory-object-store.js';
-import { seededRandom, TimerCount, VirtualClock } from '../../support/virtual-clock.js';
+import { MemoryObjectStore, type MemoryStoreOptions, type RequestFault } from '../../support/memory-object-store.js';
 
 export interface Term {
   readonly leader: FakeLeader;

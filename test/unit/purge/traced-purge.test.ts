@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest';
 import { REQUEST_SPANS_MAX, TracedStore } from '../../../src/objectstore/traced-store.js';
 import { Tracer } from '../../../src/shared/tracing.js';
+import { VirtualClock } from '../../support/clocks.js';
 import { MemoryObjectStore, storeError } from '../../support/memory-object-store.js';
 import { RecordedSpans } from '../../support/recorded-spans.js';
-import { VirtualClock } from '../../support/virtual-clock.js';
 import { PurgeWorld } from './purge-world.js';
 
 describe('the trace of a purge', () => {

@@ -4,7 +4,7 @@ import type { StreamRecord } from '../../../src/catalog/types.js';
 import { SCAN_LIMITS, type StreamList } from '../../../src/scan/options.js';
 import { scanBucket } from '../../../src/scan/scan-bucket.js';
 import { noResults } from '../../../src/scan/tally.js';
-import { seededRandom } from '../../support/virtual-clock.js';
+import { seededRandom } from '../../support/clocks.js';
 import { HOUR_MS, ScanWorld } from './world.js';
 
 /** For streams whose prefixes have one segment. */

@@ -10,8 +10,8 @@ import { POINTS_MAX, pointsOf } from '../../../src/scan/history.js';
 import type { ScanReport } from '../../../src/scan/report.js';
 import { SCAN_PREFIX } from '../../../src/scan/stored-files.js';
 import { AssertionError } from '../../../src/shared/assert.js';
+import { seededRandom } from '../../support/clocks.js';
 import { storeError } from '../../support/memory-object-store.js';
-import { seededRandom } from '../../support/virtual-clock.js';
 import { alarmKinds, MINUTE_MS, ScanWorld, type Leader } from './world.js';
 
 const ROUNDS = 2;

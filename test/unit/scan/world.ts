@@ -13,9 +13,9 @@ import { abortable } from '../../../src/shared/abort.js';
 import { delay } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import { silentLogger, type LogFields, type Logger } from '../../../src/shared/logger.js';
+import { seededRandom, VirtualClock } from '../../support/clocks.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { MemoryObjectStore } from '../../support/memory-object-store.js';
-import { seededRandom, VirtualClock } from '../../support/virtual-clock.js';
 
 export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;

@@ -6,7 +6,7 @@ import { ANYONE } from '../../../src/access/roles.js';
 import { AccessLog, accessSubject } from '../../../src/server/admission/access-log.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import { silentLogger } from '../../../src/shared/logger.js';
-import { ManualClock } from '../../support/manual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 
 const alice = { name: 'alice', role: 'operator' } as const;
 let directory: string;
@@ -20,7 +20,7 @@ afterEach(() => rmSync(directory, { recursive: true }));
 const open = (fileBytesMax?: number) =>
   new AccessLog({
     path,
-    clock: new ManualClock(),
+    clock: new VirtualClock(),
     logger: silentLogger,
     ...(fileBytesMax === undefined ? {} : { fileBytesMax }),
   });
@@ -94,7 +94,7 @@ it('shortens and escapes what a caller has sent', async () => {
 it.each(['UNAUTHENTICATED', 'UNREACHABLE'] as const)(
   'gives callers without credentials less than 1 MiB a day, and counts all their calls (%s)',
   async (reason) => {
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
     const log = new AccessLog({ path, clock, logger: silentLogger, hasAccessControl: true });
     const [method, request, error] = [
       `GET /${'x'.repeat(9_000)}`,
@@ -103,7 +103,7 @@ it.each(['UNAUTHENTICATED', 'UNREACHABLE'] as const)(
     ];
     for (let minute = 0; minute < 24 * 60; minute++) {
       for (let call = 0; call < 10; call++) log.record(method, '10.0.0.8:1', ANYONE, request, error);
-      clock.advance(60_000);
+      clock.advanceSync(60_000);
     }
     log.record('StreamService/DeleteStream', '', alice, { name: 'web' });
     await log.close();
@@ -116,26 +116,26 @@ it.each(['UNAUTHENTICATED', 'UNREACHABLE'] as const)(
 );
 
 it('is an alarm from the start if it cannot be written, and keeps its lines until it can', async () => {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const file = join(directory, 'missing', 'access.log');
   const log = new AccessLog({ path: file, clock, logger: silentLogger });
   await expect.poll(() => log.alarms()[0]?.message).toMatch(/cannot be written: ENOENT/);
   for (const name of ['a', 'b']) log.record('StreamService/DeleteStream', '', alice, { name });
   mkdirSync(join(directory, 'missing'));
-  clock.advance(10_000);
+  clock.advanceSync(10_000);
   await expect.poll(() => log.alarms()).toEqual([]);
   await log.close();
   expect(lines(file)).toMatchObject([{ name: 'a' }, { name: 'b' }]);
 });
 
 it('is an alarm for an hour after it has lost lines', async () => {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const log = new AccessLog({ path, clock, logger: silentLogger });
   const long = 'x'.repeat(1_000);
   for (let at = 0; at < 6_000; at++)
     log.record('StreamService/DeleteStream', '', alice, { tenant: long, name: long, prefix: long });
   await log.close();
   expect(log.alarms()).toMatchObject([{ kind: 'ACCESS_LOG_FAILED' }]);
-  clock.advance(3_600_000);
+  clock.advanceSync(3_600_000);
   expect(log.alarms()).toEqual([]);
 });

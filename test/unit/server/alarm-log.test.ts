@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { AlarmKind, AlarmView } from '../../../src/node/api/alarm.js';
 import { AlarmLog } from '../../../src/server/process/alarm-log.js';
 import { type Logger, silentLogger } from '../../../src/shared/logger.js';
-import { VirtualClock } from '../../support/virtual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 
 it('logs an alarm once when it begins and once when it ends, and none as over because another member leads now', async () => {
   const clock = new VirtualClock();

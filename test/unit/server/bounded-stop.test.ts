@@ -6,8 +6,8 @@ import { createGrpcServer } from '../../../src/server/grpc/grpc-server.js';
 import { createHttpServer } from '../../../src/server/http/http-server.js';
 import { createMetrics } from '../../../src/server/metrics.js';
 import { silentLogger } from '../../../src/shared/logger.js';
+import { VirtualClock } from '../../support/clocks.js';
 import { FakeNode } from '../../support/fake-node/node.js';
-import { ManualClock } from '../../support/manual-clock.js';
 
 const HTTP2_PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0';
 const metrics = createMetrics({ version: '1', processMetrics: false });
@@ -19,11 +19,11 @@ function stubbornPeer(port: number, text: string) {
   return socket;
 }
 
-async function expectEnd(stopping: Promise<void>, clock: ManualClock) {
+async function expectEnd(stopping: Promise<void>, clock: VirtualClock) {
   let isStopped = false;
   const stopped = stopping.then(() => (isStopped = true));
   const afterASecond = () => {
-    clock.advance(1_000);
+    clock.advanceSync(1_000);
     return isStopped;
   };
   await expect.poll(afterASecond, { interval: 10, timeout: 10_000 }).toBe(true);
@@ -31,7 +31,7 @@ async function expectEnd(stopping: Promise<void>, clock: ManualClock) {
 }
 
 it('gRPC stops although a peer keeps its half of the connection open', async () => {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const server = createGrpcServer({
     node: new FakeNode(),
     logger: silentLogger,
@@ -43,7 +43,7 @@ it('gRPC stops although a peer keeps its half of the connection open', async () 
 });
 
 it('HTTP stops although a client never finishes its request', async () => {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const server = createHttpServer({ node: new FakeNode(), logger: silentLogger, metrics, clock });
   const port = await server.listen('127.0.0.1:0');
   await once(stubbornPeer(port, 'GET /livez HTTP/1.1\r\n'), 'connect');

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { expect, it, onTestFinished } from 'vitest';
 import { CallMemory } from '../../../src/server/admission/call-memory.js';
+import { VirtualClock } from '../../support/clocks.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { startGrpc, unary } from '../../support/grpc-fixture.js';
-import { ManualClock } from '../../support/manual-clock.js';
 
 const LIMIT_BYTES = 32 * 1024;
 /** The beginning of a message of one mebibyte. */
@@ -59,7 +59,7 @@ it.each([
 });
 
 it('counts large metadata with its real size once a call has lasted', async () => {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const grpc = await startGrpc(new FakeNode(), { clock, limits: { openCallBytesMax: 400_000 } });
   onTestFinished(() => grpc.close());
   const metadata = new Metadata();
@@ -67,7 +67,7 @@ it('counts large metadata with its real size once a call has lasted', async () =
   for (let count = 0; count < 4; count++) {
     const watch = grpc.streams.WatchStreams({}, metadata).on('error', () => undefined);
     expect(await once(watch, 'data')).toMatchObject([{ content: 'header' }]);
-    clock.advance(1_000);
+    clock.advanceSync(1_000);
   }
 });
 

@@ -12,15 +12,15 @@ import { createMetrics } from '../../../src/server/metrics.js';
 import { connectionShares, lowLimitWarning, openFilesMax } from '../../../src/server/process/open-files.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { MemberAuthenticator } from '../../../src/transport/member-authenticator.js';
+import { VirtualClock } from '../../support/clocks.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { startGrpc, unary } from '../../support/grpc-fixture.js';
-import { ManualClock } from '../../support/manual-clock.js';
 import { clientTls, pemPath } from '../../support/tls/files.js';
 
 const MINUTE_MS = 60_000;
 
 function limited(connectionsMax: number) {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const closed: string[] = [];
   let warnings = 0;
   const limit = new ConnectionLimit<string>({
@@ -61,7 +61,7 @@ describe('ConnectionLimit', () => {
     expect(closed).toEqual(['client']);
     limit.callBegan('member', true);
     limit.opened('late');
-    clock.advance(MINUTE_MS);
+    clock.advanceSync(MINUTE_MS);
     expect(closed).toEqual(['client', 'late']);
   });
 
@@ -72,7 +72,7 @@ describe('ConnectionLimit', () => {
       limit.callBegan(name, false);
     }
     limit.closed('a');
-    clock.advance(MINUTE_MS);
+    clock.advanceSync(MINUTE_MS);
     expect(closed).toEqual([]);
   });
 
@@ -80,12 +80,12 @@ describe('ConnectionLimit', () => {
     const { limit, closed, clock } = limited(100);
     for (const name of ['idle', 'watch', 'now-and-then']) limit.opened(name);
     limit.callBegan('watch', false);
-    clock.advance(4 * MINUTE_MS);
+    clock.advanceSync(4 * MINUTE_MS);
     limit.callBegan('now-and-then', false);
     limit.callEnded('now-and-then', false);
-    clock.advance(2 * MINUTE_MS);
+    clock.advanceSync(2 * MINUTE_MS);
     expect(closed).toEqual(['idle']);
-    clock.advance(60 * MINUTE_MS);
+    clock.advanceSync(60 * MINUTE_MS);
     expect(closed).toEqual(['idle', 'now-and-then']);
   });
 });
@@ -158,7 +158,7 @@ describe('with idle connections of unknown clients', () => {
 
   /** Starts a listener with TLS that has three places and one in reserve. Resolves to its port. */
   async function listenWithTls(kind: 'gRPC' | 'HTTP'): Promise<{ port: number; stop: () => Promise<void> }> {
-    const deps = { clock: new ManualClock(), logger: silentLogger };
+    const deps = { clock: new VirtualClock(), logger: silentLogger };
     const certificate = new CertificateFiles(
       clientTls('member'),
       { cert: 'cert', key: 'key', ca: 'ca' },

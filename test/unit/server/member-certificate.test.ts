@@ -10,11 +10,11 @@ import { openSecurity, type SecuritySettings } from '../../../src/server/admissi
 import { createMetrics } from '../../../src/server/metrics.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemAuthorities } from '../../../src/shared/system-authorities.js';
-import { ManualClock } from '../../support/manual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 import { issue, type Issued, type Wish } from '../../support/tls/issue.js';
 
 const DAY_MS = 86_400_000;
-const NOW_MS = new ManualClock().wallMs();
+const NOW_MS = new VirtualClock().wallMs();
 const directory = mkdtempSync(join(tmpdir(), 'sexton-certificate-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 const tls = {
@@ -33,7 +33,7 @@ function write({ cert, key }: Pick<Issued, 'cert' | 'key'>, authorities = root.c
 }
 
 function open(changes: Partial<SecuritySettings> = {}, members = ['one.example:1', 'two.example:1']) {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const events: unknown[] = [];
   const { certificate, alarms, certificateExpiries } = openSecurity(
     {
@@ -74,8 +74,8 @@ const expiredIssuer = issue('old', { by: root, toMs: NOW_MS - DAY_MS });
 const noIssuer = member();
 
 describe.each([
-  ['has expired', member({ toMs: NOW_MS - DAY_MS }), 'the certificate expired at 2027-01-14T08:00:01.000Z'],
-  ['is from the future', member({ fromMs: NOW_MS + DAY_MS }), 'is not valid before 2027-01-16'],
+  ['has expired', member({ toMs: NOW_MS - DAY_MS }), 'the certificate expired at 2025-12-31T00:00:00.000Z'],
+  ['is from the future', member({ fromMs: NOW_MS + DAY_MS }), 'is not valid before 2026-01-02'],
   ['is for servers only', member({ usages: ['serverAuth'] }), 'lacks the extended key usage clientAuth'],
   ['is for clients only', member({ usages: ['clientAuth'] }), 'lacks the extended key usage serverAuth'],
   ['is that of another member', member({ hosts: ['two.example'] }), "but the node's address is one.example"],

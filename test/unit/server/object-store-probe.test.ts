@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import { ObjectStoreError, type StoreErrorKind } from '../../../src/objectstore/object-store.js';
 import { probeObjectStore } from '../../../src/server/process/object-store-probe.js';
 import { silentLogger } from '../../../src/shared/logger.js';
-import { ManualClock } from '../../support/manual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 
 function check(isFirstStart: boolean, kind?: StoreErrorKind) {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const events: unknown[] = [];
   const probe = () =>
     kind === undefined
@@ -38,7 +38,7 @@ it.each([
 it('lets only the first start wait for a silent store, and not for ever', async () => {
   await check(false).done;
   const { done, clock, events } = check(true);
-  clock.advance(15_000);
+  clock.advanceSync(15_000);
   await done;
   expect(events).toEqual(['store.failed']);
 });

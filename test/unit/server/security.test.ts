@@ -9,14 +9,14 @@ import {
   type SecuritySettings,
 } from '../../../src/server/admission/security.js';
 import { silentLogger } from '../../../src/shared/logger.js';
-import { ManualClock } from '../../support/manual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 import { clientTls } from '../../support/tls/files.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'sexton-security-'));
 const secretFile = join(directory, 'secret');
 afterAll(() => rmSync(directory, { recursive: true }));
 
-function open(logged: (message: string) => void = () => undefined, clock = new ManualClock()): Security {
+function open(logged: (message: string) => void = () => undefined, clock = new VirtualClock()): Security {
   return openSecurity(
     { tls: undefined, peerNames: [], clusterSecretFile: secretFile, accessFile: undefined, insecure: false },
     {
@@ -40,7 +40,9 @@ describe('the file with the cluster secret', () => {
 
   it('may have two secrets, and is read again when it was replaced', async () => {
     writeFileSync(secretFile, `${'a'.repeat(32)}\n`);
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
+    // The certificates are made by the real time.
+    clock.wallOffsetMs = Date.now() - clock.wallMs();
     const replaced = new Promise<string>((resolve) => {
       const security = open((message) => {
         security.close();
@@ -48,7 +50,7 @@ describe('the file with the cluster secret', () => {
       }, clock);
     });
     writeFileSync(secretFile, `${'a'.repeat(32)}\n${'b'.repeat(64)}\n`);
-    clock.advance(10_000);
+    clock.advanceSync(10_000);
     expect(await replaced).toBe('the cluster secret was replaced, and the new one is in use');
   });
 });
@@ -60,7 +62,7 @@ describe('the access file', () => {
     writeFileSync(accessFile, contents);
     return openSecurity(
       { tls: clientTls('member'), peerNames: [], clusterSecretFile: undefined, accessFile, insecure: false },
-      { listeners: [], memberAddresses: () => [], clock: new ManualClock(), logger: silentLogger },
+      { listeners: [], memberAddresses: () => [], clock: new VirtualClock(), logger: silentLogger },
     );
   };
 
@@ -110,7 +112,7 @@ describe('a node that listens on a network', () => {
       {
         listeners: ['0.0.0.0:7401'],
         memberAddresses: () => [],
-        clock: new ManualClock(),
+        clock: new VirtualClock(),
         logger: silentLogger,
       },
     );

@@ -2,7 +2,7 @@ import { getEventListeners } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { abortable, aborted, onAbort } from '../../../src/shared/abort.js';
 import { deferred } from '../../../src/shared/deferred.js';
-import { settle } from '../../support/virtual-clock.js';
+import { settle } from '../../support/clocks.js';
 
 const listeners = (signal: AbortSignal): number => getEventListeners(signal, 'abort').length;
 

@@ -1,7 +1,7 @@
 import { getEventListeners } from 'node:events';
 import { expect, it } from 'vitest';
 import { delay, sleep } from '../../../src/shared/clock.js';
-import { VirtualClock } from '../../support/virtual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 
 it('delay resolves after its time, and rejects at an abort; sleep resolves in both cases', async () => {
   const clock = new VirtualClock();

@@ -1,7 +1,7 @@
 import { getEventListeners } from 'node:events';
 import { expect, it } from 'vitest';
 import { Condition, WakeUp } from '../../../src/shared/condition.js';
-import { settle, VirtualClock } from '../../support/virtual-clock.js';
+import { settle, VirtualClock } from '../../support/clocks.js';
 
 it('wakes every waiting loop, and remembers no notification', async () => {
   const changed = new Condition();

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { AssertionError } from '../../../src/shared/assert.js';
 import { deferred } from '../../../src/shared/deferred.js';
 import { forEachParallel, mapParallel } from '../../../src/shared/parallel.js';
-import { settle } from '../../support/virtual-clock.js';
+import { settle } from '../../support/clocks.js';
 
 describe('forEachParallel', () => {
   async function* count(to: number, pulled: { count: number }): AsyncGenerator<[number]> {

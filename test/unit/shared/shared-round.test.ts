@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { deferred, type Deferred } from '../../../src/shared/deferred.js';
 import { SharedRound } from '../../../src/shared/shared-round.js';
-import { settle, VirtualClock } from '../../support/virtual-clock.js';
+import { settle, VirtualClock } from '../../support/clocks.js';
 
 describe('SharedRound', () => {
   function rounds(): { check: SharedRound<void>; begun: Deferred<void>[] } {

@@ -2,7 +2,7 @@ import { getEventListeners } from 'node:events';
 import { expect, it } from 'vitest';
 import { deferred } from '../../../src/shared/deferred.js';
 import { withTimeLimit } from '../../../src/shared/time-limit.js';
-import { VirtualClock } from '../../support/virtual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 
 const error = (): Error => new Error('too slow');
 

@@ -17,7 +17,7 @@ import type {
 } from '../../../src/transport/transport.js';
 import { RaftClient, raftServiceDefinition } from '../../../src/transport/wire/raft-service.js';
 import { PEER_PROTOCOL_VERSION, type PeerFrame } from '../../../src/transport/wire/raft-wire.js';
-import { ManualClock } from '../../support/manual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 
 const directory = (id: number): string => String(id).repeat(32).slice(0, 32);
 
@@ -224,7 +224,7 @@ describe('GrpcTransport', () => {
 
   it('connects to a peer that has restarted as soon as that peer connects here, without waiting for the back-off', async () => {
     // This clock does not advance: no timer of the first peer ever fires.
-    const [a, b] = await peers(new ManualClock());
+    const [a, b] = await peers(new VirtualClock());
     await connected(a, b);
     b.stopListening();
     await a.until(() => a.unreachable.length > 0);
@@ -405,23 +405,23 @@ describe('the announcement of a commit', () => {
   };
 
   it('leaves with the next item, or alone after a moment', async () => {
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
     const [a, b] = await peers(clock);
     await connected(a, b);
     const next: PeerItem = { kind: 'message', message: vote(1, 2) };
     a.transport.send(2, commit);
-    expect(clock.timerCount).toBe(1);
+    expect(clock.pendingTimers).toBe(1);
     a.transport.send(2, next);
     await b.until(() => b.received.length === 2);
-    expect(clock.timerCount).toBe(0);
+    expect(clock.pendingTimers).toBe(0);
     a.transport.send(2, commit);
-    clock.advance(5);
+    clock.advanceSync(5);
     await b.until(() => b.received.length === 3);
     expect(b.received.map(({ item }) => item)).toEqual([commit, next, commit]);
   });
 
   it('does not wait if the peer has forwarded a proposal', async () => {
-    const [a, b] = await peers(new ManualClock());
+    const [a, b] = await peers(new VirtualClock());
     await Promise.all([connected(a, b), connected(b, a)]);
     b.transport.send(1, {
       kind: 'proposal',

@@ -6,10 +6,10 @@ import { silentLogger } from '../../../src/shared/logger.js';
 import { PeerFailures } from '../../../src/transport/peer-failures.js';
 import { PeerLink } from '../../../src/transport/peer-link.js';
 import type { RaftClient } from '../../../src/transport/wire/raft-service.js';
-import { ManualClock } from '../../support/manual-clock.js';
+import { VirtualClock } from '../../support/clocks.js';
 
 function setUp() {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const calls: EventEmitter[] = [];
   const error = vi.fn();
   const Connect = () => {
@@ -40,14 +40,14 @@ function setUp() {
   const fail = (cause: string): void => {
     const details = `No connection established. Last error: Error: ${cause}. Resolution note: `;
     calls.at(-1)!.emit('error', { code: status.UNAVAILABLE, details });
-    clock.advance(1_000);
+    clock.advanceSync(1_000);
   };
   return { clock, calls, link, error, fail };
 }
 
 it('tries again if Hello is never answered', () => {
   const { clock, calls } = setUp();
-  clock.advance(16_000);
+  clock.advanceSync(16_000);
   expect(calls).toHaveLength(2);
 });
 
@@ -64,7 +64,7 @@ it('gives up a slow attempt when the peer connects', () => {
   const { clock, calls, link } = setUp();
   link.peerIsUp(7);
   expect(calls).toHaveLength(1);
-  clock.advance(1_000);
+  clock.advanceSync(1_000);
   link.peerIsUp(7);
   expect(calls).toHaveLength(2);
 });

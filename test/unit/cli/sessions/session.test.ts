@@ -1,15 +1,15 @@
 /** Runs `sexton session list` against a node with sessions. */
 import { afterEach, describe, expect, it } from 'vitest';
+import { VirtualClock } from '../../../support/clocks.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
-import { ManualClock } from '../../../support/manual-clock.js';
 import { run } from '../run.js';
 
 let fixture: GrpcFixture;
 let tenure: AbortController;
 
 async function start(...nodeIds: readonly string[]): Promise<FakeNode> {
-  const node = new FakeNode({ clock: new ManualClock() });
+  const node = new FakeNode({ clock: new VirtualClock() });
   fixture = await startGrpc(node);
   node.setLeader({ id: node.memberId, address: fixture.address });
   tenure = new AbortController();

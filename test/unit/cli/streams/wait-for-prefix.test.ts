@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { whenPrefixIsFree } from '../../../../src/cli/streams/wait-for-prefix.js';
 import { SextonError } from '../../../../src/shared/errors.js';
-import { VIRTUAL_EPOCH_MS, VirtualClock } from '../../../support/virtual-clock.js';
+import { VIRTUAL_EPOCH_MS, VirtualClock } from '../../../support/clocks.js';
 
 const MINUTE_MS = 60_000;
 

@@ -1,11 +1,12 @@
 /** Tests how a failed try changes the routing, and the deadlines of calls. The test controls the clock. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { CallRunner, learnFrom } from '../../../../src/client/calls/call-runner.js';
 import { LeaderRouting } from '../../../../src/client/calls/leader-routing.js';
 import { Lifetime } from '../../../../src/client/calls/lifetime.js';
 import { TransportError, type TransportFailure } from '../../../../src/client/transport/transport.js';
-import type { Clock } from '../../../../src/shared/clock.js';
+import { delay, type Clock } from '../../../../src/shared/clock.js';
 import { SextonError } from '../../../../src/shared/errors.js';
+import { VirtualClock } from '../../../support/clocks.js';
 
 const NONE: ReadonlySet<string> = new Set();
 
@@ -44,26 +45,6 @@ describe('learnFrom', () => {
   });
 });
 
-/** Time passes only when the code waits, or when a try takes time. */
-class ManualClock implements Clock {
-  nowMs = 0;
-  readonly waits: number[] = [];
-  monotonicMs(): number {
-    return this.nowMs;
-  }
-  wallMs(): number {
-    return this.nowMs;
-  }
-  setTimer(delayMs: number, callback: () => void): { cancel(): void } {
-    this.waits.push(delayMs);
-    queueMicrotask(() => {
-      this.nowMs += delayMs;
-      callback();
-    });
-    return { cancel: () => undefined };
-  }
-}
-
 function runnerWith(clock: Clock, requestTimeoutMs: number): CallRunner {
   return new CallRunner({
     routing: routing(),
@@ -77,7 +58,7 @@ function runnerWith(clock: Clock, requestTimeoutMs: number): CallRunner {
 }
 
 /** Every try fails with this error after this time. */
-async function timeoutsOf(clock: ManualClock, kind: TransportFailure, tookMs: number): Promise<number[]> {
+async function timeoutsOf(clock: VirtualClock, kind: TransportFailure, tookMs: number): Promise<number[]> {
   const timeouts: number[] = [];
   const call = {
     write: false,
@@ -85,31 +66,32 @@ async function timeoutsOf(clock: ManualClock, kind: TransportFailure, tookMs: nu
     route: 'any' as const,
     attempt: async (endpoint: string, { timeoutMs }: { readonly timeoutMs: number }) => {
       timeouts.push(timeoutMs);
-      clock.nowMs += Math.min(tookMs, timeoutMs);
+      if (tookMs > 0) await delay(clock, Math.min(tookMs, timeoutMs));
       throw new TransportError(kind, endpoint, kind);
     },
   };
-  await expect(runnerWith(clock, 1_000).run(call)).rejects.toBeInstanceOf(SextonError);
+  await expect(clock.run(runnerWith(clock, 1_000).run(call))).rejects.toBeInstanceOf(SextonError);
   return timeouts;
 }
 
 describe('CallRunner', () => {
   it('gives the last try the rest of the time, and never exceeds the deadline', async () => {
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
     expect(await timeoutsOf(clock, 'timeout', 300)).toEqual([300, 300, 300, 80]);
-    expect(clock.nowMs).toBe(1_000);
+    expect(clock.monotonicMs()).toBe(1_000);
   });
 
   it('waits longer after each round, and fails instead of waiting beyond the deadline', async () => {
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
+    const setTimer = vi.spyOn(clock, 'setTimer');
     await timeoutsOf(clock, 'unreachable', 0);
-    expect(clock.waits.slice(0, 5)).toEqual([20, 40, 80, 80, 80]);
-    expect(clock.nowMs).toBeLessThan(1_000);
+    expect(setTimer.mock.calls.slice(0, 5).map(([waitMs]) => waitMs)).toEqual([20, 40, 80, 80, 80]);
+    expect(clock.monotonicMs()).toBeLessThan(1_000);
   });
 
   it('leaves no listener on the caller’s signal, and no operation in progress', async () => {
     const controller = new AbortController();
-    const runner = runnerWith(new ManualClock(), 1_000);
+    const runner = runnerWith(new VirtualClock(), 1_000);
     const call = { write: false, repeatable: true, route: 'any' as const, attempt: async () => 'done' };
     const many = Array.from({ length: 20 }, () => runner.run(call, { signal: controller.signal }));
     expect(await Promise.all(many)).toHaveLength(20);

@@ -9,7 +9,7 @@ import {
   type UploadContext,
 } from '../../../../src/client/index.js';
 import { FRAME_GAP_MS } from '../../../../src/client/ingest/keeper.js';
-import { settle, VirtualClock } from '../../../support/virtual-clock.js';
+import { settle, VirtualClock } from '../../../support/clocks.js';
 import { wireStream } from '../../../support/scripted-node.js';
 import { FakeIngestTransport } from '../ingest-transport.js';
 

@@ -1,17 +1,17 @@
 /** Tests when and where the keeper of a lease sends frames, and what ends it. The test controls the time. */
 import { describe, expect, it } from 'vitest';
-import { FRAME_GAP_MS, LeaseKeeper } from '../../../../src/client/ingest/keeper.js';
 import { LeaderRouting } from '../../../../src/client/calls/leader-routing.js';
 import { TransportError } from '../../../../src/client/index.js';
+import { FRAME_GAP_MS, LeaseKeeper } from '../../../../src/client/ingest/keeper.js';
 import { SextonError, type Reason } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { FakeIngestTransport } from '../ingest-transport.js';
 
 const EVERY_MS = 10_000;
 
 function keeper(endpoints = ['a:1', 'b:1']) {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const transport = new FakeIngestTransport(() => clock.monotonicMs());
   const answers: number[] = [];
   const refused: Reason[] = [];
@@ -48,7 +48,7 @@ function keeper(endpoints = ['a:1', 'b:1']) {
     sent: () =>
       transport.frames.map(({ endpoint, atMs, sequence, drainedRevision: drained }) => [
         endpoint,
-        atMs - 1_000,
+        atMs,
         sequence,
         drained,
       ]),
@@ -58,11 +58,11 @@ function keeper(endpoints = ['a:1', 'b:1']) {
 describe('LeaseKeeper', () => {
   it('sends a frame at once, and then after each third of the TTL, counted from the previous frame', () => {
     const { clock, answer, sent, answers } = keeper();
-    clock.advance(300);
+    clock.advanceSync(300);
     answer();
-    clock.advance(EVERY_MS);
+    clock.advanceSync(EVERY_MS);
     answer();
-    clock.advance(EVERY_MS);
+    clock.advanceSync(EVERY_MS);
     expect(sent()).toEqual([
       ['a:1', 0, 1, 10],
       ['a:1', EVERY_MS, 2, 10],
@@ -79,12 +79,12 @@ describe('LeaseKeeper', () => {
     answer();
     subject.nudge();
     subject.nudge();
-    clock.advance(FRAME_GAP_MS - 1);
+    clock.advanceSync(FRAME_GAP_MS - 1);
     expect(sent()).toHaveLength(1);
-    clock.advance(1);
+    clock.advanceSync(1);
     expect(sent().at(-1)).toEqual(['a:1', FRAME_GAP_MS, 2, 11]);
     answer();
-    clock.advance(5_000);
+    clock.advanceSync(5_000);
     drain(12);
     subject.nudge();
     expect(sent().at(-1)).toEqual(['a:1', FRAME_GAP_MS + 5_000, 3, 12]);
@@ -99,7 +99,7 @@ describe('LeaseKeeper', () => {
     ]);
     transport.link.break();
     expect(sent()).toHaveLength(2);
-    clock.advance(25);
+    clock.advanceSync(25);
     expect(sent()).toHaveLength(3);
     answer();
     transport.link.break();
@@ -108,7 +108,7 @@ describe('LeaseKeeper', () => {
 
   it('closes a call if a frame is not answered in time', () => {
     const { clock, transport, sent } = keeper();
-    clock.advance(2_000);
+    clock.advanceSync(2_000);
     expect(sent().at(-1)).toEqual(['b:1', 2_000, 1, 10]);
     expect(transport.links.map(({ closed }) => closed)).toEqual([true, false]);
   });
@@ -126,16 +126,16 @@ describe('LeaseKeeper', () => {
     transport.link.end(new SextonError('NOT_LEADER', 'not here', { metadata }));
     expect(sent().at(-1)).toEqual(['c:1', 0, 1, 10]);
     transport.link.end(new SextonError('TOO_MANY_REQUESTS', 'busy', { retryAfterMs: 700 }));
-    clock.advance(699);
+    clock.advanceSync(699);
     expect(sent()).toHaveLength(2);
-    clock.advance(1);
+    clock.advanceSync(1);
     expect(sent()).toHaveLength(3);
   });
 
   it('stops after a permanent refusal, unless `onRefused` returns false', () => {
     const gone = keeper();
     gone.transport.link.end(new SextonError('SESSION_EXPIRED', 'gone'));
-    gone.clock.advance(100_000);
+    gone.clock.advanceSync(100_000);
     expect(gone.refused).toEqual(['SESSION_EXPIRED']);
     expect(gone.sent()).toHaveLength(1);
     const odd = keeper();
@@ -150,7 +150,7 @@ describe('LeaseKeeper', () => {
     answer();
     subject.stop();
     subject.nudge();
-    expect(clock.timerCount).toBe(0);
+    expect(clock.pendingTimers).toBe(0);
     expect(transport.link.closed).toBe(true);
     transport.link.end(new TransportError('broken', 'a:1', 'late'));
     expect(transport.links).toHaveLength(1);

@@ -8,7 +8,7 @@ import {
   type SessionLeaseOptions,
 } from '../../../../src/client/index.js';
 import type { UnaryCalls, UnaryMethod } from '../../../../src/client/transport/transport.js';
-import { VirtualClock } from '../../../support/virtual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { FakeIngestTransport } from '../ingest-transport.js';
 
 const clients: SextonClient[] = [];

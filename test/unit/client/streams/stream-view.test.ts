@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { SextonClient, type FollowOptions, type StreamView } from '../../../../src/client/index.js';
 import { SextonError } from '../../../../src/shared/errors.js';
-import { VirtualClock } from '../../../support/virtual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { wireStream } from '../../../support/scripted-node.js';
 import { FakeIngestTransport } from '../ingest-transport.js';
 

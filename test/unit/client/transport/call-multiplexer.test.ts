@@ -1,13 +1,12 @@
 /** Calls over one stream: what shares a message, and how each call ends when the stream, the node or the caller does. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { CallItem } from '../../../../src/rpc/multiplexed-calls.js';
 import { CallMultiplexer, type CallLinkEvents } from '../../../../src/client/transport/call-multiplexer.js';
 import { TransportError } from '../../../../src/client/transport/transport.js';
+import type { CallItem } from '../../../../src/rpc/multiplexed-calls.js';
 import { SextonError } from '../../../../src/shared/errors.js';
-import { ManualClock } from '../../../support/manual-clock.js';
-import { settle } from '../../../support/virtual-clock.js';
+import { settle, VirtualClock } from '../../../support/clocks.js';
 
-let clock: ManualClock;
+let clock: VirtualClock;
 let node: CallLinkEvents;
 let messages: (readonly CallItem[])[];
 let hasRoom: boolean;
@@ -16,7 +15,7 @@ let ends: (Error | undefined)[];
 let multiplexer: CallMultiplexer;
 
 beforeEach(() => {
-  clock = new ManualClock();
+  clock = new VirtualClock();
   messages = [];
   hasRoom = true;
   linkState = 'open';
@@ -124,7 +123,7 @@ describe('messages', () => {
     await settle();
     call('b', 700);
     await settle();
-    clock.advance(300);
+    clock.advanceSync(300);
     node.onWritable();
     expect(messages.map(([item]) => item?.timeoutMs)).toEqual([700, 400]);
   });
@@ -151,7 +150,7 @@ describe('a call', () => {
     await settle();
     const unsent = call('unsent');
     await settle();
-    clock.advance(1_001);
+    clock.advanceSync(1_001);
     await settle();
     expect([wasSent.outcome, unsent.outcome]).toEqual(['timeout', 'unreachable']);
     node.onWritable();
@@ -243,21 +242,21 @@ describe('when the stream ends', () => {
     const [a] = [call('a')];
     multiplexer.close();
     await settle();
-    expect([a.outcome, linkState, clock.timerCount]).toEqual(['cancelled', 'cancelled', 0]);
+    expect([a.outcome, linkState, clock.pendingTimers]).toEqual(['cancelled', 'cancelled', 0]);
   });
 });
 
 describe('without calls', () => {
   it('the stream ends after a second, and takes no more calls', async () => {
     await accepted();
-    clock.advance(600);
+    clock.advanceSync(600);
     call('a');
     await settle();
     answer(2, 'done');
-    clock.advance(999);
+    clock.advanceSync(999);
     expect(linkState).toBe('open');
-    clock.advance(1);
-    expect([linkState, clock.timerCount]).toEqual(['half-closed', 0]);
+    clock.advanceSync(1);
+    expect([linkState, clock.pendingTimers]).toEqual(['half-closed', 0]);
     expect(call('b').outcome).toBe('does not fit');
     node.onEnd(undefined);
     expect(ends).toEqual([undefined]);
@@ -266,7 +265,7 @@ describe('without calls', () => {
   it('a stream that the node never accepted is cancelled, so that it executes nothing later', async () => {
     const late = call('a');
     await settle();
-    clock.advance(1_000);
+    clock.advanceSync(1_000);
     await settle();
     expect([late.outcome, linkState, ends]).toEqual(['timeout', 'cancelled', [undefined]]);
   });

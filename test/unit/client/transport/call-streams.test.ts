@@ -1,18 +1,17 @@
 /** Which calls share the stream to a node, and which have a stream of their own. */
 import { beforeEach, expect, it } from 'vitest';
-import type { CallItem } from '../../../../src/rpc/multiplexed-calls.js';
 import type { CallLinkEvents } from '../../../../src/client/transport/call-multiplexer.js';
 import { CallStreams } from '../../../../src/client/transport/call-streams.js';
 import type { TrySettings, UnaryMethod } from '../../../../src/client/transport/transport.js';
+import type { CallItem } from '../../../../src/rpc/multiplexed-calls.js';
 import { streamServiceDefinition } from '../../../../src/rpc/proto.js';
 import { type Reason, SextonError } from '../../../../src/shared/errors.js';
-import { ManualClock } from '../../../support/manual-clock.js';
-import { settle } from '../../../support/virtual-clock.js';
+import { settle, VirtualClock } from '../../../support/clocks.js';
 
 const unimplemented = new SextonError('UNIMPLEMENTED', 'no such method');
 const { signal } = new AbortController();
 
-let clock: ManualClock;
+let clock: VirtualClock;
 let mayOpen: boolean;
 let opened: CallLinkEvents[];
 let shared: CallItem[];
@@ -24,7 +23,7 @@ let disconnect: () => void;
 let streams: CallStreams;
 
 beforeEach(() => {
-  clock = new ManualClock();
+  clock = new VirtualClock();
   mayOpen = true;
   opened = [];
   shared = [];
@@ -84,7 +83,7 @@ it('methods that the stream does not carry, and calls before it may be opened, h
 it('an older node gets every call on a stream of its own, until the connection to it is replaced', async () => {
   const answers = [create('a'), create('b')];
   await settle();
-  clock.advance(100);
+  clock.advanceSync(100);
   opened[0]?.onEnd(unimplemented);
   await Promise.all(answers);
   await create('c');

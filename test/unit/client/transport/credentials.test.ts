@@ -6,7 +6,7 @@ import { Metadata } from '@grpc/grpc-js';
 import { afterAll, expect, it, vi } from 'vitest';
 import { type OpenCredentials, openCredentials } from '../../../../src/client/transport/credentials.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'sexton-token-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -21,12 +21,12 @@ it.each([
   ['is empty', ''],
   ['has two lines', 'secret-1\nsecret-2\n'],
 ])('keeps the last token while the file %s, and warns once without the token', (_, text) => {
-  const [tokenFile, clock, warn] = [join(directory, 'token'), new ManualClock(), vi.fn()];
+  const [tokenFile, clock, warn] = [join(directory, 'token'), new VirtualClock(), vi.fn()];
   writeFileSync(tokenFile, '\ufeffsecret-1\r\n');
   const credentials = openCredentials({ tokenFile }, { ...silentLogger, warn }, clock);
   const headers = [text, text, 'secret-3'].map((content) => {
     writeFileSync(tokenFile, content);
-    clock.advance(10_000);
+    clock.advanceSync(10_000);
     return headerOf(credentials);
   });
   expect(headers).toEqual(['Bearer secret-1', 'Bearer secret-1', 'Bearer secret-3']);

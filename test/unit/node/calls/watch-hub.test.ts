@@ -3,7 +3,7 @@ import type { StreamEvent } from '../../../../src/catalog/types.js';
 import type { WatchItem, WatchOptions } from '../../../../src/node/api/streams-api.js';
 import { WatchHub } from '../../../../src/node/calls/watch-hub.js';
 import { SextonError } from '../../../../src/shared/errors.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 
 function eventAt(revision: number, name = 'web'): StreamEvent {
   return {
@@ -15,7 +15,7 @@ function eventAt(revision: number, name = 'web'): StreamEvent {
 }
 
 function setUp(history: StreamEvent[] = [], floor = 0, maxWatches = 2) {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const node = {
     applied: history.at(-1)?.revision ?? 0,
     floor,
@@ -149,7 +149,7 @@ describe('WatchHub', () => {
     publish(eventAt(1), eventAt(2));
     const next = take(following, 1);
     for (let turn = 0; turn < 10; turn++) await Promise.resolve();
-    clock.advance(1_000);
+    clock.advanceSync(1_000);
     expect(await next).toEqual(['progress 2']);
     await following.return();
   });
@@ -203,7 +203,7 @@ describe('WatchHub', () => {
     for (let turn = 0; turn < 10; turn++) await Promise.resolve();
     abort.abort();
     expect(await rest).toEqual([]);
-    expect(clock.timerCount).toBe(0);
+    expect(clock.pendingTimers).toBe(0);
   });
 });
 
@@ -220,7 +220,7 @@ describe('WatchHub on a node that does not keep up', () => {
     return async function after(timeouts: number) {
       await new Promise(setImmediate);
       for (let passed = 0; passed < timeouts; passed++) {
-        clock.advance(1_000);
+        clock.advanceSync(1_000);
         await new Promise(setImmediate);
       }
       return seen;
@@ -237,7 +237,7 @@ describe('WatchHub on a node that does not keep up', () => {
     made.node.confirmed = confirmed;
     expect(await after(3)).not.toContain('NO_LEADER');
     expect((await after(1)).at(-1)).toBe('NO_LEADER');
-    expect(made.clock.timerCount).toBe(0);
+    expect(made.clock.pendingTimers).toBe(0);
   });
 
   it('keeps its watches during an election', async () => {

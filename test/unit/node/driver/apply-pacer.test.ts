@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { ApplyPacer } from '../../../../src/node/driver/apply-pacer.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 
 const INTERVAL_MS = 20;
 
 /** A pacer that has just handed over entry 1. */
 function busyPacer(intervalMs = INTERVAL_MS) {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const batches: number[][] = [];
   const caller = { waits: false };
   const pacer = new ApplyPacer({
@@ -31,16 +31,16 @@ describe('ApplyPacer', () => {
   it('gathers entries until the interval has passed', () => {
     const { clock, batches, commit } = busyPacer();
     commit(1);
-    clock.advance(INTERVAL_MS - 1);
+    clock.advanceSync(INTERVAL_MS - 1);
     commit(1);
     expect(batches).toEqual([[1]]);
-    clock.advance(1);
+    clock.advanceSync(1);
     expect(batches).toEqual([[1], [2, 3]]);
   });
 
   it('does not delay the first entry after a pause', () => {
     const { clock, batches, commit } = busyPacer();
-    clock.advance(INTERVAL_MS);
+    clock.advanceSync(INTERVAL_MS);
     commit(1);
     expect(batches).toEqual([[1], [2]]);
   });
@@ -76,7 +76,7 @@ describe('ApplyPacer', () => {
     const { pacer, clock, batches, commit } = busyPacer();
     commit(1);
     pacer.discard();
-    clock.advance(INTERVAL_MS);
+    clock.advanceSync(INTERVAL_MS);
     expect(batches).toEqual([[1]]);
   });
 });

@@ -10,7 +10,7 @@ import {
 import type { Entry, Message } from '../../../../src/raft/types.js';
 import { deferred, type Deferred } from '../../../../src/shared/deferred.js';
 import type { LogBatch } from '../../../../src/storage/node-storage.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { configurationOf } from '../../raft/harness.js';
 
 const entry = (index: number, term = 1): Entry => ({ index, term, payload: { kind: 'noop' } });
@@ -59,7 +59,7 @@ function disk(): Disk {
   const writes: Disk['writes'] = [];
   const events: string[] = [];
   const deps: LogWriterDeps = {
-    clock: new ManualClock(),
+    clock: new VirtualClock(),
     storage: {
       appendLog: (batch) => {
         const done = deferred<void>();

@@ -6,7 +6,7 @@ import { Proposals, encodeProposal } from '../../../../src/node/driver/proposals
 import type { EntryPayload, StepOutcome } from '../../../../src/raft/types.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import type { PeerItem } from '../../../../src/transport/transport.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 
 const LEADER: Leadership = { isLeader: true, leader: 1, term: 3 };
 const FOLLOWER: Leadership = { isLeader: false, leader: 2, term: 3 };
@@ -17,7 +17,7 @@ const TIMEOUT = { timeoutMs: 1_000 };
 const APPENDED: StepOutcome = { kind: 'appended', firstIndex: 10, term: 3 };
 
 function setUp(maxPending = 10) {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const sent: { readonly to: number; readonly item: PeerItem }[] = [];
   const time = { isKnown: true };
   const proposals = new Proposals({
@@ -85,7 +85,7 @@ describe('Proposals', () => {
     const command = encodeProposal(COMMAND);
     proposals.receive(2, { sequence: 5, processEpoch: 9, command }, LEADER);
     append(LEADER, APPENDED);
-    clock.advance(1_000);
+    clock.advanceSync(1_000);
     expect(append(LEADER, APPENDED)).toEqual([]);
     expect(await outcome).toBe('NO_LEADER');
     const refusal = { sequence: 5, processEpoch: 9, cause: 'notLeader', leaderHint: undefined };
@@ -104,7 +104,7 @@ describe('Proposals', () => {
       { index: 10, envelope: { ...envelope, proposal: { ...envelope.proposal, processEpoch: 76 } }, result },
     ]);
     expect(proposals.pendingCount).toBe(1);
-    clock.advance(1_001);
+    clock.advanceSync(1_001);
     proposals.expire();
     expect(await reasonOf(outcome)).toBe('OUTCOME_UNKNOWN');
   });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { Reads } from '../../../../src/node/driver/reads.js';
 import { SextonError } from '../../../../src/shared/errors.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 
 function setUp() {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const node = { applied: 0, hasLeader: true, wakes: 0 };
   const reads = new Reads({
     clock,
@@ -43,7 +43,7 @@ describe('Reads', () => {
     const { reads, clock, node } = setUp();
     const read = reads.read(5_000);
     const lost = reads.startRound();
-    clock.advance(501);
+    clock.advanceSync(501);
     reads.expire();
     expect(reads.hasBatch).toBe(true);
     const second = reads.startRound();
@@ -69,7 +69,7 @@ describe('Reads', () => {
     const { reads, clock } = setUp();
     const read = reads.read(1_000);
     reads.answered([{ context: reads.startRound(), index: 99 }]);
-    clock.advance(1_001);
+    clock.advanceSync(1_001);
     reads.expire();
     expect(await reasonOf(read)).toBe('NO_LEADER');
   });

@@ -1,32 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Ticker, hasFasterDisk } from '../../../../src/node/driver/ticker.js';
 import type { PeerStatus } from '../../../../src/raft/types.js';
-import type { Clock } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 
 const TICK_MS = 50;
 const STALL_MS = 1_000;
 
-/** A manual clock whose timers fire late, as they do when the event loop stood still. */
-class LateClock implements Clock {
-  readonly inner = new ManualClock();
-  lateMs = 0;
-
-  monotonicMs(): number {
-    return this.inner.monotonicMs();
-  }
-
-  wallMs(): number {
-    return this.inner.wallMs();
-  }
-
-  setTimer(delayMs: number, callback: () => void): ReturnType<Clock['setTimer']> {
-    return this.inner.setTimer(delayMs + this.lateMs, callback);
-  }
-}
-
-let clock: LateClock;
+let clock: VirtualClock;
 let ticks: number;
 let stepDowns: string[];
 let lags: number[];
@@ -38,7 +19,7 @@ let ticker: Ticker;
 let onTick: () => void;
 
 beforeEach(() => {
-  clock = new LateClock();
+  clock = new VirtualClock();
   ticks = 0;
   stepDowns = [];
   lags = [];
@@ -76,7 +57,7 @@ afterEach(() => {
 
 describe('Ticker', () => {
   it('ticks at its pace and sees nothing wrong', () => {
-    clock.inner.advance(20 * TICK_MS);
+    clock.advanceSync(20 * TICK_MS);
     expect(ticks).toBe(20);
     expect(lags.every((lagMs) => lagMs === 0)).toBe(true);
     expect(stepDowns).toEqual([]);
@@ -87,98 +68,98 @@ describe('Ticker', () => {
     onTick = () => {
       ticker.stop();
     };
-    clock.inner.advance(5 * TICK_MS);
-    expect([ticks, clock.inner.timerCount]).toEqual([1, 0]);
+    clock.advanceSync(5 * TICK_MS);
+    expect([ticks, clock.pendingTimers]).toEqual([1, 0]);
   });
 
   it('does not add up small delays', () => {
-    clock.inner.advance(TICK_MS);
+    clock.advanceSync(TICK_MS);
     clock.lateMs = 10;
-    clock.inner.advance(100 * TICK_MS);
+    clock.advanceSync(100 * TICK_MS);
     // A timer that is 10 ms late each time still gives one tick every 50 ms.
     expect(ticks).toBeGreaterThan(98);
     expect(ticker.lagMs).toBe(10);
   });
 
   it('makes a leader step down whose event loop stood still for an election timeout (etcd #13527)', () => {
-    clock.inner.advance(TICK_MS);
+    clock.advanceSync(TICK_MS);
     clock.lateMs = STALL_MS + 1;
-    clock.inner.advance(TICK_MS);
+    clock.advanceSync(TICK_MS);
     clock.lateMs = 0;
-    clock.inner.advance(2 * STALL_MS);
+    clock.advanceSync(2 * STALL_MS);
     expect(stepDowns).toEqual([`event loop stalled for ${STALL_MS + 1} ms`]);
     expect(ticker.lagMs).toBe(STALL_MS + 1);
   });
 
   it('lets a shorter pause pass', () => {
-    clock.inner.advance(TICK_MS);
+    clock.advanceSync(TICK_MS);
     clock.lateMs = STALL_MS - TICK_MS;
-    clock.inner.advance(TICK_MS);
+    clock.advanceSync(TICK_MS);
     clock.lateMs = 0;
-    clock.inner.advance(2 * STALL_MS);
+    clock.advanceSync(2 * STALL_MS);
     expect(stepDowns).toEqual([]);
   });
 
   it('does not make up for the ticks that a pause missed', () => {
-    clock.inner.advance(TICK_MS);
+    clock.advanceSync(TICK_MS);
     clock.lateMs = 10_000;
-    clock.inner.advance(TICK_MS);
+    clock.advanceSync(TICK_MS);
     clock.lateMs = 0;
     const before = ticks;
-    clock.inner.advance(10_000 + TICK_MS);
+    clock.advanceSync(10_000 + TICK_MS);
     // The late one, and the next one's time has come.
     expect(ticks - before).toBe(2);
   });
 
   it('makes a leader step down whose disk does not finish a write, at each tick that it lasts', () => {
     diskMs = STALL_MS;
-    clock.inner.advance(TICK_MS);
+    clock.advanceSync(TICK_MS);
     expect(stepDowns).toEqual([]);
     diskMs = STALL_MS + 1;
-    clock.inner.advance(TICK_MS);
+    clock.advanceSync(TICK_MS);
     expect(stepDowns).toEqual([`disk stalled for ${STALL_MS + 1} ms`]);
   });
 
   it('keeps a leader whose disk is no slower than the others', () => {
     diskMs = 5 * STALL_MS;
     fastestOtherMs = diskMs;
-    clock.inner.advance(10 * TICK_MS);
+    clock.advanceSync(10 * TICK_MS);
     expect(stepDowns).toEqual([]);
   });
 
   it('reports nothing to a follower, and continues to tick', () => {
     isLeader = false;
     diskMs = 10 * STALL_MS;
-    clock.inner.advance(TICK_MS);
+    clock.advanceSync(TICK_MS);
     clock.lateMs = 5 * STALL_MS;
-    clock.inner.advance(12 * STALL_MS);
+    clock.advanceSync(12 * STALL_MS);
     expect(stepDowns).toEqual([]);
     expect(ticks).toBeGreaterThan(1);
   });
 
   it('ends when it is stopped', () => {
     ticker.stop();
-    clock.inner.advance(100 * TICK_MS);
+    clock.advanceSync(100 * TICK_MS);
     expect(ticks).toBe(0);
-    expect(clock.inner.timerCount).toBe(0);
+    expect(clock.pendingTimers).toBe(0);
   });
 });
 
 describe('a ticker at rest', () => {
   beforeEach(() => {
     isSettled = true;
-    clock.inner.advance(STALL_MS);
+    clock.advanceSync(STALL_MS);
     ticks = 0;
     lags = [];
   });
 
   it('runs every tick, with a quarter of the wake-ups, and reports no lag', () => {
-    clock.inner.advance(8 * TICK_MS);
+    clock.advanceSync(8 * TICK_MS);
     expect({ ticks, lags }).toEqual({ ticks: 8, lags: [0, 0] });
   });
 
   it('runs the ticks that are due before a heartbeat, and no others', () => {
-    clock.inner.advance(2.5 * TICK_MS);
+    clock.advanceSync(2.5 * TICK_MS);
     expect(ticks).toBe(0);
     ticker.beforeHeartbeat();
     ticker.beforeHeartbeat();
@@ -186,45 +167,45 @@ describe('a ticker at rest', () => {
   });
 
   it('needs no timer while heartbeats arrive, and loses no tick when they stop', () => {
-    clock.inner.advance(1.5 * TICK_MS);
+    clock.advanceSync(1.5 * TICK_MS);
     for (const expected of [1, 5, 9]) {
       ticker.beforeHeartbeat();
-      clock.inner.advance(4 * TICK_MS);
+      clock.advanceSync(4 * TICK_MS);
       expect(ticks).toBe(expected);
     }
-    clock.inner.advance(0.5 * TICK_MS);
+    clock.advanceSync(0.5 * TICK_MS);
     expect(ticks).toBe(14);
   });
 
   it('runs single ticks on a follower whose heartbeats have stopped, and rests again when they return', () => {
     isLeader = false;
-    clock.inner.advance(8 * TICK_MS);
+    clock.advanceSync(8 * TICK_MS);
     expect({ ticks, wakeUps: lags.length }).toEqual({ ticks: 8, wakeUps: 5 });
     ticker.beforeHeartbeat();
-    clock.inner.advance(4 * TICK_MS);
+    clock.advanceSync(4 * TICK_MS);
     expect(ticks).toBe(9);
   });
 
   it('does not count the rest against work that begins, and then runs single ticks', () => {
-    clock.inner.advance(3.5 * TICK_MS);
+    clock.advanceSync(3.5 * TICK_MS);
     ticker.wake();
-    clock.inner.advance(2 * TICK_MS);
+    clock.advanceSync(2 * TICK_MS);
     expect({ ticks, lags }).toEqual({ ticks: 3, lags: [0, 0, 0] });
   });
 
   it('still notices a stall, and runs only the ticks that it had planned', () => {
     clock.lateMs = 5 * STALL_MS;
-    clock.inner.advance(8 * TICK_MS + clock.lateMs);
+    clock.advanceSync(8 * TICK_MS + clock.lateMs);
     expect(ticks).toBe(8);
     expect(stepDowns).toEqual(['event loop stalled for 5000 ms']);
   });
 
   it('stays stopped', () => {
     ticker.stop();
-    clock.inner.advance(2 * TICK_MS);
+    clock.advanceSync(2 * TICK_MS);
     ticker.beforeHeartbeat();
     ticker.wake();
-    clock.inner.advance(STALL_MS);
+    clock.advanceSync(STALL_MS);
     expect(ticks).toBe(0);
   });
 });

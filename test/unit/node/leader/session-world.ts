@@ -5,8 +5,8 @@ import type { SessionReport } from '../../../../src/node/api/session-api.js';
 import { SessionService } from '../../../../src/node/leader/session-service.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { create, markDeleted, openSession, TestCatalog } from '../../catalog/support/memory-catalog.js';
-import { VirtualClock } from '../../../support/virtual-clock.js';
 
 export const TTL_MS = 30_000;
 export const DEADLINE_MS = 60_000;

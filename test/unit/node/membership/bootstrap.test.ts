@@ -3,13 +3,13 @@ import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
 import { bootstrap } from '../../../../src/node/membership/bootstrap.js';
 import { joinCluster } from '../../../../src/node/membership/join.js';
-import type { HandshakeInfo, HandshakeOutcome } from '../../../../src/transport/transport.js';
 import { FatalError } from '../../../../src/shared/fatal.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import type { NodeStorage } from '../../../../src/storage/node-storage.js';
-import { member } from '../../raft/harness.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import type { HandshakeInfo, HandshakeOutcome } from '../../../../src/transport/transport.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
+import { member } from '../../raft/harness.js';
 
 const OWN = 'a'.repeat(32);
 const OTHER = 'b'.repeat(32);
@@ -24,7 +24,7 @@ function start(whoIsThere: HandshakeOutcome): Promise<void> {
     storage,
     transport: { handshake: (_, { to }) => Promise.resolve(to === undefined ? whoIsThere : WRONG) },
     members: [member(1), member(2)],
-    clock: new ManualClock(),
+    clock: new VirtualClock(),
     logger: silentLogger,
     signal: new AbortController().signal,
     owner: { directory: '/data', memberId: 1 },
@@ -77,7 +77,7 @@ describe('a first start that cannot reach one member', () => {
       [3, 'c'.repeat(32)],
     ]);
     const initialize = vi.fn(() => Promise.resolve());
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
     const stop = new AbortController();
     const started = bootstrap({
       storage: {
@@ -102,7 +102,7 @@ describe('a first start that cannot reach one member', () => {
     });
     for (let ms = 0; ms < waitMs; ms += 200) {
       await setImmediate();
-      clock.advance(200);
+      clock.advanceSync(200);
     }
     stop.abort(new Error('stopped'));
     return started.then(
@@ -134,7 +134,7 @@ describe('a directory that was restored from a backup', () => {
       storage,
       transport: { handshake: () => Promise.reject(new Error('asked a member')) },
       contacts: [member(1)],
-      clock: new ManualClock(),
+      clock: new VirtualClock(),
       logger: silentLogger,
       signal: new AbortController().signal,
       owner: { directory: '/data', memberId: 4, address: 'n4:7401' },

@@ -1,15 +1,14 @@
 /** Calls that change the membership, over a real core whose messages the test writes. */
 import { describe, expect, it } from 'vitest';
 import { MemberChanges } from '../../../../src/node/membership/changes.js';
-import type { TestNode } from '../../raft/harness.js';
-import { configurationOf, entry, member } from '../../raft/harness.js';
+import { VirtualClock } from '../../../support/clocks.js';
+import { type TestNode, configurationOf, entry, member } from '../../raft/harness.js';
 import { accepted, appendRequest, heartbeatRequest, nodeWith, settledLeader } from '../../raft/messages.js';
-import { ManualClock } from '../../../support/manual-clock.js';
 
 const newcomer = { id: 4, address: 'host-4:7401', directoryId: undefined };
 
 function changesOf(node: TestNode, confirm: () => Promise<unknown> = () => Promise.resolve()) {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const changes = new MemberChanges({
     core: node.core,
     clock,
@@ -84,10 +83,10 @@ describe('a change', () => {
     const node = settledLeader();
     const { changes, clock } = changesOf(node);
     const late = changes.add(newcomer, 5_000);
-    clock.advance(4_999);
+    clock.advanceSync(4_999);
     changes.settle();
     expect(await fate(late)).toBe('waits');
-    clock.advance(1);
+    clock.advanceSync(1);
     changes.settle();
     expect(await fate(late)).toBe('OUTCOME_UNKNOWN');
     const stopped = changes.add(newcomer, 5_000);

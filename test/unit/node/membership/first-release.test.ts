@@ -4,7 +4,7 @@ import { awaitUpgradedMajority } from '../../../../src/node/membership/first-rel
 import { silentLogger } from '../../../../src/shared/logger.js';
 import type { NodeStorage } from '../../../../src/storage/node-storage.js';
 import type { HandshakeOutcome } from '../../../../src/transport/transport.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { member } from '../../raft/harness.js';
 
 const answer = (featureLevelMax: number | undefined) =>
@@ -34,7 +34,7 @@ async function outcomeWith(programs: readonly (keyof typeof ANSWERS)[]): Promise
       handshake: ({ id, address }) =>
         Promise.resolve(ANSWERS[address === `moved-${id}:7401` ? (programs[id - 2] ?? 'silent') : 'silent']),
     },
-    clock: new ManualClock(),
+    clock: new VirtualClock(),
     logger: silentLogger,
     signal: new AbortController().signal,
   });

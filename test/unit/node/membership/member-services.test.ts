@@ -1,15 +1,15 @@
 /** Whom a node keeps links to, as its configuration changes and members speak whom it does not list. */
 import { describe, expect, it } from 'vitest';
+import { resolveNodeOptions } from '../../../../src/node/api/options.js';
 import { MemberServices } from '../../../../src/node/membership/member-services.js';
 import { StaleAddresses } from '../../../../src/node/membership/stale-addresses.js';
-import { resolveNodeOptions } from '../../../../src/node/api/options.js';
-import type { HandshakeInfo, HandshakeOutcome, Transport } from '../../../../src/transport/transport.js';
 import type { Configuration, Entry, Member } from '../../../../src/raft/types.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import type { NodeStorage } from '../../../../src/storage/node-storage.js';
+import type { HandshakeInfo, HandshakeOutcome, Transport } from '../../../../src/transport/transport.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { configurationOf, entry, member } from '../../raft/harness.js';
 import { appendRequest, nodeWith } from '../../raft/messages.js';
-import { ManualClock } from '../../../support/manual-clock.js';
 
 const configurationEntry = (index: number, configuration: Configuration): Entry => ({
   index,
@@ -20,7 +20,7 @@ const configurationEntry = (index: number, configuration: Configuration): Entry 
 /** Node 1, with the links that it asked for last. */
 function services(configuration: Configuration, initialMembers = [1, 2, 3].map(member)) {
   const node = nodeWith({ configuration });
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const links: string[] = [];
   let answer: (to: Member) => Partial<HandshakeInfo> | undefined = () => undefined;
   const transport = {
@@ -68,7 +68,7 @@ function services(configuration: Configuration, initialMembers = [1, 2, 3].map(m
   const tick = async (): Promise<string> => {
     members.tick();
     await new Promise((resolve) => setImmediate(resolve));
-    clock.advance(500);
+    clock.advanceSync(500);
     return links.at(-1) ?? '';
   };
   const answers = (to: (member: Member) => Partial<HandshakeInfo> | undefined): void => {

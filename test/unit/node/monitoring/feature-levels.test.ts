@@ -5,13 +5,13 @@ import type { RaiseFeatureLevel } from '../../../../src/catalog/types.js';
 import { FeatureLevels } from '../../../../src/node/monitoring/feature-levels.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { TestCatalog } from '../../catalog/support/memory-catalog.js';
 
 const WINDOW_MS = 60_000;
 
 function member({ isFirstStart = false, catalog = new TestCatalog() } = {}) {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const proposed: RaiseFeatureLevel[] = [];
   const now = { othersAccept: 0, isCurrent: true, isServing: true, hasMajority: true };
   const levels: FeatureLevels = new FeatureLevels({
@@ -43,9 +43,9 @@ function member({ isFirstStart = false, catalog = new TestCatalog() } = {}) {
 
 it('accepts no new feature until its window has passed', () => {
   const { levels, clock } = member();
-  clock.advance(WINDOW_MS - 1);
+  clock.advanceSync(WINDOW_MS - 1);
   expect(levels.acceptedLevel).toBe(LEVEL_BEFORE_AGREEMENT);
-  clock.advance(1);
+  clock.advanceSync(1);
   expect(levels.acceptedLevel).toBe(NEWEST_LEVEL);
 });
 
@@ -53,7 +53,7 @@ it('raises the level when it leads and every member has accepted it, and then ke
   const { clock, now, proposed, catalog, tick } = member();
   now.othersAccept = NEWEST_LEVEL;
   expect(await tick()).toBe(LEVEL_BEFORE_AGREEMENT);
-  clock.advance(WINDOW_MS);
+  clock.advanceSync(WINDOW_MS);
   now.othersAccept = LEVEL_BEFORE_AGREEMENT;
   expect(await tick()).toBe(LEVEL_BEFORE_AGREEMENT);
   now.othersAccept = NEWEST_LEVEL;
@@ -89,7 +89,7 @@ it('uses the older features as soon as every member has reported them, and newer
   expect([levels.mayUse('assignClusterUid'), levels.mayUse('by')]).toEqual([true, false]);
   now.othersAccept = NEWEST_LEVEL;
   expect([levels.mayUse('by'), levels.mayUse('raiseFeatureLevel')]).toEqual([true, false]);
-  clock.advance(WINDOW_MS);
+  clock.advanceSync(WINDOW_MS);
   await tick();
   // A member that is down since this one started no longer matters.
   now.othersAccept = 0;

@@ -2,13 +2,14 @@
 import { crc32c } from '@node-rs/crc32';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { HOLD_PART_MS, RECEIVE_STALL_MS, SnapshotReceiver } from '../../../../src/node/snapshots/receiver.js';
-import type { IncomingSnapshot } from '../../../../src/transport/transport.js';
 import type { SnapshotVerdict } from '../../../../src/raft/types.js';
 import { NewerVersionError } from '../../../../src/shared/binary.js';
 import { deferred } from '../../../../src/shared/deferred.js';
 import { asFatal, FatalError } from '../../../../src/shared/fatal.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import type { NodeStorage, SnapshotProgress, SnapshotSource } from '../../../../src/storage/node-storage.js';
+import type { IncomingSnapshot } from '../../../../src/transport/transport.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import {
   append,
   commands,
@@ -18,7 +19,6 @@ import {
   VOTERS,
   type NodeFixture,
 } from '../../storage/node-fixture.js';
-import { ManualClock } from '../../../support/manual-clock.js';
 
 const RECORDS = 2_000;
 const TERM = 3;
@@ -28,7 +28,7 @@ let follower: NodeFixture;
 let source: SnapshotSource;
 let chunks: Uint8Array[];
 let storage: NodeStorage;
-let clock: ManualClock;
+let clock: VirtualClock;
 let verdict: SnapshotVerdict;
 let installed: number[];
 let fatal: unknown[];
@@ -49,7 +49,7 @@ beforeEach(async () => {
   for await (const chunk of source.chunks()) chunks.push(chunk);
   expect(chunks.length).toBeGreaterThan(3);
 
-  clock = new ManualClock();
+  clock = new VirtualClock();
   verdict = { kind: 'install' };
   installed = [];
   fatal = [];
@@ -137,7 +137,7 @@ describe('a stream', () => {
     expect(installed).toEqual([40]);
     expect((await readCatalog(storage)).length).toBe(RECORDS);
     expect(storage.unfinishedInstall).toBeUndefined();
-    expect(clock.timerCount).toBe(0);
+    expect(clock.pendingTimers).toBe(0);
   });
 
   it('that breaks after any chunk resumes there', async () => {
@@ -195,7 +195,7 @@ describe('a stream', () => {
     const ended = expect(receiving).rejects.toThrow(/nothing was received/);
     while (held().chunks < 1) await settled();
     await settled();
-    clock.advance(RECEIVE_STALL_MS);
+    clock.advanceSync(RECEIVE_STALL_MS);
     await ended;
     expect(held().chunks).toBe(1);
   });
@@ -228,9 +228,9 @@ describe('a stream', () => {
 describe('a part that nobody continues', () => {
   it('is dropped after a while', async () => {
     await expect(receiver.receive(snapshot(stream(0, 2, 'break')))).rejects.toThrow();
-    clock.advance(HOLD_PART_MS - 1);
+    clock.advanceSync(HOLD_PART_MS - 1);
     expect(held().chunks).toBe(2);
-    clock.advance(1);
+    clock.advanceSync(1);
     expect(held().chunks).toBe(0);
     await receiver.receive(snapshot(stream(0, 99, 'done')));
     expect(fatal).toEqual([]);
@@ -239,11 +239,11 @@ describe('a part that nobody continues', () => {
   it('is dropped after a restart too', async () => {
     await expect(receiver.receive(snapshot(stream(0, 2, 'break')))).rejects.toThrow();
     await receiver.stop();
-    expect(clock.timerCount).toBe(0);
+    expect(clock.pendingTimers).toBe(0);
     await storage.close();
     await restart();
     expect(held().chunks).toBe(2);
-    clock.advance(HOLD_PART_MS);
+    clock.advanceSync(HOLD_PART_MS);
     expect(held().chunks).toBe(0);
     await receiver.stop();
     await storage.close();

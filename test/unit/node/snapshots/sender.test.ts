@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { HOLD_SOURCE_MS, MAX_SOURCE_AGE_MS, SnapshotSender } from '../../../../src/node/snapshots/sender.js';
-import type { SnapshotSendOutcome } from '../../../../src/transport/transport.js';
 import { deferred, type Deferred } from '../../../../src/shared/deferred.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import type { SnapshotSource } from '../../../../src/storage/node-storage.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import type { SnapshotSendOutcome } from '../../../../src/transport/transport.js';
+import { VirtualClock } from '../../../support/clocks.js';
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 class World {
-  readonly clock = new ManualClock();
+  readonly clock = new VirtualClock();
   readonly sent: string[] = [];
   /** Every source ever opened: how often it was closed. */
   readonly closed: number[] = [];
@@ -82,7 +82,7 @@ describe('SnapshotSender', () => {
     expect(world.sent).toEqual(['2 120 ok']);
     expect(world.closed).toEqual([1]);
     expect(world.sender.pinnedIndex).toBeUndefined();
-    expect(world.clock.timerCount).toBe(0);
+    expect(world.clock.pendingTimers).toBe(0);
   });
 
   it('sends the same source again when the follower is back in time, and reports its progress', async () => {
@@ -93,7 +93,7 @@ describe('SnapshotSender', () => {
     expect(world.sent).toEqual(['2 100 failed']);
     expect(world.sender.pinnedIndex).toBe(100);
     expect(world.sender.progressOf(2)).toEqual({ sentBytes: 10, approximateBytes: 1_000 });
-    world.clock.advance(HOLD_SOURCE_MS - 1);
+    world.clock.advanceSync(HOLD_SOURCE_MS - 1);
     await world.order(2);
     expect(world.streams[1]?.source.header.meta.index).toBe(100);
     await world.end(INSTALLED);
@@ -105,7 +105,7 @@ describe('SnapshotSender', () => {
     const world = new World();
     await world.order(2);
     await world.end(BROKEN);
-    world.clock.advance(HOLD_SOURCE_MS);
+    world.clock.advanceSync(HOLD_SOURCE_MS);
     expect(world.closed).toEqual([1]);
     expect(world.sender.pinnedIndex).toBeUndefined();
     await world.order(2);
@@ -117,7 +117,7 @@ describe('SnapshotSender', () => {
     const world = new World();
     await world.order(2);
     for (let passed = 0; passed < MAX_SOURCE_AGE_MS; passed += HOLD_SOURCE_MS / 2) {
-      world.clock.advance(HOLD_SOURCE_MS / 2);
+      world.clock.advanceSync(HOLD_SOURCE_MS / 2);
       if (passed + HOLD_SOURCE_MS / 2 < MAX_SOURCE_AGE_MS) {
         await world.end(BROKEN);
         await world.order(2);
@@ -137,7 +137,7 @@ describe('SnapshotSender', () => {
     world.sender.cancelAll();
     await settled();
     expect(world.closed).toEqual([1, 1]);
-    expect(world.clock.timerCount).toBe(0);
+    expect(world.clock.pendingTimers).toBe(0);
     await world.sender.stop();
   });
 

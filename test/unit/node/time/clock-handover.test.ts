@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ClockHandover } from '../../../../src/node/time/clock-handover.js';
 import type { PeerStatus } from '../../../../src/raft/types.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
-import { VirtualClock } from '../../../support/virtual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 
 const MINUTE_MS = 60_000;
 

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ClusterClock, agreedTimeMs } from '../../../../src/node/time/cluster-clock.js';
-import { VIRTUAL_EPOCH_MS, VirtualClock } from '../../../support/virtual-clock.js';
+import { VIRTUAL_EPOCH_MS, VirtualClock } from '../../../support/clocks.js';
 
 const HOUR_MS = 3_600_000;
 

@@ -3,11 +3,11 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { SkewedClock } from '../skewed-clock.js';
-import { objectStoreContract, ODD_KEYS } from '../contract.js';
 import { resolveAzureConfig } from '../../../../src/objectstore/azure/config.js';
 import { openLargeObjects, openObjectStore } from '../../../../src/objectstore/open-object-store.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
+import { SkewedClock } from '../../../support/clocks.js';
+import { objectStoreContract, ODD_KEYS } from '../contract.js';
 
 const endpoint = process.env['SEXTON_TEST_AZURE_URL'] ?? '';
 

@@ -18,9 +18,9 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { compareKeys } from '../../../../src/objectstore/key-order.js';
 import { LocalStore } from '../../../../src/objectstore/local/store.js';
-import { objectStoreContract, ODD_KEYS, PATH_LIKE_KEYS } from '../contract.js';
-import { SkewedClock } from '../skewed-clock.js';
 import { mapParallel } from '../../../../src/shared/parallel.js';
+import { SkewedClock } from '../../../support/clocks.js';
+import { objectStoreContract, ODD_KEYS, PATH_LIKE_KEYS } from '../contract.js';
 
 objectStoreContract('local directory', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'sexton-store-'));

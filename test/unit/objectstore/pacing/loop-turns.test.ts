@@ -1,17 +1,17 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { LoopTurns } from '../../../../src/objectstore/pacing/loop-turns.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 
 /** Two steps, of which the first takes `stepMs`, on a node where writes wait. */
 async function afterOneStep(stepMs: number) {
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const state = { areWritesWaiting: true, hasSecondRun: false };
   const turns = new LoopTurns(clock, () => state.areWritesWaiting);
-  void turns.take().then(() => clock.advance(stepMs));
+  void turns.take().then(() => clock.advanceSync(stepMs));
   void turns.take().then(() => (state.hasSecondRun = true));
   const hasRunAfter = async (durationMs: number): Promise<boolean> => {
-    clock.advance(durationMs);
+    clock.advanceSync(durationMs);
     for (let turn = 0; turn < 5; turn++) await nextTurn();
     return state.hasSecondRun;
   };
@@ -21,7 +21,7 @@ async function afterOneStep(stepMs: number) {
 
 describe('LoopTurns', () => {
   it('lets other work run between two steps', async () => {
-    const turns = new LoopTurns(new ManualClock());
+    const turns = new LoopTurns(new VirtualClock());
     const order: string[] = [];
     const step = async (name: string): Promise<void> => {
       await turns.take();
@@ -34,7 +34,7 @@ describe('LoopTurns', () => {
   });
 
   it('continues urgent work before the steps that wait', async () => {
-    const turns = new LoopTurns(new ManualClock());
+    const turns = new LoopTurns(new VirtualClock());
     const urgent = turns.take().then(() => turns.takeNext());
     expect(await Promise.race([turns.take().then(() => 'other'), urgent.then(() => 'urgent')])).toBe(
       'urgent',

@@ -1,8 +1,8 @@
 /** P6: unit tests of the limiter and the batch size. */
 import { describe, expect, it } from 'vitest';
-import { BatchSize } from '../../../../src/purge/store/batch-size.js';
 import { Throttle, type Permit, type ThrottleOptions } from '../../../../src/objectstore/pacing/throttle.js';
-import { VirtualClock } from '../../../support/virtual-clock.js';
+import { BatchSize } from '../../../../src/purge/store/batch-size.js';
+import { VirtualClock } from '../../../support/clocks.js';
 
 const OPTIONS: ThrottleOptions = {
   initialLimit: 2,

@@ -3,11 +3,11 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Capabilities } from '../../../../src/objectstore/object-store.js';
 import { S3Store } from '../../../../src/objectstore/s3/store.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
+import { SkewedClock } from '../../../support/clocks.js';
+import type { Versioning } from '../../../support/s3-endpoint/bucket.js';
 import { S3Endpoint } from '../../../support/s3-endpoint/endpoint.js';
 import type { Quirks } from '../../../support/s3-endpoint/faults.js';
-import type { Versioning } from '../../../support/s3-endpoint/bucket.js';
 import { s3Config } from '../s3-subject.js';
-import { SkewedClock } from '../skewed-clock.js';
 
 const FULL = {
   versioning: 'never',

@@ -5,9 +5,9 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { CatalogDiff } from '../../../../src/parseable/compare/catalog-diff.js';
 import { stepOf } from '../../../../src/parseable/catalog-step.js';
-import { seededRandom } from '../../../support/virtual-clock.js';
+import { CatalogDiff } from '../../../../src/parseable/compare/catalog-diff.js';
+import { seededRandom } from '../../../support/clocks.js';
 import { streamOf } from '../../../support/parseable/fixtures.js';
 
 const MISSING_AFTER_MS = 1_000;

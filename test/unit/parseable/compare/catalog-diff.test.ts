@@ -2,11 +2,11 @@
  * Conclusions from the listings of a node and the steps of the catalog: new names, missing names, and no conclusion.
  */
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { Stream } from '../../../../src/client/index.js';
+import { stepOf } from '../../../../src/parseable/catalog-step.js';
 import { CatalogDiff } from '../../../../src/parseable/compare/catalog-diff.js';
 import { OwnedStreams } from '../../../../src/parseable/compare/owned-streams.js';
-import { stepOf } from '../../../../src/parseable/catalog-step.js';
-import type { Stream } from '../../../../src/client/index.js';
-import { seededRandom, VIRTUAL_EPOCH_MS } from '../../../support/virtual-clock.js';
+import { seededRandom, VIRTUAL_EPOCH_MS } from '../../../support/clocks.js';
 import { streamOf } from '../../../support/parseable/fixtures.js';
 
 const MINUTE_MS = 60_000;

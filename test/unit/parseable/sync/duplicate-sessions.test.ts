@@ -1,13 +1,13 @@
 /** The keeper and its port, with several sessions of one node in the cluster. In virtual time. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Session, SessionLeaseEnd } from '../../../../src/client/index.js';
-import { ClientSessions, type SessionsClient } from '../../../../src/parseable/sync/client-sessions.js';
 import { BACKOFF } from '../../../../src/parseable/catalog-follower.js';
 import { SessionKeeper } from '../../../../src/parseable/session-keeper.js';
+import { ClientSessions, type SessionsClient } from '../../../../src/parseable/sync/client-sessions.js';
 import { deferred } from '../../../../src/shared/deferred.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
-import { seededRandom, VirtualClock } from '../../../support/virtual-clock.js';
+import { seededRandom, VirtualClock } from '../../../support/clocks.js';
 
 const NODE = 'http://ingest-1:8000';
 const MINUTE_MS = 60_000;

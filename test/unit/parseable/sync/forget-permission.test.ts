@@ -1,21 +1,11 @@
 /** The complete helper at the gate: pauses, holds, later incarnations, names that are never listed, and tenants. */
 import { describe, expect, it } from 'vitest';
 import type { Stream } from '../../../../src/client/index.js';
+import { VIRTUAL_EPOCH_MS } from '../../../support/clocks.js';
 import type { FakeParseable } from '../../../support/parseable/fake-parseable.js';
-import type { Mode } from '../../../support/parseable/parseable-model.js';
 import { findingOf, purgeOf, streamOf } from '../../../support/parseable/fixtures.js';
-import { VIRTUAL_EPOCH_MS } from '../../../support/virtual-clock.js';
-import {
-  catalog,
-  clock,
-  DEADLINE_MS,
-  MINUTE_MS,
-  node,
-  run,
-  sessions,
-  statusOf,
-  useSyncWorld,
-} from './sync-world.js';
+import type { Mode } from '../../../support/parseable/parseable-model.js';
+import { catalog, clock, DEADLINE_MS, MINUTE_MS, node, run, sessions, statusOf, useSyncWorld } from './sync-world.js';
 
 useSyncWorld();
 

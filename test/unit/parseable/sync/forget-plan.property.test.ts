@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ForgetPlan, type ForgetRequest } from '../../../../src/parseable/sync/forget-plan.js';
-import { seededRandom } from '../../../support/virtual-clock.js';
+import { seededRandom } from '../../../support/clocks.js';
 import { tombstoneOf } from '../../../support/parseable/fixtures.js';
 
 const DEADLINE_MS = 1_000;

@@ -3,24 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { ParseableSync } from '../../../../src/parseable/sync/parseable-sync.js';
 import { deferred } from '../../../../src/shared/deferred.js';
 import { SextonError } from '../../../../src/shared/errors.js';
-import { VIRTUAL_EPOCH_MS } from '../../../support/virtual-clock.js';
+import { VIRTUAL_EPOCH_MS } from '../../../support/clocks.js';
 import { NONE } from '../../../support/parseable/fake-parseable.js';
-import { USER } from '../../../support/parseable/parseable-model.js';
 import { streamOf } from '../../../support/parseable/fixtures.js';
-import {
-  catalog,
-  clock,
-  DAY_MS,
-  DEADLINE_MS,
-  DELETED,
-  deps,
-  MINUTE_MS,
-  node,
-  run,
-  sessions,
-  statusOf,
-  useSyncWorld,
-} from './sync-world.js';
+import { USER } from '../../../support/parseable/parseable-model.js';
+import { catalog, clock, DAY_MS, DEADLINE_MS, DELETED, deps, MINUTE_MS, node, run, sessions, statusOf, useSyncWorld } from './sync-world.js';
 
 useSyncWorld();
 

@@ -8,7 +8,7 @@ import type { ParseableSyncSettings } from '../../../../src/parseable/sync/optio
 import { ParseableSync } from '../../../../src/parseable/sync/parseable-sync.js';
 import type { NodeStatus } from '../../../../src/parseable/sync/status.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
-import { seededRandom, VIRTUAL_EPOCH_MS, VirtualClock } from '../../../support/virtual-clock.js';
+import { seededRandom, VIRTUAL_EPOCH_MS, VirtualClock } from '../../../support/clocks.js';
 import { FakeCatalog, FakeSessions } from '../../../support/parseable/fake-catalog.js';
 import { FakeParseable, memoryHttp } from '../../../support/parseable/fake-parseable.js';
 import { USER, type Mode } from '../../../support/parseable/parseable-model.js';

@@ -7,8 +7,8 @@ import { ObjectStoreError, type ObjectStore } from '../../../../src/objectstore/
 import type { PurgeEnvironment } from '../../../../src/purge/environment.js';
 import { PurgeFailure, StreamRecreated } from '../../../../src/purge/failure.js';
 import { IncarnationVerifier } from '../../../../src/purge/pass/incarnation-verifier.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { MemoryObjectStore, storeError } from '../../../support/memory-object-store.js';
-import { VirtualClock } from '../../../support/virtual-clock.js';
 import { streamJson } from '../purge-world.js';
 
 const PREFIX = 'app/';

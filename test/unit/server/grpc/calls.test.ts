@@ -13,7 +13,7 @@ import { SERVED_METHODS } from '../../../../src/server/methods.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { MemberAuthenticator } from '../../../../src/transport/member-authenticator.js';
-import { ManualClock } from '../../../support/manual-clock.js';
+import { VirtualClock } from '../../../support/clocks.js';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -48,7 +48,7 @@ class FakeCall extends EventEmitter {
 
 function server(): { readonly calls: Calls; readonly stop: AbortController } {
   const stop = new AbortController();
-  const clock = new ManualClock();
+  const clock = new VirtualClock();
   const calls = new Calls({
     clock,
     logger: silentLogger,

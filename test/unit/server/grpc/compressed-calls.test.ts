@@ -7,9 +7,9 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { StreamClient, streamServiceDefinition } from '../../../../src/rpc/proto.js';
 import { Inflater } from '../../../../src/server/admission/inflater.js';
 import type { ServerLimits } from '../../../../src/server/limits.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { startGrpc, unary } from '../../../support/grpc-fixture.js';
-import { ManualClock } from '../../../support/manual-clock.js';
 
 async function start(limits: Partial<ServerLimits> = {}) {
   const grpc = await startGrpc(new FakeNode(), { limits });
@@ -103,7 +103,7 @@ describe('a compressed call', () => {
   });
 
   it('waits when much was expanded, and connections then take turns', () => {
-    const clock = new ManualClock();
+    const clock = new VirtualClock();
     const inflater = new Inflater<string>(clock, 4_000_000);
     const bytes = gzipSync(Buffer.alloc(2_000_000));
     const order: string[] = [];
@@ -115,7 +115,7 @@ describe('a compressed call', () => {
         done: () => order.push(name),
       });
     expect(order).toEqual(['a1']);
-    clock.advance(1_000);
+    clock.advanceSync(1_000);
     expect(order).toEqual(['a1', 'a2', 'b1', 'a3']);
   });
 });

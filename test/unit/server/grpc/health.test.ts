@@ -16,9 +16,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { packagePath } from '../../../../src/shared/package-path.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
-import { ManualClock } from '../../../support/manual-clock.js';
 import { askReflection } from '../../../support/reflection.js';
 
 interface HealthResponse {
@@ -39,13 +39,13 @@ interface HealthClient {
 }
 
 let node: FakeNode;
-let clock: ManualClock;
+let clock: VirtualClock;
 let grpc: GrpcFixture;
 let client: HealthClient;
 
 beforeEach(async () => {
   node = new FakeNode();
-  clock = new ManualClock();
+  clock = new VirtualClock();
   grpc = await startGrpc(node, { clock });
   const loaded = loadPackageDefinition({ health: healthService }) as unknown as {
     health: new (address: string, creds: unknown) => HealthClient;
@@ -55,7 +55,7 @@ beforeEach(async () => {
 afterEach(async () => {
   client.close();
   const closed = grpc.close();
-  clock.advance(60_000);
+  clock.advanceSync(60_000);
   await closed;
 });
 
@@ -84,15 +84,15 @@ describe('health', () => {
   it('is not ready while reads hang, although everything else looks healthy', async () => {
     await until('readiness', 'SERVING');
     node.readsHang = true;
-    clock.advance(2000);
+    clock.advanceSync(2000);
     await new Promise(setImmediate);
     // The probe has started and waits. Its own timeout ends it.
-    clock.advance(2000);
+    clock.advanceSync(2000);
     await until('readiness', 'NOT_SERVING');
     expect(await check('sexton.v1.StreamService')).toBe('NOT_SERVING');
     expect(await check('')).toBe('SERVING');
     node.readsHang = false;
-    clock.advance(2000);
+    clock.advanceSync(2000);
     await until('readiness', 'SERVING');
   });
 
@@ -133,7 +133,7 @@ describe('health', () => {
     const stopped = grpc.server.stop(100);
     while (seen.length < 2) await new Promise(setImmediate);
     expect(seen).toEqual(['SERVING', 'NOT_SERVING']);
-    clock.advance(100);
+    clock.advanceSync(100);
     await ended;
     await stopped;
   });

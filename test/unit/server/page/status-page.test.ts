@@ -5,8 +5,8 @@ import { createHttpServer, type HttpServer } from '../../../../src/server/http/h
 import { createMetrics } from '../../../../src/server/metrics.js';
 import type { StatusDocument, StreamList } from '../../../../src/server/page/status-document.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
-import { ManualClock } from '../../../support/manual-clock.js';
 import { PageCluster } from '../../../support/page-cluster.js';
 import { create, markDeleted } from '../../catalog/support/memory-catalog.js';
 
@@ -42,14 +42,14 @@ async function first(
 
 describe('a node', () => {
   let node: FakeNode;
-  let clock: ManualClock;
+  let clock: VirtualClock;
   let http: HttpServer;
   let url: string;
   let viewers: AbortController;
 
   beforeEach(async () => {
     node = new FakeNode();
-    clock = new ManualClock();
+    clock = new VirtualClock();
     viewers = new AbortController();
     const metrics = createMetrics({ version: '1', processMetrics: false });
     http = createHttpServer({ node: withGetters(node), metrics, logger: silentLogger, clock });
@@ -95,13 +95,13 @@ describe('a node', () => {
     const one = await watch(url, viewers.signal);
     const two = await watch(url, viewers.signal);
     await one.next();
-    clock.advance(1_000);
+    clock.advanceSync(1_000);
     await Promise.all([one.next(), two.next()]);
     expect(timesAsked()).toBe(2);
     viewers.abort();
     const askedInASecond = async (): Promise<number> => {
       const before = timesAsked();
-      clock.advance(1_000);
+      clock.advanceSync(1_000);
       await new Promise(setImmediate);
       return timesAsked() - before;
     };

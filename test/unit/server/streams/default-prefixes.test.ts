@@ -10,8 +10,8 @@ import { ObjectStoreError, type ObjectStore } from '../../../../src/objectstore/
 import { DefaultPrefixes } from '../../../../src/server/streams/default-prefixes.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
-import { VirtualClock } from '../../../support/virtual-clock.js';
 import { Bucket } from '../../audit/bucket.js';
 import { DEPLOYMENT, World } from '../../audit/world.js';
 import { run } from '../../cli/run.js';

@@ -9,8 +9,8 @@ import {
 } from '../../../../src/objectstore/object-store.js';
 import { PrefixContents } from '../../../../src/server/streams/prefix-contents.js';
 import { systemRandom } from '../../../../src/shared/random.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
-import { VirtualClock } from '../../../support/virtual-clock.js';
 import { Bucket } from '../../audit/bucket.js';
 import { World } from '../../audit/world.js';
 import { run } from '../../cli/run.js';

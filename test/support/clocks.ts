@@ -1,8 +1,6 @@
-/**
- * Time for tests: it moves only on request, from one timer to the next, and lets everything that a timer
- * started run to its end before the next one fires. Deterministic; a day passes in milliseconds.
- */
-import type { Clock, Timer } from '../../src/shared/clock.js';
+/** The clocks of all tests outside the simulator. Use {@link VirtualClock} unless a test needs real time. */
+import { systemClock, type Clock, type Timer } from '../../src/shared/clock.js';
+import { DAY_MS } from '../../src/shared/time-units.js';
 
 interface PendingTimer {
   readonly atMs: number;
@@ -13,12 +11,18 @@ interface PendingTimer {
 /** 2026-01-01T00:00:00Z. */
 export const VIRTUAL_EPOCH_MS = 1_767_225_600_000;
 
+/**
+ * Time for tests: it moves only on request, from one timer to the next, and lets everything that a timer
+ * started run to its end before the next one fires. Deterministic; a day passes in milliseconds.
+ */
 export class VirtualClock implements Clock {
   readonly #timers: PendingTimer[] = [];
   #nowMs = 0;
   #sequence = 0;
   /** Added to the wall clock: steps and drift. */
   wallOffsetMs = 0;
+  /** Added to the timers that are set from now on: they fire late, as when the event loop stood still. */
+  lateMs = 0;
 
   monotonicMs(): number {
     return this.#nowMs;
@@ -34,7 +38,7 @@ export class VirtualClock implements Clock {
 
   setTimer(delayMs: number, callback: () => void): Timer {
     const timer: PendingTimer = {
-      atMs: this.#nowMs + Math.max(0, delayMs),
+      atMs: this.#nowMs + Math.max(0, delayMs) + this.lateMs,
       sequence: this.#sequence++,
       callback,
     };
@@ -61,13 +65,20 @@ export class VirtualClock implements Clock {
   async advance(ms: number): Promise<void> {
     const endMs = this.#nowMs + ms;
     await settle();
-    while ((this.#timers.at(-1)?.atMs ?? Infinity) <= endMs) await this.#step();
+    while (this.#hasTimerUntil(endMs)) await this.#step();
     this.#nowMs = endMs;
     await settle();
   }
 
+  /** Like {@link advance}, within one turn of the event loop: no promise settles between two timers. */
+  advanceSync(ms: number): void {
+    const endMs = this.#nowMs + ms;
+    while (this.#hasTimerUntil(endMs)) this.#fire();
+    this.#nowMs = endMs;
+  }
+
   /** Moves from timer to timer until `condition` holds. Fails after `withinMs` of virtual time. */
-  async runUntil(condition: () => boolean, withinMs = 24 * 3_600_000): Promise<void> {
+  async runUntil(condition: () => boolean, withinMs = DAY_MS): Promise<void> {
     const endMs = this.#nowMs + withinMs;
     const realEndMs = performance.now() + 60_000;
     await settle();
@@ -92,12 +103,43 @@ export class VirtualClock implements Clock {
     return promise;
   }
 
+  #hasTimerUntil(endMs: number): boolean {
+    return (this.#timers.at(-1)?.atMs ?? Infinity) <= endMs;
+  }
+
   async #step(): Promise<void> {
+    this.#fire();
+    await settle();
+  }
+
+  #fire(): void {
     const timer = this.#timers.pop();
     if (timer === undefined) return;
     this.#nowMs = Math.max(this.#nowMs, timer.atMs);
     timer.callback();
-    await settle();
+  }
+}
+
+/** Another clock with a wall clock that is wrong, or that a test moves as an operator or NTP would. */
+export class SkewedClock implements Clock {
+  readonly #clock: Clock;
+  shiftMs: number;
+
+  constructor(shiftMs = 0, clock = systemClock) {
+    this.shiftMs = shiftMs;
+    this.#clock = clock;
+  }
+
+  monotonicMs(): number {
+    return this.#clock.monotonicMs();
+  }
+
+  wallMs(): number {
+    return this.#clock.wallMs() + this.shiftMs;
+  }
+
+  setTimer(delayMs: number, callback: () => void): Timer {
+    return this.#clock.setTimer(delayMs, callback);
   }
 }
 
@@ -135,6 +177,54 @@ export class TimerCount implements Clock {
         timer.cancel();
       },
     };
+  }
+}
+
+const STEP_MAX_MS = 20;
+const LOOK_EVERY_MS = 5;
+
+/**
+ * The machine's time, without the time in which this process did not run. Between two readings it advances by
+ * `STEP_MAX_MS` at most. Nodes that share a process stand still together, so none of them should take that for the
+ * silence of another one, or for a stall of its own. A slow disk still counts, because the process runs meanwhile.
+ */
+export class SteadyClock implements Clock {
+  #seenMs = systemClock.monotonicMs();
+  #nowMs = 0;
+  readonly #look = setInterval(() => this.monotonicMs(), LOOK_EVERY_MS).unref();
+
+  monotonicMs(): number {
+    const realMs = systemClock.monotonicMs();
+    this.#nowMs += Math.min(realMs - this.#seenMs, STEP_MAX_MS);
+    this.#seenMs = realMs;
+    return this.#nowMs;
+  }
+
+  wallMs(): number {
+    return systemClock.wallMs();
+  }
+
+  setTimer(delayMs: number, callback: () => void): Timer {
+    const dueMs = this.monotonicMs() + delayMs;
+    let timer: Timer;
+    const arm = (waitMs: number): void => {
+      timer = systemClock.setTimer(waitMs, () => {
+        const leftMs = dueMs - this.monotonicMs();
+        if (leftMs > 0) arm(leftMs);
+        else callback();
+      });
+    };
+    arm(delayMs);
+    return {
+      cancel: () => {
+        timer.cancel();
+      },
+    };
+  }
+
+  /** Stops the timer. The clock may still be read. */
+  stop(): void {
+    clearInterval(this.#look);
   }
 }
 
