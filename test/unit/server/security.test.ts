@@ -41,8 +41,6 @@ describe('the file with the cluster secret', () => {
   it('may have two secrets, and is read again when it was replaced', async () => {
     writeFileSync(secretFile, `${'a'.repeat(32)}\n`);
     const clock = new VirtualClock();
-    // The certificates are made by the real time.
-    clock.wallOffsetMs = Date.now() - clock.wallMs();
     const replaced = new Promise<string>((resolve) => {
       const security = open((message) => {
         security.close();
@@ -60,9 +58,12 @@ describe('the access file', () => {
   const jwksFile = join(directory, 'keys.json');
   const openWith = (contents: string | Buffer) => {
     writeFileSync(accessFile, contents);
+    // The certificate is made by the real time.
+    const clock = new VirtualClock();
+    clock.wallOffsetMs = Date.now() - clock.wallMs();
     return openSecurity(
       { tls: clientTls('member'), peerNames: [], clusterSecretFile: undefined, accessFile, insecure: false },
-      { listeners: [], memberAddresses: () => [], clock: new VirtualClock(), logger: silentLogger },
+      { listeners: [], memberAddresses: () => [], clock, logger: silentLogger },
     );
   };
 

@@ -68,7 +68,7 @@ describe('LeaseKeeper', () => {
       ['a:1', EVERY_MS, 2, 10],
       ['a:1', 2 * EVERY_MS, 3, 10],
     ]);
-    expect(answers).toEqual([1_000, 1_000 + EVERY_MS]);
+    expect(answers).toEqual([0, EVERY_MS]);
   });
 
   it('sends earlier on request, but never while a frame is unanswered, and never within the gap', () => {
