@@ -46,7 +46,7 @@ export class FakeCatalog {
   /** A listing waits for this. */
   listingMayBegin: Promise<void> = Promise.resolve();
   /** The answer to a read waits for this. */
-  readGate: Promise<void> | undefined;
+  readMayEnd: Promise<void> | undefined;
   /** What a read fails with. */
   readProblem: SextonError | undefined;
   #wakeUp: Deferred<void> = deferred();
@@ -60,7 +60,7 @@ export class FakeCatalog {
       const key = `${tenant ?? ''}/${name}`;
       const stream = (incarnation === undefined ? this.shadows.get(key) : undefined) ?? this.streams.get(key);
       const clusterTimeMs = this.timeMs();
-      if (this.readGate !== undefined) await this.readGate;
+      if (this.readMayEnd !== undefined) await this.readMayEnd;
       if (this.readProblem !== undefined) throw this.readProblem;
       if (stream === undefined) throw new SextonError('STREAM_NOT_FOUND', name);
       return { stream, revision: this.revision, clusterTimeMs };

@@ -135,13 +135,13 @@ describe('a query node', () => {
     query.streams.add('web');
     const sync = run({ queryNodes: [query.url] });
     await clock.runUntil(() => statusOf(sync, query).state === 'UP');
-    const gate = deferred<void>();
-    catalog.readGate = gate.promise;
+    const read = deferred<void>();
+    catalog.readMayEnd = read.promise;
     catalog.change('PURGED', purged(clock.wallMs() + MINUTE_MS));
     await clock.runUntil(() => catalog.reads === 1);
     query.bucket.set('web/.stream/.stream.json', '1'); // Of the next incarnation.
     await clock.advance(2 * MINUTE_MS);
-    gate.resolve();
+    read.resolve();
     await clock.advance(MINUTE_MS);
     expect(query.deletes).toEqual([]);
     expect(query.bucket.size).toBe(1);
@@ -153,13 +153,13 @@ describe('a query node', () => {
     query.streams.add('web');
     const sync = run({ queryNodes: [query.url] });
     await clock.runUntil(() => statusOf(sync, query).state === 'UP');
-    const gate = deferred<void>();
-    catalog.readGate = gate.promise;
+    const read = deferred<void>();
+    catalog.readMayEnd = read.promise;
     catalog.change('PURGED', purged(clock.wallMs() + MINUTE_MS));
     await clock.runUntil(() => catalog.reads === 1);
     query.bucket.set('web/.stream/.stream.json', '1'); // Of the next incarnation.
     clock.wallOffsetMs += MINUTE_MS;
-    gate.resolve();
+    read.resolve();
     await clock.advance(1_000);
     expect(query.deletes).toEqual([]);
     expect(statusOf(sync, query)).toMatchObject({ pending: 0, missedTotal: 1 });
@@ -171,13 +171,13 @@ describe('a query node', () => {
     clock.wallOffsetMs = -3 * 60 * MINUTE_MS;
     const sync = run({ queryNodes: [query.url] });
     await clock.runUntil(() => statusOf(sync, query).state === 'UP');
-    const gate = deferred<void>();
-    catalog.readGate = gate.promise;
+    const read = deferred<void>();
+    catalog.readMayEnd = read.promise;
     catalog.change('PURGED', purged(catalog.timeMs()! + MINUTE_MS));
     await clock.runUntil(() => catalog.reads === 1);
     await clock.advance(MINUTE_MS);
     query.bucket.set('web/.stream/.stream.json', '1'); // Of the next incarnation.
-    gate.resolve();
+    read.resolve();
     await clock.advance(MINUTE_MS);
     expect(query.deletes).toEqual([]);
     expect(query.bucket.size).toBe(1);
@@ -213,14 +213,14 @@ describe('a query node', () => {
     query.streams.add('web');
     const sync = run({ queryNodes: [query.url] });
     await clock.runUntil(() => statusOf(sync, query).state === 'UP');
-    const gate = deferred<void>();
-    catalog.readGate = gate.promise;
+    const read = deferred<void>();
+    catalog.readMayEnd = read.promise;
     catalog.change('PURGED', purged(clock.wallMs() + DAY_MS));
     await clock.runUntil(() => catalog.reads === 1);
     // The read was answered before the change, and is handed over after the watch has reported it.
     catalog.change('CREATED', { name: 'web', incarnation: 999, state: 'ACTIVE' });
     await clock.advance(1_000);
-    gate.resolve();
+    read.resolve();
     await clock.advance(MINUTE_MS);
     expect(query.deletes).toEqual([]);
     expect(statusOf(sync, query).pending).toBe(0);
