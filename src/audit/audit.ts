@@ -291,7 +291,7 @@ class AuditRun {
       ...this.#lister.counts,
       complete: this.#reasons.length === 0,
       incompleteReason: this.#reasons.join('; '),
-      findings: this.#findings,
+      findingCount: this.#findings,
       leftoverObjects: this.#leftoverObjects,
       leftoverBytes: this.#leftoverBytes,
       elapsedMs: this.#deps.clock.monotonicMs() - this.#startedMs,

@@ -81,7 +81,7 @@ export interface AuditSummary extends AuditCounts {
   readonly kind: 'summary';
   readonly complete: boolean;
   readonly incompleteReason: string;
-  readonly findings: number;
+  readonly findingCount: number;
   /** The totals of the findings that are residue. */
   readonly leftoverObjects: number;
   readonly leftoverBytes: number;

@@ -75,7 +75,7 @@ class CheckRun {
   readonly #settleMs: number;
   readonly #startedMs: number;
   readonly #reasons = new Reasons();
-  readonly #counts = { streamsDone: 0, streamsTotal: 0, damagedStreams: 0, damage: 0, notices: 0 };
+  readonly #counts = { streamsDone: 0, streamCount: 0, damagedStreams: 0, damageCount: 0, noticeCount: 0 };
   readonly #leftOut = { youngFiles: 0, days: 0 };
 
   constructor(deps: CheckRunDeps, request: CheckRequest, opened: CheckDeps, named: readonly CheckedStream[]) {
@@ -91,9 +91,9 @@ class CheckRun {
   async *items(stop: () => void): AsyncGenerator<CheckItem, void, undefined> {
     const { store, clock, limits } = this.#deps;
     const intervalMs = limits?.progressIntervalMs ?? AUDIT_LIMITS.progressIntervalMs;
-    for await (const streams of this.#streams()) this.#counts.streamsTotal += streams.length;
-    const { streamsTotal } = this.#counts;
-    yield { kind: 'header', store: store.description, streamsTotal, settleMs: this.#settleMs };
+    for await (const streams of this.#streams()) this.#counts.streamCount += streams.length;
+    const { streamCount } = this.#counts;
+    yield { kind: 'header', description: store.description, streamCount, settleMs: this.#settleMs };
     let reportedMs = clock.monotonicMs();
     for await (const item of ticking(this.#results(stop), clock, intervalMs)) {
       if (item !== 'tick') yield item;
@@ -172,17 +172,17 @@ class CheckRun {
 
   #countFindings(findings: readonly CheckFinding[]): void {
     const damage = findings.filter(({ severity }) => severity === 'DAMAGE').length;
-    this.#counts.damage += damage;
-    this.#counts.notices += findings.length - damage;
+    this.#counts.damageCount += damage;
+    this.#counts.noticeCount += findings.length - damage;
     if (damage > 0) this.#counts.damagedStreams++;
   }
 
   #progress(): CheckProgress {
-    const { streamsDone, streamsTotal } = this.#counts;
+    const { streamsDone, streamCount } = this.#counts;
     return {
       streamsDone,
       // Streams may be created after they were counted.
-      streamsTotal: Math.max(streamsDone, streamsTotal),
+      streamCount: Math.max(streamsDone, streamCount),
       ...this.#checkDeps.lister.counts,
       elapsedMs: Math.round(this.#deps.clock.monotonicMs() - this.#startedMs),
     };

@@ -142,7 +142,7 @@ export interface PurgedStreamFinding {
 
 export interface CheckProgress {
   readonly streamsDone: number;
-  readonly streamsTotal: number;
+  readonly streamCount: number;
   readonly objectsListed: number;
   readonly bytesListed: number;
   readonly requestsMade: number;
@@ -152,8 +152,8 @@ export interface CheckProgress {
 export interface CheckSummary extends CheckProgress {
   readonly damagedStreams: number;
   /** Numbers of findings. */
-  readonly damage: number;
-  readonly notices: number;
+  readonly damageCount: number;
+  readonly noticeCount: number;
   readonly leftOut: LeftOut;
   readonly complete: boolean;
   /** The first three reasons. */
@@ -164,8 +164,9 @@ export interface CheckSummary extends CheckProgress {
 export type CheckItem =
   | {
       readonly kind: 'header';
-      readonly store: string;
-      readonly streamsTotal: number;
+      /** Of the store. */
+      readonly description: string;
+      readonly streamCount: number;
       readonly settleMs: number;
     }
   /** With `listFiles`: up to 1,000 hidden files. These items come before the `stream` item that they belong to. */

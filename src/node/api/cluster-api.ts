@@ -104,13 +104,13 @@ export interface NodeView {
   readonly httpAddresses?: ReadonlyMap<MemberId, string> | undefined;
   readonly firstLogIndex: LogIndex;
   readonly snapshotIndex: LogIndex;
-  readonly storageSizeBytes: number;
+  readonly dataBytes: number;
   /** Free for this process on the file system of the data directory. Undefined: not known. */
   readonly diskFreeBytes: number | undefined;
   readonly eventLoopLagMs: number;
   readonly diskSyncP50Ms: number | undefined;
   readonly diskSyncP99Ms: number | undefined;
-  readonly residentBytes: number;
+  readonly residentMemoryBytes: number;
   readonly openWatches: number;
   readonly pendingProposals: number;
   /** Of the catalog at `digestIndex`. */

@@ -270,7 +270,7 @@ function recreatedText({
 export async function nodeView(sources: NodeViewSources): Promise<NodeView> {
   const { options, engine, storage } = sources;
   const space = await sources.diskSpace?.();
-  const storageSizeBytes = await storage.approximateSizeBytes();
+  const dataBytes = await storage.approximateSizeBytes();
   // No `await` from here on: the digest, the revision and the indexes must describe one moment.
   const { digest, revision } = readSummary(storage.catalog);
   const core = engine?.core.status() ?? coreBefore(sources);
@@ -287,12 +287,12 @@ export async function nodeView(sources: NodeViewSources): Promise<NodeView> {
     httpAddresses: engine?.reports.httpAddresses(),
     firstLogIndex: storage.log.start.index + 1,
     snapshotIndex: storage.log.start.index,
-    storageSizeBytes,
+    dataBytes,
     diskFreeBytes: space?.freeBytes,
     eventLoopLagMs: engine?.ticker.lagMs ?? 0,
     diskSyncP50Ms: engine?.diskSyncs.quantile(0.5),
     diskSyncP99Ms: engine?.diskSyncs.quantile(0.99),
-    residentBytes: process.memoryUsage.rss(),
+    residentMemoryBytes: process.memoryUsage.rss(),
     openWatches: engine?.watches.openCount ?? 0,
     pendingProposals: engine?.proposals.pendingCount ?? 0,
     digest,

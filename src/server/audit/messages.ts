@@ -101,7 +101,7 @@ export function toAuditMessage(item: AuditItem): AuditStorageResponse__Output {
     case 'progress':
       return { progress: { ...item, lastKey: item.lastKey ?? '', resumeToken: item.resumeToken ?? '' } };
     case 'summary':
-      return { summary: { ...item, findingCount: item.findings, elapsed: toDuration(item.elapsedMs) } };
+      return { summary: { ...item, elapsed: toDuration(item.elapsedMs) } };
     default:
       return assertNever(item);
   }

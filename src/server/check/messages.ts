@@ -84,10 +84,8 @@ function validateName({ tenant, name }: StreamName, path: string, violations: Vi
 /** `note`: for the header. */
 export function toCheckMessage(item: CheckItem, note: string): CheckStreamsResponse__Output {
   switch (item.kind) {
-    case 'header': {
-      const settleTime = toDuration(item.settleMs);
-      return { header: { description: item.store, streamCount: item.streamsTotal, settleTime, note } };
-    }
+    case 'header':
+      return { header: { ...item, settleTime: toDuration(item.settleMs), note } };
     case 'files': {
       const kind = `CHECK_FINDING_KIND_${item.finding}` as const;
       return { hiddenFiles: { ...item, kind, files: item.files.map(toFile) } };
@@ -141,17 +139,11 @@ function toFile({ key, sizeBytes, rows, note = '' }: FindingFile): CheckedFile__
 }
 
 function toProgress(progress: CheckProgress): CheckProgress__Output {
-  return { ...progress, streamCount: progress.streamsTotal, elapsed: toDuration(progress.elapsedMs) };
+  return { ...progress, elapsed: toDuration(progress.elapsedMs) };
 }
 
 function toSummary(summary: CheckSummary): CheckSummary__Output {
-  return {
-    ...summary,
-    incompleteReasons: [...summary.incompleteReasons],
-    damageCount: summary.damage,
-    noticeCount: summary.notices,
-    progress: toProgress(summary),
-  };
+  return { ...summary, incompleteReasons: [...summary.incompleteReasons], progress: toProgress(summary) };
 }
 
 export function toRepairAnswer({ steps, nextStep = '' }: RepairResult): RepairStreamResponse__Output {

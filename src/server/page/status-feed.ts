@@ -8,6 +8,7 @@ import type { Principal, StreamLimits } from '../../access/roles.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
 import { type Clock, sleep } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 import type { StreamName } from '../admission/principal-limits.js';
 import { withVisibleAlarms } from '../cluster/visible-status.js';
 import type { StatusDocument } from './status-document.js';
@@ -17,14 +18,14 @@ import type { StatusSourcesDeps } from './status-sources.js';
 const EVERY_MS = 1_000;
 const VIEWERS_MAX = 32;
 /** A viewer that reads nothing for this long is gone. */
-const STALLED_MS = 60_000;
+const STALLED_MS = MINUTE_MS;
 const RATE_EVERY_MS = 5_000;
 /** Ten minutes. */
 const RATES_MAX = 120;
 
 export interface StatusFeedDeps extends StatusSourcesDeps {
   /** Calls back when viewers may have lost their access. Returns what ends that. */
-  readonly onAccessChanged: (check: () => void) => () => void;
+  readonly onAccessChanged: (listener: () => void) => () => void;
 }
 
 export interface ViewerAccess {

@@ -170,9 +170,9 @@ export function purgePhase(record: StreamRecord, live: LivePurgeView | undefined
   if (record.hold !== undefined || record.purge.paused || live?.purgesPaused === true)
     return 'PURGE_PHASE_PAUSED';
   if (record.awaitsApproval) return 'PURGE_PHASE_WAITING';
-  const check = live?.purges.suspectedUndeletes.get(record.incarnation);
-  if (check !== undefined)
-    return check.blockedReason === 'NONE' ? 'PURGE_PHASE_RETRYING' : 'PURGE_PHASE_BLOCKED';
+  const undelete = live?.purges.suspectedUndeletes.get(record.incarnation);
+  if (undelete !== undefined)
+    return undelete.blockedReason === 'NONE' ? 'PURGE_PHASE_RETRYING' : 'PURGE_PHASE_BLOCKED';
   // HELD applies only to purges that would run now. One that waits for its time or is blocked keeps its own
   // phase.
   const ready = live?.purges.stopKind === undefined ? 'PURGE_PHASE_QUEUED' : 'PURGE_PHASE_HELD';
@@ -212,9 +212,9 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
   const { purge } = record;
   const active = live?.active.get(record.incarnation);
   const waiting = waitingSessions(record, live);
-  const check = live?.purges.suspectedUndeletes.get(record.incarnation);
-  const failure = record.state === 'PURGED' ? live?.retryingSweeps.get(record.incarnation) : check;
-  const { blockedReason } = check ?? purge;
+  const undelete = live?.purges.suspectedUndeletes.get(record.incarnation);
+  const failure = record.state === 'PURGED' ? live?.retryingSweeps.get(record.incarnation) : undelete;
+  const { blockedReason } = undelete ?? purge;
   return {
     phase,
     ...totalsOf(active === undefined ? purge : largerTotals(purge, active)),

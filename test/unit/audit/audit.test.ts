@@ -39,7 +39,12 @@ describe('objects without an owner', () => {
       name: 'web',
       adoptable: true,
     });
-    expect(summary).toMatchObject({ complete: true, findings: 2, leftoverObjects: 2, leftoverBytes: 110 });
+    expect(summary).toMatchObject({
+      complete: true,
+      findingCount: 2,
+      leftoverObjects: 2,
+      leftoverBytes: 110,
+    });
     expect(world.bucket.refused).toEqual([]);
   });
 
@@ -140,7 +145,7 @@ describe('objects without an owner', () => {
     const deleted = world.remove('web');
     world.bucket.put(dataKey('web'), 7, deleted.deleteTimeMs! + 60_000);
     expect((await world.audit()).summary).toMatchObject({
-      findings: 1,
+      findingCount: 1,
       leftoverObjects: 0,
       leftoverBytes: 0,
     });
@@ -148,7 +153,7 @@ describe('objects without an owner', () => {
     const { findings, summary } = await world.audit();
     expect(findings).toMatchObject([{ kind: 'LATE_OBJECTS', leftover: true }]);
     expect(findings[0]?.note).not.toContain('waits');
-    expect(summary).toMatchObject({ findings: 1, leftoverObjects: 1, leftoverBytes: 7 });
+    expect(summary).toMatchObject({ findingCount: 1, leftoverObjects: 1, leftoverBytes: 7 });
   });
 
   it('uses the time of the store to find late objects', async () => {
@@ -276,7 +281,7 @@ describe('objects without an owner', () => {
       { kind: 'UNKNOWN_STREAM', prefix: 'other/', objects: 5 },
       { kind: 'USAGE', prefix: 'web/', objects: 5, tooYoung: false },
     ]);
-    expect(summary).toMatchObject({ findings: 1, leftoverObjects: 0 });
+    expect(summary).toMatchObject({ findingCount: 1, leftoverObjects: 0 });
   });
 });
 

@@ -41,7 +41,7 @@ describe('streams of the catalog that Parseable does not have', () => {
     ]);
     expect(byPrefix[1]?.note).toMatch(/or never created there.*delete the stream there/);
     expect(byPrefix[2]?.note).toMatch(/data is left.*a delete would destroy/);
-    expect(summary).toMatchObject({ complete: true, findings: 3, leftoverObjects: 0 });
+    expect(summary).toMatchObject({ complete: true, findingCount: 3, leftoverObjects: 0 });
     expect(await missing(world, { prefix: 'pay' })).toHaveLength(1);
   });
 

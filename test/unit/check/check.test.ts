@@ -33,7 +33,7 @@ describe('check', () => {
       hidden,
     );
     expect(items.at(-1)).toMatchObject({
-      summary: { streamsDone: 2, streamsTotal: 2, damagedStreams: 1, damage: 1, complete: true },
+      summary: { streamsDone: 2, streamCount: 2, damagedStreams: 1, damageCount: 1, complete: true },
     });
   });
 
@@ -68,7 +68,7 @@ describe('check', () => {
       if (request === denied) throw new ObjectStoreError('ACCESS_DENIED', undefined, 'denied');
       return serve();
     };
-    expect((await streams.check()).at(-1)).toMatchObject({ summary: { complete: false, damage: 0 } });
+    expect((await streams.check()).at(-1)).toMatchObject({ summary: { complete: false, damageCount: 0 } });
   });
 
   it('covers deleted and shadowed incarnations, and an internal stream by name', async () => {
