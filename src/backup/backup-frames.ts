@@ -7,8 +7,11 @@ import { crc32c } from '@node-rs/crc32';
 import { readDigest, readSummary } from '../catalog/queries.js';
 import type { BackupResponse } from '../generated/sexton/v1/BackupResponse.js';
 import type { Member as WireMember } from '../generated/sexton/v1/Member.js';
+import type { CallContext } from '../node/api/calls.js';
+import type { ClusterApi } from '../node/api/cluster-api.js';
 import type { Configuration } from '../raft/types.js';
 import { assert } from '../shared/assert.js';
+import type { Clock } from '../shared/clock.js';
 import type { CatalogSnapshot } from '../storage/node-storage.js';
 import { decodeChunk } from '../storage/snapshot/chunk.js';
 
@@ -67,4 +70,26 @@ function membersOf({ voters, learners }: Configuration): WireMember[] {
       role: voters.includes(member) ? 'MEMBER_ROLE_VOTER' : 'MEMBER_ROLE_LEARNER',
       directoryId: member.directoryId ?? '',
     }));
+}
+
+/**
+ * The frames of a backup of this running node.
+ *
+ * LevelDB cannot compact old records while the backup is read. Therefore read it quickly, or stop early. Without `call`, the backup has
+ * the present state of this node. With it, everything that was acknowledged before; rejects with NO_LEADER if the cluster has no leader.
+ */
+export async function* onlineBackup(
+  cluster: ClusterApi,
+  clock: Clock,
+  call: CallContext | undefined,
+): AsyncGenerator<BackupResponse, void, undefined> {
+  if (call !== undefined) await cluster.linearizableRead(call);
+  const snapshot = await cluster.openSnapshot();
+  try {
+    const about = { clusterId: cluster.clusterId, createTimeMs: clock.wallMs() };
+    const { header, catalog, approximateSizeBytes } = snapshot;
+    yield* backupFrames({ header, catalog, approximateSizeBytes, chunks: snapshot.chunks() }, about);
+  } finally {
+    await snapshot.close();
+  }
 }

@@ -3,15 +3,15 @@
  * show a new one only after its last byte.
  */
 import { createReadStream } from 'node:fs';
-import { mkdir, readdir, rm, stat } from 'node:fs/promises';
+import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { LargeObjects } from '../objectstore/large-objects.js';
-import { parseBucketPath, type BucketPath } from '../objectstore/object-store-url.js';
+import { type BucketPath, parseBucketPath } from '../objectstore/object-store-url.js';
 import { openLargeObjects } from '../objectstore/open-object-store.js';
 import type { Environment } from '../objectstore/settings.js';
 import type { Clearance } from '../shared/destruction-gate.js';
 import { invalidArgument } from '../shared/errors.js';
-import { saveFile } from './save-file.js';
+import { syncDirectory } from '../storage/files/local-durable-files.js';
 
 const READ_BYTES = 256 * 1024;
 
@@ -152,4 +152,28 @@ class BackupPrefix implements BackupPlace {
   close(): void {
     this.#objects.close();
   }
+}
+
+/**
+ * Writes a file that is either complete or not there. The bytes go to a temporary file beside it, which is synced and then renamed.
+ * Replaces an existing file. If `source` throws, an existing file stays as it is.
+ */
+export async function saveFile(path: string, source: AsyncIterable<Uint8Array>): Promise<void> {
+  const temporary = `${path}.partial-${process.pid}`;
+  // Only its owner may read it, because it contains the names of all streams.
+  const file = await open(temporary, 'w', 0o600);
+  try {
+    try {
+      // Unlike `write`, this continues after a short write.
+      for await (const bytes of source) await file.writeFile(bytes);
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+    await rename(temporary, path);
+  } catch (error) {
+    await rm(temporary, { force: true });
+    throw error;
+  }
+  await syncDirectory(dirname(resolve(path)));
 }

@@ -1,10 +1,13 @@
-/** Connects the schedule of backups with a node that leads. */
+/** Opens the place of scheduled backups for `serve`, and connects their schedule with a node that leads. */
 import type { ClusterApi } from '../node/api/cluster-api.js';
+import type { Environment } from '../objectstore/settings.js';
 import type { Clock } from '../shared/clock.js';
 import type { Logger } from '../shared/logger.js';
+import { systemRandom } from '../shared/random.js';
 import { encodeBackup } from './backup-file.js';
-import { onlineBackup } from './online-backup.js';
-import { runBackupSchedule, type BackupMetrics, type BackupScheduleDeps } from './schedule.js';
+import { onlineBackup } from './backup-frames.js';
+import { openBackupPlace } from './backup-place.js';
+import { type BackupMetrics, type BackupScheduleDeps, runBackupSchedule } from './schedule.js';
 
 /** What {@link ServeHooks.whileLeading} may use. */
 export interface LeadingNode {
@@ -35,4 +38,21 @@ export function backUpWhileLeading(
     },
     leading,
   );
+}
+
+export interface ScheduledBackupSettings {
+  /** A directory or `s3://BUCKET/PREFIX`. */
+  readonly location: string;
+  readonly everyMs: number;
+  readonly keepCount: number;
+}
+
+/** Returns what to run while a node leads. Throws INVALID_ARGUMENT for a location that cannot be one. Does not access it. */
+export async function openScheduledBackups(
+  { location, everyMs, keepCount }: ScheduledBackupSettings,
+  env: Environment,
+): Promise<(node: LeadingNode, signal: AbortSignal) => Promise<void>> {
+  const place = await openBackupPlace(location, env, '--backup-to');
+  return (node, leading) =>
+    backUpWhileLeading(node, { place, everyMs, keepCount, random: systemRandom }, leading);
 }

@@ -1,7 +1,7 @@
 /**
  * Removes the scheduled backups that this cluster no longer needs. A cluster that has lost its volumes, or was restored, has the
  * same name as the one before it, and the backups of that one may be the only copy. Therefore each backup is read before it is
- * removed, and the gate compares its uid (P13).
+ * removed, and the gate allows the removal only if the backup has the uid of this cluster (P13).
  */
 import { readClusterUid } from '../catalog/cluster/identity.js';
 import { DecodeError } from '../shared/binary.js';

@@ -2,16 +2,17 @@
  * Backups at regular times, made by the leader. The place itself says when the last one was made, so the rhythm survives a change of the
  * leader, and two leaders that follow each other quickly do not both make one.
  */
-import { sleep, type Clock } from '../shared/clock.js';
 import { backoffMs } from '../shared/backoff.js';
+import { type Clock, sleep } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
 import { isUnrecoverable } from '../shared/fatal.js';
 import type { Random } from '../shared/random.js';
+import { HOUR_MS, MINUTE_MS } from '../shared/time-units.js';
 import { BackupPruner, type PruneDeps } from './prune.js';
 
-const RETRY = { initialMs: 60_000, maxMs: 3_600_000 };
+const RETRY = { initialMs: MINUTE_MS, maxMs: HOUR_MS };
 /** Between two leaders. */
-const CLOCK_ERROR_MS = 60_000;
+const CLOCK_ERROR_MS = MINUTE_MS;
 /** `20261221T041500Z` */
 const TIME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
 const UID_POLL_MS = 200;

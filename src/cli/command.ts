@@ -2,6 +2,7 @@
 import type { Argument, Command } from 'commander';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { type Flag, type FlagValues, optionOf } from './flags/flag.js';
+import { type Effect, validateTargetVariables } from './flags/target-variables.js';
 import type { CliIo } from './io.js';
 
 /** Adds a command to its parent. The command reports its exit status through `exit`. */
@@ -12,6 +13,8 @@ export interface CommandSyntax<Table extends readonly Flag[]> {
   readonly name: string;
   readonly description: string;
   readonly argument?: Argument;
+  /** Decides which variables are named or refused (`flags/target-variables.ts`). Default: 'changes'. */
+  readonly effect?: Effect;
   /** It also runs when its group is named without a command. */
   readonly isDefault?: true;
   readonly flags?: Table;
@@ -32,6 +35,7 @@ export function localCommand<Table extends readonly Flag[] = [], Arg = undefined
   name,
   description,
   argument,
+  effect = 'changes',
   isDefault,
   flags,
   help,
@@ -43,6 +47,7 @@ export function localCommand<Table extends readonly Flag[] = [], Arg = undefined
     for (const row of flags ?? []) command.addOption(optionOf(row));
     if (help !== undefined) command.addHelpText('after', help);
     command.action(async () => {
+      validateTargetVariables(command, effect, io);
       const status = await run(
         io,
         command.opts<FlagValues<Table>>(),

@@ -1,8 +1,8 @@
 /** Parses and formats durations. */
 import { InvalidArgumentError } from 'commander';
-import { DAY_MS, HOUR_MS } from '../shared/time-units.js';
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../shared/time-units.js';
 
-const UNIT_MS = { ms: 1, s: 1_000, m: 60_000, h: HOUR_MS, d: DAY_MS, w: 7 * DAY_MS } as const;
+const UNIT_MS = { ms: 1, s: SECOND_MS, m: MINUTE_MS, h: HOUR_MS, d: DAY_MS, w: 7 * DAY_MS } as const;
 const PART = /(\d{1,15}(?:\.\d{1,9})?|\.\d{1,9}) ?(ms|s|m|h|d|w) ?/gi;
 
 export interface DurationBounds {

@@ -19,7 +19,6 @@ import { conformanceCommands } from './conformance/conformance.js';
 import { doctorCommand } from './doctor/doctor.js';
 import { seeHelp } from './error-advice.js';
 import { applyEnvironment, variableOf } from './flags/environment.js';
-import { checkTargetVariables } from './flags/target-variables.js';
 import { unknownVariables } from './flags/unknown-variables.js';
 import { policyCommands } from './guards/policy.js';
 import type { CliIo } from './io.js';
@@ -96,7 +95,6 @@ export function createProgram(io: CliIo, exit: (status: number) => void): Comman
       io.command = command;
       for (const warning of unknownVariables(program, io.env)) io.stderr(`warning: ${warning}\n`);
       applyEnvironment(command, io.env);
-      checkTargetVariables(command, io);
     })
     .configureOutput({ writeOut: io.stdout, writeErr: io.stderr })
     .addHelpText(

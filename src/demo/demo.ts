@@ -8,15 +8,18 @@ import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { SextonClient } from '../client/index.js';
+import { listPages } from '../objectstore/lister.js';
 import { LocalStore } from '../objectstore/local/store.js';
+import type { ObjectStore } from '../objectstore/object-store.js';
+import { aborted } from '../shared/abort.js';
 import { systemClock } from '../shared/clock.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
-import { aborted } from '../shared/abort.js';
+import { SECOND_MS } from '../shared/time-units.js';
 import { LocalCluster } from './local-cluster.js';
-import { grouped, Narrator, type Output } from './narrator.js';
-import { parseableObjects } from './parseable-layout.js';
-import { countObjects, fillStore } from './store-contents.js';
+import { grouped, type Hooks, Narrator } from './narrator.js';
+import { type LayoutObject, parseableObjects } from './parseable-layout.js';
 
 export interface DemoOptions {
   /** At least 3. The demo deletes the last one. */
@@ -29,21 +32,13 @@ export interface DemoOptions {
   readonly keep: boolean;
 }
 
-export interface DemoHooks {
-  readonly output: Output;
-  /** Prints the same tables as `sexton status`. */
-  readonly printStatus: (endpoints: readonly string[]) => Promise<void>;
-  /** Aborted when the program must stop. */
-  readonly stop: AbortSignal;
-}
-
 const CALL_TIMEOUT_MS = 30_000;
 const POLL_MS = 20;
 /** Low enough that the purge is visible, and still running when the leader is killed. */
 const REQUESTS_PER_SECOND = 6;
 const PURGE_TIMEOUT_MS = 120_000;
 
-export async function runDemo(options: DemoOptions, hooks: DemoHooks): Promise<number> {
+export async function runDemo(options: DemoOptions, hooks: Hooks): Promise<number> {
   const say = new Narrator(hooks.output);
   const directory = await mkdtemp(join(tmpdir(), 'sexton-demo-'));
   const bucket = join(directory, 'bucket');
@@ -76,7 +71,7 @@ export async function runDemo(options: DemoOptions, hooks: DemoHooks): Promise<n
 interface DemoContext {
   readonly say: Narrator;
   readonly options: DemoOptions;
-  readonly hooks: DemoHooks;
+  readonly hooks: Hooks;
   readonly cluster: LocalCluster;
   readonly client: SextonClient;
   readonly store: LocalStore;
@@ -155,17 +150,12 @@ async function deleteAndKillLeader(
   const deleted = await client.deleteStream({ name, gracePeriodMs: 0 });
   say.detail(`state ${deleted?.state ?? 'unknown'}, tombstone at revision ${deleted?.revision ?? 0}`);
   const killAt = Math.floor(objects / 4);
-  const startedMs = performance.now();
+  const pause = pauser(PURGE_TIMEOUT_MS);
   for (;;) {
     const done = await objectsDeleted(client, name);
     say.progress(`the leader has deleted ${grouped(done)} of ${grouped(objects)} objects`);
     if (done >= killAt) break;
-    if (performance.now() - startedMs > PURGE_TIMEOUT_MS) {
-      throw new Error(
-        `the purge deleted only ${grouped(done)} objects in ${PURGE_TIMEOUT_MS / 1_000} s; to look at the logs, run 'sexton demo --keep'`,
-      );
-    }
-    await sleep(POLL_MS);
+    await pause(`the purge deleted only ${grouped(done)} objects in`);
   }
   const { leader } = await client.leaderStatus();
   const done = await objectsDeleted(client, name);
@@ -191,7 +181,7 @@ async function objectsDeleted(client: SextonClient, name: string): Promise<numbe
 }
 
 async function awaitPurged({ say, client }: DemoContext, name: string): Promise<void> {
-  const startedMs = performance.now();
+  const pause = pauser(PURGE_TIMEOUT_MS);
   for (;;) {
     const { stream } = await client.getStream({ name });
     if (stream.state === 'PURGED') {
@@ -201,18 +191,13 @@ async function awaitPurged({ say, client }: DemoContext, name: string): Promise<
     // The old leader had deleted more than it had counted in the log.
     const counted = grouped(await objectsDeleted(client, name));
     say.progress(`the new leader continues: ${counted} deleted objects are counted in the log`);
-    if (performance.now() - startedMs > PURGE_TIMEOUT_MS) {
-      throw new Error(
-        `'${name}' is still ${stream.state} after ${PURGE_TIMEOUT_MS / 1_000} s; to look at the logs, run 'sexton demo --keep'`,
-      );
-    }
-    await sleep(POLL_MS);
+    await pause(`'${name}' is still ${stream.state} after`);
   }
 }
 
 /** Waits until every member is up to date with the leader and has received messages from all others after its start. */
 async function awaitMembers({ client, say }: DemoContext): Promise<void> {
-  const startedMs = performance.now();
+  const pause = pauser(CALL_TIMEOUT_MS);
   for (;;) {
     const { members, links } = await client.leaderStatus();
     const behind = members.filter((member) => !member.reachable || member.trailingEntries > 0);
@@ -220,12 +205,7 @@ async function awaitMembers({ client, say }: DemoContext): Promise<void> {
       say.detail('all members are reachable and up to date');
       return;
     }
-    if (performance.now() - startedMs > CALL_TIMEOUT_MS) {
-      throw new Error(
-        `not all members were up to date after ${CALL_TIMEOUT_MS / 1_000} s; to look at the logs, run 'sexton demo --keep'`,
-      );
-    }
-    await sleep(POLL_MS);
+    await pause('not all members were up to date after');
   }
 }
 
@@ -253,6 +233,44 @@ async function checkBucket(
   return allOk;
 }
 
-function sleep(durationMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, durationMs));
+/** Returns the pause between two polls. After `limitMs` it throws instead: `problem`, followed by the limit. */
+function pauser(limitMs: number): (problem: string) => Promise<void> {
+  const startedMs = performance.now();
+  return async (problem) => {
+    if (performance.now() - startedMs > limitMs)
+      throw new Error(`${problem} ${limitMs / SECOND_MS} s; to look at the logs, run 'sexton demo --keep'`);
+    await setTimeout(POLL_MS);
+  };
+}
+
+const WRITES_AT_ONCE = 32;
+
+/** Writes all objects. Calls `progress` after each batch with the number of objects written so far. */
+async function fillStore(
+  store: ObjectStore,
+  objects: Iterable<LayoutObject>,
+  progress: (done: number) => void,
+): Promise<void> {
+  const { signal } = new AbortController();
+  const encoder = new TextEncoder();
+  let batch: Promise<void>[] = [];
+  let done = 0;
+  for (const { key, body } of objects) {
+    batch.push(store.putObject(key, encoder.encode(body), {}, { signal }));
+    if (batch.length < WRITES_AT_ONCE) continue;
+    await Promise.all(batch);
+    done += batch.length;
+    batch = [];
+    progress(done);
+  }
+  await Promise.all(batch);
+  progress(done + batch.length);
+}
+
+async function countObjects(store: ObjectStore, prefix: string): Promise<number> {
+  const { signal } = new AbortController();
+  let count = 0;
+  for await (const { items } of listPages({ prefix }, (page) => store.listObjects(page, { signal })))
+    count += items.length;
+  return count;
 }

@@ -1,15 +1,15 @@
 /** `sexton dev`: runs a cluster on this machine until it is interrupted. */
+import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, open, readFile, writeFile } from 'node:fs/promises';
-import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { SextonClient } from '../client/index.js';
+import { aborted } from '../shared/abort.js';
 import { checkVersion } from '../shared/binary.js';
 import { errorText } from '../shared/error-text.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { type ExitInfo, LocalCluster, type MemberProcess } from './local-cluster.js';
-import { Narrator, type Output } from './narrator.js';
-import { aborted } from '../shared/abort.js';
+import { type Hooks, Narrator } from './narrator.js';
 
 export interface DevOptions {
   readonly dataDirectory: string;
@@ -19,19 +19,12 @@ export interface DevOptions {
   readonly objectStore: string;
 }
 
-export interface DevHooks {
-  readonly output: Output;
-  readonly printStatus: (endpoints: readonly string[]) => Promise<void>;
-  /** Aborted when the program must stop. */
-  readonly stop: AbortSignal;
-}
-
 const ID_FILE_FORMAT = 1;
 const START_TIMEOUT_MS = 30_000;
 /** How much of the end of a log is searched for the error that ended the node. */
 const LOG_TAIL_BYTES = 16_384;
 
-export async function runDev(options: DevOptions, hooks: DevHooks): Promise<number> {
+export async function runDev(options: DevOptions, hooks: Hooks): Promise<number> {
   const say = new Narrator(hooks.output);
   const directory = resolve(options.dataDirectory);
   await mkdir(directory, { recursive: true });

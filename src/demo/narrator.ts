@@ -59,3 +59,12 @@ export class Narrator {
 export function grouped(value: number): string {
   return value.toLocaleString('en-US');
 }
+
+/** What `demo` and `dev` get from the command line. */
+export interface Hooks {
+  readonly output: Output;
+  /** Prints the same tables as `sexton status`. */
+  readonly printStatus: (endpoints: readonly string[]) => Promise<void>;
+  /** Aborted when the program must stop. */
+  readonly stop: AbortSignal;
+}

@@ -3,6 +3,7 @@
  * and one parquet file per minute with a ULID at the end of its name. The metadata contains the creation time of the
  * stream. The other objects have short dummy contents, because only their names and sizes matter.
  */
+import { MINUTE_MS } from '../shared/time-units.js';
 const CROCKFORD = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const INGEST_NODES = ['ingestor-a', 'ingestor-b'] as const;
 const NODE_IDS: Readonly<Record<(typeof INGEST_NODES)[number], string>> = {
@@ -17,19 +18,14 @@ export interface LayoutObject {
 
 /** Returns a ULID for a time. It uses a counter instead of random digits, because names only have to be unique. */
 function ulid(timeMs: number, counter: number): string {
-  let rest = timeMs;
-  let text = '';
-  for (let digit = 0; digit < 10; digit++) {
-    text = CROCKFORD.charAt(rest % 32) + text;
-    rest = Math.floor(rest / 32);
-  }
-  let tail = '';
-  rest = counter;
-  for (let digit = 0; digit < 16; digit++) {
-    tail = CROCKFORD.charAt(rest % 32) + tail;
-    rest = Math.floor(rest / 32);
-  }
-  return text + tail;
+  return base32(timeMs, 10) + base32(counter, 16);
+}
+
+function base32(value: number, digits: number): string {
+  return value
+    .toString(32)
+    .padStart(digits, '0')
+    .replaceAll(/./g, (digit) => CROCKFORD.charAt(parseInt(digit, 32)));
 }
 
 function two(value: number): string {
@@ -62,7 +58,7 @@ export function* parseableObjects(
   }
   let day = '';
   for (let minute = 0; left > 0; minute++) {
-    const time = new Date(startMs + minute * 60_000);
+    const time = new Date(startMs + minute * MINUTE_MS);
     const date = `date=${time.getUTCFullYear()}-${two(time.getUTCMonth() + 1)}-${two(time.getUTCDate())}`;
     for (const node of INGEST_NODES) {
       if (left === 0) return;

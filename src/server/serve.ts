@@ -3,7 +3,7 @@
  * closes it in reverse order, and returns the exit status (`shared/fatal.ts`).
  */
 import { statfs } from 'node:fs/promises';
-import type { LeadingNode } from '../backup/scheduled-backups.js';
+import type { LeadingNode } from '../backup/leader-backups.js';
 import { readFeatureLevel } from '../catalog/cluster/feature-level.js';
 import { levelOf } from '../catalog/features.js';
 import { CheckBudget } from '../check/budget.js';

@@ -12,6 +12,7 @@ Examples:
 export const permissionsCommand = localCommand({
   name: 'permissions',
   description: 'print the IAM policy that the nodes need in an S3 bucket',
+  effect: 'reads',
   flags: [
     flag('--object-store <url>', 'the bucket, as --object-store of the nodes names it'),
     flag('--backup-to <location>', 'also allow backups, as --backup-to of the nodes names their place'),

@@ -4,7 +4,7 @@ import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
 import { HOUR_MS } from '../../shared/time-units.js';
-import { type ClientFlags, reportError, clientCommand } from '../client-command.js';
+import { clientCommand, type ClientFlags, reportError } from '../client-command.js';
 import { CHECK_BUCKET } from '../error-advice.js';
 import { TEN_YEARS_MS } from '../flags/common.js';
 import { durationFlag, flag, switchFlag } from '../flags/flag.js';
@@ -34,6 +34,7 @@ export const auditCommand = clientCommand({
   name: 'audit',
   description:
     'list objects in the bucket that no stream owns; changes nothing; exit status 1 if not complete',
+  effect: 'reads',
   flags: AUDIT_FLAGS,
   help:
     '\nExamples:\n  sexton audit\n  sexton audit -o json --resume audit.state >> findings.jsonl' +

@@ -68,6 +68,7 @@ const saveCommand = localCommand({
 const verifyCommand = localCommand({
   name: 'verify',
   description: 'read a backup completely, and check it',
+  effect: 'reads',
   argument: new Argument('<file>', 'a path, s3://BUCKET/PATH or azure://CONTAINER/PATH'),
   flags: [OUTPUT],
   run: async (io, { output }, file: string) => {

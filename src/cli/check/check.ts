@@ -44,6 +44,7 @@ export const checkCommand = clientCommand({
   name: 'check [streams...]',
   description:
     'find hidden, repeated and missing data in streams; default: all that are ACTIVE, DELETED or held',
+  effect: 'reads',
   flags: CHECK_FLAGS,
   help: HELP,
   validate: (command, flags, names: readonly string[]) => {

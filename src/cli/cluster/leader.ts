@@ -1,4 +1,4 @@
-/** `health` and `leader transfer`. */
+/** `sexton health` and `sexton leader transfer`. */
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';

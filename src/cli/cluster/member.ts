@@ -1,6 +1,13 @@
 /** `member`: lists the members of the cluster, and adds, promotes or removes one at a time. */
 import { Argument, InvalidArgumentError } from 'commander';
-import type { AddMemberAnswer, LeaderStatus, Member, MemberProgress, PromoteMemberAnswer, RemoveMemberAnswer } from '../../client/index.js';
+import type {
+  AddMemberAnswer,
+  LeaderStatus,
+  Member,
+  MemberProgress,
+  PromoteMemberAnswer,
+  RemoveMemberAnswer,
+} from '../../client/index.js';
 import { printable } from '../../shared/text.js';
 import { CLIENT_FLAGS, clientCommand } from '../client-command.js';
 import { commandGroup } from '../command.js';
@@ -31,6 +38,7 @@ const memberId = wholeNumber(1, ID_MAX);
 const listCommand = clientCommand({
   name: 'list',
   description: 'list all members as the leader sees them',
+  effect: 'reads',
   help: '\nExample:\n  sexton member list -o json',
   run: async (io, flags, client) => {
     const status = await client.leaderStatus();

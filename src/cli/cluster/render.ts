@@ -11,6 +11,7 @@ import type {
 } from '../../client/index.js';
 import { STREAM_STATES } from '../../shared/enum-names.js';
 import { printable } from '../../shared/text.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 import { formatDuration } from '../duration.js';
 import { purgeSummaryText, storeLoadText } from '../purges/render.js';
 import { by, bytes, count, counted, qualifiedName, time } from '../terminal/format.js';
@@ -200,5 +201,5 @@ export function clockText(clock: ClockMeasurement | undefined): string {
 
 function exact(ms: number): string {
   if (ms < 1_000) return `${ms.toFixed(1)}ms`;
-  return ms < 60_000 ? `${(ms / 1_000).toFixed(2)}s` : formatDuration(ms);
+  return ms < MINUTE_MS ? `${(ms / 1_000).toFixed(2)}s` : formatDuration(ms);
 }

@@ -41,6 +41,7 @@ type StatusFlags = ClientFlags<typeof STATUS_FLAGS>;
 export const statusCommand = clientCommand({
   name: 'status',
   description: 'show whether all is well, the leader, the members, streams, purges and alarms',
+  effect: 'reads',
   flags: STATUS_FLAGS,
   help:
     '\nWithout a leader it shows what each node reports about itself, and the exit status is 2.' +

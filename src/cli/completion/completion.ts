@@ -13,6 +13,7 @@ const SHELLS = ['bash', 'zsh', 'fish'] as const;
 export const completionCommand = localCommand({
   name: 'completion',
   description: 'print a script that completes commands and options in a shell',
+  effect: 'reads',
   argument: new Argument('<shell>', 'the shell').choices(SHELLS),
   help: HELP,
   run: async (io, _flags, shell: (typeof SHELLS)[number], command) => {

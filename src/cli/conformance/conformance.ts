@@ -3,7 +3,7 @@ import { Argument } from 'commander';
 import type { ScenarioResult } from '../../conformance/run.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import { reportError, OUTPUT } from '../client-command.js';
+import { OUTPUT, reportError } from '../client-command.js';
 import { commandGroup, localCommand } from '../command.js';
 import { shellWord } from '../error-advice.js';
 import { flag, type FlagValues, numberFlag } from '../flags/flag.js';
@@ -38,6 +38,7 @@ type ConformanceFlags = FlagValues<typeof CONFORMANCE_FLAGS>;
 const ingestCommand = localCommand({
   name: 'ingest',
   description: 'run a program through the rules for ingest clients, against a scripted cluster',
+  effect: 'reads',
   argument: new Argument('<command...>', 'the program and its arguments, after --'),
   flags: CONFORMANCE_FLAGS,
   help: HELP,

@@ -63,7 +63,7 @@ function onNode(command: NextCommand, endpoint: string): NextCommand {
   return `${command} --endpoints ${quoted(endpoint)}`;
 }
 
-/** The checks, by importance. A check without a finding is reported as passed. */
+/** The findings, by the importance of their subject. A subject without a problem is reported as ok. */
 export function judgeDeployment(look: DeploymentLook): readonly Finding[] {
   const answered = look.nodes.filter((node): node is Answered => !(node.status instanceof Error));
   return [

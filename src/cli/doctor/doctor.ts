@@ -2,7 +2,7 @@
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import { type ClientFlags, clientCommand } from '../client-command.js';
+import { clientCommand, type ClientFlags } from '../client-command.js';
 import { retryingText } from '../cluster/verdict.js';
 import { forCaller, PURGES } from '../error-advice.js';
 import { flag } from '../flags/flag.js';
@@ -43,6 +43,7 @@ type DoctorFlags = ClientFlags<typeof DOCTOR_FLAGS>;
 export const doctorCommand = clientCommand({
   name: 'doctor',
   description: 'check a deployment from outside, and say what is wrong and what to do',
+  effect: 'reads',
   flags: DOCTOR_FLAGS,
   help: HELP,
   run: doctor,

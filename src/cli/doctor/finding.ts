@@ -36,7 +36,7 @@ export function ok(message: string): Finding {
 
 const ORDER: readonly Severity[] = ['error', 'warning', 'notice', 'ok'];
 
-/** Keeps the order of findings with the same severity: the checks are listed by importance. */
+/** Keeps the order of findings with the same severity: they are listed by importance. */
 export function worstFirst(findings: readonly Finding[]): readonly Finding[] {
   return findings.toSorted((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity));
 }

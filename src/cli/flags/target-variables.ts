@@ -8,11 +8,12 @@ import { printable } from '../../shared/text.js';
 import type { CliIo } from '../io.js';
 import { isSwitchedOn, variableOf } from './environment.js';
 
-/** Every other command counts as one that changes something. `check` does so with --repair. */
-const READERS =
-  /^(status|doctor|permissions|completion|audit|usage|check|conformance .*|.* (list|get|watch|history|health|leader|verify|status))$/;
-/** They run for long, and variables are their usual configuration. */
-const SERVICES = /^(serve|dev|demo|parseable (sync|gateway))$/;
+/**
+ * What a command does. One that reads counts as one that changes something when it has --repair. One that serves runs for long, and
+ * variables are its usual configuration.
+ */
+export type Effect = 'reads' | 'changes' | 'serves';
+
 /** Their arguments are names of streams. Without any, they concern many streams. */
 const ABOUT_STREAMS = /^(stream .*|purge .*|adopt|check)$/;
 
@@ -21,10 +22,10 @@ const NOT_NAMED =
   /^--(endpoints|output|timeout|tls.*|token-file|ca-file|credentials-file|default-grace-period)$/;
 
 /** Call it after the variables are applied. Ends the command with an error, or prints notes. */
-export function checkTargetVariables(command: Command, io: CliIo): void {
+export function validateTargetVariables(command: Command, effect: Effect, io: CliIo): void {
   const path = command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name();
   const names = command.args;
-  const isReader = READERS.test(path) && command.getOptionValue('repair') !== true;
+  const isReader = effect === 'reads' && command.getOptionValue('repair') !== true;
   if (isReader) {
     const problem = path === 'stream get' || path === 'check' ? tenantProblem(command, io.env) : undefined;
     if (problem !== undefined) io.stderr(`warning: ${printable(problem)}\n`);
@@ -32,7 +33,7 @@ export function checkTargetVariables(command: Command, io: CliIo): void {
   }
   const isAboutStreams = ABOUT_STREAMS.test(path);
   const problem =
-    rehearsalProblem(command, path, io.env) ??
+    (effect === 'serves' ? undefined : rehearsalProblem(command, path, io.env)) ??
     (isAboutStreams ? problemOf(command, path, io.env) : undefined);
   if (problem !== undefined) command.error(`error: ${printable(problem)}. Nothing was changed`);
   const hasNames = isAboutStreams && names.length > 0;
@@ -43,7 +44,7 @@ export function checkTargetVariables(command: Command, io: CliIo): void {
     );
   for (const option of command.options.filter((each) => isFromVariable(command, each))) {
     const flag = option.long ?? '';
-    if (SERVICES.test(path) ? flag !== '--tenant' : NOT_NAMED.test(flag)) continue;
+    if (effect === 'serves' ? flag !== '--tenant' : NOT_NAMED.test(flag)) continue;
     if (hasNames && (flag === '--tenant' || flag === '--name-prefix')) continue;
     io.stderr(`note: ${printable(flagText(option, io.env))} comes from the variable ${variableOf(option)}\n`);
   }
@@ -57,7 +58,7 @@ export function isFromVariable(command: Command, option: Option): boolean {
 
 /** Somebody who has set the variable expects that no command changes anything. */
 function rehearsalProblem({ options }: Command, path: string, env: NodeJS.ProcessEnv): string | undefined {
-  if (!isSwitchedOn(env['SEXTON_VALIDATE_ONLY']) || SERVICES.test(path)) return undefined;
+  if (!isSwitchedOn(env['SEXTON_VALIDATE_ONLY'])) return undefined;
   if (path === 'backup save' || options.some(({ long }) => long === '--validate-only')) return undefined;
   return 'SEXTON_VALIDATE_ONLY is set, and this command has no --validate-only: unset the variable';
 }

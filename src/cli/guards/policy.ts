@@ -30,6 +30,7 @@ const orOff =
 const getCommand = clientCommand({
   name: 'get',
   description: 'show the policy',
+  effect: 'reads',
   isDefault: true,
   run: show,
 });

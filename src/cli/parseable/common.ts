@@ -1,10 +1,13 @@
-/** Code that the commands of `sexton parseable` share: flags, the files that flags name, and the log. */
+/** Code that the commands of `sexton parseable` share: flags, the files that flags name, the log and the status. */
 import { parseCertificates } from '../../shared/pem-file.js';
+import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import { readUserFile } from '../../shared/user-file.js';
 import type { ClientFlags } from '../client-command.js';
 import { flag, type Flag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
-import { jsonLine } from '../terminal/print.js';
+import { LiveView } from '../terminal/live.js';
+import { jsonLine, tableLook } from '../terminal/print.js';
+import type { TableLook } from '../terminal/table.js';
 
 export const CA_FILE = flag(
   '--ca-file <path>',
@@ -35,8 +38,41 @@ export function logger(io: CliIo, flags: ClientFlags) {
 }
 
 /**
- * Node's TLS ignores text that it cannot parse. Without this check, every https node would then appear to be untrusted.
+ * Node's TLS ignores text that it cannot parse. Without this validation, every https node would then appear to be untrusted.
  */
 export function readCertificates(path: string): string {
   return readUserFile({ field: '--ca-file', path }, parseCertificates).pem;
+}
+
+const SHOW_EVERY_MS = SECOND_MS;
+/** Where there is no terminal, the status is printed this often even without a change. */
+export const ALL_EVERY_MS = MINUTE_MS;
+
+export interface StatusView {
+  /** For a terminal, where it is updated in place. */
+  readonly table: (look: TableLook) => string;
+  /** For everything else: JSON lines about what has changed since the last call. */
+  readonly news: () => string;
+}
+
+/** Shows the status while `run` lasts, and once more at its end. The timer also keeps the process alive while there is nothing to do. */
+export async function withStatus(
+  io: CliIo,
+  { output }: ClientFlags,
+  { table, news }: StatusView,
+  run: () => Promise<void>,
+): Promise<void> {
+  const view = new LiveView(io);
+  const isLive = io.isTerminal && output === 'table';
+  const timer = setInterval(
+    () => (isLive ? view.show(table(tableLook(io))) : io.stdout(news())),
+    SHOW_EVERY_MS,
+  );
+  try {
+    await run();
+  } finally {
+    clearInterval(timer);
+    view.end();
+    io.stdout(isLive ? table(tableLook(io)) : news());
+  }
 }

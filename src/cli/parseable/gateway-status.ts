@@ -3,14 +3,10 @@
  * it is one JSON object on a line, printed after a relevant change and once a minute.
  */
 import type { GatewayStatus } from '../../parseable/gateway/create.js';
-import type { CliIo } from '../io.js';
 import { count } from '../terminal/format.js';
-import { LiveView } from '../terminal/live.js';
-import { jsonLine, tableLook } from '../terminal/print.js';
+import { jsonLine } from '../terminal/print.js';
 import { renderFields, renderTable, type TableLook } from '../terminal/table.js';
-
-const EVERY_MS = 1_000;
-const ALL_EVERY_MS = 60_000;
+import { ALL_EVERY_MS, type StatusView } from './common.js';
 
 export function gatewayTable(status: GatewayStatus, look: TableLook = {}): string {
   const { revision, problem, sessionId, drainedRevision } = status;
@@ -26,39 +22,21 @@ export function gatewayTable(status: GatewayStatus, look: TableLook = {}): strin
   return `${renderFields(fields)}\n${renderTable([{ title: 'NODE' }, { title: 'STATE' }], rows, look)}`;
 }
 
-/** Prints the status until `stop` is called. Its timer also keeps the process alive while there is nothing to do. */
-export function showGateway(
-  io: CliIo,
-  output: 'table' | 'json',
-  status: () => GatewayStatus,
-): { readonly stop: () => void } {
-  const view = new LiveView(io);
-  const isLive = io.isTerminal && output === 'table';
+export function gatewayView(status: () => GatewayStatus): StatusView {
   let shown = '';
   let shownAtMs = -Infinity;
-  const table = (): string => gatewayTable(status(), tableLook(io));
-  const show = (): void => {
-    if (isLive) {
-      view.show(table());
-      return;
-    }
-    const now = status();
-    const nowMs = Date.now();
-    const { problem, sessionId, nodes } = now;
-    // Counts and revisions change all the time. A change in them alone is not worth a line.
-    const news = JSON.stringify({ problem: problem.replace(/\d+/g, '#'), sessionId, nodes });
-    if (news === shown && nowMs - shownAtMs < ALL_EVERY_MS) return;
-    shown = news;
-    shownAtMs = nowMs;
-    io.stdout(jsonLine({ time: new Date(nowMs).toISOString(), kind: 'gateway', ...now }));
-  };
-  const timer = setInterval(show, EVERY_MS);
   return {
-    stop: () => {
-      clearInterval(timer);
-      view.end();
-      if (isLive) io.stdout(table());
-      else show();
+    table: (look) => gatewayTable(status(), look),
+    news: () => {
+      const now = status();
+      const nowMs = Date.now();
+      const { problem, sessionId, nodes } = now;
+      // Counts and revisions change all the time. A change in them alone is not worth a line.
+      const news = JSON.stringify({ problem: problem.replace(/\d+/g, '#'), sessionId, nodes });
+      if (news === shown && nowMs - shownAtMs < ALL_EVERY_MS) return '';
+      shown = news;
+      shownAtMs = nowMs;
+      return jsonLine({ time: new Date(nowMs).toISOString(), kind: 'gateway', ...now });
     },
   };
 }

@@ -7,8 +7,8 @@ import { localCommand } from '../command.js';
 import { TEN_YEARS_MS } from '../flags/common.js';
 import { durationFlag, flag, type FlagValues, numberFlag, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
-import { CA_FILE, logger, nodesFlag, readCertificates } from './common.js';
-import { showGateway } from './gateway-status.js';
+import { CA_FILE, logger, nodesFlag, readCertificates, withStatus } from './common.js';
+import { gatewayView } from './gateway-status.js';
 
 const HELP = `
 A reverse proxy in front of a Parseable deployment, for its console, its API and its clients. It sends events to the ingest
@@ -63,7 +63,7 @@ const GATEWAY_FLAGS = [
     1_000,
     10 * MINUTE_MS,
   ),
-  durationFlag('--connect-timeout <duration>', 'time limit to connect to a node', '2s', 100, 60_000),
+  durationFlag('--connect-timeout <duration>', 'time limit to connect to a node', '2s', 100, MINUTE_MS),
   durationFlag(
     '--idle-timeout <duration>',
     'close a connection after this long without a byte in either direction',
@@ -86,6 +86,7 @@ type GatewayFlags = FlagValues<typeof GATEWAY_FLAGS>;
 export const gatewayCommand = localCommand({
   name: 'gateway',
   description: 'run a reverse proxy in front of the nodes that sends deletes through the catalog',
+  effect: 'serves',
   flags: GATEWAY_FLAGS,
   help: clientHelp(HELP),
   run: (io, flags, _argument, command) => {
@@ -130,12 +131,8 @@ async function gateway(io: CliIo, flags: GatewayFlags, gracePeriodMs: number | u
     );
     const port = await made.listen();
     log('info', { listen: flags.listen, port }, 'gateway is listening');
-    const view = showGateway(io, flags.output, () => made.status());
-    try {
-      await made.run(io.interrupt);
-    } finally {
-      view.stop();
-    }
+    const view = gatewayView(() => made.status());
+    await withStatus(io, flags, view, () => made.run(io.interrupt));
   } finally {
     client.close();
   }

@@ -3,16 +3,23 @@ import type { SextonClient } from '../../client/index.js';
 import { unlessEmpty } from '../../shared/absent.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import { DAY_MS, HOUR_MS } from '../../shared/time-units.js';
-import { type ClientFlags, clientOptions, reportError, CLIENT_FLAGS, clientCommand, clientHelp } from '../client-command.js';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
+import {
+  CLIENT_FLAGS,
+  clientCommand,
+  type ClientFlags,
+  clientHelp,
+  clientOptions,
+  reportError,
+} from '../client-command.js';
 import { commandGroup, localCommand } from '../command.js';
 import { durationFlag, flag, type FlagValues, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { jsonLine } from '../terminal/print.js';
-import { logger, nodesFlag, readCertificates, CA_FILE } from './common.js';
+import { CA_FILE, logger, nodesFlag, readCertificates, withStatus } from './common.js';
 import { ParseableCredentials } from './credentials.js';
 import { gatewayCommand } from './gateway.js';
-import { showSync } from './sync-status.js';
+import { syncView } from './sync-status.js';
 
 const HELP = `
 Watches the catalog, and makes every node of a Parseable deployment forget deleted streams, through Parseable's own HTTP
@@ -72,7 +79,7 @@ const SYNC_FLAGS = [
     1_000,
     HOUR_MS,
   ),
-  durationFlag('--call-timeout <duration>', 'time limit for each call to a node', '10s', 100, 60_000),
+  durationFlag('--call-timeout <duration>', 'time limit for each call to a node', '10s', 100, MINUTE_MS),
   durationFlag(
     '--compare-every <duration>',
     "how often to compare Parseable's streams with the catalog",
@@ -88,7 +95,7 @@ const SYNC_FLAGS = [
     '--missing-after <duration>',
     'show a stream as missing after no node has listed or held it for this long',
     '10m',
-    60_000,
+    MINUTE_MS,
     DAY_MS,
   ),
   switchFlag(
@@ -101,6 +108,7 @@ type SyncFlags = FlagValues<typeof SYNC_FLAGS>;
 const syncCommand = localCommand({
   name: 'sync',
   description: 'make nodes forget deleted streams, until interrupted',
+  effect: 'serves',
   flags: SYNC_FLAGS,
   help: clientHelp(HELP),
   run: (io, flags) => sync(io, flags).catch((error: unknown) => reportError(io, error, flags.output)),
@@ -163,12 +171,8 @@ async function sync(io: CliIo, flags: SyncFlags): Promise<number> {
       },
       log,
     );
-    const view = showSync(io, flags.output, () => helper.status());
-    try {
-      await helper.run(io.interrupt);
-    } finally {
-      view.stop();
-    }
+    const view = syncView(() => helper.status());
+    await withStatus(io, flags, view, () => helper.run(io.interrupt));
   } finally {
     credentials.close();
     client.close();

@@ -5,14 +5,10 @@
 import type { ComparisonStatus } from '../../parseable/compare/catalog-comparison.js';
 import type { NodeStatus, SyncStatus } from '../../parseable/sync/status.js';
 import { formatDuration } from '../duration.js';
-import type { CliIo } from '../io.js';
 import { count, qualifiedName, time } from '../terminal/format.js';
-import { LiveView } from '../terminal/live.js';
-import { jsonLine, tableLook } from '../terminal/print.js';
+import { jsonLine } from '../terminal/print.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
-
-const EVERY_MS = 1_000;
-const ALL_EVERY_MS = 60_000;
+import { ALL_EVERY_MS, type StatusView } from './common.js';
 
 const COLUMNS: readonly Column[] = [
   { title: 'NODE' },
@@ -113,28 +109,11 @@ function nodeRow(node: NodeStatus, nowMs: number): string[] {
   ];
 }
 
-/** Prints the status until `stop` is called. Its timer also keeps the process alive while there is nothing to do. */
-export function showSync(
-  io: CliIo,
-  output: 'table' | 'json',
-  status: () => SyncStatus,
-): { readonly stop: () => void } {
+export function syncView(status: () => SyncStatus): StatusView {
   const lines = new StatusLines();
-  const view = new LiveView(io);
-  const isLive = io.isTerminal && output === 'table';
-  const table = (): string => syncTable(status(), Date.now(), tableLook(io));
-  const show = (): void => {
-    if (isLive) view.show(table());
-    else io.stdout(lines.next(status(), Date.now()));
-  };
-  const timer = setInterval(show, EVERY_MS);
   return {
-    stop: () => {
-      clearInterval(timer);
-      view.end();
-      if (isLive) io.stdout(table());
-      else show();
-    },
+    table: (look) => syncTable(status(), Date.now(), look),
+    news: () => lines.next(status(), Date.now()),
   };
 }
 

@@ -9,7 +9,7 @@ import type { CliIo } from '../io.js';
 import { NAME_PREFIX, parseStreamName, TENANT } from '../streams/selection.js';
 import { CSV_START, type CsvCell, csvLine } from '../terminal/csv.js';
 import { bytes, count, qualifiedName, time } from '../terminal/format.js';
-import { itemsOf, pagesUpTo, printPages } from '../terminal/print.js';
+import { pagesUpTo, printPages } from '../terminal/print.js';
 import type { Column } from '../terminal/table.js';
 
 const PAGE_RECEIPTS = 1_000;
@@ -40,12 +40,13 @@ type HistoryFlags = FlagValues<typeof HISTORY_FLAGS>;
 export const historyCommand = localCommand({
   name: 'history [stream]',
   description: 'list the receipts of finished purges, newest first',
+  effect: 'reads',
   flags: HISTORY_FLAGS,
   help: clientHelp(HELP),
   run: (io, flags, name: string | undefined) => {
     const { output } = flags;
     return withClient(io, { ...flags, output: output === 'csv' ? 'table' : output }, (client) => {
-      const receipts = itemsOf(pages(name, flags, client), (page) => page.receipts);
+      const receipts = pages(name, flags, client);
       if (output === 'csv') return printCsv(io, receipts);
       return printPages(io, output, receipts, { columns: RECEIPT_COLUMNS, row: receiptRow });
     });
@@ -67,7 +68,7 @@ function pages(name: string | undefined, flags: HistoryFlags, client: SextonClie
     limit,
     PAGE_RECEIPTS,
     (page) => client.guards.listReceiptsPage({ ...filter, ...page }),
-    ({ receipts }) => receipts.length,
+    ({ receipts }) => receipts,
   );
 }
 

@@ -14,7 +14,7 @@ import type { CliIo } from '../io.js';
 import { printChange } from '../streams/other-incarnations.js';
 import { incarnationFlag, refuseFlags, selectedStream, TENANT } from '../streams/selection.js';
 import { LiveView } from '../terminal/live.js';
-import { itemsOf, jsonLine, pagesUpTo, printAnswer, printPages, tableLook } from '../terminal/print.js';
+import { jsonLine, pagesUpTo, printAnswer, printPages, tableLook } from '../terminal/print.js';
 import { historyCommand } from './history.js';
 import { PURGE_COLUMNS, purgeHeader, purgeRow, purgeTable } from './render.js';
 import { isResumeConfirmed } from './resume-preview.js';
@@ -50,6 +50,7 @@ type ListFlags = ClientFlags<typeof LIST_FLAGS>;
 const listCommand = clientCommand({
   name: 'list',
   description: 'list streams that are being purged or wait for it, longest due first',
+  effect: 'reads',
   flags: LIST_FLAGS,
   help: LIST_HELP,
   run: (io, flags, client) => (flags.watch ? follow : list)(io, flags, client),
@@ -150,13 +151,17 @@ const PAGE_PURGES = 500;
 
 type Listed = Pick<PurgePage, 'purges' | 'summary' | 'storeLoad'>;
 
-function pages({ limit, phase, tenant }: ListFlags, client: SextonClient): AsyncGenerator<PurgePage> {
+/** `onPage` gets each page before its purges are yielded. */
+function pages({ limit, phase, tenant }: ListFlags, client: SextonClient, onPage: (page: PurgePage) => void) {
   const filter = { phases: phase, ...onlyGiven({ tenant }) };
   return pagesUpTo(
     limit,
     PAGE_PURGES,
     (page) => client.listPurgesPage({ ...filter, ...page }),
-    ({ purges }) => purges.length,
+    (page) => {
+      onPage(page);
+      return page.purges;
+    },
   );
 }
 
@@ -164,19 +169,13 @@ function pages({ limit, phase, tenant }: ListFlags, client: SextonClient): Async
 async function read(flags: ListFlags, client: SextonClient): Promise<Listed> {
   const purges: Purge[] = [];
   let latest: PurgePage | undefined;
-  for await (const page of pages(flags, client)) {
-    for (const purge of page.purges) purges.push(purge);
-    latest = page;
-  }
+  for await (const some of pages(flags, client, (page) => (latest = page))) purges.push(...some);
   return { ...assertDefined(latest, 'a list has a page'), purges };
 }
 
 async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<void> {
   let stopMessage = '';
-  const purges = itemsOf(pages(flags, client), (page) => {
-    ({ stopMessage } = page.summary);
-    return page.purges;
-  });
+  const purges = pages(flags, client, ({ summary }) => (stopMessage = summary.stopMessage));
   await printPages(io, flags.output, purges, {
     columns: PURGE_COLUMNS,
     row: (purge) => purgeRow(purge, Date.now(), stopMessage),

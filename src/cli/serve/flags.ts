@@ -273,7 +273,7 @@ export const SERVE_FLAGS = [
     'directory, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX for regular backups by the leader; with the parameters of --object-store',
     path,
   ),
-  row('--backup-every <duration>', 'time between two backups', '6h', duration(60_000, 31 * DAY_MS)),
+  row('--backup-every <duration>', 'time between two backups', '6h', duration(MINUTE_MS, 31 * DAY_MS)),
   row(
     '--backup-keep <number>',
     'number of backups to keep; older ones of this cluster are removed',

@@ -1,4 +1,5 @@
 /** `dev` and `demo`: run a cluster of several processes on this machine. */
+import type { Hooks } from '../../demo/narrator.js';
 import { leaderStatusText } from '../cluster/render.js';
 import { localCommand } from '../command.js';
 import { flag, numberFlag, switchFlag } from '../flags/flag.js';
@@ -28,6 +29,7 @@ const basePortFlag = (byDefault: number) =>
 export const devCommand = localCommand({
   name: 'dev',
   description: 'run a cluster on this machine until interrupted',
+  effect: 'serves',
   flags: [
     flag('--data-dir <path>', 'directory for data and logs of all nodes', { default: './sexton-data' }),
     basePortFlag(7401),
@@ -44,6 +46,7 @@ export const devCommand = localCommand({
 export const demoCommand = localCommand({
   name: 'demo',
   description: 'show a purge that survives a killed leader: three nodes, and a count of what is left',
+  effect: 'serves',
   flags: [
     numberFlag('--streams <number>', 'number of streams', 4, 3, 50),
     numberFlag('--objects <number>', 'number of objects in all streams together', 12_000, 2_000, 1_000_000),
@@ -56,10 +59,10 @@ export const demoCommand = localCommand({
   },
 });
 
-function hooksOf(io: CliIo) {
+function hooksOf(io: CliIo): Hooks {
   return {
     output: { write: io.stdout, isTerminal: io.isTerminal },
-    printStatus: (endpoints: readonly string[]) => printStatus(io, endpoints),
+    printStatus: (endpoints) => printStatus(io, endpoints),
     stop: io.interrupt,
   };
 }

@@ -1,5 +1,5 @@
 /**
- * The settings of `sexton serve`, from its flags (`flags.ts`). {@link serveSettings} checks the settings that depend on each
+ * The settings of `sexton serve`, from its flags (`flags.ts`). {@link serveSettings} validates the settings that depend on each
  * other.
  */
 import type { Command } from 'commander';

@@ -1,4 +1,4 @@
-/** `sexton serve`: runs one node of a cluster in this process. Its flags are in cli/serve/flags.ts. */
+/** `sexton serve`: runs one node of a cluster in this process. Its flags are in `flags.ts`. */
 import type { ServeHooks } from '../../server/serve.js';
 import { localCommand } from '../command.js';
 import { nextForNode } from '../error-advice.js';
@@ -39,6 +39,7 @@ Exit status:
 export const serveCommand = localCommand({
   name: 'serve',
   description: 'run one node of a cluster',
+  effect: 'serves',
   flags: SERVE_FLAGS,
   help: HELP,
   run: async (io, _flags, _argument, command) => {
@@ -60,6 +61,6 @@ async function scheduledBackups(
   env: CliIo['env'],
 ): Promise<ServeHooks['whileLeading']> {
   if (location === undefined) return undefined;
-  const { openScheduledBackups } = await import('../../backup/scheduled-backups.js');
+  const { openScheduledBackups } = await import('../../backup/leader-backups.js');
   return openScheduledBackups({ location, everyMs, keepCount }, env);
 }

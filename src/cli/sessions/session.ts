@@ -6,7 +6,7 @@ import { formatDuration } from '../duration.js';
 import { limitFlag } from '../flags/common.js';
 import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { count, time } from '../terminal/format.js';
-import { itemsOf, pagesUpTo, printPages } from '../terminal/print.js';
+import { pagesUpTo, printPages } from '../terminal/print.js';
 import type { Column } from '../terminal/table.js';
 
 const PAGE_SESSIONS = 500;
@@ -14,6 +14,7 @@ const PAGE_SESSIONS = 500;
 const listCommand = clientCommand({
   name: 'list',
   description: 'list open and expired sessions; closed sessions are not kept',
+  effect: 'reads',
   flags: [
     limitFlag(1_000),
     flag('--node <id>', 'only sessions of this node'),
@@ -26,10 +27,10 @@ const listCommand = clientCommand({
       limit,
       PAGE_SESSIONS,
       (page) => client.sessions.listPage({ ...filter, ...page }),
-      ({ sessions }) => sessions.length,
+      ({ sessions }) => sessions,
     );
-    const sessions = itemsOf(pages, (page) => page.sessions);
-    return printPages(io, output, sessions, { columns: SESSION_COLUMNS, row: sessionRow });
+
+    return printPages(io, output, pages, { columns: SESSION_COLUMNS, row: sessionRow });
   },
 });
 

@@ -7,21 +7,28 @@ import type { SextonClient, Stream, WatchItem } from '../../client/index.js';
 import { STREAM_STATES } from '../../shared/enum-names.js';
 import { SextonError } from '../../shared/errors.js';
 import { printable } from '../../shared/text.js';
-import { type ClientFlags, clientCommand } from '../client-command.js';
+import { clientCommand, type ClientFlags } from '../client-command.js';
 import { commandGroup } from '../command.js';
-import { writeOptions, LABEL, REQUEST_ID, VALIDATE_ONLY } from '../flags/common.js';
-import { listFlag, flag, onlyGiven, switchFlag } from '../flags/flag.js';
+import { LABEL, REQUEST_ID, VALIDATE_ONLY, writeOptions } from '../flags/common.js';
+import { flag, listFlag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { holdCommand, releaseCommand } from '../guards/hold.js';
 import type { CliIo } from '../io.js';
 import { qualifiedName, time } from '../terminal/format.js';
-import { printPages, itemsOf, jsonLine } from '../terminal/print.js';
+import { jsonLine, printPages } from '../terminal/print.js';
 import { paintFor } from '../terminal/style.js';
 import { deleteCommand } from './delete.js';
 import { HiddenIncarnations, othersWithData, printChange, printWithOthers } from './other-incarnations.js';
 import { STREAM_COLUMNS, streamRow } from './render.js';
-import { selectedStream, parseStreamName, DELETED_BY, incarnationFlag, NAME_PREFIX, TENANT } from './selection.js';
+import {
+  DELETED_BY,
+  incarnationFlag,
+  NAME_PREFIX,
+  parseStreamName,
+  selectedStream,
+  TENANT,
+} from './selection.js';
 import { undeleteCommand } from './undelete.js';
-import { whenPrefixIsFree, WAIT_FOR_PREFIX } from './wait-for-prefix.js';
+import { WAIT_FOR_PREFIX, whenPrefixIsFree } from './wait-for-prefix.js';
 
 const LOCAL = switchFlag(
   '--local',
@@ -69,6 +76,7 @@ type GetFlags = ClientFlags<typeof GET_FLAGS>;
 const getCommand = clientCommand({
   name: 'get <stream>',
   description: 'show one stream, even if it is deleted',
+  effect: 'reads',
   flags: GET_FLAGS,
   help: '\nExample:\n  sexton stream get web -o json',
   run: get,
@@ -89,6 +97,7 @@ type ListFlags = ClientFlags<typeof LIST_FLAGS>;
 const listCommand = clientCommand({
   name: 'list',
   description: 'list streams, by tenant and name',
+  effect: 'reads',
   flags: LIST_FLAGS,
   help: '\nExample:\n  sexton stream list --all -o json | jq .name',
   run: list,
@@ -110,6 +119,7 @@ type WatchFlags = ClientFlags<typeof WATCH_FLAGS>;
 const watchCommand = clientCommand({
   name: 'watch',
   description: 'print every change as it happens, until interrupted',
+  effect: 'reads',
   flags: WATCH_FLAGS,
   help: '\nExamples:\n  sexton stream watch --from list\n  sexton stream watch --from 0 -o json',
   run: watch,
@@ -162,8 +172,10 @@ async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<
   };
   const pages = client.listStreamPages(input, { consistency: flags.local ? 'local' : 'linearizable' });
   const hidden = new HiddenIncarnations(({ state }) => showsAll || shown.includes(state));
-  const shownPages = itemsOf(pages, ({ streams }) => hidden.shownOf(streams));
-  await printPages(io, flags.output, shownPages, { columns: STREAM_COLUMNS, row: streamRow });
+  async function* shownPages(): AsyncGenerator<readonly Stream[]> {
+    for await (const { streams } of pages) yield hidden.shownOf(streams);
+  }
+  await printPages(io, flags.output, shownPages(), { columns: STREAM_COLUMNS, row: streamRow });
   if (hidden.note() !== '') io.stderr(hidden.note());
 }
 

@@ -49,27 +49,20 @@ export async function printPages<Item>(
   }
 }
 
-/** Reads pages until the list ends or `limit` items have been read. `countOf` returns the number of items on a page. */
-export async function* pagesUpTo<Page extends { readonly nextPageToken: string }>(
+/** Yields the items of each page, until the list ends or `limit` items have been read. */
+export async function* pagesUpTo<Page extends { readonly nextPageToken: string }, Item>(
   limit: number,
   pageSizeMax: number,
   read: (page: { readonly pageSize: number; readonly pageToken: string }) => Promise<Page>,
-  countOf: (page: Page) => number,
-): AsyncGenerator<Page> {
+  itemsOf: (page: Page) => readonly Item[],
+): AsyncGenerator<readonly Item[]> {
   let left = limit;
   let pageToken = '';
   do {
     const page = await read({ pageSize: Math.min(left, pageSizeMax), pageToken });
-    yield page;
-    left -= countOf(page);
+    const items = itemsOf(page);
+    yield items;
+    left -= items.length;
     pageToken = page.nextPageToken;
   } while (pageToken !== '' && left > 0);
-}
-
-/** Only the items of each page. */
-export async function* itemsOf<Page, Item>(
-  pages: AsyncIterable<Page>,
-  pick: (page: Page) => readonly Item[],
-): AsyncGenerator<readonly Item[]> {
-  for await (const page of pages) yield pick(page);
 }

@@ -4,7 +4,7 @@ import { delay, systemClock } from '../../shared/clock.js';
 import { USAGE_ORDERS } from '../../shared/enum-names.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import { type ClientFlags, reportError, clientCommand } from '../client-command.js';
+import { clientCommand, type ClientFlags, reportError } from '../client-command.js';
 import { limitFlag } from '../flags/common.js';
 import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
@@ -33,6 +33,7 @@ type UsageFlags = ClientFlags<typeof USAGE_FLAGS>;
 export const usageCommand = clientCommand({
   name: 'usage [stream]',
   description: 'show the size and growth of streams, from the last scan; exit status 1 if there was none',
+  effect: 'reads',
   flags: USAGE_FLAGS,
   help:
     '\nExamples:\n  sexton usage\n  sexton usage --sort growth --limit 5\n  sexton usage acme/web     # with its history and findings' +

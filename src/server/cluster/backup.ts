@@ -3,7 +3,7 @@
  * stays bounded. While a snapshot is open, LevelDB cannot compact old records. Therefore the number of concurrent backups and
  * their duration are limited.
  */
-import { onlineBackup } from '../../backup/online-backup.js';
+import { onlineBackup } from '../../backup/backup-frames.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import type { Clock } from '../../shared/clock.js';

@@ -4,11 +4,11 @@ import { readdir, readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BackupCheck } from '../../../src/backup/backup-check.js';
 import { decodeBackup, encodeBackup } from '../../../src/backup/backup-file.js';
+import { saveFile } from '../../../src/backup/backup-place.js';
 import { verifyBackup } from '../../../src/backup/restore.js';
-import { saveFile } from '../../../src/backup/save-file.js';
 import { clusterServiceDefinition } from '../../../src/rpc/proto.js';
-import { backupFixture, type BackupFixture, CREATED_MS, fileAt } from './support.js';
 import { create, markDeleted } from '../catalog/support/memory-catalog.js';
+import { backupFixture, type BackupFixture, CREATED_MS, fileAt } from './support.js';
 
 let fixture: BackupFixture;
 let file: string;

@@ -143,7 +143,7 @@ describe('a restored directory', () => {
     await storage.close();
     const member = await openStoppedMember(join(fixture.path, 'new'), fixture.path, CREATED_MS, silentLogger);
     const { encodeBackup } = await import('../../../src/backup/backup-file.js');
-    const { saveFile } = await import('../../../src/backup/save-file.js');
+    const { saveFile } = await import('../../../src/backup/backup-place.js');
     const file = join(fixture.path, 'second.backup');
     await saveFile(file, encodeBackup(member.frames));
     await member.close();

@@ -1,8 +1,7 @@
 /** A stopped member with a real catalog, and backups of it. */
 import { join } from 'node:path';
 import { encodeBackup } from '../../../src/backup/backup-file.js';
-import { type BackupFile, withBackupFile } from '../../../src/backup/backup-place.js';
-import { saveFile } from '../../../src/backup/save-file.js';
+import { type BackupFile, withBackupFile, saveFile } from '../../../src/backup/backup-place.js';
 import { openStoppedMember } from '../../../src/backup/stopped-member.js';
 import { encodeEnvelope } from '../../../src/catalog/codec.js';
 import type { Command } from '../../../src/catalog/types.js';
