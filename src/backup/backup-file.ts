@@ -12,7 +12,7 @@ import type { BackupResponse, BackupResponse__Output } from '../generated/sexton
 import { clusterServiceDefinition } from '../rpc/proto.js';
 import { BinaryReader, BinaryWriter, DecodeError, NewerVersionError } from '../shared/binary.js';
 import type { CatalogRecord } from '../storage/snapshot/chunk.js';
-import { BackupCheck } from './backup-check.js';
+import { BackupVerifier } from './backup-verifier.js';
 
 /** The digit is the version of the frames. What they contain has versions of its own. */
 const MAGIC = Buffer.from('SEXTON-BACKUP 1\n', 'latin1');
@@ -24,25 +24,25 @@ const FRAME_BYTES_MAX = 2 * 1024 * 1024;
 /** Yields the bytes of the file. Throws DecodeError unless the frames are a complete backup. */
 export async function* encodeBackup(
   frames: AsyncIterable<BackupResponse | BackupResponse__Output>,
-  check = new BackupCheck(),
+  verifier = new BackupVerifier(),
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const { responseSerialize, responseDeserialize } = clusterServiceDefinition.Backup;
   yield MAGIC;
   for await (const frame of frames) {
     const message = responseSerialize(frame);
     // As it will be read: a backup that cannot be restored must not be saved.
-    check.accept(responseDeserialize(message));
+    verifier.accept(responseDeserialize(message));
     const length = new BinaryWriter(4).u32(message.length).finish();
     yield Buffer.concat([length, new BinaryWriter(4).u32(crc32c(message, crc32c(length))).finish(), message]);
   }
-  check.assertComplete();
+  verifier.assertComplete();
 }
 
-/** Yields the records of each chunk. Throws DecodeError with the position of the damage. After the end, `check` has the summary. */
+/** Yields the records of each chunk. Throws DecodeError with the position of the damage. After the end, `verifier` has the summary. */
 export async function* decodeBackup(
   source: AsyncIterable<Buffer>,
   name: string,
-  check: BackupCheck,
+  verifier: BackupVerifier,
 ): AsyncGenerator<readonly CatalogRecord[], void, undefined> {
   const bytes = new ByteSource(source);
   let frameAt = 0;
@@ -52,10 +52,10 @@ export async function* decodeBackup(
       frameAt = bytes.position;
       const message = await readFrame(bytes);
       if (message === undefined) break;
-      const records = check.accept(message);
+      const records = verifier.accept(message);
       if (records.length > 0) yield records;
     }
-    check.assertComplete();
+    verifier.assertComplete();
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     if (error instanceof NewerVersionError)

@@ -9,9 +9,9 @@ import { clearBackup } from '../shared/destruction-gate.js';
 import { errorText } from '../shared/error-text.js';
 import { isUnrecoverable } from '../shared/fatal.js';
 import type { Logger } from '../shared/logger.js';
-import { BackupCheck } from './backup-check.js';
 import { decodeBackup } from './backup-file.js';
 import type { BackupPlace } from './backup-place.js';
+import { BackupVerifier } from './backup-verifier.js';
 
 export interface PruneDeps {
   readonly place: BackupPlace;
@@ -86,10 +86,10 @@ export class BackupPruner {
   /** Undefined: the backup cannot be read now. One such backup must not stop the removal of the others. */
   async #read(name: string, signal: AbortSignal): Promise<Contents | undefined> {
     const { place, logger } = this.#deps;
-    const check = new BackupCheck();
+    const verifier = new BackupVerifier();
     try {
-      for await (const _records of decodeBackup(place.read(name), name, check)) signal.throwIfAborted();
-      return { uid: readClusterUid(check.catalog), isDamaged: false };
+      for await (const _records of decodeBackup(place.read(name), name, verifier)) signal.throwIfAborted();
+      return { uid: readClusterUid(verifier.catalog), isDamaged: false };
     } catch (error) {
       if (signal.aborted || isUnrecoverable(error)) throw error;
       if (error instanceof DecodeError) return { uid: undefined, isDamaged: true };

@@ -20,9 +20,9 @@ import { assertEmptyDirectory, restoreDirectory } from '../storage/directory/res
 import { unpackRecord } from '../storage/history/unpack.js';
 import { CHAIN_ORIGIN } from '../storage/log/chain.js';
 import { type CatalogRecord, encodeChunk, type SnapshotChunk } from '../storage/snapshot/chunk.js';
-import { BackupCheck, type BackupSummary } from './backup-check.js';
 import { decodeBackup } from './backup-file.js';
 import type { BackupFile } from './backup-place.js';
+import { BackupVerifier, type BackupSummary } from './backup-verifier.js';
 
 /** Reports how far one pass over the file is. `totalBytes` undefined: the size is unknown. */
 export type OnProgress = (
@@ -50,15 +50,15 @@ export interface Restored {
 
 /** Reads the whole file. Throws DecodeError. */
 export async function verifyBackup(file: BackupFile, onProgress?: OnProgress): Promise<BackupSummary> {
-  return (await checkFile(file, onProgress)).summary;
+  return (await verifyFile(file, onProgress)).summary;
 }
 
 /** Throws DecodeError for a damaged file, INVALID_ARGUMENT, and FatalError. */
 export async function restoreBackup(settings: RestoreSettings): Promise<Restored> {
   const { file, clusterId, memberId, directory, logger, onProgress } = settings;
   await assertEmptyDirectory(directory);
-  const check = await checkFile(file, onProgress);
-  const backup = check.summary;
+  const verifier = await verifyFile(file, onProgress);
+  const backup = verifier.summary;
   if (backup.clusterId === clusterId) {
     throw invalidArgument(
       '--cluster-id',
@@ -66,7 +66,7 @@ export async function restoreBackup(settings: RestoreSettings): Promise<Restored
     );
   }
   const index = firstIndexAfterRestore(Math.max(backup.index, settings.afterRevision ?? backup.index));
-  const writes = writesAfterRestore(check.catalog, index);
+  const writes = writesAfterRestore(verifier.catalog, index);
   // Members that began with different states must not start a cluster together.
   const origin = createHash('sha256').update(`${backup.sha256} ${index}`).digest('hex').slice(0, 32);
   const meta = { index, term: backup.term, configuration: { voters: [], learners: [] } };
@@ -74,7 +74,7 @@ export async function restoreBackup(settings: RestoreSettings): Promise<Restored
     { directory, clusterId, memberId, logger, restoredFrom: origin },
     {
       header: { meta, chain: CHAIN_ORIGIN },
-      chunks: chunksOf(index, changed(readAgain(file, backup, onProgress), check.catalog, writes)),
+      chunks: chunksOf(index, changed(readAgain(file, backup, onProgress), verifier.catalog, writes)),
     },
   );
   return { backup, revision: index };
@@ -94,14 +94,14 @@ async function* read(
   }
 }
 
-async function checkFile(file: BackupFile, onProgress: OnProgress | undefined): Promise<BackupCheck> {
-  const check = new BackupCheck();
+async function verifyFile(file: BackupFile, onProgress: OnProgress | undefined): Promise<BackupVerifier> {
+  const verifier = new BackupVerifier();
   // Decodes every record: a newer version may have written records that this program cannot read.
-  for await (const records of decodeBackup(read(file, 'checking', onProgress), file.location, check)) {
+  for await (const records of decodeBackup(read(file, 'checking', onProgress), file.location, verifier)) {
     const { featureLevel } = readImage(records.flatMap(unpackRecord));
     if (featureLevel !== undefined) assertKnownLevel(featureLevel);
   }
-  return check;
+  return verifier;
 }
 
 async function* readAgain(
@@ -109,9 +109,9 @@ async function* readAgain(
   { sha256 }: BackupSummary,
   onProgress: OnProgress | undefined,
 ): AsyncGenerator<readonly CatalogRecord[]> {
-  const check = new BackupCheck();
-  yield* decodeBackup(read(file, 'restoring', onProgress), file.location, check);
-  if (check.summary.sha256 !== sha256)
+  const verifier = new BackupVerifier();
+  yield* decodeBackup(read(file, 'restoring', onProgress), file.location, verifier);
+  if (verifier.summary.sha256 !== sha256)
     throw new FatalError('CONFIG', `${file.location} has changed while it was restored`);
 }
 

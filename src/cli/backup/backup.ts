@@ -2,7 +2,7 @@
 import { tmpdir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { Argument } from 'commander';
-import type { BackupSummary } from '../../backup/backup-check.js';
+import type { BackupSummary } from '../../backup/backup-verifier.js';
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { silentLogger } from '../../shared/logger.js';
@@ -155,12 +155,12 @@ async function* interruptible<T>(source: AsyncIterable<T>, interrupt: AbortSigna
 }
 
 async function save(io: CliIo, file: string, output: OutputFormat, frames: Frames): Promise<void> {
-  const { BackupCheck } = await import('../../backup/backup-check.js');
+  const { BackupVerifier } = await import('../../backup/backup-verifier.js');
   const { encodeBackup } = await import('../../backup/backup-file.js');
-  const check = new BackupCheck();
+  const verifier = new BackupVerifier();
   await withStepProgress(io, { name: 'saving' }, async (report) => {
-    const encoded = reported(encodeBackup(frames, check), () =>
-      report({ name: 'saving', remaining: check.recordsLeft }),
+    const encoded = reported(encodeBackup(frames, verifier), () =>
+      report({ name: 'saving', remaining: verifier.recordsLeft }),
     );
     if (file === STDOUT) {
       for await (const part of encoded) await io.stdoutBytes(part);
@@ -170,7 +170,7 @@ async function save(io: CliIo, file: string, output: OutputFormat, frames: Frame
     await withBackupFile(file, io.env, ({ place, name }) => place.save(name, encoded, io.interrupt));
   });
   const print = file === STDOUT ? io.stderr : io.stdout;
-  print(described(check.summary, output));
+  print(described(verifier.summary, output));
 }
 
 async function* reported(

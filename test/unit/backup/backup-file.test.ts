@@ -2,9 +2,9 @@
 import { createReadStream } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { BackupCheck } from '../../../src/backup/backup-check.js';
 import { decodeBackup, encodeBackup } from '../../../src/backup/backup-file.js';
 import { saveFile } from '../../../src/backup/backup-place.js';
+import { BackupVerifier } from '../../../src/backup/backup-verifier.js';
 import { verifyBackup } from '../../../src/backup/restore.js';
 import { clusterServiceDefinition } from '../../../src/rpc/proto.js';
 import { create, markDeleted } from '../catalog/support/memory-catalog.js';
@@ -26,7 +26,7 @@ async function verdictOn(content: Buffer): Promise<string> {
     yield await Promise.resolve(content);
   }
   try {
-    for await (const _ of decodeBackup(source(), 'the file', new BackupCheck()));
+    for await (const _ of decodeBackup(source(), 'the file', new BackupVerifier()));
     return '';
   } catch (error) {
     return (error as Error).message;
@@ -39,7 +39,7 @@ describe('a backup file', () => {
       'large',
       Array.from({ length: 2_000 }, (_, at) => create(`stream-${at}`)),
     );
-    const check = new BackupCheck();
+    const check = new BackupVerifier();
     let estimate: number | undefined;
     for await (const records of decodeBackup(createReadStream(large), 'the file', check))
       estimate ??= records.length + check.recordsLeft;
@@ -52,7 +52,7 @@ describe('a backup file', () => {
     expect(await verdictOn(newer)).toMatch(/^the file: a newer version .* wrote this backup/);
     const { responseSerialize, responseDeserialize } = clusterServiceDefinition.Backup;
     const frame = responseDeserialize(responseSerialize({ header: { formatVersion: 2 } }));
-    expect(() => new BackupCheck().accept(frame)).toThrow(/format version 2.*use a newer version/);
+    expect(() => new BackupVerifier().accept(frame)).toThrow(/format version 2.*use a newer version/);
   });
 
   it('says what it contains', async () => {

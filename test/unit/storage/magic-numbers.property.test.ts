@@ -3,15 +3,15 @@ import { Readable } from 'node:stream';
 import { crc32c } from '@node-rs/crc32';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { BackupCheck } from '../../../src/backup/backup-check.js';
 import { decodeBackup, encodeBackup } from '../../../src/backup/backup-file.js';
+import { backupFrames } from '../../../src/backup/backup-frames.js';
+import { BackupVerifier } from '../../../src/backup/backup-verifier.js';
 import { encodeEnvelope } from '../../../src/catalog/codec.js';
 import { levelOf } from '../../../src/catalog/features.js';
 import { readCurrent } from '../../../src/catalog/queries.js';
 import type { Command } from '../../../src/catalog/types.js';
 import { Applier } from '../../../src/node/driver/applier.js';
 import type { Entry } from '../../../src/raft/types.js';
-import { backupFrames } from '../../../src/backup/backup-frames.js';
 import { openNodeStorageIn } from '../../../src/storage/directory/open-node-storage.js';
 import { BLOCK_BYTES, LAYOUT, type Layout } from '../../../src/storage/journal/layout.js';
 import { encodeCopy } from '../../../src/storage/journal/record-copies.js';
@@ -133,7 +133,7 @@ async function expectBackupToHaveTheCatalog(storage: NodeStorage): Promise<void>
     objectMode: false,
   });
   const restored = [];
-  for await (const some of decodeBackup(file, 'backup', new BackupCheck())) restored.push(...some);
+  for await (const some of decodeBackup(file, 'backup', new BackupVerifier())) restored.push(...some);
   await snapshot.close();
   expect(Buffer.concat(restored.flat()).equals(Buffer.concat(records.flat()))).toBe(true);
 }

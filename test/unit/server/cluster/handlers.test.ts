@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { ANYONE } from '../../../../src/access/roles.js';
 import { status } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { forwardingMetadata } from '../../../../src/server/grpc/call-scope.js';
-import { BackupCheck } from '../../../../src/backup/backup-check.js';
+import { BackupVerifier } from '../../../../src/backup/backup-verifier.js';
 import type { BackupResponse__Output } from '../../../../src/generated/sexton/v1/BackupResponse.js';
+import { forwardingMetadata } from '../../../../src/server/grpc/call-scope.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
@@ -380,7 +380,7 @@ describe('Backup', () => {
   it('is complete, from any node, and includes what was acknowledged before the call', async () => {
     const frames = await framesOf(atFollower);
     expect(follower.seen.slice(-2).map(({ method }) => method)).toEqual(['linearizableRead', 'openSnapshot']);
-    const check = new BackupCheck();
+    const check = new BackupVerifier();
     for (const frame of frames) check.accept(frame);
     expect(check.summary).toMatchObject({ clusterId: 'test-cluster', term: 7 });
   });

@@ -1,5 +1,5 @@
 /**
- * Checks the frames of a backup while they pass: their order, every checksum, the order of the records, their number, and the
+ * Verifies the frames of a backup while they pass: their order, every checksum, the order of the records, their number, and the
  * digest of the catalog. Save, verify and restore all use it. A backup is complete only after its trailer.
  */
 import { createHash } from 'node:crypto';
@@ -31,7 +31,7 @@ export interface BackupSummary {
   readonly streamCounts: Readonly<Record<string, number>>;
 }
 
-/** Records that exist once, and that the checks or a restore need. */
+/** Records that exist once, and that the verification or a restore needs. */
 const SINGLE_KEYS: ReadonlySet<number> = new Set(
   [META_KEY, CLUSTER_UID_KEY, LOST_REVISIONS_KEY].map(([first = 0]) => first),
 );
@@ -39,7 +39,7 @@ const SINGLE_KEYS: ReadonlySet<number> = new Set(
 /** The stream, its name, its place in listings, and the two nodes of a default prefix. */
 const RECORDS_PER_STREAM = 5;
 
-export class BackupCheck {
+export class BackupVerifier {
   readonly #sha256 = createHash('sha256');
   readonly #single = new Map<number, Uint8Array>();
   #header: BackupHeader__Output | undefined;
