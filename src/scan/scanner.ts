@@ -1,6 +1,6 @@
 /**
  * The scans of one leader. It reads the stored state, scans when a scan is due or requested, and stores what it finds.
- * The state in memory is what counts: if the bucket cannot keep it, scans go on, and the status says so.
+ * The state in memory is what counts: if the bucket cannot keep it, scans continue, and the status says so.
  *
  * A scan only reads the bucket and the catalog. Even a bug in it therefore fails the scan, and never the member.
  */
@@ -15,7 +15,7 @@ import { MINUTE_MS } from '../shared/time-units.js';
 import { scanAlarms, type ScanAlarm } from './alarms.js';
 import { isBucketMarked, ScanArchive } from './archive.js';
 import type { Amount } from './history.js';
-import type { ScanDeps } from './options.js';
+import type { ScanDeps, ScanLimits, ScanSettings } from './options.js';
 import { ReportView } from './report-view.js';
 import type {
   ScannedStream,
@@ -27,7 +27,6 @@ import type {
   StreamId,
 } from './report.js';
 import { scanBucket } from './scan-bucket.js';
-import { limitsWithin, untilNextScanMs } from './schedule.js';
 import { allFailures, NO_STATE, type ScanState } from './state.js';
 import { SCAN_PREFIX } from './stored-files.js';
 import { noResults, storedIn } from './tally.js';
@@ -38,6 +37,11 @@ const STORE_BACKOFF = { initialMs: 500, maxMs: 5_000 };
 /** Without the stored state, a leader does not know the alarms. It tries again this often. */
 const RELOAD_MS = MINUTE_MS;
 const REASON_LENGTH_MAX = 1_000;
+/** A scan that always fails at its end costs as much as a complete one. The wait therefore grows quickly. */
+const RETRY_INITIAL_MS = 10 * MINUTE_MS;
+const RETRY_FACTOR = 4;
+/** A scan that takes longer than its period is followed by a pause of this part of the period. */
+const PAUSE_PART = 0.1;
 
 export class Scanner implements Scans {
   /** Resolves after the signal has fired. Rejects only with an error that must end the process. */
@@ -286,7 +290,7 @@ export class Scanner implements Scans {
         return result;
       } catch (error) {
         if (signal.aborted || error instanceof FatalError) throw error;
-        if (!isTemporary(error) || tries === STORE_TRIES_MAX) {
+        if (!isStoreError(error, 'TRANSIENT', 'THROTTLED') || tries === STORE_TRIES_MAX) {
           const message = `${problem} ${SCAN_PREFIX}`;
           const cause = errorText(error);
           if (this.#storeProblem?.startsWith(message) !== true)
@@ -300,6 +304,35 @@ export class Scanner implements Scans {
   }
 }
 
-function isTemporary(error: unknown): boolean {
-  return isStoreError(error, 'TRANSIENT', 'THROTTLED');
+/** No wait is longer than the period. */
+function limitsWithin(limits: ScanLimits, { everyMs = Infinity }: ScanSettings): ScanLimits {
+  return {
+    ...limits,
+    startDelayMs: Math.min(limits.startDelayMs, everyMs),
+    resumeDelayMs: Math.min(limits.resumeDelayMs, everyMs),
+    checkpointEveryMs: Math.min(limits.checkpointEveryMs, everyMs),
+  };
+}
+
+/**
+ * When the next scan is due. The stored state decides, so the rhythm survives a change of the leader.
+ * Infinity: no scan is planned. `ledForMs`: the age of the term.
+ */
+function untilNextScanMs(
+  state: ScanState,
+  { settings: { everyMs }, limits }: { readonly settings: ScanSettings; readonly limits: ScanLimits },
+  { nowMs, ledForMs }: { readonly nowMs: number; readonly ledForMs: number },
+): number {
+  const { report, checkpoint } = state;
+  const failures = allFailures(state);
+  const settlingMs = (checkpoint === undefined ? limits.startDelayMs : limits.resumeDelayMs) - ledForMs;
+  if (everyMs === undefined)
+    return checkpoint === undefined || failures !== undefined ? Infinity : Math.max(0, settlingMs);
+  let dueMs = nowMs;
+  if (failures !== undefined)
+    dueMs = failures.lastMs + Math.min(everyMs, RETRY_INITIAL_MS * RETRY_FACTOR ** (failures.count - 1));
+  else if (checkpoint === undefined && report !== undefined)
+    dueMs = Math.max(report.startMs + everyMs, report.endMs + PAUSE_PART * everyMs);
+  // A time in the future comes from a wrong clock, and must not hold back scans.
+  return Math.max(0, settlingMs, Math.min(everyMs, dueMs - nowMs));
 }

@@ -389,7 +389,9 @@ describe('the S3 store, when the server', () => {
 
     it('nothing is prepared before the store has reported its time', async () => {
       store = open(1000);
-      await expect(store.prepareDelete([{ key: 'a/1' }], call)).rejects.toThrow(/P11.*reported its time/);
+      await expect(store.prepareDelete([{ key: 'a/1' }], call)).rejects.toThrow(
+        /before the store has reported its time/,
+      );
     });
 
     it('an old request that is refused with 400, as rclone does, is EXPIRED', async () => {
