@@ -57,7 +57,10 @@ export class DurableLog implements LogReader {
   #configurations: { readonly index: LogIndex; readonly configuration: Configuration }[] = [];
   #start: LogStart;
   #last: LogPosition;
-  /** The entries of the block that was read last, verified. */
+  /**
+   * The entries of the block that was read last, verified. Kept between calls, because the core compares a repeated
+   * request with the log one entry at a time (`raft/contradiction.ts`).
+   */
   #recentBlock: readonly CachedEntry[] = [];
 
   constructor(options: DurableLogOptions) {
