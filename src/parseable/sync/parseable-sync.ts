@@ -1,6 +1,6 @@
 /**
  * The helper: follows the catalog, and makes every node of a Parseable deployment forget deleted streams. This file
- * only composes the parts. The decisions are in forget-plan.ts, request-check.ts and catalog-step.ts.
+ * only composes the parts. The decisions are in forget-plan.ts, forget-permission.ts and catalog-step.ts.
  *
  *   CatalogFollower --steps--> NodeWorker (one per node) --HTTP--> Parseable
  *                                   | drained
