@@ -33,6 +33,7 @@ const PURE_HELPERS = [
   'shared/enum-names',
   'shared/errors',
   'shared/ids',
+  'shared/time-units',
 ];
 const GRPC = ['@grpc/grpc-js', '@grpc/proto-loader'];
 
