@@ -48,7 +48,12 @@ export const LAYERS = {
     builtins: true,
   },
   // Rules over keys and over what a writer's metadata says: purges, audits and the helper judge alike.
-  'bucket-layout': { values: ['catalog/names'], types: [], packages: [], builtins: false },
+  'bucket-layout': {
+    values: ['catalog/names', 'shared/time-units'],
+    types: [],
+    packages: [],
+    builtins: false,
+  },
   objectstore: {
     values: ['shared'],
     types: [],

@@ -89,7 +89,7 @@ describe('a node', () => {
     const members = initialMembers.map(({ id, address }) => ({ address, httpAddress: `new-${id}:7411` }));
     await cluster.until(async () => {
       const progress = toLeaderStatus((await leader.cluster.leaderView())!).members;
-      return progress?.every((each) => Number(each.appliedIndex) >= appliedIndex) ? true : undefined;
+      return progress?.every((each) => each.appliedIndex >= appliedIndex) ? true : undefined;
     });
     const status = toLeaderStatus((await leader.cluster.leaderView())!);
     expect(status.members?.map(({ member }) => member)).toMatchObject(members);
