@@ -194,7 +194,7 @@ export function recreatedNote(
 /** A sweep does not adopt it either. An operator must check it, and can adopt it by name. */
 export function unclearNote(incarnation: IncarnationVerdict | undefined): string | undefined {
   return incarnation?.kind === 'unclear'
-    ? `was purged, and it is unclear whether this is a new life: ${incarnation.why}`
+    ? `was purged, and it is unclear whether this is a new incarnation: ${incarnation.why}`
     : undefined;
 }
 

@@ -32,7 +32,9 @@ export class StreamRecreated extends Error {
   readonly key: string;
 
   constructor(createdMs: number, key: string) {
-    super(`a new life of the stream began at ${new Date(createdMs).toISOString()}: ${JSON.stringify(key)}`);
+    super(
+      `a new incarnation of the stream began at ${new Date(createdMs).toISOString()}: ${JSON.stringify(key)}`,
+    );
     this.createdMs = createdMs;
     this.key = key;
   }

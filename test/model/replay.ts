@@ -7,7 +7,20 @@
  * uploads are known to their holders alone, and are asked about where their effect is seen.
  */
 import { lifecycleStateOf, type LifecycleState } from '../../src/catalog/lifecycle.js';
-import type { Policy, AdoptStream, BeginPurge, BeginPurgeUndrained, Command, CommandResult, CreateStream, Incarnation, MarkDeleted, Revision, SessionId, StreamRecord } from '../../src/catalog/types.js';
+import type {
+  Policy,
+  AdoptStream,
+  BeginPurge,
+  BeginPurgeUndrained,
+  Command,
+  CommandResult,
+  CreateStream,
+  Incarnation,
+  MarkDeleted,
+  Revision,
+  SessionId,
+  StreamRecord,
+} from '../../src/catalog/types.js';
 import { ReplayedIncarnation, ReplayedIncarnations } from './replayed-incarnations.js';
 import { ReplayedSessions, type SeenReports } from './replayed-sessions.js';
 import { ALL_RULES } from './rules.js';

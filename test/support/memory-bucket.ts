@@ -75,8 +75,14 @@ export class MemoryBucket {
 
   /** `content`: the bytes or the text of the object, or only its size. */
   put(key: string, content: Uint8Array | string | number = 10, lastModifiedMs = this.#nowMs()): void {
-    if (typeof content === 'number') this.contents.put({ key, body: NO_BODY, sizeBytes: content, lastModifiedMs });
-    else this.contents.put({ key, body: typeof content === 'string' ? Buffer.from(content) : content, lastModifiedMs });
+    if (typeof content === 'number')
+      this.contents.put({ key, body: NO_BODY, sizeBytes: content, lastModifiedMs });
+    else
+      this.contents.put({
+        key,
+        body: typeof content === 'string' ? Buffer.from(content) : content,
+        lastModifiedMs,
+      });
   }
 
   /** Deletes like another client of the bucket, without a request. */
@@ -121,9 +127,12 @@ export class MemoryBucket {
     return {
       description: 'memory bucket',
       probe: (call) => layer({ kind: 'probe' }, call, () => this.capabilities),
-      listObjects: (list, call) => layer(listRequest('listObjects', list), call, () => this.listObjects(list)),
-      listVersions: (list, call) => layer(listRequest('listVersions', list), call, () => this.listVersions(list)),
-      listUploads: (list, call) => layer(listRequest('listUploads', list), call, () => this.listUploads(list)),
+      listObjects: (list, call) =>
+        layer(listRequest('listObjects', list), call, () => this.listObjects(list)),
+      listVersions: (list, call) =>
+        layer(listRequest('listVersions', list), call, () => this.listVersions(list)),
+      listUploads: (list, call) =>
+        layer(listRequest('listUploads', list), call, () => this.listUploads(list)),
       getObject: (key, call) => layer({ kind: 'get', key }, call, () => this.contents.current(key)?.body),
       putObject: (key, body, _, call) => layer({ kind: 'put', key }, call, () => this.put(key, body)),
       prepareDelete: () => this.refuse('prepareDelete'),

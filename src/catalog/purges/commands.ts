@@ -63,7 +63,7 @@ export function beginPurge(context: ExecutionContext, command: BeginPurge): Outc
   const transition = transitionOf(before, 'beginPurge');
   if (before === undefined || transition.kind !== 'move')
     return settled(transition, before, command.incarnation);
-  // P3: a drain begins only once in a life, so a different revision is an error of the proposer.
+  // P3: a drain begins only once for an incarnation, so a different revision is an error of the proposer.
   if (command.drainRevision !== before.drainRevision) {
     const refusal = refuseStream('PURGE_PENDING', before, `drains since revision ${before.drainRevision}`);
     const metadata = { ...refusal.metadata, drain_revision: String(before.drainRevision) };

@@ -60,7 +60,7 @@ export async function adopt(
         const living = findings.find(({ finding }) => finding === 'UNKNOWN_STREAM');
         if (living === undefined)
           return {
-            refusal: `the stream was purged, and the objects below its prefix are not a later life of it${notesOf(findings)}`,
+            refusal: `the stream was purged, and the objects below its prefix are not a later incarnation of it${notesOf(findings)}`,
           };
         if (!living.adoptable) return { refusal: living.note };
       }
@@ -90,7 +90,7 @@ export async function deleteMissing(
     async () => {
       const latest = await latestIncarnation(client, { tenant, name }, signal);
       if (latest?.incarnation !== incarnation || latest.state !== 'ACTIVE')
-        return 'the catalog has no such life any more';
+        return 'the catalog has no such incarnation any more';
       const ageMs = wasListed ? AGE_MIN_MS : NEVER_LISTED_AGE_MIN_MS;
       const findings = await audited(client, prefix, ageMs, signal);
       const missed = findings.find(

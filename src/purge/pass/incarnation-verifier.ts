@@ -171,6 +171,6 @@ export class IncarnationVerifier {
 function remedyFor({ state }: StreamRecord): string {
   const dead = 'If everything there belongs to the deleted stream, remove that object';
   return state === 'PURGED'
-    ? `${dead}. If it is a new life, adopt it with \`sexton adopt NAME --prefix PREFIX\``
+    ? `${dead}. If it is a new incarnation, adopt it with \`sexton adopt NAME --prefix PREFIX\``
     : `${dead}. To discard everything written since, run \`sexton purge retry NAME --discard-new-writes\``;
 }

@@ -221,7 +221,7 @@ export class SweepLane {
         `found a new life below a purged prefix; nothing is deleted there, and ${adopted}`,
       );
       recreated.held(purged, createdMs, adopted);
-      this.#defer(incarnation, `a new life of the stream is below its prefix: ${adopted}`, findings);
+      this.#defer(incarnation, `a new incarnation of the stream is below its prefix: ${adopted}`, findings);
       return false;
     }
     logger.warn(

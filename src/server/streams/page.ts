@@ -15,7 +15,14 @@ import { requireStream, type StreamName } from '../admission/principal-limits.js
 import { Violations } from '../convert/violations.js';
 import type { Caller } from '../grpc/call-scope.js';
 import { toHoldFacts, toReceiptRow } from '../guards/page.js';
-import type { StreamList, StreamRow, SizedList, SizedRow, StreamDetails, StreamFacts } from '../page/status-document.js';
+import type {
+  StreamList,
+  StreamRow,
+  SizedList,
+  SizedRow,
+  StreamDetails,
+  StreamFacts,
+} from '../page/status-document.js';
 import { listVisibleStreams } from '../streams/visible-streams.js';
 import { toRowUsage, type UsageReader } from '../usage/page.js';
 import { WIRE_STATE } from './messages.js';

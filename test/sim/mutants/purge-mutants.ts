@@ -34,7 +34,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'metadata-not-looked-at-again',
-    about: 'A new life that begins during the quorum round trip is not noticed (P12).',
+    about: 'A new incarnation that begins during the quorum round trip is not noticed (P12).',
     edits: [
       {
         file: 'src/purge/pass/delete-batch.ts',

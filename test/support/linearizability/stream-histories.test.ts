@@ -60,7 +60,7 @@ describe('accepted', () => {
     ],
     ['a purge that nobody saw begin', [created, deleted, call(UNDELETE, [4, 5], refused('PURGE_STARTED'))]],
     [
-      'a new life beside a dead one, and the old one back after it',
+      'a new incarnation beside a dead one, and the old one back after it',
       [
         created,
         deleted,

@@ -46,7 +46,7 @@ describe('metadata below a purged prefix', () => {
     world.bucket.put('web/.stream/.stream.json', body);
     const { findings } = await world.audit();
     expect(findings).toMatchObject([{ kind: 'UNKNOWN_STREAM', prefix: 'web/' }]);
-    expect(findings[0]?.note).toContain('it is unclear whether this is a new life');
+    expect(findings[0]?.note).toContain('it is unclear whether this is a new incarnation');
   });
 });
 

@@ -97,7 +97,9 @@ describe('a purge that finds a new incarnation', () => {
     expect(world.store.keys('app/')).toEqual(before);
     const { purge } = recordOf(scene);
     expect(purge).toMatchObject({ phase: 'BLOCKED', blockedReason: 'STREAM_REBORN' });
-    expect(purge.lastError).toMatch(/a new life of the stream began at .*node\.stream\.json.* is older/);
+    expect(purge.lastError).toMatch(
+      /a new incarnation of the stream began at .*node\.stream\.json.* is older/,
+    );
     expect(purge.lastError).toContain('sexton purge retry NAME --discard-new-writes');
     await world.assertClean();
   });

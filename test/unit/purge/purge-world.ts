@@ -12,7 +12,11 @@ import type { Logger } from '../../../src/shared/logger.js';
 import { seededRandom, TimerCount, VirtualClock } from '../../support/clocks.js';
 import { FakeCatalog, FakeLeader } from '../../support/fake-purge-cluster.js';
 import type { StoreRequest } from '../../support/memory-bucket.js';
-import { MemoryObjectStore, type MemoryStoreOptions, type RequestFault } from '../../support/memory-object-store.js';
+import {
+  MemoryObjectStore,
+  type MemoryStoreOptions,
+  type RequestFault,
+} from '../../support/memory-object-store.js';
 
 export interface Term {
   readonly leader: FakeLeader;
@@ -86,7 +90,8 @@ export class PurgeWorld {
       const state = this.catalog.stream(incarnation)?.state;
       return state === 'ACTIVE' || state === 'DELETED';
     });
-    if (this.newIncarnation.has(key)) this.violations.push(`P12: ${caller} deletes ${key} of a new life`);
+    if (this.newIncarnation.has(key))
+      this.violations.push(`P12: ${caller} deletes ${key} of a new incarnation`);
     const owner = alive ?? owners.at(-1);
     if (owner === undefined) {
       this.violations.push(`${caller} deletes ${key}, which no stream owns`);

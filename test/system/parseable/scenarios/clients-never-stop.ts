@@ -150,9 +150,9 @@ async function mustBeGoneOrNew(
   const now = await stream.inCatalog();
   stage.must(
     (await stream.isAdopted()) && now !== undefined && now.incarnation > purged.incarnation,
-    `${stream.name} has objects after the last sweep, and no new life in the catalog: it is ${now?.state ?? 'unknown'}`,
+    `${stream.name} has objects after the last sweep, and no new incarnation in the catalog: it is ${now?.state ?? 'unknown'}`,
   );
-  stage.note(`what clients sent after PURGED is a new life, incarnation ${now.incarnation}`);
+  stage.note(`what clients sent after PURGED is a new incarnation, incarnation ${now.incarnation}`);
 }
 
 export const discardNewWrites: Scenario = {

@@ -52,7 +52,7 @@ async function run(stage: Stage): Promise<void> {
     return status === 200 ? stream.inCatalog() : undefined;
   });
   stage.must(again.incarnation > (active.incarnation ?? 0), 'a second PUT must begin a new incarnation');
-  await untilTrue('the gateway takes events for the new life', REFUSED_WITHIN_MS, async () => {
+  await untilTrue('the gateway takes events for the new incarnation', REFUSED_WITHIN_MS, async () => {
     return (await node.ingest(stream.name, eventsOf(stream.name, EVENTS))) === 200;
   });
   await stream.untilCount(EVENTS, 'in its second life');

@@ -18,7 +18,7 @@ async function live(stage: Stage, stream: TestStream, first: Stream, afterMs: nu
   const { purgeTimeMs = Date.now() } = first;
   await new Promise((resolve) => setTimeout(resolve, Math.max(0, purgeTimeMs + afterMs - Date.now())));
   await stream.sendToEach(ON_EACH);
-  await stream.untilCount(ON_EACH * nodes, 'in its new life');
+  await stream.untilCount(ON_EACH * nodes, 'in its new incarnation');
   const objects = await stream.dataKeys();
   await stream.mustCountUntil(
     stream.sweptByMs(first),

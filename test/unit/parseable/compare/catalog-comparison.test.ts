@@ -133,7 +133,7 @@ describe('a stream that Parseable has created itself', () => {
       'left of the purged one',
       'PURGED_PREFIX',
       false,
-      'the stream was purged, and the objects below its prefix are not a later life of it (says the audit)',
+      'the stream was purged, and the objects below its prefix are not a later incarnation of it (says the audit)',
     ],
   ])(
     'and that was purged before is adopted or not by the findings of the audit: %s',

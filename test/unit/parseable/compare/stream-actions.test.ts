@@ -112,7 +112,9 @@ describe('a missing stream', () => {
     ['no record', () => catalog.streams.clear()],
   ])('is not deleted when the catalog now has %s of it', async (_what, happens) => {
     happens();
-    expect(await deleteMissing(catalog.client, APP, signal)).toBe('the catalog has no such life any more');
+    expect(await deleteMissing(catalog.client, APP, signal)).toBe(
+      'the catalog has no such incarnation any more',
+    );
     expect(catalog.deletions).toEqual([]);
   });
 

@@ -5,7 +5,17 @@ import { VIRTUAL_EPOCH_MS } from '../../../support/clocks.js';
 import type { FakeParseable } from '../../../support/parseable/fake-parseable.js';
 import { findingOf, purgeOf, streamOf } from '../../../support/parseable/fixtures.js';
 import type { Mode } from '../../../support/parseable/parseable-model.js';
-import { catalog, clock, DEADLINE_MS, MINUTE_MS, node, run, sessions, statusOf, useSyncWorld } from './sync-world.js';
+import {
+  catalog,
+  clock,
+  DEADLINE_MS,
+  MINUTE_MS,
+  node,
+  run,
+  sessions,
+  statusOf,
+  useSyncWorld,
+} from './sync-world.js';
 
 useSyncWorld();
 

@@ -7,7 +7,20 @@ import { VIRTUAL_EPOCH_MS } from '../../../support/clocks.js';
 import { NONE } from '../../../support/parseable/fake-parseable.js';
 import { streamOf } from '../../../support/parseable/fixtures.js';
 import { USER } from '../../../support/parseable/parseable-model.js';
-import { catalog, clock, DAY_MS, DEADLINE_MS, DELETED, deps, MINUTE_MS, node, run, sessions, statusOf, useSyncWorld } from './sync-world.js';
+import {
+  catalog,
+  clock,
+  DAY_MS,
+  DEADLINE_MS,
+  DELETED,
+  deps,
+  MINUTE_MS,
+  node,
+  run,
+  sessions,
+  statusOf,
+  useSyncWorld,
+} from './sync-world.js';
 
 useSyncWorld();
 
