@@ -67,7 +67,7 @@ export const PLAIN_FORMS = {
   CheckHeader: { kind: 'header', requiredUpTo: 4, fields: { settleTime: ALWAYS } },
   HiddenFiles: { kind: 'hiddenFiles', requiredUpTo: 4, fields: { kind: { name: 'finding' } } },
   CheckProgress: { kind: 'progress', requiredUpTo: 6, fields: { elapsed: ALWAYS } },
-  CheckFinding: { requiredUpTo: 12 },
+  CheckFinding: { requiredUpTo: 11 },
   CheckedFile: { requiredUpTo: 4 },
   CheckLeftOut: { requiredUpTo: 2 },
   RepairStep: { requiredUpTo: 5 },
@@ -82,7 +82,7 @@ export const PLAIN_FORMS = {
   UsagePoint: { requiredUpTo: 3, fields: { time: ALWAYS } },
   Growth: { requiredUpTo: 3, fields: { span: ALWAYS } },
   UsageTotals: {
-    requiredUpTo: 14,
+    requiredUpTo: 11,
     fields: {
       live: ALWAYS,
       deleted: ALWAYS,

@@ -55,7 +55,12 @@ export function totalsText(
   growing: readonly StreamUsage[],
   nowMs: number,
 ): string {
-  const { live, deleted, unknown, internal, residue, freed, damagedStreams } = totals;
+  const { live, deleted, unknown, residue, freed, damagedStreams } = totals;
+  const {
+    internal = { objectCount: 0, byteCount: 0 },
+    acknowledgedStreams = 0,
+    oversizedStreams = 0,
+  } = totals;
   const fastest = growing.flatMap((stream) =>
     (stream.growthWeek?.byteCount ?? 0) > 0
       ? [`${qualifiedName(stream)} ${growthText(stream.growthWeek)}`]
@@ -75,13 +80,13 @@ export function totalsText(
     [
       'damage',
       damagedStreams === 0
-        ? noDamageText(totals.acknowledgedStreams)
+        ? noDamageText(acknowledgedStreams)
         : `in ${counted(damagedStreams, 'stream')}; see 'sexton check'`,
     ],
     ...optional(
-      totals.oversizedStreams > 0,
+      oversizedStreams > 0,
       'NOT CHECKED',
-      `files beyond a limit, in ${counted(totals.oversizedStreams, 'stream')}; see 'sexton check'`,
+      `files beyond a limit, in ${counted(oversizedStreams, 'stream')}; see 'sexton check'`,
     ),
     ['growth', trendText(totals)],
     ...optional(fastest.length > 0, 'fastest growing', fastest.join(', ')),

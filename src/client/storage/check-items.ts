@@ -30,13 +30,13 @@ export interface StreamCheck {
   readonly incarnation: number;
   readonly prefix: string;
   /** When the check began. A node of an older version sends UNKNOWN. */
-  readonly state: StreamState;
+  readonly state?: StreamState;
   /** USAGE_ONLY: it has no snapshots, and was only counted. GONE: its purge has begun. RETENTION_ONLY: as requested. */
   readonly scope: (typeof CHECK_SCOPES)[number] | 'UNKNOWN';
   /** At most one of each kind, damage first. */
   readonly findings: readonly CheckFinding[];
   /** Opaque: the present damage, for `acknowledgeDamage`. */
-  readonly damageIds: readonly string[];
+  readonly damageIds?: readonly string[];
   /** Undefined: the stream was not listed. */
   readonly stored: StoredAmount | undefined;
   readonly leftOut: CheckLeftOut;

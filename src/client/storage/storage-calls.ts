@@ -130,7 +130,7 @@ export class StorageCalls {
       tenant,
       name,
       incarnation,
-      damageIds,
+      damageIds = [],
     }: Pick<StreamCheck, 'tenant' | 'name' | 'incarnation' | 'damageIds'>,
     options: CallOptions = {},
   ): Promise<void> {
