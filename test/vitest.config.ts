@@ -15,8 +15,8 @@ import './support/suite/late-optimizer.js';
  */
 
 const WORLDS = ['test/sim/simulator.test.ts'];
-/** It has a configuration of its own. */
-const HUNTS = 'test/sim/mutants/hunts.test.ts';
+/** They have a configuration of their own. */
+const SLOW = 'test/**/*.slow.test.ts';
 const ISOLATED = ['test/unit/**/*.isolated.test.ts'];
 const SUITE = join(import.meta.dirname, 'support', 'suite');
 const PROPERTY_SEED = join(SUITE, 'property-seed.ts');
@@ -59,7 +59,7 @@ export default defineConfig({
           name: 'integration',
           include: ['test/system/**/*.test.ts'],
           // They have configurations of their own, and need a browser or the history of the repository.
-          exclude: ['test/system/page/**', 'test/system/upgrade/**'],
+          exclude: ['test/system/page/**', 'test/system/upgrade/**', SLOW],
           isolate: false,
           env: {
             NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${LATE_OPTIMIZER}`,
@@ -74,7 +74,7 @@ export default defineConfig({
           ...COMMON,
           name: 'unit',
           include: ['test/**/*.test.ts'],
-          exclude: ['test/system/**', ...WORLDS, HUNTS, ...ISOLATED, 'node_modules/**'],
+          exclude: ['test/system/**', ...WORLDS, SLOW, ...ISOLATED, 'node_modules/**'],
           setupFiles: [PROPERTY_SEED],
           // The files of a worker share their modules: loading them anew for each file took half of the processor time.
           isolate: false,

@@ -1,4 +1,4 @@
-/** Every known bug must still match the source. `npm run test:mutants` shows that the simulator finds them. */
+/** Every known bug must still match the source. `npm run test:slow` shows that the simulator finds them. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';

@@ -1,13 +1,7 @@
-/** The default run of the simulator. `npm run sim` runs any number of seeds, and shows single ones. */
-import { availableParallelism } from 'node:os';
+/** The simulator runs, and repeats itself. `npm run sim` runs any number of seeds, and shows single ones. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { failureText } from './report.js';
+import { failuresIn } from './failures.js';
 import { seedsFrom, Simulator, type RunOptions } from './runner.js';
-
-/** Every night thousands more run (`.github/workflows/soak.yaml`). */
-const DEFAULT_SEEDS = 50;
-/** Each thread compiles the code anew, which costs as much as twenty worlds. The other cores run other tests meanwhile. */
-const THREADS = Math.ceil(availableParallelism() / 2);
 
 describe('the simulator', () => {
   let simulator: Simulator;
@@ -17,22 +11,6 @@ describe('the simulator', () => {
   });
 
   afterAll(() => simulator.close());
-
-  async function failuresIn(
-    seeds: Iterable<number>,
-    world: Pick<RunOptions, 'parseable' | 'guarded' | 'gateway'> = {},
-  ): Promise<string> {
-    const failures: string[] = [];
-    await simulator.run(seeds, {
-      ...world,
-      threads: THREADS,
-      ended: (answer) => {
-        if (answer.violation !== undefined) failures.push(failureText(answer, world));
-        return answer.violation === undefined;
-      },
-    });
-    return failures.join('\n');
-  }
 
   /** Returns one trace for each seed, in the order in which the runs end. */
   async function tracesOf(
@@ -52,19 +30,13 @@ describe('the simulator', () => {
     return traces;
   }
 
-  it(`finds nothing in ${DEFAULT_SEEDS} worlds`, async () => {
-    expect(await failuresIn(seedsFrom(1, DEFAULT_SEEDS))).toBe('');
-  });
-
-  it("finds nothing in 20 worlds with Parseable's gateway", async () => {
-    expect(await failuresIn(seedsFrom(1, 20), { gateway: true })).toBe('');
-  });
-
   it.each([
+    ['a cluster alone', { parseable: false }],
     ['a Parseable', { parseable: true }],
     ['guards', { guarded: true }],
-  ])('finds nothing in 10 worlds with %s', async (_, world) => {
-    expect(await failuresIn(seedsFrom(1, 10), world)).toBe('');
+    ["Parseable's gateway", { gateway: true }],
+  ])('finds nothing in three worlds with %s', async (_, world) => {
+    expect(await failuresIn(simulator, seedsFrom(1, 3), world)).toBe('');
   });
 
   // On more than one core the two run in threads of their own.
