@@ -200,7 +200,7 @@ describe('symbols', () => {
     // Strings count too: kinds of messages, commands and settings are strings.
     const words = new Set(
       everything
-        .filter((name) => name.startsWith('src/') && name.endsWith('.ts'))
+        .filter((name) => /^src\/.*\.ts$|^proto\/.*\.js$/.test(name))
         .flatMap((name) => readFile(name).lines.filter((line) => !isComment(line)))
         .flatMap((line) => line.match(/[\w$]+/g) ?? []),
     );
