@@ -1,0 +1,1 @@
+mkdir sexton-data && ln -s ../bucket sexton-data/bucket
