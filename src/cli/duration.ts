@@ -2,8 +2,19 @@
 import { InvalidArgumentError } from 'commander';
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../shared/time-units.js';
 
-const UNIT_MS = { ms: 1, s: SECOND_MS, m: MINUTE_MS, h: HOUR_MS, d: DAY_MS, w: 7 * DAY_MS } as const;
-const PART = /(\d{1,15}(?:\.\d{1,9})?|\.\d{1,9}) ?(ms|s|m|h|d|w) ?/gi;
+const UNIT_MS = { ms: 1, s: SECOND_MS, m: MINUTE_MS, h: HOUR_MS, d: DAY_MS } as const;
+const SPELLINGS: readonly (readonly [spelling: RegExp, unitMs: number])[] = [
+  [/^(ms|msecs?|millis(econds?)?)$/i, 1],
+  [/^(s|secs?|seconds?)$/i, SECOND_MS],
+  [/^(m|mins?|minutes?)$/i, MINUTE_MS],
+  [/^(h|hrs?|hours?)$/i, HOUR_MS],
+  [/^(d|days?)$/i, DAY_MS],
+  [/^(w|wks?|weeks?)$/i, 7 * DAY_MS],
+  [/^(y|yrs?|years?)$/i, 365 * DAY_MS],
+];
+const PART = /(\d{1,15}(?:\.\d{1,9})?|\.\d{1,9}) ?([a-z]+)(?:,? )?/gi;
+const SYNTAX =
+  'It must be numbers with the units ms, s, m, h, d, w or y: for example 30s, 1h30m, 1.5h or 7d.';
 
 export interface DurationBounds {
   readonly minMs: number;
@@ -23,18 +34,17 @@ export function parseDuration(text: string, bounds: DurationBounds): number {
 
 function sumOfParts(text: string): number {
   if (text === '0') return 0;
-  if (text === '' || text.replace(PART, '') !== '') {
-    throw new InvalidArgumentError(
-      'It must be numbers with the units ms, s, m, h, d or w: for example 30s, 1h30m, 1.5h or 7d.',
-    );
-  }
+  if (text === '' || text.replace(PART, '') !== '') throw new InvalidArgumentError(SYNTAX);
   let sumMs = 0;
   let unitBeforeMs = Infinity;
   for (const [, count, unit = ''] of text.matchAll(PART)) {
     // Taking months for minutes would cut a grace period short.
     if (unit === 'M')
       throw new InvalidArgumentError('M is ambiguous: write m for minutes, or 30d for a month.');
-    const unitMs = UNIT_MS[unit.toLowerCase() as keyof typeof UNIT_MS];
+    if (/^(mos?|mon|months?)$/i.test(unit))
+      throw new InvalidArgumentError('Months differ in length: write days, such as 30d.');
+    const [, unitMs] = SPELLINGS.find(([spelling]) => spelling.test(unit)) ?? [];
+    if (unitMs === undefined) throw new InvalidArgumentError(SYNTAX);
     if (unitMs >= unitBeforeMs)
       throw new InvalidArgumentError('Its units must go from large to small, as in 1h30m.');
     unitBeforeMs = unitMs;

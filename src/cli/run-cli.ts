@@ -18,7 +18,7 @@ import { completionCommand } from './completion/completion.js';
 import { conformanceCommands } from './conformance/conformance.js';
 import { doctorCommand } from './doctor/doctor.js';
 import { seeHelp } from './error-advice.js';
-import { applyEnvironment, variableOf } from './flags/environment.js';
+import { applyEnvironment, variablesOf } from './flags/environment.js';
 import { unknownVariables } from './flags/unknown-variables.js';
 import { policyCommands } from './guards/policy.js';
 import type { CliIo } from './io.js';
@@ -58,7 +58,7 @@ const COMMANDS = [
 ];
 
 export async function runCli(args: readonly string[], outer: CliIo): Promise<number> {
-  const io = {
+  const io: CliIo = {
     ...outer,
     // For every command: a text from the cluster or the bucket must not reverse or hide others. JSON keeps its value.
     stdout: (text: string) => outer.stdout(printableJson(text)),
@@ -79,7 +79,8 @@ export async function runCli(args: readonly string[], outer: CliIo): Promise<num
     // Commander has already printed the error. Help and version have exit code 0.
     if (error instanceof CommanderError)
       return error.exitCode === 0 ? EXIT_STATUS.OK : EXIT_STATUS.INVALID_INPUT;
-    return reportError(io, error);
+    // An error from before there was a client, such as a certificate that cannot be read.
+    return reportError(io, error, io.command?.getOptionValue('output') === 'json' ? 'json' : 'table');
   }
 }
 
@@ -108,9 +109,9 @@ export function createProgram(io: CliIo, exit: (status: number) => void): Comman
 
 /** Adds the name of the environment variable to commander's description of an option. */
 function optionDescription(option: Option): string {
-  const variable = variableOf(option);
+  const variables = variablesOf(option);
   const text = new Help().optionDescription(option);
-  return variable === undefined ? text : `${text} [${variable}]`;
+  return variables.length === 0 ? text : `${text} [${variables.join(', ')}]`;
 }
 
 /**

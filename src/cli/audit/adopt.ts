@@ -8,7 +8,7 @@ import { printable } from '../../shared/text.js';
 import { HOUR_MS } from '../../shared/time-units.js';
 import { type ClientFlags, reportError, clientCommand } from '../client-command.js';
 import { CHECK_BUCKET } from '../error-advice.js';
-import { gracePeriodFlag, LABEL, TEN_YEARS_MS } from '../flags/common.js';
+import { dryRunFlag, gracePeriodFlag, LABEL, TEN_YEARS_MS } from '../flags/common.js';
 import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
@@ -43,7 +43,8 @@ const ADOPT_FLAGS = [
   LABEL,
   switchFlag('--force', 'with --as deleted: also adopt a complete stream, or objects that are not log data'),
   WAIT_FOR_PREFIX,
-  switchFlag('--yes', 'make the changes'),
+  switchFlag('-y, --yes', 'make the changes'),
+  dryRunFlag('only show what would be done, even with --yes'),
 ];
 type AdoptFlags = ClientFlags<typeof ADOPT_FLAGS>;
 
@@ -165,7 +166,7 @@ class Adoption {
     readonly name: string;
     readonly prefix?: string | undefined;
   }): Promise<void> {
-    const { as, gracePeriod, minimumAge, force, label, wait, yes, output } = this.#flags;
+    const { as, gracePeriod, minimumAge, force, label, wait, yes, validateOnly, output } = this.#flags;
     const input: AdoptStreamInput = {
       tenant: target.tenant,
       name: target.name,
@@ -174,7 +175,7 @@ class Adoption {
       labels: label,
       ...onlyGiven({ prefix: target.prefix, gracePeriodMs: gracePeriod, minimumAgeMs: minimumAge }),
       force,
-      execute: yes,
+      execute: yes && !validateOnly,
     };
     try {
       const answer = await whenPrefixIsFree(this.#io, wait, () => this.#client.adoptStream(input));
@@ -220,9 +221,12 @@ class Adoption {
 
   end(): number {
     this.flush();
-    if (!this.#flags.yes) {
+    if (!this.#flags.yes || this.#flags.validateOnly) {
       const streams = this.#count === 1 ? '1 stream' : `${this.#count} streams`;
-      const offer = this.#count === 0 ? 'No stream can be adopted' : `Use --yes to adopt ${streams}`;
+      const offer =
+        this.#count === 0
+          ? 'No stream can be adopted'
+          : `Use --yes${this.#flags.validateOnly ? ' without --dry-run' : ''} to adopt ${streams}`;
       this.#io.stderr(`Nothing was changed. ${offer} as ${this.#flags.as}.\n`);
     }
     return this.#status;

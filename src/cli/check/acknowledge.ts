@@ -13,7 +13,11 @@ import { checkedName } from './render.js';
 /** Returns an exit status, unless that of the check stands. */
 export async function acknowledgeStreams(
   io: CliIo,
-  { output, yes }: { readonly output: OutputFormat; readonly yes: boolean },
+  {
+    output,
+    yes,
+    validateOnly,
+  }: { readonly output: OutputFormat; readonly yes: boolean; readonly validateOnly: boolean },
   client: SextonClient,
   checked: readonly StreamCheck[],
 ): Promise<number | undefined> {
@@ -25,9 +29,11 @@ export async function acknowledgeStreams(
     );
   const streams = checked.filter(({ findings }) => findings.some((one) => isDamage(one) && !isOngoing(one)));
   const what = `the damage in ${counted(streams.length, 'stream')}`;
-  if (streams.length === 0 || (!yes && io.ask === undefined)) {
+  if (streams.length === 0 || validateOnly || (!yes && io.ask === undefined)) {
     const why =
-      streams.length === 0 ? 'There is no new damage to acknowledge.' : `Use --yes to acknowledge ${what}.`;
+      streams.length === 0
+        ? 'There is no new damage to acknowledge.'
+        : `Use --yes${validateOnly ? ' without --dry-run' : ''} to acknowledge ${what}.`;
     io.stderr(`\nNothing was changed. ${why}\n`);
     return undefined;
   }

@@ -5,6 +5,7 @@ import { EXIT_STATUS } from '../../shared/fatal.js';
 import { DAY_MS } from '../../shared/time-units.js';
 import { clientCommand, type ClientFlags, reportError } from '../client-command.js';
 import { CHECK_BUCKET } from '../error-advice.js';
+import { dryRunFlag } from '../flags/common.js';
 import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
@@ -36,7 +37,8 @@ const CHECK_FLAGS = [
     'record the damage of the named streams as known; it is then a notice until it grows',
     { default: false, conflicts: 'repair' },
   ),
-  switchFlag('--yes', 'with --repair or --acknowledge: do not ask'),
+  switchFlag('-y, --yes', 'with --repair or --acknowledge: do not ask'),
+  dryRunFlag('with --repair or --acknowledge: only show what would be done, even with --yes'),
 ];
 type CheckFlags = ClientFlags<typeof CHECK_FLAGS>;
 

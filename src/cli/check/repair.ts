@@ -15,7 +15,11 @@ type Repair = Required<StreamName> & RepairAnswer;
 /** Returns an exit status if the repair was declined, or has failed. */
 export async function repairStreams(
   io: CliIo,
-  { output, yes }: { readonly output: OutputFormat; readonly yes: boolean },
+  {
+    output,
+    yes,
+    validateOnly,
+  }: { readonly output: OutputFormat; readonly yes: boolean; readonly validateOnly: boolean },
   client: SextonClient,
   streams: readonly StreamName[],
 ): Promise<number | undefined> {
@@ -34,8 +38,10 @@ export async function repairStreams(
     return undefined;
   }
   const objects = counted(planned.flatMap(({ days }) => days).length, 'object');
-  if (!yes && io.ask === undefined) {
-    io.stderr(`\nNothing was changed. Use --yes to write ${objects}.\n${nextSteps(previews)}`);
+  if (validateOnly || (!yes && io.ask === undefined)) {
+    io.stderr(
+      `\nNothing was changed. Use --yes${validateOnly ? ' without --dry-run' : ''} to write ${objects}.\n${nextSteps(previews)}`,
+    );
     return undefined;
   }
   if (!yes && !isYes((await io.ask?.(`\nWrite ${objects}? Nothing is deleted or rewritten. [y/N] `)) ?? '')) {

@@ -14,6 +14,7 @@ import { healthLine } from './render.js';
 export const healthCommand = clientCommand({
   name: 'health',
   description: 'make a linearizable read through each endpoint; exit status 0 only if all succeed',
+  effect: 'reads',
   help: '\nExample:\n  sexton health --endpoints 127.0.0.1:7401 --timeout 2s',
   run: health,
 });

@@ -9,7 +9,13 @@ export const REQUEST_ID = flag(
   '--request-id <uuid>',
   'repeat the command with the same id to execute it only once; default: new',
 );
-export const VALIDATE_ONLY = switchFlag('--validate-only', 'check the request, but change nothing');
+/** Two names for one flag. Its value is `validateOnly`. */
+export const dryRunFlag = (description: string) => switchFlag('--dry-run, --validate-only', description);
+export const VALIDATE_ONLY = dryRunFlag('check the request, but change nothing');
+/** For a call that the cluster cannot try out. */
+export const PREVIEW_ONLY = dryRunFlag(
+  'show what would change, but change nothing; does not check your role',
+);
 
 /** The client's options for a write. */
 export function writeOptions({
@@ -22,11 +28,15 @@ export function writeOptions({
   return onlyGiven({ requestId, validateOnly });
 }
 
-export const LABEL = flag('--label <key=value>', 'label of the stream; may be repeated', {
-  parse: parseLabel,
-  default: {},
-  defaultText: 'none',
-});
+export const LABEL = flag(
+  '--label <key=value>',
+  'label of the stream; repeat it, or separate labels by commas',
+  {
+    parse: parseLabel,
+    default: {},
+    defaultText: 'none',
+  },
+);
 
 /** The minimum bounds the load on the cluster, and the flicker. */
 export const INTERVAL = durationFlag(

@@ -14,6 +14,12 @@ export function variableOf(option: Option): string | undefined {
   return long === undefined || long === '--help' || long === '--version' ? undefined : variableFor(long);
 }
 
+/** Also the variable of a second long name: SEXTON_DRY_RUN for `--dry-run, --validate-only`. */
+export function variablesOf(option: Option): string[] {
+  const second = option.short?.startsWith('--') === true ? [variableFor(option.short)] : [];
+  return [...second, variableOf(option) ?? []].flat();
+}
+
 /** `flags`: a long flag, with or without its value. */
 export function variableFor(flags: string): string {
   return `SEXTON_${flags.slice(2).replace(/ .*/, '').toUpperCase().replaceAll('-', '_')}`;
@@ -24,12 +30,16 @@ export function variableFor(flags: string): string {
  * variable.
  */
 export function applyEnvironment(command: Command, env: NodeJS.ProcessEnv): void {
-  for (const option of command.options) {
-    const variable = variableOf(option);
-    const text = variable === undefined ? undefined : env[variable];
-    if (variable === undefined || text === undefined || text === '') continue;
+  const pairs = command.options.flatMap((option) =>
+    variablesOf(option).map((name) => [option, name] as const),
+  );
+  for (const [option, variable] of pairs) {
+    const text = env[variable];
+    if (text === undefined || text === '') continue;
     const key = option.attributeName();
-    if (command.getOptionValueSource(key) === 'cli') continue;
+    const source = command.getOptionValueSource(key);
+    // Of the two variables of one switch, the one that turns it on wins.
+    if (source === 'cli' || (source === 'env' && command.getOptionValue(key) === true)) continue;
     try {
       command.setOptionValueWithSource(key, valueOf(option, text), 'env');
     } catch (error) {
@@ -46,6 +56,8 @@ export function applyEnvironment(command: Command, env: NodeJS.ProcessEnv): void
 
 function valueOf(option: Option, text: string): unknown {
   if (option.isBoolean()) return booleanOf(text);
+  if (option.parseArg === undefined && option.variadic)
+    return text.split(/[\s,]+/).filter((word) => word !== '');
   return option.parseArg === undefined ? text : option.parseArg(text, option.defaultValue);
 }
 
@@ -53,8 +65,12 @@ export function isSwitchedOn(text: string | undefined): boolean {
   return /^(true|1|yes|on)$/i.test(text ?? '');
 }
 
+export function isSwitchedOff(text: string | undefined): boolean {
+  return /^(false|0|no|off|)$/i.test(text ?? '');
+}
+
 function booleanOf(text: string): boolean {
   if (isSwitchedOn(text)) return true;
-  if (/^(false|0|no|off)$/i.test(text)) return false;
+  if (isSwitchedOff(text)) return false;
   throw new InvalidArgumentError('It must be true or false (or 1, yes, on, 0, no, off).');
 }

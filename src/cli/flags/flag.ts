@@ -29,12 +29,14 @@ export type FlagValues<Table extends readonly Flag[]> = {
     : never;
 };
 
-/** Commander's rule for the name of a value. */
-type NameOf<Syntax> = Syntax extends `${string}--no-${infer Long}`
-  ? CamelCase<Long>
-  : Syntax extends `${string}--${infer Long}`
-    ? CamelCase<FirstWord<Long>>
-    : never;
+/** Commander's rule for the name of a value: of two names, the second counts. */
+type NameOf<Syntax> = Syntax extends `${string}, ${infer Second}`
+  ? NameOf<Second>
+  : Syntax extends `${string}--no-${infer Long}`
+    ? CamelCase<Long>
+    : Syntax extends `${string}--${infer Long}`
+      ? CamelCase<FirstWord<Long>>
+      : never;
 type FirstWord<Text> = Text extends `${infer Word} ${string}` ? Word : Text;
 type CamelCase<Text> = Text extends `${infer Head}-${infer Rest}`
   ? `${Head}${Capitalize<CamelCase<Rest>>}`
@@ -90,23 +92,28 @@ export function durationFlag<Syntax extends string>(
   return { flags, description, parse, default: parse(defaultText), defaultText };
 }
 
-/** One or more of `choices`, separated by commas, in upper or lower case. The default is an empty list. */
+/**
+ * One or more of `choices`, separated by commas or with the flag repeated, in upper or lower case. The default is an empty list.
+ * `shownAs`: the word for a choice that tables do not call by its own name. Both are accepted.
+ */
 export function listFlag<Syntax extends string, Choice extends string>(
   flags: Syntax,
   description: string,
   choices: readonly Choice[],
   defaultText: string,
+  shownAs: (choice: Choice) => string = (choice) => choice,
 ): Flag<Syntax, readonly Choice[]> {
+  const words = choices.map(shownAs).join(', ');
   const choiceOf = (part: string): Choice => {
-    const found = choices.find((choice) => choice === part.trim().toUpperCase());
+    const found = choices.find((choice) => [choice, shownAs(choice)].includes(part.trim().toUpperCase()));
     if (found === undefined)
-      throw new InvalidArgumentError(`'${part}' is not valid; use one or more of ${choices.join(', ')}.`);
+      throw new InvalidArgumentError(`'${part}' is not valid; use one or more of ${words}.`);
     return found;
   };
   return {
     flags,
-    description: `${description}, separated by commas: ${choices.join(', ')}`,
-    parse: (text) => text.split(',').map(choiceOf),
+    description: `${description}, separated by commas: ${words}`,
+    parse: (text, before: readonly Choice[]) => [...before, ...text.split(',').map(choiceOf)],
     default: [],
     defaultText,
   };

@@ -6,10 +6,10 @@
 import type { Command, Option } from 'commander';
 import { printable } from '../../shared/text.js';
 import type { CliIo } from '../io.js';
-import { isSwitchedOn, variableOf } from './environment.js';
+import { isSwitchedOff, variableOf, variablesOf } from './environment.js';
 
 /**
- * What a command does. One that reads counts as one that changes something when it has --repair. One that serves runs for long, and
+ * What a command does. `check` reads, but changes something with --repair or --acknowledge. One that serves runs for long, and
  * variables are its usual configuration.
  */
 export type Effect = 'reads' | 'changes' | 'serves';
@@ -25,15 +25,17 @@ const NOT_NAMED =
 export function validateTargetVariables(command: Command, effect: Effect, io: CliIo): void {
   const path = command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name();
   const names = command.args;
-  const isReader = effect === 'reads' && command.getOptionValue('repair') !== true;
-  if (isReader) {
+  const isWritingCheck =
+    path === 'check' && ['repair', 'acknowledge'].some((key) => command.getOptionValue(key) === true);
+  if (effect === 'reads' && !isWritingCheck) {
     const problem = path === 'stream get' || path === 'check' ? tenantProblem(command, io.env) : undefined;
     if (problem !== undefined) io.stderr(`warning: ${printable(problem)}\n`);
     return;
   }
   const isAboutStreams = ABOUT_STREAMS.test(path);
   const problem =
-    (effect === 'serves' ? undefined : rehearsalProblem(command, path, io.env)) ??
+    swallowedDryRun(command) ??
+    dryRunProblem(command, effect === 'serves' || path === 'backup save', io) ??
     (isAboutStreams ? problemOf(command, path, io.env) : undefined);
   if (problem !== undefined) command.error(`error: ${printable(problem)}. Nothing was changed`);
   const hasNames = isAboutStreams && names.length > 0;
@@ -46,7 +48,8 @@ export function validateTargetVariables(command: Command, effect: Effect, io: Cl
     const flag = option.long ?? '';
     if (effect === 'serves' ? flag !== '--tenant' : NOT_NAMED.test(flag)) continue;
     if (hasNames && (flag === '--tenant' || flag === '--name-prefix')) continue;
-    io.stderr(`note: ${printable(flagText(option, io.env))} comes from the variable ${variableOf(option)}\n`);
+    const variable = variablesOf(option).find((name) => !isSwitchedOff(io.env[name])) ?? variableOf(option);
+    io.stderr(`note: ${printable(flagText(option, io.env))} comes from the variable ${variable}\n`);
   }
 }
 
@@ -56,11 +59,28 @@ export function isFromVariable(command: Command, option: Option): boolean {
   return command.getOptionValueSource(key) === 'env' && command.getOptionValue(key) !== false;
 }
 
-/** Somebody who has set the variable expects that no command changes anything. */
-function rehearsalProblem({ options }: Command, path: string, env: NodeJS.ProcessEnv): string | undefined {
-  if (!isSwitchedOn(env['SEXTON_VALIDATE_ONLY'])) return undefined;
-  if (path === 'backup save' || options.some(({ long }) => long === '--validate-only')) return undefined;
-  return 'SEXTON_VALIDATE_ONLY is set, and this command has no --validate-only: unset the variable';
+/** In `--reason $EMPTY --dry-run`, the parser takes the second flag for the value of the first. */
+function swallowedDryRun(command: Command): string | undefined {
+  const option = command.options.find((each) =>
+    [command.getOptionValue(each.attributeName())]
+      .flat()
+      .some((value) => value === '--dry-run' || value === '--validate-only'),
+  );
+  return option && `${option.long} needs a value, and is followed by a flag`;
+}
+
+/**
+ * Somebody who has set one of the two variables expects that no command changes anything. `isExempt`: earlier releases ran this
+ * command with SEXTON_VALIDATE_ONLY, so it must still run.
+ */
+function dryRunProblem({ options }: Command, isExempt: boolean, io: CliIo): string | undefined {
+  if (options.some(({ long }) => long === '--validate-only')) return undefined;
+  const variable = ['SEXTON_DRY_RUN', 'SEXTON_VALIDATE_ONLY'].find((name) => !isSwitchedOff(io.env[name]));
+  if (variable === undefined) return undefined;
+  if (variable === 'SEXTON_DRY_RUN' || !isExempt)
+    return `${variable} is set, and this command has no --dry-run: unset the variable`;
+  io.stderr(`warning: ${variable} does not apply to this command, which runs as usual\n`);
+  return undefined;
 }
 
 function problemOf(command: Command, path: string, env: NodeJS.ProcessEnv): string | undefined {
@@ -99,5 +119,6 @@ function tenantProblem({ args: names }: Command, env: NodeJS.ProcessEnv): string
 /** A URL may contain a secret. */
 function flagText(option: Option, env: NodeJS.ProcessEnv): string {
   const value = env[variableOf(option) ?? ''] ?? '';
+  if (option.long === '--validate-only') return '--dry-run';
   return option.isBoolean() || value.includes('://') ? `${option.long}` : `${option.long} ${value}`;
 }

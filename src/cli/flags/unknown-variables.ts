@@ -1,7 +1,7 @@
 /** Finds SEXTON_ variables that no command reads. A misspelled one would silently leave its setting at the default. */
 import type { Command } from 'commander';
 import { printable } from '../../shared/text.js';
-import { variableOf } from './environment.js';
+import { variablesOf } from './environment.js';
 
 /** Those of the tests, and those that Kubernetes sets for each Service whose name begins with `sexton`. */
 const OF_OTHERS = /^SEXTON_(TEST_|(\w+_)?(SERVICE_(HOST|PORT)|PORT(_\d+_|$)))/;
@@ -11,7 +11,7 @@ const NAME_LENGTH_MAX = 100;
 export function unknownVariables(program: Command, env: NodeJS.ProcessEnv): string[] {
   const ours = Object.keys(env).filter((name) => /^sexton_/i.test(name) && !OF_OTHERS.test(name));
   if (ours.length === 0) return [];
-  const known = new Set(variablesOf(program));
+  const known = new Set(knownVariables(program));
   return ours
     .filter((name) => !known.has(name))
     .map((name) => name.slice(0, NAME_LENGTH_MAX))
@@ -23,11 +23,8 @@ export function unknownVariables(program: Command, env: NodeJS.ProcessEnv): stri
     });
 }
 
-function variablesOf(command: Command): string[] {
-  return [
-    ...command.options.flatMap((option) => variableOf(option) ?? []),
-    ...command.commands.flatMap(variablesOf),
-  ];
+function knownVariables(command: Command): string[] {
+  return [...command.options.flatMap(variablesOf), ...command.commands.flatMap(knownVariables)];
 }
 
 /** Levenshtein distance. */

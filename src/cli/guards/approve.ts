@@ -32,7 +32,7 @@ const APPROVE_FLAGS = [
   DELETED_BY,
   TENANT,
   NAME_PREFIX,
-  switchFlag('--yes', 'do not ask before approving many; required where there is no terminal'),
+  switchFlag('-y, --yes', 'do not ask before approving many; required where there is no terminal'),
   REQUEST_ID,
   VALIDATE_ONLY,
 ];

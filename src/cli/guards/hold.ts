@@ -3,7 +3,7 @@ import type { SextonClient, Stream } from '../../client/index.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { printable } from '../../shared/text.js';
 import { clientCommand } from '../client-command.js';
-import { writeOptions, REQUEST_ID } from '../flags/common.js';
+import { writeOptions, REQUEST_ID, VALIDATE_ONLY } from '../flags/common.js';
 import { flag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { printChange } from '../streams/other-incarnations.js';
@@ -25,6 +25,7 @@ export const holdCommand = clientCommand({
     flag('--reason <text>', 'why it is held; required'),
     incarnationFlag('all that still have data'),
     REQUEST_ID,
+    VALIDATE_ONLY,
   ],
   help: HOLD_HELP,
   run: async (io, flags, client, name: string) => {
@@ -32,7 +33,7 @@ export const holdCommand = clientCommand({
     if (reason === undefined) throw invalidArgument('--reason', 'is required');
     const held = await client.guards.hold({ ...selectedStream(name, flags), reason }, writeOptions(flags));
     const others = await printChange(io, flags, client, held);
-    for (const each of [held, ...others]) warnOfBegunPurge(io, each);
+    if (!flags.validateOnly) for (const each of [held, ...others]) warnOfBegunPurge(io, each);
     await warnOfRetention(io, client, held);
   },
 });
@@ -40,7 +41,7 @@ export const holdCommand = clientCommand({
 export const releaseCommand = clientCommand({
   name: 'release <stream>',
   description: 'end the hold of a stream; for admins',
-  flags: [incarnationFlag(), REQUEST_ID],
+  flags: [incarnationFlag(), REQUEST_ID, VALIDATE_ONLY],
   run: async (io, flags, client, name: string) => {
     const stream = await client.guards.release(selectedStream(name, flags), writeOptions(flags));
     await printChange(io, flags, client, stream);

@@ -5,11 +5,11 @@ import { DAY_MS } from '../../shared/time-units.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';
 import { commandGroup } from '../command.js';
 import { formatDuration } from '../duration.js';
-import { TEN_YEARS_MS } from '../flags/common.js';
+import { PREVIEW_ONLY, TEN_YEARS_MS } from '../flags/common.js';
 import { flag, switchFlag } from '../flags/flag.js';
 import { duration, wholeNumber } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
-import { count, counted, time } from '../terminal/format.js';
+import { by, count, counted, time } from '../terminal/format.js';
 import { printAnswer } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
 
@@ -51,6 +51,7 @@ const SET_FLAGS = [
     parse: duration(DAY_MS, TEN_YEARS_MS),
   }),
   switchFlag('--if-unset', 'change nothing if the cluster has a policy; for scripts that run at every start'),
+  PREVIEW_ONLY,
 ];
 type SetFlags = ClientFlags<typeof SET_FLAGS>;
 
@@ -63,15 +64,16 @@ const setCommand = clientCommand({
     // The variable of this flag is also the setting of a node, whose environment must not change the policy.
     const isGiven = command.getOptionValueSource('defaultGracePeriod') === 'cli';
     await set(io, isGiven ? flags : { ...flags, defaultGracePeriod: undefined }, client);
-    await show(io, flags, client);
   },
 });
 
 const removeCommand = clientCommand({
   name: 'remove',
   description: 'remove the policy; for admins',
+  flags: [PREVIEW_ONLY],
   run: async (io, flags, client) => {
-    await client.guards.removePolicy();
+    if (flags.validateOnly) io.stderr('Nothing was changed. This would be removed:\n');
+    else await client.guards.removePolicy();
     await show(io, flags, client);
   },
 });
@@ -96,19 +98,24 @@ async function set(io: CliIo, flags: SetFlags, client: SextonClient): Promise<vo
   const { policy } = await client.guards.getPolicy();
   if (flags.ifUnset && policy !== undefined) {
     io.stderr('the cluster has a policy, and --if-unset leaves it as it is\n');
+    await show(io, flags, client);
     return;
   }
   const rule = (flag: number | 'off' | undefined, before: number | undefined): number | undefined =>
     flag === 'off' ? undefined : (flag ?? before);
-  await client.guards.setPolicy(
-    {
-      defaultGracePeriodMs: rule(defaultGracePeriod, policy?.defaultGracePeriodMs),
-      minGracePeriodMs: rule(minGracePeriod, policy?.minGracePeriodMs),
-      purgesPerHourMax: rule(maxPurgesPerHour, policy?.purgesPerHourMax),
-      receiptRetentionMs: rule(receiptRetention, policy?.receiptRetentionMs),
-    },
-    policy === undefined ? {} : { etag: policy.etag },
-  );
+  const rules = {
+    defaultGracePeriodMs: rule(defaultGracePeriod, policy?.defaultGracePeriodMs),
+    minGracePeriodMs: rule(minGracePeriod, policy?.minGracePeriodMs),
+    purgesPerHourMax: rule(maxPurgesPerHour, policy?.purgesPerHourMax),
+    receiptRetentionMs: rule(receiptRetention, policy?.receiptRetentionMs),
+  };
+  if (flags.validateOnly) {
+    io.stderr('Nothing was changed. The cluster would be asked for these rules:\n');
+    printAnswer(io, flags, { policy: rules }, () => renderFields(ruleFields(rules)));
+    return;
+  }
+  await client.guards.setPolicy(rules, policy === undefined ? {} : { etag: policy.etag });
+  await show(io, flags, client);
 }
 
 function policyText({ policy, heldStreams, awaitingApproval }: PolicyAnswer): string {
@@ -118,17 +125,22 @@ function policyText({ policy, heldStreams, awaitingApproval }: PolicyAnswer): st
   ] as const;
   if (policy === undefined)
     return renderFields([['policy', "none; 'sexton policy set' sets one"], ...waiting]);
+  return renderFields([
+    ...ruleFields(policy),
+    ['set', time(policy.updateTimeMs) + by(policy.updatedBy)],
+    ...waiting,
+  ]);
+}
+
+function ruleFields({
+  defaultGracePeriodMs,
+  minGracePeriodMs,
+  purgesPerHourMax,
+  receiptRetentionMs,
+}: Parameters<SextonClient['guards']['setPolicy']>[0]): [string, string][] {
   const period = (periodMs: number | undefined, otherwise: string): string =>
     periodMs ? formatDuration(periodMs) : otherwise;
-  const {
-    defaultGracePeriodMs,
-    minGracePeriodMs,
-    purgesPerHourMax,
-    receiptRetentionMs,
-    updateTimeMs,
-    updatedBy,
-  } = policy;
-  return renderFields([
+  return [
     [
       'default grace period',
       period(defaultGracePeriodMs, defaultGracePeriodMs === 0 ? 'none' : 'that of the node'),
@@ -139,7 +151,5 @@ function policyText({ policy, heldStreams, awaitingApproval }: PolicyAnswer): st
       purgesPerHourMax === undefined ? 'no limit' : `${count(purgesPerHourMax)} without approval`,
     ],
     ['receipts are kept for', period(receiptRetentionMs, '-')],
-    ['set', time(updateTimeMs) + (updatedBy === '' ? '' : ` by ${updatedBy}`)],
-    ...waiting,
-  ]);
+  ];
 }

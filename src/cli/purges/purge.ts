@@ -5,24 +5,35 @@ import { assertDefined } from '../../shared/assert.js';
 import { sleep, systemClock } from '../../shared/clock.js';
 import { PURGE_PHASES } from '../../shared/enum-names.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
+import { printable } from '../../shared/text.js';
 import { CLIENT_FLAGS, clientCommand, type ClientFlags } from '../client-command.js';
 import { commandGroup } from '../command.js';
-import { INTERVAL, limitFlag, REQUEST_ID, writeOptions } from '../flags/common.js';
+import { INTERVAL, limitFlag, PREVIEW_ONLY, REQUEST_ID, writeOptions } from '../flags/common.js';
 import { listFlag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { approveCommand } from '../guards/approve.js';
 import type { CliIo } from '../io.js';
 import { printChange } from '../streams/other-incarnations.js';
-import { incarnationFlag, refuseFlags, selectedStream, TENANT } from '../streams/selection.js';
+import {
+  incarnationFlag,
+  parseStreamName,
+  refuseFlags,
+  selectedStream,
+  TENANT,
+} from '../streams/selection.js';
+import { phaseName, qualifiedName, stateText } from '../terminal/format.js';
 import { LiveView } from '../terminal/live.js';
 import { jsonLine, pagesUpTo, printAnswer, printPages, tableLook } from '../terminal/print.js';
 import { historyCommand } from './history.js';
-import { PURGE_COLUMNS, purgeHeader, purgeRow, purgeTable } from './render.js';
-import { isResumeConfirmed } from './resume-preview.js';
+import { hasPurge, purgesOf } from './named-purges.js';
+import { PURGE_COLUMNS, purgeDetails, purgeHeader, purgeRow, purgeTable } from './render.js';
+import { isResumeConfirmed, showDuePurges } from './resume-preview.js';
 
 const LIST_HELP = `
 OBJECTS and BYTES show what a purge has deleted. Before it begins, they show what the last scan found, marked with ~.
+STOPPED: the purge is due, but nothing is purged at the moment. JSON calls this phase HELD.
 
 Examples:
+  sexton purge list web       # why this purge waits
   sexton purge list --watch
   sexton purge list -o json`;
 
@@ -38,7 +49,7 @@ Examples:
 const LIST_FLAGS = [
   limitFlag(100),
   TENANT,
-  listFlag('--phase <list>', 'only these phases', PURGE_PHASES, 'all except DONE'),
+  listFlag('--phase <list>', 'only these phases', PURGE_PHASES, 'all except DONE', phaseName),
   switchFlag(
     '-w, --watch',
     'update until interrupted: in place on a terminal, otherwise one line of JSON for each change',
@@ -48,12 +59,20 @@ const LIST_FLAGS = [
 type ListFlags = ClientFlags<typeof LIST_FLAGS>;
 
 const listCommand = clientCommand({
-  name: 'list',
-  description: 'list streams that are being purged or wait for it, longest due first',
+  name: 'list [stream]',
+  description:
+    'list streams that are being purged or wait for it, longest due first; with a name, say why that purge waits',
   effect: 'reads',
   flags: LIST_FLAGS,
   help: LIST_HELP,
-  run: (io, flags, client) => (flags.watch ? follow : list)(io, flags, client),
+  validate: (command, _flags, name: string | undefined) => {
+    if (name !== undefined) refuseFlags(command, ['watch', 'phase'], 'with');
+  },
+  run: (io, flags, client, name) => {
+    if (name === undefined) return (flags.watch ? follow : list)(io, flags, client);
+    const named = name.includes('/') ? parseStreamName(name) : { tenant: flags.tenant ?? '', name };
+    return explain(io, flags, client, named);
+  },
 });
 
 const retryCommand = clientCommand({
@@ -66,9 +85,11 @@ const retryCommand = clientCommand({
       '--discard-new-writes',
       'also remove data written after the delete, even if clients still send or have created the stream again',
     ),
+    PREVIEW_ONLY,
   ],
   help: RETRY_HELP,
   run: async (io, flags, client, name: string) => {
+    if (flags.validateOnly) return preview(io, flags, client, name, 'retry');
     const target = { ...selectedStream(name, flags), discardNewWrites: flags.discardNewWrites };
     await printChange(io, flags, client, await client.retryPurge(target, writeOptions(flags)));
   },
@@ -78,6 +99,7 @@ const targetFlags = (verb: 'pause' | 'resume') => [
   incarnationFlag(),
   REQUEST_ID,
   switchFlag('--all', `${verb} the purges of the whole cluster`),
+  PREVIEW_ONLY,
 ];
 type TargetFlags = ClientFlags<ReturnType<typeof targetFlags>>;
 
@@ -88,20 +110,23 @@ const pauseCommand = clientCommand({
   help: '\nExamples:\n  sexton purge pause web\n  sexton purge pause --all',
   validate: requireTarget,
   run: async (io, flags, client, name) =>
-    printPause(io, flags, client, await client.pausePurges(targetOf(name, flags), writeOptions(flags))),
+    flags.validateOnly
+      ? preview(io, flags, client, name, 'pause')
+      : printPause(io, flags, client, await client.pausePurges(targetOf(name, flags), writeOptions(flags))),
 });
 
 const resumeCommand = clientCommand({
   name: 'resume [stream]',
   description: 'resume purging one stream, or all streams with --all',
   flags: [
-    switchFlag('--yes', 'with --all: do not ask about the purges that are due at once'),
+    switchFlag('-y, --yes', 'with --all: do not ask about the purges that are due at once'),
     ...CLIENT_FLAGS,
     ...targetFlags('resume'),
   ],
   help: '\nExamples:\n  sexton purge resume web\n  sexton purge resume --all',
   validate: requireTarget,
   run: async (io, flags, client, name) => {
+    if (flags.validateOnly) return preview(io, flags, client, name, 'resume');
     if (flags.all && !(await isResumeConfirmed(io, client, flags.yes))) return EXIT_STATUS.INTERRUPTED;
     await printPause(
       io,
@@ -125,6 +150,41 @@ function requireTarget(command: Command, { all }: TargetFlags, name: string | un
     command.error(
       `error: either name one stream, or use --all to ${command.name()} the purges of the whole cluster`,
     );
+}
+
+/** The cluster cannot try these calls out. A dry run therefore only reads, and shows the purges that the call concerns. */
+async function preview(
+  io: CliIo,
+  flags: ClientFlags & Pick<TargetFlags, 'incarnation'>,
+  client: SextonClient,
+  name: string | undefined,
+  verb: 'pause' | 'resume' | 'retry',
+): Promise<void> {
+  if (name !== undefined) await explain(io, flags, client, selectedStream(name, flags));
+  else if (verb === 'resume') await showDuePurges(io, client);
+  else io.stderr(purgeHeader(await client.listPurgesPage({ pageSize: 1 })));
+  const what = name === undefined ? 'all purges' : `the purge of ${printable(name)}`;
+  io.stderr(`Nothing was changed. Without --dry-run, the cluster is asked to ${verb} ${what}.\n`);
+}
+
+/** Prints the purges of one name, each with everything that it waits for. */
+async function explain(
+  io: CliIo,
+  { output }: ClientFlags,
+  client: SextonClient,
+  named: { readonly tenant: string; readonly name: string; readonly incarnation?: number },
+): Promise<void> {
+  const streams = (await client.listIncarnations({ tenant: named.tenant, name: named.name })).filter(
+    (stream) => hasPurge(stream) && stream.incarnation === (named.incarnation ?? stream.incarnation),
+  );
+  const { purges, summary } = await purgesOf(client, streams);
+  if (purges.length === 0) {
+    // This also makes a misspelt name an error.
+    const { stream } = await client.getStream(named);
+    io.stderr(`${printable(qualifiedName(stream))} is ${stateText(stream)}: it has no unfinished purge\n`);
+  }
+  if (output === 'json') io.stdout(purges.map(jsonLine).join(''));
+  else io.stdout(purges.map((purge) => purgeDetails(purge, summary, Date.now())).join('\n'));
 }
 
 function targetOf(name: string | undefined, flags: TargetFlags) {

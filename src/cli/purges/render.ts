@@ -2,8 +2,8 @@
 import type { Purge, PurgePage, PurgeSummary, StoreLoad } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
-import { bytes, count, qualifiedName, time } from '../terminal/format.js';
-import { type Column, renderTable, type TableLook } from '../terminal/table.js';
+import { by, bytes, count, phaseText, qualifiedName, stateText, time } from '../terminal/format.js';
+import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
 
 export const PURGE_COLUMNS: readonly Column[] = [
   { title: 'STREAM' },
@@ -40,7 +40,7 @@ export function purgeRow(purge: Purge, nowMs: number, stopMessage = ''): string[
   return [
     qualifiedName(stream),
     String(stream.incarnation),
-    status?.phase ?? '-',
+    phaseText(stream),
     ...sizeCells(purge),
     objectsPerSecond > 0 ? `${count(Math.round(objectsPerSecond))}/s` : '-',
     left(purge),
@@ -48,6 +48,35 @@ export function purgeRow(purge: Purge, nowMs: number, stopMessage = ''): string[
     nextMs === undefined || nextMs <= nowMs ? '-' : `in ${formatDuration(nextMs - nowMs)}`,
     reason(purge) || (status?.phase === 'HELD' ? stopMessage : ''),
   ];
+}
+
+/** One purge, with its whole reason: a table would cut it. */
+export function purgeDetails(purge: Purge, summary: PurgeSummary, nowMs: number): string {
+  const { stream } = purge;
+  const nextMs = stream.purge?.nextAttemptTimeMs;
+  const [objects, size] = sizeCells(purge);
+  return renderFields([
+    ['stream', `${qualifiedName(stream)}, incarnation ${stream.incarnation}, ${stateText(stream)}`],
+    ['deleted', time(stream.deleteTimeMs) + by(stream.deletedBy)],
+    ['phase', phaseText(stream)],
+    ...obstacles(purge, summary, nowMs).map((text) => ['why', text] as const),
+    ...(nextMs === undefined ? [] : [['next try', time(nextMs)] as const]),
+    ['objects', `${objects} (${size})`],
+  ]);
+}
+
+/** Everything that must end before the purge continues. */
+function obstacles(purge: Purge, { stopMessage, clusterPaused }: PurgeSummary, nowMs: number): string[] {
+  const { hold, state, purgeAfterMs = 0, purge: status } = purge.stream;
+  const isInGrace = state === 'DELETED' && hold === undefined && purgeAfterMs > nowMs;
+  const texts = [
+    hold && `held since ${time(hold.holdTimeMs)}${by(hold.heldBy)}: ${hold.reason}`,
+    status?.pauseTimeMs !== undefined && `paused since ${time(status.pauseTimeMs)}`,
+    isInGrace && `its grace period ends at ${time(purgeAfterMs)}, in ${formatDuration(purgeAfterMs - nowMs)}`,
+    delayOf(purge),
+    stopMessage || (clusterPaused && 'all purges are paused'),
+  ].filter((text): text is string => typeof text === 'string' && text !== '');
+  return texts.length === 0 && status?.phase === 'QUEUED' ? ['it is due, and waits for its turn'] : texts;
 }
 
 /** What the purge has deleted. Before it begins: what it will delete by the last scan, marked with `~`. */
@@ -70,10 +99,16 @@ export function left({ estimate }: Purge): string {
 }
 
 /** What delays the purge, as far as it is known. */
-export function reason({ stream, waitingNodeIds, silentNodeIds, takenUp }: Purge): string {
-  const { purge } = stream;
+export function reason(purge: Purge): string {
+  const { hold, purge: status } = purge.stream;
+  if (hold !== undefined) return `held: ${hold.reason}`;
+  return (
+    delayOf(purge) || (status?.pauseTimeMs === undefined ? '' : `paused since ${time(status.pauseTimeMs)}`)
+  );
+}
+
+function delayOf({ stream: { purge }, waitingNodeIds, silentNodeIds, takenUp }: Purge): string {
   if (purge === undefined) return '';
-  if (stream.hold !== undefined) return `held: ${stream.hold.reason}`;
   if (purge.awaitsApproval === true) return "waits for an admin's approval";
   if (purge.waitingSessions > 0) {
     const silent = new Set(silentNodeIds);

@@ -22,8 +22,16 @@ interface Due {
 
 /** Shows the purges that are due, and asks if there is a terminal. False: the answer was no. */
 export async function isResumeConfirmed(io: CliIo, client: SextonClient, yes: boolean): Promise<boolean> {
+  const isAnyDue = await showDuePurges(io, client);
+  if (!isAnyDue || yes || io.ask === undefined || isYes(await io.ask('Resume purges? [y/N] '))) return true;
+  io.stderr('purges stay paused\n');
+  return false;
+}
+
+/** False: no purge is due. */
+export async function showDuePurges(io: CliIo, client: SextonClient): Promise<boolean> {
   const { streams, isComplete, isRestored } = await dueAtOnce(client);
-  if (streams.length === 0) return true;
+  if (streams.length === 0) return false;
   const rows = streams.slice(0, STREAMS_SHOWN).map(streamRow);
   const more = streams.length - rows.length;
   io.stderr(
@@ -32,9 +40,7 @@ export async function isResumeConfirmed(io: CliIo, client: SextonClient, yes: bo
       (more > 0 ? `and ${count(more)} more; 'sexton purge list' has them\n` : '') +
       (isRestored ? RESTORED : ''),
   );
-  if (yes || io.ask === undefined || isYes(await io.ask('Resume purges? [y/N] '))) return true;
-  io.stderr('purges stay paused\n');
-  return false;
+  return true;
 }
 
 /** Empty unless the cluster is paused. */

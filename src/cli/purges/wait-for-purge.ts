@@ -5,7 +5,7 @@ import { SextonError } from '../../shared/errors.js';
 import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
-import { count, qualifiedName, time } from '../terminal/format.js';
+import { count, qualifiedName, time, phaseName } from '../terminal/format.js';
 import { ProgressLine } from '../terminal/progress-line.js';
 import { left, reason } from './render.js';
 
@@ -79,7 +79,7 @@ async function purgeText(client: PurgeReader, { tenant, incarnation }: Stream): 
 
 function progressText(purge: Purge): string {
   const status = purge.stream.purge;
-  const deleted = `${status?.phase ?? 'WAITING'}: ${count(status?.objectsDeleted ?? 0)} objects deleted`;
+  const deleted = `${phaseName(status?.phase ?? 'WAITING')}: ${count(status?.objectsDeleted ?? 0)} objects deleted`;
   const rest = left(purge);
   const why = reason(purge);
   return `${deleted}${rest === '-' ? '' : `, ${rest} left`}${why === '' ? '' : `; ${why}`}`;

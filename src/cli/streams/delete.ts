@@ -26,7 +26,7 @@ const DELETE_FLAGS = [
   flag('--name-prefix <text>', 'instead of one stream: all whose names start with this text'),
   flag('--tenant <tenant>', 'with --name-prefix: of this tenant; default: streams without a tenant'),
   switchFlag('--allow-missing', 'succeed if the stream does not exist'),
-  switchFlag('--yes', 'do not ask; without a terminal only --name-prefix needs it'),
+  switchFlag('-y, --yes', 'do not ask; without a terminal only --name-prefix needs it'),
   flag(
     '--wait [duration]',
     `wait until the objects are removed; at most ${WAIT_DEFAULT} if no duration is given`,

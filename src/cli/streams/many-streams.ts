@@ -57,7 +57,7 @@ export function previewOf(io: CliIo, streams: readonly Stream[]): string {
     columns: tableColumns(io),
   });
   const more = streams.length - STREAMS_SHOWN;
-  return more > 0 ? `${table}and ${count(more)} more; --validate-only lists all\n` : table;
+  return more > 0 ? `${table}and ${count(more)} more; --dry-run lists all\n` : table;
 }
 
 /** Without a terminal the answer is no: a script must say --yes. */

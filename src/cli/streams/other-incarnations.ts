@@ -7,7 +7,7 @@ import { type CliIo, tableColumns } from '../io.js';
 import { count, qualifiedName, time } from '../terminal/format.js';
 import { jsonDocument } from '../terminal/print.js';
 import { type Column, renderTable } from '../terminal/table.js';
-import { streamDetails, validatedLine } from './render.js';
+import { purgeAfterText, streamDetails, validatedLine } from './render.js';
 
 const SHOWN_MAX = 20;
 
@@ -75,9 +75,10 @@ export function printWithOthers(
   io.stdout(`\nOther incarnations of ${name} still have data; --incarnation selects one:\n${table}${more}`);
 }
 
-function rowOf({ incarnation, state, hold, createTimeMs, purgeAfterMs, prefix }: Stream): string[] {
+function rowOf(stream: Stream): string[] {
+  const { incarnation, state, hold, createTimeMs, prefix } = stream;
   const held = hold === undefined ? '-' : 'held';
-  return [String(incarnation), state, held, time(createTimeMs), time(purgeAfterMs), prefix];
+  return [String(incarnation), state, held, time(createTimeMs), purgeAfterText(stream), prefix];
 }
 
 /** Filters a listing, and finds the names that it shows although it leaves out one of their incarnations with data. */

@@ -1,30 +1,54 @@
 /** Formats streams for a terminal: as a row of a table, and with all details. */
 import type { DrainWait, Stream } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
-import { by, bytes, count, counted, qualifiedName, time } from '../terminal/format.js';
+import { by, bytes, count, counted, phaseText, qualifiedName, stateText, time } from '../terminal/format.js';
+import type { ListFormat } from '../terminal/print.js';
 import { type Column, renderFields } from '../terminal/table.js';
 
-export const STREAM_COLUMNS: readonly Column[] = [
-  { title: 'STREAM' },
-  { title: 'INCARNATION', align: 'right' },
-  { title: 'STATE' },
-  { title: 'REVISION', align: 'right' },
-  { title: 'CREATED' },
-  { title: 'PURGE AFTER' },
-  { title: 'PREFIX' },
-];
-
-export function streamRow(stream: Stream): string[] {
-  return [
-    qualifiedName(stream),
-    String(stream.incarnation),
-    stream.state,
-    String(stream.revision),
-    time(stream.createTimeMs),
-    time(stream.purgeAfterMs),
-    stream.prefix,
-  ];
+/** A table that begins with the stream and its state. `cells`: by the title of each further column. */
+function streamTable(cells: Readonly<Record<string, (stream: Stream) => string>>): ListFormat<Stream> {
+  const column = (title: string): Column =>
+    /^(INCARNATION|REVISION)$/.test(title) ? { title, align: 'right' } : { title };
+  return {
+    columns: ['STREAM', 'INCARNATION', 'STATE', ...Object.keys(cells)].map(column),
+    row: (stream) => [
+      qualifiedName(stream),
+      String(stream.incarnation),
+      stateText(stream),
+      ...Object.values(cells).map((cell) => cell(stream)),
+    ],
+  };
 }
+
+/** The grace period of a held stream does not run. */
+export function purgeAfterText({ hold, purgeAfterMs }: Stream): string {
+  return hold !== undefined && purgeAfterMs !== undefined ? 'not while held' : time(purgeAfterMs);
+}
+
+export const { columns: STREAM_COLUMNS, row: streamRow } = streamTable({
+  REVISION: ({ revision }) => String(revision),
+  CREATED: ({ createTimeMs }) => time(createTimeMs),
+  'PURGE AFTER': purgeAfterText,
+  PREFIX: ({ prefix }) => prefix,
+});
+
+export const HELD_TABLE = streamTable({
+  'HELD SINCE': ({ hold }) => time(hold?.holdTimeMs),
+  'HELD BY': ({ hold }) => hold?.heldBy || '-',
+  REASON: ({ hold }) => hold?.reason ?? '-',
+});
+
+export const PAUSED_TABLE = streamTable({
+  'PAUSED SINCE': ({ purge }) => time(purge?.pauseTimeMs),
+  'PURGE AFTER': purgeAfterText,
+});
+
+export const DELETED_TABLE = streamTable({
+  DELETED: ({ deleteTimeMs }) => time(deleteTimeMs),
+  'DELETED BY': ({ deletedBy }) => deletedBy || '-',
+  'PURGE AFTER': purgeAfterText,
+  PREFIX: ({ prefix }) => prefix,
+});
 
 const DRAIN_WAIT_TEXT: Readonly<Record<DrainWait, string>> = {
   SESSIONS: "nodes that still hold the stream; see 'sexton purge list'",
@@ -32,11 +56,14 @@ const DRAIN_WAIT_TEXT: Readonly<Record<DrainWait, string>> = {
   UNKNOWN: 'a reason that this version of sexton does not know',
 };
 
-/** The answer to --validate-only. The details would look as if the change had happened, and have no revision yet. */
+/** The answer to --dry-run. The details would look as if the change had happened, and have no revision yet. */
 export function validatedLine(stream: Stream): string {
-  const { state, prefix, purgeAfterMs } = stream;
-  const purge = purgeAfterMs === undefined ? '' : `, and ${prefix} purged after ${time(purgeAfterMs)}`;
-  return `${printable(`the request is valid, and nothing was changed: ${qualifiedName(stream)} would be ${state}${purge}`)}\n`;
+  const { hold, prefix, purgeAfterMs } = stream;
+  const purge =
+    purgeAfterMs === undefined || hold !== undefined
+      ? ''
+      : `, and ${prefix} purged after ${time(purgeAfterMs)}`;
+  return `${printable(`the request is valid, and nothing was changed: ${qualifiedName(stream)} would be ${stateText(stream)}${purge}`)}\n`;
 }
 
 export function streamDetails(stream: Stream): string {
@@ -65,7 +92,7 @@ export function streamDetails(stream: Stream): string {
     const deleted = `${counted(purge.objectsDeleted, 'object')}, ${bytes(purge.bytesDeleted)}`;
     fields.push([
       'purge',
-      `${purge.phase}, ${hasCounts ? deleted : 'no object deleted yet'}` +
+      `${phaseText(stream)}, ${hasCounts ? deleted : 'no object deleted yet'}` +
         (purge.uploadsAborted > 0 ? `, ${count(purge.uploadsAborted)} uploads` : ''),
     ]);
     if (purge.gracePeriodRaised === true) fields.push(['grace period', "raised to the policy's minimum"]);

@@ -13,12 +13,13 @@ import { LABEL, REQUEST_ID, VALIDATE_ONLY, writeOptions } from '../flags/common.
 import { flag, listFlag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { holdCommand, releaseCommand } from '../guards/hold.js';
 import type { CliIo } from '../io.js';
-import { qualifiedName, time } from '../terminal/format.js';
-import { jsonLine, printPages } from '../terminal/print.js';
+import { withLivePhase } from '../purges/named-purges.js';
+import { qualifiedName, stateText, time } from '../terminal/format.js';
+import { jsonLine, type ListFormat, printPages } from '../terminal/print.js';
 import { paintFor } from '../terminal/style.js';
 import { deleteCommand } from './delete.js';
 import { HiddenIncarnations, othersWithData, printChange, printWithOthers } from './other-incarnations.js';
-import { STREAM_COLUMNS, streamRow } from './render.js';
+import { DELETED_TABLE, HELD_TABLE, PAUSED_TABLE, STREAM_COLUMNS, streamRow } from './render.js';
 import {
   DELETED_BY,
   incarnationFlag,
@@ -87,7 +88,8 @@ const LIST_FLAGS = [
   NAME_PREFIX,
   listFlag('--state <list>', 'only these states', STREAM_STATES, 'ACTIVE'),
   switchFlag('-a, --all', 'also list streams that are not ACTIVE'),
-  switchFlag('--held', 'only streams with a hold'),
+  switchFlag('--held', 'only streams with a hold: since when, by whom and why'),
+  switchFlag('--paused', 'only streams whose own purge is paused, and since when'),
   switchFlag('--awaits-approval', 'only streams whose purge waits for approval'),
   DELETED_BY,
   LOCAL,
@@ -99,7 +101,7 @@ const listCommand = clientCommand({
   description: 'list streams, by tenant and name',
   effect: 'reads',
   flags: LIST_FLAGS,
-  help: '\nExample:\n  sexton stream list --all -o json | jq .name',
+  help: '\nExamples:\n  sexton stream list --state deleted    # what is in its grace period, and who deleted it\n  sexton stream list --all -o json | jq .name',
   run: list,
 });
 
@@ -152,12 +154,13 @@ async function get(io: CliIo, flags: GetFlags, client: SextonClient, name: strin
     if (flags.incarnation === undefined) stream = (await othersWithData(client, target, options)).at(-1);
     if (stream === undefined) throw error;
   }
+  if (!flags.local) stream = await withLivePhase(io, client, stream);
   printWithOthers(io, flags, stream, await othersWithData(client, stream, options));
 }
 
 async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<void> {
-  const { namePrefix, held, awaitsApproval, deletedBy, tenant } = flags;
-  const hasGuardFilter = held || awaitsApproval || deletedBy !== undefined;
+  const { namePrefix, held, paused, awaitsApproval, deletedBy, tenant } = flags;
+  const hasGuardFilter = held || paused || awaitsApproval || deletedBy !== undefined;
   const byDefault = flags.all || hasGuardFilter ? STREAM_STATES : (['ACTIVE'] as const);
   const shown: readonly Stream['state'][] = flags.state.length > 0 ? flags.state : byDefault;
   const showsAll = shown === STREAM_STATES;
@@ -173,10 +176,24 @@ async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<
   const pages = client.listStreamPages(input, { consistency: flags.local ? 'local' : 'linearizable' });
   const hidden = new HiddenIncarnations(({ state }) => showsAll || shown.includes(state));
   async function* shownPages(): AsyncGenerator<readonly Stream[]> {
-    for await (const { streams } of pages) yield hidden.shownOf(streams);
+    for await (const { streams } of pages)
+      yield hidden.shownOf(streams.filter(({ purge }) => !paused || purge?.pauseTimeMs !== undefined));
   }
-  await printPages(io, flags.output, shownPages(), { columns: STREAM_COLUMNS, row: streamRow });
+  await printPages(io, flags.output, shownPages(), tableFor(flags));
   if (hidden.note() !== '') io.stderr(hidden.note());
+  if (paused && flags.output === 'table')
+    io.stderr(
+      "note: a pause is stored without a caller or a reason; a node's --access-log names the caller\n",
+    );
+}
+
+/** The columns answer the question that the filter asks. */
+function tableFor({ held, paused, awaitsApproval, deletedBy, state }: ListFlags): ListFormat<Stream> {
+  if (held) return HELD_TABLE;
+  if (paused) return PAUSED_TABLE;
+  const isDeleted =
+    awaitsApproval || deletedBy !== undefined || (state.length > 0 && !state.includes('ACTIVE'));
+  return isDeleted ? DELETED_TABLE : { columns: STREAM_COLUMNS, row: streamRow };
 }
 
 async function watch(io: CliIo, flags: WatchFlags, client: SextonClient): Promise<void> {
@@ -218,7 +235,7 @@ function watchWords(revision: number, what: string, stream: Stream): readonly st
     String(revision).padStart(8),
     what.padEnd(13),
     qualifiedName(stream),
-    stream.state,
+    stateText(stream),
     stream.prefix,
   ];
   return stream.purgeAfterMs === undefined ? words : [...words, `purge after ${time(stream.purgeAfterMs)}`];

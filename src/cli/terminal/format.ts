@@ -28,6 +28,21 @@ export function qualifiedName({ tenant, name }: Pick<Stream, 'tenant' | 'name'>)
   return tenant === '' ? name : `${tenant}/${name}`;
 }
 
+/** The state for a table. A hold is not a state of the API, but it is what a reader must see. */
+export function stateText({ state, hold }: Pick<Stream, 'state' | 'hold'>): string {
+  return hold === undefined ? state : `${state} (held)`;
+}
+
+/** The API's phase HELD has nothing to do with a hold: all purges are stopped. */
+export function phaseName(phase: string): string {
+  return phase === 'HELD' ? 'STOPPED' : phase;
+}
+
+export function phaseText({ purge, hold }: Stream): string {
+  if (purge === undefined) return '-';
+  return hold === undefined ? phaseName(purge.phase) : `${phaseName(purge.phase)} (held)`;
+}
+
 /** '' = unknown. */
 export function by(principal: string): string {
   return principal === '' ? '' : ` by ${principal}`;

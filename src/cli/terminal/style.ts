@@ -19,7 +19,7 @@ const COLOR_OF_WORD: Readonly<Record<string, Color>> = {
   RETRYING: 'yellow',
   BLOCKED: 'red',
   PAUSED: 'yellow',
-  HELD: 'red',
+  STOPPED: 'red',
   DONE: 'dim',
   leader: 'green',
   snapshot: 'yellow',
@@ -47,7 +47,7 @@ export const plain: Paint = (word) => word;
 export function paintFor(io: Pick<CliIo, 'isTerminal' | 'env'>): Paint {
   if (!io.isTerminal || (io.env['NO_COLOR'] ?? '') !== '') return plain;
   return (text) => {
-    const color = COLOR_OF_WORD[text.trim()];
+    const color = COLOR_OF_WORD[text.trim().replace(/ \(held\)$/, '')];
     if (color === undefined) return text;
     const [on, off] = CODES[color];
     return `\u001b[${on}m${text}\u001b[${off}m`;

@@ -78,7 +78,7 @@ describe('variables', () => {
     const { stdout, status } = await run([...command, '--help'], { columns: 200 });
     expect(status).toBe(0);
     const flags = stdout.match(/^ {2}(?:-\w, )?--[a-z-]+/gm) ?? [];
-    const variables = stdout.match(/\[SEXTON_[A-Z_]+\]/g) ?? [];
+    const variables = stdout.match(/SEXTON_[A-Z_]+\]/g) ?? [];
     expect(flags.length).toBeGreaterThan(1);
     expect(variables).toHaveLength(flags.length - 1);
   });

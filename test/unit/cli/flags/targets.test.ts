@@ -136,8 +136,8 @@ describe('a variable', () => {
     ['SEXTON_INCARNATION=2', 'stream delete --name-prefix w --yes'],
     ['SEXTON_INCARNATION=2', 'purge pause --all'],
     ['SEXTON_ETAG=2', 'purge approve --all --yes'],
-    ['SEXTON_VALIDATE_ONLY=1', 'stream release web'],
-    ['SEXTON_VALIDATE_ONLY=1', 'policy remove'],
+    ['SEXTON_DRY_RUN=1', 'leader transfer'],
+    ['SEXTON_DRY_RUN=y', 'backup save x.backup'],
     ['SEXTON_VALIDATE_ONLY=1', 'member remove 2'],
   ])('%s is not ignored: %s is refused', async (setting, line) => {
     const [variable = '', value] = setting.split('=');

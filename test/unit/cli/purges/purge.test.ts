@@ -155,7 +155,7 @@ describe('purge', () => {
       a                 7  RUNNING        0    0 B  100/s           >1,500      0  -
       b                 7  RUNNING        0    0 B  100/s  ~6,520 in 1m 6s      0  -
       c                 7  RUNNING        0    0 B  100/s                0      0  -
-      d                 7  HELD           0    0 B  100/s                -      0  -
+      d                 7  STOPPED        0    0 B  100/s                -      0  -
       "
     `);
   });

@@ -1,0 +1,41 @@
+/** The purges of named streams as the leader sees them. Only its list of purges knows why one is blocked or stopped. */
+import type { Purge, PurgeSummary, SextonClient, Stream } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
+import { printable } from '../../shared/text.js';
+import type { CliIo } from '../io.js';
+
+const PAGE_PURGES = 1_000;
+
+/** `streams` are of one tenant. The list has no filter by name, so this reads it until it has found them all. */
+export async function purgesOf(
+  client: SextonClient,
+  streams: readonly Stream[],
+): Promise<{ readonly purges: readonly Purge[]; readonly summary: PurgeSummary }> {
+  const wanted = new Set(streams.map(({ incarnation }) => incarnation));
+  const tenant = streams[0]?.tenant ?? '';
+  const purges: Purge[] = [];
+  let pageToken = '';
+  for (;;) {
+    const page = await client.listPurgesPage({ tenant, pageSize: PAGE_PURGES, pageToken });
+    purges.push(...page.purges.filter(({ stream }) => wanted.delete(stream.incarnation)));
+    pageToken = page.nextPageToken;
+    if (wanted.size === 0 || pageToken === '') return { purges, summary: page.summary };
+  }
+}
+
+export function hasPurge({ state }: Stream): boolean {
+  return state === 'DELETED' || state === 'PURGING';
+}
+
+/** A read of a stream has the committed phase only. That is WAITING for a purge that is due, but that the leader does not begin. */
+export async function withLivePhase(io: CliIo, client: SextonClient, stream: Stream): Promise<Stream> {
+  if (!hasPurge(stream) || (stream.purgeAfterMs ?? 0) > Date.now()) return stream;
+  try {
+    const { purges } = await purgesOf(client, [stream]);
+    return purges[0]?.stream ?? stream;
+  } catch (error) {
+    if (!(error instanceof SextonError)) throw error;
+    io.stderr(`warning: the phase of the purge may be out of date: ${printable(error.message)}\n`);
+    return stream;
+  }
+}
