@@ -3,7 +3,11 @@
  *
  * For a git URL, npm runs `npm install` in a temporary clone to get the compiler. That command inherits `--global`. It therefore
  * installs nothing in the clone, and replaces the package's global folder with a link to the clone, which is deleted soon. This script
- * makes up for both. `bundleDependencies` in package.json keeps npm from unpacking dependencies into that folder meanwhile.
+ * makes up for both.
+ *
+ * Dependencies that npm unpacks into that folder meanwhile would be lost. npm unpacks a package with `bundleDependencies` before its
+ * other dependencies, and package.json bundles one small package for that reason alone. Never bundle one with native code: the tarball
+ * would have only the binary of the machine that packed it.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs';

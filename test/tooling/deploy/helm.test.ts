@@ -85,8 +85,9 @@ describe(chart, () => {
   it('has the version of package.json, and the alert rules of deploy/prometheus', () => {
     const { version } = JSON.parse(readText('package.json')) as { version: string };
     expect(readYaml(`${chart}/Chart.yaml`)).toMatchObject([{ version, appVersion: version }]);
-    // A link, because Helm reads only files in the folder of the chart.
-    expect(readText(`${chart}/files/alerts.yaml`)).toBe(readText('deploy/prometheus/alerts.yaml'));
+    // A copy, because Helm reads only files in the folder of the chart, and npm packs no link.
+    const remedy = `cp deploy/prometheus/alerts.yaml ${chart}/files/`;
+    expect(readText(`${chart}/files/alerts.yaml`), remedy).toBe(readText('deploy/prometheus/alerts.yaml'));
   });
 });
 

@@ -1,1 +1,601 @@
-../../../prometheus/alerts.yaml
+# Alerts for Sexton. Load this file with `rule_files:` in prometheus.yml.
+#
+# All nodes of one cluster must have the same `job` label, and nodes of different clusters must differ in `job` or in
+# `namespace`. Every node must be scraped: only the leader knows the alarms of the whole cluster, and each member knows
+# its own disk.
+#
+# severity: critical = act now: writes are stopped, or data is at risk;
+#           warning  = act today: something does not recover without help;
+#           info     = look at it when you have time.
+#
+# The commands need `--endpoints` where the nodes are not on the same machine. The manual is in docs/ of Sexton.
+groups:
+  - name: sexton-cluster
+    rules:
+      - alert: SextonNoLeader
+        expr: max by (job, namespace) (sexton_has_leader) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.job }} has no leader: nothing is written or purged'
+          description: >-
+            No majority of the members is running and connected. Run `sexton status`: it shows what each node reports
+            about itself. Start the nodes that are missing. No acknowledged write is lost.
+
+      - alert: SextonAllNodesDown
+        expr: >-
+          group by (job, namespace) (last_over_time(sexton_build_info[1d]))
+          unless group by (job, namespace) (sexton_build_info)
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'No node of {{ $labels.job }} answers Prometheus'
+          description: >-
+            Run `sexton health`. If it succeeds, the nodes work, and Prometheus cannot reach port 7411. If not, start the
+            nodes. The last line in the log of a node that refuses to start says what to do.
+
+      - alert: SextonNodeDown
+        expr: up == 0 and on (job, namespace, instance) last_over_time(sexton_build_info[1d])
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Node {{ $labels.instance }} of {{ $labels.job }} does not answer Prometheus'
+          description: >-
+            Start the node. If it stops again, the last line of its log says why and what to do. For many of its exit
+            statuses a restart does not help: see "Exit statuses" in docs/troubleshooting.md.
+
+      - alert: SextonRestartLoop
+        expr: >-
+          changes(process_start_time_seconds[30m]) > 3
+          and on (job, namespace, instance) last_over_time(sexton_build_info[30m])
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Node {{ $labels.instance }} of {{ $labels.job }} restarts again and again'
+          description: >-
+            It started {{ $value }} times in 30 minutes. Read the last lines of its log before each start: they name the
+            cause and what to do. Check also whether the system ended it for its use of memory.
+
+      - alert: SextonMemberWithoutLeader
+        expr: sexton_has_leader == 0 and on (job, namespace) max by (job, namespace) (sexton_has_leader) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Node {{ $labels.instance }} of {{ $labels.job }} does not find the leader that other nodes know'
+          description: >-
+            Check the network between this node and the others. If its address has changed, its log names the members that
+            do not have the new one: see docs/operations.md. If it is a new member, add it with
+            `sexton member add --address HOST:PORT`.
+
+      - alert: SextonNoFaultTolerance
+        expr: max by (job, namespace) (sexton_alarms{kind="no_fault_tolerance"}) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'If {{ $labels.job }} loses one more member, all writes stop'
+          description: >-
+            Run `sexton member list` to see which members are unreachable, and start them. If the disk of a member is lost,
+            replace the member: see docs/operations.md.
+
+      - alert: SextonMemberUnreachable
+        expr: max by (job, namespace, member) (sexton_alarms{kind="member_unreachable"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} is unreachable'
+          description: >-
+            It is down or disconnected. Start it, or repair its network: it then catches up without further action. If its
+            disk is lost, replace the member: see docs/operations.md.
+
+      - alert: SextonMembersDisconnected
+        expr: max by (job, namespace, member) (sexton_alarms{kind="members_disconnected"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} does not hear another member'
+          description: >-
+            The leader hears both, but without this leader an election may fail. `sexton status` shows who hears whom. Look
+            at the network between the two members.
+
+      - alert: SextonFrequentElections
+        expr: max by (job, namespace) (changes(sexton_term[1h])) > 5
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.job }} elected a leader {{ $value }} times within an hour'
+          description: >-
+            Writes pause during each election. Usual causes are a slow disk, a node without enough CPU, and an unstable
+            network: compare the disk, the event loop and the connections of the nodes on the dashboard.
+
+      - alert: SextonPeerRefused
+        expr: sum by (job, namespace, instance, peer, cause) (increase(sexton_peer_refusals_total[15m])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Node {{ $labels.instance }} of {{ $labels.job }} refuses messages of peer {{ $labels.peer }}: {{ $labels.cause }}'
+          description: >-
+            Peer 0 stands for every sender that is not a member. The log of the node describes the first refusal of each
+            kind. Usually a node has the settings of another cluster or member, was removed, or has lost its disk.
+
+      - alert: SextonDigestMismatch
+        expr: max by (job, namespace, member) (sexton_alarms{kind="digest_mismatch"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The state of member {{ $labels.member }} of {{ $labels.job }} differs from the state of the others'
+          description: >-
+            Copy the data directory of this member first: it is needed to find the cause. `sexton status` on the other
+            members shows both digests. The member stops with exit status 88, and its last message explains how it rejoins
+            as a new member.
+
+      - alert: SextonCommittedEntriesLost
+        expr: max by (job, namespace, member) (sexton_alarms{kind="committed_entries_lost"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.job }} has lost acknowledged writes that member {{ $labels.member }} still holds'
+          description: >-
+            Keep the data directory of this member: it may be the only copy. Do not replace the member and do not resume
+            purges before you have followed "A restored disk" in docs/troubleshooting.md.
+
+      - alert: SextonInsecure
+        expr: max by (job, namespace, member) (sexton_alarms{kind="insecure"}) > 0
+        for: 1h
+        labels:
+          severity: info
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} runs without TLS or access control'
+          description: >-
+            Whoever reaches its port can do what the message in `sexton status` says. Set the TLS flags and an access file:
+            see docs/security.md.
+
+  - name: sexton-access
+    rules:
+      - alert: SextonCertificateInvalid
+        expr: max by (job, namespace, member) (sexton_alarms{kind="certificate_invalid"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The certificate of member {{ $labels.member }} of {{ $labels.job }} cannot be used for new connections'
+          description: >-
+            `sexton status` and the log of the node name the cause: dates, usages, names or chain. Replace the files.
+            The node reads them again within 10 seconds. Do not restart it before, because only its open connections
+            still work.
+
+      - alert: SextonCertificateExpiring
+        expr: max by (job, namespace, member) (sexton_alarms{kind="certificate_expiring"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The certificate of member {{ $labels.member }} of {{ $labels.job }}, or its authority, expires soon'
+          description: >-
+            `sexton status` says which one, and when. Replace the files; the node needs no restart. For certificates
+            that are short-lived on purpose, shorten `--certificate-expiry-alarm`.
+
+      - alert: SextonClientAuthorityExpiring
+        expr: sexton_certificate_expiry_timestamp_seconds{kind="other_authority"} - time() < 21 * 86400
+        for: 1h
+        labels:
+          severity: info
+        annotations:
+          summary: 'An authority that node {{ $labels.instance }} of {{ $labels.job }} trusts expires in {{ $value | humanizeDuration }}'
+          description: >-
+            Clients with a certificate of this authority are refused from then on. Add its successor to
+            `--tls-client-ca-file`, and remove it from that file when no client needs it.
+
+      - alert: SextonFileRefused
+        expr: max by (job, namespace, member) (sexton_alarms{kind="file_refused"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} has refused a replaced file, and uses the old one'
+          description: >-
+            `sexton status` names the file and the cause. Until it is corrected, a token that was withdrawn in it still
+            works, and the node may not start again.
+
+      - alert: SextonIssuerUnreachable
+        expr: max by (job, namespace, member) (sexton_alarms{kind="issuer_unreachable"}) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} cannot fetch the keys of an issuer of JWTs'
+          description: >-
+            `sexton status` names the issuer and the cause. The node uses the last keys for 24 hours, or until it
+            restarts. After that it refuses all tokens of this issuer.
+
+      - alert: SextonAccessLogFailed
+        expr: max by (job, namespace, member) (sexton_alarms{kind="access_log_failed"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} cannot write its access log'
+          description: >-
+            `sexton status` shows the cause. Create the directory of `--access-log`, correct its permissions, or free
+            space. The node keeps 16 MiB of lines in memory, and writes them as soon as it can.
+
+  - name: sexton-clocks
+    rules:
+      - alert: SextonTimeUnknown
+        expr: max by (job, namespace) (sexton_alarms{kind="time_unknown"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.job }} does not know the time: nothing is written or purged'
+          description: >-
+            The clocks of two members differ, and there is no third one to decide. Correct the wrong clock, or start another
+            member. Work then resumes without further action.
+
+      - alert: SextonClockOffset
+        expr: max by (job, namespace, member) (sexton_alarms{kind="clock_offset"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The clock of member {{ $labels.member }} of {{ $labels.job }} is wrong (0 = the object store)'
+          description: >-
+            `sexton status` shows by how much. Repair time synchronisation there. One wrong clock changes no deadline, but a
+            second one may.
+
+      - alert: SextonCommittedTimeAhead
+        expr: max by (job, namespace) (sexton_alarms{kind="committed_time_ahead"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.job }} has recorded times in the future: purges and deadlines come later'
+          description: >-
+            Most clocks of the members were wrong together. Check time synchronisation on every member. `sexton status` shows
+            until when the effect lasts: see "Wrong clocks" in docs/troubleshooting.md.
+
+  - name: sexton-resources
+    rules:
+      - alert: SextonDiskNearlyFull
+        expr: max by (job, namespace, member) (sexton_alarms{kind="disk_nearly_full"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The disk of member {{ $labels.member }} of {{ $labels.job }} is nearly full'
+          description: >-
+            Make room on the disk of its data directory, or enlarge it. A node that cannot write stops with exit status 81.
+            Never delete files in the data directory.
+
+      - alert: SextonDiskFillsUp
+        expr: >-
+          predict_linear(sexton_disk_free_bytes[6h], 86400) < 0
+          and sexton_disk_free_bytes < 0.5 * sexton_disk_size_bytes
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The disk of node {{ $labels.instance }} of {{ $labels.job }} will be full within a day'
+          description: >-
+            Compare `sexton_storage_size_bytes` with the used space: if Sexton is not the cause, another program on this
+            machine is. Make room, or enlarge the disk.
+
+      - alert: SextonDiskSlow
+        expr: >-
+          histogram_quantile(0.99,
+          sum by (job, namespace, instance, le) (rate(sexton_disk_sync_duration_seconds_bucket[10m]))) > 0.25
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The disk of node {{ $labels.instance }} of {{ $labels.job }} is slow'
+          description: >-
+            One synced write of 100 takes {{ $value | humanizeDuration }} or longer; 10 ms is usual for a poor disk. Look for
+            another program that uses the disk, or move the data directory to a faster one. Until then, let another member
+            lead: `sexton leader transfer`.
+
+      - alert: SextonEventLoopSlow
+        expr: >-
+          histogram_quantile(0.99,
+          sum by (job, namespace, instance, le) (rate(sexton_event_loop_lag_seconds_bucket[10m]))) > 0.25
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Node {{ $labels.instance }} of {{ $labels.job }} does not get enough CPU'
+          description: >-
+            Its timers are late by {{ $value | humanizeDuration }} or more. A leader that is late by an election timeout
+            loses its leadership. Remove a CPU limit, or move other programs away from this machine.
+
+      - alert: SextonLogLinesDropped
+        expr: increase(sexton_log_lines_dropped_total[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Node {{ $labels.instance }} of {{ $labels.job }} cannot write its log'
+          description: >-
+            The disk of the log is full, or the program that reads the log has stopped. The node continues to run, but the
+            next fault will leave no trace.
+
+      - alert: SextonInternalErrors
+        # A series begins with its first error, which increase() does not see.
+        expr: >-
+          sum by (job, namespace, instance, method)
+          (increase(sexton_grpc_requests_total{code=~"INTERNAL|UNKNOWN|DATA_LOSS"}[15m])) > 0
+          or sum by (job, namespace, instance, method)
+          (sexton_grpc_requests_total{code=~"INTERNAL|UNKNOWN|DATA_LOSS"}
+          unless sexton_grpc_requests_total{code=~"INTERNAL|UNKNOWN|DATA_LOSS"} offset 15m)
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Node {{ $labels.instance }} of {{ $labels.job }} answers {{ $labels.method }} with an unexpected error'
+          description: >-
+            This is a fault in Sexton. Keep the log of the node, which has the error with its stack, and report it.
+
+  - name: sexton-purges
+    rules:
+      - alert: SextonPurgesAwaitApproval
+        expr: max by (job, namespace) (sexton_alarms{kind="purges_await_approval"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: 'More streams of {{ $labels.job }} were deleted than the budget of its policy allows'
+          description: >-
+            `sexton status` names who deleted them. The streams over the budget wait for an admin, but the others are
+            purged when their grace period ends. If the deletes were not intended, revoke the token, run `sexton purge
+            pause --all`, and undelete the streams. Otherwise approve them.
+
+      - alert: SextonGracePeriodRaised
+        expr: max by (job, namespace) (sexton_alarms{kind="grace_period_raised"}) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Streams of {{ $labels.job }} were deleted with less than the minimum grace period'
+          description: >-
+            They got the minimum of the policy instead. `sexton status` names who deleted them. If that was not
+            intended, undelete them before the grace period ends: `sexton stream undelete NAME`.
+
+      # Critical, because a stolen token that stays within the policy raises no other alert.
+      - alert: SextonGracePeriodShort
+        expr: max by (job, namespace) (sexton_alarms{kind="grace_period_short"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Streams of {{ $labels.job }} were deleted with less than the default grace period'
+          description: >-
+            `sexton status` names who deleted them, and when the next purge begins. If that was not intended, revoke the
+            token and run `sexton stream undelete --deleted-by NAME`. Otherwise `sexton purge approve NAME` ends the alert.
+
+      - alert: SextonPurgeBlocked
+        expr: max by (job, namespace) (sexton_alarms{kind="purge_blocked"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Purges of {{ $labels.job }} are blocked and need an operator'
+          description: >-
+            `sexton purge list --phase BLOCKED` shows the streams and the causes: access, object lock, no bucket, or a new
+            stream beside old objects. Remove the cause, then run `sexton purge retry NAME`.
+
+      - alert: SextonPurgeWithoutProgress
+        expr: >-
+          max by (job, namespace) (sexton_purge_oldest_pending_age_seconds) > 7200
+          and on (job, namespace) sum by (job, namespace) (increase(sexton_purge_objects_deleted_total[1h])) == 0
+          unless on (job, namespace) sexton_alarms{kind=~"purge_blocked|purges_stopped|ingest_node_down|clients_still_sending|storage_not_ready|foreign_marker|purges_paused_after_restore|time_unknown"} > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A purge of {{ $labels.job }} is due since {{ $value | humanizeDuration }}, and nothing is deleted'
+          description: >-
+            `sexton purge list` shows the phase of each purge and its last error. In phase DRAINING, it waits for ingest
+            nodes: `sexton session list --waiting` names them. In phase PAUSED, resume it with `sexton purge resume NAME`.
+
+      - alert: SextonSessionDelaysPurges
+        expr: max by (job, namespace) (sexton_sessions_awaited) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} ingest sessions of {{ $labels.job }} delay purges'
+          description: >-
+            `sexton session list --waiting` names the ingest nodes. Each has not finished its uploads to a deleted stream, or
+            has disappeared. Repair or restart the node. A Parseable node that will never come back is given up with
+            `sexton parseable release URL`.
+
+      - alert: SextonIngestNodeDown
+        expr: max by (job, namespace) (sexton_alarms{kind="ingest_node_down"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Purges of {{ $labels.job }} wait for an ingest node that is down'
+          description: >-
+            `sexton status` names the node, and the status of the Parseable helper shows its error. Start the node. Give up
+            one that will not return with `sexton parseable release URL`.
+
+      - alert: SextonClientsStillSending
+        expr: max by (job, namespace) (sexton_alarms{kind="clients_still_sending"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Clients still send to deleted streams of {{ $labels.job }}, and their purges wait'
+          description: >-
+            `sexton purge list` names the streams and the nodes that the clients reach. Stop the clients, or give up what they
+            send: `sexton purge retry NAME --discard-new-writes`.
+
+      - alert: SextonStoreNotReady
+        expr: max by (job, namespace) (sexton_alarms{kind="storage_not_ready"}) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.job }} purges nothing, because the object store does not answer as it should'
+          description: >-
+            `sexton status` shows the answer of the store. Check its endpoint, the credentials and the network. Purges then
+            resume without further action.
+
+      - alert: SextonForeignMarker
+        expr: max by (job, namespace) (sexton_alarms{kind="foreign_marker"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.job }} purges nothing, because its bucket belongs to another cluster'
+          description: >-
+            `sexton status` names the other cluster. If it still exists, correct `--object-store` on one of the two. If it no
+            longer exists, start every node of this one with `--take-over-bucket-from NAME`.
+
+      - alert: SextonPurgesPausedAfterRestore
+        expr: max by (job, namespace) (sexton_alarms{kind="purges_paused_after_restore"}) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The purges of {{ $labels.job }} are paused since a restore'
+          description: >-
+            A stream that was undeleted after the backup is deleted again. Check `sexton stream list --all`, undelete such
+            streams with `sexton stream undelete NAME`, then run `sexton purge resume --all`.
+
+      - alert: SextonPurgesStopped
+        expr: >-
+          max by (job, namespace) (sexton_alarms{kind="purges_stopped"}
+          unless on (job, namespace, instance) sexton_purges_stopped{reason="paused"} == 1) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.job }} purges nothing, and no operator has paused it'
+          description: >-
+            `sexton status` shows the reason. If members differ, start all members: a majority must show which state is right.
+
+      - alert: SextonPurgesPaused
+        expr: max by (job, namespace) (sexton_purges_paused) == 1
+        for: 6h
+        labels:
+          severity: info
+        annotations:
+          summary: 'An operator paused the purges of {{ $labels.job }} more than six hours ago'
+          description: >-
+            Deleted streams keep their objects. When the reason for the pause is gone, run `sexton purge resume --all`.
+
+      - alert: SextonStoreErrors
+        expr: >-
+          sum by (job, namespace) (rate(sexton_purge_requests_total{outcome!~"ok|stopped|throttled|precondition_failed"}[15m]))
+          / sum by (job, namespace) (rate(sexton_purge_requests_total[15m])) > 0.1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the requests of {{ $labels.job }} to the object store fail'
+          description: >-
+            Sexton tries again, but purges are slow. `sexton purge list` shows the last error of each purge. Check the object
+            store and the permissions of the credentials.
+
+      - alert: SextonSweepsFail
+        expr: sum by (job, namespace) (increase(sexton_purge_sweeps_total{outcome="failed"}[6h])) > 5
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Sweeps of purged prefixes of {{ $labels.job }} fail again and again'
+          description: >-
+            Objects that arrived after a purge may stay behind. `sexton purge list --phase DONE` shows the last error. Check
+            the object store and the permissions of the credentials.
+
+      - alert: SextonBackupsFail
+        expr: >-
+          sum by (job, namespace) (increase(sexton_backups_total{complete="false"}[6h])) > 2
+          unless sum by (job, namespace) (increase(sexton_backups_total{complete="true"}[6h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Scheduled backups of {{ $labels.job }} fail'
+          description: >-
+            The log of the leader shows the error. Check the location in `--backup-to`, its free space and the permissions.
+
+  - name: sexton-residue
+    rules:
+      - alert: SextonLateObjects
+        expr: max by (job, namespace) (sexton_late_objects_deleted - sexton_late_objects_deleted offset 1h) > 0
+        labels:
+          severity: info
+        annotations:
+          summary: 'A writer wrote {{ $value }} objects to purged streams of {{ $labels.job }}'
+          description: >-
+            A sweep has removed them. The writer has keys to the bucket but no session: use the client library there, or the
+            helper for Parseable. `sexton audit` names the nodes that wrote such objects.
+
+      - alert: SextonStreamReborn
+        expr: max by (job, namespace) (sexton_alarms{kind="stream_reborn"}) > 0
+        for: 5m
+        labels:
+          severity: info
+        annotations:
+          summary: 'A writer created purged streams of {{ $labels.job }} again without the catalog'
+          description: >-
+            Nothing of them is deleted. `sexton status` names each stream, and whether it was adopted or why not. Stop its
+            clients before you delete it again.
+
+      - alert: SextonResidueFound
+        expr: >-
+          sum by (job, namespace, kind)
+          (sexton_audit_found_objects{kind=~"residue|purged_prefix|unfinished_upload"}
+          and on (job, namespace, instance) (sexton_audit_last_complete_timestamp_seconds
+          == on (job, namespace) group_left max by (job, namespace) (sexton_audit_last_complete_timestamp_seconds))) > 0
+        labels:
+          severity: info
+        annotations:
+          summary: 'The last audit of {{ $labels.job }} found {{ $value }} objects that no stream owns: {{ $labels.kind }}'
+          description: >-
+            `sexton audit` lists them. `sexton adopt --all --as deleted --grace-period 7d` shows what can be purged; with
+            `--yes` it is purged after a week. The alert ends with the next complete audit that finds nothing.
+
+  # The scan's alarms are absent for a moment when the leader changes. `max_over_time` keeps the alert firing.
+  - name: sexton-scan
+    rules:
+      - alert: SextonStreamsDamaged
+        expr: max by (job, namespace) (max_over_time(sexton_alarms{kind="streams_damaged"}[5m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The last scan of {{ $labels.job }} found damage in live streams'
+          description: >-
+            Queries may be wrong or fail, or retention does not work. `sexton check` shows the effect, the cause and the remedy.
+            After a repair, `sexton usage --scan` ends the alert.
+
+      - alert: SextonScanFoundResidue
+        expr: max by (job, namespace) (max_over_time(sexton_alarms{kind="residue_found"}[5m])) > 0
+        labels:
+          severity: info
+        annotations:
+          summary: 'The last scan of {{ $labels.job }} found objects that no stream needs'
+          description: >-
+            `sexton audit` lists them. `sexton adopt --all --as deleted --grace-period 7d` shows what can be purged. After the
+            adoption, `sexton usage --scan` ends the alert.
+
+      - alert: SextonScanFailing
+        expr: max by (job, namespace) (max_over_time(sexton_alarms{kind="scan_failing"}[5m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Scans of the bucket of {{ $labels.job }} keep failing, or are overdue'
+          description: >-
+            Damage and residue may go unnoticed. `sexton status` shows the reason. Check the object store and the permissions of
+            the credentials.
+
+      - alert: SextonScanResultsNotStored
+        expr: max by (job, namespace) (sexton_scan_store_failing == 1)
+        for: 1h
+        labels:
+          severity: info
+        annotations:
+          summary: '{{ $labels.job }} cannot keep the results of its scans in the bucket, or cannot remove old ones'
+          description: >-
+            The history of storage use is lost with the leader, or old copies pile up. `sexton usage` shows the reason. The nodes
+            must be able to write, read and delete below `.sexton/scan/`.
