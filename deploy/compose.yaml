@@ -14,11 +14,10 @@
 #   docker compose -f deploy/compose.yaml exec sexton-1 cat /etc/sexton/admin.token
 name: sexton
 
+# `create-secrets` builds the image. Several services that build one tag at the same time can fail.
 x-image: &image
   image: sexton:0.3.0
-  build:
-    context: ..
-    dockerfile: deploy/Dockerfile
+  pull_policy: never
 
 x-node: &node
   <<: *image
@@ -115,6 +114,10 @@ services:
   # credentials of the S3 server. Each later start renews the certificates and keeps the rest.
   create-secrets:
     <<: *image
+    pull_policy: build
+    build:
+      context: ..
+      dockerfile: deploy/Dockerfile
     # Creates files of root, and gives the nodes those that they need. The key of the authority is not one of them.
     user: '0:0'
     network_mode: none

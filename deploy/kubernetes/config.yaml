@@ -12,6 +12,9 @@ data:
   # SEXTON_TLS_* settings (docs/security.md).
   SEXTON_INSECURE: 'true'
   SEXTON_LOG_LEVEL: info
+  # The leader's scan of the bucket for damage, residue and storage use. 'off': only on request.
+  SEXTON_SCAN_EVERY: 24h
+  SEXTON_SCAN_REQUESTS_PER_SECOND: '50'
 ---
 # Which member each pod runs. A pod reads its entry when it starts, so a change here restarts no other member.
 apiVersion: v1

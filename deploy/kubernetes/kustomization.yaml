@@ -20,6 +20,8 @@ resources:
   - statefulset.yaml
   - pod-disruption-budget.yaml
   - network-policy.yaml
+  # The helper and the gateway for a Parseable. Edit the file first.
+  # - parseable.yaml
 images:
   - name: sexton
     newTag: 0.3.0

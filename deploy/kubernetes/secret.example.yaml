@@ -11,3 +11,14 @@ type: Opaque
 stringData:
   AWS_ACCESS_KEY_ID: replace-me
   AWS_SECRET_ACCESS_KEY: replace-me
+---
+# Only for parseable.yaml: the login of Parseable's nodes.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: sexton-parseable
+  namespace: sexton
+type: Opaque
+stringData:
+  P_USERNAME: replace-me
+  P_PASSWORD: replace-me

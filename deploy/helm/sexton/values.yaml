@@ -27,6 +27,15 @@ credentialsSecret: sexton-object-store
 # An existing ServiceAccount, for a web identity.
 serviceAccountName: ''
 
+# For the pods of the members. Azure's workload identity needs the label azure.workload.identity/use: 'true'.
+podLabels: {}
+podAnnotations: {}
+# For example the private certificate authority of an S3 server, with settings.AWS_CA_BUNDLE: /etc/store-ca/ca.crt:
+#   extraVolumes: [{name: store-ca, configMap: {name: store-ca}}]
+#   extraVolumeMounts: [{name: store-ca, mountPath: /etc/store-ca, readOnly: true}]
+extraVolumes: []
+extraVolumeMounts: []
+
 tls:
   # The name of a Secret with tls.crt, tls.key and ca.crt. For a release `sexton` in the namespace
   # `sexton`, the certificate must have these names: sexton-1.sexton-peers.sexton.svc, the same for sexton-2 and sexton-3,
@@ -51,6 +60,44 @@ initialPolicy:
   maxPurgesPerHour: '20'
   # An existing Secret whose key `token` has the token of an admin. Empty: the Job shows the certificate in tls.secret.
   tokenSecret: ''
+
+# The helper and the gateway for a Parseable that you run. Its clients and its console then use the Service sexton-gateway, on port
+# 8080. Let only these pods and Parseable's own reach its nodes: a delete that reaches a node directly cannot be undone.
+parseable:
+  enabled: false
+  # The URL of a Parseable that runs as one process.
+  standaloneNode: ''
+  # Or the URLs of its nodes. Name each ingest pod, and not a Service that balances between them: the helper must reach every one.
+  ingestNodes: []
+  queryNode: ''
+  # An existing Secret with Parseable's P_USERNAME and P_PASSWORD. Only the helper gets them.
+  credentialsSecret: sexton-parseable
+  # With tls.secret: an existing Secret whose key `token` has the token of an operator.
+  tokenSecret: ''
+  # As for the members. With a private certificate authority, set SEXTON_CA_FILE in both `settings`.
+  podLabels: {}
+  podAnnotations: {}
+  extraVolumes: []
+  extraVolumeMounts: []
+  helper:
+    # More variables of `sexton parseable sync`. Use strings.
+    settings: {}
+    resources:
+      requests:
+        cpu: 50m
+        memory: 128Mi
+      limits:
+        memory: 512Mi
+  gateway:
+    replicas: 2
+    # More variables of `sexton parseable gateway`. Use strings.
+    settings: {}
+    resources:
+      requests:
+        cpu: 250m
+        memory: 256Mi
+      limits:
+        memory: 1Gi
 
 # The ids of members that replaced a lost one, by the number of the pod: {'2': 4} means that pod 2 now runs member 4. The
 # first three pods start as members 1 to 3.

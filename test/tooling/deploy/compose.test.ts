@@ -1,5 +1,5 @@
 /**
- * The compose file: three members with matching settings, an S3 server, and secrets and a bucket that are created first.
+ * The compose files. compose.yaml: three members with matching settings, an S3 server, and secrets and a bucket that are created first.
  * test/system/integration/compose.test.ts starts the nodes with these settings.
  */
 import { existsSync } from 'node:fs';
@@ -9,6 +9,8 @@ import { readYaml, root } from './deploy-files.js';
 
 interface Service {
   readonly image: string;
+  readonly build?: object;
+  readonly pull_policy?: string;
   readonly command?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
   readonly ports?: readonly string[];
@@ -106,4 +108,34 @@ describe('deploy/compose.yaml', () => {
       }
     },
   );
+});
+
+const [beside] = readYaml('deploy/compose.parseable.yaml') as [Compose];
+
+it.each([
+  ['compose.yaml', compose],
+  ['compose.parseable.yaml', beside],
+])('%s: one service builds the image, and none pulls an image with its name', (_, file) => {
+  const own = Object.values(file.services).filter(({ image }) => image.startsWith('sexton:'));
+  expect(own.filter(({ build }) => build !== undefined)).toHaveLength(1);
+  for (const { build, pull_policy } of own) expect(pull_policy).toBe(build === undefined ? 'never' : 'build');
+});
+
+describe('deploy/compose.parseable.yaml', () => {
+  const { parseable, sexton } = beside.services as Record<'parseable' | 'sexton', Service>;
+
+  it('publishes only the gateway, on loopback', () => {
+    const [, port] = sexton.environment!['SEXTON_GATEWAY_LISTEN']!.split(':');
+    expect(Object.values(beside.services).flatMap(({ ports }) => ports ?? [])).toEqual([
+      `127.0.0.1:8080:${port}`,
+    ]);
+  });
+
+  it("gives Sexton Parseable's login and directory, and has no password", () => {
+    const { P_USERNAME, P_PASSWORD, P_FS_DIR } = parseable.environment!;
+    expect(sexton.environment).toMatchObject({ P_USERNAME, P_PASSWORD, P_FS_DIR });
+    expect(P_PASSWORD).toMatch(/^\$\{P_PASSWORD:\?/);
+    const volume = `parseable:${path.posix.dirname(P_FS_DIR!)}`;
+    for (const { volumes } of [parseable, sexton]) expect(volumes).toContain(volume);
+  });
 });

@@ -26,6 +26,16 @@ interface JobSpec {
   };
 }
 
+interface Workload {
+  readonly template: {
+    readonly metadata: { readonly labels: object; readonly annotations?: object };
+    readonly spec: {
+      readonly volumes: readonly object[];
+      readonly containers: [{ args: string[]; env: object[]; volumeMounts: object[] }];
+    };
+  };
+}
+
 const chart = 'deploy/helm/sexton';
 const MANIFESTS = ['config', 'services', 'statefulset', 'pod-disruption-budget', 'network-policy'].map(
   (name) => `deploy/kubernetes/${name}.yaml`,
@@ -43,6 +53,14 @@ const hasHelm = call('helm', ['version']).status === 0;
 const plain = MANIFESTS.flatMap((file) => readYaml(file)) as Manifest[];
 const settings = plain.find((manifest) => keyOf(manifest) === 'ConfigMap/sexton')?.data ?? {};
 const { SEXTON_INSECURE: _, ...secureSettings } = settings;
+const ofParseable = readYaml('deploy/kubernetes/parseable.yaml') as Manifest[];
+const STANDALONE = { enabled: true, standaloneNode: 'http://logs:8000' };
+const extras = (name: string) => ({
+  podLabels: { [name]: true },
+  podAnnotations: { [name]: 1 },
+  extraVolumes: [{ name, configMap: { name } }],
+  extraVolumeMounts: [{ name, mountPath: `/etc/${name}` }],
+});
 /** Every option that adds something. */
 const ALL_OPTIONS = {
   settings: secureSettings,
@@ -50,6 +68,13 @@ const ALL_OPTIONS = {
   accessSecret: 'sexton-access',
   initialPolicy: { tokenSecret: 'sexton-admin' },
   serviceAccountName: 'sexton',
+  ...extras('store-ca'),
+  parseable: {
+    ...STANDALONE,
+    ...extras('parseable-ca'),
+    tokenSecret: 'sexton-operator',
+    gateway: { settings: { SEXTON_UNKNOWN_STREAMS: 'refuse' } },
+  },
   imagePullSecrets: [{ name: 'registry' }],
   nodeSelector: { disk: 'fast' },
   tolerations: [{ key: 'logs', operator: 'Exists' }],
@@ -81,6 +106,8 @@ function rendered(values: object): Readonly<Record<string, Manifest>> {
   return byKey(parseAllDocuments(stdout).flatMap((document) => (document.toJS() as Manifest | null) ?? []));
 }
 
+const podOf = (manifest: Manifest | undefined) => (manifest!.spec as Workload).template;
+
 describe(chart, () => {
   it('has the version of package.json, and the alert rules of deploy/prometheus', () => {
     const { version } = JSON.parse(readText('package.json')) as { version: string };
@@ -97,10 +124,19 @@ describe('helm', () => {
     return;
   }
 
-  it('renders the manifests in deploy/kubernetes', () => {
+  const distributed = {
+    enabled: true,
+    ingestNodes: [0, 1].map((pod) => `http://ingest-${pod}.ingest.parseable.svc:8000`),
+    queryNode: 'http://query.parseable.svc:8000',
+  };
+
+  it.each([
+    ['without', {}, plain],
+    ['with', distributed, [...plain, ...ofParseable]],
+  ])('renders the manifests in deploy/kubernetes, %s those for Parseable', (_, parseable, manifests) => {
     const { version } = JSON.parse(readText('package.json')) as { version: string };
-    const withImage = JSON.stringify(plain).replace('"image":"sexton"', `"image":"sexton:${version}"`);
-    expect(rendered({ initialPolicy: { enabled: false } })).toEqual(
+    const withImage = JSON.stringify(manifests).replaceAll('"image":"sexton"', `"image":"sexton:${version}"`);
+    expect(rendered({ initialPolicy: { enabled: false }, parseable })).toEqual(
       byKey(JSON.parse(withImage) as Manifest[]),
     );
   });
@@ -119,6 +155,51 @@ describe('helm', () => {
     );
     const folders = args.flatMap((argument) => /=(\/.*)\//.exec(argument)?.[1] ?? []);
     expect([...new Set(folders)]).toEqual(volumeMounts.map(({ mountPath }) => mountPath));
+  });
+
+  it.each([
+    ['StatefulSet/sexton', 'store-ca', 'parseable-ca'],
+    ['StatefulSet/sexton-helper', 'parseable-ca', 'store-ca'],
+    ['Deployment/sexton-gateway', 'parseable-ca', 'store-ca'],
+  ])('gives %s its own labels, annotations and volumes, with strings as values', (key, own, other) => {
+    const pod = podOf(rendered(ALL_OPTIONS)[key]);
+    expect(pod.metadata).toMatchObject({
+      labels: { 'app.kubernetes.io/name': key.split('/')[1], [own]: 'true' },
+      annotations: { [own]: '1' },
+    });
+    expect(pod.spec.volumes).toContainEqual(extras(own).extraVolumes[0]);
+    expect(pod.spec.containers[0].volumeMounts).toContainEqual(extras(own).extraVolumeMounts[0]);
+    expect(JSON.stringify(pod)).not.toContain(other);
+  });
+
+  it("gives the helper and the gateway a token, but not a member's key, and only the helper Parseable's login", () => {
+    const manifests = rendered(ALL_OPTIONS);
+    const helper = podOf(manifests['StatefulSet/sexton-helper']).spec;
+    const gateway = podOf(manifests['Deployment/sexton-gateway']).spec;
+    for (const { volumes } of [helper, gateway]) {
+      expect(volumes.slice(0, 2)).toEqual([
+        { name: 'tls', secret: { secretName: 'sexton-tls', items: [{ key: 'ca.crt', path: 'ca.crt' }] } },
+        { name: 'token', secret: { secretName: 'sexton-operator' } },
+      ]);
+    }
+    expect(helper.containers[0].args).toContain('--standalone-node=http://logs:8000');
+    expect(gateway.containers[0].args).toContain('--node=http://logs:8000');
+    expect(gateway.containers[0].env).toContainEqual({ name: 'SEXTON_UNKNOWN_STREAMS', value: 'refuse' });
+    expect(JSON.stringify(helper)).toContain('P_PASSWORD');
+    expect(JSON.stringify(gateway)).not.toContain('P_PASSWORD');
+    expect(manifests['ServiceMonitor/sexton-gateway']?.spec).toMatchObject({
+      endpoints: [{ port: 'http', path: '/sexton/metrics' }],
+    });
+  });
+
+  it.each([
+    ['set either parseable.standaloneNode', { parseable: { ...distributed, queryNode: '' } }],
+    ['set either parseable.standaloneNode', { parseable: { ...distributed, ...STANDALONE } }],
+    ['parseable.ingestNodes must be a list', { parseable: { ...distributed, ingestNodes: 'a,b' } }],
+    ['need accessSecret and parseable.tokenSecret', { ...ALL_OPTIONS, parseable: STANDALONE }],
+    ['podLabels: the chart sets app.kubernetes.io/name', { podLabels: { 'app.kubernetes.io/name': 'x' } }],
+  ])('refuses unsuitable values: %s', (message, values) => {
+    expect(render({ settings, ...values }).stderr).toContain(message);
   });
 
   it('gives a pod that replaced a member its new id, and changes nothing else', () => {
@@ -149,7 +230,7 @@ describe('helm', () => {
   });
 
   it('mounts certificates and the access file, and uses TLS for probes, services and metrics', () => {
-    const manifests = rendered(ALL_OPTIONS);
+    const manifests = rendered({ ...ALL_OPTIONS, parseable: {} });
     const text = JSON.stringify(manifests);
     expect(text.match(/"scheme":"HTTPS"/g)).toHaveLength(3);
     expect(text).not.toContain('h2c');
@@ -183,7 +264,9 @@ describe('helm', () => {
   });
 
   it('refuses TLS without an access file, as the nodes do', () => {
-    expect(render({ ...ALL_OPTIONS, accessSecret: '' }).stderr).toContain('accessSecret is required');
+    expect(render({ ...ALL_OPTIONS, parseable: {}, accessSecret: '' }).stderr).toContain(
+      'accessSecret is required',
+    );
   });
 
   it('leaves the choice of the user to the platform', () => {
@@ -223,8 +306,10 @@ describe('the schemas of Kubernetes', () => {
   };
 
   it('accept the manifests in deploy/kubernetes', () => {
-    const others = ['deploy/kubernetes/namespace.yaml', 'deploy/kubernetes/secret.example.yaml'];
-    expect(passed(...MANIFESTS, ...others)).toBe(plain.length + others.length);
+    const others = ['namespace', 'secret.example', 'parseable'].map(
+      (name) => `deploy/kubernetes/${name}.yaml`,
+    );
+    expect(passed(...MANIFESTS, ...others)).toBe(plain.length + others.flatMap(readYaml).length);
   });
 
   it.runIf(hasHelm)('accept what the chart renders with all options', () => {
@@ -234,7 +319,7 @@ describe('the schemas of Kubernetes', () => {
       writeFileSync(file, render(ALL_OPTIONS).stdout);
       // The schemas do not include those of the Prometheus Operator and cert-manager.
       const policyJobs = 1;
-      expect(passed(file)).toBe(plain.length + policyJobs);
+      expect(passed(file)).toBe(plain.length + ofParseable.length + policyJobs);
     } finally {
       rmSync(directory, { recursive: true });
     }

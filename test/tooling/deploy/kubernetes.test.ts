@@ -103,11 +103,12 @@ const variable = (name: string) => container.env.find((entry) => entry.name === 
 const ordinals = Array.from({ length: spec.replicas }, (_, index) => spec.ordinals.start + index);
 
 describe('deploy/kubernetes', () => {
-  it('lists every manifest except the example secret, and every document is an object with a kind', () => {
+  it('lists every manifest except the example secrets, and every document is an object with a kind', () => {
     const files = readdirSync(path.join(root, folder)).filter(
       (file) => file.endsWith('.yaml') && !['kustomization.yaml', 'secret.example.yaml'].includes(file),
     );
-    expect([...kustomization.resources].sort()).toEqual(files.sort());
+    expect([...kustomization.resources, 'parseable.yaml'].sort()).toEqual(files.sort());
+    expect(readText(`${folder}/kustomization.yaml`)).toContain('  # - parseable.yaml\n');
     for (const file of [...files, 'secret.example.yaml']) {
       expect(existsSync(path.join(root, folder, file))).toBe(true);
       for (const document of read(file)) {
@@ -123,7 +124,8 @@ describe('deploy/kubernetes', () => {
   it('runs the version of package.json', () => {
     const { version } = JSON.parse(readText('package.json')) as { version: string };
     expect(kustomization.images).toEqual([{ name: container.image, newTag: version }]);
-    expect(readText('deploy/compose.yaml')).toContain(`image: sexton:${version}\n`);
+    for (const file of ['deploy/compose.yaml', 'deploy/compose.parseable.yaml'])
+      expect(new Set(readText(file).match(/(?<=image: sexton:).*/g)), file).toEqual(new Set([version]));
   });
 
   it('starts all members together, with the pod ordinals as their ids', () => {

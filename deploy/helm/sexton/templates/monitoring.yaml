@@ -31,6 +31,25 @@ spec:
           name: {{ . }}
           key: token
       {{- end }}
+{{- if (.Values.parseable).enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ .Release.Name }}-gateway
+  {{- with .Values.serviceMonitor.labels }}
+  labels:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: {{ .Release.Name }}-gateway
+  endpoints:
+    - port: http
+      path: /sexton/metrics
+      interval: {{ .Values.serviceMonitor.interval }}
+{{- end }}
 {{- end }}
 {{- if .Values.prometheusRule.enabled }}
 ---

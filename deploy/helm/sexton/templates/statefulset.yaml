@@ -26,12 +26,8 @@ spec:
       app.kubernetes.io/name: {{ .Release.Name }}
   template:
     metadata:
-      labels:
-        app.kubernetes.io/name: {{ .Release.Name }}
-      annotations:
-        prometheus.io/scrape: 'true'
-        prometheus.io/port: '7411'
-        prometheus.io/path: /metrics
+      {{- $annotations := dict "prometheus.io/scrape" "true" "prometheus.io/port" "7411" "prometheus.io/path" "/metrics" }}
+      {{- include "sexton.podMetadata" (dict "values" .Values "labels" (dict "app.kubernetes.io/name" .Release.Name) "annotations" $annotations) | nindent 6 }}
     spec:
       automountServiceAccountToken: false
       # Off, because the Service `sexton` would add SEXTON_PORT and similar variables to the environment, from
@@ -39,22 +35,9 @@ spec:
       enableServiceLinks: false
       # After SIGTERM the node transfers leadership, finishes calls in flight and closes the database.
       terminationGracePeriodSeconds: 60
-      securityContext:
-        {{- toYaml .Values.podSecurityContext | nindent 8 }}
+      {{- include "sexton.podSettings" . | nindent 6 }}
       {{- with .Values.serviceAccountName }}
       serviceAccountName: {{ . }}
-      {{- end }}
-      {{- with .Values.imagePullSecrets }}
-      imagePullSecrets:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations:
-        {{- toYaml . | nindent 8 }}
       {{- end }}
       affinity:
         podAntiAffinity:
@@ -72,8 +55,7 @@ spec:
               app.kubernetes.io/name: {{ .Release.Name }}
       containers:
         - name: sexton
-          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "sexton.containerSettings" . | nindent 10 }}
           # As in the image, and the id of the member from a file.
           command: [tini, --, node, --env-file=/etc/sexton/members/$(POD_NAME), /app/dist/cli/main.js]
           args: [serve]
@@ -154,13 +136,6 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 2
-          # If a node refuses to start, its last log lines say what to do. Keep them in the pod's status.
-          terminationMessagePolicy: FallbackToLogsOnError
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
@@ -179,6 +154,9 @@ spec:
               mountPath: /etc/sexton/access
               readOnly: true
             {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: members
           configMap:
@@ -192,6 +170,9 @@ spec:
         - name: access
           secret:
             secretName: {{ . }}
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

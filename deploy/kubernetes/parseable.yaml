@@ -1,0 +1,201 @@
+# The helper and the gateway for a Parseable that you run. Before you add this file to kustomization.yaml:
+#
+# - Create the Secret sexton-parseable (secret.example.yaml).
+# - Put the URLs of your nodes into both `args`. Name each ingest pod, and not a Service that balances between them: the helper
+#   must reach every one. For a Parseable that runs as one process, use --standalone-node=URL and --node=URL instead.
+#
+# Clients and the console then use the Service sexton-gateway. Let only these pods and Parseable's own reach its nodes: a delete
+# that reaches a node directly cannot be undone.
+
+# Only one helper may run. A Deployment would start the next one while an evicted one is still running.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: sexton-helper
+  labels:
+    app.kubernetes.io/name: sexton-helper
+spec:
+  serviceName: sexton-helper
+  replicas: 1
+  # In order, a corrected setting would wait until the pod with the wrong one is ready.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: sexton-helper
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: sexton-helper
+        sexton.io/client: 'true'
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 60
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: helper
+          image: sexton
+          imagePullPolicy: IfNotPresent
+          args:
+            - parseable
+            - sync
+            - --output=json
+            - --ingest-node=http://ingest-0.ingest.parseable.svc:8000,http://ingest-1.ingest.parseable.svc:8000
+            - --query-node=http://query.parseable.svc:8000
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          env:
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            - name: SEXTON_ENDPOINTS
+              value: >-
+                sexton-1.sexton-peers.$(POD_NAMESPACE).svc:7401,sexton-2.sexton-peers.$(POD_NAMESPACE).svc:7401,sexton-3.sexton-peers.$(POD_NAMESPACE).svc:7401
+            - name: P_USERNAME
+              valueFrom:
+                secretKeyRef:
+                  name: sexton-parseable
+                  key: P_USERNAME
+            - name: P_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: sexton-parseable
+                  key: P_PASSWORD
+          resources:
+            limits:
+              memory: 512Mi
+            requests:
+              cpu: 50m
+              memory: 128Mi
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: sexton-gateway
+  labels:
+    app.kubernetes.io/name: sexton-gateway
+spec:
+  replicas: 2
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: sexton-gateway
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: sexton-gateway
+        sexton.io/client: 'true'
+      annotations:
+        prometheus.io/path: /sexton/metrics
+        prometheus.io/port: '8080'
+        prometheus.io/scrape: 'true'
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 60
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: sexton-gateway
+      containers:
+        - name: gateway
+          image: sexton
+          imagePullPolicy: IfNotPresent
+          args:
+            - parseable
+            - gateway
+            - --output=json
+            - --listen=0.0.0.0:8080
+            - --ingest=http://ingest-0.ingest.parseable.svc:8000,http://ingest-1.ingest.parseable.svc:8000
+            - --query=http://query.parseable.svc:8000
+          ports:
+            - name: http
+              containerPort: 8080
+          livenessProbe:
+            httpGet:
+              path: /sexton/livez
+              port: http
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # The gateway stays ready while Sexton has no majority, unless SEXTON_STALE_AFTER is set.
+          readinessProbe:
+            httpGet:
+              path: /sexton/readyz
+              port: http
+            periodSeconds: 5
+            timeoutSeconds: 3
+            failureThreshold: 3
+          # The Service needs a moment to stop sending connections to a pod that ends.
+          lifecycle:
+            preStop:
+              sleep:
+                seconds: 5
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          env:
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            - name: SEXTON_ENDPOINTS
+              value: >-
+                sexton-1.sexton-peers.$(POD_NAMESPACE).svc:7401,sexton-2.sexton-peers.$(POD_NAMESPACE).svc:7401,sexton-3.sexton-peers.$(POD_NAMESPACE).svc:7401
+          resources:
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 250m
+              memory: 256Mi
+---
+# The address for Parseable's clients and its console.
+apiVersion: v1
+kind: Service
+metadata:
+  name: sexton-gateway
+  labels:
+    app.kubernetes.io/name: sexton-gateway
+spec:
+  selector:
+    app.kubernetes.io/name: sexton-gateway
+  ports:
+    - name: http
+      port: 8080
+      targetPort: http
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: sexton-gateway
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: sexton-gateway
