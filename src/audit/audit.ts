@@ -6,7 +6,7 @@
  * The audit changes nothing. It reports `complete: false` when any listing failed.
  */
 import { setMaxListeners } from 'node:events';
-import type { Capabilities, ObjectStore } from '../objectstore/object-store.js';
+import type { ObjectReader, ObjectStore, ReadCapabilities } from '../objectstore/object-store.js';
 import { compareKeys } from '../objectstore/key-order.js';
 import { ObjectStoreError } from '../objectstore/object-store.js';
 import type { Clock } from '../shared/clock.js';
@@ -40,14 +40,21 @@ import type { StreamHook } from './stream-hook.js';
 import { auditUploads } from './uploads.js';
 import { onAbort } from '../shared/abort.js';
 
-export interface AuditDeps {
-  readonly store: ObjectStore;
+export interface ReadingDeps {
+  readonly store: ObjectReader;
   readonly catalog: AuditCatalog;
-  readonly clusterId: string;
+  /** Undefined: the caller is no cluster, and reads the bucket of any owner. */
+  readonly clusterId: string | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly limits?: Partial<AuditLimits>;
   readonly streamHook?: StreamHook;
+}
+
+/** What a member has. Adoptions, repairs and acknowledgements share it, and need more than an audit. */
+export interface AuditDeps extends ReadingDeps {
+  readonly store: ObjectStore;
+  readonly clusterId: string;
 }
 
 /** The number of reasons that the summary names. */
@@ -58,7 +65,7 @@ const REASONS_MAX = 3;
  * another cluster, and the signal's reason.
  */
 export async function* audit(
-  deps: AuditDeps,
+  deps: ReadingDeps,
   request: AuditRequest,
   signal: AbortSignal,
 ): AsyncGenerator<AuditItem, void, undefined> {
@@ -80,10 +87,10 @@ export async function* audit(
 
 /** Throws STORAGE_NOT_READY. */
 export async function openLister(
-  { store, clock, random, limits }: AuditDeps,
+  { store, clock, random, limits }: Omit<ReadingDeps, 'catalog' | 'clusterId'>,
   signal: AbortSignal,
-): Promise<{ readonly lister: Lister; readonly capabilities: Capabilities }> {
-  let capabilities: Capabilities;
+): Promise<{ readonly lister: Lister; readonly capabilities: ReadCapabilities }> {
+  let capabilities: ReadCapabilities;
   try {
     capabilities = await store.probe({ signal });
   } catch (error) {
@@ -96,21 +103,21 @@ export async function openLister(
 }
 
 /** The store's time, computed from the given clock and the offset that the probe measured. */
-export function agesAt(clock: Clock, capabilities: Capabilities, minimumAgeMs: number): Ages {
+export function agesAt(clock: Clock, capabilities: ReadCapabilities, minimumAgeMs: number): Ages {
   const clockOffsetMs = capabilities.clockOffsetMs ?? 0;
   const clockErrorMs = capabilities.clockErrorMs ?? 0;
   return { storeNowMs: clock.wallMs() + clockOffsetMs, clockOffsetMs, clockErrorMs, minimumAgeMs };
 }
 
 class AuditRun {
-  readonly #deps: AuditDeps;
+  readonly #deps: ReadingDeps;
   readonly #limits: AuditLimits;
   readonly #request: AuditRequest;
   readonly #after: string | undefined;
   readonly #signal: AbortSignal;
   readonly #lister: Lister;
   readonly #hiddenPrefixes: HiddenPrefixes;
-  readonly #capabilities: Capabilities;
+  readonly #capabilities: ReadCapabilities;
   readonly #facts: BucketFacts;
   readonly #startedMs: number;
   readonly #reasons: string[] = [];
@@ -124,7 +131,7 @@ class AuditRun {
   readonly #byKind = new Map<FindingKind, { objects: number; bytes: number }>();
 
   static async begin(
-    deps: AuditDeps,
+    deps: ReadingDeps,
     request: AuditRequest,
     after: string | undefined,
     signal: AbortSignal,
@@ -135,12 +142,12 @@ class AuditRun {
   }
 
   private constructor(
-    deps: AuditDeps,
+    deps: ReadingDeps,
     request: AuditRequest,
     after: string | undefined,
     signal: AbortSignal,
     lister: Lister,
-    capabilities: Capabilities,
+    capabilities: ReadCapabilities,
     facts: BucketFacts,
   ) {
     this.#deps = deps;

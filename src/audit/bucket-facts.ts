@@ -27,14 +27,14 @@ export interface BucketFacts {
   readonly note: string | undefined;
 }
 
-/** Rejects with STORAGE_NOT_READY when the bucket belongs to another cluster or cannot be read. */
+/** Rejects with STORAGE_NOT_READY when the bucket belongs to another cluster or cannot be read. `clusterId` undefined: any owner will do. */
 export async function readBucketFacts(
   lister: Lister,
-  clusterId: string,
+  clusterId: string | undefined,
   description: string,
 ): Promise<BucketFacts> {
   try {
-    await checkOwner(lister, clusterId, description);
+    if (clusterId !== undefined) await checkOwner(lister, clusterId, description);
     const deployment = await readDeployment(lister);
     const registeredNodes = deployment.isParseable ? await readRegistry(lister) : undefined;
     const deletions = deployment.isParseable ? await ParseableDeletions.read(lister, DEPLOYMENT) : undefined;

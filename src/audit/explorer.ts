@@ -340,7 +340,7 @@ const LOOK_KEYS = 1_000;
 /**
  * Determines whether a folder below the root belongs to a tenant: by Parseable's marker, or by the form of its folders.
  */
-async function isTenant(lister: Lister, prefix: string): Promise<boolean> {
+export async function isTenant(lister: Lister, prefix: string): Promise<boolean> {
   if (!isTenantName(lastSegment(prefix))) return false;
   const key = prefix + CAUTIOUS_KEYS.tenantMarker;
   return (await lister.peek(key, 10)).some((object) => object.key === key && object.current);

@@ -16,10 +16,10 @@ import {
 import {
   mayHaveVersions,
   ObjectStoreError,
-  type Capabilities,
+  type ReadCapabilities,
   type ListOptions,
   type ObjectInfo,
-  type ObjectStore,
+  type ObjectReader,
   type UploadInfo,
   type VersionInfo,
 } from '../objectstore/object-store.js';
@@ -63,8 +63,8 @@ export class ListingFailed extends Error {
 }
 
 export interface ListerDeps {
-  readonly store: ObjectStore;
-  readonly capabilities: Capabilities;
+  readonly store: ObjectReader;
+  readonly capabilities: ReadCapabilities;
   readonly clock: Clock;
   readonly random: Random;
   readonly requestsMax: number;

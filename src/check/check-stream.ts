@@ -35,13 +35,18 @@ export async function checkStream(
   const { report } = context;
   const format = liveFormatOf(stream);
   const comparison = format && new Comparison({ ...context, format }, { ...deps, previous, stream });
-  const usage = await listStream(deps, context, comparison);
+  const { lister, readAhead } = deps;
+  const pages =
+    format && readAhead ? readAhead.objects(lister, stream.prefix, format) : lister.objects(stream.prefix);
+  const usage = await listStream(deps, context, pages, comparison).finally(() =>
+    readAhead?.forget(stream.prefix),
+  );
   const hasObjects = usage !== undefined && !isEmpty(usage);
   if (usage !== undefined && !hasObjects && previous?.seen !== undefined)
     reportEmptied(report, stream.prefix);
   const { damageIds } = report;
   const acknowledged =
-    damageIds.length === 0 ? undefined : await attempt(report, () => readAcknowledged(deps.lister, stream));
+    damageIds.length === 0 ? undefined : await attempt(report, () => readAcknowledged(lister, stream));
   const isGone = !(await isIntact(deps, stream));
   const retention = comparison?.policy;
   const facts = {
@@ -113,10 +118,11 @@ export function contextOf(
   { tenant, name, prefix }: CheckedStream,
   previous?: CheckMemo,
 ): Context {
-  const { lister, storeNowMs, signal, takeTurn = nextTurn } = deps;
+  const { lister, readAhead, storeNowMs, signal, takeTurn = nextTurn } = deps;
   const limits = { ...CHECK_LIMITS, ...deps.limits };
   return {
     lister,
+    readAhead,
     prefix,
     owner: { tenant, name, prefix },
     share: deps.share ?? new Share(new CheckBudget(IN_PROCESS_PARSER), signal, false),
@@ -142,12 +148,13 @@ async function isIntact({ catalog, signal }: CheckDeps, stream: CheckedStream): 
 async function listStream(
   deps: CheckDeps,
   context: Context,
+  pages: AsyncIterable<readonly Listed[]>,
   comparison: Comparison | undefined,
 ): Promise<StreamUsage | undefined> {
   const { lister, prefix, report } = context;
   const usage = { objects: 0, bytes: 0, oldVersions: 0, oldVersionBytes: 0, unfinishedUploads: 0 };
   const isListed = await attempt(report, async () => {
-    for await (const page of lister.objects(prefix)) {
+    for await (const page of pages) {
       deps.onListed?.(page);
       for (const object of page) count(usage, report, object);
       await comparison?.add(page);

@@ -5,11 +5,13 @@ import { UnreadableFile, type LiveFormat } from '../bucket-layout/live-format.js
 import type { Share } from './budget.js';
 import type { CheckLimits } from './options.js';
 import { joinParts, type ParseAnswer, type ParsedFiles } from './parse-file.js';
+import type { ReadAhead } from './read-ahead.js';
 import type { Report } from './report.js';
 
 /** What the parts of the check of one stream share. */
 export interface CheckContext {
   readonly lister: Lister;
+  readonly readAhead?: ReadAhead | undefined;
   readonly format: LiveFormat;
   readonly prefix: string;
   readonly owner: KeyOwner;
@@ -102,7 +104,7 @@ async function readOnce<Kind extends keyof ParsedFiles>(
 
 /** `grown`: the file has more than `reservedBytes`. */
 function downloadAndParse(
-  { lister, owner, share, limits }: CheckContext,
+  { lister, readAhead, owner, share, limits }: CheckContext,
   key: string,
   kind: keyof ParsedFiles,
   reservedBytes: number,
@@ -111,7 +113,7 @@ function downloadAndParse(
   return budget.storedBytes.run(reservedBytes, signal, async () => {
     let bytes: Uint8Array | undefined;
     try {
-      bytes = await lister.get(key, reservedBytes);
+      bytes = (await readAhead?.take(key)) ?? (await lister.get(key, reservedBytes));
     } catch (error) {
       if (error instanceof ListingFailed && error.error?.code === 'EntityTooLarge') return 'grown';
       throw error;

@@ -4,6 +4,7 @@ import type { Listed, Lister } from '../audit/lister.js';
 import { MINUTE_MS } from '../shared/time-units.js';
 import type { Share } from './budget.js';
 import type { CheckFindingKind, FindingFile } from './findings.js';
+import type { ReadAhead } from './read-ahead.js';
 
 export interface CheckLimits {
   /** A writer needs less than this from the upload of a file to its snapshot. Younger files are never called hidden. */
@@ -42,6 +43,8 @@ export interface CheckDeps {
   readonly limits?: Partial<CheckLimits>;
   /** Default: a budget for this check alone, and parsing in this process. A node passes one: see `contained-check.ts`. */
   readonly share?: Share;
+  /** Lists the days of the stream in parallel, and downloads their manifests early. */
+  readonly readAhead?: ReadAhead | undefined;
   /** Awaited between pieces of work of a few milliseconds. Default: the next turn of the event loop. */
   readonly takeTurn?: () => Promise<void>;
   /** For a caller that lists the unfinished uploads of the whole bucket itself. */

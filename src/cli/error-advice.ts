@@ -138,6 +138,7 @@ function nextForCase({ command }: CliIo, { reason, rawMessage, metadata }: Sexto
   )
     return `sexton stream get ${shellWord(stream)}`;
   if (reason === 'OUTCOME_UNKNOWN' && command?.name() === 'adopt') return STREAMS;
+  if (reason === 'STORAGE_NOT_READY' && command?.name() === 'inspect') return 'sexton inspect --help';
   // A caller with limits may audit only its own folders.
   const { prefix } = metadata;
   if (prefix !== undefined && NEXT_COMMAND[reason] === 'sexton audit')

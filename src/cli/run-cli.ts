@@ -21,6 +21,7 @@ import { seeHelp } from './error-advice.js';
 import { applyEnvironment, variablesOf } from './flags/environment.js';
 import { unknownVariables } from './flags/unknown-variables.js';
 import { policyCommands } from './guards/policy.js';
+import { inspectCommand } from './inspect/inspect.js';
 import type { CliIo } from './io.js';
 import { parseableCommands } from './parseable/parseable.js';
 import { purgeCommands } from './purges/purge.js';
@@ -32,6 +33,7 @@ import { usageCommand } from './usage/usage.js';
 
 /** In the order of --help. */
 const COMMANDS = [
+  inspectCommand,
   serveCommand,
   devCommand,
   demoCommand,

@@ -17,6 +17,8 @@ export interface AccessSetup {
   /** `sexton check --repair` may write its object. */
   readonly allowsRepair: boolean;
   readonly kmsKeys: readonly string[];
+  /** For `sexton inspect` instead of the nodes: it lists, and reads metadata. */
+  readonly isReadOnly?: boolean;
 }
 
 /** Sends no request. Throws INVALID_ARGUMENT. */
@@ -51,12 +53,21 @@ function s3AccessPolicy({ bucket, region, kmsKeyId }: S3Config, setup: AccessSet
   const partition = region.startsWith('cn-') ? 'aws-cn' : region.startsWith('us-gov-') ? 'aws-us-gov' : 'aws';
   const arn = (path: string): string => `arn:${partition}:s3:::${path}`;
   const below = (keys: readonly string[]): string[] => keys.map((key) => arn(`${bucket}/${key}`));
+  const list = allow(
+    'ListBucket',
+    ['s3:ListBucket', 's3:ListBucketVersions', 's3:ListBucketMultipartUploads'],
+    [arn(bucket)],
+  );
+  const keys = kmsKeysOf(setup, kmsKeyId);
+  if (setup.isReadOnly === true)
+    return policyText([
+      list,
+      allow('ReadSettings', ['s3:GetBucketVersioning'], [arn(bucket)]),
+      allow('Read', ['s3:GetObject'], below(METADATA_KEYS)),
+      ...(keys.length > 0 ? [allow('UseKeys', ['kms:Decrypt'], keys)] : []),
+    ]);
   const statements = [
-    allow(
-      'ListBucket',
-      ['s3:ListBucket', 's3:ListBucketVersions', 's3:ListBucketMultipartUploads'],
-      [arn(bucket)],
-    ),
+    list,
     allow(
       'ReadSettings',
       ['s3:GetBucketVersioning', 's3:GetLifecycleConfiguration', 's3:GetReplicationConfiguration'],
@@ -79,6 +90,12 @@ function s3AccessPolicy({ bucket, region, kmsKeyId }: S3Config, setup: AccessSet
       allow('KeepBackups', actions, [arn(`${backups}*`)]),
     );
   }
+  if (keys.length > 0) statements.push(allow('UseKeys', ['kms:Decrypt', 'kms:GenerateDataKey'], keys));
+  return policyText(statements);
+}
+
+/** Throws INVALID_ARGUMENT. */
+function kmsKeysOf(setup: AccessSetup, kmsKeyId: string | undefined): string[] {
   const keys = [...new Set([...setup.kmsKeys, ...(kmsKeyId?.startsWith('arn:') === true ? [kmsKeyId] : [])])];
   for (const key of keys)
     if (!/^arn:[a-z-]+:kms:\S+:key\/\S+$/.test(key))
@@ -86,7 +103,10 @@ function s3AccessPolicy({ bucket, region, kmsKeyId }: S3Config, setup: AccessSet
         '--kms-key',
         `${JSON.stringify(key)} is not the ARN of a key, as in arn:aws:kms:REGION:ACCOUNT:key/ID`,
       );
-  if (keys.length > 0) statements.push(allow('UseKeys', ['kms:Decrypt', 'kms:GenerateDataKey'], keys));
+  return keys;
+}
+
+function policyText(statements: readonly Statement[]): string {
   return JSON.stringify({ Version: '2012-10-17', Statement: statements }, undefined, 2);
 }
 

@@ -208,6 +208,20 @@ export interface ObjectStore {
   close(): Promise<void>;
 }
 
+/** What a listing must know about the store. */
+export type ReadCapabilities = Pick<
+  Capabilities,
+  'versioning' | 'hasSnapshots' | 'multipartUploads' | 'clockOffsetMs' | 'clockErrorMs' | 'limits'
+>;
+
+/** The part of the port that audits, checks and scans use. Every store has it; `openReadOnlyStore` returns nothing more. */
+export interface ObjectReader extends Pick<
+  ObjectStore,
+  'description' | 'listObjects' | 'listVersions' | 'listUploads' | 'getObject' | 'isHiddenByObject' | 'close'
+> {
+  probe(call: CallOptions): Promise<ReadCapabilities>;
+}
+
 /** The text for a prefix of which {@link ObjectStore.isHiddenByObject} is true. */
 export function hiddenPrefixText(prefix: string): string {
   return (

@@ -5,8 +5,9 @@
 import type { Clock } from '../shared/clock.js';
 import type { Logger } from '../shared/logger.js';
 import type { LargeObjects } from './large-objects.js';
+import { LocalReader } from './local/reader.js';
 import { LocalStore } from './local/store.js';
-import type { ObjectStore } from './object-store.js';
+import type { ObjectReader, ObjectStore } from './object-store.js';
 import type { BucketConfig, ObjectStoreConfig } from './object-store-url.js';
 
 export interface ObjectStoreDeps {
@@ -32,6 +33,23 @@ export async function openObjectStore(
   }
   const { S3Store } = await import('./s3/store.js');
   return new S3Store(config, deps);
+}
+
+/**
+ * A store without any method that writes. Unlike those of a full store, its probe and its listings write nothing either: no scratch
+ * object, and in a directory no folder or temporary file.
+ */
+export async function openReadOnlyStore(
+  config: ObjectStoreConfig,
+  deps: ObjectStoreDeps,
+): Promise<ObjectReader> {
+  if (config.kind === 'local') return new LocalReader(config.directory);
+  if (config.kind === 'azure') {
+    const { AzureStore } = await import('./azure/store.js');
+    return AzureStore.openReadOnly(config, deps);
+  }
+  const { S3Reader } = await import('./s3/reader.js');
+  return new S3Reader(config, deps);
 }
 
 /** For backups. Accesses no network. */

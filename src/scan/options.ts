@@ -2,7 +2,8 @@
 import type { AuditCatalog } from '../audit/catalog-port.js';
 import type { CatalogSummary, Incarnation, StreamRecord } from '../catalog/types.js';
 import type { CheckBudget } from '../check/budget.js';
-import type { Capabilities, ObjectStore } from '../objectstore/object-store.js';
+import type { ReadAhead } from '../check/read-ahead.js';
+import type { Capabilities, ObjectReader, ObjectStore } from '../objectstore/object-store.js';
 import type { Clock } from '../shared/clock.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
@@ -79,11 +80,13 @@ export interface StreamList extends AuditCatalog {
 
 /** All that one scan needs. It only reads, and knows nothing of members, terms or schedules. */
 export interface BucketScanDeps {
-  readonly store: ObjectStore;
+  readonly store: ObjectReader;
   readonly catalog: StreamList;
-  /** A bucket with the marker of another cluster is refused. */
-  readonly clusterId: string;
+  /** A bucket with the marker of another cluster is refused. Undefined: the scan is not that of a cluster. */
+  readonly clusterId: string | undefined;
   readonly budget: CheckBudget;
+  /** Absent: each stream is listed page by page, which needs fewer requests and less memory. */
+  readonly readAhead?: ReadAhead;
   readonly settings: Pick<ScanSettings, 'requestsPerSecondMax'>;
   readonly limits: ScanLimits;
   /** Awaited between pieces of work of a few milliseconds, so that writes come first. */
@@ -95,6 +98,7 @@ export interface BucketScanDeps {
 
 /** What a leader needs for its scans. The signal fires when it stops leading. */
 export interface ScanDeps extends Omit<BucketScanDeps, 'catalog' | 'clusterId'> {
+  readonly store: ObjectStore;
   readonly settings: ScanSettings;
   readonly cluster: ScanCluster;
   readonly clusterUid: () => string | undefined;

@@ -2,8 +2,8 @@
  * One scan: it reads a bucket and a list of streams, and returns findings. It is an audit of the whole bucket in which each
  * stream is listed once, for its check and its size.
  */
-import { agesAt, audit, openLister, type AuditDeps } from '../audit/audit.js';
-import type { AuditSummary } from '../audit/findings.js';
+import { agesAt, audit, openLister, type ReadingDeps } from '../audit/audit.js';
+import type { AuditCounts, AuditSummary, Finding } from '../audit/findings.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { isWorthChecking } from '../check/targets.js';
 import { assertDefined } from '../shared/assert.js';
@@ -20,6 +20,10 @@ const UNLISTED_MAX = 20;
 
 export interface ScanListener {
   progressed(totals: ScanTotals): void;
+  /** Each finding of the audit, with the details that the report does not keep. */
+  found?(finding: Finding): void;
+  /** Also called while a large stream is listed. */
+  listed?(counts: AuditCounts): void;
   /** Called at most once in `checkpointEveryMs`. The scan waits for it. */
   reached(checkpoint: Omit<Checkpoint, 'clusterUid'>): Promise<void>;
 }
@@ -35,7 +39,11 @@ export async function scanBucket(
   const previous = await PreviousScan.of(deps, last);
   const tally = new ScanTally(from, limits, (stream) => previous.stream(stream) !== undefined);
   const streamHook = new StreamResults(deps, previous);
-  const pace = { unitsAtOnce: limits.prefixesAtOnce, requestsPerSecondMax: settings.requestsPerSecondMax };
+  const pace = {
+    unitsAtOnce: limits.prefixesAtOnce,
+    requestsPerSecondMax: settings.requestsPerSecondMax,
+    ...(deps.readAhead && { requestsMax: deps.readAhead.limits.requestsMax }),
+  };
   const auditDeps = { store, catalog, clusterId, clock, random, limits: pace, streamHook };
   let { resumeToken } = from;
   let savedMs = clock.monotonicMs();
@@ -50,8 +58,10 @@ export async function scanBucket(
       const { kind, stream } = item.finding;
       if (kind === 'USAGE' && stream !== undefined) tally.addStream(streamHook.take(stream));
       else tally.addFinding(item.finding);
+      listener.found?.(item.finding);
       listener.progressed(tally.totals);
     }
+    if (item.kind === 'progress') listener.listed?.(item);
     // Under an unchanged token, the tally may contain findings that a resumed audit would repeat.
     if (item.kind !== 'progress' || item.resumeToken === resumeToken) continue;
     ({ resumeToken } = item);
@@ -78,7 +88,7 @@ export async function scanBucket(
  */
 async function checkEmptied(
   deps: BucketScanDeps,
-  auditDeps: AuditDeps & { readonly streamHook: StreamResults },
+  auditDeps: ReadingDeps & { readonly streamHook: StreamResults },
   previous: PreviousScan,
   tally: ScanTally,
 ): Promise<{ readonly requestsMade: number; readonly unlistedReason: string | undefined }> {

@@ -108,7 +108,7 @@ export class StreamResults implements StreamHook {
   }
 
   #checkDeps({ lister, ages, signal }: HookTools): ContainedDeps {
-    const { catalog, budget, takeTurn, limits } = this.#deps;
+    const { catalog, budget, readAhead, takeTurn, limits } = this.#deps;
     return {
       lister,
       catalog,
@@ -118,6 +118,7 @@ export class StreamResults implements StreamHook {
       takeTurn,
       skipUploads: true,
       budget,
+      readAhead,
       isUrgent: false,
     };
   }

@@ -86,6 +86,13 @@ export const LAYERS = {
     packages: [],
     builtins: true,
   },
+  // One scan without a cluster, through a store that cannot write.
+  inspect: {
+    values: ['shared', 'catalog', 'objectstore', 'bucket-layout', 'audit', 'check', 'scan'],
+    types: [],
+    packages: [],
+    builtins: true,
+  },
   rpc: { values: ['shared', 'generated'], types: [], packages: GRPC, builtins: true },
   // Who may do what. It knows neither gRPC nor HTTP.
   access: { values: ['shared'], types: [], packages: ['jose'], builtins: true },
@@ -160,7 +167,17 @@ export const LAYERS = {
   },
   cli: {
     values: ['client', 'shared'],
-    types: ['access', 'backup', 'conformance', 'node', 'server', 'demo', 'objectstore', 'parseable'],
+    types: [
+      'access',
+      'backup',
+      'conformance',
+      'node',
+      'server',
+      'demo',
+      'objectstore',
+      'parseable',
+      'inspect',
+    ],
     lazy: [
       'access',
       'backup',
@@ -171,6 +188,7 @@ export const LAYERS = {
       'objectstore',
       'storage',
       'parseable',
+      'inspect',
     ],
     packages: ['commander'],
     builtins: true,

@@ -7,22 +7,32 @@ It sends no request. Attach the policy to the identity of the nodes, and check i
 
 Examples:
   sexton permissions --object-store s3://logs
+  sexton permissions --object-store s3://logs --read-only
   sexton permissions --object-store s3://logs --backup-to s3://logs-backup/sexton --metadata-only`;
 
 export const permissionsCommand = localCommand({
   name: 'permissions',
-  description: 'print the IAM policy that the nodes need in an S3 bucket',
+  description: "print the IAM policy that the nodes or 'inspect' need in an S3 bucket",
   effect: 'reads',
   flags: [
     flag('--object-store <url>', 'the bucket, as --object-store of the nodes names it'),
-    flag('--backup-to <location>', 'also allow backups, as --backup-to of the nodes names their place'),
+    flag('--backup-to <location>', 'also allow backups, as --backup-to of the nodes names their place', {
+      conflicts: 'readOnly',
+    }),
     flag('--no-versioning', 'the bucket never had versions: do not allow deleting them'),
     switchFlag('--metadata-only', 'do not allow reading log data; deletes then have no condition'),
     switchFlag('--repair', 'also allow the object that the repair of a stream writes'),
+    flag('--read-only', "the policy for 'sexton inspect' instead: it lists, and reads only metadata", {
+      default: false,
+      conflicts: 'repair',
+    }),
     flag('--kms-key <arn...>', 'also allow the KMS keys that encrypt the objects'),
   ],
   help: HELP,
-  run: async (io, { objectStore, backupTo, versioning = true, metadataOnly, repair, kmsKey = [] }) => {
+  run: async (
+    io,
+    { objectStore, backupTo, versioning = true, metadataOnly, repair, readOnly, kmsKey = [] },
+  ) => {
     const { accessPolicy } = await import('../../objectstore/access-policy.js');
     const setup = {
       objectStore,
@@ -31,6 +41,7 @@ export const permissionsCommand = localCommand({
       isMetadataOnly: metadataOnly,
       allowsRepair: repair,
       kmsKeys: kmsKey,
+      isReadOnly: readOnly,
     };
     io.stdout(`${accessPolicy(setup, io.env)}\n`);
   },

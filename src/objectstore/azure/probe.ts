@@ -12,6 +12,7 @@ import {
   type CallOptions,
   type Capabilities,
   type DeleteTarget,
+  type ReadCapabilities,
   type VersionInfo,
 } from '../object-store.js';
 import { checkListings, HARD_NAME, type Listings, isStaleScratch } from '../probe.js';
@@ -89,6 +90,20 @@ export async function probe(
     limits,
   };
   return { capabilities, plan };
+}
+
+/** Writes nothing. Listings then include versions and snapshots, whether the account has any or not. */
+export async function probeReading(account: AzureAccount, call: CallOptions): Promise<ReadCapabilities> {
+  if (await isHierarchical(account, call)) throw hierarchical(account);
+  await list(account, SCRATCH_PREFIX, call);
+  return {
+    versioning: 'never',
+    hasSnapshots: true,
+    multipartUploads: false,
+    clockOffsetMs: account.time.offsetMs,
+    clockErrorMs: account.time.errorMs,
+    limits: ['unfinished uploads are not counted; Azure removes their blocks after a week'],
+  };
 }
 
 /** Deletes a blob that does not exist, in the best form that works. An expiry is worth more than batches. */

@@ -15,6 +15,7 @@ import {
   type DeleteTarget,
   type ListOptions,
   type ObjectPage,
+  type ObjectReader,
   type ObjectStore,
   type Page,
   type PreparedDelete,
@@ -31,7 +32,7 @@ import type { AzureConfig } from './config.js';
 import { prepareDelete } from './delete.js';
 import { isBlobAbsent } from './errors.js';
 import { listBlobs } from './listing.js';
-import { probe } from './probe.js';
+import { probe, probeReading } from './probe.js';
 import { Signer } from './signer.js';
 
 const SHOW_SETTING: Readonly<Record<BucketSetting, string>> = {
@@ -72,6 +73,20 @@ export class AzureStore implements ObjectStore {
     const userAgentOptions = { userAgentPrefix: deps.userAgent ?? 'sexton' };
     const service = await openService(config, { ...ONE_TRY, userAgentOptions });
     return new AzureStore(new AzureAccount(config, service, deps.clock, deps.areWritesWaiting));
+  }
+
+  /** Only the methods that read. They send no other request. */
+  static async openReadOnly(config: AzureConfig, deps: AzureStoreDeps): Promise<ObjectReader> {
+    const store = await AzureStore.open(config, deps);
+    return {
+      description: store.description,
+      probe: (call) => probeReading(store.#account, call),
+      listObjects: (options, call) => store.listObjects(options, call),
+      listVersions: (options, call) => store.listVersions(options, call),
+      listUploads: () => store.listUploads(),
+      getObject: (key, call) => store.getObject(key, call),
+      close: () => store.close(),
+    };
   }
 
   async probe(call: CallOptions): Promise<Capabilities> {

@@ -9,7 +9,6 @@
  * the process stops or dies (see `conditional-delete.ts`). A prefix can therefore be reused here as on any store.
  */
 import { randomUUID } from 'node:crypto';
-import { lstat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { Clock } from '../../shared/clock.js';
 import { mapParallel } from '../../shared/parallel.js';
@@ -28,7 +27,6 @@ import {
   type DeleteOutcome,
   type DeleteTarget,
   type ListOptions,
-  type ObjectInfo,
   type ObjectPage,
   type ObjectStore,
   type Page,
@@ -41,16 +39,16 @@ import {
 import { onlyOnce } from '../prepared-delete.js';
 import { checkListings, HARD_NAME, isStaleScratch } from '../probe.js';
 import { OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
-import { storeSizeBytes, storeTimeMs } from '../store-numbers.js';
-import { etagOf, type ConditionalDelete, type DeleteIfMatch } from './conditional-delete.js';
-import { isAbsent, isDiskFull, localError, nameIsNotUtf8 } from './errors.js';
+import { type ConditionalDelete, type DeleteIfMatch } from './conditional-delete.js';
+import { isDiskFull, localError } from './errors.js';
 import type { LocalFiles } from './files.js';
 import { isOfParseable, removeEmptyTree } from './home.js';
 import { refuseLinkedFolder } from './links.js';
 import { noteMountPoints, readMountTable, refuseMountPoints, type MountPoint } from './mounts.js';
 import { directoryToNames, pathOf } from './paths.js';
+import { asVersions, FILE_CALLS, openWalk, pageOf, request } from './reader.js';
 import { LocalRoot } from './root.js';
-import { LocalWalk } from './walk.js';
+import type { LocalWalk } from './walk.js';
 
 export interface LocalStoreOptions {
   /** Created if it is missing. */
@@ -64,8 +62,6 @@ export interface LocalStoreOptions {
   readonly mountTable?: () => Promise<readonly string[]>;
 }
 
-/** Parallel file system calls. They share libuv's few threads with the writes of the log, so the queue must be short. */
-const FILE_CALLS = 16;
 /** Walks that are kept between two pages of one listing, so that a page does not read its directory again. */
 const KEPT_WALKS = 4;
 
@@ -169,19 +165,10 @@ export class LocalStore implements ObjectStore {
       walk = await this.#walkFor(options, files);
       ({ hits, more } = await walk.take(max, call.signal));
     }
-    const found = await mapParallel(hits, FILE_CALLS, async (hit) =>
-      hit.kind === 'object' ? statObject(hit.key, hit.path) : undefined,
-    );
-    await files.checkRoot(); // If the volume was unmounted meanwhile, files are missing from the page.
+    const page = await pageOf(files, hits, more);
     if (hits.length === 0) await afterEmptyListing(files, options);
-    const last = hits.at(-1);
-    const next = more && last !== undefined ? `${last.kind === 'prefix' ? 'p' : 'k'}${last.key}` : undefined;
-    if (next !== undefined) this.#keepWalk(files, walkKey(options, next), walk);
-    return {
-      items: found.filter((item) => item !== undefined),
-      commonPrefixes: hits.flatMap((hit) => (hit.kind === 'prefix' ? [hit.key] : [])),
-      next,
-    };
+    if (page.next !== undefined) this.#keepWalk(files, walkKey(options, page.next), walk);
+    return page;
   }
 
   async #walkFor(options: ListOptions, files: LocalFiles): Promise<LocalWalk> {
@@ -192,18 +179,8 @@ export class LocalStore implements ObjectStore {
         walks?.delete(walkKey(options, options.page));
         return kept;
       }
-      if (!/^[kp]./s.test(options.page))
-        throw new ObjectStoreError('INVALID', undefined, 'page is not a token of this store');
     }
-    const { prefix } = options;
-    const base = await files.baseOf(prefix);
-    await files.checkDirectory(pathOf(base, directoryToNames(prefix.slice(0, prefix.lastIndexOf('/') + 1))));
-    return LocalWalk.open(base, {
-      prefix,
-      after: options.page === undefined ? options.startAfter : options.page.slice(1),
-      afterWholePrefix: options.page?.startsWith('p') ?? false,
-      delimiter: options.delimiter !== undefined,
-    });
+    return openWalk(files, await files.baseOf(options.prefix), options);
   }
 
   #keepWalk(files: LocalFiles, key: string, walk: LocalWalk): void {
@@ -214,11 +191,7 @@ export class LocalStore implements ObjectStore {
   }
 
   async listVersions(options: ListOptions, call: CallOptions): Promise<VersionPage> {
-    const { items, ...page } = await this.listObjects(options, call);
-    return {
-      items: items.map((item) => ({ ...item, versionId: 'null', isDeleteMarker: false, isLatest: true })),
-      ...page,
-    };
+    return asVersions(await this.listObjects(options, call));
   }
 
   listUploads(
@@ -344,15 +317,6 @@ export class LocalStore implements ObjectStore {
   }
 }
 
-async function request<T>(doing: string, call: CallOptions, run: () => Promise<T>): Promise<T> {
-  call.signal.throwIfAborted();
-  try {
-    return await run();
-  } catch (error) {
-    throw localError(error, doing);
-  }
-}
-
 /**
  * Deletes remove only the directories that they empty. One that was empty before keeps the stream's folder alive, and Parseable fails
  * on a top-level folder without metadata. Every purge ends with an empty listing of that folder, also after a crash.
@@ -368,22 +332,4 @@ async function afterEmptyListing(
 
 function walkKey(options: ListOptions, page: string): string {
   return JSON.stringify([options.prefix, options.delimiter ?? '', page]);
-}
-
-/** Undefined: the file was deleted after the walk saw it. */
-async function statObject(key: string, path: string): Promise<ObjectInfo | undefined> {
-  try {
-    const stats = await lstat(path);
-    return {
-      key,
-      sizeBytes: storeSizeBytes(stats.size, key),
-      lastModifiedMs: storeTimeMs(stats.mtimeMs, key), // May have fractions, or lie before 1970.
-      etag: etagOf(stats),
-      ...(stats.isSymbolicLink() && { isLink: true }),
-    };
-  } catch (error) {
-    if (!isAbsent(error)) throw error;
-    if (key.includes('\ufffd')) throw nameIsNotUtf8(path);
-    return undefined;
-  }
 }

@@ -285,3 +285,8 @@ function batchSize(value: string, field: string): number {
   if (/^\d+$/.test(value) && size >= 1 && size <= 1000) return size;
   throw configError(field, `${JSON.stringify(value)} must be a whole number from 1 to 1000`);
 }
+
+/** For display. It never contains a credential. */
+export function describe({ bucket, endpoint, region }: S3Config): string {
+  return `s3://${bucket} at ${endpoint ?? `AWS ${region}`}`;
+}

@@ -27,7 +27,7 @@ import {
   type RetainedCopies,
 } from '../object-store.js';
 import { S3Calls } from './client.js';
-import type { S3Config } from './config.js';
+import { describe, type S3Config } from './config.js';
 import { prepareDelete, type DeleteDialect } from './delete.js';
 import { HiddenPrefixes } from './hidden-prefix.js';
 import {
@@ -84,7 +84,7 @@ export class S3Store implements ObjectStore {
       batchConditions: true,
       presigned: true,
     };
-    this.description = `s3://${config.bucket} at ${config.endpoint ?? `AWS ${config.region}`}`;
+    this.description = describe(config);
   }
 
   probe(call: CallOptions): Promise<Capabilities> {

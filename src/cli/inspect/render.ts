@@ -1,0 +1,153 @@
+/** Formats an inspection, and chooses the commands that follow it. */
+import type { InspectedPrefix, Inspection, InspectionProgress } from '../../inspect/inspection.js';
+import { printable, quoted } from '../../shared/text.js';
+import { DAY_MS } from '../../shared/time-units.js';
+import { findingText } from '../check/render.js';
+import { formatDuration } from '../duration.js';
+import { CSV_START, type CsvCell, csvLine } from '../terminal/csv.js';
+import { amountText, bytes, count, counted, qualifiedName } from '../terminal/format.js';
+import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
+
+export interface NextStep {
+  readonly command: string;
+  readonly purpose: string;
+}
+
+const COLUMNS: readonly Column[] = [
+  { title: 'STREAM' },
+  { title: 'KIND' },
+  { title: 'OBJECTS', align: 'right' },
+  { title: 'BYTES', align: 'right' },
+  { title: 'FINDINGS' },
+];
+
+const CSV: Readonly<Record<string, (row: InspectedPrefix) => CsvCell>> = {
+  tenant: (row) => row.tenant,
+  name: (row) => row.name,
+  prefix: (row) => row.prefix,
+  kind: (row) => row.kind,
+  objects: (row) => (row.kind === 'FOREIGN' ? undefined : row.objectCount),
+  bytes: (row) => (row.kind === 'FOREIGN' ? undefined : row.byteCount),
+  old_versions: (row) => row.oldVersions?.objectCount,
+  old_version_bytes: (row) => row.oldVersions?.byteCount,
+  unfinished_uploads: (row) => row.unfinishedUploads,
+  damaged: (row) => (row.checked ? row.damaged : undefined),
+  findings: (row) => row.findings.map(({ kind }) => kind).join(' '),
+  note: (row) => row.note,
+};
+
+export function inspectionCsv({ prefixes }: Inspection): string {
+  const lines = prefixes.map((row) => csvLine(Object.values(CSV).map((cell) => cell(row))));
+  return CSV_START + csvLine(Object.keys(CSV)) + lines.join('');
+}
+
+export function progressText({
+  streamsDone,
+  streamCount,
+  objectsListed,
+  bytesListed,
+}: InspectionProgress): string {
+  const listed = amountText({ objectCount: objectsListed, byteCount: bytesListed });
+  return `${count(streamsDone)} of ${counted(streamCount, 'stream')}; listed ${listed}`;
+}
+
+export function inspectionText(inspection: Inspection, steps: readonly NextStep[], look: TableLook): string {
+  const { description, clusterId, prefixes, totals, unknowns, incompleteReasons } = inspection;
+  const owner =
+    clusterId === undefined
+      ? ''
+      : `, owned by ${clusterId === '' ? 'a Sexton cluster' : `the Sexton cluster '${clusterId}'`}`;
+  const findings = prefixes.flatMap((row) =>
+    row.findings
+      // The summary has the old versions of all streams.
+      .filter(({ kind }) => kind !== 'OLD_VERSIONS')
+      .map((finding) => findingText(nameOf(row), { ...finding, acknowledged: false }, look)),
+  );
+  const lines = (label: string, texts: readonly string[]): (readonly [string, string])[] =>
+    texts.map((text, at) => [at === 0 ? label : '', text]);
+  const summary = renderFields([
+    ['live', amountText(totals.live)],
+    ['residue', amountText(totals.residue)],
+    ...lines('unclear', prefixes.some(({ kind }) => kind === 'UNCLEAR') ? [amountText(totals.unclear)] : []),
+    ['old versions', amountText(totals.oldVersions)],
+    ['unfinished uploads', count(totals.unfinishedUploads)],
+    ...lines('not complete', incompleteReasons),
+    ...lines('not known', unknowns),
+    ['verdict', verdictText(inspection)],
+  ]);
+  const width = Math.max(...steps.map(({ command }) => command.length));
+  const next = steps.map(
+    ({ command, purpose }) => `  ${printable(`${command.padEnd(width)}   # ${purpose}`)}\n`,
+  );
+  return [
+    `${printable(description + owner)}\n\n`,
+    renderTable(COLUMNS, prefixes.map(cellsOf), look),
+    ...findings,
+    `\n${summary}\nNext:\n`,
+    ...next,
+  ].join('');
+}
+
+function nameOf(row: InspectedPrefix): string {
+  return row.name === '' || row.kind === 'FOREIGN' || row.kind === 'UNCLEAR'
+    ? row.prefix
+    : qualifiedName(row);
+}
+
+function cellsOf(row: InspectedPrefix): string[] {
+  const { kind, damaged, findings, unfinishedUploads, note } = row;
+  const kinds = findings.map((finding) => finding.kind).join(', ');
+  const remarks = [
+    damaged ? `DAMAGE ${kinds}`.trim() : kinds,
+    unfinishedUploads > 0 ? counted(unfinishedUploads, 'unfinished upload') : '',
+    note,
+  ];
+  const size = kind === 'FOREIGN' ? ['-', '-'] : [count(row.objectCount), bytes(row.byteCount)];
+  return [nameOf(row), kind, ...size, remarks.filter((text) => text !== '').join('; ')];
+}
+
+function verdictText({ verdict, prefixes, totals, incompleteReasons }: Inspection): string {
+  const rowsOf = (kind: InspectedPrefix['kind']): number =>
+    prefixes.filter((row) => row.kind === kind).length;
+  const [residue, unclear] = [rowsOf('RESIDUE'), rowsOf('UNCLEAR')];
+  const parts = [
+    totals.damagedStreams > 0 ? counted(totals.damagedStreams, 'damaged stream') : 'no damage found',
+    residue > 0 && `${bytes(totals.residue.byteCount)} left behind by ${counted(residue, 'deleted stream')}`,
+    unclear > 0 && `${counted(unclear, 'prefix', 'prefixes')} that may be residue or still in use`,
+    residue + unclear === 0 && 'no residue found',
+    incompleteReasons.length > 0 && 'there may be more',
+  ];
+  return `${verdict}: ${parts.filter((part) => part !== false).join('; ')}`;
+}
+
+/** `url` undefined: Parseable's variables name the bucket. No step destroys anything without a further word of the operator. */
+export function nextSteps(inspection: Inspection, url: string | undefined, minimumAgeMs: number): NextStep[] {
+  const { verdict, clusterId, prefixes, totals } = inspection;
+  const has = (kind: InspectedPrefix['kind']): boolean => prefixes.some((row) => row.kind === kind);
+  const again = url === undefined ? 'sexton inspect' : `sexton inspect ${quoted(url)}`;
+  if (verdict === 'INCOMPLETE') return [{ command: again, purpose: 'when the cause is corrected' }];
+  const check = totals.damagedStreams > 0 && {
+    command: 'sexton check',
+    purpose: 'shows the damage, and can repair or acknowledge it',
+  };
+  if (clusterId !== undefined)
+    return [
+      has('UNCLEAR') && { command: 'sexton audit', purpose: 'asks the cluster what is residue' },
+      check,
+      { command: 'sexton usage', purpose: "shows the cluster's last scan, with the state of each stream" },
+    ].filter((step) => step !== false);
+  const age =
+    minimumAgeMs === DAY_MS ? '' : ` --minimum-age ${formatDuration(minimumAgeMs).replace(' ', '')}`;
+  return [
+    { command: 'sexton parseable run', purpose: "with Parseable's variables, or --parseable-env FILE" },
+    has('RESIDUE') && {
+      command: `sexton adopt --all --as deleted${age}`,
+      purpose: 'a preview; with --yes, the residue is purged after a grace period',
+    },
+    check,
+    has('UNCLEAR') && {
+      command: 'sexton audit',
+      purpose: `judges what is unclear, once it is older than ${formatDuration(minimumAgeMs)}`,
+    },
+  ].filter((step) => step !== false);
+}

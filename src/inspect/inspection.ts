@@ -1,0 +1,73 @@
+/** The result of an inspection. It is plain data, and `sexton inspect -o json` prints it as it is. */
+import type { CheckFinding } from '../check/findings.js';
+
+export interface Size {
+  readonly objectCount: number;
+  readonly byteCount: number;
+}
+
+/**
+ * LIVE: Parseable has metadata of it. INTERNAL: Parseable's own stream. RESIDUE: old log data without metadata, in a bucket that no cluster
+ * owns. UNCLEAR: it may be residue, or be needed. FOREIGN: not log data, and not counted.
+ */
+export type PrefixKind = 'LIVE' | 'INTERNAL' | 'RESIDUE' | 'UNCLEAR' | 'FOREIGN';
+
+export interface InspectedFinding
+  extends
+    Size,
+    Pick<CheckFinding, 'kind' | 'severity' | 'effect' | 'cause' | 'remedy' | 'days' | 'dayCount'> {
+  readonly rowCount: number | undefined;
+  readonly files: readonly {
+    readonly key: string;
+    readonly byteCount: number;
+    readonly rowCount: number | undefined;
+    readonly note: string;
+  }[];
+}
+
+/** The size includes old versions and delete markers. */
+export interface InspectedPrefix extends Size {
+  readonly prefix: string;
+  /** '' = none. */
+  readonly tenant: string;
+  /** '' = the prefix is not that of a stream. */
+  readonly name: string;
+  readonly kind: PrefixKind;
+  /** Its snapshots and manifests were compared with its objects, as far as they could be read. */
+  readonly checked: boolean;
+  readonly damaged: boolean;
+  /** Known only if it was checked. */
+  readonly oldVersions: Size | undefined;
+  /** Those that are older than the minimum age. A listing does not have their size. */
+  readonly unfinishedUploads: number;
+  readonly findings: readonly InspectedFinding[];
+  /** '' = nothing is unusual. */
+  readonly note: string;
+}
+
+export interface Inspection {
+  /** The first that applies: DAMAGE, INCOMPLETE, RESIDUE, UNCLEAR, OK. */
+  readonly verdict: 'DAMAGE' | 'INCOMPLETE' | 'RESIDUE' | 'UNCLEAR' | 'OK';
+  readonly description: string;
+  /** The Sexton cluster that owns the bucket. '' = its marker cannot be read. Undefined: there is none. */
+  readonly clusterId: string | undefined;
+  /** Empty: every listing and every read has succeeded. */
+  readonly incompleteReasons: readonly string[];
+  /** What the inspection cannot know, one sentence each. */
+  readonly unknowns: readonly string[];
+  readonly totals: Readonly<Record<'live' | 'internal' | 'residue' | 'unclear' | 'oldVersions', Size>> & {
+    readonly damagedStreams: number;
+    readonly unfinishedUploads: number;
+  };
+  /** Damage first, then residue and what is unclear, and the largest first among them. */
+  readonly prefixes: readonly InspectedPrefix[];
+  readonly requestsMade: number;
+  readonly elapsedMs: number;
+}
+
+export interface InspectionProgress {
+  readonly streamCount: number;
+  readonly streamsDone: number;
+  readonly objectsListed: number;
+  readonly bytesListed: number;
+}

@@ -1,0 +1,138 @@
+/** Turns the results of a scan into one row for each prefix. It decides what is called residue. Pure. */
+import type { Finding } from '../audit/findings.js';
+import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
+import type { CheckFinding } from '../check/findings.js';
+import { compareKeys } from '../objectstore/key-order.js';
+import { addCounts } from '../objectstore/store-numbers.js';
+import type { ScannedStream } from '../scan/report.js';
+import { joinNotes } from '../shared/text.js';
+import type { InspectedFinding, InspectedPrefix, Inspection, PrefixKind, Size } from './inspection.js';
+
+const ORDER: readonly PrefixKind[] = ['RESIDUE', 'UNCLEAR', 'LIVE', 'INTERNAL', 'FOREIGN'];
+
+/** `hasCluster`: a cluster owns the bucket. `findings`: of the audit, except the sizes of `streams`. */
+export function rowsOf(
+  streams: readonly ScannedStream[],
+  findings: readonly Finding[],
+  hasCluster: boolean,
+): InspectedPrefix[] {
+  const rows = new Map(streams.map((stream) => [stream.prefix, streamRow(stream)]));
+  for (const finding of findings)
+    if (['UNKNOWN_STREAM', 'RESIDUE', 'PURGED_PREFIX', 'FOREIGN'].includes(finding.kind))
+      rows.set(finding.prefix, findingRow(finding, hasCluster));
+  for (const finding of findings) {
+    if (finding.kind !== 'UNFINISHED_UPLOAD') continue;
+    const row = rows.get(finding.prefix);
+    if (!finding.tooYoung) {
+      const base = row ?? { ...findingRow(finding, hasCluster), objectCount: 0 };
+      rows.set(finding.prefix, { ...base, unfinishedUploads: base.unfinishedUploads + finding.objects });
+    }
+  }
+  for (const { kind, tooYoung, prefix } of findings) {
+    const row = rows.get(prefix);
+    if (kind === 'UNFINISHED_UPLOAD' && tooYoung && row?.kind === 'RESIDUE')
+      rows.set(prefix, { ...row, kind: 'UNCLEAR', note: 'no metadata, but an upload has begun recently' });
+  }
+  return [...rows.values()].sort(
+    (a, b) =>
+      Number(b.damaged) - Number(a.damaged) ||
+      ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) ||
+      b.byteCount - a.byteCount ||
+      compareKeys(a.prefix, b.prefix),
+  );
+}
+
+export function totalsOf(rows: readonly InspectedPrefix[]): Inspection['totals'] {
+  const sizeOf = (kind: PrefixKind): Size => sum(rows.filter((row) => row.kind === kind));
+  return {
+    live: sizeOf('LIVE'),
+    internal: sizeOf('INTERNAL'),
+    residue: sizeOf('RESIDUE'),
+    unclear: sizeOf('UNCLEAR'),
+    oldVersions: sum(rows.flatMap(({ oldVersions }) => oldVersions ?? [])),
+    damagedStreams: rows.filter(({ damaged }) => damaged).length,
+    unfinishedUploads: rows.reduce((total, row) => total + row.unfinishedUploads, 0),
+  };
+}
+
+function sum(sizes: readonly Size[]): Size {
+  return {
+    objectCount: sizes.reduce((total, size) => addCounts(total, size.objectCount), 0),
+    byteCount: sizes.reduce((total, size) => addCounts(total, size.byteCount), 0),
+  };
+}
+
+function streamRow({ prefix, tenant, name, usage, isDamaged, findings }: ScannedStream): InspectedPrefix {
+  return {
+    prefix,
+    tenant,
+    name,
+    kind: 'LIVE',
+    objectCount: usage.objects,
+    byteCount: usage.bytes,
+    checked: true,
+    damaged: isDamaged,
+    oldVersions: { objectCount: usage.oldVersions, byteCount: usage.oldVersionBytes },
+    unfinishedUploads: 0,
+    findings: findings.map(plainFinding),
+    note: '',
+  };
+}
+
+function plainFinding(finding: CheckFinding): InspectedFinding {
+  const { kind, severity, effect, cause, remedy, days, dayCount, objects, bytes, rows: rowCount } = finding;
+  const files = finding.files.map(({ key, sizeBytes, rows, note = '' }) => ({
+    key,
+    byteCount: sizeBytes,
+    rowCount: rows,
+    note,
+  }));
+  return {
+    kind,
+    severity,
+    effect,
+    cause,
+    remedy,
+    days,
+    dayCount,
+    objectCount: objects,
+    byteCount: bytes,
+    rowCount,
+    files,
+  };
+}
+
+function findingRow(finding: Finding, hasCluster: boolean): InspectedPrefix {
+  const { prefix, tenant, name = '', objects, bytes } = finding;
+  const [kind, note = ''] = judge(finding, hasCluster);
+  return {
+    prefix,
+    tenant,
+    name,
+    kind,
+    objectCount: objects,
+    byteCount: bytes,
+    checked: false,
+    damaged: false,
+    oldVersions: undefined,
+    unfinishedUploads: 0,
+    findings: [],
+    note,
+  };
+}
+
+function judge(finding: Finding, hasCluster: boolean): readonly [PrefixKind, note?: string | undefined] {
+  const { kind, name = '', prefix, tenant, tooYoung, adoptable, note } = finding;
+  if (kind === 'FOREIGN') return ['FOREIGN', 'not log data; not counted'];
+  if (WRITER_LAYOUT.deployment.isInternalStream(name)) return ['INTERNAL'];
+  // The audit has a note if Parseable is deleting it.
+  if (kind === 'UNKNOWN_STREAM') return [adoptable ? 'LIVE' : 'UNCLEAR', joinNotes(['not checked', note])];
+  if (hasCluster) return ['UNCLEAR', 'no metadata; only the catalog knows if it is needed'];
+  // A stream in Sexton's own layout never has Parseable's metadata.
+  const owner = WRITER_LAYOUT.streamAt(prefix);
+  if (owner?.tenant !== tenant || owner.name !== name)
+    return ['UNCLEAR', 'no metadata, in a numbered folder that a Sexton cluster may have assigned'];
+  if (tooYoung)
+    return ['UNCLEAR', joinNotes(['no metadata, but recent data: a node may still write to it', note])];
+  return adoptable ? ['RESIDUE', note] : ['UNCLEAR', joinNotes(['no metadata', note])];
+}
