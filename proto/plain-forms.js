@@ -52,6 +52,7 @@ export const PLAIN_FORMS = {
   // Guards
   Hold: { requiredUpTo: 3 },
   Approval: { requiredUpTo: 2 },
+  GraceEnd: { requiredUpTo: 2 },
   PurgeReceipt: { requiredUpTo: 22 },
   ReceiptPage: { message: 'ListReceiptsResponse', requiredUpTo: 2 },
 

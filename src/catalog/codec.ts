@@ -177,6 +177,7 @@ const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
   holdStream: { version: 1, fields: { ...TARGET, reason: text, by: principal(2) } },
   releaseHold: { version: 1, fields: { ...TARGET, by: principal(2) } },
   approvePurge: { version: 1, fields: { ...TARGET, ifRevision: varintOrNone, by: principal(2) } },
+  endGracePeriod: { version: 1, fields: { ...TARGET, ifRevision: varintOrNone, by: principal(2) } },
   setPolicy: {
     version: 1,
     fields: { policy: optional(object(POLICY_FIELDS)), ifRevision: varintOrNone, by: principal(2) },
@@ -286,7 +287,9 @@ export function decodeCommand(bytes: Uint8Array): Command {
   }
   if (kind === undefined) throw new DecodeError(`unknown command tag ${tag}`);
   const layout = LAYOUTS[kind];
-  const command = layout.readFields(reader, checkVersion(version, layout.newestVersion, kind), { kind });
+  // The compiler matches a union of tags to a union of objects only up to 25 members.
+  const tagged = { kind } as Partial<Command>;
+  const command = layout.readFields(reader, checkVersion(version, layout.newestVersion, kind), tagged);
   reader.end();
   return command;
 }

@@ -2,7 +2,7 @@
 import { assertNever } from '../shared/assert.js';
 import { raiseFeatureLevel } from './cluster/feature-level.js';
 import { bindBucket, assignClusterUid } from './cluster/identity.js';
-import { executeGuardCommand } from './guards/commands.js';
+import { endGracePeriod, executeGuardCommand } from './guards/commands.js';
 import { refusedWithoutAdmin } from './guards/rules.js';
 import { type ExecutionContext, type Outcome, resultOf } from './outcome.js';
 import {
@@ -71,6 +71,8 @@ export function execute(context: ExecutionContext, command: Command): Outcome {
       return assignClusterUid(context, command);
     case 'raiseFeatureLevel':
       return raiseFeatureLevel(context, command);
+    case 'endGracePeriod':
+      return endGracePeriod(context, command);
     case 'holdStream':
     case 'releaseHold':
     case 'approvePurge':

@@ -34,6 +34,7 @@ export const COMMAND_TAGS: Readonly<Record<CommandKind, number>> = {
   approvePurge: 27,
   setPolicy: 28,
   amendReceipt: 31,
+  endGracePeriod: 32,
 };
 
 /**

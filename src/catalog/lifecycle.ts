@@ -87,6 +87,7 @@ export const LIFECYCLE: Readonly<Record<LifecycleState, Readonly<Record<StreamCo
     holdStream: NOT_FOUND,
     releaseHold: NOT_FOUND,
     approvePurge: NOT_FOUND,
+    endGracePeriod: NOT_FOUND,
     amendReceipt: NOT_FOUND,
   },
   ACTIVE: {
@@ -108,6 +109,7 @@ export const LIFECYCLE: Readonly<Record<LifecycleState, Readonly<Record<StreamCo
     holdStream: UPDATE,
     releaseHold: UPDATE,
     approvePurge: NOT_DELETED,
+    endGracePeriod: NOT_DELETED,
     amendReceipt: NOT_DELETED,
   },
   DELETED: {
@@ -128,6 +130,7 @@ export const LIFECYCLE: Readonly<Record<LifecycleState, Readonly<Record<StreamCo
     holdStream: UPDATE,
     releaseHold: UPDATE,
     approvePurge: UPDATE,
+    endGracePeriod: UPDATE,
     amendReceipt: NOT_BEGUN,
   },
   DRAINING: {
@@ -149,6 +152,7 @@ export const LIFECYCLE: Readonly<Record<LifecycleState, Readonly<Record<StreamCo
     holdStream: UPDATE,
     releaseHold: UPDATE,
     approvePurge: UNCHANGED,
+    endGracePeriod: UNCHANGED,
     amendReceipt: UPDATE,
   },
   PURGING: {
@@ -169,6 +173,7 @@ export const LIFECYCLE: Readonly<Record<LifecycleState, Readonly<Record<StreamCo
     holdStream: UPDATE,
     releaseHold: UPDATE,
     approvePurge: UNCHANGED,
+    endGracePeriod: UNCHANGED,
     amendReceipt: UPDATE,
   },
   PURGED: {
@@ -191,6 +196,7 @@ export const LIFECYCLE: Readonly<Record<LifecycleState, Readonly<Record<StreamCo
     holdStream: refuse('PURGE_STARTED', 'is PURGED; its objects are gone, and a pause stops its sweeps'),
     releaseHold: UNCHANGED,
     approvePurge: UNCHANGED,
+    endGracePeriod: UNCHANGED,
     amendReceipt: UPDATE,
   },
 };

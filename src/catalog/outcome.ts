@@ -118,7 +118,10 @@ export function updated(before: StreamRecord, purge: PurgeProgress): Outcome {
 export function annotated(
   before: StreamRecord,
   fields: Partial<
-    Pick<StreamRecord, 'hold' | 'awaitsApproval' | 'approval' | 'purgeAfterMs' | 'postponedMs' | 'amendment'>
+    Pick<
+      StreamRecord,
+      'hold' | 'awaitsApproval' | 'approval' | 'purgeAfterMs' | 'postponedMs' | 'graceEnd' | 'amendment'
+    >
   >,
 ): Outcome {
   return changed({

@@ -41,10 +41,10 @@ import {
 
 /**
  * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. 6: guards.
- * 7: the amendment of its receipt.
+ * 7: the amendment of its receipt. 8: who ended its grace period.
  * A record gets the lowest version from 4 on that holds its fields: members of all versions must write the same bytes (S7).
  */
-const RECORD_VERSION = 7;
+const RECORD_VERSION = 8;
 const EVENT_VERSION = 1;
 /** 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`. */
 const META_VERSION = 7;
@@ -61,9 +61,11 @@ const PURGE_PHASE = choice(PURGE_PHASES, 'purge phase');
 const AMENDMENT = object(AMENDMENT_FIELDS);
 
 const HOLD = optional(object<Hold>({ reason: text, ...SIGNATURE_FIELDS }));
-const APPROVAL = optional(object(SIGNATURE_FIELDS));
+const SIGNATURE = object(SIGNATURE_FIELDS);
+const APPROVAL = optional(SIGNATURE);
 
 function streamVersionOf(stream: StreamRecord): number {
+  if (stream.graceEnd !== undefined) return 8;
   if (stream.amendment !== undefined) return 7;
   const { hold, approval, awaitsApproval, gracePeriodRaised, postponedMs, receiptNumber, purge } = stream;
   const guardField = hold ?? approval ?? awaitsApproval ?? gracePeriodRaised ?? postponedMs;
@@ -118,7 +120,9 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
       .varint(stream.receiptNumber ?? 0)
       .varint(stream.purge.versionsDeleted ?? 0);
   }
+  if (version >= 8) writer.bool(stream.amendment !== undefined);
   if (stream.amendment !== undefined) AMENDMENT.write(writer, stream.amendment);
+  if (stream.graceEnd !== undefined) SIGNATURE.write(writer, stream.graceEnd);
   return writer.finish();
 }
 
@@ -181,7 +185,8 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
     setIfPresent(stream, 'receiptNumber', unlessZero(reader.varint()));
     setIfPresent(stream.purge, 'versionsDeleted', unlessZero(reader.varint()));
   }
-  if (version >= 7) stream.amendment = AMENDMENT.read(reader);
+  if (version >= 8 ? reader.bool() : version === 7) stream.amendment = AMENDMENT.read(reader);
+  if (version >= 8) stream.graceEnd = SIGNATURE.read(reader);
   setIfPresent(stream, 'createdBy', createdBy);
   setIfPresent(stream, 'deletedBy', deletedBy);
   reader.end();

@@ -116,6 +116,14 @@ export function approvalOfOwnDelete(stream: StreamRecord, principal: string): Re
   };
 }
 
+export function graceEndOfOwnDelete(stream: StreamRecord, principal: string): Refusal {
+  return {
+    reason: 'PERMISSION_DENIED',
+    message: `${principal} deleted stream ${describeName(stream)}, so another admin must end its grace period`,
+    metadata: { ...streamMetadata(stream), principal },
+  };
+}
+
 export function needsAdmin(what: string): Refusal {
   return {
     reason: 'PERMISSION_DENIED',
@@ -150,6 +158,17 @@ export function amendmentsNotEnabled(): Refusal {
   return {
     reason: 'FEATURE_NOT_ENABLED',
     message: `a receipt can be amended only from feature level ${level} on`,
+    metadata: { feature_level: String(level) },
+  };
+}
+
+export function graceEndNotEnabled(): Refusal {
+  const level = levelOf('endGracePeriod');
+  return {
+    reason: 'FEATURE_NOT_ENABLED',
+    message:
+      `ending a grace period needs feature level ${level}: the cluster reaches it when every member is up ` +
+      'and has run this version for its rollback window',
     metadata: { feature_level: String(level) },
   };
 }

@@ -164,7 +164,7 @@ export interface StreamRecord {
   readonly createTimeMs: number;
   /** Undefined until deleted. Undelete clears it. */
   readonly deleteTimeMs: number | undefined;
-  /** C5: committed, so that a failover neither restarts nor shortens the grace period. Only a hold moves it, and only later. */
+  /** C5: committed, so that a failover neither restarts nor shortens the grace period. A hold moves it later, and only `graceEnd` earlier. */
   readonly purgeAfterMs: number | undefined;
   /** Index of the mark-deleted entry. Undefined while ACTIVE. */
   readonly tombstoneRevision: Revision | undefined;
@@ -187,6 +187,8 @@ export interface StreamRecord {
   readonly gracePeriodRaised?: true | undefined;
   /** By how much holds have moved `purgeAfterMs`. Undelete clears it. */
   readonly postponedMs?: number | undefined;
+  /** An admin ended the grace period early. Undelete clears it. */
+  readonly graceEnd?: Signature | undefined;
   /** PURGED: the receipt that sweeps update. Absent: purged before the cluster kept receipts. */
   readonly receiptNumber?: number | undefined;
   /** PURGING: what its receipt will say beyond the findings of the purger. */
@@ -377,6 +379,13 @@ export interface ApprovePurge extends StreamTarget {
   readonly ifRevision: Revision | undefined;
 }
 
+/** Moves the deadline of a DELETED stream to now, and lifts no other guard. Refused under a hold, and for the principal that deleted it. */
+export interface EndGracePeriod extends StreamTarget {
+  readonly kind: 'endGracePeriod';
+  /** The revision that the caller saw. It names one tombstone of one incarnation. The server requires it, except for a preview. */
+  readonly ifRevision: Revision | undefined;
+}
+
 /** Replaces the whole policy. Deadlines and waiting streams stay as they are. */
 export interface SetPolicy {
   readonly kind: 'setPolicy';
@@ -476,6 +485,7 @@ export type Command =
   | RecordSweep
   | AdoptStream
   | AmendReceipt
+  | EndGracePeriod
   | GuardCommand
   | SessionCommand
   | ClusterCommand;

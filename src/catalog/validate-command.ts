@@ -68,6 +68,7 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
       ];
     case 'undelete':
     case 'approvePurge':
+    case 'endGracePeriod':
       return [...targetViolations(command, alphabet), ...countViolations('etag', command.ifRevision)];
     case 'holdStream':
       return [...targetViolations(command, alphabet), ...holdReasonViolations(command.reason)];

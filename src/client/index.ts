@@ -9,6 +9,7 @@ export type { CreateOptions, ReadOptions, ValidatedWriteOptions, WriteOptions } 
 export type {
   AmendReceiptInput,
   ApproveInput,
+  EndGracePeriodInput,
   GuardCalls,
   HoldInput,
   ListReceiptsInput,

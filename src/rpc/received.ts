@@ -8,6 +8,7 @@ type LaterField =
   | 'hold'
   | 'awaitsApproval'
   | 'approval'
+  | 'graceEnd'
   | 'gracePeriodRaised'
   | 'versionsDeleted'
   | 'nextPurge';

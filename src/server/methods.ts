@@ -69,6 +69,7 @@ const METHODS = {
   HoldStream: { permission: 'operate', limits: requireStream },
   ReleaseHold: { permission: 'administer', limits: requireStream },
   ApprovePurge: { permission: 'administer', limits: requireStream },
+  EndGracePeriod: { permission: 'administer', limits: requireStream },
   // The policy applies to everybody, and its answer names no stream.
   GetPolicy: { permission: 'read', limits: inHandler },
   SetPolicy: { permission: 'administer', limits: wholeCluster('set the policy') },

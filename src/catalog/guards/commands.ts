@@ -1,5 +1,6 @@
-/** The commands that set and lift guards: hold, release, approve, and the policy. The server checks the roles that they need. */
+/** The commands that set and lift guards: hold, release, approve, the end of a grace period, and the policy. The server checks their roles. */
 import { assertNever } from '../../shared/assert.js';
+import { hasFeature } from '../cluster/feature-level.js';
 import {
   annotated,
   refused,
@@ -10,10 +11,18 @@ import {
   type Outcome,
 } from '../outcome.js';
 import { readMeta, readStream } from '../queries.js';
-import { approvalOfOwnDelete, etagMismatch, guardsNotEnabled, policyChanged } from '../refusals.js';
-import { tombstoneOf } from '../streams/milestones.js';
+import {
+  approvalOfOwnDelete,
+  etagMismatch,
+  graceEndNotEnabled,
+  graceEndOfOwnDelete,
+  guardsNotEnabled,
+  policyChanged,
+} from '../refusals.js';
+import { firstDeadlineOf, tombstoneOf } from '../streams/milestones.js';
 import type {
   ApprovePurge,
+  EndGracePeriod,
   GuardCommand,
   HoldStream,
   Policy,
@@ -21,6 +30,7 @@ import type {
   Signature,
   StreamRecord,
 } from '../types.js';
+import { refusedWhileHeld } from './rules.js';
 import { guardsWrite, readGuards } from './state.js';
 
 export function executeGuardCommand(context: ExecutionContext, command: GuardCommand): Outcome {
@@ -69,6 +79,30 @@ function approvePurge(context: ExecutionContext, stream: StreamRecord, command: 
   return annotated(stream, { awaitsApproval: undefined, approval: signatureOf(context, command) });
 }
 
+/** C5: the only way to an earlier deadline. The purge then meets the budget, pauses and sessions like any other that is due. */
+export function endGracePeriod(context: ExecutionContext, command: EndGracePeriod): Outcome {
+  const { reader, nowMs } = context;
+  if (!hasFeature(reader, 'endGracePeriod')) return refused(graceEndNotEnabled());
+  const found = readStream(reader, command);
+  if (!found.ok) return refused(found.refusal);
+  const { stream } = found;
+  const transition = transitionOf(stream, command.kind);
+  if (transition.kind !== 'update') return settled(transition, stream);
+  if ((command.ifRevision ?? stream.revision) !== stream.revision) return refused(etagMismatch(stream));
+  const underHold = refusedWhileHeld(stream);
+  if (underHold !== undefined) return underHold;
+  if (nowMs >= tombstoneOf(stream).purgeAfterMs) return unchanged(stream);
+  if (command.by !== undefined && command.by === stream.deletedBy)
+    return refused(graceEndOfOwnDelete(stream, command.by));
+  // The first deadline must not move later, nor to before the delete.
+  const pastFirstMs = nowMs - firstDeadlineOf(stream);
+  return annotated(stream, {
+    purgeAfterMs: nowMs,
+    postponedMs: pastFirstMs > 0 ? pastFirstMs : undefined,
+    graceEnd: signatureOf(context, command),
+  });
+}
+
 function setPolicy(context: ExecutionContext, command: SetPolicy): Outcome {
   const guards = readGuards(context.reader);
   const revision = guards.policy?.revision;
@@ -92,6 +126,6 @@ function isSamePolicy(a: Policy | undefined, b: Policy | undefined): boolean {
   );
 }
 
-function signatureOf({ nowMs }: ExecutionContext, { by }: GuardCommand): Signature {
+function signatureOf({ nowMs }: ExecutionContext, { by }: GuardCommand | EndGracePeriod): Signature {
   return { ...(by === undefined ? {} : { by }), timeMs: nowMs };
 }

@@ -7,7 +7,7 @@ import { assertDefined } from '../../shared/assert.js';
 import { MAY_REMAIN, SIGNATURE_FIELDS, SWEEP } from '../field-codec.js';
 import { readGuards } from '../guards/state.js';
 import { RECEIPT_NUMBERS_KEY, receiptKey } from '../keys.js';
-import { bool, Layout, object, optional, text, textOrNone, varint } from '../layout.js';
+import { added, bool, Layout, object, optional, text, textOrNone, varint } from '../layout.js';
 import { RECEIPT_RETENTION_MS_DEFAULT, RECEIPTS_EVICTED_PER_PURGE_MAX, RECEIPTS_MAX } from '../limits.js';
 import { purgeEndOf, tombstoneOf } from '../streams/milestones.js';
 import type {
@@ -36,6 +36,8 @@ export interface PurgeReceipt extends PurgeTotals {
   /** From the delete to its deadline. It includes any time that a hold stopped the clock. */
   readonly gracePeriodMs: number;
   readonly approval?: Signature | undefined;
+  /** An admin ended the grace period early. `gracePeriodMs` ends there. */
+  readonly graceEnd?: Signature | undefined;
   /** The point of no return. Undefined: the purge began in a version without drains. */
   readonly drainTimeMs: number | undefined;
   /** When the proof that the prefix is empty was committed. */
@@ -70,6 +72,7 @@ const RECEIPT = new Layout<PurgeReceipt>('receipt', 1, {
   discardedNewWrites: bool,
   mayRemain: MAY_REMAIN,
   sweep: SWEEP,
+  graceEnd: added(2, optional(object(SIGNATURE_FIELDS))),
 });
 
 /** Throws DecodeError. */
@@ -204,6 +207,7 @@ function receiptOf(
     deleteTimeMs,
     gracePeriodMs: purgeAfterMs - deleteTimeMs,
     approval: stream.approval,
+    graceEnd: stream.graceEnd,
     drainTimeMs: purge.drainTimeMs,
     purgeTimeMs: purgeEndOf(stream).purgeTimeMs,
     ...largerTotals(NO_TOTALS, purge),

@@ -125,6 +125,7 @@ export function undelete(context: ExecutionContext, command: Undelete): Outcome 
       approval: undefined,
       gracePeriodRaised: undefined,
       postponedMs: undefined,
+      graceEnd: undefined,
     },
     { current: before.incarnation },
   );

@@ -9,6 +9,7 @@ import { transitionOf } from '../outcome.js';
 import { describeName } from '../refusals.js';
 import type {
   ApprovePurge,
+  EndGracePeriod,
   HoldStream,
   ReleaseHold,
   Command,
@@ -24,6 +25,7 @@ export type NamedCommand = (
   | HoldStream
   | ReleaseHold
   | ApprovePurge
+  | EndGracePeriod
   | RetryPurge
   | SetPurgePaused
 ) & {
@@ -35,6 +37,7 @@ const NAMED_KINDS: ReadonlySet<Command['kind']> = new Set<NamedCommand['kind']>(
   'holdStream',
   'releaseHold',
   'approvePurge',
+  'endGracePeriod',
   'retryPurge',
   'setPurgePaused',
 ]);
@@ -89,6 +92,7 @@ function preferencesOf(
   const any = (): boolean => true;
   switch (command.kind) {
     case 'undelete':
+    case 'endGracePeriod':
       return [any];
     case 'holdStream':
       // All of them are held. The choice only decides which one the answer shows.

@@ -12,8 +12,9 @@ export function tombstoneOf({ deleteTimeMs, purgeAfterMs }: StreamRecord): {
 }
 
 /**
- * For a stream that is not ACTIVE: the end of its grace period before any hold moved it. No cluster has begun its purge earlier,
- * not even the one that a restore has replaced, which may have released the hold at another time.
+ * For a stream that is not ACTIVE: the end of its grace period before any hold moved it. A cluster that a restore has replaced may have
+ * released the hold at another time, but has not begun the purge earlier. The exception is an admin who ended the grace period after the
+ * backup. The stream is then DELETED in the backup, and any object from after its delete stops it (`mayHaveLostUndelete`).
  */
 export function firstDeadlineOf(stream: StreamRecord): number {
   return tombstoneOf(stream).purgeAfterMs - (stream.postponedMs ?? 0);

@@ -30,7 +30,7 @@ const HISTORY_FLAGS = [
   ...CLIENT_FLAGS.map((row) => (row.flags === OUTPUT.flags ? OUTPUT_WITH_CSV : row)),
   TENANT,
   NAME_PREFIX,
-  flag('--principal <name>', 'only purges that this principal ordered or approved'),
+  flag('--principal <name>', 'only purges that this principal ordered, approved or brought forward'),
   timeFlag('--since', 'only purges that finished since then'),
   timeFlag('--until', 'only purges that finished before then'),
   flag('--limit <number>', 'show at most this many; default: all', { parse: wholeNumber(1, 1_000_000) }),
@@ -100,7 +100,7 @@ function receiptRow(receipt: PurgeReceipt): string[] {
     qualifiedName(receipt),
     String(receipt.incarnation),
     receipt.deletedBy || '-',
-    receipt.approval === undefined ? '-' : receipt.approval.approvedBy || 'unnamed',
+    adminsText(receipt),
     atLeast + count(receipt.objectsDeleted),
     atLeast + bytes(receipt.bytesDeleted),
     receipt.sweeps === 0 && receipt.lateObjectsDeleted === 0
@@ -108,6 +108,14 @@ function receiptRow(receipt: PurgeReceipt): string[] {
       : count(receipt.lateObjectsDeleted),
     receipt.mayRemain.join(', ') || '-',
   ];
+}
+
+function adminsText({ approval, graceEnd }: PurgeReceipt): string {
+  const names = [
+    approval && (approval.approvedBy || 'unnamed'),
+    graceEnd && `${graceEnd.endedBy || 'unnamed'} (purge now)`,
+  ];
+  return names.filter(Boolean).join(', ') || '-';
 }
 
 const date = (timeMs: number | undefined): Date | undefined =>
@@ -138,4 +146,6 @@ const RECEIPT_CSV: Readonly<Record<string, (receipt: PurgeReceipt) => CsvCell>> 
   late_objects_deleted: ({ lateObjectsDeleted }) => lateObjectsDeleted,
   late_bytes_deleted: ({ lateBytesDeleted }) => lateBytesDeleted,
   may_remain: ({ mayRemain }) => mayRemain.join(' '),
+  grace_ended_by: ({ graceEnd }) => graceEnd?.endedBy,
+  grace_end_time: ({ graceEnd }) => date(graceEnd?.endTimeMs),
 };

@@ -11,6 +11,7 @@ import { commandGroup } from '../command.js';
 import { INTERVAL, limitFlag, PREVIEW_ONLY, REQUEST_ID, writeOptions } from '../flags/common.js';
 import { listFlag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { approveCommand } from '../guards/approve.js';
+import { nowCommand } from '../guards/purge-now.js';
 import type { CliIo } from '../io.js';
 import { printChange } from '../streams/other-incarnations.js';
 import {
@@ -140,8 +141,8 @@ const resumeCommand = clientCommand({
 
 export const purgeCommands = commandGroup(
   'purge',
-  'list, retry, pause, resume and approve purges, and show their receipts',
-  [listCommand, retryCommand, approveCommand, historyCommand, pauseCommand, resumeCommand],
+  'list, retry, pause, resume, approve and bring forward purges, and show their receipts',
+  [listCommand, retryCommand, approveCommand, nowCommand, historyCommand, pauseCommand, resumeCommand],
 );
 
 function requireTarget(command: Command, { all }: TargetFlags, name: string | undefined): void {

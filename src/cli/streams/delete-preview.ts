@@ -52,7 +52,7 @@ export function gracePeriodText({ deleteTimeMs, purgeAfterMs }: Stream): string 
 }
 
 /** Lists the prefix on a node, as an audit does, and stops when the stream has been counted or the time is over. */
-async function contentsOf(client: SextonClient, { prefix, incarnation }: Stream): Promise<Contents> {
+export async function contentsOf(client: SextonClient, { prefix, incarnation }: Stream): Promise<Contents> {
   const timeLimit = AbortSignal.timeout(COUNT_MS_MAX);
   let listed = { objectsListed: 0, bytesListed: 0 };
   try {
@@ -101,7 +101,7 @@ async function scannedSize(
 }
 
 /** A purge waits until the uploads of all sessions that were open at the delete have settled. */
-async function sessionsOf(client: SextonClient): Promise<string> {
+export async function sessionsOf(client: SextonClient): Promise<string> {
   let page: SessionPage;
   try {
     page = await client.sessions.listPage({ pageSize: SESSIONS_MAX }, { timeoutMs: COUNT_MS_MAX });

@@ -10,7 +10,7 @@ import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
 import { waitForPurge } from '../purges/wait-for-purge.js';
-import { counted, qualifiedName } from '../terminal/format.js';
+import { counted, qualifiedName, time } from '../terminal/format.js';
 import { printAnswer } from '../terminal/print.js';
 import { deletePreview, gracePeriodText } from './delete-preview.js';
 import { asListed, changeEach, confirmMany, isYes, previewOf, selectStreams } from './many-streams.js';
@@ -69,12 +69,33 @@ async function deleteOne(io: CliIo, name: string, flags: DeleteFlags, client: Se
       input = { ...input, incarnation: planned.incarnation };
     }
   }
+  const before = gracePeriod === undefined ? undefined : await streamIfAny(client, input);
   let deleted = await client.deleteStream(input, writeOptions(flags));
+  if (deleted?.state === 'DELETED' && before?.etag === deleted.etag) io.stderr(repeatedDeleteNote(deleted));
   if (deleted !== undefined && wait !== undefined && !validateOnly)
     deleted = await waitForPurge(io, client, deleted, { limitMs: wait });
   if (deleted !== undefined) await printChange(io, flags, client, deleted);
   else printAnswer(io, flags, null, () => `there is no stream '${printable(name)}'\n`);
   return EXIT_STATUS.OK;
+}
+
+async function streamIfAny(client: SextonClient, input: DeleteStreamInput): Promise<Stream | undefined> {
+  try {
+    return (await client.getStream(input)).stream;
+  } catch (error) {
+    // The delete gives its own answer to these.
+    if (error instanceof SextonError && ['STREAM_NOT_FOUND', 'INCARNATION_MISMATCH'].includes(error.reason))
+      return undefined;
+    throw error;
+  }
+}
+
+function repeatedDeleteNote(stream: Stream): string {
+  const name = printable(qualifiedName(stream));
+  return (
+    `note: ${name} was deleted already, and nothing was changed: its grace period ends at ${time(stream.purgeAfterMs)}. ` +
+    `An admin can end it earlier with 'sexton purge now ${name} --incarnation ${stream.incarnation}'\n`
+  );
 }
 
 async function isConfirmed(io: CliIo, client: SextonClient, planned: Stream): Promise<boolean> {

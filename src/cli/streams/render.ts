@@ -96,6 +96,8 @@ export function streamDetails(stream: Stream): string {
         (purge.uploadsAborted > 0 ? `, ${count(purge.uploadsAborted)} uploads` : ''),
     ]);
     if (purge.gracePeriodRaised === true) fields.push(['grace period', "raised to the policy's minimum"]);
+    if (purge.graceEnd !== undefined)
+      fields.push(['grace ended', time(purge.graceEnd.endTimeMs) + by(purge.graceEnd.endedBy)]);
     if (purge.awaitsApproval === true) fields.push(['waits for', "an admin's 'sexton purge approve NAME'"]);
     if (purge.approval !== undefined)
       fields.push(['approved', time(purge.approval.approveTimeMs) + by(purge.approval.approvedBy)]);

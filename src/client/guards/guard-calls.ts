@@ -26,6 +26,12 @@ export interface ApproveInput extends StreamSelector {
   readonly etag?: string;
 }
 
+/** The delete whose grace period ends. A `Stream` fits. */
+export interface EndGracePeriodInput extends StreamSelector {
+  /** The `Stream.etag` of the DELETED stream. Required, except with `validateOnly`, which returns it. */
+  readonly etag?: string;
+}
+
 /** What to add to the receipt of a purge. */
 export interface AmendReceiptInput extends StreamSelector {
   readonly incarnation: number;
@@ -48,7 +54,7 @@ export interface ListReceiptsInput {
   readonly name?: string;
   /** Only names that start with this text. */
   readonly namePrefix?: string;
-  /** Only purges that this principal ordered or approved. */
+  /** Only purges that this principal ordered, approved or brought forward. */
   readonly principal?: string;
   /** Only purges that finished at or after this time. */
   readonly sinceMs?: number;
@@ -124,6 +130,15 @@ export class GuardCalls {
     return this.#change('ApprovePurge', input, { etag: input.etag ?? '' }, options);
   }
 
+  /**
+   * Ends the grace period of a DELETED stream now, so that it cannot be undeleted once the budget and pauses let its purge begin. Only
+   * for an admin who did not delete the stream. Changes nothing if the grace period is over.
+   * STREAM_NOT_FOUND, STREAM_NOT_DELETED, STREAM_HELD, INCARNATION_MISMATCH, ETAG_MISMATCH.
+   */
+  endGracePeriod(input: EndGracePeriodInput, options: ValidatedWriteOptions = {}): Promise<Stream> {
+    return this.#change('EndGracePeriod', input, { etag: input.etag ?? '' }, options);
+  }
+
   /** Returns the policy, and how many streams are held or wait for approval. */
   async getPolicy(options: ReadOptions = {}): Promise<PolicyAnswer> {
     const consistency = options.consistency ?? 'linearizable';
@@ -190,7 +205,7 @@ export class GuardCalls {
   }
 
   async #change(
-    method: 'ReleaseHold' | 'ApprovePurge',
+    method: 'ReleaseHold' | 'ApprovePurge' | 'EndGracePeriod',
     target: StreamSelector,
     fields: { readonly etag?: string },
     options: ValidatedWriteOptions,

@@ -10,9 +10,9 @@ import { encodeCommand } from '../../catalog/codec.js';
 import { validateAgainst } from '../../catalog/execute.js';
 import { levelOf } from '../../catalog/features.js';
 import { readMeta } from '../../catalog/queries.js';
-import { amendmentsNotEnabled, guardsNotEnabled } from '../../catalog/refusals.js';
+import { amendmentsNotEnabled, graceEndNotEnabled, guardsNotEnabled } from '../../catalog/refusals.js';
 import { needsChoice } from '../../catalog/streams/incarnations.js';
-import type { Command, StreamRecord } from '../../catalog/types.js';
+import type { Command, Refusal, StreamRecord } from '../../catalog/types.js';
 import { validateCommand } from '../../catalog/validate-command.js';
 import { type Clock, delay } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
@@ -62,7 +62,8 @@ export class CommandCalls implements CommandsApi {
     const needsGuards =
       isGuardCommand(command) || (command.kind === 'openSession' && command.scope !== undefined);
     if (needsGuards && !this.#hasGuards()) await this.#awaitGuards(command, options);
-    if (command.kind === 'amendReceipt') await this.#requireAmendments(options);
+    if (command.kind === 'amendReceipt') await this.#requireLevel(command, amendmentsNotEnabled(), options);
+    if (command.kind === 'endGracePeriod') await this.#requireLevel(command, graceEndNotEnabled(), options);
     // A node that is behind must not leave out the role: the others may have a policy already.
     if ('isNotAdmin' in command && !this.#hasGuards()) await this.readable('linearizable', options);
     if (!needsChoice(command)) return this.#submit(command, options);
@@ -146,9 +147,9 @@ export class CommandCalls implements CommandsApi {
   }
 
   /** An older member stops at a command that it does not know. This node may be behind. */
-  async #requireAmendments(context: CallContext): Promise<void> {
+  async #requireLevel({ kind }: Command, refusal: Refusal, context: CallContext): Promise<void> {
     const { current } = await this.readable('linearizable', context);
-    if (!hasFeature(current, 'amendReceipt')) throw refusalError(amendmentsNotEnabled());
+    if (!hasFeature(current, kind)) throw refusalError(refusal);
   }
 
   /** Leaves out the fields that some member cannot read yet. */

@@ -113,8 +113,8 @@ async function readPendingPurges(view: CatalogView): Promise<PendingPurges> {
 
 /** A grace period that was raised to the minimum has an alarm of its own. */
 function hasShortGrace(stream: StreamRecord, defaultMs: number): boolean {
-  const { state, approval, hold, gracePeriodRaised } = stream;
-  if (state !== 'DELETED' || (approval ?? hold ?? gracePeriodRaised) !== undefined) return false;
+  const { state, approval, hold, graceEnd, gracePeriodRaised } = stream;
+  if (state !== 'DELETED' || (approval ?? hold ?? graceEnd ?? gracePeriodRaised) !== undefined) return false;
   return firstDeadlineOf(stream) - tombstoneOf(stream).deleteTimeMs < defaultMs;
 }
 

@@ -1,7 +1,7 @@
 /**
- * P10: after a restore, a stream that is DELETED in the backup may have been undeleted and used since. Objects from after its
- * delete are the only trace of that. The check runs before the point of no return: the stream can still be undeleted then, and no
- * node has been asked to forget it.
+ * P10: after a restore, a stream that is DELETED in the backup may have been undeleted and used since, or purged early by an admin and
+ * created again. Objects from after its delete are the only trace of that. The check runs before the point of no return: the stream
+ * can still be undeleted then, and no node has been asked to forget it.
  *
  * A deleted stream that the writer keeps for itself must be undeleted too, and waits at the same place.
  *
@@ -100,8 +100,8 @@ async function assertUnusedSinceDelete(deletion: PrefixDeletion): Promise<void> 
   throw new PurgeFailure(
     'STREAM_REBORN',
     `keep the stream with \`sexton stream undelete ${target}\`, or purge all of it with ` +
-      `\`sexton purge retry ${target} --discard-new-writes\`. It may have been undeleted after the backup from which ` +
-      `this cluster was restored: ${JSON.stringify(key)} was written after the delete`,
+      `\`sexton purge retry ${target} --discard-new-writes\`. It may have been undeleted, or purged and created again, ` +
+      `after the backup from which this cluster was restored: ${JSON.stringify(key)} was written after the delete`,
   );
 }
 

@@ -10,6 +10,7 @@ import { answerWith, write } from '../streams/write.js';
 import {
   fromAmendReceipt,
   fromApprovePurge,
+  fromEndGracePeriod,
   fromGetPolicy,
   fromHoldStream,
   fromListReceipts,
@@ -24,7 +25,14 @@ export function guardHandlers({
   streams,
   purges,
 }: Pick<NodeApi, 'streams' | 'purges'>): HandlersOf<
-  'HoldStream' | 'ReleaseHold' | 'ApprovePurge' | 'GetPolicy' | 'SetPolicy' | 'AmendReceipt' | 'ListReceipts'
+  | 'HoldStream'
+  | 'ReleaseHold'
+  | 'ApprovePurge'
+  | 'EndGracePeriod'
+  | 'GetPolicy'
+  | 'SetPolicy'
+  | 'AmendReceipt'
+  | 'ListReceipts'
 > {
   return {
     HoldStream: async (request, call) => {
@@ -34,6 +42,8 @@ export function guardHandlers({
     },
     ReleaseHold: async (request, call) => answerWith(await write(streams, fromReleaseHold(request), call)),
     ApprovePurge: async (request, call) => answerWith(await write(purges, fromApprovePurge(request), call)),
+    EndGracePeriod: async (request, call) =>
+      answerWith(await write(purges, fromEndGracePeriod(request), call)),
     GetPolicy: async (request, call) => toPolicyAnswer(await purges.getGuards(fromGetPolicy(request), call)),
     SetPolicy: async (request, call) => {
       await write(purges, fromSetPolicy(request), call);

@@ -11,6 +11,7 @@ import { totalsOf } from '../../catalog/purges/totals.js';
 import type {
   AmendReceipt,
   ApprovePurge,
+  EndGracePeriod,
   Hold,
   HoldStream,
   Policy,
@@ -22,8 +23,10 @@ import type {
 import type { AmendReceiptRequest__Output } from '../../generated/sexton/v1/AmendReceiptRequest.js';
 import type { Approval__Output } from '../../generated/sexton/v1/Approval.js';
 import type { ApprovePurgeRequest__Output } from '../../generated/sexton/v1/ApprovePurgeRequest.js';
+import type { EndGracePeriodRequest__Output } from '../../generated/sexton/v1/EndGracePeriodRequest.js';
 import type { GetPolicyRequest__Output } from '../../generated/sexton/v1/GetPolicyRequest.js';
 import type { GetPolicyResponse__Output } from '../../generated/sexton/v1/GetPolicyResponse.js';
+import type { GraceEnd__Output } from '../../generated/sexton/v1/GraceEnd.js';
 import type { Hold__Output } from '../../generated/sexton/v1/Hold.js';
 import type { HoldStreamRequest__Output } from '../../generated/sexton/v1/HoldStreamRequest.js';
 import type { ListReceiptsRequest__Output } from '../../generated/sexton/v1/ListReceiptsRequest.js';
@@ -76,6 +79,15 @@ export function fromApprovePurge(request: ApprovePurgeRequest__Output): WriteReq
   const violations = new Violations();
   const ifRevision = fromEtag(request.etag, violations);
   return toWrite({ kind: 'approvePurge', ...targetOf(request), ifRevision }, request, violations);
+}
+
+export function fromEndGracePeriod(request: EndGracePeriodRequest__Output): WriteRequest<EndGracePeriod> {
+  const violations = new Violations();
+  // A call that arrives late must not end the grace period of a later delete.
+  if (request.etag === '' && !request.validateOnly)
+    violations.add('etag', 'is required, unless validate_only is set: it names the delete that is meant');
+  const ifRevision = fromEtag(request.etag, violations);
+  return toWrite({ kind: 'endGracePeriod', ...targetOf(request), ifRevision }, request, violations);
 }
 
 export function fromAmendReceipt(request: AmendReceiptRequest__Output): WriteRequest<AmendReceipt> {
@@ -160,7 +172,8 @@ export function fromListReceipts(request: ListReceiptsRequest__Output): ListRece
       (tenant === undefined || receipt.tenant === tenant) &&
       (name === '' || receipt.name === name) &&
       receipt.name.startsWith(namePrefix) &&
-      (principal === '' || receipt.deletedBy === principal || receipt.approval?.by === principal),
+      (principal === '' ||
+        [receipt.deletedBy, receipt.approval?.by, receipt.graceEnd?.by].includes(principal)),
     consistency,
     nextToken: ({ next, revision }) =>
       next === undefined
@@ -186,6 +199,10 @@ export function toHold(hold: Hold | undefined): Hold__Output | null {
 export function toApproval(approval: Signature | undefined): Approval__Output | null {
   if (approval === undefined) return null;
   return { approvedBy: approval.by ?? '', approveTime: toTimestamp(approval.timeMs) };
+}
+
+export function toGraceEnd(end: Signature | undefined): GraceEnd__Output | null {
+  return end === undefined ? null : { endedBy: end.by ?? '', endTime: toTimestamp(end.timeMs) };
 }
 
 export function toPolicy(policy: PolicyRecord | undefined): Policy__Output | null {
@@ -224,6 +241,7 @@ export function toReceipt(receipt: PurgeReceipt): PurgeReceipt__Output {
     deleteTime: toTimestamp(receipt.deleteTimeMs),
     gracePeriod: toDuration(receipt.gracePeriodMs),
     approval: toApproval(receipt.approval),
+    graceEnd: toGraceEnd(receipt.graceEnd),
     drainTime: toTimestamp(receipt.drainTimeMs),
     purgeTime: toTimestamp(receipt.purgeTimeMs),
     mayRemain: receipt.mayRemain.map((remainder) => `REMAINDER_${remainder}` as const),

@@ -43,7 +43,7 @@ import {
 } from '../convert/page-token.js';
 import { toDuration, toPositiveDuration, toTimestamp } from '../convert/time.js';
 import { Violations } from '../convert/violations.js';
-import { toApproval } from '../guards/messages.js';
+import { toApproval, toGraceEnd } from '../guards/messages.js';
 
 // ------------------------------------------------------------------------------------------------- requests
 
@@ -218,8 +218,6 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
   return {
     phase,
     ...totalsOf(active === undefined ? purge : largerTotals(purge, active)),
-    // This counter is shown as committed, without the live count.
-    versionsDeleted: purge.versionsDeleted ?? 0,
     attempts: Math.min(purge.attempts + (isTried(record, live) ? 1 : 0), 0xffff_ffff),
     lastError: failure?.lastError ?? purge.lastError ?? '',
     lastErrorTime: toTimestamp(failure?.failedTimeMs ?? purge.lastErrorTimeMs),
@@ -234,6 +232,7 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
     discardNewWrites: purge.discardNewWrites,
     awaitsApproval: record.awaitsApproval === true,
     approval: toApproval(record.approval),
+    graceEnd: toGraceEnd(record.graceEnd),
     gracePeriodRaised: record.gracePeriodRaised === true,
   };
 }

@@ -15,10 +15,15 @@ export function checkGuards({ guards, streams }: CatalogImage): string[] {
     expect(hold === undefined || state !== 'PURGED', 'is held');
     expect(!awaitsApproval || (state === 'DELETED' && approval === undefined), 'awaits approval');
     expect(
-      state !== 'ACTIVE' || (approval ?? gracePeriodRaised ?? stream.postponedMs) === undefined,
+      state !== 'ACTIVE' ||
+        (approval ?? gracePeriodRaised ?? stream.postponedMs ?? stream.graceEnd) === undefined,
       'keeps a part of a delete',
     );
     expect(approval?.by === undefined || approval.by !== deletedBy, 'was approved by its deleter');
+    expect(
+      deletedBy === undefined || stream.graceEnd?.by !== deletedBy,
+      'was brought forward by its deleter',
+    );
   }
   const held = all.filter(({ hold }) => hold !== undefined).length;
   if (guards.heldStreams !== held) violations.push(`counter: ${guards.heldStreams} held, not ${held}`);

@@ -323,11 +323,18 @@ export function checkStep(before: CatalogImage, after: CatalogImage): readonly s
     if (now.prefix !== old.prefix) violations.push(`C2: ${incarnation} changed its prefix`);
     const isReleased = old.state === 'DELETED' && old.hold !== undefined && now.hold === undefined;
     const isPostponed = isReleased && isInOrder(old.purgeAfterMs, now.purgeAfterMs);
+    const isEnded =
+      old.state === 'DELETED' &&
+      (old.hold ?? old.graceEnd) === undefined &&
+      now.graceEnd?.timeMs === after.meta.committedTimeMs &&
+      now.purgeAfterMs === now.graceEnd.timeMs &&
+      isInOrder(now.purgeAfterMs, old.purgeAfterMs);
     if (
       old.state !== 'ACTIVE' &&
       now.state !== 'ACTIVE' &&
       now.purgeAfterMs !== old.purgeAfterMs &&
-      !isPostponed
+      !isPostponed &&
+      !isEnded
     ) {
       violations.push(`C5: the deadline of ${incarnation} moved`);
     }

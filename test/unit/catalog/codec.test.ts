@@ -122,6 +122,8 @@ const guardedStreams = fc
       {
         hold: fc.record({ reason: text, timeMs: count }),
         approval: fc.record({ by: fc.constant('root'), timeMs: count }),
+        graceEnd: fc.record({ by: fc.constant('root'), timeMs: count }),
+        amendment: fc.constant({ deletedByNode: undefined, mayRemain: ['HOT_TIER' as const] }),
         awaitsApproval: fc.constant(true as const),
         gracePeriodRaised: fc.constant(true as const),
         postponedMs: fc.integer({ min: 1 }),

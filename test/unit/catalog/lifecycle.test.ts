@@ -14,6 +14,7 @@ import {
   beginPurgeUndrained,
   beginSweep,
   create,
+  endGrace,
   forget,
   hold,
   markDeleted,
@@ -50,6 +51,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     holdStream: '! STREAM_NOT_FOUND',
     releaseHold: '! STREAM_NOT_FOUND',
     approvePurge: '! STREAM_NOT_FOUND',
+    endGracePeriod: '! STREAM_NOT_FOUND',
     amendReceipt: '! STREAM_NOT_FOUND',
   },
   ACTIVE: {
@@ -70,6 +72,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     holdStream: 'ACTIVE (no event)',
     releaseHold: '=',
     approvePurge: '! STREAM_NOT_DELETED',
+    endGracePeriod: '! STREAM_NOT_DELETED',
     amendReceipt: '! STREAM_NOT_DELETED',
   },
   DELETED: {
@@ -90,6 +93,8 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     holdStream: 'DELETED (no event)',
     releaseHold: '=',
     approvePurge: 'DELETED (no event)',
+    // The grace period of this stream is over.
+    endGracePeriod: '=',
     amendReceipt: '! PURGE_PENDING',
   },
   DRAINING: {
@@ -111,6 +116,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     holdStream: 'DRAINING (no event)',
     releaseHold: '=',
     approvePurge: '=',
+    endGracePeriod: '=',
     amendReceipt: 'DRAINING (no event)',
   },
   PURGING: {
@@ -132,6 +138,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     holdStream: 'PURGING (no event)',
     releaseHold: '=',
     approvePurge: '=',
+    endGracePeriod: '=',
     amendReceipt: 'PURGING (no event)',
   },
   PURGED: {
@@ -153,6 +160,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     holdStream: '! PURGE_STARTED',
     releaseHold: '=',
     approvePurge: '=',
+    endGracePeriod: '=',
     amendReceipt: 'PURGED (no event)',
   },
 };
@@ -178,6 +186,7 @@ const COMMANDS: Record<
   holdStream: () => hold('app'),
   releaseHold: () => release('app'),
   approvePurge: () => approve('app'),
+  endGracePeriod: () => endGrace('app'),
   amendReceipt: (incarnation) => amend('app', incarnation),
 };
 

@@ -39,6 +39,7 @@ const purge = fc.option(
     awaitsApproval: fc.boolean(),
     approval: fc.option(fc.record({ approvedBy: text, approveTime: time })),
     gracePeriodRaised: fc.boolean(),
+    graceEnd: fc.constant(null),
     versionsDeleted: number,
   }),
 );

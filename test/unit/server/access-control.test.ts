@@ -224,6 +224,7 @@ describe('the methods', () => {
         "StorageService/ApprovePurge": "admin",
         "StorageService/AuditStorage": "operator admin",
         "StorageService/CheckStreams": "operator admin",
+        "StorageService/EndGracePeriod": "admin",
         "StorageService/GetPolicy": "reader ingest operator admin",
         "StorageService/ListPurges": "reader ingest operator admin",
         "StorageService/ListReceipts": "reader ingest operator admin",

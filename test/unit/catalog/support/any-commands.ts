@@ -34,6 +34,7 @@ export function anyCommands(): fc.Arbitrary<Command> {
     holdStream: { by },
     releaseHold: { by },
     approvePurge: { by },
+    endGracePeriod: { by },
     amendReceipt: { by },
     setPolicy: { by },
   };
@@ -53,7 +54,11 @@ export function anyCommands(): fc.Arbitrary<Command> {
       mayRemain: fc.subarray([...REMAINDERS]),
     }),
     fc.record({ kind: fc.constant('releaseHold' as const), ...target }),
-    fc.record({ kind: fc.constant('approvePurge' as const), ...target, ifRevision: count.map(unlessZero) }),
+    fc.record({
+      kind: fc.constantFrom('approvePurge' as const, 'endGracePeriod' as const),
+      ...target,
+      ifRevision: count.map(unlessZero),
+    }),
     fc.record({
       kind: fc.constant('setPolicy' as const),
       policy: maybe(policy),

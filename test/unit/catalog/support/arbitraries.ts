@@ -37,6 +37,7 @@ const guardCommands: fc.Arbitrary<Command> = fc.oneof(
   fc.record({ kind: fc.constant('holdStream' as const), ...target, reason: fc.constant('case 17') }),
   fc.record({ kind: fc.constant('releaseHold' as const), ...target }),
   fc.record({ kind: fc.constant('approvePurge' as const), ...target, ifRevision }),
+  fc.record({ kind: fc.constant('endGracePeriod' as const), ...target, ifRevision }),
   fc.record({ kind: fc.constant('setPolicy' as const), policy, ifRevision: fc.constant(undefined) }),
 );
 
@@ -263,6 +264,7 @@ const AIMS: Readonly<Partial<Record<Command['kind'], ModelCatalog['incarnations'
   beginSweep: 'PURGED',
   recordSweep: 'PURGED',
   approvePurge: 'DELETED',
+  endGracePeriod: 'DELETED',
 };
 
 function aim(command: Command, model: ModelCatalog, pick: number): Command {

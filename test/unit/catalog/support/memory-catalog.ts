@@ -292,6 +292,17 @@ export function amend(name: string, incarnation: number, fields: Fields<'amendRe
   };
 }
 
+export function endGrace(name: string, fields: Fields<'endGracePeriod'> = {}): Command {
+  return {
+    kind: 'endGracePeriod',
+    tenant: '',
+    name,
+    incarnation: undefined,
+    ifRevision: undefined,
+    ...fields,
+  };
+}
+
 export function approve(name: string, fields: Fields<'approvePurge'> = {}): Command {
   return { kind: 'approvePurge', tenant: '', name, incarnation: undefined, ifRevision: undefined, ...fields };
 }

@@ -75,7 +75,9 @@ export class ModelCatalog {
   }
 
   #execute(command: Command, index: number): ModelAnswer {
-    const isGuard = ['holdStream', 'releaseHold', 'approvePurge', 'setPolicy'].includes(command.kind);
+    const isGuard = ['holdStream', 'releaseHold', 'approvePurge', 'endGracePeriod', 'setPolicy'].includes(
+      command.kind,
+    );
     if (isGuard && this.#featureLevel === 0) return 'FEATURE_NOT_ENABLED';
     if (command.kind === 'createStream' || command.kind === 'adoptStream')
       return this.#create(command, index);
@@ -237,7 +239,7 @@ export class ModelCatalog {
       stream.revision = index;
       return done(true);
     };
-    if (command.kind === 'approvePurge' && stream.state !== 'DELETED')
+    if ((command.kind === 'approvePurge' || command.kind === 'endGracePeriod') && stream.state !== 'DELETED')
       return stream.state === 'ACTIVE' ? 'STREAM_NOT_DELETED' : done(false);
     const isHeld = stream.heldSinceMs !== undefined;
     if (
@@ -368,6 +370,12 @@ export class ModelCatalog {
           stream.purgeAfterMs += this.#nowMs - stream.heldSinceMs!;
         stream.heldSinceMs = undefined;
         return done(isHeld);
+      case 'endGracePeriod': {
+        if (isHeld) return 'STREAM_HELD';
+        const changed = stream.purgeAfterMs > this.#nowMs;
+        if (changed) stream.purgeAfterMs = this.#nowMs;
+        return done(changed);
+      }
       case 'approvePurge': {
         const changed = stream.approval !== 'given';
         stream.approval = 'given';

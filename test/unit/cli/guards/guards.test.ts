@@ -32,6 +32,56 @@ async function listed(flags = ''): Promise<string[]> {
   return stdout.split('\n').flatMap((line) => (line === '' ? [] : (JSON.parse(line) as Stream).name));
 }
 
+describe('purge now', () => {
+  const graceEndOf = (name: string) => readCurrent(world.node.catalog, '', name)?.graceEnd;
+  beforeEach(async () => {
+    for (const name of ['web', 'test-a']) await sexton(`stream delete ${name} --grace-period 7d`);
+  });
+
+  it('is named by a second delete, which says that it changed nothing', async () => {
+    expect((await sexton('stream delete test-b --grace-period 1d')).stderr).toBe('');
+    expect((await sexton('stream delete web --grace-period 0s')).stderr).toMatch(
+      /nothing was changed.*'sexton purge now web --incarnation \d+'/,
+    );
+  });
+
+  it('previews each stream, asks once, and says what the purges still wait for', async () => {
+    await sexton('purge pause --all');
+    const { status, stdout, stderr } = await sexton('purge now web test-a', {
+      ask: () => Promise.resolve('y'),
+    });
+    expect(stderr).toMatch(/purge now +web.*ends now instead.*purge now +test-a.*writers without a session/s);
+    expect(stdout).toMatch(/waits for +the end of the pause of all purges.*\nname is free +now/);
+    expect([status, graceEndOf('web'), graceEndOf('test-a')]).toEqual([
+      0,
+      expect.anything(),
+      expect.anything(),
+    ]);
+    expect(await sexton('purge now web')).toMatchObject({
+      status: 0,
+      stderr: 'the grace period of web was over already\n',
+    });
+  });
+
+  const deleteAgain = async () => {
+    await sexton('stream undelete web');
+    await sexton('stream delete web --grace-period 7d');
+    return 'y';
+  };
+
+  it.each<[string, Partial<CliIo>, number]>([
+    ['web', { ask: () => Promise.resolve('') }, 5],
+    ['web', {}, 3],
+    ['web', { ask: deleteAgain }, 4],
+    ['web --validate-only', {}, 0],
+    ['web test-b --yes', {}, 4],
+    ['web test-a --incarnation 1 --yes', {}, 3],
+  ])('changes nothing with %s and %o', async (line, io, status) => {
+    expect(await sexton(`purge now ${line}`, io)).toMatchObject({ status });
+    expect(graceEndOf('web')).toBeUndefined();
+  });
+});
+
 describe('a delete by name prefix', () => {
   it('shows the streams of one tenant, asks once, and deletes only what it has shown', async () => {
     const asked: string[] = [];
@@ -179,7 +229,9 @@ it('purge history filters receipts, as a table and as CSV', async () => {
   let csv = '';
   const stdoutBytes = (bytes: Uint8Array) => Promise.resolve(void (csv += Buffer.from(bytes).toString()));
   await sexton('purge history web -o csv', { stdoutBytes });
-  expect(csv).toMatch(/^\ufefftenant,name,.*,may_remain\r\n,web,.*,1200,0,2048,0,false,.*,REPLICAS\r\n$/);
+  expect(csv).toMatch(
+    /^\ufefftenant,name,.*,may_remain,grace_ended_by,grace_end_time\r\n,web,.*,1200,0,2048,0,false,.*,REPLICAS,,\r\n$/,
+  );
 });
 
 it('text stays text in CSV', () => {

@@ -40,6 +40,21 @@ describe('a hold', () => {
   });
 });
 
+describe('the end of a grace period', () => {
+  it('needs another admin, and the etag of a preview', async () => {
+    const { call, outcome, create } = await securedCluster(PRINCIPALS);
+    create('', 'web');
+    await call('root', 'StreamService/DeleteStream', { name: 'web', gracePeriod: HOUR });
+    const method = 'StorageService/EndGracePeriod';
+    const { etag } = (await call('second', method, { name: 'web', validateOnly: true })).stream!;
+    expect((await failure(call('second', method, { name: 'web' }))).fields).toEqual(['etag']);
+    for (const name of ['bob', 'root'])
+      expect(await outcome(name, method, { name: 'web', etag })).toBe('PERMISSION_DENIED');
+    const { stream } = await call('second', method, { name: 'web', etag });
+    expect(stream!.purge!.graceEnd).toEqual({ endedBy: 'second', endTime: stream!.purgeAfter });
+  });
+});
+
 describe('the policy', () => {
   it('is set, read and removed, but not by a request that lacks it or has an old etag', async () => {
     const { call, outcome } = await securedCluster(PRINCIPALS);

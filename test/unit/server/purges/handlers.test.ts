@@ -85,6 +85,7 @@ function populate(): { running: number; verifying: number; done: number } {
     incarnation,
     step,
     objectsDeleted: 1234,
+    versionsDeleted: 34,
     bytesDeleted: 99_999,
     uploadsAborted: 3,
     objectsPerSecond: 850.5,
@@ -131,7 +132,9 @@ describe('ListPurges', () => {
       bytesPerSecond: 85_050,
       // 8,505 at 850.5 per second.
       estimate: { basis: 'ESTIMATE_BASIS_FOLDERS', objectsLeft: 8505, timeLeft: { seconds: 10 } },
-      stream: { purge: { objectsDeleted: 1234, bytesDeleted: 99_999, uploadsAborted: 3 } },
+      stream: {
+        purge: { objectsDeleted: 1234, versionsDeleted: 34, bytesDeleted: 99_999, uploadsAborted: 3 },
+      },
     });
     expect(byName.get('queued')).toMatchObject({ objectsPerSecond: 0, estimate: null });
     const tries = (name: string): number | undefined => byName.get(name)?.stream?.purge?.attempts;

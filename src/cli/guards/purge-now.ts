@@ -1,0 +1,203 @@
+/** `sexton purge now`: ends the grace period of deleted streams, after a preview. */
+import { setTimeout } from 'node:timers/promises';
+import { Argument } from 'commander';
+import type { PurgePage, SextonClient, Stream } from '../../client/index.js';
+import { DELETE_EXPIRY_MS } from '../../objectstore/limits.js';
+import { SextonError } from '../../shared/errors.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { printable } from '../../shared/text.js';
+import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
+import { TIME_MS_MAX } from '../../catalog/limits.js';
+import { clientCommand, type ClientFlags } from '../client-command.js';
+import { formatDuration } from '../duration.js';
+import { REQUEST_ID, VALIDATE_ONLY, writeOptions } from '../flags/common.js';
+import { flag, switchFlag } from '../flags/flag.js';
+import { duration } from '../flags/parsers.js';
+import type { CliIo } from '../io.js';
+import { reason } from '../purges/render.js';
+import { waitForPurge } from '../purges/wait-for-purge.js';
+import { contentsOf, sessionsOf } from '../streams/delete-preview.js';
+import { asListed, confirmMany } from '../streams/many-streams.js';
+import { ETAG, incarnationFlag, selectedStream } from '../streams/selection.js';
+import { by, counted, qualifiedName, time } from '../terminal/format.js';
+import { jsonDocument, jsonLine } from '../terminal/print.js';
+import { renderFields } from '../terminal/table.js';
+
+const NAMES_MAX = 100;
+const WAIT_DEFAULT = '1h';
+/** The budget is checked again when the leader takes up the purge. The answer waits this long for that. */
+const BEGIN_WAIT_MS = 1_000;
+const BEGIN_POLL_MS = 100;
+
+const CAUTION = `Once a purge has begun, the stream cannot be undeleted.
+Stop writers without a session first: the purge does not wait for their uploads. A sweep removes what arrives later,
+unless a new stream has the same prefix by then. Such objects become part of that stream.
+`;
+
+const HELP = `
+It works under any minimum grace period, but never under a hold. With access control, another admin than the one who deleted
+must run it, and the receipt names both. The budget, pauses and sessions still delay the purge.
+
+${CAUTION}
+Examples:
+  sexton purge now web
+  sexton purge now web acme/api --yes --wait`;
+
+const NOW_FLAGS = [
+  incarnationFlag(),
+  ETAG,
+  switchFlag('-y, --yes', 'do not ask; required where there is no terminal'),
+  flag(
+    '--wait [duration]',
+    `wait until the objects are removed; at most ${WAIT_DEFAULT} each if no duration is given`,
+    {
+      parse: duration(SECOND_MS, 30 * DAY_MS),
+      preset: WAIT_DEFAULT,
+    },
+  ),
+  REQUEST_ID,
+  VALIDATE_ONLY,
+];
+type NowFlags = ClientFlags<typeof NOW_FLAGS>;
+
+export const nowCommand = clientCommand({
+  name: 'now',
+  argument: new Argument('<stream...>', `deleted streams, at most ${NAMES_MAX}`),
+  description: 'end the grace period of a deleted stream, after a question; for admins',
+  flags: NOW_FLAGS,
+  help: HELP,
+  validate: (command, { incarnation, etag, requestId }, names: string[]) => {
+    if (names.length > NAMES_MAX) command.error(`error: name at most ${NAMES_MAX} streams`);
+    if (names.length > 1 && (incarnation ?? etag ?? requestId) !== undefined)
+      command.error('error: --incarnation, --etag and --request-id need exactly one stream');
+  },
+  run: purgeNow,
+});
+
+async function purgeNow(io: CliIo, flags: NowFlags, client: SextonClient, names: string[]): Promise<number> {
+  const print = (json: object, text: string): void => {
+    if (flags.output === 'json') io.stdout(names.length === 1 ? jsonDocument(json) : jsonLine(json));
+    else io.stdout(names.length === 1 ? text : `${text}\n`);
+  };
+  // If one name is refused here, no stream is changed.
+  const plans: Plan[] = [];
+  for (const name of new Set(names)) plans.push(await planFor(client, selectedStream(name, flags)));
+  const changes = plans.filter(({ endsGrace }) => endsGrace);
+
+  if (flags.validateOnly) {
+    for (const plan of plans)
+      print(plan.after, flags.output === 'json' ? '' : await previewText(client, plan));
+    io.stderr(`${changes.length > 0 ? CAUTION : ''}nothing was changed\n`);
+    return EXIT_STATUS.OK;
+  }
+  if (!flags.yes && changes.length > 0) {
+    for (const plan of changes) io.stderr(`${await previewText(client, plan)}\n`);
+    const refused = await confirmMany(io, CAUTION, `Purge ${counted(changes.length, 'stream')} now?`);
+    if (refused !== undefined) return refused;
+  }
+  for (const { after } of changes) {
+    // The etag names the delete that was shown, and no later one.
+    await client.guards.endGracePeriod(asListed(after), writeOptions(flags));
+    io.stderr(`the grace period of ${printable(qualifiedName(after))} is ended\n`);
+  }
+  for (const { after, endsGrace } of plans) {
+    if (!endsGrace) io.stderr(`the grace period of ${printable(qualifiedName(after))} was over already\n`);
+    if (flags.wait !== undefined) await waitForPurge(io, client, after, { limitMs: flags.wait });
+    const { stream, waitsFor } = await progressOf(io, client, after);
+    print({ ...stream, waitsFor }, answerText(stream, waitsFor));
+  }
+  return EXIT_STATUS.OK;
+}
+
+interface Plan {
+  readonly before: Stream;
+  readonly after: Stream;
+  /** False: the grace period is over already. */
+  readonly endsGrace: boolean;
+}
+
+async function planFor(client: SextonClient, target: ReturnType<typeof selectedStream>): Promise<Plan> {
+  const after = await client.guards.endGracePeriod(target, { validateOnly: true });
+  const before = await reread(client, after);
+  const endsGrace = after.purge?.graceEnd !== undefined && after.purgeAfterMs !== before.purgeAfterMs;
+  return { before, after, endsGrace };
+}
+
+async function reread(client: SextonClient, { tenant, name, incarnation }: Stream): Promise<Stream> {
+  return (await client.getStream({ tenant, name, incarnation })).stream;
+}
+
+async function previewText(client: SextonClient, { before, endsGrace }: Plan): Promise<string> {
+  if (!endsGrace) return `the grace period of ${printable(qualifiedName(before))} is over already\n`;
+  const [contents, sessions, page] = await Promise.all([
+    contentsOf(client, before),
+    sessionsOf(client),
+    client.listPurgesPage({ tenant: before.tenant, pageSize: 1 }),
+  ]);
+  const guards = guardsBefore(before, page);
+  return renderFields([
+    ['purge now', `${qualifiedName(before)}, incarnation ${before.incarnation}`],
+    ['prefix', before.prefix],
+    ['objects', contents.objects],
+    ['last write', contents.lastWrite],
+    ['deleted', time(before.deleteTimeMs) + by(before.deletedBy)],
+    ['grace period', `ends now instead of at ${time(before.purgeAfterMs)}`],
+    ...(guards.length > 0 ? guards : [sessions]).map((text) => ['waits for', text] as const),
+    ['name is free', nameText(before)],
+  ]);
+}
+
+async function progressOf(
+  io: CliIo,
+  client: SextonClient,
+  target: Stream,
+): Promise<{ readonly stream: Stream; readonly waitsFor: readonly string[] }> {
+  for (let waitedMs = 0; ; waitedMs += BEGIN_POLL_MS) {
+    const page = await client.listPurgesPage({ tenant: target.tenant, pageSize: 1_000 });
+    // Only the list has what the leader has not committed.
+    const live = page.purges.find(({ stream }) => stream.incarnation === target.incarnation);
+    const stream = live?.stream ?? (await reread(client, target));
+    if (stream.state === 'ACTIVE')
+      throw new SextonError('STREAM_NOT_DELETED', `${qualifiedName(stream)} was undeleted in the meantime`);
+    if (stream.state === 'PURGED') return { stream, waitsFor: [] };
+    const guards = guardsBefore(stream, page);
+    const delay = live === undefined ? '' : reason(live).replace(/^waits for /, '');
+    const waitsFor = guards.length > 0 || delay === '' ? guards : [delay];
+    if (waitsFor.length > 0 || stream.state !== 'DELETED' || waitedMs >= BEGIN_WAIT_MS)
+      return { stream, waitsFor };
+    await setTimeout(BEGIN_POLL_MS, undefined, { signal: io.interrupt });
+  }
+}
+
+/** What a person must lift before the purge advances. */
+function guardsBefore(stream: Stream, { summary }: PurgePage): string[] {
+  const { hold, purge } = stream;
+  const target = `${qualifiedName(stream)} --incarnation ${stream.incarnation}`;
+  const pause = summary.pauseReason === 'RESTORED' ? 'the pause after a restore' : 'the pause of all purges';
+  return [
+    hold !== undefined && `the release of its hold: ${hold.reason}`,
+    purge?.awaitsApproval === true &&
+      `an approval, because it is over the budget: 'sexton purge approve ${target}'`,
+    purge?.pauseTimeMs !== undefined && `the end of its pause: 'sexton purge resume ${target}'`,
+    summary.clusterPaused && `the end of ${pause}: 'sexton purge resume --all'`,
+    !summary.clusterPaused && summary.stopReason !== undefined && `the leader: ${summary.stopMessage}`,
+  ].filter((text) => text !== false);
+}
+
+function answerText(stream: Stream, waitsFor: readonly string[]): string {
+  return renderFields([
+    ['stream', `${qualifiedName(stream)}, incarnation ${stream.incarnation}`],
+    ['state', stream.state],
+    ...(waitsFor.length > 0 ? waitsFor : ['nothing']).map((text) => ['waits for', text] as const),
+    ['name is free', nameText(stream)],
+  ]);
+}
+
+function nameText({ prefix, incarnation, reusableAfterMs }: Stream): string {
+  if (prefix.endsWith(`/${incarnation}/`)) return 'now: a new stream gets another prefix';
+  if (reusableAfterMs === undefined)
+    return `with this prefix, a little over ${formatDuration(DELETE_EXPIRY_MS)} after the purge has ended`;
+  return reusableAfterMs < TIME_MS_MAX
+    ? `with this prefix, at ${time(reusableAfterMs)}`
+    : 'only with another prefix: this store cannot stop late deletes';
+}
