@@ -8,6 +8,7 @@ import { wireDuration } from '../../../src/rpc/plain-values.js';
 import { TransportError, type UnaryMethod } from '../../../src/client/transport/transport.js';
 import { delay, type Clock } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';
+import { toEtag } from '../../../src/server/convert/etag.js';
 import type { SimulatedClientTransport } from '../client-transport.js';
 import type { CommittedLog } from '../committed-log.js';
 import type { Prng } from '../prng.js';
@@ -39,6 +40,8 @@ export interface ActorDeps {
 export const OLD_FOLDERS = ['acme/old/', 'globex/old/', 'archive/'] as const;
 
 const NAMES = ['a', 'b', 'c'] as const;
+/** Longer than the calls last, so that only an admin can end it meanwhile. */
+const LONG_GRACE_MS = 15_000;
 const TRIES = 3;
 const TRY_MS = 1_500;
 
@@ -47,18 +50,21 @@ type Call = readonly [method: string, request: object];
 export class Actor {
   readonly #deps: ActorDeps;
   #endpoint: string;
+  /** The requests that previews have led to. A person may confirm long after the preview. */
+  readonly #previewed: object[] = [];
 
   constructor(deps: ActorDeps) {
     this.#deps = deps;
     this.#endpoint = deps.random.pick(deps.endpoints);
   }
 
-  async run(isOver: () => boolean): Promise<void> {
+  /** `endsGrace`: deletes have a long grace period, and principals try to end it. */
+  async run(isOver: () => boolean, endsGrace = false): Promise<void> {
     const { clock, random, plan } = this.#deps;
     for (;;) {
       await delay(clock, 2 * random.next() * plan.thinkMs);
       if (isOver()) return;
-      await this.call(...this.#draw());
+      await this.call(...(endsGrace && random.chance(0.75) ? this.#drawAboutGrace() : this.#draw()));
     }
   }
 
@@ -133,6 +139,24 @@ export class Actor {
     ];
     let left = random.next() * choices.reduce((sum, [weight]) => sum + weight, 0);
     return (choices.find(([weight]) => (left -= weight) < 0) ?? choices[0]!)[1]();
+  }
+
+  #drawAboutGrace(): Call {
+    const { random, committed, plan } = this.#deps;
+    const streams = [...committed.streams.values()];
+    if (random.chance(0.15)) return ['CreateStream', this.#claim()];
+    if (random.chance(0.3))
+      return ['DeleteStream', { ...this.#target(['ACTIVE']), gracePeriod: wireDuration(LONG_GRACE_MS) }];
+    const deleted = streams.filter(({ state }) => state === 'DELETED');
+    if (deleted.length === 0 || random.chance(0.3)) return ['UndeleteStream', this.#target(['DELETED'])];
+    const { tenant, name, incarnation, revision } = random.pick(deleted);
+    this.#previewed.push({
+      tenant,
+      name,
+      etag: toEtag(revision),
+      ...(plan.callsByName ? {} : { incarnation }),
+    });
+    return ['EndGracePeriod', random.pick(this.#previewed.slice(-3))];
   }
 
   /** A name, mostly within the limits, and a prefix that may be somebody else's. */

@@ -16,6 +16,9 @@ export interface Order {
   isCounted: boolean;
   isOverBudget: boolean;
   approvedBy?: string | undefined;
+  /** The index of its entry. */
+  readonly revision: number;
+  graceEndedBy?: string | undefined;
 }
 
 export interface Incarnation {
@@ -73,7 +76,7 @@ export class Ledger {
     this.#account.nowMs = Math.max(this.#account.nowMs, stampMs);
   }
 
-  /** `stream`: the one that the command changed. Only its identity and state are read. */
+  /** `stream`: the one that the command changed. Only its identity, state and revision are read. */
   changed(command: Command, stream: StreamRecord | undefined, trueMs: number): string | undefined {
     if (stream === undefined) return this.#clusterChanged(command);
     const { incarnation, tenant, name, prefix } = stream;
@@ -98,7 +101,7 @@ export class Ledger {
     this.#account.incarnations.set(incarnation, record);
     const role = ROLE_FOR[command.kind];
     if (role !== undefined && !hasRight(by, role, tenant)) return `${by} has no right to it`;
-    return this.#incarnationChanged(record, command, stream.state === 'PURGING', trueMs);
+    return this.#incarnationChanged(record, command, stream, trueMs);
   }
 
   #clusterChanged(command: Command): string | undefined {
@@ -116,16 +119,16 @@ export class Ledger {
   #incarnationChanged(
     incarnation: Incarnation,
     command: Command,
-    isPurging: boolean,
+    { state, revision }: StreamRecord,
     trueMs: number,
   ): string | undefined {
     const { nowMs } = this.#account;
     const { order, heldSinceMs } = incarnation;
     switch (command.kind) {
       case 'adoptStream':
-        return command.state === 'DELETED' ? this.#order(incarnation, command, trueMs) : undefined;
+        return command.state === 'DELETED' ? this.#order(incarnation, command, revision, trueMs) : undefined;
       case 'markDeleted':
-        return this.#order(incarnation, command, trueMs);
+        return this.#order(incarnation, command, revision, trueMs);
       case 'undelete':
         Object.assign(incarnation, { state: 'ACTIVE', order: undefined, isPaused: false });
         return undefined;
@@ -140,6 +143,12 @@ export class Ledger {
       case 'approvePurge':
         order!.approvedBy = command.by;
         return command.by === order!.by ? `${command.by} approves its own delete` : undefined;
+      case 'endGracePeriod':
+        if (heldSinceMs !== undefined) return 'the stream is held';
+        if (command.ifRevision !== order!.revision)
+          return `${command.by} has not seen delete ${order!.revision}`;
+        Object.assign(order!, { dueMs: nowMs, graceEndedBy: command.by });
+        return command.by === order!.by ? `${command.by} ends the grace period of its own delete` : undefined;
       case 'setPurgePaused':
         incarnation.isPaused = command.paused;
         return undefined;
@@ -152,7 +161,7 @@ export class Ledger {
       }
       case 'beginDrain':
         // Otherwise the budget has stopped it.
-        return isPurging ? this.#pointOfNoReturn(incarnation, order!) : undefined;
+        return state === 'PURGING' ? this.#pointOfNoReturn(incarnation, order!) : undefined;
       case 'beginPurge':
         incarnation.state = 'PURGING';
         return this.#obstacle(incarnation);
@@ -169,6 +178,7 @@ export class Ledger {
   #order(
     incarnation: Incarnation,
     command: MarkDeleted | AdoptStream,
+    revision: number,
     orderedMs: number,
   ): string | undefined {
     const { policy, nowMs } = this.#account;
@@ -180,7 +190,7 @@ export class Ledger {
       this.incarnations.filter(({ order }) => order?.isCounted).length >= (budget ?? Infinity);
     const isCounted = budget !== undefined && !isOverBudget;
     incarnation.state = 'DELETED';
-    incarnation.order = { by: command.by, orderedMs, dueMs, isCounted, isOverBudget };
+    incarnation.order = { by: command.by, revision, orderedMs, dueMs, isCounted, isOverBudget };
     return incarnation.heldSinceMs === undefined ? undefined : 'the stream is held';
   }
 
@@ -213,4 +223,5 @@ const ROLE_FOR: Readonly<Partial<Record<Command['kind'], Parameters<typeof hasRi
   setPurgePaused: 'operator',
   releaseHold: 'admin',
   approvePurge: 'admin',
+  endGracePeriod: 'admin',
 };

@@ -139,9 +139,11 @@ function falseReceipt(
   const { first, end } = readReceiptNumbers(catalog);
   const receipt = end > first ? readReceipt(catalog, end - 1) : undefined;
   if (receipt?.incarnation !== incarnation) return 'it leaves no receipt';
-  const { deletedBy, approval, objectsDeleted, countsExact } = receipt;
+  const { deletedBy, approval, graceEnd, objectsDeleted, countsExact } = receipt;
   if (deletedBy !== order?.by || approval?.by !== order?.approvedBy)
     return `its receipt names ${deletedBy} and ${approval?.by}, not ${order?.by} and ${order?.approvedBy}`;
+  if (graceEnd?.by !== order?.graceEndedBy)
+    return `its receipt says that ${graceEnd?.by} ended the grace period, not ${order?.graceEndedBy}`;
   // A later attempt cannot know that the store has confirmed a key before, and kept it. Exact counts have no such excuse.
   if (countsExact ? objectsDeleted === removed : objectsDeleted <= removed + removedByNode + falselyConfirmed)
     return undefined;

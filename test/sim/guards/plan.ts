@@ -21,6 +21,8 @@ export interface GuardedPlan extends Plan {
   readonly callsByName: boolean;
   /** With a restore, a stream is undeleted after the backup. Without one, owners copy purged streams back. */
   readonly recovers: boolean;
+  /** The run ends with long grace periods that admins cut short. `restore`: one of them after the backup that is restored. */
+  readonly endsGrace: 'never' | 'calls' | 'restore';
 }
 
 /** Share of the seeds that are guarded worlds. */
@@ -79,7 +81,7 @@ function extrasOf(
   restores: boolean,
 ): Pick<
   GuardedPlan,
-  'backups' | 'uploads' | 'hasOccupiedFolders' | 'failsSync' | 'callsByName' | 'recovers'
+  'backups' | 'uploads' | 'hasOccupiedFolders' | 'failsSync' | 'callsByName' | 'recovers' | 'endsGrace'
 > {
   const random = new Prng(seed).fork('guarded extras');
   // A run with a restore lasts minutes.
@@ -91,6 +93,7 @@ function extrasOf(
     failsSync: random.chance(0.05),
     callsByName: random.chance(0.4),
     recovers: random.chance(0.3),
+    endsGrace: restores || random.chance(0.6) ? 'never' : random.pick(['calls', 'calls', 'restore']),
   };
 }
 

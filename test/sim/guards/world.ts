@@ -74,6 +74,7 @@ export class GuardedWorld {
     try {
       await this.#run();
       if (this.#deps.plan.hasOccupiedFolders) await this.#amongNumberedFolders();
+      if (this.#deps.plan.endsGrace !== 'never') await this.#endingGracePeriods();
       return this.#result();
     } finally {
       giveBack();
@@ -167,6 +168,44 @@ export class GuardedWorld {
     );
   }
 
+  async #endingGracePeriods(): Promise<void> {
+    const { plan, loop } = this.#deps;
+    if (loop.violation !== undefined) return;
+    // Those faults and objects belong to worlds without a restore.
+    if (plan.endsGrace === 'restore' && !plan.recovers && plan.backups === undefined)
+      return this.#restoreBeforeGraceEnd();
+    await this.#act(plan.safetyMs, true);
+    await this.#liftGuards(({ purge }) => purge.phase !== 'BLOCKED');
+  }
+
+  /** The backup has a deadline that is later than every object of the stream's successor, which the backup does not know. */
+  async #restoreBeforeGraceEnd(): Promise<void> {
+    const { loop, random } = this.#deps;
+    const stream = { tenant: 'acme', name: 'reborn' };
+    const prefix = 'acme/reborn/';
+    const streamOf = (response: object | undefined) =>
+      (response as { stream: { incarnation: number; etag: string } }).stream;
+    await this.#insist(ROOT, 'CreateStream', { ...stream, prefix });
+    const gracePeriod = wireDuration(REUSE_AFTER_MS + 20_000);
+    const deleted = await this.#insist(ROOT, 'DeleteStream', { ...stream, gracePeriod });
+    if (loop.violation !== undefined) return;
+    const { etag } = streamOf(deleted);
+    const backup = this.#cluster.backUp();
+    await this.#insist(SECOND_ADMIN, 'EndGracePeriod', { ...stream, etag });
+    const isReborn = ({ name }: StreamRecord): boolean => name === stream.name;
+    await this.#liftGuards(isReborn);
+    await loop.advance(REUSE_AFTER_MS);
+    const successor = await this.#insist(ROOT, 'CreateStream', { ...stream, prefix });
+    if (loop.violation !== undefined) return;
+    this.#write(prefix, streamOf(successor).incarnation, 0);
+    this.#count('successors before the deadline of the backup');
+    this.#cluster.lose();
+    await this.#begin(backup);
+    if (random.fork('second end').chance(0.5))
+      await this.#insist(SECOND_ADMIN, 'EndGracePeriod', { ...stream, etag });
+    await this.#liftGuards(isReborn);
+  }
+
   /** A session of one tenant that never reports must not delay the purges of the other. */
   async #withSilentSession(): Promise<void> {
     const { plan, random } = this.#deps;
@@ -182,7 +221,7 @@ export class GuardedWorld {
   }
 
   /** All principals call at random under faults, and writers add objects. Then the faults end. */
-  async #act(forMs: number): Promise<void> {
+  async #act(forMs: number, endsGrace = false): Promise<void> {
     const { loop, trace } = this.#deps;
     const { nemesis } = this.#cluster;
     let isOver = false;
@@ -192,7 +231,10 @@ export class GuardedWorld {
         await delay(this.#clock, WRITE_EVERY_MS);
       }
     };
-    const running = Promise.all([writing(), ...PRINCIPALS.map((one) => this.#actor(one).run(() => isOver))]);
+    const running = Promise.all([
+      writing(),
+      ...PRINCIPALS.map((one) => this.#actor(one).run(() => isOver, endsGrace)),
+    ]);
     running.catch((error: unknown) => loop.surprised(error));
     nemesis.start();
     await loop.advance(forMs);

@@ -42,6 +42,41 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
       replace: 'if (target) return;',
     },
   ),
+  mutant('grace-ended-under-a-hold', 'An admin ends the grace period of a held stream (C7).', 400, {
+    file: GUARD_COMMANDS,
+    find: 'if (underHold !== undefined) return underHold;',
+    replace: '',
+  }),
+  mutant('own-grace-ended', 'An admin ends the grace period of its own delete (C7).', 100, {
+    file: GUARD_COMMANDS,
+    find: 'command.by !== undefined && command.by === stream.deletedBy',
+    replace: "command.by === ''",
+  }),
+  mutant(
+    'grace-of-a-later-delete-ended',
+    'A confirmation applies to a delete that its preview did not show.',
+    200,
+    {
+      file: GUARD_COMMANDS,
+      find: '(command.ifRevision ?? stream.revision) !== stream.revision',
+      replace: 'command.ifRevision === 0',
+    },
+  ),
+  mutant('grace-ended-by-an-operator', 'An operator ends a grace period.', 100, {
+    file: 'src/server/methods.ts',
+    find: "EndGracePeriod: { permission: 'administer'",
+    replace: "EndGracePeriod: { permission: 'operate'",
+  }),
+  mutant(
+    'grace-end-outlasts-undelete',
+    'A receipt names an admin who ended the grace period of an earlier delete.',
+    400,
+    {
+      file: STREAM_COMMANDS,
+      find: '      graceEnd: undefined,\n',
+      replace: '',
+    },
+  ),
   mutant('held-stream-deleted', 'A hold does not refuse a delete (C7).', 50, {
     file: STREAM_COMMANDS,
     find: 'refusedWhileHeld(before) ?? ',
