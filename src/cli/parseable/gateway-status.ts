@@ -9,14 +9,15 @@ import { renderFields, renderTable, type TableLook } from '../terminal/table.js'
 import { ALL_EVERY_MS, type StatusView } from './common.js';
 
 export function gatewayTable(status: GatewayStatus, look: TableLook = {}): string {
-  const { revision, problem, sessionId, drainedRevision } = status;
+  const { revision, problem, ready, sessionId, drainedRevision } = status;
   const fields: [string, string][] = [
     ['catalog', revision === undefined ? 'not read yet' : `revision ${revision}`],
     ['session', sessionId === '' ? 'none' : `${sessionId}, drained to ${drainedRevision}`],
-    ['writes', problem === '' ? 'accepted' : `refused: ${problem}`],
+    ['writes', problem === '' ? 'accepted' : `${ready ? 'only events are accepted' : 'refused'}: ${problem}`],
     ['known names', count(status.knownNames)],
     ['in flight', `${count(status.requestsInFlight)} requests, ${count(status.writesInFlight)} writes`],
     ['refused', count(status.refusedTotal)],
+    ['unchecked', count(status.uncheckedTotal)],
   ];
   const rows = status.nodes.map(({ node, state }) => [node, state]);
   return `${renderFields(fields)}\n${renderTable([{ title: 'NODE' }, { title: 'STATE' }], rows, look)}`;

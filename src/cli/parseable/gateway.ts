@@ -15,7 +15,10 @@ A reverse proxy in front of a Parseable deployment, for its console, its API and
 nodes, and everything else to the query node. A delete through the gateway is a delete in the catalog: the stream can be
 undeleted during the grace period and receives no more events. Its objects are removed after every node has forgotten it.
 A held stream can neither be deleted nor get a retention.
-Run 'sexton parseable sync' as well, and make sure that clients can reach the nodes only through the gateway.
+Run 'sexton parseable sync' as well, and make sure that deletes can reach the nodes only through the gateway.
+
+While the catalog does not answer, the gateway refuses creates and deletes. It still forwards events, except for streams
+that it knows to be deleted.
 
 Several gateways can run at the same time, each with its own session.
 
@@ -40,7 +43,7 @@ const GATEWAY_FLAGS = [
   ),
   durationFlag(
     '--stale-after <duration>',
-    'refuse writes when the catalog has not answered for this long',
+    'refuse creates and deletes when the catalog has not answered for this long; if you set it, events are refused too',
     '30s',
     1_000,
     10 * MINUTE_MS,
@@ -90,14 +93,16 @@ export const gatewayCommand = localCommand({
   flags: GATEWAY_FLAGS,
   help: clientHelp(HELP),
   run: (io, flags, _argument, command) => {
-    const isGraceChosen = command.getOptionValueSource('gracePeriod') !== 'default';
-    return gateway(io, flags, isGraceChosen ? flags.gracePeriod : undefined).catch((error: unknown) =>
-      reportError(io, error, flags.output),
-    );
+    const isChosen = (name: keyof GatewayFlags): boolean => command.getOptionValueSource(name) !== 'default';
+    return gateway(io, flags, isChosen).catch((error: unknown) => reportError(io, error, flags.output));
   },
 });
 
-async function gateway(io: CliIo, flags: GatewayFlags, gracePeriodMs: number | undefined): Promise<number> {
+async function gateway(
+  io: CliIo,
+  flags: GatewayFlags,
+  isChosen: (name: keyof GatewayFlags) => boolean,
+): Promise<number> {
   // Loaded here, so that help and other commands load neither the client nor the proxy.
   const [{ SextonClient }, { createParseableGateway }] = await Promise.all([
     import('../../client/index.js'),
@@ -113,8 +118,9 @@ async function gateway(io: CliIo, flags: GatewayFlags, gracePeriodMs: number | u
         ingest: flags.ingest,
         query: unlessEmpty(flags.query),
         node: unlessEmpty(flags.node),
-        gracePeriodMs,
+        gracePeriodMs: isChosen('gracePeriod') ? flags.gracePeriod : undefined,
         staleAfterMs: flags.staleAfter,
+        refusesWhenStale: isChosen('staleAfter'),
         unknownStreams: flags.unknownStreams,
         trustsTenantHeader: flags.trustTenantHeader,
         nodeId: unlessEmpty(flags.nodeId),
@@ -129,10 +135,10 @@ async function gateway(io: CliIo, flags: GatewayFlags, gracePeriodMs: number | u
       },
       log,
     );
-    const port = await made.listen();
-    log('info', { listen: flags.listen, port }, 'gateway is listening');
+    const onListening = (port: number): void =>
+      log('info', { listen: flags.listen, port }, 'gateway is listening');
     const view = gatewayView(() => made.status());
-    await withStatus(io, flags, view, () => made.run(io.interrupt));
+    await withStatus(io, flags, view, () => made.run(io.interrupt, onListening));
   } finally {
     client.close();
   }

@@ -39,17 +39,25 @@ export class Answers {
   }
 
   /**
-   * The gateway's own pages. `path`: without `/sexton`. `notReady`: why writes do not pass.
+   * The gateway's own pages. `path`: without `/sexton`. `notReady`: why events do not pass. `unknown`: why the state of
+   * names is unknown.
    *
    *   /livez     200 while the process answers
-   *   /readyz    200 while writes pass, otherwise 503 with the reason
+   *   /readyz    200 while events pass, otherwise 503; both with the reason, if there is one
    *   /metrics   Prometheus text
    */
-  async ownPage(res: ServerResponse, path: string, notReady: string | undefined): Promise<void> {
+  async ownPage(
+    res: ServerResponse,
+    path: string,
+    notReady: string | undefined,
+    unknown: string | undefined,
+  ): Promise<void> {
     const { method } = res.req;
     const metrics = this.#metrics;
     if (method !== 'GET' && method !== 'HEAD') send(res, 405, 'only GET and HEAD\n');
     else if (path === '/readyz' && notReady !== undefined) send(res, 503, `not ready: ${notReady}\n`);
+    else if (path === '/readyz' && unknown !== undefined)
+      send(res, 200, `ok, but only for events and reads: ${unknown}\n`);
     else if (path === '/livez' || path === '/readyz') send(res, 200, 'ok\n');
     else if (path === '/metrics')
       send(res, 200, await metrics.render(), { 'content-type': metrics.contentType });

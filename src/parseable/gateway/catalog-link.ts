@@ -2,9 +2,10 @@
  * The gateway's connection to the catalog: the states of names, which a watch keeps current, and a session that makes
  * purges wait for forwarded writes.
  *
- * - A write begins only while the state of names is certain and the lease is valid: the watch has reported within
- *   `staleAfterMs`, and it has reached the revision at which the session opened. Purges wait for the write from its
- *   beginning to its end.
+ * - The state of names is known while the lease is valid, the watch has reported within `staleAfterMs`, and it has
+ *   reached the revision at which the session opened. Purges wait for a write that begins then, until its end.
+ * - Events may also begin while the state is unknown. They are counted in the same way, and the session never reports
+ *   more than the watch has shown. Purges therefore wait for them as long as the session lasts, but not beyond that.
  * - A change of the catalog is applied to the writes in flight in the same turn of the event loop. No write can
  *   therefore begin between the arrival of a tombstone and the report that it has drained.
  * - The session ends with the gateway, as settled if no write is in flight. After a crash the cluster waits for one
@@ -149,12 +150,15 @@ export class CatalogLink {
   /** What is known now. It is valid only in this turn of the event loop. */
   knowledge(): Knowledge {
     const { states } = this;
-    // The cluster's time continues between two messages of the watch. It may run slower than this clock, and is
-    // therefore not estimated beyond the next message.
-    const clusterTimeMs = states.clusterTimeMs + Math.min(this.ageMs(), this.#progressIntervalMs);
+    // The cluster's time continues between two messages of the watch, and a fence must end even if the next one never
+    // comes. That time may run at half speed, and the estimate does the same once a message is overdue.
+    const ageMs = states.isListed ? this.ageMs() : 0;
+    const clusterTimeMs =
+      states.clusterTimeMs + Math.max(Math.min(ageMs, this.#progressIntervalMs), ageMs / 2);
     return {
       unknownBecause: this.unknownBecause(),
       stateOf: (stream) => states.get(stream, clusterTimeMs),
+      isListed: states.isListed,
       hasDead: states.size > 0,
       clusterTimeMs,
     };
@@ -194,6 +198,15 @@ export class CatalogLink {
     await this.#advanced.until(() => this.states.revision >= revision, {
       clock: this.#deps.clock,
       maxMs: waitMs,
+    });
+  }
+
+  /** Resolves when the catalog has been listed, after `waitMs`, or when `signal` aborts. */
+  async listed(waitMs: number, signal: AbortSignal): Promise<void> {
+    await this.#advanced.until(() => this.states.isListed, {
+      clock: this.#deps.clock,
+      maxMs: waitMs,
+      signal,
     });
   }
 

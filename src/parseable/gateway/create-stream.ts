@@ -54,7 +54,28 @@ export async function createStream(
 function notReusable(stream: StreamKey, current: Timed<StreamAnswer>): Refusal | undefined {
   const { stream: incarnation, clusterTimeMs = Infinity } = current;
   const dead = deadRefusal(stream, incarnation, 409);
-  if (dead !== undefined) return dead;
+  if (dead !== undefined) return blocked(dead, incarnation, current.clusterTimeMs ?? -Infinity);
   const isFenced = incarnation.state === 'PURGED' && (incarnation.reusableAfterMs ?? 0) > clusterTimeMs;
   return isFenced ? fencedRefusal(stream, incarnation, 409, clusterTimeMs) : undefined;
+}
+
+/** Adds how long a deleted stream blocks its name, and what shortens that. `blocked_until` is the earliest possible end. */
+function blocked(dead: Refusal, stream: Stream, clusterTimeMs: number): Refusal {
+  const { state, hold, purgeAfterMs = -Infinity, incarnation } = stream;
+  const adding = (text: string): Refusal => ({
+    ...dead,
+    error: `${dead.error}. The name is blocked until ${text}`,
+  });
+  if (hold !== undefined)
+    return adding('an admin of Sexton has released the hold of the stream, and its purge has ended');
+  if (state !== 'DELETED' || purgeAfterMs <= clusterTimeMs)
+    return adding('shortly after its purge has ended; to see the progress: sexton purge list');
+  const until = new Date(purgeAfterMs).toISOString();
+  const command = `sexton purge now ${nameOf(stream)} --incarnation ${incarnation}`;
+  return {
+    ...adding(
+      `${until}, and then until its purge has ended. An admin of Sexton can destroy the data earlier: ${command}`,
+    ),
+    facts: { ...dead.facts, blocked_until: until },
+  };
 }

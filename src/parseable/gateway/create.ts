@@ -7,13 +7,16 @@ import { loggerOf, type Log } from '../log.js';
 import { BACKOFF } from '../catalog-follower.js';
 import { Caller } from './caller.js';
 import { CatalogLink, gatewaySessions } from './catalog-link.js';
+import { notReadyBecause } from './decide.js';
 import { GatewayMetrics } from './gateway-metrics.js';
 import { GatewayServer } from './gateway-server.js';
 import {
   ADOPT_TIMEOUT_MS,
   DEAD_NAMES_MAX,
+  FIRST_CONTACT_MS,
   NAMES_WITH_WRITES_MAX,
   nodeIdOf,
+  parseListen,
   poolsOf,
   PROBES_AT_ONCE,
   sessionTimesOf,
@@ -22,18 +25,21 @@ import {
 import { aborted } from '../../shared/abort.js';
 
 export interface Gateway {
-  /** Resolves to the port that it listens on. Rejects with FatalError. */
-  listen(): Promise<number>;
-  /** Runs until `signal` aborts, and then until the requests in flight have ended, at most for the drain timeout. */
-  run(signal: AbortSignal): Promise<void>;
+  /**
+   * Runs until `signal` aborts, and then until the requests in flight have ended, at most for the drain timeout. Rejects with
+   * FatalError if it cannot listen.
+   */
+  run(signal: AbortSignal, onListening: (port: number) => void): Promise<void>;
   status(): GatewayStatus;
 }
 
 export interface GatewayStatus {
   /** The catalog has been seen up to here. Undefined until the first listing is complete. */
   readonly revision: number | undefined;
-  /** Why writes to all names are refused; '' = they are not. */
+  /** Why the state of names is unknown, and creates and deletes are refused; '' = it is known. */
   readonly problem: string;
+  /** Events pass. With a `problem`, they are checked only against the last known state. */
+  readonly ready: boolean;
   /** '' = no session is open. */
   readonly sessionId: string;
   /** Confirmed by the cluster; 0 = none yet. */
@@ -42,6 +48,8 @@ export interface GatewayStatus {
   readonly requestsInFlight: number;
   readonly writesInFlight: number;
   readonly refusedTotal: number;
+  /** Requests with events that were forwarded during a `problem`. */
+  readonly uncheckedTotal: number;
   readonly nodes: readonly {
     readonly node: string;
     /** DOWN: a recent connection attempt failed, and the node is skipped for a while. */
@@ -54,6 +62,8 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
   const logger = loggerOf(log);
   const pools = poolsOf(settings);
   const nodeId = nodeIdOf(settings);
+  // An address that is not valid is refused now, and not after the wait for the catalog.
+  parseListen(settings.listen);
   const clock = systemClock;
   const http = new HttpCaller({ clock, connectionsMax: PROBES_AT_ONCE, ca: settings.ca });
   const { staleAfterMs, brokenWriteMs, unknownStreams, gracePeriodMs } = settings;
@@ -76,12 +86,14 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
     },
   );
   const caller = new Caller({ http, pool: pools.query, clock, logger, timeoutMs: settings.idleTimeoutMs });
+  const isReady = (): boolean => notReadyBecause(link.knowledge(), settings) === undefined;
   const metrics: GatewayMetrics = new GatewayMetrics(() => ({
     requestsInFlight: server.requestsInFlight,
     writesInFlight: link.writesInFlight,
     knownNames: link.states.size,
     catalogAgeMs: link.ageMs(),
-    isReady: link.unknownBecause() === undefined,
+    isReady: isReady(),
+    isStateKnown: link.unknownBecause() === undefined,
   }));
   const shared = { client, caller, adoptTimeoutMs: ADOPT_TIMEOUT_MS };
   const server: GatewayServer = new GatewayServer({
@@ -95,15 +107,19 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
     logger,
   });
   return {
-    listen: () => server.listen(),
-    run: async (signal) => {
+    run: async (signal, onListening) => {
       // The session outlives the listener: purges must wait for the last requests.
       const ending = new AbortController();
       const following = link.run(ending.signal);
       // An error that ends the watch is fatal, and ends the listener too.
       following.catch(() => ending.abort());
       try {
-        await aborted(signal, ending.signal);
+        const stopped = aborted(signal, ending.signal);
+        if (!settings.refusesWhenStale)
+          await Promise.race([link.listed(FIRST_CONTACT_MS, ending.signal), stopped]);
+        if (signal.aborted || ending.signal.aborted) return;
+        onListening(await server.listen());
+        await stopped;
         await server.stop();
       } finally {
         ending.abort(new Error('the gateway ends'));
@@ -118,12 +134,14 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
     status: () => ({
       revision: link.states.isListed ? link.states.revision : undefined,
       problem: [link.unknownBecause(), link.error].filter((text) => text !== undefined).join(': '),
+      ready: isReady(),
       sessionId: link.sessionId ?? '',
       drainedRevision: link.drainedRevision,
       knownNames: link.states.size,
       requestsInFlight: server.requestsInFlight,
       writesInFlight: link.writesInFlight,
       refusedTotal: metrics.refusedTotal,
+      uncheckedTotal: metrics.uncheckedTotal,
       nodes: [...new Set([...pools.ingest.upstreams, ...pools.query.upstreams])].map(
         ({ url, downUntilMs }) => ({
           node: url,

@@ -2,7 +2,8 @@
  * Decides how to handle a request, from its route and the known state of its streams. Pure.
  *
  * - A name that is DELETED or PURGING accepts no events and no changes (410), and its details are not found (404).
- * - While the state of names is unknown, no write passes, whatever the name (503). Reads pass.
+ * - While the state of names is unknown, creates, deletes and other changes are refused (503), and reads pass. Events are
+ *   decided by the last known state, because logging must not depend on the catalog. With `refusesWhenStale` they are refused too.
  * - The removal of a retention passes in every state, because Parseable also deletes old days of a deleted or held stream.
  * - A delete is never forwarded, in any state: it becomes a delete in the catalog. Calls between nodes are refused
  *   (403).
@@ -31,7 +32,10 @@ export type Decision =
 export interface Knowledge {
   /** Why the state of names is unknown at the moment; undefined = it is known. */
   readonly unknownBecause: string | undefined;
+  /** The last known state, also while `unknownBecause` is set. */
   readonly stateOf: (stream: StreamKey) => NameState | undefined;
+  /** The catalog has been listed at least once. */
+  readonly isListed: boolean;
   readonly hasDead: boolean;
   /** The cluster compares `reusableAfterMs` with its own time. */
   readonly clusterTimeMs: number;
@@ -39,11 +43,19 @@ export interface Knowledge {
 
 export interface Rules {
   readonly unknownStreams: 'pass' | 'refuse';
+  /** Refuse events too while the state of names is unknown. */
+  readonly refusesWhenStale: boolean;
   /** Trust `X-P-Tenant` in creates, deletes and changes of a retention. */
   readonly trustsTenantHeader: boolean;
 }
 
 export const STATE_UNKNOWN_RETRY_MS = 5_000;
+
+/** Why events are refused, whatever their stream; undefined: they are not. The gateway is ready exactly then. */
+export function notReadyBecause({ unknownBecause, isListed }: Knowledge, rules: Rules): string | undefined {
+  const knowsNoActiveName = rules.unknownStreams === 'refuse' && !isListed;
+  return rules.refusesWhenStale || knowsNoActiveName ? unknownBecause : undefined;
+}
 
 export function decide(route: Route, knowledge: Knowledge, rules: Rules): Decision {
   switch (route.kind) {
@@ -88,12 +100,15 @@ function inCatalog(
 function events(streams: readonly StreamKey[], knowledge: Knowledge, rules: Rules): Decision {
   const pass: Decision = { kind: 'forward', to: 'ingest', counts: streams };
   for (const stream of streams) {
-    const refused = unknown(stream, knowledge) ?? unwritable(stream, knowledge);
+    const stale = unknown(stream, knowledge);
+    if (stale !== undefined && rules.refusesWhenStale) return stale;
+    const refused = unwritable(stream, knowledge);
     if (refused !== undefined) return refused;
     const state = knowledge.stateOf(stream)?.state;
     if (rules.unknownStreams === 'refuse' && state !== 'ACTIVE') {
       const error = `stream ${nameOf(stream)} is not in the catalog; create it first: PUT /api/v1/logstream/${stream.name}`;
-      return refuse({ status: 404, reason: 'STREAM_UNKNOWN', error, stream });
+      // The stream may have been created meanwhile. A client repeats its events after 503, and drops them after 404.
+      return stale ?? refuse({ status: 404, reason: 'STREAM_UNKNOWN', error, stream });
     }
   }
   return pass;

@@ -10,6 +10,7 @@ export interface GatewayGauges {
   /** Infinity: the catalog was never followed. */
   readonly catalogAgeMs: number;
   readonly isReady: boolean;
+  readonly isStateKnown: boolean;
 }
 
 /** From a refusal (below 1 ms) to a query that takes minutes. */
@@ -38,7 +39,12 @@ export class GatewayMetrics {
     'Failed connection attempts to a node.',
     ['node'],
   );
+  readonly #uncheckedRequests = this.#set.counter(
+    'sexton_gateway_unchecked_requests_total',
+    'Requests with events that were forwarded while the state of names was unknown.',
+  );
   #refused = 0;
+  #unchecked = 0;
 
   constructor(gauges: () => GatewayGauges) {
     const sampled = this.#set.sampled(gauges);
@@ -62,13 +68,20 @@ export class GatewayMetrics {
       'Time since the last message of the catalog watch.',
       (now) => now.catalogAgeMs / 1_000,
     );
-    sampled.gauge('sexton_gateway_ready', '1 while the state of names is known and writes pass.', (now) =>
-      Number(now.isReady),
+    sampled.gauge('sexton_gateway_ready', '1 while events pass.', (now) => Number(now.isReady));
+    sampled.gauge(
+      'sexton_gateway_state_known',
+      '1 while the gateway follows the catalog and holds a session. At 0, creates and deletes are refused.',
+      (now) => Number(now.isStateKnown),
     );
   }
 
   get refusedTotal(): number {
     return this.#refused;
+  }
+
+  get uncheckedTotal(): number {
+    return this.#unchecked;
   }
 
   get contentType(): string {
@@ -83,6 +96,11 @@ export class GatewayMetrics {
   refused(reason: RefusalReason): void {
     this.#refused += 1;
     this.#refusals.inc({ reason });
+  }
+
+  forwardedUnchecked(): void {
+    this.#unchecked += 1;
+    this.#uncheckedRequests.inc();
   }
 
   unreachable(node: string): void {

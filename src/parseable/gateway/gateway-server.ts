@@ -23,7 +23,7 @@ import { Answers } from './answers.js';
 import type { Declined } from './caller.js';
 import type { CatalogLink } from './catalog-link.js';
 import { createStream, type CreateStreamDeps } from './create-stream.js';
-import { decide, type Decision } from './decide.js';
+import { decide, notReadyBecause, type Decision } from './decide.js';
 import { deleteStream, type DeleteStreamDeps } from './delete-stream.js';
 import { Forwarder, type Forwarded } from './forward.js';
 import type { GatewayMetrics } from './gateway-metrics.js';
@@ -172,21 +172,25 @@ export class GatewayServer {
 
   async #execute(exchange: Exchange): Promise<void> {
     const { route } = exchange;
-    const decision = this.#decide(route);
+    const { link, settings, metrics } = this.#deps;
+    const knowledge = link.knowledge();
+    const decision = decide(route, knowledge, settings);
     // The gateway must report its own state under overload, too.
     if (decision.kind === 'own') {
-      const notReady = this.#isStopping ? 'the gateway is stopping' : this.#deps.link.unknownBecause();
-      await this.#answers.ownPage(exchange.res, decision.path, notReady);
+      const notReady = this.#isStopping ? 'the gateway is stopping' : notReadyBecause(knowledge, settings);
+      await this.#answers.ownPage(exchange.res, decision.path, notReady, knowledge.unknownBecause);
       return;
     }
-    const { requestsMax } = this.#deps.settings;
+    const { requestsMax } = settings;
     if (this.#isStopping)
       this.#refuse(exchange, retryLater('STOPPING', 'the gateway is stopping; retry on another one'));
     else if (this.#inFlight > requestsMax)
       this.#refuse(exchange, retryLater('TOO_MANY_REQUESTS', `${requestsMax} requests are in flight`));
     else if (decision.kind === 'refuse') this.#refuse(exchange, decision.refusal);
-    else if (decision.kind === 'forward') await this.#forward(exchange, decision);
-    else if (decision.kind === 'list') await this.#list(exchange, decision.list);
+    else if (decision.kind === 'forward') {
+      if (route.kind === 'events' && knowledge.unknownBecause !== undefined) metrics.forwardedUnchecked();
+      await this.#forward(exchange, decision);
+    } else if (decision.kind === 'list') await this.#list(exchange, decision.list);
     else if (decision.kind === 'delete') await this.#delete(exchange, decision.stream);
     else if (decision.kind === 'retention') await this.#retention(exchange, decision.stream);
     else await this.#create(exchange, decision.stream);

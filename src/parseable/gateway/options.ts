@@ -19,8 +19,10 @@ export interface GatewaySettings {
   readonly node: string | undefined;
   /** How long a deleted stream can be undeleted. 0 to 10 years. Undefined: as the policy says, or {@link GRACE_PERIOD_MS}. */
   readonly gracePeriodMs: number | undefined;
-  /** Writes are refused when the catalog watch has been silent for this long. 1 s to 10 minutes. */
+  /** The state of names is unknown when the catalog watch has been silent for this long. 1 s to 10 minutes. */
   readonly staleAfterMs: number;
+  /** Events are refused too while the state of names is unknown, and not only changes of streams. */
+  readonly refusesWhenStale: boolean;
   readonly unknownStreams: 'pass' | 'refuse';
   readonly trustsTenantHeader: boolean;
   /** The name of its session, unique among gateways; undefined: made from host and port. */
@@ -47,8 +49,8 @@ export interface GatewaySettings {
 }
 
 /**
- * Streams that are DELETED, PURGING or recently PURGED, about 250 bytes each. Beyond this limit writes are refused,
- * because a name without an entry could be dead.
+ * Streams that are DELETED, PURGING or recently PURGED, about 250 bytes each. Beyond this limit the state of names is
+ * unknown, because a name without an entry could be dead.
  */
 export const DEAD_NAMES_MAX = 1_000_000;
 
@@ -63,6 +65,12 @@ export const ADOPT_TIMEOUT_MS = MINUTE_MS;
 
 /** How long the answer to a delete or create waits until the gateway's own view contains the change. */
 export const OWN_CHANGE_WAIT_MS = 2_000;
+
+/**
+ * How long a gateway that starts waits for the catalog before it opens its port. Without this wait, every restart would
+ * forward some events to deleted streams.
+ */
+export const FIRST_CONTACT_MS = 5_000;
 
 /** Questions about callers that are sent at once, for each method. Further ones wait. */
 export const PROBES_AT_ONCE = 32;

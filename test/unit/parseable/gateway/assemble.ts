@@ -2,6 +2,7 @@
 import type { CatalogClient } from '../../../../src/parseable/gateway/catalog-calls.js';
 import { Caller } from '../../../../src/parseable/gateway/caller.js';
 import { CatalogLink } from '../../../../src/parseable/gateway/catalog-link.js';
+import { notReadyBecause } from '../../../../src/parseable/gateway/decide.js';
 import { GatewayMetrics } from '../../../../src/parseable/gateway/gateway-metrics.js';
 import { GatewayServer } from '../../../../src/parseable/gateway/gateway-server.js';
 import { poolsOf, type GatewaySettings } from '../../../../src/parseable/gateway/options.js';
@@ -31,6 +32,7 @@ export const SETTINGS: GatewaySettings = {
   node: undefined,
   gracePeriodMs: 3_600_000,
   staleAfterMs: 600_000,
+  refusesWhenStale: false,
   unknownStreams: 'pass',
   trustsTenantHeader: false,
   nodeId: NODE_ID,
@@ -102,7 +104,8 @@ export async function assembleGateway(
       writesInFlight: link.writesInFlight,
       knownNames: link.states.size,
       catalogAgeMs: link.ageMs(),
-      isReady: link.unknownBecause() === undefined,
+      isReady: notReadyBecause(link.knowledge(), all) === undefined,
+      isStateKnown: link.unknownBecause() === undefined,
     })),
     clock: systemClock,
     logger: silentLogger,

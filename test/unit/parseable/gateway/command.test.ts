@@ -42,36 +42,47 @@ describe('sexton parseable gateway', () => {
     expect(stderr).toMatch(message);
   });
 
-  it('serves requests that need no cluster without one, until it is interrupted', async () => {
-    const node = await FakeParseable.start('Standalone');
-    ends.push(() => node.stop());
-    const interrupt = new AbortController();
-    let printed = '';
-    let listening: (port: number) => void = () => undefined;
-    const port = new Promise<number>((resolve) => (listening = resolve));
-    const done = run(['parseable', 'gateway', ...NOBODY, '--node', node.url], {
-      interrupt: interrupt.signal,
-      stdout: (text) => (printed += text),
-      stderr: (text) => {
-        const line = JSON.parse(text) as { readonly port?: number };
-        if (line.port !== undefined) listening(line.port);
-      },
-    });
-    const at = await port;
-    expect((await call(at, 'GET', '/api/v1/about', { headers: { authorization: EDITOR } })).status).toBe(200);
-    expect(
-      (await call(at, 'DELETE', '/api/v1/logstream/web', { headers: { authorization: EDITOR } })).status,
-    ).toBe(503);
-    interrupt.abort(new Error('enough'));
-    expect((await done).status).toBe(0);
-    const last = JSON.parse(printed.trim().split('\n').at(-1) ?? '') as Record<string, unknown>;
-    expect(last).toMatchObject({
-      kind: 'gateway',
-      refusedTotal: 1,
-      nodes: [{ node: node.url, state: 'UP' }],
-    });
-    expect(last['problem']).toContain('the catalog is not followed yet');
-  });
+  it.each([
+    ['forwards events', [], 200, true],
+    ['refuses events with --stale-after', ['--stale-after', '30s'], 503, false],
+  ])(
+    'starts without a cluster, serves reads and %s, until it is interrupted',
+    { timeout: 30_000 },
+    async (_what, args, answer, ready) => {
+      const node = await FakeParseable.start('Standalone');
+      ends.push(() => node.stop());
+      const interrupt = new AbortController();
+      let printed = '';
+      let listening: (port: number) => void = () => undefined;
+      const port = new Promise<number>((resolve) => (listening = resolve));
+      const done = run(['parseable', 'gateway', ...NOBODY, '--node', node.url, ...args], {
+        interrupt: interrupt.signal,
+        stdout: (text) => (printed += text),
+        stderr: (text) => {
+          const line = JSON.parse(text) as { readonly port?: number };
+          if (line.port !== undefined) listening(line.port);
+        },
+      });
+      const at = await port;
+      expect((await call(at, 'GET', '/api/v1/about', { headers: { authorization: EDITOR } })).status).toBe(
+        200,
+      );
+      expect(
+        (await call(at, 'DELETE', '/api/v1/logstream/web', { headers: { authorization: EDITOR } })).status,
+      ).toBe(503);
+      const headers = { authorization: EDITOR, 'x-p-stream': 'web' };
+      expect((await call(at, 'POST', '/api/v1/ingest', { headers, body: '{}' })).status).toBe(answer);
+      interrupt.abort(new Error('enough'));
+      expect((await done).status).toBe(0);
+      const last = JSON.parse(printed.trim().split('\n').at(-1) ?? '') as Record<string, unknown>;
+      expect(last).toMatchObject({
+        kind: 'gateway',
+        ready,
+        nodes: [{ node: node.url, state: 'UP' }],
+      });
+      expect(last['problem']).toContain('the catalog is not followed yet');
+    },
+  );
 });
 
 describe('the table', () => {
@@ -79,12 +90,14 @@ describe('the table', () => {
     const text = gatewayTable({
       revision: 4_712,
       problem: '',
+      ready: true,
       sessionId: '17',
       drainedRevision: 4_711,
       knownNames: 1_234,
       requestsInFlight: 12,
       writesInFlight: 3,
       refusedTotal: 5,
+      uncheckedTotal: 40,
       nodes: [
         { node: 'http://ingest-1:8000', state: 'UP' },
         { node: 'http://ingest-2:8000', state: 'DOWN' },
@@ -98,6 +111,7 @@ describe('the table', () => {
       known names  1,234
       in flight    12 requests, 3 writes
       refused      5
+      unchecked    40
 
       NODE                  STATE
       http://ingest-1:8000  UP

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   decide,
+  notReadyBecause,
   type Decision,
   type Knowledge,
   type Rules,
@@ -9,7 +10,7 @@ import type { Route } from '../../../../src/parseable/gateway/route.js';
 import type { NameState } from '../../../../src/parseable/gateway/stream-states.js';
 
 const WEB = { tenant: '', name: 'web' };
-const RULES: Rules = { unknownStreams: 'pass', trustsTenantHeader: false };
+const RULES: Rules = { unknownStreams: 'pass', refusesWhenStale: false, trustsTenantHeader: false };
 const NOW_MS = 1_000_000;
 
 const ROUTES: Readonly<Record<string, Route>> = {
@@ -30,7 +31,13 @@ function knowing(state: NameState['state'] | undefined, unknownBecause?: string)
     state === undefined
       ? undefined
       : { state, incarnation: 7, purgeAfterMs: NOW_MS + 1, reusableAfterMs: NOW_MS + 90_000 };
-  return { unknownBecause, stateOf: () => known, hasDead: known !== undefined, clusterTimeMs: NOW_MS };
+  return {
+    unknownBecause,
+    stateOf: () => known,
+    isListed: true,
+    hasDead: known !== undefined,
+    clusterTimeMs: NOW_MS,
+  };
 }
 
 const shown = (decision: Decision): string => {
@@ -51,14 +58,7 @@ describe('decide', () => {
   it.each([
     // What, state unknown, no entry, DELETED, PURGING, PURGED and fenced
     ['removal', 'to query', 'to query', 'to query', 'to query', 'to query'],
-    [
-      'events',
-      '503 STATE_UNKNOWN',
-      'to ingest',
-      '410 STREAM_DELETED',
-      '410 STREAM_PURGING',
-      '503 STREAM_FENCED',
-    ],
+    ['events', 'to ingest', 'to ingest', '410 STREAM_DELETED', '410 STREAM_PURGING', '503 STREAM_FENCED'],
     ['create', '503 STATE_UNKNOWN', 'create', 'create', 'create', 'create'],
     [
       'update',
@@ -97,6 +97,31 @@ describe('decide', () => {
       become(knowing('PURGING')),
       become(knowing('PURGED')),
     ]).toEqual([unknown, none, deleted, purging, fenced]);
+  });
+
+  it.each<readonly [Partial<Rules>, readonly string[]]>([
+    // No entry, ACTIVE, DELETED, PURGED and fenced
+    [{}, ['to ingest', 'to ingest', '410 STREAM_DELETED', '503 STREAM_FENCED']],
+    [
+      { unknownStreams: 'refuse' },
+      ['503 STATE_UNKNOWN', 'to ingest', '410 STREAM_DELETED', '503 STREAM_FENCED'],
+    ],
+    [{ refusesWhenStale: true }, Array<string>(4).fill('503 STATE_UNKNOWN')],
+  ])('events while the state is unknown, with %j', (rules, expected) => {
+    const decided = ([undefined, 'ACTIVE', 'DELETED', 'PURGED'] as const).map((state) =>
+      shown(decide(ROUTES['events']!, knowing(state, 'nobody says'), { ...RULES, ...rules })),
+    );
+    expect(decided).toEqual(expected);
+  });
+
+  it.each<readonly [Partial<Rules>, boolean, string | undefined]>([
+    [{}, false, undefined],
+    [{ unknownStreams: 'refuse' }, true, undefined],
+    [{ unknownStreams: 'refuse' }, false, 'nobody says'],
+    [{ refusesWhenStale: true }, true, 'nobody says'],
+  ])('is ready while some events pass: %j, listed %s', (rules, isListed, expected) => {
+    const knowledge = { ...knowing(undefined, 'nobody says'), isListed };
+    expect(notReadyBecause(knowledge, { ...RULES, ...rules })).toBe(expected);
   });
 
   it('counts a write for each stream that it names, and refuses it if any of them is dead', () => {

@@ -9,6 +9,7 @@ import { createParseableGateway, type Gateway } from '../../../../src/parseable/
 import { startPurger } from '../../../../src/purge/purger.js';
 import { createGrpcServer, type GrpcServer } from '../../../../src/server/grpc/grpc-server.js';
 import { systemClock } from '../../../../src/shared/clock.js';
+import { deferred } from '../../../../src/shared/deferred.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';
 import { MemoryObjectStore } from '../../../support/memory-object-store.js';
@@ -71,14 +72,15 @@ interface Running {
 async function start(settings: Partial<typeof SETTINGS> = {}): Promise<Running> {
   const all = { ...SETTINGS, node: node.url, staleAfterMs: 10_000, gracePeriodMs: 0, ...settings };
   const gateway = createParseableGateway(client, all, () => undefined);
-  const port = await gateway.listen();
   const stopping = new AbortController();
-  const done = gateway.run(stopping.signal);
+  const listening = deferred<number>();
+  const done = gateway.run(stopping.signal, listening.resolve);
   const stop = async (): Promise<void> => {
     stopping.abort(new Error('stop'));
     await done;
   };
   ends.push(stop);
+  const port = await listening.promise;
   await cluster.until(() => (gateway.status().problem === '' ? true : undefined));
   return { gateway, port, stop };
 }
@@ -110,6 +112,17 @@ const untilGuarded = () =>
   );
 
 describe('sexton parseable gateway', () => {
+  it('opens its port only when it knows the deleted streams', async () => {
+    const gateway = createParseableGateway(client, { ...SETTINGS, node: node.url }, () => undefined);
+    const stopping = new AbortController();
+    let revision: number | undefined;
+    await gateway.run(stopping.signal, () => {
+      revision = gateway.status().revision;
+      stopping.abort(new Error('stop'));
+    });
+    expect(revision).toBeGreaterThan(0);
+  });
+
   it('refuses deletes and retentions of a held stream in every spelling, also under another name', async () => {
     const { port } = await start();
     await untilGuarded();

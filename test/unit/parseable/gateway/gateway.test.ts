@@ -332,10 +332,45 @@ describe('refusals', () => {
     expect(node.calls()).toEqual([]);
   });
 
-  it('refuses every write until the catalog has been listed, and forwards reads', async () => {
+  it('stays ready and forwards events of every kind when the catalog is silent, except to deleted streams', async () => {
+    const node = await fakeNode();
+    const world = await gateway({ node: node.url, staleAfterMs: 20 }, (catalog) => {
+      catalog.change('CREATED', { name: 'gone' });
+      catalog.change('DELETED', { name: 'gone' });
+    });
+    await until(() => world.link.unknownBecause()?.includes('could not be followed') === true);
+    const send = (method: string, path: string, name = 'web') =>
+      call(world.port, method, path, { headers: { ...auth, 'x-p-stream': name } });
+    for (const path of ['/api/v1/ingest', '/api/v1/logstream/web', '/v1/logs'])
+      expect((await send('POST', path)).status, path).toBe(200);
+    expect((await send('POST', '/v1/logs', 'gone')).status).toBe(410);
+    for (const [method, below] of [
+      ['PUT', ''],
+      ['DELETE', ''],
+      ['PUT', '/retention'],
+    ] as const) {
+      const refused = await call(world.port, method, `/api/v1/logstream/web${below}`, {
+        headers: auth,
+        body: '[["","delete","1d"]]',
+      });
+      expect(JSON.parse(refused.body)).toMatchObject({ reason: 'STATE_UNKNOWN' });
+    }
+    const ready = await send('GET', '/sexton/readyz');
+    expect(ready.status).toBe(200);
+    expect(ready.body).toContain('only for events and reads: the catalog could not be followed');
+    expect((await send('GET', '/sexton/metrics')).body.split('\n')).toEqual(
+      expect.arrayContaining([
+        'sexton_gateway_ready 1',
+        'sexton_gateway_state_known 0',
+        'sexton_gateway_unchecked_requests_total 3',
+      ]),
+    );
+  });
+
+  it('refuses every write until the catalog has been listed if configured, and forwards reads', async () => {
     const node = await fakeNode();
     let list = (): void => undefined;
-    const world = await gateway({ node: node.url }, (catalog) => {
+    const world = await gateway({ node: node.url, refusesWhenStale: true }, (catalog) => {
       catalog.listingMayBegin = new Promise((resolve) => (list = resolve));
     });
     const post = () =>
@@ -369,9 +404,9 @@ describe('refusals', () => {
     expect(world.catalog.listings).toBe(1);
   });
 
-  it('refuses writes when the catalog is silent for too long, and without a session', async () => {
+  it('refuses events if configured when the catalog is silent for too long, and without a session', async () => {
     const node = await fakeNode();
-    const world = await gateway({ node: node.url, staleAfterMs: 20 });
+    const world = await gateway({ node: node.url, staleAfterMs: 20, refusesWhenStale: true });
     const post = () =>
       call(world.port, 'POST', '/api/v1/ingest', { headers: { ...auth, 'x-p-stream': 'web' } });
     await until(() => world.link.unknownBecause()?.includes('could not be followed') === true);

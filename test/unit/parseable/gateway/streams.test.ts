@@ -1,6 +1,11 @@
 /** Deletes and creates through the gateway: the calls to the catalog and to Parseable, and the answer to the client. */
 import { describe, expect, it } from 'vitest';
-import { SextonError, type AdoptAnswer, type DeleteStreamInput } from '../../../../src/client/index.js';
+import {
+  SextonError,
+  type AdoptAnswer,
+  type DeleteStreamInput,
+  type Stream,
+} from '../../../../src/client/index.js';
 import { streamOf } from '../../../support/parseable/fixtures.js';
 import type { FakeParseable } from '../../../support/parseable/fake-parseable.js';
 import { EDITOR, WRITER } from '../../../support/parseable/parseable-model.js';
@@ -292,6 +297,32 @@ describe('PUT /api/v1/logstream/NAME', () => {
       502,
       { stream: 'web', catalog_state: 'ACTIVE', error: expect.stringContaining('repeat the request') },
     ]);
+  });
+
+  it('says how long a deleted name is blocked, and names the command that shortens this only where it can', async () => {
+    const { world: at } = await world();
+    const refusalFor = async (more: Partial<Stream>) => {
+      const stream = { ...DELETED, purgeAfterMs: Date.UTC(2999, 0), ...more };
+      Object.assign(at.calls, { getStream: () => answerOf(stream) });
+      const { status, body } = await change(at, 'PUT');
+      expect(status).toBe(409);
+      return JSON.parse(body) as { readonly error: string; readonly blocked_until?: string };
+    };
+    const { error, blocked_until: until } = await refusalFor({});
+    expect(until).toBe('2999-01-01T00:00:00.000Z');
+    expect(error).toContain(`The name is blocked until ${until}`);
+    expect(error).toContain(`sexton purge now web --incarnation ${DELETED.incarnation}`);
+    const hold = { reason: 'secret', heldBy: '', holdTimeMs: 1 };
+    for (const [more, words] of [
+      [{ hold }, 'released the hold'],
+      [{ hold, state: 'PURGING' }, 'released the hold'],
+      [{ state: 'PURGING' }, 'sexton purge list'],
+      [{ purgeAfterMs: 1 }, 'sexton purge list'],
+    ] as const) {
+      const refusal = await refusalFor(more);
+      expect(refusal.error).toContain(words);
+      expect(JSON.stringify(refusal)).not.toMatch(/purge now|blocked_until|secret/);
+    }
   });
 
   it('refuses dead and fenced names, and creates nothing for a caller without the permission', async () => {
