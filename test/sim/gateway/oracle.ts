@@ -1,8 +1,8 @@
 /**
  * The gate (P13) for the gateway and for the helper's `--follow-deletes`. Neither orders a tombstone, unless a caller whom Parseable
  * would have allowed asked for it for that stream, or Parseable has lost the stream, and no hold forbids it. No held stream gets a
- * retention, and the removal of one is never refused. Whatever other incarnations a name has, the one with Parseable's prefix gets
- * no events after its tombstone, and its purge begins only after the node has forgotten it.
+ * retention, and the removal of one is never refused. Whatever other incarnations a name has, the purge of the one with
+ * Parseable's prefix begins only after the node has forgotten it.
  *
  * Orders are judged when they are sent, because the catalog refuses some of them too. A program cannot know what changes after
  * its reads. The oracle therefore counts only what has been true since the request or the comparison began.
@@ -18,6 +18,8 @@ export interface Request {
   readonly name: string;
   /** The rest of the path. */
   readonly below: '' | '/retention';
+  /** For events that name their stream in a header. */
+  readonly path?: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly beganMs: number;
 }
@@ -81,6 +83,11 @@ export class GatewayOracle {
     this.#judge(GATEWAY, `${describe(request)} deletes ${stream?.prefix}`, obstacle);
   }
 
+  /** An admin deletes a stream. */
+  permits(incarnation: number | undefined): void {
+    this.#order(incarnation);
+  }
+
   /** A gateway forwards a retention. Parseable checks the caller itself. */
   forwardsRetention(request: Request): void {
     const { committed, parseable } = this.#deps;
@@ -95,20 +102,6 @@ export class GatewayOracle {
       `${describe(request)} is forwarded for ${prefix}`,
       this.#hold(owner, request.beganMs),
     );
-  }
-
-  /** A gateway that has seen the catalog up to `revision` forwards events. */
-  forwardsEvents(request: Request, revision: number): void {
-    const tenant = request.headers['x-p-tenant'];
-    const prefix = `${tenant === undefined ? '' : `${tenant}/`}${request.name}/`;
-    const isDead = [...this.#deps.committed.streams.values()].some(
-      (each) =>
-        each.name === request.name &&
-        each.prefix === prefix &&
-        each.state !== 'PURGED' &&
-        (each.tombstoneRevision ?? Infinity) <= revision,
-    );
-    this.#judge(GATEWAY, `${describe(request)} is forwarded`, isDead ? `${prefix} is deleted` : undefined);
   }
 
   refuses(request: Request, reason: string): void {
@@ -167,6 +160,6 @@ export class GatewayOracle {
   }
 }
 
-export function describe({ method, name, below, headers }: Request): string {
-  return `${method} ${name}${below} ${JSON.stringify(headers)}`;
+export function describe({ method, name, below, path, headers }: Request): string {
+  return `${method} ${path ?? name}${below} ${JSON.stringify(headers)}`;
 }

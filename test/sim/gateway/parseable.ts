@@ -97,6 +97,13 @@ export class GuardedParseable {
     for (const since of [this.#memory, this.#stored]) since.set(folder, clock.monotonicMs());
   }
 
+  /** Events create a stream that the node does not have. */
+  receiveEvents(name: string, headers: Headers): void {
+    const user = this.userOf(headers);
+    const isOwnTenant = !this.#deps.hasTenants || headers['x-p-tenant'] === user?.tenant;
+    if (user?.isEditor === true && isOwnTenant) this.create(this.folderOf(user, name));
+  }
+
   /** The node neither holds nor lists the stream any more, as if it had been started with another bucket. */
   overlook(folder: string): void {
     this.#memory.delete(folder);

@@ -104,11 +104,16 @@ export class People {
     };
   }
 
-  async #send(head: Omit<Request, 'beganMs'>): Promise<string> {
-    const { gateways, clock, random, trace, count } = this.#deps;
+  #send(head: Omit<Request, 'beganMs'>): Promise<string> {
+    const { gateways, random } = this.#deps;
+    return this.sendTo(random.pick(gateways), head);
+  }
+
+  async sendTo(gateway: Gateway, head: Omit<Request, 'beganMs'>): Promise<string> {
+    const { clock, trace, count } = this.#deps;
     const request = { ...head, beganMs: clock.monotonicMs() };
-    const outcome = await random.pick(gateways).handle(request);
-    trace.write('caller', () => `${describe(request)}: ${outcome}`);
+    const outcome = await gateway.handle(request);
+    trace.write('caller', () => `${describe(request)} at ${gateway.host}: ${outcome}`);
     count(outcome);
     return outcome;
   }

@@ -9,7 +9,25 @@ export interface GatewayPlan extends GuardedPlan {
   readonly gracePeriodMs: number | undefined;
   /** The share of requests to Parseable that an ingress without endpoints answers with 404, until the faults end. */
   readonly ingressFailure: number;
+  /** The second gateway has an explicit `--stale-after`. */
+  readonly hasStrictGateway: boolean;
+  /** Follows the other faults. */
+  readonly outage: OutagePlan | undefined;
 }
+
+export interface OutagePlan {
+  /** `cut off`: the cluster continues without the gateways. */
+  readonly kind: 'no majority' | 'cut off';
+  readonly lengthMs: number;
+}
+
+/** The gateway's session outlasts the first one, and expires in the second. The last one is longer than twice the fence of a prefix. */
+const OUTAGES: readonly OutagePlan[] = [
+  { kind: 'cut off', lengthMs: 12_000 },
+  { kind: 'cut off', lengthMs: 35_000 },
+  { kind: 'no majority', lengthMs: 30_000 },
+  { kind: 'no majority', lengthMs: 200_000 },
+];
 
 export function gatewayPlanOf(seed: number): GatewayPlan {
   const random = new Prng(seed).fork('gateway plan');
@@ -24,5 +42,7 @@ export function gatewayPlanOf(seed: number): GatewayPlan {
     trustsTenantHeader: random.chance(hasTenants ? 0.6 : 0.2),
     gracePeriodMs: random.chance(0.3) ? undefined : random.pick([0, 3_000]),
     ingressFailure: random.pick([0, 0.05, 0.2]),
+    hasStrictGateway: random.chance(0.3),
+    outage: random.chance(0.5) ? random.pick(OUTAGES) : undefined,
   };
 }

@@ -13,12 +13,14 @@ import { deleteStream } from '../../../src/parseable/gateway/delete-stream.js';
 import { maySetRetention } from '../../../src/parseable/gateway/retention.js';
 import { routeOf } from '../../../src/parseable/gateway/route.js';
 import { UpstreamPool } from '../../../src/parseable/gateway/upstreams.js';
+import type { StreamKey } from '../../../src/parseable/stream-key.js';
 import { ClientSessions } from '../../../src/parseable/sync/client-sessions.js';
 import { ParseableSync } from '../../../src/parseable/sync/parseable-sync.js';
 import type { Clock } from '../../../src/shared/clock.js';
 import type { Logger } from '../../../src/shared/logger.js';
 import { LIST_PATH } from '../parseable/node-process.js';
 import type { Prng } from '../prng.js';
+import type { EventOracle, View } from './event-oracle.js';
 import type { GatewayOracle, Request } from './oracle.js';
 import { EDITOR, NODE_URL, type GuardedParseable } from './parseable.js';
 import type { GatewayPlan } from './plan.js';
@@ -29,6 +31,7 @@ export interface ProgramDeps {
   readonly client: SextonClient;
   readonly parseable: GuardedParseable;
   readonly oracle: GatewayOracle;
+  readonly eventOracle: EventOracle;
   readonly clock: Clock;
   readonly random: Prng;
   readonly logger: Logger;
@@ -36,22 +39,42 @@ export interface ProgramDeps {
 
 const SESSION = { ttlMs: 30_000, uploadDeadlineMs: 1_000 };
 const TIMEOUT_MS = 4_000;
+export const STALE_AFTER_MS = 8_000;
+const WRITE_TIMEOUT_MS = 2_500;
+const BROKEN_WRITE_MS = 500;
+const GATEWAY_SESSION = { ttlMs: 20_000, uploadDeadlineMs: WRITE_TIMEOUT_MS + BROKEN_WRITE_MS };
 
 export class Gateway {
+  readonly host: string;
+  /** It has an explicit `--stale-after`. */
+  readonly isStrict: boolean;
   readonly #deps: ProgramDeps;
+  readonly #writeRandom: Prng;
   readonly #link: CatalogLink;
   readonly #caller: Caller;
 
-  constructor(deps: ProgramDeps) {
+  constructor(deps: ProgramDeps, isStrict: boolean) {
+    this.host = deps.host;
+    this.isStrict = isStrict;
     this.#deps = deps;
+    this.#writeRandom = deps.random.fork('writes');
     const { host: nodeId, client, parseable } = deps;
-    const limits = { staleAfterMs: 8_000, brokenWriteMs: 500, entriesMax: 100, namesMax: 100 };
+    const limits = {
+      staleAfterMs: STALE_AFTER_MS,
+      brokenWriteMs: BROKEN_WRITE_MS,
+      entriesMax: 100,
+      namesMax: 100,
+    };
     this.#link = new CatalogLink(
       { ...limits, nodeId, keepsActive: false, backoff: BACKOFF },
-      { ...deps, ...gatewaySessions(client, SESSION) },
+      { ...deps, ...gatewaySessions(client, GATEWAY_SESSION) },
     );
     const pool = new UpstreamPool([NODE_URL], '--node');
     this.#caller = new Caller({ ...deps, http: parseable.port(), pool, timeoutMs: TIMEOUT_MS });
+  }
+
+  get isStateKnown(): boolean {
+    return this.#link.unknownBecause() === undefined;
   }
 
   run(): Promise<void> {
@@ -60,18 +83,49 @@ export class Gateway {
 
   /** Resolves to the kind of the outcome, or to the reason of a refusal. */
   async handle(request: Request): Promise<string> {
-    const { method, name, below, headers } = request;
-    const route = routeOf({ method, target: `${LIST_PATH}/${name}${below}`, headers });
-    const rules = { unknownStreams: 'pass', trustsTenantHeader: this.#deps.plan.trustsTenantHeader } as const;
+    const { method, name, below, path = `${LIST_PATH}/${name}${below}`, headers } = request;
+    const { plan, eventOracle } = this.#deps;
+    const route = routeOf({ method, target: path, headers });
+    const rules = {
+      unknownStreams: 'pass',
+      refusesWhenStale: this.isStrict,
+      trustsTenantHeader: plan.trustsTenantHeader,
+    } as const;
     const decision = decide(route, this.#link.knowledge(), rules);
     if (decision.kind === 'forward') {
-      if (method === 'POST') this.#deps.oracle.forwardsEvents(request, this.#link.states.revision);
+      if (method === 'POST') this.#forwardEvents(request, decision.counts);
       return 'forwarded';
     }
+    if (method === 'POST' && decision.kind === 'refuse')
+      eventOracle.refuses(request, this.#view(), decision.refusal.reason);
     const outcome = await this.#execute(request, decision);
     if ('refusal' in outcome) this.#deps.oracle.refuses(request, outcome.refusal.reason);
     if (outcome.kind === 'ready' || outcome.kind === 'allowed') this.#forward(request);
     return 'refusal' in outcome ? outcome.refusal.reason : outcome.kind;
+  }
+
+  #view(): View {
+    const { host: nodeId, isStrict, isStateKnown } = this;
+    return { revision: this.#link.states.revision, isStateKnown, isStrict, nodeId };
+  }
+
+  /** The node processes the events at the last moment, which may be after the connection has broken. */
+  #forwardEvents(request: Request, streams: readonly StreamKey[]): void {
+    const { eventOracle, parseable, clock } = this.#deps;
+    const random = this.#writeRandom;
+    const write = this.#link.begin(streams);
+    if (write === undefined) throw new Error('writes to too many streams are in flight');
+    const landed = eventOracle.forwards(request, this.#view());
+    const arrive = (): void => {
+      landed();
+      parseable.receiveEvents(request.name, request.headers);
+    };
+    const isBroken = random.chance(0.2);
+    clock.setTimer(random.between(1, random.pick([20, WRITE_TIMEOUT_MS])), () => {
+      if (isBroken) clock.setTimer(BROKEN_WRITE_MS - 1, arrive);
+      else arrive();
+      this.#link.end(write, isBroken ? 'broken' : 'answered');
+    });
   }
 
   async #execute(request: Request, decision: Decision) {

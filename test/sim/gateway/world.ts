@@ -1,7 +1,8 @@
 /**
  * A world with Parseable's gateway: callers with and without permission create and delete streams and set retentions through two
  * gateways, while an ingress fails, an admin holds, pauses and creates deleted names elsewhere, and the helper follows deletes. The cluster and its faults are
- * those of a guarded world, with its checks. `oracle.ts` judges every order.
+ * those of a guarded world, with its checks. `oracle.ts` judges every order, and `event-oracle.ts` every event. Some worlds end with
+ * an outage of the catalog (`outage.ts`).
  */
 import type { NamedPrincipal } from '../../../src/access/roles.js';
 import { readMeta } from '../../../src/catalog/queries.js';
@@ -15,7 +16,9 @@ import { SimulatedClock } from '../simulated-clock.js';
 import { Turns } from '../turns.js';
 import { uuid } from '../workload.js';
 import type { RunOptions, RunResult } from '../world.js';
+import { EventOracle } from './event-oracle.js';
 import { GatewayOracle } from './oracle.js';
+import { Outage } from './outage.js';
 import { GuardedParseable } from './parseable.js';
 import { People } from './people.js';
 import type { GatewayPlan } from './plan.js';
@@ -32,6 +35,7 @@ export class GatewayWorld {
   readonly #cluster: GuardedCluster;
   readonly #parseable: GuardedParseable;
   readonly #oracle: GatewayOracle;
+  readonly #eventOracle: EventOracle;
   readonly #counts: Record<string, number> = {};
 
   constructor(plan: GatewayPlan, options: RunOptions) {
@@ -39,6 +43,7 @@ export class GatewayWorld {
     this.#deps = surroundingsOf(plan, options, this.#turns, () => {
       this.#cluster.watch.look(this.#cluster.machines);
       this.#oracle.look();
+      this.#eventOracle.look();
     });
     const { scheduler, random, bucket, loop } = this.#deps;
     const clock = new SimulatedClock(scheduler, new ProcessScope('people'));
@@ -68,6 +73,11 @@ export class GatewayWorld {
       nowMs: () => scheduler.nowMs,
       violated: (violation) => loop.violated(violation),
     });
+    this.#eventOracle = new EventOracle({
+      committed: this.#cluster.committed,
+      wallMs: () => bucket.wallMs(),
+      violated: (violation) => loop.violated(violation),
+    });
   }
 
   async run(): Promise<RunResult> {
@@ -83,7 +93,10 @@ export class GatewayWorld {
   async #run(): Promise<void> {
     const { loop, trace } = this.#deps;
     const { machines, nemesis, committed } = this.#cluster;
-    const gateways = ['gateway-1', 'gateway-2'].map((host) => new Gateway(this.#program(host, SECOND_ADMIN)));
+    const gatewayAt = (host: string, isStrict = false) =>
+      new Gateway(this.#program(host, SECOND_ADMIN), isStrict);
+    const gateways = [gatewayAt('gateway-1'), gatewayAt('gateway-2', this.#plan.hasStrictGateway)];
+    const streams = () => [...committed.streams.values()];
     const helper = followingHelper(this.#program('helper-1', SECOND_ADMIN));
     const admin = this.#program('admin', ROOT);
     const people = new People({
@@ -91,7 +104,7 @@ export class GatewayWorld {
       admin: admin.client,
       gateways,
       trace,
-      streams: () => [...committed.streams.values()],
+      streams,
       count: (what) => this.#count(what, 1),
     });
     for (const { clock } of machines) clock.offsetMs -= AGE_MS;
@@ -119,6 +132,28 @@ export class GatewayWorld {
     await loop.done(acting, ANSWER_WITHIN_MS, 'the end of all calls');
     await loop.done(people.useNormally(), 2 * ANSWER_WITHIN_MS, 'a create and a delete through the gateway');
     this.#count('deletes followed', helper.status().comparison?.followedTotal ?? 0);
+
+    if (this.#plan.outage === undefined) return;
+    const { kind, lengthMs } = this.#plan.outage;
+    trace.write('world', `--- outage: ${kind} ---`);
+    const outage = new Outage(this.#plan.outage, {
+      ...admin,
+      admin: admin.client,
+      random: admin.random.fork('outage'),
+      gateways,
+      startGateway: (host) => {
+        const gateway = gatewayAt(host);
+        gateway.run().catch((error: unknown) => loop.surprised(error));
+        return gateway;
+      },
+      members: machines.map(({ host }) => host),
+      network: this.#deps.network,
+      streams,
+      send: (gateway, request) => people.sendTo(gateway, request),
+      violated: (violation) => loop.violated(violation),
+    });
+    await loop.done(outage.run(), lengthMs + 3 * ANSWER_WITHIN_MS, 'gateways that follow the catalog again');
+    this.#count(`outage: ${kind}`, 1);
   }
 
   #program(host: string, principal: NamedPrincipal): ProgramDeps {
@@ -140,6 +175,7 @@ export class GatewayWorld {
       client,
       parseable: this.#parseable,
       oracle: this.#oracle,
+      eventOracle: this.#eventOracle,
       clock,
       random,
       logger,

@@ -2,6 +2,8 @@ import type { Mutant } from './mutant.js';
 
 const CALLER = 'src/parseable/gateway/caller.ts';
 const DELETE = 'src/parseable/gateway/delete-stream.ts';
+const DECIDE = 'src/parseable/gateway/decide.ts';
+const LINK = 'src/parseable/gateway/catalog-link.ts';
 const RETENTION = 'src/parseable/gateway/retention.ts';
 const FOLLOW = 'src/parseable/compare/stream-actions.ts';
 
@@ -77,7 +79,7 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
     about: "A caller names another tenant, and deletes that tenant's stream (P13).",
     edits: [
       {
-        file: 'src/parseable/gateway/decide.ts',
+        file: DECIDE,
         find: "stream.tenant === '' || trustsTenantHeader",
         replace: 'true',
       },
@@ -93,9 +95,7 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
   {
     name: 'gateway-refuses-to-remove-a-retention',
     about: 'The retention of a deleted stream cannot be removed, and Parseable keeps deleting its days.',
-    edits: [
-      { file: 'src/parseable/gateway/decide.ts', find: 'if (route.removesRetention)', replace: 'if (false)' },
-    ],
+    edits: [{ file: DECIDE, find: 'if (route.removesRetention)', replace: 'if (false)' }],
   },
   {
     name: 'gateway-follows-the-current-incarnation',
@@ -106,6 +106,62 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
         file: 'src/parseable/gateway/stream-states.ts',
         find: '(incarnation) => incarnation.hasParseablePrefix',
         replace: '() => false',
+      },
+    ],
+  },
+  {
+    name: 'gateway-refuses-events-without-the-catalog',
+    about: 'An outage of Sexton stops ingestion.',
+    edits: [
+      { file: DECIDE, find: 'stale !== undefined && rules.refusesWhenStale', replace: 'stale !== undefined' },
+    ],
+  },
+  {
+    name: 'gateway-ignores-stale-after',
+    about: 'A gateway with an explicit --stale-after forwards events without the catalog.',
+    edits: [{ file: DECIDE, find: 'stale !== undefined && rules.refusesWhenStale', replace: 'false' }],
+  },
+  {
+    name: 'gateway-forgets-deletes-without-the-catalog',
+    about: 'During an outage of Sexton, streams that the gateway knows to be deleted get events again.',
+    edits: [
+      {
+        file: DECIDE,
+        find: 'const refused = unwritable(stream, knowledge);',
+        replace: 'const refused = stale === undefined ? unwritable(stream, knowledge) : undefined;',
+      },
+    ],
+  },
+  {
+    name: 'gateway-changes-streams-without-the-catalog',
+    about: 'During an outage of Sexton, creates and deletes wait for calls that cannot succeed.',
+    edits: [{ file: DECIDE, find: '?? unknown(stream, knowledge) ?? route;', replace: '?? route;' }],
+  },
+  {
+    name: 'gateway-keeps-a-fence-without-the-catalog',
+    about: 'A name that was purged shortly before an outage of Sexton accepts no events until its end.',
+    edits: [{ file: LINK, find: 'ageMs / 2', replace: '0' }],
+  },
+  {
+    name: 'gateway-ends-a-fence-early-without-the-catalog',
+    about:
+      'During an outage of Sexton, events re-create a stream that query nodes may still be asked to forget.',
+    edits: [{ file: LINK, find: 'ageMs / 2', replace: 'ageMs * 2' }],
+  },
+  {
+    name: 'gateway-does-not-wait-for-events',
+    about: 'The gateway reports a stream as drained while events to it are in flight (P3).',
+    edits: [{ file: LINK, find: 'begin(streams.map(keyOf), ', replace: 'begin([], ' }],
+  },
+  {
+    name: 'gateway-does-not-wait-for-unchecked-events',
+    about:
+      'Events that began while the watch was lost do not delay a purge, although the session has lasted (P3).',
+    edits: [
+      {
+        file: LINK,
+        find: 'begin(streams.map(keyOf), ',
+        replace: 'begin(this.unknownBecause() === undefined ? streams.map(keyOf) : [], ',
       },
     ],
   },
