@@ -30,7 +30,7 @@ import {
 } from './scenarios/catalog-and-parseable.js';
 import { checkDangling, checkHostname, checkUnderIngest } from './scenarios/check.js';
 import { firstLook } from './scenarios/first-look.js';
-import { gateway, gatewayAtRest, gatewayConsole } from './scenarios/gateway.js';
+import { gateway, gatewayAtRest, gatewayConsole, gatewayWithoutMajority } from './scenarios/gateway.js';
 import { gatewayHold, guardScenarios } from './scenarios/guards.js';
 import { healthyDelete } from './scenarios/healthy-delete.js';
 import { ingestDown, ingestKilled, queryKilled } from './scenarios/node-outage.js';
@@ -63,6 +63,7 @@ const SCENARIOS: readonly Scenario[] = [
   gatewayHold,
   gatewayConsole,
   gatewayAtRest,
+  gatewayWithoutMajority,
   checkUnderIngest,
   checkHostname,
   checkDangling,

@@ -218,10 +218,10 @@ function mustSucceed(command: string, { code, stderr }: Ran): void {
   if (code !== 0) throw new Error(`${command} ended with ${code}: ${stderr.trim()}`);
 }
 
-/** By the gateway's own page: what is below `/api` it passes on before that. */
+/** By the gateway's own page. Without the catalog it answers 200 too, but with another text. */
 async function isReady(gatewayUrl: string): Promise<boolean> {
   try {
-    return (await fetch(`${gatewayUrl}/sexton/readyz`)).ok;
+    return (await (await fetch(`${gatewayUrl}/sexton/readyz`)).text()) === 'ok\n';
   } catch {
     return false; // It does not listen yet.
   }

@@ -1,5 +1,6 @@
 /** Parseable behind the gateway: streams are created and deleted through it, and dead names are refused. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { ParseableNode } from '../parseable-node.js';
 import { seconds, type Scenario, type Stage } from '../stage.js';
 import { eventsOf } from '../test-stream.js';
@@ -13,6 +14,11 @@ const REUSABLE_WITHIN_MS = 180_000;
 const DELETED = [200, 202, 204];
 /** Longer than its --stale-after, 30 s. */
 const AT_REST_MS = 45_000;
+const OUTAGE_MS = 300_000;
+const SEND_EVERY_MS = 200;
+const EVENTS_IN_REQUEST = 10;
+/** The gateway repeats its calls at least once a minute. */
+const RECOVERED_WITHIN_MS = 120_000;
 
 async function run(stage: Stage): Promise<void> {
   const node = gatewayOf(stage);
@@ -65,8 +71,73 @@ async function rest(stage: Stage): Promise<void> {
   const created = await node.create(stream.name);
   stage.must(created === 200, `PUT through the gateway must create ${stream.name}; it answers ${created}`);
   await sleep(AT_REST_MS);
-  await stream.send(node, EVENTS);
-  stage.note(`takes events after ${seconds(AT_REST_MS)} s without a change`);
+  const again = await node.create(stage.stream().name);
+  stage.must(again === 200, `PUT through the gateway must still create a stream; it answers ${again}`);
+  stage.note(`creates a stream after ${seconds(AT_REST_MS)} s without a change`);
+}
+
+async function withoutMajority(stage: Stage): Promise<void> {
+  const node = gatewayOf(stage);
+  const [stream, deleted, unknown, refused] = [
+    stage.stream(),
+    stage.stream(),
+    stage.stream(),
+    stage.stream(),
+  ];
+  for (const { name } of [stream, deleted])
+    stage.must((await node.create(name)) === 200, `PUT through the gateway must create ${name}`);
+  await deleted.delete('1h');
+
+  const sender = { isOver: false, sent: 0, refused: 0, slowestMs: 0 };
+  // The sender repeats nothing, so that every refusal counts.
+  const sending = (async () => {
+    while (!sender.isOver) {
+      const startMs = performance.now();
+      const status = await node.ingest(stream.name, eventsOf(stream.name, EVENTS_IN_REQUEST)).catch(() => 0);
+      sender.sent += EVENTS_IN_REQUEST;
+      if (status !== 200) sender.refused += EVENTS_IN_REQUEST;
+      sender.slowestMs = Math.max(sender.slowestMs, performance.now() - startMs);
+      await sleep(SEND_EVERY_MS);
+    }
+  })();
+  const majority = stage.world.cluster.members.slice(1);
+  try {
+    await sleep(10_000);
+    await Promise.all(majority.map((member) => member.kill()));
+    await sleep(OUTAGE_MS);
+    const answers = {
+      ready: (await fetch(`${node.url}/sexton/readyz`)).status,
+      create: await node.create(refused.name),
+      delete: await node.remove(stream.name),
+      deleted: await node.ingest(deleted.name, eventsOf(deleted.name, 1)),
+      unknown: await node.ingest(unknown.name, eventsOf(unknown.name, 1)),
+    };
+    stage.must(
+      isDeepStrictEqual(answers, {
+        ready: 200,
+        create: NOT_YET,
+        delete: NOT_YET,
+        deleted: GONE,
+        unknown: 200,
+      }),
+      `without a majority the gateway answers ${JSON.stringify(answers)}`,
+    );
+    for (const member of majority) member.start();
+    const startMs = performance.now();
+    await untilTrue('PUT creates a stream again', RECOVERED_WITHIN_MS, async () => {
+      return (await node.create(refused.name)) === 200;
+    });
+    stage.note(`creates again ${seconds(performance.now() - startMs)} s after the members' start`);
+  } finally {
+    sender.isOver = true;
+    for (const member of majority) if (!member.isRunning) member.start();
+    await sending;
+  }
+  stage.must(sender.refused === 0, `${sender.refused} of ${sender.sent} events were refused`);
+  stage.note(`0 of ${sender.sent} events refused, slowest answer ${Math.round(sender.slowestMs)} ms`);
+  await stream.untilCount(sender.sent, 'after the outage');
+  stage.note(`SQL counts all of them after ${seconds(OUTAGE_MS)} s without a majority`);
+  await untilTrue(`the helper adopts ${unknown.name}`, 2 * RECOVERED_WITHIN_MS, () => unknown.isAdopted());
 }
 
 async function consoleLists(stage: Stage): Promise<void> {
@@ -120,4 +191,12 @@ export const gatewayAtRest: Scenario = {
   kind: 'distributed',
   turn: 'alone',
   run: rest,
+};
+
+export const gatewayWithoutMajority: Scenario = {
+  name: 'gateway-no-majority',
+  about: 'no event is refused or lost while two of three members are down for five minutes',
+  kind: 'distributed',
+  turn: 'alone',
+  run: withoutMajority,
 };
