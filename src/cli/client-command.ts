@@ -47,6 +47,16 @@ export const CLIENT_FLAGS = [
   flag('--token-file <path>', 'file with a bearer token: one of Sexton, or a JWT'),
 ];
 
+const OUTPUT_WITH_CSV = flag(OUTPUT.flags, OUTPUT.description, {
+  choices: ['table', 'json', 'csv'] as const,
+  default: 'table',
+});
+
+/** For a `localCommand` that also prints CSV, and calls `withClient` itself. */
+export const CLIENT_FLAGS_WITH_CSV = CLIENT_FLAGS.map((row) =>
+  row.flags === OUTPUT.flags ? OUTPUT_WITH_CSV : row,
+);
+
 /** The values of the common flags, and of those in `Table`. */
 export type ClientFlags<Table extends readonly Flag[] = []> = FlagValues<typeof CLIENT_FLAGS> &
   FlagValues<Table>;

@@ -1,9 +1,12 @@
 /** `sexton backup`: saves the catalog of a cluster to a file or a bucket, and checks such a backup. */
+import { statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { Argument } from 'commander';
+import type { BackupFile } from '../../backup/backup-place.js';
 import type { BackupSummary } from '../../backup/backup-verifier.js';
 import type { SextonClient } from '../../client/index.js';
+import { errorText } from '../../shared/error-text.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { silentLogger } from '../../shared/logger.js';
 import { printable } from '../../shared/text.js';
@@ -158,6 +161,7 @@ async function save(io: CliIo, file: string, output: OutputFormat, frames: Frame
   const { BackupVerifier } = await import('../../backup/backup-verifier.js');
   const { encodeBackup } = await import('../../backup/backup-file.js');
   const verifier = new BackupVerifier();
+  let note = '';
   await withStepProgress(io, { name: 'saving' }, async (report) => {
     const encoded = reported(encodeBackup(frames, verifier), () =>
       report({ name: 'saving', remaining: verifier.recordsLeft }),
@@ -167,10 +171,31 @@ async function save(io: CliIo, file: string, output: OutputFormat, frames: Frame
       return;
     }
     const { withBackupFile } = await import('../../backup/backup-place.js');
-    await withBackupFile(file, io.env, ({ place, name }) => place.save(name, encoded, io.interrupt));
+    await withBackupFile(file, io.env, async (target) => {
+      note = await replacementNote(target);
+      await target.place.save(target.name, encoded, io.interrupt);
+    });
   });
+  if (note !== '') io.stderr(`note: ${printable(note)}\n`);
   const print = file === STDOUT ? io.stderr : io.stdout;
   print(described(verifier.summary, output));
+}
+
+/** What to say after a backup was saved there; '' if there is no such file yet. */
+async function replacementNote({ place, name, location }: BackupFile): Promise<string> {
+  let sizeBytes: number | undefined;
+  try {
+    if (location.includes('://')) {
+      const reader = place.read(name, (size) => (sizeBytes = size))[Symbol.asyncIterator]();
+      await reader.next();
+      await reader.return?.();
+    } else sizeBytes = statSync(location, { throwIfNoEntry: false })?.size;
+  } catch (error) {
+    // Credentials that may only write are enough for a backup.
+    if (!(error instanceof Error && 'code' in error && error.code === 'NoSuchKey'))
+      return `could not check whether ${location} existed and was replaced: ${errorText(error)}`;
+  }
+  return sizeBytes === undefined ? '' : `replaced the existing ${location} (${bytes(sizeBytes)})`;
 }
 
 async function* reported(

@@ -166,7 +166,7 @@ async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<
   const showsAll = shown === STREAM_STATES;
   const input = {
     namePrefix,
-    showDeleted: flags.all,
+    showDeleted: flags.all || paused,
     // The same listing also brings the other states that have data, for the note.
     states: showsAll ? [] : STREAM_STATES.filter((state) => state !== 'PURGED' || shown.includes(state)),
     held,

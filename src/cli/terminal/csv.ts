@@ -10,6 +10,18 @@ export const CSV_START = '\ufeff';
 const NOT_READ_AS_TEXT =
   /^\s*[=+\-@'\d.#(]|^\s*(true|false|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[- ]?\d+)\s*$/i;
 
+/** A spreadsheet that splits at semicolons ignores the quotes of a later cell, and begins a new cell there. */
+const BEFORE_FORMULA = /;(?=[\s"]*[=+\-@'])/g;
+
+/** By the title of each column. */
+export type CsvColumns<Row> = Readonly<Record<string, (row: Row) => CsvCell>>;
+
+/** A whole file, for `CliIo.stdoutBytes`: `stdout` would escape the byte order mark. */
+export function csvFile<Row>(columns: CsvColumns<Row>, rows: readonly Row[]): Buffer {
+  const lines = rows.map((row) => csvLine(Object.values(columns).map((cell) => cell(row))));
+  return Buffer.from(CSV_START + csvLine(Object.keys(columns)) + lines.join(''));
+}
+
 export function csvLine(cells: readonly CsvCell[]): string {
   return `${cells.map(csvCell).join(',')}\r\n`;
 }
@@ -17,7 +29,7 @@ export function csvLine(cells: readonly CsvCell[]): string {
 function csvCell(cell: CsvCell): string {
   if (cell instanceof Date) return cell.toISOString();
   if (typeof cell !== 'string') return String(cell ?? '');
-  const text = printable(cell);
+  const text = printable(cell).replace(BEFORE_FORMULA, ";'");
   const marked = NOT_READ_AS_TEXT.test(text) ? `'${text}` : text;
   // Spreadsheets in many languages also split at a semicolon.
   return /[",;]/.test(marked) ? `"${marked.replaceAll('"', '""')}"` : marked;

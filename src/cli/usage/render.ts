@@ -10,6 +10,7 @@ import type {
 import { DAY_MS } from '../../shared/time-units.js';
 import { findingText, noDamageText } from '../check/render.js';
 import { formatDuration } from '../duration.js';
+import type { CsvColumns } from '../terminal/csv.js';
 import { amountText, bytes, count, counted, qualifiedName, time } from '../terminal/format.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
 
@@ -35,7 +36,27 @@ const HISTORY_COLUMNS: readonly Column[] = [
   { title: 'CHANGE', align: 'right' },
 ];
 
-export function usageTable(streams: readonly StreamUsage[], look: TableLook): string {
+/** New columns go to the end. */
+export const USAGE_CSV: CsvColumns<StreamUsage> = {
+  tenant: ({ tenant }) => tenant,
+  name: ({ name }) => name,
+  incarnation: ({ incarnation }) => incarnation,
+  state: ({ state }) => state,
+  prefix: ({ prefix }) => prefix,
+  objects: ({ stored }) => stored.objectCount,
+  bytes: ({ stored }) => stored.byteCount,
+  old_versions: ({ stored }) => stored.oldVersionCount,
+  old_version_bytes: ({ stored }) => stored.oldVersionBytes,
+  damaged: ({ damaged }) => damaged,
+  scan_time: ({ scanTimeMs }) => (scanTimeMs === undefined ? undefined : new Date(scanTimeMs)),
+};
+
+/** `held`: the incarnations that have a hold. */
+export function usageTable(
+  streams: readonly StreamUsage[],
+  held: ReadonlySet<number>,
+  look: TableLook,
+): string {
   const rows = streams.map((stream) => [
     qualifiedName(stream),
     count(stream.stored.objectCount),
@@ -43,7 +64,7 @@ export function usageTable(streams: readonly StreamUsage[], look: TableLook): st
     stream.stored.oldVersionCount === 0 ? '-' : bytes(stream.stored.oldVersionBytes),
     growthCell(stream.growthWeek, 7),
     growthCell(stream.growthMonth, 30),
-    stream.state === 'ACTIVE' ? (stream.damaged ? 'DAMAGE' : '') : stream.state,
+    `${stream.state === 'ACTIVE' ? (stream.damaged ? 'DAMAGE' : '') : stream.state}${held.has(stream.incarnation) ? ' (held)' : ''}`.trim(),
   ]);
   return renderTable(USAGE_COLUMNS, rows, look);
 }
@@ -137,7 +158,7 @@ export function streamUsageText(
   return `${fields}\n${renderTable(HISTORY_COLUMNS, rows, look)}${explained}`;
 }
 
-function scanFields(scans: ScanState, nowMs: number): readonly Field[] {
+export function scanFields(scans: ScanState, nowMs: number): readonly Field[] {
   const { last, failureCount, lastFailure, storeProblem } = scans;
   const incomplete = last?.incompleteReason ?? '';
   return [

@@ -4,42 +4,96 @@ import { delay, systemClock } from '../../shared/clock.js';
 import { USAGE_ORDERS } from '../../shared/enum-names.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import { clientCommand, type ClientFlags, reportError } from '../client-command.js';
+import {
+  CLIENT_FLAGS_WITH_CSV,
+  clientHelp,
+  type OutputFormat,
+  reportError,
+  withClient,
+} from '../client-command.js';
+import { localCommand } from '../command.js';
 import { limitFlag } from '../flags/common.js';
-import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
+import { flag, type FlagValues, onlyGiven, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { parseStreamName, TENANT } from '../streams/selection.js';
+import { csvFile } from '../terminal/csv.js';
 import { count } from '../terminal/format.js';
 import { jsonDocument, tableLook } from '../terminal/print.js';
-import type { TableLook } from '../terminal/table.js';
-import { ago, nextScanText, streamUsageText, totalsText, usageTable } from './render.js';
+import { renderFields, type TableLook } from '../terminal/table.js';
+import {
+  GROUP_CSV,
+  groupNames,
+  groupRows,
+  groupTable,
+  groupUsage,
+  parseGrouping,
+  UNLISTED_NOTE,
+  unlistedOf,
+} from './groups.js';
+import {
+  ago,
+  nextScanText,
+  scanFields,
+  streamUsageText,
+  totalsText,
+  USAGE_CSV,
+  usageTable,
+} from './render.js';
 import { scanAndWait } from './wait-for-scan.js';
 
 const SCAN_NOW = 'sexton usage --scan';
 const FASTEST_SHOWN = 3;
+const PAGE_STREAMS = 1_000;
 const LOADING_POLL_MS = 200;
 
 const USAGE_FLAGS = [
+  ...CLIENT_FLAGS_WITH_CSV,
   TENANT,
+  flag('--by <group>', 'add up the sizes, with a total: by tenant, or by label:KEY', {
+    parse: parseGrouping,
+    conflicts: 'limit',
+  }),
   flag('--sort <order>', 'order of the streams; growth is that of 7 days', {
     choices: USAGE_ORDERS.map((order) => order.toLowerCase()),
     default: 'size',
   }),
   limitFlag(20),
-  switchFlag('--scan', 'scan the whole bucket now, and wait for the results'),
+  switchFlag('--scan', 'scan the whole bucket now, and wait for the results; for operators'),
 ];
-type UsageFlags = ClientFlags<typeof USAGE_FLAGS>;
+type UsageFlags = FlagValues<typeof USAGE_FLAGS>;
 
-export const usageCommand = clientCommand({
+export const usageCommand = localCommand({
   name: 'usage [stream]',
   description: 'show the size and growth of streams, from the last scan; exit status 1 if there was none',
   effect: 'reads',
   flags: USAGE_FLAGS,
-  help:
-    '\nExamples:\n  sexton usage\n  sexton usage --sort growth --limit 5\n  sexton usage acme/web     # with its history and findings' +
-    '\n  sexton usage --scan',
-  run,
+  help: clientHelp(`
+CSV has all streams, unless --limit is given.
+
+Examples:
+  sexton usage
+  sexton usage --sort growth --limit 5
+  sexton usage acme/web     # with its history and findings
+  sexton usage --by tenant
+  sexton usage --by label:team -o csv
+  sexton usage --scan`),
+  run: (io, flags, name: string | undefined, command) => {
+    const { by, sort, output } = flags;
+    if (by !== undefined && name !== undefined)
+      command.error('error: --by cannot be used with the name of a stream');
+    if (by !== undefined && sort !== 'size' && sort !== 'name')
+      command.error('error: --by sorts by size or by name: omit --sort, or use one of these');
+    const wantsAll =
+      by !== undefined || (output === 'csv' && command.getOptionValueSource('limit') === 'default');
+    return withClient(io, { ...flags, output: errorFormat(flags) }, (client) =>
+      run(io, { ...flags, limit: wantsAll ? Infinity : flags.limit }, client, name),
+    );
+  },
 });
+
+function errorFormat({ output }: UsageFlags): OutputFormat {
+  return output === 'csv' ? 'table' : output;
+}
 
 async function run(
   io: CliIo,
@@ -47,7 +101,7 @@ async function run(
   client: SextonClient,
   name: string | undefined,
 ): Promise<number> {
-  const { tenant, output } = flags;
+  const { tenant, output, by } = flags;
   const named = name === undefined ? undefined : parseStreamName(name);
   const stream = named && { ...named, tenant: named.tenant || (tenant ?? '') };
   // A misspelt name is an error, and not a stream without a size.
@@ -64,14 +118,30 @@ async function run(
   );
   const { scans, totals, streams, nextPageToken } = listed;
   const nowMs = Date.now();
-  if (totals === undefined) return reportError(io, new Error(noResultsText(scans, nowMs)), output, SCAN_NOW);
+  if (totals === undefined) return reportNoResults(io, flags, noResultsText(scans, nowMs));
+  const look = tableLook(io);
+  // CSV has no place for the age of the scan, or for a scan that is not complete.
+  if (output === 'csv') io.stderr(renderFields(scanFields(scans, nowMs)));
+  if (by !== undefined) {
+    const nameOf = await groupNames(client, by, ofTenant, streams);
+    const sums = groupUsage(streams, totals, nameOf, flags.sort === 'name' ? 'name' : 'size');
+    if (output === 'csv') await io.stdoutBytes(csvFile(GROUP_CSV, groupRows(sums)));
+    else if (output === 'json') io.stdout(jsonDocument({ scans, ...sums }));
+    else io.stdout(`${renderFields(scanFields(scans, nowMs))}\n${groupTable(by, sums, look)}`);
+    return EXIT_STATUS.OK;
+  }
+  if (output === 'csv') {
+    await io.stdoutBytes(csvFile(USAGE_CSV, streams));
+    if (stream === undefined && nextPageToken === '' && unlistedOf(streams, totals).objectCount > 0)
+      io.stderr(`note: the file lacks ${UNLISTED_NOTE}\n`);
+    return EXIT_STATUS.OK;
+  }
   if (output === 'json') {
     const whole =
       stream === undefined ? { scans, totals, streams, hasMore: nextPageToken !== '' } : { scans, streams };
     io.stdout(jsonDocument(whole));
     return EXIT_STATUS.OK;
   }
-  const look = tableLook(io);
   if (name !== undefined) {
     io.stdout(oneStreamText(name, listed, nowMs, look));
     return EXIT_STATUS.OK;
@@ -81,9 +151,12 @@ async function run(
     order: 'GROWTH',
     pageSize: FASTEST_SHOWN,
   });
+  const held = new Set<number>();
+  for await (const { incarnation, hold } of client.listStreams({ ...ofTenant, held: true }))
+    if (hold !== undefined) held.add(incarnation);
   const more = `${count(streams.length)} of ${count(totals.streamCount)} streams; --limit shows more\n`;
   io.stdout(
-    `${totalsText(scans, totals, growing.streams, nowMs)}\n${usageTable(streams, look)}${nextPageToken === '' ? '' : more}`,
+    `${totalsText(scans, totals, growing.streams, nowMs)}\n${usageTable(streams, held, look)}${nextPageToken === '' ? '' : more}`,
   );
   return EXIT_STATUS.OK;
 }
@@ -96,7 +169,7 @@ async function read(
   input: ListUsageInput,
 ): Promise<UsagePage> {
   const page = (pageToken: string, pageSize: number): Promise<UsagePage> =>
-    client.storage.listUsagePage({ ...input, pageSize, pageToken });
+    client.storage.listUsagePage({ ...input, pageSize: Math.min(pageSize, PAGE_STREAMS), pageToken });
   const untilMs = performance.now() + flags.timeout;
   let first = await page('', flags.limit);
   while (first.totals === undefined && first.scans.loading && performance.now() < untilMs) {
@@ -119,6 +192,17 @@ function oneStreamText(name: string, { scans, streams }: UsagePage, nowMs: numbe
   return (
     `The last scan (${ago(scans.last?.endTimeMs, nowMs)}) has no size for '${printable(name)}': the stream is empty, newer or purged.\n` +
     `'sexton check ${printable(name)}' counts a live stream now.\n`
+  );
+}
+
+/** A caller with credentials may be a reader, who cannot start a scan. The client does not know the caller's role. */
+function reportNoResults(io: CliIo, flags: UsageFlags, text: string): number {
+  if ((flags.tokenFile ?? flags.tlsCertFile) === undefined)
+    return reportError(io, new Error(text), errorFormat(flags), SCAN_NOW);
+  return reportError(
+    io,
+    new Error(`${text}. An operator can start one with '${SCAN_NOW}'`),
+    errorFormat(flags),
   );
 }
 

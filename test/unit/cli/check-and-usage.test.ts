@@ -163,6 +163,48 @@ describe('sexton check', () => {
 });
 
 describe('sexton usage', () => {
+  it('adds up by tenant and by label, with a total that includes what the scan does not list', async () => {
+    const { node, create, sexton, scans } = await served();
+    for (const [name, objects] of [
+      ['a', 1],
+      ['b', 2],
+    ] as const) {
+      const labels = [['team', '=1+1']] as const;
+      scans.add(
+        node.apply({ kind: 'createStream', tenant: 'acme', name, prefix: `${name}/`, labels }).stream!,
+        objects,
+        0,
+      );
+    }
+    scans.add(create('web'), 4, 0);
+    scans.add({ ...create('gone'), state: 'PURGED' }, 8, 0);
+    expect((await sexton('usage --scan --by tenant')).stdout).toMatch(
+      /^\(none\) +1 +4 .*\nacme +2 +3 +3.0 MiB.*\n\(unlisted\) +1 +8 .*\n\(total\) +4 +15 +15.0 MiB/m,
+    );
+    expect((await csvOf(sexton, 'usage --by label:team')).slice(1)).toEqual([
+      'none,,1,4,4194304,0,0',
+      "group,'=1+1,2,3,3145728,0,0",
+      'unlisted,,1,8,8388608,0,0',
+      'total,,4,15,15728640,0,0',
+    ]);
+  });
+
+  it('has every stream in CSV, unless --limit is given', async () => {
+    const { create, sexton, scans } = await served();
+    for (let at = 0; at < 21; at++) scans.add(create(`s${at}`), 1, 0);
+    expect(await csvOf(sexton, 'usage --scan')).toHaveLength(1 + 21);
+    expect(await csvOf(sexton, 'usage --limit 2')).toHaveLength(1 + 2);
+  });
+
+  async function csvOf(
+    sexton: (args: string, io: object) => Promise<unknown>,
+    args: string,
+  ): Promise<string[]> {
+    const stdoutBytes = vi.fn<(bytes: Buffer) => void>();
+    await sexton(`${args} -o csv`, { stdoutBytes });
+    return stdoutBytes.mock.calls.join('').trim().split('\r\n');
+  }
+
   it('says that a limit has kept the scan from looking', async () => {
     const { create, sexton, scans } = await served();
     scans.add(create('web'), 1, 0, [{ ...hiddenFiles('m'), kind: 'OVERSIZED_METADATA', severity: 'NOTICE' }]);

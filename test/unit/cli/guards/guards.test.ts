@@ -256,6 +256,7 @@ it('text stays text in CSV', () => {
   expect(csvLine(cells)).toBe(
     String.raw`'=1+1,'+a,'-a,'@a,' =a,'007,'1e5,'mar-1,'TRUE,''a,"a,""b""","a;b",a\x0d\x0ab,web,7,` + '\r\n',
   );
+  expect(csvLine(['a;=1+1'])).toBe(`"a;'=1+1"\r\n`);
 });
 
 describe('a time', () => {

@@ -23,6 +23,9 @@ describe('durations', () => {
     ['1.5h', 5_400_000],
     ['1m 1s', 61_000],
     ['1s500ms', 1_500],
+    ['1y', 31_536_000_000],
+    ['30min', 1_800_000],
+    ['1 Day, 2 hours', 93_600_000],
     [' 24H\r', 86_400_000],
   ])('reads %s', (text, expected) => {
     expect(parseDuration(text, ANY)).toBe(expected);
@@ -40,6 +43,8 @@ describe('durations', () => {
     '1h1h',
     '1.2.3h',
     '1mo',
+    '1 month',
+    '1 mile',
     '1e3s',
     '9999999999999999s',
   ])('refuses %j', (text) => {

@@ -1,0 +1,149 @@
+/** Questions that take one command, and the flags that people type by habit. */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { parseLabel } from '../../../src/cli/flags/parsers.js';
+import { createProgram } from '../../../src/cli/run-cli.js';
+import { FakeNode } from '../../support/fake-node/node.js';
+import { FakeScans } from '../../support/fake-scans.js';
+import { type GrpcFixture, startGrpc } from '../../support/grpc-fixture.js';
+import { wireStream } from '../../support/scripted-node.js';
+import { create, markDeleted } from '../catalog/support/memory-catalog.js';
+import { run, testIo } from './run.js';
+import { ask, cluster, seconds, stopNodes, T0 } from './scripted-cluster.js';
+
+let server: GrpcFixture;
+
+beforeEach(async () => {
+  const node = new FakeNode();
+  node.raiseFeatureLevel();
+  for (const command of [create('web'), create('kept'), create('old'), markDeleted('old')])
+    node.apply(command);
+  server = await startGrpc(node, { scans: () => new FakeScans() });
+  await sexton('stream hold kept --reason case-7');
+});
+afterEach(async () => {
+  stopNodes();
+  await server.close();
+});
+
+const sexton = (line: string, env: NodeJS.ProcessEnv = {}) =>
+  run([...line.split(' '), `--endpoints=${server.address}`], { env });
+
+describe('a dry run', () => {
+  const state = async (): Promise<string> =>
+    (await sexton('stream list --all -o json')).stdout +
+    (await sexton('purge list')).stdout +
+    (await sexton('policy get')).stdout;
+
+  it.each([
+    'stream delete web -y',
+    'stream hold web --reason x',
+    'stream release kept',
+    'purge pause old',
+    'purge pause --all',
+    'policy set --min-grace-period 1y',
+  ])('of %s changes nothing', async (line) => {
+    const before = await state();
+    const env = { SEXTON_DRY_RUN: '1', SEXTON_VALIDATE_ONLY: '0' };
+    for (const { status, stdout, stderr } of [await sexton(`${line} --dry-run`), await sexton(line, env)])
+      expect([status, stdout + stderr]).toEqual([0, expect.stringMatching(/nothing was changed/i)]);
+    expect(await state()).toBe(before);
+    await sexton(line);
+    expect(await state()).not.toBe(before);
+  });
+
+  it.each([
+    ['purge resume --all -y', 'ResumePurges'],
+    ['purge retry old --discard-new-writes', 'RetryPurge'],
+    ['policy remove', 'SetPolicy'],
+  ])('of %s sends no %s', async (line, method) => {
+    const sent = (): string => JSON.stringify(server.requests);
+    expect(await sexton(`${line} --dry-run`)).toMatchObject({ status: 0 });
+    expect(sent()).not.toContain(method);
+    await sexton(line);
+    expect(sent()).toContain(method);
+  });
+
+  it('is not taken for the value of another flag', async () => {
+    expect(await sexton('stream hold web --reason --dry-run')).toMatchObject({ status: 3 });
+  });
+
+  it('does not concern a command that only reads', async () => {
+    const env = { SEXTON_VALIDATE_ONLY: '1', SEXTON_DRY_RUN: '1' };
+    expect(await sexton('health', env)).toMatchObject({ status: 0, stderr: '' });
+    expect(await run(['permissions', '--object-store=s3://logs', '--repair'], { env })).toMatchObject({
+      status: 0,
+    });
+  });
+
+  it('and -y are flags of every command that has --yes', () => {
+    const groups = createProgram(testIo(), () => undefined).commands;
+    const flags = [...groups, ...groups.flatMap(({ commands }) => commands)]
+      .filter(({ options }) => options.some(({ long }) => long === '--yes'))
+      .map(({ options }) => options.map(({ short }) => short));
+    expect(flags.length).toBeGreaterThan(4);
+    for (const names of flags) expect(names).toEqual(expect.arrayContaining(['-y', '--dry-run']));
+  });
+});
+
+it('tables show holds, pauses and deletes', async () => {
+  await sexton('purge pause old');
+  expect((await sexton('stream list')).stdout).toMatch(/^kept +\d+ +ACTIVE \(held\)/m);
+  expect((await sexton('stream list --held')).stdout).toMatch(/HELD BY +REASON\nkept .*Z +- +case-7\n$/);
+  expect((await sexton('stream list --paused')).stdout).toMatch(/PAUSED SINCE.*\nold .*Z\n$/);
+  expect((await sexton('stream list --state deleted')).stdout).toMatch(/DELETED BY.*\nold .*\n$/);
+});
+
+it('purge list NAME says everything that the purge waits for', async () => {
+  for (const line of ['stream delete web', 'purge pause old', 'stream hold old --reason case-8'])
+    await sexton(line);
+  const { stdout } = await sexton('purge list old');
+  expect(stdout).toMatch(/PAUSED \(held\)\nwhy +held since .*: case-8\nwhy +paused since /);
+  expect(stdout).not.toContain('web');
+  expect((await sexton('purge list kept')).stderr).toContain('no unfinished purge');
+  expect(await sexton('purge list wbe')).toMatchObject({ status: 4 });
+});
+
+it('stream get shows that the leader blocks a purge that is committed as WAITING', async () => {
+  const [node] = await cluster(1);
+  const inPhase = (phase: 'WAITING' | 'BLOCKED') =>
+    wireStream({
+      state: 'STREAM_STATE_DELETED',
+      purgeAfter: seconds(T0),
+      purge: { phase: `PURGE_PHASE_${phase}` },
+    });
+  node!.on('GetStream', () => ({ stream: inPhase('WAITING') }));
+  node!.on('ListStreams', () => ({ streams: [] }));
+  node!.on('ListPurges', () => ({ purges: [{ stream: inPhase('BLOCKED') }], summary: {}, storeLoad: {} }));
+  expect((await ask([node!], ['stream', 'get', 'web'])).stdout).toMatch(/^purge +BLOCKED/m);
+});
+
+it('usage does not tell a caller who may be a reader to scan', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'sexton-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  await writeFile(join(directory, 'token'), 'abc');
+  const { stderr } = await sexton(`usage --token-file ${join(directory, 'token')}`);
+  expect(stderr).toMatch(/An operator can start one with 'sexton usage --scan'\n$/);
+});
+
+it('an unreadable certificate is an error in JSON with -o json', async () => {
+  const { stderr } = await sexton('stream list -o json --tls-ca-file no-such.pem');
+  expect(JSON.parse(stderr)).toMatchObject({ error: { reason: 'INVALID_ARGUMENT' } });
+});
+
+it('a variable for a list of values has whole values', async () => {
+  const keys = ['a', 'b'].map((id) => `arn:aws:kms:eu-west-1:123456789012:key/${id}`);
+  const env = { SEXTON_KMS_KEY: keys.join(', ') };
+  const { stdout } = await run(['permissions', '--object-store=s3://logs'], { env });
+  for (const key of keys) expect(stdout).toContain(`"${key}"`);
+});
+
+it('--label separates labels at a comma before a key, and refuses what is ambiguous', () => {
+  expect(parseLabel('a=1,b=2, c=3', { d: '4' })).toEqual({ a: '1', b: '2', c: '3', d: '4' });
+  expect(parseLabel('owners=ann,bob', {})).toEqual({ owners: 'ann,bob' });
+  expect(parseLabel(String.raw`dn=cn=a\,ou=b`, {})).toEqual({ dn: 'cn=a,ou=b' });
+  expect(() => parseLabel('dn=cn=a,ou=b', {})).toThrow('one label or several');
+  expect(() => parseLabel('a=1,a=2', {})).toThrow('twice');
+});
