@@ -599,3 +599,28 @@ groups:
           description: >-
             The history of storage use is lost with the leader, or old copies pile up. `sexton usage` shows the reason. The nodes
             must be able to write, read and delete below `.sexton/scan/`.
+
+  # Parseable's gateway has its own metrics, at /sexton/metrics.
+  - name: sexton-gateway
+    rules:
+      - alert: SextonGatewayWithoutCatalog
+        expr: sexton_gateway_state_known == 0 and sexton_gateway_ready == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The gateway {{ $labels.instance }} cannot follow the catalog, and refuses creates and deletes'
+          description: >-
+            It still forwards events, also to streams whose delete it has missed. Its status on stdout shows the reason. If
+            `sexton status` shows a leader, check the network, the token and the certificates of the gateway.
+
+      - alert: SextonGatewayRefusesEvents
+        expr: sexton_gateway_ready == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The gateway {{ $labels.instance }} refuses all events, because it cannot follow the catalog'
+          description: >-
+            Its status on stdout shows the reason, and `sexton status` shows the cluster. To let events pass without the catalog,
+            start the gateway without `--stale-after` and without `--unknown-streams refuse`.

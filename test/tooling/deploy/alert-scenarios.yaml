@@ -970,3 +970,25 @@ tests:
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonScanResultsNotStored", severity="info", job="logs"}
             value: 1
+  - name: two gateways lose the catalog, and one of them refuses events
+    interval: 1m
+    input_series:
+      - series: sexton_gateway_state_known{job="gateway", instance="a"}
+        values: 1 1 0x20
+      - series: sexton_gateway_ready{job="gateway", instance="a"}
+        values: 1x22
+      - series: sexton_gateway_state_known{job="gateway", instance="b"}
+        values: 1 1 0x20
+      - series: sexton_gateway_ready{job="gateway", instance="b"}
+        values: 1 1 0x20
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 7m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonGatewayWithoutCatalog", severity="warning", job="gateway", instance="a"}
+            value: 1
+          - labels: ALERTS{alertstate="firing", alertname="SextonGatewayRefusesEvents", severity="critical", job="gateway", instance="b"}
+            value: 1

@@ -1,5 +1,5 @@
 /**
- * Every time series that a node can export: a scrape of the registry that the program builds, after each value of each
+ * Every time series that a node can export, and the gauges of a gateway: a scrape of the registry that the program builds, after each value of each
  * closed set of labels was counted once.
  */
 import { status } from '@grpc/grpc-js';
@@ -7,6 +7,7 @@ import { readSummary } from '../../../src/catalog/queries.js';
 import { ALARM_KINDS } from '../../../src/node/api/alarm.js';
 import type { LinkView } from '../../../src/node/api/cluster-api.js';
 import { STORE_ERROR_KINDS } from '../../../src/objectstore/object-store.js';
+import { GatewayMetrics } from '../../../src/parseable/gateway/gateway-metrics.js';
 import type { PeerStatus } from '../../../src/raft/types.js';
 import { streamServiceDefinition } from '../../../src/rpc/proto.js';
 import { createMetrics } from '../../../src/server/metrics.js';
@@ -86,7 +87,15 @@ export async function exportedSeries(): Promise<Series[]> {
   for (const method of Object.keys(streamServiceDefinition)) {
     requests.requestFinished(`StreamService/${method}`, 'OK', 1);
   }
-  return seriesIn(await metrics.render());
+  const gateway = new GatewayMetrics(() => ({
+    requestsInFlight: 0,
+    writesInFlight: 0,
+    knownNames: 0,
+    catalogAgeMs: 0,
+    isReady: true,
+    isStateKnown: true,
+  }));
+  return [await metrics.render(), await gateway.render()].flatMap(seriesIn);
 }
 
 /** `scrape`: the text of /metrics. */

@@ -3,8 +3,9 @@ import { readText, readYaml } from './deploy-files.js';
 import { seriesIn } from './exported-metrics.js';
 import { unknownNames } from './unknown-names.js';
 
-/** These series begin with an event that a short run need not have. `exported-metrics.ts` covers them. */
-const OF_OTHER_RUNS = /^sexton_(peer_refusals_total|grpc_\w+\{(code|method)=|purge_requests_total\{outcome=)/;
+/** These series are a gateway's, or begin with an event that a short run need not have. `exported-metrics.ts` covers them. */
+const OF_OTHER_RUNS =
+  /^sexton_(gateway_|peer_refusals_total|grpc_\w+\{(code|method)=|purge_requests_total\{outcome=)/;
 
 /** The names in their expressions that none of these nodes exports now. */
 export async function namesMissingAt(httpUrls: readonly string[]): Promise<string[]> {
