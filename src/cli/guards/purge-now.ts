@@ -1,13 +1,13 @@
 /** `sexton purge now`: ends the grace period of deleted streams, after a preview. */
 import { setTimeout } from 'node:timers/promises';
 import { Argument } from 'commander';
+import { TIME_MS_MAX } from '../../catalog/limits.js';
 import type { PurgePage, SextonClient, Stream } from '../../client/index.js';
 import { DELETE_EXPIRY_MS } from '../../objectstore/limits.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
 import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
-import { TIME_MS_MAX } from '../../catalog/limits.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';
 import { formatDuration } from '../duration.js';
 import { REQUEST_ID, VALIDATE_ONLY, writeOptions } from '../flags/common.js';
@@ -24,6 +24,7 @@ import { jsonDocument, jsonLine } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
 
 const NAMES_MAX = 100;
+const PAGE_SIZE = 1_000;
 const WAIT_DEFAULT = '1h';
 /** The budget is checked again when the leader takes up the purge. The answer waits this long for that. */
 const BEGIN_WAIT_MS = 1_000;
@@ -131,10 +132,9 @@ async function previewText(client: SextonClient, { before, endsGrace }: Plan): P
   if (!endsGrace) return `the grace period of ${printable(qualifiedName(before))} is over already\n`;
   const [contents, sessions, page] = await Promise.all([
     contentsOf(client, before),
-    sessionsOf(client),
+    sessionsText(client),
     client.listPurgesPage({ tenant: before.tenant, pageSize: 1 }),
   ]);
-  const guards = guardsBefore(before, page);
   return renderFields([
     ['purge now', `${qualifiedName(before)}, incarnation ${before.incarnation}`],
     ['prefix', before.prefix],
@@ -142,9 +142,19 @@ async function previewText(client: SextonClient, { before, endsGrace }: Plan): P
     ['last write', contents.lastWrite],
     ['deleted', time(before.deleteTimeMs) + by(before.deletedBy)],
     ['grace period', `ends now instead of at ${time(before.purgeAfterMs)}`],
-    ...(guards.length > 0 ? guards : [sessions]).map((text) => ['waits for', text] as const),
+    ...[...guardsBefore(before, page), sessions].map((text) => ['waits for', text] as const),
     ['name is free', nameText(before)],
   ]);
+}
+
+/** A purge waits for the upload deadline of a session that is silent, or that stands for a node of Parseable. */
+async function sessionsText(client: SextonClient): Promise<string> {
+  const [text, { sessions }] = await Promise.all([
+    sessionsOf(client),
+    client.sessions.listPage({ pageSize: PAGE_SIZE }),
+  ]);
+  const deadlineMs = Math.max(0, ...sessions.map(({ uploadDeadlineMs }) => uploadDeadlineMs));
+  return deadlineMs === 0 ? text : `${text}; longest upload deadline ${formatDuration(deadlineMs)}`;
 }
 
 async function progressOf(
@@ -153,7 +163,7 @@ async function progressOf(
   target: Stream,
 ): Promise<{ readonly stream: Stream; readonly waitsFor: readonly string[] }> {
   for (let waitedMs = 0; ; waitedMs += BEGIN_POLL_MS) {
-    const page = await client.listPurgesPage({ tenant: target.tenant, pageSize: 1_000 });
+    const page = await client.listPurgesPage({ tenant: target.tenant, pageSize: PAGE_SIZE });
     // Only the list has what the leader has not committed.
     const live = page.purges.find(({ stream }) => stream.incarnation === target.incarnation);
     const stream = live?.stream ?? (await reread(client, target));
@@ -161,7 +171,7 @@ async function progressOf(
       throw new SextonError('STREAM_NOT_DELETED', `${qualifiedName(stream)} was undeleted in the meantime`);
     if (stream.state === 'PURGED') return { stream, waitsFor: [] };
     const guards = guardsBefore(stream, page);
-    const delay = live === undefined ? '' : reason(live).replace(/^waits for /, '');
+    const delay = live === undefined ? '' : reason(live).replace(/^waits for /, 'the uploads of ');
     const waitsFor = guards.length > 0 || delay === '' ? guards : [delay];
     if (waitsFor.length > 0 || stream.state !== 'DELETED' || waitedMs >= BEGIN_WAIT_MS)
       return { stream, waitsFor };
