@@ -23,10 +23,13 @@ export function stopSignal(): AbortSignal {
     });
   }
   process.on('SIGHUP', () => requestStop('received SIGHUP'));
-  if (process.channel !== undefined) {
-    process.on('disconnect', () => requestStop('the parent process has ended'));
+  if (process.send !== undefined) {
+    const orphaned = (): void => requestStop('the parent process has ended');
+    process.on('disconnect', orphaned);
+    // The parent may have ended while this program was loaded.
+    if (!process.connected) orphaned();
     // The channel must not keep a finished command alive.
-    process.channel.unref();
+    process.channel?.unref();
   }
   return stop.signal;
 }

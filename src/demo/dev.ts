@@ -1,14 +1,13 @@
 /** `sexton dev`: runs a cluster on this machine until it is interrupted. */
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, open, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { SextonClient } from '../client/index.js';
 import { aborted } from '../shared/abort.js';
 import { checkVersion } from '../shared/binary.js';
-import { errorText } from '../shared/error-text.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
-import { type ExitInfo, LocalCluster, type MemberProcess } from './local-cluster.js';
+import { LocalCluster } from './local-cluster.js';
 import { type Hooks, Narrator } from './narrator.js';
 
 export interface DevOptions {
@@ -21,8 +20,6 @@ export interface DevOptions {
 
 const ID_FILE_FORMAT = 1;
 const START_TIMEOUT_MS = 30_000;
-/** How much of the end of a log is searched for the error that ended the node. */
-const LOG_TAIL_BYTES = 16_384;
 
 export async function runDev(options: DevOptions, hooks: Hooks): Promise<number> {
   const say = new Narrator(hooks.output);
@@ -76,7 +73,7 @@ class NodeWatch {
   constructor(cluster: LocalCluster, say: Narrator) {
     const ends = cluster.members.map(async (member) => {
       const info = await member.exited;
-      if (!this.#isStopping) say.line(await describeEnd(member, info));
+      if (!this.#isStopping) say.line(`node ${member.id} ${await member.describeEnd(info)}`);
       return info.code ?? EXIT_STATUS.ERROR;
     });
     this.anyEnded = Promise.race(ends);
@@ -85,28 +82,6 @@ class NodeWatch {
 
   stop(): void {
     this.#isStopping = true;
-  }
-}
-
-async function describeEnd(member: MemberProcess, { code, signal, error }: ExitInfo): Promise<string> {
-  const { logFile } = member.options;
-  if (error !== undefined) return `cannot start node ${member.id}: ${errorText(error)}`;
-  const how = code === null ? `was killed by ${signal ?? 'the system'}` : `ended with exit status ${code}`;
-  const reason = code === null || code === EXIT_STATUS.OK ? '' : await fatalErrorIn(logFile);
-  return `node ${member.id} ${how}${reason === '' ? '' : `: ${reason}`}\nNext: tail '${logFile}'`;
-}
-
-/** Returns the error that ended a node. It is in the log as a line `KIND: message`; lines of JSON may follow it. */
-async function fatalErrorIn(logFile: string): Promise<string> {
-  const file = await open(logFile);
-  try {
-    const { size } = await file.stat();
-    const start = Math.max(0, size - LOG_TAIL_BYTES);
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(LOG_TAIL_BYTES), 0, LOG_TAIL_BYTES, start);
-    const lines = buffer.toString('utf8', 0, bytesRead).split('\n');
-    return lines.findLast((line) => /^([A-Z][A-Z_]+|error): /.test(line)) ?? '';
-  } finally {
-    await file.close();
   }
 }
 

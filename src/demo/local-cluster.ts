@@ -2,16 +2,13 @@
  * A cluster of node processes on this machine. Each member runs `sexton serve` with its own data directory and ports.
  * `dev`, `demo` and the integration tests use it.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
-import { closeSync, openSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { assertDefined } from '../shared/assert.js';
-import { deferred } from '../shared/deferred.js';
+import { ChildProgram, PROGRAM } from '../shared/child-program.js';
 import { FatalError } from '../shared/fatal.js';
 
 export interface MemberProcessOptions {
@@ -38,25 +35,14 @@ export interface LocalClusterOptions {
   readonly env?: NodeJS.ProcessEnv;
 }
 
-/** How long an orderly stop may take before the process is killed. */
-const STOP_TIMEOUT_MS = 15_000;
-
-export interface ExitInfo {
-  /** Set if the process could not be started. */
-  readonly error?: Error;
-  readonly code: number | null;
-  readonly signal: NodeJS.Signals | null;
-}
-
-/** The process of one member. It can be started again after it has ended. */
-export class MemberProcess {
+/** The process of one member. */
+export class MemberProcess extends ChildProgram {
   readonly options: MemberProcessOptions;
   readonly #arguments: readonly string[];
   readonly #env: NodeJS.ProcessEnv;
-  #child: ChildProcess | undefined;
-  #exited: Promise<ExitInfo> | undefined;
 
   constructor(options: MemberProcessOptions, processArguments: readonly string[], env: NodeJS.ProcessEnv) {
+    super(processArguments, env, options.logFile);
     this.options = options;
     this.#arguments = processArguments;
     this.#env = env;
@@ -79,68 +65,6 @@ export class MemberProcess {
   get httpUrl(): string {
     return `http://${this.options.host}:${this.options.httpPort}`;
   }
-
-  get isRunning(): boolean {
-    return this.#child !== undefined;
-  }
-
-  get pid(): number | undefined {
-    return this.#child?.pid;
-  }
-
-  /** Resolves when the current process has ended. */
-  get exited(): Promise<ExitInfo> {
-    return this.#exited ?? Promise.resolve({ code: null, signal: null });
-  }
-
-  start(): void {
-    if (this.#child !== undefined) return;
-    const log = openSync(this.options.logFile, 'a');
-    const child = spawn(process.execPath, [...this.#arguments], {
-      // The node stops when the channel closes. It therefore never outlives this process (`cli/stop-signal.ts`).
-      stdio: ['ignore', log, log, 'ipc'],
-      // Ctrl-C sends SIGINT to every process in the group of the terminal. In that group, the nodes would receive it in
-      // addition to the SIGTERM from `stop`, and a second signal ends a node at once.
-      detached: true,
-      env: this.#env,
-    });
-    closeSync(log);
-    const exited = deferred<ExitInfo>();
-    child.once('exit', (code, signal) => {
-      this.#child = undefined;
-      exited.resolve({ code, signal });
-    });
-    child.once('error', (error) => {
-      // This event also reports a signal that could not be sent. The process is then still running.
-      if (child.pid !== undefined) return;
-      this.#child = undefined;
-      exited.resolve({ code: null, signal: null, error });
-    });
-    this.#child = child;
-    this.#exited = exited.promise;
-  }
-
-  /** Sends a signal to the process of this member. */
-  signal(signal: NodeJS.Signals): void {
-    this.#child?.kill(signal);
-  }
-
-  /** Sends SIGKILL and waits until the process has ended. */
-  async kill(): Promise<void> {
-    this.signal('SIGKILL');
-    await this.exited;
-  }
-
-  /** Stops the process in order. Kills it if that takes too long. */
-  async stop(): Promise<ExitInfo> {
-    this.signal('SIGTERM');
-    const timer = setTimeout(() => {
-      this.signal('SIGKILL');
-    }, STOP_TIMEOUT_MS);
-    const info = await this.exited;
-    clearTimeout(timer);
-    return info;
-  }
 }
 
 export class LocalCluster {
@@ -158,7 +82,7 @@ export class LocalCluster {
     const host = '127.0.0.1';
     const ports = await pickPorts(host, options.members, options.basePort);
     const list = ports.map(({ grpcPort }, at) => `${at + 1}=${host}:${grpcPort}`).join(',');
-    const program = options.program ?? fileURLToPath(new URL('../cli/main.js', import.meta.url));
+    const program = options.program ?? PROGRAM;
     const members: MemberProcess[] = [];
     for (const [at, { grpcPort, httpPort }] of ports.entries()) {
       const id = at + 1;

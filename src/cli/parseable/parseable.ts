@@ -19,6 +19,7 @@ import { jsonLine } from '../terminal/print.js';
 import { CA_FILE, logger, nodesFlag, readCertificates, withStatus } from './common.js';
 import { ParseableCredentials } from './credentials.js';
 import { gatewayCommand } from './gateway.js';
+import { runCommand } from './run.js';
 import { syncView } from './sync-status.js';
 
 const HELP = `
@@ -133,8 +134,8 @@ Example:
 
 export const parseableCommands = commandGroup(
   'parseable',
-  'work with a Parseable deployment: forget deleted streams, proxy deletes',
-  [gatewayCommand, syncCommand, releaseCommand],
+  'work with a Parseable deployment: run beside it, forget deleted streams, proxy deletes',
+  [runCommand, gatewayCommand, syncCommand, releaseCommand],
 );
 
 async function sync(io: CliIo, flags: SyncFlags): Promise<number> {

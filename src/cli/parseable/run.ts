@@ -1,0 +1,194 @@
+/** `sexton parseable run`: a member, the helper and the gateway beside one Parseable, from Parseable's own settings. */
+import { resolve } from 'node:path';
+import { InvalidArgumentError } from 'commander';
+import type { SextonClientOptions } from '../../client/index.js';
+import type { Store } from '../../parseable/run/first-start.js';
+import { systemClock } from '../../shared/clock.js';
+import { invalidArgument } from '../../shared/errors.js';
+import { silentLogger } from '../../shared/logger.js';
+import { printable } from '../../shared/text.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
+import { readUserFile } from '../../shared/user-file.js';
+import { clientOptions } from '../client-command.js';
+import { localCommand } from '../command.js';
+import { isSwitchedOn } from '../flags/environment.js';
+import { flag, type FlagValues, numberFlag, onlyGiven } from '../flags/flag.js';
+import { hostPort } from '../flags/parsers.js';
+import type { CliIo } from '../io.js';
+import { parseMembers } from '../serve/flags.js';
+import { renderFields } from '../terminal/table.js';
+import { CA_FILE, nodesFlag, readCertificates } from './common.js';
+
+const HELP = `
+Runs a member, the helper and the gateway, and restarts a part that ends. The store, the login and the address come from
+Parseable's own variables: P_S3_*, P_AZR_*, P_FS_DIR, P_USERNAME, P_PASSWORD, P_ADDR and P_MODE.
+
+The first start waits for Parseable, adopts its streams, and sets the recommended policy if there is none. It deletes
+nothing. Later starts change nothing. Every other setting of 'serve', 'parseable sync' and 'parseable gateway' can be given
+as its SEXTON_ variable. On a terminal the parts log to files in --data-dir, elsewhere to stdout and stderr.
+
+Examples:
+  sexton parseable run --parseable-env /etc/default/parseable
+  sexton parseable run --query query-1:8000 --ingest ingest-1:8000,ingest-2:8000 --gateway-listen 0.0.0.0:8080`;
+
+const ENDPOINT = '127.0.0.1:7401';
+
+function fixedPort(text: string): string {
+  if (/:0+$/.test(hostPort(text))) throw new InvalidArgumentError('Its port must not be 0.');
+  return text;
+}
+
+const RUN_FLAGS = [
+  flag('--parseable-env <path>', "Parseable's env file; its variables take precedence over the environment"),
+  flag('--data-dir <path>', 'directory for the catalog and its backups', { default: './sexton-data' }),
+  flag('--gateway-listen <host:port>', "address for Parseable's clients and its console", {
+    parse: fixedPort,
+    default: '127.0.0.1:8080',
+  }),
+  flag('--node <url>', 'a Parseable that runs as a single process; default: P_ADDR on this machine'),
+  flag('--query <url>', 'the query node of a distributed Parseable; default with P_MODE=query: P_ADDR'),
+  nodesFlag('--ingest <urls>', 'all its ingest nodes, separated by commas; may be repeated'),
+  CA_FILE,
+  flag('--object-store <url>', "Parseable's store, as for 'serve'; default: from its variables"),
+  flag('--backup-to <location>', "directory or bucket for backups, or 'off'; default: backups in --data-dir"),
+  flag('--members <list>', 'all members as ID=host:port, separated by commas', {
+    parse: parseMembers,
+    default: parseMembers(`1=${ENDPOINT}`),
+    defaultText: `1=${ENDPOINT}`,
+  }),
+  numberFlag('--member-id <number>', 'id of the member that runs here', 1, 1, 0xffff_ffff),
+  flag('--cluster-id <name>', 'name of the cluster; default: a random one, kept in --data-dir'),
+  flag('--listen <host:port>', 'listen address for gRPC; default: the address in --members', {
+    parse: fixedPort,
+  }),
+  flag('--http-listen <host:port>', "listen address for the status page and metrics, or 'off'", {
+    parse: (text) => (text === 'off' ? text : fixedPort(text)),
+    default: '127.0.0.1:7411',
+  }),
+];
+type RunFlags = FlagValues<typeof RUN_FLAGS>;
+
+export const runCommand = localCommand({
+  name: 'run',
+  description: 'run all of Sexton beside one Parseable, until interrupted',
+  effect: 'serves',
+  flags: RUN_FLAGS,
+  help: HELP,
+  run,
+});
+
+async function run(io: CliIo, flags: RunFlags): Promise<number> {
+  // Loaded here, so that help and other commands load neither the client nor the stores.
+  const [
+    { SextonClient },
+    { runBesideParseable },
+    { deploymentOf, objectStoreOf, onThisMachine },
+    { parseEnvFile },
+  ] = await Promise.all([
+    import('../../client/index.js'),
+    import('../../parseable/run/run.js'),
+    import('../../parseable/run/settings.js'),
+    import('../../parseable/run/env-file.js'),
+  ]);
+  const { parseableEnv: path, members, memberId } = flags;
+  const own = members.find(({ id }) => id === memberId)?.address;
+  if (own === undefined)
+    throw invalidArgument('--members', `must include member ${memberId}, which runs here`);
+  const endpoints = members.map(({ address }) => address).join(',');
+  const directory = resolve(flags.dataDir);
+  const backups = flags.backupTo ?? resolve(directory, 'backups');
+  const env = {
+    ...io.env,
+    ...(path === undefined ? {} : readUserFile({ field: '--parseable-env', path }, parseEnvFile)),
+    ...onlyGiven({ SEXTON_CA_FILE: flags.caFile }),
+    SEXTON_MEMBERS: members.map(({ id, address }) => `${id}=${address}`).join(','),
+    SEXTON_MEMBER_ID: String(memberId),
+    SEXTON_BACKUP_TO: backups,
+    // Never those of the environment: they may name another cluster.
+    SEXTON_ENDPOINTS: endpoints,
+  };
+  const deployment = deploymentOf(flags, env);
+  const store = await storeAt(flags.objectStore ?? objectStoreOf(env), env);
+  const gateway = `http://${onThisMachine(flags.gatewayListen)}`;
+  const scheme = io.env['SEXTON_TLS_CERT_FILE'] ? 'https' : 'http';
+  const page = flags.httpListen === 'off' ? 'off' : `${scheme}://${onThisMachine(flags.httpListen)}/`;
+  const sexton = (command: string): string =>
+    `sexton ${command}${own === ENDPOINT ? '' : ` --endpoints ${endpoints}`}`;
+  const summary =
+    '\nSexton is running.\n' +
+    renderFields([
+      ['clients and console', gateway],
+      ['Parseable', [deployment.url, ...deployment.ingest].join(' ')],
+      ['store', store.description],
+      ['status page', page],
+      [io.isTerminal ? 'catalog and logs' : 'catalog', directory],
+      ['backups', flags.backupTo?.replace(/\?.*/s, '') ?? `${backups} (on the same disk: see --backup-to)`],
+    ]) +
+    `\nNext: point Parseable's clients at ${gateway}. Only a delete through that address can be undone.\n` +
+    `  ${sexton('stream list')}\n  ${sexton('audit')}\n`;
+  const client = new SextonClient(clientOptionsOf(endpoints, env));
+  const lines = (text: string): string => `${text.split('\n').map(printable).join('\n')}\n`;
+  try {
+    return await runBesideParseable(
+      {
+        deployment,
+        store,
+        directory,
+        clusterId: flags.clusterId,
+        listeners: {
+          '--listen': flags.listen ?? own,
+          '--http-listen': flags.httpListen,
+          '--gateway-listen': flags.gatewayListen,
+        },
+        ca: flags.caFile === undefined ? undefined : readCertificates(flags.caFile),
+        env,
+        hasLogFiles: io.isTerminal,
+      },
+      {
+        client,
+        say: (text) => io.stdout(lines(text)),
+        warn: (text) => io.stderr(lines(`warning: ${text}`)),
+        onReady: () => io.stdout(summary),
+        stop: io.interrupt,
+      },
+    );
+  } finally {
+    client.close();
+  }
+}
+
+/** Validates the settings of the store, without a request. */
+async function storeAt(location: string, env: NodeJS.ProcessEnv): Promise<Store> {
+  const [{ parseObjectStoreUrl, resolveObjectStoreConfig }, { openObjectStore }] = await Promise.all([
+    import('../../objectstore/object-store-url.js'),
+    import('../../objectstore/open-object-store.js'),
+  ]);
+  const config = resolveObjectStoreConfig(parseObjectStoreUrl(location), env);
+  return {
+    location,
+    description: location.replace(/\?.*/s, ''),
+    directory: config.kind === 'local' ? config.directory : undefined,
+    read: async (key, signal) => {
+      const store = await openObjectStore(config, { clock: systemClock, logger: silentLogger });
+      try {
+        return await store.getObject(key, { signal });
+      } finally {
+        await store.close();
+      }
+    },
+  };
+}
+
+/** This command reaches the cluster as the helper and the gateway do. */
+function clientOptionsOf(endpoints: string, env: NodeJS.ProcessEnv): SextonClientOptions {
+  return clientOptions({
+    endpoints,
+    output: 'table',
+    timeout: MINUTE_MS,
+    tls: isSwitchedOn(env['SEXTON_TLS']) || undefined,
+    tlsCaFile: env['SEXTON_TLS_CA_FILE'] || undefined,
+    tlsCertFile: env['SEXTON_TLS_CERT_FILE'] || undefined,
+    tlsKeyFile: env['SEXTON_TLS_KEY_FILE'] || undefined,
+    tokenFile: env['SEXTON_TOKEN_FILE'] || undefined,
+  });
+}

@@ -1,0 +1,155 @@
+/** What `sexton parseable run` does only once. A later start must not undo what an operator has changed. */
+import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
+import type { SextonClient } from '../../client/index.js';
+import { delay, systemClock } from '../../shared/clock.js';
+import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { FatalError } from '../../shared/fatal.js';
+import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
+import { HttpCaller, HttpFailure } from '../http-call.js';
+import { NodeProblem, ParseableNode } from '../parseable-node.js';
+import type { Deployment } from './settings.js';
+
+const RECOMMENDED_POLICY = {
+  defaultGracePeriodMs: 7 * DAY_MS,
+  minGracePeriodMs: DAY_MS,
+  purgesPerHourMax: 20,
+};
+const BUCKET_TRIES_MAX = 5;
+const CALL_TIMEOUT_MS = 10 * SECOND_MS;
+
+export interface Store {
+  /** As for `--object-store`. */
+  readonly location: string;
+  /** Without credentials. */
+  readonly description: string;
+  /** Undefined: a bucket. */
+  readonly directory: string | undefined;
+  /** Writes nothing. Undefined: there is no such object. */
+  readonly read: (key: string, signal: AbortSignal) => Promise<Uint8Array | undefined>;
+}
+
+export interface Voice {
+  readonly say: (text: string) => void;
+  readonly warn: (text: string) => void;
+}
+
+/**
+ * Waits until Parseable answers, and has therefore initialised its store. The member binds itself to the first store that it sees,
+ * so this must be the right one. Throws INVALID_ARGUMENT for a wrong login, node or store.
+ */
+export async function awaitParseable(
+  { url, ingest, credentials }: Deployment,
+  store: Store,
+  ca: string | undefined,
+  { say, warn }: Voice,
+  signal: AbortSignal,
+): Promise<void> {
+  const node = new ParseableNode(
+    url,
+    ingest.length === 0 ? 'standalone' : 'query',
+    { credentials, callTimeoutMs: CALL_TIMEOUT_MS, deploymentId: undefined },
+    new HttpCaller({ clock: systemClock, ca }),
+  );
+  try {
+    const deploymentId = await awaitNode(node, say, signal);
+    const { deployment } = WRITER_LAYOUT;
+    const file = await store.read(deployment.key, signal);
+    if (file === undefined || deployment.idOf(file) !== deploymentId)
+      throw invalidArgument(
+        store.description,
+        `is not the store of the Parseable at ${url}: its ${deployment.key} ${file === undefined ? 'is missing' : 'names another deployment'}. ` +
+          "Give Parseable's settings with --parseable-env, or its store with --object-store",
+      );
+    const listed = ingest.length === 0 ? [] : await node.listNodes(signal);
+    const listedIngest = listed.filter(({ type }) => type === 'ingestor').map(({ address }) => address);
+    if (listedIngest.length > ingest.length)
+      warn(`--ingest lacks a node, for which no purge will wait; Parseable lists ${listedIngest.join(', ')}`);
+  } finally {
+    node.close();
+  }
+}
+
+/** Returns the id of its deployment. */
+async function awaitNode(node: ParseableNode, say: Voice['say'], signal: AbortSignal): Promise<string> {
+  let said = '';
+  for (;;) {
+    try {
+      return (await node.identify(signal)).deploymentId;
+    } catch (error) {
+      if (!(error instanceof NodeProblem)) throw error;
+      // The advice in the message is about the helper's flags.
+      const problem = error.message.replace(/; name it in .*/, '');
+      if (!(error.cause instanceof HttpFailure) && !/^(is not serving|answered 5)/.test(problem))
+        throw invalidArgument(
+          node.url,
+          `${problem}. Give Parseable's settings (P_USERNAME, P_PASSWORD, P_ADDR, P_MODE) with --parseable-env, or its nodes with --node, --query and --ingest`,
+        );
+      if (problem !== said) say(`Waiting for Parseable at ${node.url}: ${problem}`);
+      said = problem;
+    }
+    await delay(systemClock, SECOND_MS, signal);
+  }
+}
+
+/** Throws FatalError OBJECT_STORE_UNUSABLE. It tries again, because a leader needs a moment to take a bucket over. */
+export async function adoptStreams(client: SextonClient, voice: Voice, signal: AbortSignal): Promise<void> {
+  for (let tries = 1; ; tries++) {
+    try {
+      await adoptFindings(client, voice, signal);
+      return;
+    } catch (error) {
+      if (!(error instanceof SextonError) || error.reason !== 'STORAGE_NOT_READY') throw error;
+      if (tries === BUCKET_TRIES_MAX)
+        throw new FatalError(
+          'OBJECT_STORE_UNUSABLE',
+          `${error.rawMessage}. If Sexton has run here before, use its --data-dir, or restore a backup. ` +
+            'If its catalog is lost, set SEXTON_TAKE_OVER_BUCKET_FROM to the name of its cluster',
+        );
+    }
+    await delay(systemClock, SECOND_MS, signal);
+  }
+}
+
+/** Adopts the complete streams, and nothing else. It deletes nothing: residue is only counted. */
+async function adoptFindings(client: SextonClient, { say, warn }: Voice, signal: AbortSignal): Promise<void> {
+  let adopted = 0;
+  let residue = 0;
+  for await (const item of client.auditStorage({}, { signal })) {
+    if (item.kind === 'summary' && !item.complete)
+      warn(`streams may be missing (${item.incompleteReason}); 'sexton adopt --all --yes' adopts them`);
+    if (item.kind !== 'finding') continue;
+    if (item.finding === 'RESIDUE') residue++;
+    if (item.finding !== 'UNKNOWN_STREAM') continue;
+    const { tenant, name, prefix } = item;
+    if (!item.adoptable) {
+      warn(`${prefix} is not adopted: ${item.note}`);
+      continue;
+    }
+    try {
+      await client.adoptStream({ tenant, name, prefix, as: 'ACTIVE', execute: true }, { signal });
+      adopted++;
+    } catch (error) {
+      const isOfStream =
+        error instanceof SextonError && (error.advice === 'never' || error.reason === 'STORAGE_NOT_READY');
+      if (!isOfStream || signal.aborted) throw error;
+      warn(`${prefix} is not adopted: ${error.message}`);
+    }
+  }
+  say(`Adopted ${adopted === 1 ? '1 stream' : `${adopted} streams`}.`);
+  if (residue > 0)
+    say(
+      `Found residue in ${residue === 1 ? '1 folder' : `${residue} folders`}, and left it there: 'sexton audit' shows it.`,
+    );
+}
+
+export async function setPolicyIfNone(
+  client: SextonClient,
+  { say }: Voice,
+  signal: AbortSignal,
+): Promise<void> {
+  if ((await client.guards.getPolicy({ signal })).policy !== undefined) return;
+  await client.guards.setPolicy(RECOMMENDED_POLICY, { signal });
+  say(
+    'Set the policy: a delete can be undone for 7 days (at least 1), and at most 20 purges begin in an hour.',
+  );
+}

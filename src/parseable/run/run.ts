@@ -1,0 +1,213 @@
+/** `sexton parseable run`: a member, the helper and the gateway beside one Parseable. */
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
+import type { SextonClient } from '../../client/index.js';
+import { aborted, onAbort } from '../../shared/abort.js';
+import { ChildProgram, PROGRAM } from '../../shared/child-program.js';
+import { delay, systemClock } from '../../shared/clock.js';
+import { errorText } from '../../shared/error-text.js';
+import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { FatalError } from '../../shared/fatal.js';
+import { systemRandom } from '../../shared/random.js';
+import { SECOND_MS } from '../../shared/time-units.js';
+import { parseListen } from '../gateway/options.js';
+import { HttpCaller, HttpFailure } from '../http-call.js';
+import { adoptStreams, awaitParseable, setPolicyIfNone, type Store, type Voice } from './first-start.js';
+import { type Deployment, onThisMachine, type Variables } from './settings.js';
+import { type PartName, Supervisor } from './supervisor.js';
+
+export interface RunSettings {
+  readonly deployment: Deployment;
+  readonly store: Store;
+  /** An absolute path. */
+  readonly directory: string;
+  /** Undefined: the one in the directory, or a new one. */
+  readonly clusterId: string | undefined;
+  /** `host:port`, by the flag that sets it. */
+  readonly listeners: Readonly<Record<'--listen' | '--http-listen' | '--gateway-listen', string>>;
+  /** PEM certificates to trust for Parseable's https. */
+  readonly ca: string | undefined;
+  /** The environment of the parts, with Parseable's variables and the flags of this command. */
+  readonly env: Variables;
+  /** The parts write to files, instead of stdout and stderr. */
+  readonly hasLogFiles: boolean;
+}
+
+export interface RunHooks extends Voice {
+  readonly client: SextonClient;
+  readonly onReady: () => void;
+  readonly stop: AbortSignal;
+}
+
+const CLUSTER_ID_FILE = 'parseable-cluster-id';
+/** It exists once the first start is complete. */
+const SET_UP_FILE = 'set-up';
+const POLL_MS = 200;
+const LEADER_WAIT_MS = 15 * SECOND_MS;
+
+const COMMANDS: Readonly<Record<PartName, readonly string[]>> = {
+  member: ['serve'],
+  helper: ['parseable', 'sync'],
+  gateway: ['parseable', 'gateway'],
+};
+
+/** Resolves to the exit status. */
+export async function runBesideParseable(settings: RunSettings, hooks: RunHooks): Promise<number> {
+  const { directory, deployment, store, listeners } = settings;
+  const { client, say, warn } = hooks;
+  const supervisor = new Supervisor({ clock: systemClock, random: systemRandom, warn });
+  const { signal } = supervisor;
+  const forget = onAbort(hooks.stop, () => supervisor.end());
+  let failure: { readonly error: unknown } | undefined;
+  const begin = (work: Promise<void>): void =>
+    void work.catch((error: unknown) => {
+      if (!signal.aborted) failure = { error };
+      supervisor.end();
+    });
+
+  async function start(): Promise<void> {
+    const isFirstStart = !existsSync(join(directory, SET_UP_FILE));
+    if (isFirstStart) await awaitParseable(deployment, store, settings.ca, hooks, signal);
+    for (const [flag, address] of Object.entries(listeners)) await requireFree(flag, address);
+    const clusterId = await clusterIdOf(settings);
+    const keep = (name: PartName): Promise<void> => {
+      const logFile = settings.hasLogFiles ? join(directory, `${name}.log`) : undefined;
+      const env = environmentOf(name, settings, clusterId);
+      return supervisor.keep(name, new ChildProgram([PROGRAM, ...COMMANDS[name]], env, logFile));
+    };
+    begin(awaitDirectory(store, say, signal).then(() => keep('member')));
+    if (isFirstStart) {
+      const leader = await client.leaderStatus({ signal });
+      if (leader.clusterId !== clusterId)
+        throw invalidArgument(
+          '--members',
+          `names a member of the cluster ${leader.clusterId}, not of ${clusterId}`,
+        );
+      say(`Looking for streams in ${store.description} ...`);
+      await adoptStreams(client, hooks, signal);
+      await setPolicyIfNone(client, hooks, signal);
+      await writeFile(join(directory, SET_UP_FILE), '', { flush: true });
+    }
+    // On later starts the gateway does not wait for the member, because ingestion must not depend on it.
+    begin(keep('gateway'));
+    begin(keep('helper'));
+    await awaitGateway(listeners['--gateway-listen'], signal);
+    await client.leaderStatus({ signal, timeoutMs: LEADER_WAIT_MS }).catch((error: unknown) => {
+      if (signal.aborted || !(error instanceof SextonError)) throw error;
+      warn(`deletes are not possible yet: ${error.message}`);
+    });
+    hooks.onReady();
+  }
+
+  begin(start());
+  await aborted(signal);
+  forget();
+  await supervisor.stopParts();
+  if (failure !== undefined) throw failure.error;
+  return supervisor.status;
+}
+
+/**
+ * Settings reach a part only as variables, because every user of the machine can read a command line. Of Parseable's variables the
+ * helper gets the login, the member all others, and the gateway none.
+ */
+export function environmentOf(
+  name: PartName,
+  { env, deployment, store, directory, listeners }: Omit<RunSettings, 'clusterId' | 'ca' | 'hasLogFiles'>,
+  clusterId: string,
+): Variables {
+  const without = (names: RegExp) =>
+    Object.fromEntries(Object.entries(env).filter(([each]) => !names.test(each)));
+  if (name === 'member')
+    return {
+      ...without(/^P_(USERNAME|PASSWORD)$/),
+      SEXTON_CLUSTER_ID: clusterId,
+      SEXTON_DATA_DIR: join(directory, 'member'),
+      SEXTON_OBJECT_STORE: store.location,
+      SEXTON_LISTEN: listeners['--listen'],
+      SEXTON_HTTP_LISTEN: listeners['--http-listen'],
+    };
+  const common = without(/^(P_|AWS_|AZURE_|S3_PROXY_URL$|SEXTON_OUTPUT$)/);
+  const { url, credentials } = deployment;
+  const ingest = deployment.ingest.join(',');
+  const [standalone, query] = ingest === '' ? [url, ''] : ['', url];
+  if (name === 'gateway')
+    return {
+      ...common,
+      SEXTON_LISTEN: listeners['--gateway-listen'],
+      SEXTON_NODE: standalone,
+      SEXTON_QUERY: query,
+      SEXTON_INGEST: ingest,
+    };
+  return {
+    ...common,
+    P_USERNAME: credentials.username,
+    P_PASSWORD: credentials.password,
+    SEXTON_STANDALONE_NODE: standalone,
+    SEXTON_QUERY_NODE: query,
+    SEXTON_INGEST_NODE: ingest,
+  };
+}
+
+/** The id is random, so that a second installation does not take the bucket's ownership marker for its own. */
+async function clusterIdOf({ directory, clusterId: given }: RunSettings): Promise<string> {
+  const file = join(directory, CLUSTER_ID_FILE);
+  try {
+    const stored = existsSync(file) ? (await readFile(file, 'utf8')).trim() : '';
+    // The member refuses an id that differs from that of its directory.
+    if (stored !== '') return given ?? stored;
+    const id = given ?? `parseable-${randomUUID().slice(0, 8)}`;
+    await mkdir(directory, { recursive: true, mode: 0o700 });
+    await writeFile(file, `${id}\n`, { flush: true });
+    return id;
+  } catch (error) {
+    throw invalidArgument('--data-dir', `cannot be used: ${errorText(error)}`);
+  }
+}
+
+/** Otherwise another program would answer in place of a part, and a second copy of this command would start a second helper. */
+async function requireFree(flag: string, address: string): Promise<void> {
+  if (address === 'off') return;
+  const server = createServer().listen(parseListen(address));
+  try {
+    await once(server, 'listening');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE')
+      throw invalidArgument(flag, `cannot be used: ${errorText(error)}`);
+    throw new FatalError(
+      'PORT_IN_USE',
+      `another program uses ${address}. Stop it (it may be another Sexton), or choose another address with ${flag}`,
+    );
+  }
+  await new Promise((resolve) => server.close(resolve));
+}
+
+/** Parseable refuses to start in a new directory that already has Sexton's folders. */
+async function awaitDirectory({ directory }: Store, say: Voice['say'], signal: AbortSignal): Promise<void> {
+  const isReady = () => directory === undefined || existsSync(join(directory, WRITER_LAYOUT.deployment.key));
+  if (!isReady()) say(`Waiting until Parseable has initialised ${directory}`);
+  while (!isReady()) await delay(systemClock, POLL_MS, signal);
+}
+
+async function awaitGateway(listener: string, signal: AbortSignal): Promise<void> {
+  const caller = new HttpCaller({ clock: systemClock });
+  const url = `http://${onThisMachine(listener)}/sexton/readyz`;
+  const request = { method: 'GET', url, headers: {}, timeoutMs: SECOND_MS, bodyBytesMax: 4_096 } as const;
+  try {
+    for (;;) {
+      await delay(systemClock, POLL_MS, signal);
+      try {
+        if ((await caller.call(request, signal)).status === 200) return;
+      } catch (error) {
+        if (!(error instanceof HttpFailure)) throw error;
+      }
+    }
+  } finally {
+    caller.close();
+  }
+}

@@ -1,0 +1,117 @@
+/** Keeps the parts of `sexton parseable run` running, each as a process. */
+import { backoffMs } from '../../shared/backoff.js';
+import type { ChildProgram } from '../../shared/child-program.js';
+import { type Clock, sleep } from '../../shared/clock.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import type { Random } from '../../shared/random.js';
+import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
+
+export type PartName = 'member' | 'helper' | 'gateway';
+export type Part = Pick<ChildProgram, 'start' | 'stop' | 'exited' | 'describeEnd'>;
+
+const BACKOFF = { initialMs: 250, maxMs: 15 * SECOND_MS };
+/** After a run of this length, the backoff begins again. */
+const STEADY_MS = MINUTE_MS;
+/** A part validates its settings within this time after the command has started it. */
+const STARTING_MS = 30 * SECOND_MS;
+/** Longer than the gateway's default wait for requests in flight. */
+const STOP_TIMEOUT_MS = 40 * SECOND_MS;
+
+/** They mean a wrong setting at the start. Later their cause may pass. */
+const WRONG_AT_START: ReadonlySet<number> = new Set([
+  EXIT_STATUS.REFUSED,
+  EXIT_STATUS.DATA_DIRECTORY_LOCKED,
+  EXIT_STATUS.PORT_IN_USE,
+  EXIT_STATUS.OBJECT_STORE_UNUSABLE,
+]);
+const WRONG_SETTING: ReadonlySet<number> = new Set([
+  EXIT_STATUS.INVALID_INPUT,
+  EXIT_STATUS.CONFIG,
+  EXIT_STATUS.WRONG_DATA_DIRECTORY,
+  EXIT_STATUS.DATA_DIRECTORY_UNUSABLE,
+]);
+/** A restart would not help, and may hide the cause (`deploy/systemd/sexton.service`). */
+const MEMBER_LOST: ReadonlySet<number> = new Set([
+  EXIT_STATUS.STORAGE_DAMAGED,
+  EXIT_STATUS.STORAGE_WRITE_FAILED,
+  EXIT_STATUS.MEMBER_WIPED,
+  EXIT_STATUS.CATALOG_DIVERGED,
+  EXIT_STATUS.MEMBER_REMOVED,
+  EXIT_STATUS.COMMITTED_ENTRIES_LOST,
+  EXIT_STATUS.DISK_SET_BACK,
+  EXIT_STATUS.PROGRAM_TOO_OLD,
+]);
+
+export interface SupervisorDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly warn: (text: string) => void;
+}
+
+export class Supervisor {
+  readonly #deps: SupervisorDeps;
+  readonly #parts = new Map<PartName, Part>();
+  readonly #stop = new AbortController();
+  #status: number = EXIT_STATUS.OK;
+
+  constructor(deps: SupervisorDeps) {
+    this.#deps = deps;
+  }
+
+  /** Aborts when the command must end. */
+  get signal(): AbortSignal {
+    return this.#stop.signal;
+  }
+
+  /** The exit status of the command. */
+  get status(): number {
+    return this.#status;
+  }
+
+  /** Runs a part until {@link signal} aborts, or until it fails in a way that needs an operator. */
+  async keep(name: PartName, part: Part): Promise<void> {
+    const { clock, random, warn } = this.#deps;
+    this.#parts.set(name, part);
+    const firstMs = clock.monotonicMs();
+    for (let ends = 1; !this.#isEnding(); ends++) {
+      const startMs = clock.monotonicMs();
+      part.start();
+      const info = await part.exited;
+      const endMs = clock.monotonicMs();
+      if (this.#isEnding()) return;
+      warn(`the ${name} ${await part.describeEnd(info)}`);
+      const status = info.code ?? EXIT_STATUS.ERROR;
+      const isWrong =
+        WRONG_SETTING.has(status) || (endMs - firstMs < STARTING_MS && WRONG_AT_START.has(status));
+      if (isWrong || MEMBER_LOST.has(status)) {
+        this.#status = status;
+        // An operator who has just started the command sees a wrong setting. Otherwise ingestion comes first.
+        const isWatched = isWrong && endMs - firstMs < STARTING_MS;
+        if (isWatched || name === 'gateway' || !this.#parts.has('gateway')) this.end();
+        else warn(`the ${name} stays down until you start this command again; the gateway keeps running`);
+        return;
+      }
+      if (endMs - startMs >= STEADY_MS) ends = 1;
+      const waitMs = backoffMs(BACKOFF, ends, random);
+      warn(`the ${name} starts again in ${(waitMs / SECOND_MS).toFixed(1)} s`);
+      await sleep(clock, waitMs, this.signal);
+    }
+  }
+
+  /** Restarts nothing from now on. */
+  end(): void {
+    this.#stop.abort(new Error('the command ends'));
+  }
+
+  /** The member stops last, because the gateway closes its session there. */
+  async stopParts(): Promise<void> {
+    this.end();
+    const stop = async (name: PartName) => this.#parts.get(name)?.stop(STOP_TIMEOUT_MS);
+    await Promise.all([stop('gateway'), stop('helper')]);
+    await stop('member');
+  }
+
+  #isEnding(): boolean {
+    return this.signal.aborted;
+  }
+}
