@@ -304,6 +304,10 @@ export interface ScanPart {
   readonly endTimeMs: number;
   readonly isRunning: boolean;
   readonly isRegular: boolean;
+  /** The time between regular scans. 0 = none, or not known. */
+  readonly intervalMs: number;
+  /** The scan that the sizes come from was not complete: they are a lower bound. */
+  readonly isPartial: boolean;
   /** Why sizes are missing, old or incomplete; '' = they are not. */
   readonly problem: string;
 }
@@ -317,6 +321,8 @@ export interface UsageOverview {
 }
 
 export interface TotalsPart extends Trend {
+  /** Live, deleted, unknown and internal streams, and residue. */
+  readonly stored: Size;
   readonly live: Size;
   /** Part of the live and the deleted streams. */
   readonly oldVersions: Size;

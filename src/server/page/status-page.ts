@@ -89,6 +89,7 @@ const SCRIPTS = [
   'size-chart.js',
   'resource.js',
   'storage.js',
+  'alarms.js',
   'summary.js',
   'members.js',
   'guards.js',

@@ -84,6 +84,8 @@ export class UsageReader {
         endTimeMs: 0,
         isRunning: false,
         isRegular: true,
+        intervalMs: 0,
+        isPartial: false,
         problem: `The leader sends no sizes: ${why}`,
       };
       return { scan, totals: null, streams: [], nextPageToken: '' };
@@ -97,12 +99,15 @@ function toScanPart({ scans }: ListUsageResponse__Output): ScanPart {
     endTimeMs: fromTimestamp(scans?.last?.endTime ?? null) ?? 0,
     isRunning: Boolean(scans?.running) || scans?.loading === true,
     isRegular: Boolean(scans?.interval),
+    intervalMs: (scans?.interval?.seconds ?? 0) * 1_000,
+    isPartial: Boolean(scans?.last?.incompleteReason),
     problem: failure === '' ? '' : `The last scan was not complete: ${failure}`,
   };
 }
 
 function toTotals(totals: UsageTotals__Output): TotalsPart {
   return {
+    stored: sumOf([totals.live, totals.deleted, totals.unknown, totals.internal, totals.residue].map(toSize)),
     live: toSize(totals.live),
     oldVersions: sumOf([totals.live, totals.deleted].map(oldVersionsOf)),
     unknown: toSize(totals.unknown),

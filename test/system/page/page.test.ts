@@ -4,22 +4,25 @@
  *
  * Needs Chromium; SEXTON_TEST_CHROMIUM names the program. SEXTON_TEST_SCREENSHOTS names a directory for a picture of each state.
  */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type AxeResults, source as axe } from 'axe-core';
 import { type Browser, chromium, type Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Authenticator } from '../../../src/access/authenticator.js';
 import { createToken } from '../../../src/access/tokens.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { PageCluster } from '../../support/page-cluster.js';
 import { create, markDeleted } from '../../unit/catalog/support/memory-catalog.js';
+import { CHROMIUM } from './chromium.js';
 import {
   blocked,
+  calm,
   guarded,
   healthy,
+  incident,
   LONG_NAME,
   manyStreams,
   purging,
@@ -28,28 +31,20 @@ import {
   withoutLeader,
 } from './states.js';
 
-const PROGRAMS = [
-  process.env['SEXTON_TEST_CHROMIUM'],
-  '/usr/bin/chromium',
-  '/usr/bin/chromium-browser',
-  '/usr/bin/google-chrome',
-  '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
-];
-const program = PROGRAMS.find((path) => path !== undefined && existsSync(path));
 const WAIT_MS = 60_000;
 
-if (program === undefined) {
+if (CHROMIUM === undefined) {
   it.skip('SKIPPED: there is no Chromium to test the status page with; set SEXTON_TEST_CHROMIUM to its path');
 }
 
-describe.runIf(program !== undefined)('the status page', () => {
+describe.runIf(CHROMIUM !== undefined)('the status page', () => {
   let browser: Browser;
   let cluster: PageCluster;
   let page: Page;
   let errors: string[];
 
   beforeAll(async () => {
-    browser = await chromium.launch({ executablePath: program!, args: ['--no-sandbox'] });
+    browser = await chromium.launch({ executablePath: CHROMIUM!, args: ['--no-sandbox'] });
   });
   afterAll(() => browser.close());
   afterEach(async () => {
@@ -104,7 +99,8 @@ describe.runIf(program !== undefined)('the status page', () => {
     await shows('.headline', 'No alarms');
     await shows('#members tbody tr', /^1.*leader/s);
     await shows('#streams tbody', 'payments');
-    await shows('.figures', '29,500 objects');
+    await shows('.figures', /StoredNot known No scan has ended.*Damage and residue are not known/);
+    await shows('#history', '29,500 objects so far');
     await isReadable();
   });
 
@@ -113,6 +109,60 @@ describe.runIf(program !== undefined)('the status page', () => {
     ['dark', 1280],
     ['light', 390],
   ] as const;
+  const ALL_LOOKS = [...LOOKS, ['dark', 390]] as const;
+
+  /** Each part begins below the one before it. */
+  async function isInOrder(...selectors: string[]): Promise<void> {
+    const tops: number[] = [];
+    for (const selector of selectors) tops.push((await page.locator(selector).boundingBox())!.y);
+    expect(tops).toEqual(tops.toSorted((a, b) => a - b));
+  }
+
+  it.each(ALL_LOOKS)(
+    'begins with three answers, and ends with internals: %s, %d px',
+    async (scheme, width) => {
+      await open(calm, scheme === 'dark');
+      await page.setViewportSize({ width, height: 800 });
+      await shows('.figures', /^Stored840 GiB A scan counted 860,480 objects 3.h ago.Destroyed next/);
+      await shows('.figures', /Destroyed nextstaging .* frees about 20 GiB.*Needs attentionNothing/);
+      await shows('#members', /term 7.*revision/);
+      await isInOrder('.figures', '#storage', '#purges', '#streams', '#receipts', '#members', '#store');
+      expect(await text('.figures')).not.toMatch(/term|revision/);
+      await isReadable();
+    },
+  );
+
+  it.each(ALL_LOOKS)(
+    'describes an incident in sentences, the worst first: %s, %d px',
+    async (scheme, width) => {
+      await open(incident, scheme === 'dark');
+      await page.setViewportSize({ width, height: 800 });
+      await shows('.figures', /Needs attention5 alarms 1 member does not answer. 1 stream is damaged/);
+      await shows('#alarms li:first-child', /^The cluster cannot lose another member/);
+      await shows('#alarms li', /The scan of 2026-03-02 09:15:00 UTC .*\(WEB: file in no manifest\)/);
+      await shows('#alarms code', /^sexton purge resume --all$/);
+      for (const banner of await page.locator('#alarms li').allInnerTexts())
+        expect(banner).toMatch(/^[A-Z][^.]+\. [A-Z\d][^']*\.$/);
+      await shows('.purge', /^evidencePaused \(held\)/);
+      await shows('.purge', /^trialStopped/);
+      await shows('#streams tr', /^evidenceDeleted \(held\)/);
+      await isInOrder('.figures', '#alarms', '#storage', '#members');
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
+      await isReadable();
+    },
+  );
+
+  it.each([
+    ['old', { endMs: Date.now() - 9 * 86_400_000 }, /may have changed.*No alarms The last scan is 9.d old/],
+    ['incomplete', { incompleteReason: 'a listing failed' }, /At least 840 GiB.*No alarms .*not complete/],
+  ])('does not say that all is well after an %s scan', async (_kind, change, expected) => {
+    await open(async (started) => {
+      await calm(started);
+      Object.assign(started.scans.report()!, change);
+    });
+    await shows('.figures', expected);
+    await isReadable();
+  });
 
   it.each(LOOKS)('shows storage over time, and sorts the list by size: %s, %d px', async (scheme, width) => {
     await open(scanned, scheme === 'dark');
@@ -184,7 +234,10 @@ describe.runIf(program !== undefined)('the status page', () => {
       started.leader.cluster.nextPurge = { stream, streamCount: 20 };
     });
     await page.setViewportSize({ width, height: 800 });
-    await shows('.figures', /Next purgeshop in 1.d.*, deleted by bob, 19 more pending/);
+    await shows(
+      '.figures',
+      /Destroyed nextshop It can be undeleted for another 1.d.* by bob. 19 more are pending/,
+    );
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
     await isReadable();
   });
@@ -192,6 +245,7 @@ describe.runIf(program !== undefined)('the status page', () => {
   it('shows holds, purges that wait for approval, and receipts', async () => {
     await open(guarded);
     await shows('#holds tr', /audit.*<b>Case 17<\/b>.*alice/s);
+    await shows('#streams tr', /^auditActive \(held\)/);
     await shows('#approvals tr', /acme\/api-gateway.*bob/s);
     await shows('.purge', /checkout.*approval of an admin/s);
     await shows('#receipts tr', /search.*bob, approved by alice52,000 objects.*Replicas/s);
@@ -199,10 +253,9 @@ describe.runIf(program !== undefined)('the status page', () => {
     await isReadable();
   });
 
-  it('names the reason of a blocked purge, and puts the alarms first', async () => {
+  it('names the reason of a blocked purge', async () => {
     await open(blocked, true);
-    await shows('#alarms li', 'Purge blocked');
-    expect(await text('main > :first-child')).toContain('no fault tolerance left');
+    await shows('#alarms li', '1 purge is blocked and needs an operator. See sexton purge list.');
     await shows('.purge.blocked', /Object locked: archive.*4 attempts, next in/s);
     await isReadable();
   });
@@ -217,10 +270,11 @@ describe.runIf(program !== undefined)('the status page', () => {
     await open(healthy);
     await shows('.headline', 'No alarms');
     await withoutLeader(cluster);
-    await shows('#alarms li', /No leader.*a majority of the members must be up/s);
+    await shows('#alarms li', /no answer from a leader. A majority of the members must be up/);
+    await shows('.figures', /Destroyed nextNot known.*Needs attention1 alarm/);
     await shows('.age', /The rest is from \d\d:\d\d:\d\d/);
     await shows('#members tr.unreachable', /was leader .* agounreachable/);
-    await shows('.figures', '29,500 objects');
+    await shows('#history', '29,500 objects so far');
     await isReadable();
   });
 
@@ -235,7 +289,8 @@ describe.runIf(program !== undefined)('the status page', () => {
 
   it('shows a node alone, without a leader from the beginning', async () => {
     await open(withoutLeader);
-    await shows('#alarms li', 'No leader');
+    await shows('#alarms li', 'no answer from a leader');
+    await shows('.figures', /StoredNot known.*Destroyed nextNot known/);
     await shows('.age', 'unknown until a leader answers');
     await shows('#members tr', /^2.*follower/s);
     await isReadable();
@@ -247,7 +302,8 @@ describe.runIf(program !== undefined)('the status page', () => {
     await cluster.close();
     await shows('.link', /old, last heard .* ago: ./);
     await shows('.headline', 'No alarms when last heard');
-    await shows('.figures', '29,500 objects');
+    await shows('.figures', /Destroyed nextNot known.*Needs attentionNot known/);
+    await shows('#history', '29,500 objects so far');
     await isReadable();
   });
 
@@ -267,19 +323,44 @@ describe.runIf(program !== undefined)('the status page', () => {
     await isReadable();
   });
 
-  it('asks for a token, keeps it in the tab, and forgets it', async () => {
+  /** Starts a cluster whose only principal is a reader, and opens its page. */
+  async function openForReader(
+    change: (cluster: PageCluster) => void | Promise<void>,
+    limits: { namePrefixes?: string[] } = {},
+  ): Promise<string> {
     const { token, hash } = createToken();
     const directory = mkdtempSync(join(tmpdir(), 'sexton-page-'));
     const accessFile = join(directory, 'access.json');
-    writeFileSync(
-      accessFile,
-      JSON.stringify({ principals: [{ name: 'eve', role: 'reader', tokens: [hash] }] }),
-    );
+    const principals = [{ name: 'eve', role: 'reader', tokens: [hash], ...limits }];
+    writeFileSync(accessFile, JSON.stringify({ principals }));
     const authenticator = new Authenticator({ accessFile, clock: systemClock, logger: silentLogger });
+    onTestFinished(() => authenticator.close());
     rmSync(directory, { recursive: true });
     cluster = await PageCluster.start(authenticator);
-    healthy(cluster);
+    await change(cluster);
     await visit();
+    return token;
+  }
+
+  it.each([
+    ['web', /^Stored in your streams820 GiB.*Destroyed nextNone of your streams.*in your streams/],
+    ['later', /Destroyed nextlater It is the next of your streams. It can be undeleted for another/],
+  ])('answers a viewer with limits for its own streams: %s', async (prefix, expected) => {
+    const change = async (started: PageCluster): Promise<void> => {
+      await calm(started);
+      started.create('later');
+      started.delete('later', 7 * 86_400_000);
+    };
+    const token = await openForReader(change, { namePrefixes: [prefix] });
+    await page.getByLabel('Token').fill(token);
+    await page.keyboard.press('Enter');
+    await shows('.figures', expected);
+    expect(await text('body')).not.toContain('staging');
+    await isReadable();
+  });
+
+  it('asks for a token, keeps it in the tab, and forgets it', async () => {
+    const token = await openForReader(healthy);
     await page.getByLabel('Token').waitFor();
     expect(await page.locator('.lost, .headline, .serious:not(:empty)').count()).toBe(0);
     await page.getByLabel('Token').fill('wrong');
@@ -293,6 +374,5 @@ describe.runIf(program !== undefined)('the status page', () => {
     await shows('#streams tbody', 'payments');
     await page.getByRole('button', { name: 'Forget the token' }).click();
     await page.getByLabel('Token').waitFor();
-    authenticator.close();
   });
 });

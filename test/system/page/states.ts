@@ -1,7 +1,9 @@
 /** The states of a cluster in which the page is tested, each as a change of a {@link PageCluster}. */
 import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { NOTHING } from '../../../src/scan/history.js';
 import { hiddenFiles } from '../../support/fake-scans.js';
 import type { PageCluster } from '../../support/page-cluster.js';
+import { create, markDeleted } from '../../unit/catalog/support/memory-catalog.js';
 
 const HOUR_MS = 3_600_000;
 
@@ -58,7 +60,6 @@ export async function withoutLeader(cluster: PageCluster): Promise<void> {
 }
 
 export function blocked(cluster: PageCluster): void {
-  cluster.populate();
   const { leader } = cluster;
   const incarnation = cluster.beginPurge('archive', 5);
   cluster.apply({
@@ -154,15 +155,15 @@ export async function scanned(cluster: PageCluster): Promise<void> {
     ['team', 'platform'],
     ['ticket', '<i>OPS-4711</i>'],
   ] as const;
-  const create = (name: string, tenant = '') =>
+  const labelled = (name: string, tenant = '') =>
     cluster.apply({ kind: 'createStream', tenant, name, prefix: undefined, labels, by: 'carol' }, 1_000)
       .stream!;
   const key = `${LONG_NAME}/date=2026-03-01/hour=18/minute=49/<b>ingest-1b</b>.data.01MAQ8KQR7ZY3T0XZJNB87KXC6.parquet`;
-  cluster.scans.add(create(LONG_NAME), 310_000, 6_500, [hiddenFiles(key)]);
-  cluster.scans.add(create('web'), 840_000, 2_900);
-  cluster.scans.add(create('payments'), 52_000, -150);
-  cluster.scans.add(create('api-gateway', 'acme'), 9_000, 700);
-  create('staging');
+  cluster.scans.add(labelled(LONG_NAME), 310_000, 6_500, [hiddenFiles(key)]);
+  cluster.scans.add(labelled('web'), 840_000, 2_900);
+  cluster.scans.add(labelled('payments'), 52_000, -150);
+  cluster.scans.add(labelled('api-gateway', 'acme'), 9_000, 700);
+  labelled('staging');
   const target = { tenant: '', incarnation: undefined, ifRevision: undefined };
   cluster.apply(
     {
@@ -183,4 +184,45 @@ export async function scanned(cluster: PageCluster): Promise<void> {
   } as const;
   cluster.scans.add(cluster.apply({ ...remove, ...target }, 5).stream!, 20_480, 0);
   await cluster.scans.scanNow();
+}
+
+/** A recent scan without findings, and one stream in its grace period. */
+export async function calm(cluster: PageCluster): Promise<void> {
+  cluster.scans.add(cluster.apply(create('web'), 1_000).stream!, 840_000, 2_900);
+  cluster.create('staging', 1_000);
+  const { stream } = cluster.apply(markDeleted('staging', { gracePeriodMs: 24 * HOUR_MS, by: 'bob' }), 5);
+  cluster.scans.add(stream!, 20_480, 0);
+  cluster.leader.cluster.nextPurge = { stream, streamCount: 1 };
+  await cluster.scans.scanNow();
+  Object.assign(cluster.scans.report()!.totals, { residue: NOTHING, residuePrefixes: 0 });
+}
+
+/** A member is down, no purge runs, and a deleted stream is held. The alarms have the words of a real leader. */
+export async function incident(cluster: PageCluster): Promise<void> {
+  await scanned(cluster);
+  blocked(cluster);
+  for (const name of ['evidence', 'trial']) cluster.create(name);
+  cluster.delete('evidence');
+  const evidence = { tenant: '', name: 'evidence', incarnation: undefined, ifRevision: undefined };
+  cluster.apply({ kind: 'holdStream', ...evidence, reason: 'Case 18', by: 'alice' });
+  const leader = cluster.leader.cluster;
+  leader.purges = { ...leader.purges, stopKind: 'paused', notReadyReason: 'paused' };
+  leader.nextPurge = {
+    stream: cluster.apply(markDeleted('trial', { gracePeriodMs: 0 })).stream,
+    streamCount: 3,
+  };
+  const more = [
+    ['MEMBER_UNREACHABLE', 'member 3 at sexton-3:7401 is unreachable'],
+    ['PURGES_STOPPED', 'nothing is purged: paused'],
+    [
+      'STREAMS_DAMAGED',
+      'the scan of 2026-03-02T09:15:00Z found damage in 1 stream (WEB: FILE_IN_NO_MANIFEST). ' +
+        "After a repair, 'sexton usage --scan' ends this alarm",
+    ],
+  ] as const;
+  leader.alarms = [
+    ...more.map(([kind, message]) => ({ kind, message, memberId: undefined, raisedMs: undefined })),
+    ...leader.alarms,
+  ];
+  await cluster.stopMember(3);
 }

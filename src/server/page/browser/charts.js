@@ -1,8 +1,8 @@
 /** Two small charts: how fast objects are deleted now, and what the last day's purges and sweeps removed. */
-import { clockTime, count, counted } from './format.js';
+import { bytes, clockTime, count, counted } from './format.js';
 import { h, section } from './elements.js';
 
-/** @import { History } from '../status-document.js' */
+/** @import { History, StatusDocument } from '../status-document.js' */
 
 const WIDTH = 360;
 const HEIGHT = 56;
@@ -10,15 +10,23 @@ const WINDOW_MS = 600_000;
 /** Two samples further apart than this have a time between them in which nobody looked. */
 const GAP_MS = 12_000;
 
-/** @param {History} history @param {number} nowMs */
-export function historySection(history, nowMs) {
+/** @param {StatusDocument} status */
+export function historySection({ history, leader, timeMs }) {
   return section(
     'history',
-    'Deleted',
-    '',
-    rateChart(history, nowMs),
+    'Purged',
+    leader !== null &&
+      `${counted(leader.purges.objectsDeleted, 'object')} so far, ${bytes(leader.purges.bytesDeleted)}`,
+    rateChart(history, timeMs),
     hourChart(history, 'Purged, last 24 h', 'objectsPurged', 'bar'),
     hourChart(history, 'Swept after purges, last 24 h', 'lateObjects', 'bar late'),
+    leader !== null &&
+      leader.purges.lateObjects > 0 &&
+      h(
+        'p',
+        { class: 'hint' },
+        `Sweeps have removed ${counted(leader.purges.lateObjects, 'late object')} so far.`,
+      ),
     history.isPartial && h('p', { class: 'hint' }, 'There are more purged streams than were counted here.'),
   );
 }

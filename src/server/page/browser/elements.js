@@ -2,7 +2,7 @@
  * Describes elements, and changes the document to match. What did not change stays as it is, so that a new status every second
  * disturbs neither the focus nor a selection. Text is only ever set as text.
  */
-import { qualified } from './format.js';
+import { qualified, sentence } from './format.js';
 
 /**
  * @typedef {{ tag: string, props: Props, children: Child[] }} Described
@@ -170,6 +170,17 @@ export function facts(all) {
     { class: 'facts' },
     all.map((fact) => fact && h('div', { key: fact[0] }, h('dt', {}, fact[0]), h('dd', {}, fact[1]))),
   );
+}
+
+/** A node's message as sentences: with capitals, a full stop, readable times, and its commands as code. @param {string} message */
+export function prose(message) {
+  const text = message
+    .replace(/^[a-z]+ /, (word) => word.charAt(0).toUpperCase() + word.slice(1))
+    .replaceAll(/[:;] (see|check|free|keep|stop|undelete)(?= )/g, (_, verb) => `. ${sentence(verb)}`)
+    .replaceAll(/(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?Z(?=[ ,:]|$)/g, '$1 $2 UTC');
+  return (text.endsWith('.') ? text : `${text}.`)
+    .split(/['`](sexton [^'`]+)['`]/)
+    .map((part, at) => (at % 2 === 0 ? part : h('code', {}, part)));
 }
 
 /** The name of a stream, as a link to its view. @param {{ tenant: string, name: string, incarnation: number }} stream */

@@ -1,6 +1,6 @@
 /** What the guards keep back, and the receipts of finished purges. */
 import { bytes, count, counted, duration, exactTime, sentence } from './format.js';
-import { h, section, streamLink, table } from './elements.js';
+import { h, prose, section, streamLink, table } from './elements.js';
 
 /** @import { GuardsPart, ReceiptRow, StatusDocument } from '../status-document.js' */
 
@@ -66,7 +66,7 @@ export function receiptSection({ guards, timeMs }) {
   return section(
     'receipts',
     'Receipts',
-    "the latest; 'sexton purge history' has all",
+    prose("These are the latest, and 'sexton purge history' has all"),
     receiptTable(guards.receipts, timeMs),
   );
 }

@@ -1,4 +1,5 @@
 /** Puts the page together, and draws it again for each status, and each second while no status arrives. */
+import { alarmList, alarmsOf } from './alarms.js';
 import { historySection } from './charts.js';
 import { Connection } from './connection.js';
 import { h, update } from './elements.js';
@@ -11,7 +12,7 @@ import { storageSection } from './storage.js';
 import { sessionSection, storeSection } from './store.js';
 import { streamView } from './stream-view.js';
 import { StreamBrowser } from './streams.js';
-import { ageNote, alarmList, alarmsOf, figures, pageHeader, plainHeader } from './summary.js';
+import { ageNote, figures, pageHeader, plainHeader } from './summary.js';
 
 /** @import { StatusDocument, StreamDetails, UsageOverview } from '../status-document.js' */
 
@@ -70,13 +71,14 @@ function draw() {
   document.title = titleOfPage(isLive);
   root.classList.toggle('stale', status !== undefined && !isLive);
   if (connection.refusal !== '') update(root, plainHeader(), tokenForm());
-  else update(root, pageHeader(status, { text: linkText(isLive, ageMs), isLive }), content());
+  else update(root, pageHeader(status, { text: linkText(isLive, ageMs), isLive }), content(isLive));
 }
 
-/** @param {StatusDocument} shown */
-function frontPage(shown) {
+/** What an operator asks comes first, and how the cluster works comes last. @param {StatusDocument} shown @param {boolean} isLive */
+function frontPage(shown, isLive) {
   const { isLimited, timeMs } = shown;
   return [
+    figures(shown, front.usage.value, isLive),
     alarmList(shown),
     ageNote(shown),
     isLimited &&
@@ -85,36 +87,33 @@ function frontPage(shown) {
         { key: 'limited', class: 'hint' },
         'Your access is limited. Storage counts only your streams, and other totals count the whole cluster. Lists leave out sessions and other streams, and only the list of streams is complete.',
       ),
-    figures(shown),
     h(
       'div',
       { key: 'wide', class: 'wide' },
       storageSection(front.usage.value, isLimited, timeMs),
-      memberSection(shown),
       approvalSection(shown),
       purgeSection(shown),
       holdSection(shown),
       front.streams.view(shown),
       receiptSection(shown),
     ),
-    h(
-      'div',
-      { key: 'side', class: 'side' },
-      historySection(shown.history, timeMs),
-      storeSection(shown),
-      sessionSection(shown),
-    ),
+    h('div', { key: 'side', class: 'side' }, historySection(shown), sessionSection(shown)),
+    h('div', { key: 'members', class: 'wide' }, memberSection(shown)),
+    h('div', { key: 'store', class: 'side' }, storeSection(shown)),
   ];
 }
 
-function content() {
+/** @param {boolean} isLive */
+function content(isLive) {
   if (status === undefined) return null;
   const look = chosen === undefined ? (status.leaderProblem === '' ? '' : 'leaderless') : 'one-stream';
   return [
     h(
       'main',
       { key: 'main', id: 'main', tabindex: '-1', class: look },
-      chosen === undefined ? frontPage(status) : streamView(chosen.named, chosen.details, status.timeMs),
+      chosen === undefined
+        ? frontPage(status, isLive)
+        : streamView(chosen.named, chosen.details, status.timeMs),
     ),
     h(
       'footer',
@@ -187,8 +186,8 @@ document.addEventListener('keydown', (event) => {
 });
 
 window.addEventListener('hashchange', () => {
-  // The link that skips the head stays in the present view.
-  if (location.hash === '#main') return;
+  // A link to a part of the present view stays in that view.
+  if (document.getElementById(location.hash.slice(1)) !== null) return;
   chosen = chosenStream();
   refresh();
   document.getElementById('main')?.focus({ preventScroll: true });

@@ -2,7 +2,7 @@
 import { bytes, count, counted, duration, exactTime, milliseconds, offset } from './format.js';
 import { h, section, table } from './elements.js';
 
-/** @import { FeaturesPart, MemberRow, StatusDocument } from '../status-document.js' */
+/** @import { FeaturesPart, LeaderPart, MemberRow, StatusDocument } from '../status-document.js' */
 
 /** An answer of a member that is older than this is marked with its age. */
 const FRESH_MS = 5_000;
@@ -20,7 +20,7 @@ const COLUMNS = [
 ];
 
 /** @param {StatusDocument} status */
-export function memberSection({ members, timeMs, node, leader }) {
+export function memberSection({ members, timeMs, node, leader, leaderProblem }) {
   const from =
     leader?.membershipChangePending === true
       ? 'a membership change is in progress'
@@ -38,8 +38,21 @@ export function memberSection({ members, timeMs, node, leader }) {
         cells: cells(member, timeMs),
       })),
     ),
-    leader !== null && leader.features.level > 0 && h('p', { class: 'hint' }, featureText(leader.features)),
+    leader !== null &&
+      h(
+        'p',
+        { class: 'hint' },
+        leaderText(leader, leaderProblem === '', timeMs),
+        leader.features.level > 0 && ` ${featureText(leader.features)}`,
+      ),
   );
+}
+
+/** @param {LeaderPart} leader @param {boolean} isCurrent @param {number} nowMs */
+function leaderText({ memberId, term, sinceTimeMs, revision }, isCurrent, nowMs) {
+  return isCurrent
+    ? `Member ${memberId} has led for ${duration(nowMs - sinceTimeMs)}, in term ${term}. The catalog is at revision ${count(revision)}.`
+    : `Member ${memberId} was the last leader that answered, in term ${term} and at revision ${count(revision)}.`;
 }
 
 /** @param {FeaturesPart} features */

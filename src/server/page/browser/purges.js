@@ -1,6 +1,7 @@
 /** Purges that are not finished: how far each is, and what it waits for. */
+import { stopText } from './alarms.js';
 import { bytes, clockTime, count, counted, duration, exactTime, qualified, sentence } from './format.js';
-import { h, section, streamLink } from './elements.js';
+import { h, prose, section, streamLink } from './elements.js';
 import { policyText } from './guards.js';
 
 /** @import { PurgeRow, StatusDocument } from '../status-document.js' */
@@ -9,7 +10,7 @@ import { policyText } from './guards.js';
 const WAITING_MAX = 5;
 
 /** @param {StatusDocument} status */
-export function purgeSection({ leader, guards, timeMs }) {
+export function purgeSection({ leader, guards, isLimited, timeMs }) {
   if (leader === null) return null;
   const { rows, hasMore, stopMessage, sweepsRetrying } = leader.purges;
   const due = rows.filter(({ phase }) => phase !== 'WAITING');
@@ -20,15 +21,21 @@ export function purgeSection({ leader, guards, timeMs }) {
   return section(
     'purges',
     'Purges',
-    `${count(PURGING)} under way, ${count(DELETED)} in the grace period`,
-    stopMessage !== '' && h('p', { class: 'hint warning' }, `Nothing is purged: ${stopMessage}`),
+    `${count(PURGING)} begun, ${count(DELETED)} not begun${isLimited ? ', in the whole cluster' : ''}`,
+    stopMessage !== '' &&
+      h('p', { class: 'hint warning' }, 'Nothing is purged. ', prose(stopText(stopMessage))),
     sweepsRetrying > 0 &&
       h(
         'p',
         { class: 'hint warning' },
         `${counted(sweepsRetrying, 'sweep')} of purged prefixes failed, and will be tried again.`,
       ),
-    shown.length === 0 && h('p', { class: 'empty' }, 'Nothing waits to be purged.'),
+    shown.length === 0 &&
+      h(
+        'p',
+        { class: 'empty' },
+        isLimited ? 'None of your streams is in this list.' : 'Nothing waits to be purged.',
+      ),
     h(
       'ul',
       { class: 'purges' },
@@ -49,18 +56,27 @@ function purge(row, nowMs) {
   const { phase, left, objectsDeleted, bytesDeleted, objectsPerSecond } = row;
   const name = qualified(row);
   const isWorking = phase === 'RUNNING' || phase === 'VERIFYING';
+  // The API reports a held stream as PAUSED. Its phase HELD means that no purge at all can run.
+  const shownPhase = row.isHeld ? 'HELD' : phase === 'HELD' ? 'STOPPED' : phase;
+  const hasBar = phase !== 'WAITING' && (phase !== 'PAUSED' || objectsDeleted > 0);
   const share = shareOf(row);
   const done = objectsDeleted > 0 && `${counted(objectsDeleted, 'object')} deleted, ${bytes(bytesDeleted)}`;
   const willFree =
     objectsDeleted === 0 &&
+    !row.isHeld &&
     row.willFree !== null &&
     `will free about ${bytes(row.willFree.bytes)}, ${counted(row.willFree.objects, 'object')}`;
   const rate = objectsPerSecond > 0 && `${count(objectsPerSecond)} objects/s`;
   return h(
     'li',
-    { key: `${row.incarnation}`, class: `purge ${phase.toLowerCase()}` },
-    h('div', { class: 'what' }, streamLink(row), h('span', { class: 'phase' }, sentence(phase))),
-    phase !== 'WAITING' &&
+    { key: `${row.incarnation}`, class: `purge ${shownPhase.toLowerCase()}` },
+    h(
+      'div',
+      { class: 'what' },
+      streamLink(row),
+      h('span', { class: 'phase' }, row.isHeld ? 'Paused (held)' : sentence(shownPhase)),
+    ),
+    hasBar &&
       h(
         'div',
         {
@@ -114,7 +130,7 @@ function reasonOf(row, nowMs) {
     nextTimeMs > nowMs
       ? h('span', { title: exactTime(nextTimeMs) }, `in ${duration(nextTimeMs - nowMs)}`)
       : 'now';
-  if (row.isHeld) return 'Has a hold, which only an admin can release';
+  if (row.isHeld) return 'Nothing is removed until an admin releases the hold';
   if (row.awaitsApproval) return 'Waits for the approval of an admin';
   if (phase === 'WAITING') return ['begins ', next];
   if (waitingSessions > 0) {
@@ -126,6 +142,7 @@ function reasonOf(row, nowMs) {
     const seen = takenUp.map(({ id, lastSeenTimeMs }) => `${id} at ${clockTime(lastSeenTimeMs)}`).join(', ');
     return `Clients still send to it, last seen on ${seen}`;
   }
+  if (phase === 'HELD') return 'Waits until purges can run again';
   if (phase === 'QUEUED') return 'Waits for its turn';
   if (phase === 'PAUSED') return 'An operator, or a restore from a backup, has paused it';
   if (phase === 'VERIFYING') return 'Looks once more whether anything is left';

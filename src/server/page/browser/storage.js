@@ -1,6 +1,6 @@
 /** Storage use on the front page: its history, what it consists of, and the damaged streams. */
-import { bytes, count, counted, duration, exactTime, growth } from './format.js';
-import { facts, h, section, streamLink } from './elements.js';
+import { bytes, count, counted, DAY_MS, duration, exactTime, growth } from './format.js';
+import { facts, h, prose, section, streamLink } from './elements.js';
 import { sizeChart } from './size-chart.js';
 
 /** @import { ScanPart, Size, Trend, UsageOverview } from '../status-document.js' */
@@ -16,7 +16,7 @@ export function storageSection(overview, isLimited, nowMs) {
     'storage',
     title,
     scanAge(scan, nowMs),
-    scan.problem !== '' && h('p', { class: 'hint warning' }, scan.problem),
+    scan.problem !== '' && h('p', { class: 'hint warning' }, prose(scan.problem)),
     h(
       'div',
       { class: 'chart-and-facts' },
@@ -48,7 +48,12 @@ export function withoutSizes({ problem, isRunning, isRegular }) {
   const state = isRunning
     ? 'Sizes follow when the scan has ended.'
     : `${first} 'sexton usage --scan' starts one.`;
-  return h('p', { class: 'empty' }, problem || state);
+  return h('p', { class: 'empty' }, prose(problem || state));
+}
+
+/** Older than two intervals, and than two days if scans are frequent or switched off. @param {ScanPart} scan @param {number} nowMs */
+export function isOld({ endTimeMs, intervalMs }, nowMs) {
+  return nowMs - endTimeMs > 2 * Math.max(intervalMs, DAY_MS);
 }
 
 /** @param {ScanPart} scan @param {number} nowMs */

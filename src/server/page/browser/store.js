@@ -1,6 +1,6 @@
 /** The object store as the leader uses it, and the sessions of ingest nodes. */
 import { count, counted, duration, exactTime, milliseconds, offset } from './format.js';
-import { facts, h, section, table } from './elements.js';
+import { facts, h, prose, section, table } from './elements.js';
 
 /** @import { StatusDocument } from '../status-document.js' */
 
@@ -27,7 +27,14 @@ export function storeSection({ leader, timeMs }) {
       'Batches',
       store.deleteBatchMax === 0 ? 'not known yet' : `up to ${counted(store.deleteBatchMax, 'object')}`,
     ],
-    ['Versions', store.isVersioned ? 'kept by the bucket, and purged too' : 'not kept'],
+    [
+      'Versions',
+      probeTimeMs === 0
+        ? 'not known yet'
+        : store.isVersioned
+          ? 'kept by the bucket, and purged too'
+          : 'not kept',
+    ],
     [
       'Clock',
       store.clockOffsetMs === null
@@ -46,7 +53,7 @@ export function storeSection({ leader, timeMs }) {
     'Object store',
     store.problem === '' ? 'ready' : '',
     h('p', { class: 'where' }, h('code', {}, store.description)),
-    store.problem !== '' && h('p', { class: 'hint serious' }, store.problem),
+    store.problem !== '' && h('p', { class: 'hint serious' }, prose(store.problem)),
     store.quietMs > 0 &&
       h(
         'p',
@@ -74,7 +81,7 @@ export function sessionSection({ leader, isLimited, timeMs }) {
       ? h('p', { class: 'empty' }, 'No ingest node delays purges.')
       : table(
           'Ingest sessions',
-          ['Node', 'Holds up', { title: 'Lease', class: 'number' }],
+          ['Node', 'Delays', { title: 'Lease', class: 'number' }],
           rows.map((row) => ({
             key: row.id,
             class: row.waitingPurges > 0 ? 'delays' : undefined,

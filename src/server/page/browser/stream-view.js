@@ -1,6 +1,6 @@
 /** The view of one stream: its size over time, what the last scan found in it, its record, and the receipts of its name. */
 import { bytes, count, counted, duration, exactTime, qualified, sentence } from './format.js';
-import { facts, h, section, streamLink, table } from './elements.js';
+import { facts, h, prose, section, streamLink, table } from './elements.js';
 import { receiptTable } from './guards.js';
 import { sizeChart } from './size-chart.js';
 import { scanAge, sizeText, trendText, withoutSizes } from './storage.js';
@@ -18,7 +18,7 @@ export function streamView(named, { value, problem }, nowMs) {
       { key: 'title', class: 'stream-title' },
       h('a', { href: '#' }, '← All streams'),
       h('h2', {}, qualified(named)),
-      state !== undefined && h('span', { class: `state ${state.toLowerCase()}` }, sentence(state)),
+      value?.stream && stateCell(value.stream),
     ),
     problem !== '' &&
       h(
@@ -39,7 +39,7 @@ export function streamView(named, { value, problem }, nowMs) {
           'receipts',
           'Receipts',
           value.hasOlderReceipts
-            ? "the latest; 'sexton purge history' has all"
+            ? prose("These are the latest, and 'sexton purge history' has all")
             : 'of all streams with this name',
           receiptTable(value.receipts, nowMs),
         ),
@@ -54,9 +54,10 @@ function holdNote({ reason, heldBy, holdTimeMs }, nowMs) {
   return h(
     'p',
     { key: 'hold', class: 'hold' },
-    h('strong', {}, 'Hold'),
+    h('strong', {}, 'This stream is held.'),
+    ' ',
     h('bdi', {}, reason),
-    h('small', {}, 'placed ', whenAndWho(holdTimeMs, heldBy, nowMs)),
+    h('small', {}, 'The hold was placed ', whenAndWho(holdTimeMs, heldBy, nowMs), '.'),
   );
 }
 
@@ -67,7 +68,7 @@ function incarnationSection({ otherIncarnations, hasMoreIncarnations }, nowMs) {
     'incarnations',
     'Other incarnations',
     hasMoreIncarnations
-      ? "the oldest; 'sexton stream list --all' has all"
+      ? prose("These are the oldest, and 'sexton stream list --all' has all")
       : 'they have this name, and still have data',
     table(
       'Other incarnations',
@@ -95,7 +96,7 @@ function sizeSection({ usage, scan }, nowMs) {
     'size',
     'Size',
     scanAge(scan, nowMs),
-    scan.problem !== '' && h('p', { class: 'hint warning' }, scan.problem),
+    scan.problem !== '' && h('p', { class: 'hint warning' }, prose(scan.problem)),
     h(
       'div',
       { class: 'chart-and-facts' },
@@ -119,7 +120,7 @@ function findingSection({ usage, stream }) {
   return section(
     'findings',
     'Findings',
-    "'sexton check' has the present state",
+    prose("'sexton check' has the present state"),
     usage.findings.length === 0 ? h('p', { class: 'empty' }, none) : usage.findings.map(findingCard),
   );
 }
@@ -162,7 +163,7 @@ function findingCard(finding) {
 function recordSections(stream, nowMs) {
   const { state, labels, deleteTimeMs, purgeAfterMs, purgeTimeMs } = stream;
   const due = purgeAfterMs > nowMs ? `begins in ${duration(purgeAfterMs - nowMs)}` : 'is due';
-  const purge = stream.isHeld ? 'stopped by the hold' : stream.awaitsApproval ? 'waits for approval' : due;
+  const purge = stream.isHeld ? 'not while it is held' : stream.awaitsApproval ? 'waits for approval' : due;
   return [
     section(
       'record',

@@ -224,8 +224,12 @@ function streamCells(row, nowMs) {
 }
 
 /** @param {StreamRow} row */
-export function stateCell({ state }) {
-  return h('span', { class: `state ${state.toLowerCase()}` }, titleOf(state));
+export function stateCell({ state, isHeld }) {
+  return h(
+    'span',
+    { class: `state ${isHeld ? 'held' : state.toLowerCase()}` },
+    isHeld ? `${titleOf(state)} (held)` : titleOf(state),
+  );
 }
 
 /** @param {StreamRow} row @param {number} nowMs */
@@ -243,7 +247,8 @@ export function whenCell(row, nowMs) {
     PURGING: () => since('deleted', deleteTimeMs),
     PURGED: () => since('purged', purgeTimeMs),
   };
-  return row.isHeld ? 'has a hold' : row.awaitsApproval ? 'waits for approval' : when[state]();
+  if (row.isHeld && state !== 'ACTIVE') return since('deleted', deleteTimeMs);
+  return row.awaitsApproval ? 'waits for approval' : when[state]();
 }
 
 /** @param {StreamStateName} state */

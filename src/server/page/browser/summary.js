@@ -1,27 +1,13 @@
-/** The head of the page: whether all is well, how old the data are, and the alarms. */
-import { clockTime, count, counted, bytes, duration, exactTime, qualified, sentence } from './format.js';
-import { h } from './elements.js';
+/** The head of the page: what is stored, what is destroyed next, what needs attention, and how old the data are. */
+import { alarmsOf, severityOf } from './alarms.js';
+import { bytes, clockTime, count, counted, duration, exactTime, qualified } from './format.js';
+import { h, streamLink } from './elements.js';
+import { isOld } from './storage.js';
 
-/** @import { AlarmRow, LeaderPart, StatusDocument } from '../status-document.js' */
+/** @import { LeaderPart, NextPurgeRow, StatusDocument, UsageOverview } from '../status-document.js' */
+/** @import { Child } from './elements.js' */
 
-/** Somebody should look now: data or the service are at risk. */
-const SERIOUS = new Set([
-  'NO_LEADER',
-  'COMMITTED_ENTRIES_LOST',
-  'DIGEST_MISMATCH',
-  'TIME_UNKNOWN',
-  'NO_FAULT_TOLERANCE',
-  'DISK_NEARLY_FULL',
-  'STORAGE_NOT_READY',
-  'FOREIGN_MARKER',
-]);
-
-/** @param {StatusDocument} status @returns {readonly AlarmRow[]} */
-export function alarmsOf({ alarms, leaderProblem, leaderProblemTimeMs }) {
-  if (leaderProblem === '') return alarms;
-  const message = `nothing is written or purged until a leader answers (${leaderProblem})`;
-  return [{ kind: 'NO_LEADER', memberId: 0, message, raiseTimeMs: leaderProblemTimeMs }, ...alarms];
-}
+/** @typedef {{ value: Child, look?: string, sentences: Child[] }} Figure */
 
 /** The head above the sign-in form. It reports nothing: a missing token is not a fault. */
 export function plainHeader() {
@@ -30,22 +16,8 @@ export function plainHeader() {
 
 /** @param {StatusDocument | undefined} status @param {{ text: string, isLive: boolean }} link */
 export function pageHeader(status, link) {
-  const alarms = status === undefined ? [] : alarmsOf(status);
-  const isSerious = alarms.some(({ kind }) => SERIOUS.has(kind));
-  const look =
-    !link.isLive || status === undefined
-      ? 'unknown'
-      : isSerious
-        ? 'serious'
-        : alarms.length > 0
-          ? 'warning'
-          : 'well';
-  const headline =
-    status === undefined
-      ? 'Connecting'
-      : alarms.length === 0
-        ? 'No alarms'
-        : counted(alarms.length + status.alarmsOmitted, 'alarm');
+  const look = link.isLive && status !== undefined ? severityOf(alarmsOf(status)) : 'unknown';
+  const headline = status === undefined ? 'Connecting' : alarmCount(status);
   return h(
     'header',
     { key: 'header', class: 'top' },
@@ -60,35 +32,9 @@ export function pageHeader(status, link) {
 }
 
 /** @param {StatusDocument} status */
-export function alarmList(status) {
-  const alarms = alarmsOf(status);
-  if (alarms.length === 0) return null;
-  return h(
-    'section',
-    { key: 'alarms', id: 'alarms', 'aria-label': 'Alarms' },
-    h(
-      'ul',
-      {},
-      alarms.map((alarm) =>
-        h(
-          'li',
-          {
-            key: `${alarm.kind} ${alarm.memberId} ${alarm.message}`,
-            class: SERIOUS.has(alarm.kind) ? 'serious' : 'warning',
-          },
-          h('strong', {}, sentence(alarm.kind)),
-          h('span', {}, alarm.message),
-          alarm.raiseTimeMs > 0 &&
-            h(
-              'time',
-              { title: exactTime(alarm.raiseTimeMs) },
-              `for ${duration(status.timeMs - alarm.raiseTimeMs)}`,
-            ),
-        ),
-      ),
-    ),
-    status.alarmsOmitted > 0 && h('p', { class: 'hint' }, `and ${count(status.alarmsOmitted)} more`),
-  );
+function alarmCount(status) {
+  const total = alarmsOf(status).length + status.alarmsOmitted;
+  return total === 0 ? 'No alarms' : counted(total, 'alarm');
 }
 
 /** How old the leader's part of the page is. @param {StatusDocument} status */
@@ -101,58 +47,157 @@ export function ageNote({ leader, leaderProblem, timeMs }) {
   return h('p', { key: 'age', class: 'age' }, text);
 }
 
-/** @param {StatusDocument} status */
-export function figures({ leader, leaderProblem, timeMs }) {
-  if (leader === null) return null;
-  const { purges } = leader;
-  /** @type {[string, string, string][]} */
+/** @param {StatusDocument} status @param {UsageOverview | undefined} usage @param {boolean} isLive */
+export function figures(status, usage, isLive) {
+  /** @type {[string, Figure][]} */
   const all = [
-    [
-      leaderProblem === '' ? 'Leader' : 'Last leader',
-      `member ${leader.memberId}`,
-      leaderProblem === ''
-        ? `term ${leader.term}, for ${duration(timeMs - leader.sinceTimeMs)}`
-        : `term ${leader.term}`,
-    ],
-    ['Active', counted(leader.streams.ACTIVE, 'stream'), `revision ${count(leader.revision)}`],
-    ['Deleted so far', counted(purges.objectsDeleted, 'object'), bytes(purges.bytesDeleted)],
-    [
-      'Swept after purges',
-      counted(purges.lateObjects, 'object'),
-      purges.lateObjects === 0 ? 'no late uploads found' : 'written after the purge',
-    ],
-    ['Next purge', ...nextPurge(leader, timeMs)],
+    [status.isLimited ? 'Stored in your streams' : 'Stored', storedFigure(usage, status.timeMs)],
+    ['Destroyed next', nextFigure(status, isLive)],
+    ['Needs attention', attentionFigure(status, usage, isLive)],
   ];
   return h(
     'dl',
     { key: 'figures', class: 'figures' },
-    all.map(([title, value, detail]) =>
+    all.map(([title, { value, look, sentences }]) =>
       h(
         'div',
         { key: title },
         h('dt', {}, title),
-        h('dd', {}, h('strong', {}, value), ' ', h('span', {}, detail)),
+        h(
+          'dd',
+          {},
+          h('strong', { class: look }, value),
+          sentences.filter(Boolean).map((each) => [' ', each]),
+        ),
       ),
     ),
   );
 }
 
-/** What is destroyed next, when, and on whose order. @param {LeaderPart} leader @param {number} nowMs @returns {[string, string]} */
-function nextPurge({ purges: { next, stopMessage }, streams }, nowMs) {
-  if (streams.DELETED + streams.PURGING === 0) return ['none', 'no stream is deleted'];
-  if (next === null) return ['not known', 'see the purges below'];
-  if (next.stream === null) return ['none', 'all are held, paused or wait for approval'];
-  const { purgeAfterMs, deletedBy } = next.stream;
-  const when =
-    purgeAfterMs === null
-      ? 'has begun'
-      : purgeAfterMs > nowMs
-        ? `in ${duration(purgeAfterMs - nowMs)}`
-        : 'due now';
-  const details = [
-    stopMessage === '' ? when : `${when} if purges continue`,
-    deletedBy !== '' && `deleted by ${deletedBy}`,
-    next.streamCount > 1 && `${count(next.streamCount - 1)} more pending`,
+/** @param {...Child} sentences @returns {Figure} */
+function notKnown(...sentences) {
+  return { value: 'Not known', look: 'unknown', sentences };
+}
+
+/** @param {UsageOverview | undefined} usage @param {number} nowMs @returns {Figure} */
+function storedFigure(usage, nowMs) {
+  if (usage === undefined) return notKnown('The sizes have not arrived yet.');
+  const { scan, totals } = usage;
+  if (totals === null) {
+    if (scan.problem !== '') return notKnown('The leader has sent no sizes.');
+    return notKnown(scan.isRunning ? 'The results of a scan are on their way.' : 'No scan has ended yet.');
+  }
+  const { stored } = totals;
+  return {
+    value: `${scan.isPartial ? 'At least ' : ''}${bytes(stored.bytes)}`,
+    sentences: [
+      h(
+        'span',
+        { title: exactTime(scan.endTimeMs) },
+        `${scan.isPartial ? 'An incomplete' : 'A'} scan counted ${counted(stored.objects, 'object')} ${duration(nowMs - scan.endTimeMs)} ago.`,
+      ),
+      isOld(scan, nowMs) && h('span', { class: 'warning' }, 'The size may have changed much since then.'),
+    ],
+  };
+}
+
+/** @param {StatusDocument} status @param {boolean} isLive @returns {Figure} */
+function nextFigure({ leader, leaderProblem, isLimited, timeMs }, isLive) {
+  if (leader === null) return notKnown('Only a leader knows it.');
+  const { next, rows, hasMore } = leader.purges;
+  if (leaderProblem !== '' || !isLive) {
+    const then = clockTime(leader.asOfTimeMs);
+    return notKnown(
+      next?.stream ? `At ${then} it was ${qualified(next.stream)}.` : `The last answer is from ${then}.`,
+    );
+  }
+  if (leader.streams.DELETED + leader.streams.PURGING === 0)
+    return { value: 'Nothing', sentences: ['No stream waits for a purge.'] };
+  if (next?.stream === null)
+    return { value: 'Nothing', sentences: ['Every deleted stream is held, paused or waits for approval.'] };
+  if (next !== null) {
+    const more = next.streamCount - 1;
+    const { value, sentences } = purgeFigure(next.stream, leader, timeMs);
+    return {
+      value,
+      sentences: [...sentences, more > 0 && `${count(more)} more ${more === 1 ? 'is' : 'are'} pending.`],
+    };
+  }
+  if (!isLimited) return notKnown('The leader has not named it. The list of purges is below.');
+  // The cluster's next purge is hidden from this viewer. The rows are its own, in the order of their deadlines.
+  const own = rows.find(({ phase, awaitsApproval }) => phase !== 'PAUSED' && !awaitsApproval);
+  if (own !== undefined) {
+    const purgeAfterMs = own.phase === 'WAITING' ? own.nextTimeMs : null;
+    const { value, sentences } = purgeFigure({ ...own, purgeAfterMs }, leader, timeMs);
+    return { value, sentences: ['It is the next of your streams.', ...sentences] };
+  }
+  return hasMore
+    ? notKnown('None of your streams is among the first purges. The list of streams has the later ones.')
+    : {
+        value: 'None of your streams',
+        sentences: [rows.length > 0 && 'Those that are deleted are held, paused or wait for approval.'],
+      };
+}
+
+/** When, how much, and on whose order. @param {NextPurgeRow} stream @param {LeaderPart} leader @param {number} nowMs @returns {Figure} */
+function purgeFigure(stream, { purges: { rows, stopMessage } }, nowMs) {
+  const { purgeAfterMs, deletedBy, incarnation } = stream;
+  const row = rows.find((each) => each.incarnation === incarnation);
+  const isWaiting = purgeAfterMs !== null && purgeAfterMs > nowMs;
+  const when = isWaiting
+    ? h(
+        'span',
+        { title: exactTime(purgeAfterMs) },
+        `It can be undeleted for another ${duration(purgeAfterMs - nowMs)}.`,
+      )
+    : row?.phase === 'BLOCKED'
+      ? 'Its purge is blocked.'
+      : 'Its grace period is over.';
+  // The leader names the stream that can still be saved, also while others are being destroyed.
+  const running = rows.filter((each) => each.phase === 'RUNNING' && each !== row).length;
+  return {
+    value: streamLink(stream),
+    sentences: [
+      when,
+      row?.willFree && `Its purge frees about ${bytes(row.willFree.bytes)}.`,
+      deletedBy !== '' && `It was deleted by ${deletedBy}.`,
+      stopMessage !== '' && 'At present no purge runs.',
+      running > 0 && `${counted(running, 'other stream is', 'other streams are')} being purged now.`,
+    ],
+  };
+}
+
+/** "Nothing" needs both a status without alarms and a recent, complete scan. @param {StatusDocument} status @param {UsageOverview | undefined} usage @param {boolean} isLive @returns {Figure} */
+function attentionFigure(status, usage, isLive) {
+  if (!isLive) return notKnown('This page has lost its connection to the node.');
+  const alarms = alarmsOf(status);
+  const sweeps = status.leader?.purges.sweepsRetrying ?? 0;
+  const silent = status.members.filter(({ problem, isSilent }) => problem !== '' || isSilent).length;
+  const notes = [
+    silent > 0 && `${counted(silent, 'member does', 'members do')} not answer.`,
+    sweeps > 0 && `${counted(sweeps, 'sweep has', 'sweeps have')} failed.`,
+    ...scanNotes(usage, status.timeMs),
+  ].filter(Boolean);
+  if (alarms.length > 0) return { value: alarmCount(status), look: severityOf(alarms), sentences: notes };
+  if (status.leader === null) return notKnown('The leader has not answered yet.');
+  if (notes.length > 0) return { value: 'No alarms', sentences: notes };
+  const where = status.isLimited ? ' in your streams' : '';
+  return {
+    value: 'Nothing',
+    look: 'well',
+    sentences: [`There is no alarm, and the last scan found no new damage and no residue${where}.`],
+  };
+}
+
+/** @param {UsageOverview | undefined} usage @param {number} nowMs */
+function scanNotes(usage, nowMs) {
+  if (!usage?.totals) return ['Damage and residue are not known without the results of a scan.'];
+  const { scan, totals } = usage;
+  return [
+    totals.damagedStreams > 0 && `${counted(totals.damagedStreams, 'stream is', 'streams are')} damaged.`,
+    totals.residue.objects > 0 && `Residue takes ${bytes(totals.residue.bytes)}.`,
+    scan.problem !== ''
+      ? 'The last scan was not complete, and may have missed damage or residue.'
+      : isOld(scan, nowMs) && `The last scan is ${duration(nowMs - scan.endTimeMs)} old.`,
   ];
-  return [qualified(next.stream), details.filter(Boolean).join(', ')];
 }
