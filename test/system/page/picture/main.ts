@@ -1,6 +1,6 @@
 /**
- * Makes docs/status-page.png: `npm run build && npx tsx test/system/page/picture/main.ts`. Needs `minio` on the PATH, Chromium, and
- * 1 GiB of temporary space.
+ * Makes docs/status-page.png: `npm run build && npx tsx test/system/page/picture/main.ts`. Needs `minio` and `pngquant` on the
+ * PATH, Chromium, and about 1 GiB of temporary space.
  *
  * Three members with access control run over a MinIO bucket. The objects are filler. Every figure in the picture is what the cluster
  * has measured. The picture ends above the members and the store, which show addresses.
@@ -20,6 +20,7 @@ import { CHROMIUM } from '../chromium.js';
 
 const ROOT = join(import.meta.dirname, '../../../..');
 const PROGRAM = join(ROOT, 'dist/cli/main.js');
+const PICTURE = join(ROOT, 'docs/status-page.png');
 const OBJECT = 'x'.repeat(2 * 1024 ** 2);
 /** Objects of each stream at the first scan. */
 const STREAMS = { web: 150, payments: 60, audit: 40, staging: 48, checkout: 25, 'load-test': 30 };
@@ -43,7 +44,7 @@ async function photograph(url: string, token: string): Promise<void> {
       await page.locator(part).first().waitFor();
     const { y } = assertDefined((await page.locator('#holds').boundingBox()) ?? undefined, 'the holds');
     const clip = { x: 0, y: 0, width: WIDTH, height: y + 10 };
-    await page.screenshot({ path: join(ROOT, 'docs/status-page.png'), clip });
+    await page.screenshot({ path: PICTURE, clip });
   } finally {
     await browser.close();
   }
@@ -110,6 +111,7 @@ try {
   await as('alice', 'stream hold checkout --reason case-2041');
   await as('alice', 'usage --scan');
   await photograph(cluster.member(1).httpUrl, (await readFile(join(directory, 'alice'), 'utf8')).trim());
+  await programs.run('pngquant', ['--force', '--nofs', '--strip', `--output=${PICTURE}`, '48', PICTURE]);
 } finally {
   await cluster?.stop();
   await programs.stop();
