@@ -86,7 +86,10 @@ export class UsageReader {
         isRegular: true,
         intervalMs: 0,
         isPartial: false,
-        problem: `The leader sends no sizes: ${why}`,
+        problem:
+          error.reason === 'NO_LEADER'
+            ? 'Only a leader has the sizes, and no leader is known'
+            : `The leader sends no sizes: ${why}`,
       };
       return { scan, totals: null, streams: [], nextPageToken: '' };
     }

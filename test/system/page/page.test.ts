@@ -267,14 +267,15 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
   });
 
   it('keeps what it knows when the quorum is lost, and says from when it is', async () => {
-    await open(healthy);
-    await shows('.headline', 'No alarms');
+    await open(blocked);
+    await shows('#alarms li', 'cannot lose another member');
     await withoutLeader(cluster);
     await shows('#alarms li', /no answer from a leader. A majority of the members must be up/);
-    await shows('.figures', /Destroyed nextNot known.*Needs attention1 alarm/);
+    await shows('.figures', /Destroyed nextNot known.*Needs attention2 alarms/);
+    expect(await text('#alarms')).not.toContain('cannot lose another member');
     await shows('.age', /The rest is from \d\d:\d\d:\d\d/);
     await shows('#members tr.unreachable', /was leader .* agounreachable/);
-    await shows('#history', '29,500 objects so far');
+    await shows('#history', '1,000 objects so far');
     await isReadable();
   });
 

@@ -59,7 +59,8 @@ export function alarmsOf({ alarms, leaderProblem, leaderProblemTimeMs }) {
   if (leaderProblem === '') return sorted;
   return [
     { kind: 'NO_LEADER', memberId: 0, message: leaderProblem, raiseTimeMs: leaderProblemTimeMs },
-    ...sorted,
+    // The last leader's warning of one more failure may have come true.
+    ...sorted.filter(({ kind }) => kind !== 'NO_FAULT_TOLERANCE'),
   ];
 }
 

@@ -84,7 +84,7 @@ function storedFigure(usage, nowMs) {
   if (usage === undefined) return notKnown('The sizes have not arrived yet.');
   const { scan, totals } = usage;
   if (totals === null) {
-    if (scan.problem !== '') return notKnown('The leader has sent no sizes.');
+    if (scan.problem !== '') return notKnown('No results of a scan are available.');
     return notKnown(scan.isRunning ? 'The results of a scan are on their way.' : 'No scan has ended yet.');
   }
   const { stored } = totals;
