@@ -70,6 +70,33 @@ export class ParserProcess implements MetadataParser {
   }
 }
 
+/** Two processes, for a caller whose speed depends on parsing. The second starts only when the first is busy. */
+export class ParserPair implements MetadataParser {
+  readonly #parsers: readonly [Loaded, Loaded];
+
+  constructor(clock: Clock) {
+    const idle = (): Loaded => ({ process: new ParserProcess(clock), files: 0 });
+    this.#parsers = [idle(), idle()];
+  }
+
+  parse(request: ParseRequest, bytes: Uint8Array, signal: AbortSignal): Promise<ParseAnswer> {
+    const [first, second] = this.#parsers;
+    const parser = first.files <= second.files ? first : second;
+    parser.files++;
+    return parser.process.parse(request, bytes, signal).finally(() => parser.files--);
+  }
+
+  stop(): void {
+    for (const parser of this.#parsers) parser.process.stop();
+  }
+}
+
+interface Loaded {
+  readonly process: ParserProcess;
+  /** Those that it parses or that wait for it. */
+  files: number;
+}
+
 class Child {
   isAlive = true;
   readonly #process: ChildProcess;

@@ -20,7 +20,7 @@ export interface ReadAheadLimits {
 
 export const READ_AHEAD_LIMITS: ReadAheadLimits = {
   requestsMax: 32,
-  foldersMax: 20,
+  foldersMax: 12,
   pagesPerFolderMax: 8,
   manifestBytesMax: 48 * 2 ** 20,
 };

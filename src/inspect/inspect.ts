@@ -7,7 +7,7 @@ import type { Finding } from '../audit/findings.js';
 import { ListingFailed, type Lister } from '../audit/lister.js';
 import { CheckBudget } from '../check/budget.js';
 import type { MetadataParser } from '../check/parse-file.js';
-import { ParserProcess } from '../check/parser-process.js';
+import { ParserPair } from '../check/parser-process.js';
 import { ReadAhead } from '../check/read-ahead.js';
 import type { ObjectReader } from '../objectstore/object-store.js';
 import type { ObjectStoreConfig } from '../objectstore/object-store-url.js';
@@ -51,7 +51,7 @@ export async function inspectLocation(
   request: InspectRequest,
 ): Promise<Inspection> {
   const store = await openReadOnlyStore(config, { clock: systemClock, logger: silentLogger });
-  const parser = new ParserProcess(systemClock);
+  const parser = new ParserPair(systemClock);
   try {
     return await inspect({ store, parser, clock: systemClock, random: systemRandom }, request);
   } finally {

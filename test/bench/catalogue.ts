@@ -54,6 +54,12 @@ export const PROGRAMS: readonly Program[] = [
     nodeArguments: ['--expose-gc'],
   },
   {
+    name: 'inspect',
+    summary: 'time and memory of sexton inspect beside rclone size, with a delay on each request',
+    file: 'inspect/main.ts',
+    nodeArguments: [],
+  },
+  {
     name: 'scan',
     summary: 'time and memory of the regular scan beside an audit, and writes during a scan',
     file: 'scan/main.ts',

@@ -108,6 +108,12 @@ async function check(name: string, flags: readonly string[]): Promise<void> {
     return stdout;
   };
 
+  const readOnly = await run(['permissions', '--object-store', url(name), '--read-only']);
+  const reader = await identityWith(endpoint, JSON.parse(readOnly.stdout) as Policy);
+  const inspected = await run(['inspect', url(name)], reader);
+  assert.match(inspected.stdout, /^web +LIVE +2 [^]*^verdict +OK/m, inspected.stdout + inspected.stderr);
+  assert.doesNotMatch(inspected.stdout, /not counted/);
+
   const serve = [
     ...`serve --cluster-id policy --member-id 1 --members 1=${address} --listen ${address} --http-listen 127.0.0.1:${await freePort()}`.split(
       ' ',
