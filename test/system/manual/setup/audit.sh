@@ -1,0 +1,2 @@
+parseable_files checkout 12 128
+age_bucket

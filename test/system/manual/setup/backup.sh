@@ -1,0 +1,2 @@
+sexton stream create web
+sexton stream create api

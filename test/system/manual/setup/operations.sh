@@ -1,0 +1,2 @@
+# members: 3
+sexton leader transfer --to 1
