@@ -1,9 +1,7 @@
 /** `sexton purge now`: ends the grace period of deleted streams, after a preview. */
 import { setTimeout } from 'node:timers/promises';
 import { Argument } from 'commander';
-import { TIME_MS_MAX } from '../../catalog/limits.js';
 import type { PurgePage, SextonClient, Stream } from '../../client/index.js';
-import { DELETE_EXPIRY_MS } from '../../objectstore/limits.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
@@ -29,6 +27,11 @@ const WAIT_DEFAULT = '1h';
 /** The budget is checked again when the leader takes up the purge. The answer waits this long for that. */
 const BEGIN_WAIT_MS = 1_000;
 const BEGIN_POLL_MS = 100;
+
+/** For an estimate: a delete request lives 60 s, and the margin for clocks is 15 s by default. */
+const USUAL_FENCE_MS = 75 * SECOND_MS;
+/** A fence that never ends has the last time of the year 9999. */
+const NEVER_FROM_MS = Date.UTC(9999, 0);
 
 const CAUTION = `Once a purge has begun, the stream cannot be undeleted.
 Stop writers without a session first: the purge does not wait for their uploads. A sweep removes what arrives later,
@@ -206,8 +209,8 @@ function answerText(stream: Stream, waitsFor: readonly string[]): string {
 function nameText({ prefix, incarnation, reusableAfterMs }: Stream): string {
   if (prefix.endsWith(`/${incarnation}/`)) return 'now: a new stream gets another prefix';
   if (reusableAfterMs === undefined)
-    return `with this prefix, a little over ${formatDuration(DELETE_EXPIRY_MS)} after the purge has ended`;
-  return reusableAfterMs < TIME_MS_MAX
+    return `with this prefix, about ${formatDuration(USUAL_FENCE_MS)} after the purge has ended`;
+  return reusableAfterMs < NEVER_FROM_MS
     ? `with this prefix, at ${time(reusableAfterMs)}`
     : 'only with another prefix: this store cannot stop late deletes';
 }
