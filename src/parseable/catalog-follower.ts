@@ -15,6 +15,8 @@ export interface CatalogHandler {
   onItem(item: Timed<WatchItem>): void;
   /** The handler needs a complete listing. Called after each item that is not part of a listing. */
   wantsListing(): boolean;
+  /** Retry after UNIMPLEMENTED too. It may be the answer of a proxy that has no member behind it at the moment. */
+  readonly outlastsUnimplemented?: boolean;
 }
 
 export interface CatalogFollowerDeps {
@@ -79,7 +81,8 @@ export class CatalogFollower {
   }
 
   #onError(error: SextonError): 'retry' | 'end' {
-    if (FATAL.has(error.reason)) return 'end';
+    const isOutlasted = error.reason === 'UNIMPLEMENTED' && this.#handler.outlastsUnimplemented === true;
+    if (FATAL.has(error.reason) && !isOutlasted) return 'end';
     this.#error = error.message;
     this.#deps.logger.warn(
       { event: 'parseable.catalog_lost', err: error.message },

@@ -46,7 +46,10 @@ export interface CatalogLinkDeps {
   readonly client: Pick<SextonClient, 'watchStreams'>;
   readonly sessions: Pick<SessionPort, 'open'>;
   /** Closes a session that the gateway does not hold any more. */
-  readonly closeSession: (sessionId: string, settled: boolean) => Promise<unknown>;
+  readonly closeSession: (
+    sessionId: string,
+    options: { readonly settled: boolean; readonly timeoutMs?: number },
+  ) => Promise<unknown>;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -67,7 +70,7 @@ export function gatewaySessions(
       onConfirmed: (confirmed) => holder.onConfirmed(confirmed),
       signal,
     });
-  return { sessions: { open }, closeSession: (sessionId, settled) => sessions.close(sessionId, { settled }) };
+  return { sessions: { open }, closeSession: (...args) => sessions.close(...args) };
 }
 
 const PRUNE_EVERY_MS = 30_000;
@@ -76,6 +79,8 @@ const PRUNE_EVERY_MS = 30_000;
  * the watch reports a later revision only after its progress interval: writes would be refused for some seconds after each start.
  */
 const FIRST_SESSION_MS = 2_000;
+/** The time limit for closing the session while the catalog is away. The port is closed meanwhile, and a restart must be short. */
+const LAST_TRY_MS = 1_000;
 
 export class CatalogLink {
   readonly states: StreamStates;
@@ -106,6 +111,8 @@ export class CatalogLink {
         onItem: (item) => this.#take(item),
         // There is room again. A new listing finds the names that did not fit.
         wantsListing: () => this.states.isOverflowed && this.states.size < entriesMax * 0.9,
+        // The end of the program would be the end of ingestion.
+        outlastsUnimplemented: true,
       },
     );
     this.#keeper = new SessionKeeper({
@@ -220,13 +227,14 @@ export class CatalogLink {
   /** Call it after {@link run}. */
   async close(): Promise<void> {
     this.#settling?.cancel();
+    const limit = this.unknownBecause() === undefined ? {} : { timeoutMs: LAST_TRY_MS };
     const held = this.#held;
     this.#held = undefined;
     if (held === undefined) return;
     const { clock, logger } = this.#deps;
     const settled = this.#writes.isSettled(clock.monotonicMs());
     try {
-      await this.#deps.closeSession(held.sessionId, settled);
+      await this.#deps.closeSession(held.sessionId, { settled, ...limit });
       logger.info({ sessionId: held.sessionId, settled }, 'session closed');
     } catch (error) {
       logger.warn(

@@ -21,6 +21,8 @@ export interface World {
   readonly server: GatewayServer;
   readonly port: number;
   stop(): Promise<void>;
+  /** The options with which sessions were closed. */
+  readonly closings: readonly object[];
   /** What the gateway asks of the catalog; each test brings what it needs. */
   readonly calls: Partial<CatalogClient>;
 }
@@ -64,6 +66,7 @@ export async function assembleGateway(
     guards: { getPolicy: (...args) => (calls.guards?.getPolicy ?? absent('getPolicy'))(...args) },
     adoptStream: (...args) => (calls.adoptStream ?? absent('adoptStream'))(...args),
   };
+  const closings: object[] = [];
   const pools = poolsOf(all);
   const http = new HttpCaller({ clock: systemClock });
   const link = new CatalogLink(
@@ -79,7 +82,7 @@ export async function assembleGateway(
     {
       client: catalog.client,
       sessions,
-      closeSession: async () => undefined,
+      closeSession: async (_sessionId, options) => closings.push(options),
       clock: systemClock,
       random: systemRandom,
       logger: silentLogger,
@@ -122,5 +125,5 @@ export async function assembleGateway(
     pools.ingest.close();
     pools.query.close();
   };
-  return { catalog, sessions, link, server, port, calls, stop };
+  return { catalog, sessions, link, server, port, calls, closings, stop };
 }

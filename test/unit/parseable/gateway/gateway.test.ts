@@ -336,7 +336,7 @@ describe('refusals', () => {
     const node = await fakeNode();
     const world = await gateway({ node: node.url, staleAfterMs: 20 }, (catalog) => {
       catalog.change('CREATED', { name: 'gone' });
-      catalog.change('DELETED', { name: 'gone' });
+      catalog.change('DELETED', { name: 'gone', state: 'DELETED' });
     });
     await until(() => world.link.unknownBecause()?.includes('could not be followed') === true);
     const send = (method: string, path: string, name = 'web') =>
@@ -365,6 +365,22 @@ describe('refusals', () => {
         'sexton_gateway_unchecked_requests_total 3',
       ]),
     );
+  });
+
+  it('keeps running when a proxy in front of the cluster knows no method', async () => {
+    const world = await gateway({ node: 'http://127.0.0.1:9' });
+    await untilReady(world);
+    world.catalog.breakWatch(new SextonError('UNIMPLEMENTED', 'no route'));
+    await until(() => world.catalog.listings === 2);
+    await expect(world.stop()).resolves.toBeUndefined();
+    expect(world.closings).toEqual([{ settled: true }]);
+  });
+
+  it('does not wait long for a silent catalog when it stops', async () => {
+    const world = await gateway({ node: 'http://127.0.0.1:9', staleAfterMs: 20 });
+    await until(() => world.link.unknownBecause()?.includes('could not be followed') === true);
+    await world.stop();
+    expect(world.closings).toEqual([{ settled: true, timeoutMs: 1_000 }]);
   });
 
   it('refuses every write until the catalog has been listed if configured, and forwards reads', async () => {
