@@ -11,7 +11,7 @@ export const LOG_EVENTS = {
   'node.stopped': 'the node has closed its files',
   'node.failed':
     'the process ends with an error; `kind` and `status` say which, see the table of exit statuses',
-  'node.halted': 'the node serves no more calls: it was removed, or its disk was set back',
+  'node.halted': 'the node serves no more calls: it was removed, or its disk was restored from an older copy',
   'node.stalled': 'the process or its disk stood still for longer than an election timeout',
   'leadership.taken': 'this node leads, and starts to purge',
   'leadership.lost': 'this node no longer leads',
@@ -24,7 +24,8 @@ export const LOG_EVENTS = {
     'this node and another one refuse each other: wrong cluster, directory, version or certificate',
   'clock.wrong': 'the clock of a member differs from the others',
   'state.differs': 'the catalog of a member differs from that of the leader',
-  'entries.lost': 'disks of other members were set back, and have lost acknowledged entries',
+  'entries.lost':
+    'disks of other members were restored from older copies, and have lost acknowledged entries',
   'alarm.raised': 'an alarm of `sexton status` has begun; `kind` names it',
   'alarm.cleared': 'the alarm is over',
   'purge.begun': 'a stream is deleted from the bucket from now on',
