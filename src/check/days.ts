@@ -216,7 +216,8 @@ export class Days {
       if (outside !== undefined && manifest.timesEntered > 0)
         read.faults.push(leadsOutside(day, object, outside));
       for (const file of files) {
-        const reference = { ...file, manifest, isInside: this.#snapshots.isInside(file) };
+        // The spread comes last: V8 is several times slower if fields follow it.
+        const reference = { manifest, isInside: this.#snapshots.isInside(file), ...file };
         if (file.day === day) addTo(read.references, file.id, reference);
         else read.strays.push(reference);
         if (++count % FILES_PER_TURN === 0) await context.takeTurn();

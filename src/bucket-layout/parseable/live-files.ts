@@ -44,7 +44,7 @@ function entryOf(item: JsonObject): SnapshotEntry | undefined {
 function fileOf(item: JsonObject): ManifestFile | undefined {
   const path = dayPathOf(item['file_path']);
   const { num_rows: rows, file_size: sizeBytes } = item;
-  return path !== undefined && isCount(rows) && isCount(sizeBytes) ? { ...path, rows, sizeBytes } : undefined;
+  return path !== undefined && isCount(rows) && isCount(sizeBytes) ? { rows, sizeBytes, ...path } : undefined;
 }
 
 /** A user removes a policy by setting an empty list. A node that loses the policy writes no field. */

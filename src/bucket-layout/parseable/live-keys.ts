@@ -58,6 +58,9 @@ export function streamOfStatistics(relative: string): string | undefined {
 
 function isDay(text: string): boolean {
   const dayOfMonth = Number(text.slice(8));
+  const month = Number(text.slice(5, 7));
+  // Every key comes here, and most need no `Date`.
+  if (dayOfMonth >= 1 && dayOfMonth <= 28 && month >= 1 && month <= 12) return true;
   // `Date` turns February 30 into a day in March.
   return new Date(text).getUTCDate() === dayOfMonth;
 }

@@ -1,10 +1,11 @@
 /** `sexton inspect`: what is in Parseable's bucket, and what is wrong with it. It needs no cluster, and writes nothing. */
 import { Argument } from 'commander';
 import type { Inspection } from '../../inspect/inspection.js';
-import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
 import { DAY_MS, HOUR_MS } from '../../shared/time-units.js';
+import { readUserFile } from '../../shared/user-file.js';
 import { reportError } from '../client-command.js';
 import { localCommand } from '../command.js';
 import { TEN_YEARS_MS } from '../flags/common.js';
@@ -26,11 +27,12 @@ Exit status:
   6  damage
 
 Examples:
-  sexton inspect s3://logs
+  sexton inspect --parseable-env /etc/default/parseable
   sexton inspect 's3://logs?endpoint=http://127.0.0.1:9000' -o csv > streams.csv
   sexton inspect /var/lib/parseable/data`;
 
 const INSPECT_FLAGS = [
+  flag('--parseable-env <path>', "Parseable's env file; its variables take precedence over the environment"),
   flag('-o, --output <format>', 'output format', {
     choices: ['table', 'json', 'csv'] as const,
     default: 'table',
@@ -78,16 +80,23 @@ export const inspectCommand = localCommand({
 });
 
 async function inspectAt(io: CliIo, flags: InspectFlags, url: string | undefined): Promise<Inspection> {
-  const [{ parseObjectStoreUrl, resolveObjectStoreConfig }, { inspectLocation }] = await Promise.all([
+  const [
+    { parseObjectStoreUrl, resolveObjectStoreConfig },
+    { inspectLocation },
+    { objectStoreOf },
+    { parseEnvFile },
+  ] = await Promise.all([
     import('../../objectstore/object-store-url.js'),
     import('../../inspect/inspect.js'),
+    import('../../parseable/run/settings.js'),
+    import('../../parseable/run/env-file.js'),
   ]);
-  const directory = io.env['P_FS_DIR'];
-  const config =
-    resolveObjectStoreConfig(url === undefined ? undefined : parseObjectStoreUrl(url, 'URL'), io.env) ??
-    (directory ? { kind: 'local', directory } : undefined);
-  if (config === undefined)
-    throw invalidArgument('URL', 'is missing, and none of P_S3_BUCKET, P_AZR_CONTAINER and P_FS_DIR is set');
+  const path = flags.parseableEnv;
+  const env = {
+    ...io.env,
+    ...(path === undefined ? {} : readUserFile({ field: '--parseable-env', path }, parseEnvFile)),
+  };
+  const config = resolveObjectStoreConfig(parseObjectStoreUrl(url ?? objectStoreOf(env, 'URL'), 'URL'), env);
   const line = new ProgressLine(io);
   try {
     return await inspectLocation(config, {
@@ -103,7 +112,7 @@ async function inspectAt(io: CliIo, flags: InspectFlags, url: string | undefined
 
 function print(io: CliIo, flags: InspectFlags, url: string | undefined, inspection: Inspection): number {
   const { verdict, incompleteReasons } = inspection;
-  const steps = nextSteps(inspection, url, flags.minimumAge);
+  const steps = nextSteps(inspection, { url, envFile: flags.parseableEnv, minimumAgeMs: flags.minimumAge });
   if (flags.output === 'json') io.stdout(jsonDocument({ ...inspection, nextSteps: steps }));
   else if (flags.output === 'table') io.stdout(inspectionText(inspection, steps, tableLook(io)));
   else {

@@ -120,34 +120,46 @@ function verdictText({ verdict, prefixes, totals, incompleteReasons }: Inspectio
   return `${verdict}: ${parts.filter((part) => part !== false).join('; ')}`;
 }
 
-/** `url` undefined: Parseable's variables name the bucket. No step destroys anything without a further word of the operator. */
-export function nextSteps(inspection: Inspection, url: string | undefined, minimumAgeMs: number): NextStep[] {
+/** What the caller has given. Without `url`, Parseable's variables name the bucket. */
+interface Given {
+  readonly url: string | undefined;
+  readonly envFile: string | undefined;
+  readonly minimumAgeMs: number;
+}
+
+/** No step destroys anything: the operator has to add `--yes`. */
+export function nextSteps(inspection: Inspection, { url, envFile, minimumAgeMs }: Given): NextStep[] {
   const { verdict, clusterId, prefixes, totals } = inspection;
   const has = (kind: InspectedPrefix['kind']): boolean => prefixes.some((row) => row.kind === kind);
-  const again = url === undefined ? 'sexton inspect' : `sexton inspect ${quoted(url)}`;
-  if (verdict === 'INCOMPLETE') return [{ command: again, purpose: 'when the cause is corrected' }];
+  const word = (before: string, value: string | undefined): string =>
+    value === undefined ? '' : `${before} ${quoted(value)}`;
+  const file = word(' --parseable-env', envFile);
+  if (verdict === 'INCOMPLETE')
+    return [
+      { command: `sexton inspect${word('', url)}${file}`, purpose: 'again, when the cause is corrected' },
+    ];
   const check = totals.damagedStreams > 0 && {
     command: 'sexton check',
     purpose: 'shows the damage, and can repair or acknowledge it',
   };
-  if (clusterId !== undefined)
-    return [
-      has('UNCLEAR') && { command: 'sexton audit', purpose: 'asks the cluster what is residue' },
-      check,
-      { command: 'sexton usage', purpose: "shows the cluster's last scan, with the state of each stream" },
-    ].filter((step) => step !== false);
+  const audit = has('UNCLEAR') && {
+    command: 'sexton audit',
+    purpose: 'compares what is unclear with the catalog',
+  };
+  const usage = {
+    command: 'sexton usage',
+    purpose: "shows the cluster's last scan, with the state of each stream",
+  };
+  if (clusterId !== undefined) return [check, audit, usage].filter((step) => step !== false);
+  const run = {
+    command: `sexton parseable run${word(' --object-store', url)}${file}`,
+    purpose: envFile === undefined ? "starts Sexton; it needs Parseable's variables" : 'starts Sexton',
+  };
   const age =
     minimumAgeMs === DAY_MS ? '' : ` --minimum-age ${formatDuration(minimumAgeMs).replace(' ', '')}`;
-  return [
-    { command: 'sexton parseable run', purpose: "with Parseable's variables, or --parseable-env FILE" },
-    has('RESIDUE') && {
-      command: `sexton adopt --all --as deleted${age}`,
-      purpose: 'a preview; with --yes, the residue is purged after a grace period',
-    },
-    check,
-    has('UNCLEAR') && {
-      command: 'sexton audit',
-      purpose: `judges what is unclear, once it is older than ${formatDuration(minimumAgeMs)}`,
-    },
-  ].filter((step) => step !== false);
+  const adopt = has('RESIDUE') && {
+    command: `sexton adopt --all --as deleted${age}`,
+    purpose: 'a preview; with --yes, it schedules the purges',
+  };
+  return [run, adopt, check, audit].filter((step) => step !== false);
 }

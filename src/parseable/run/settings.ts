@@ -59,16 +59,16 @@ export function onThisMachine(listener: string): string {
 const STORE_VARIABLES = ['P_S3_BUCKET', 'P_AZR_CONTAINER', 'P_GCS_BUCKET', 'P_FS_DIR'] as const;
 
 /** As for `--object-store`. Parseable selects its store by a command, which its variables do not show. Throws INVALID_ARGUMENT. */
-export function objectStoreOf(env: Variables): string {
+export function objectStoreOf(env: Variables, field = '--object-store'): string {
   const [name = 'P_FS_DIR', other] = STORE_VARIABLES.filter((each) => env[each]);
   if (other !== undefined)
     throw invalidArgument(
-      '--object-store',
+      field,
       `is needed, because both ${name} and ${other} are set: name the store that Parseable uses`,
     );
   if (name === 'P_GCS_BUCKET')
     throw invalidArgument(
-      '--object-store',
+      field,
       "is needed for GCS: use 's3://BUCKET?endpoint=https://storage.googleapis.com', with an HMAC key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
     );
   if (name === 'P_FS_DIR') return `local:${resolve(env[name] || 'data')}`;

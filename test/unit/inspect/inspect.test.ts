@@ -19,7 +19,7 @@ import { run } from '../cli/run.js';
 type Objects = Readonly<Record<string, string>>;
 
 const OLD_MS = Date.now() - 3 * DAY_MS;
-const DEPLOYMENT = { '.parseable/.parseable.json': '{"deployment_id":"01ABC"}' };
+const DEPLOYMENT = { '.parseable/.parseable.json': '{"deployment_id":"01ABC","server_mode":"All"}' };
 const FILE = 'date=2025-01-01/hour=00/minute=00/a.data.parquet';
 
 /** A sound stream with one file of four bytes on each day. */
