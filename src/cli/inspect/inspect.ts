@@ -16,7 +16,7 @@ import { ProgressLine } from '../terminal/progress-line.js';
 import { inspectionCsv, inspectionText, nextSteps, progressText } from './render.js';
 
 const HELP = `
-It needs no cluster, and writes nothing. 'sexton permissions --read-only' prints the policy for its credentials.
+It needs no cluster, and writes nothing. For its credentials, see 'sexton permissions --object-store s3://logs --read-only'.
 
 Exit status:
   0  no damage; there may be residue
