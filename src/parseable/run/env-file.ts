@@ -1,5 +1,5 @@
 /**
- * Reads Parseable's settings from its env file, by the rules of systemd's `EnvironmentFile`, which Parseable's own units use. No
+ * Reads Parseable's settings from its env file, by the rules of systemd's EnvironmentFile=, which Parseable's own units use. No
  * variable is expanded. A line may also begin with `export`. No message quotes a value.
  */
 import { decodeText, FileProblem, requireUnicode } from '../../shared/user-file.js';

@@ -121,6 +121,7 @@ async function adoptFindings(client: SextonClient, { say, warn }: Voice, signal:
     if (item.finding === 'RESIDUE') residue++;
     if (item.finding !== 'UNKNOWN_STREAM') continue;
     const { tenant, name, prefix } = item;
+    if (WRITER_LAYOUT.deployment.isInternalStream(name)) continue;
     if (!item.adoptable) {
       warn(`${prefix} is not adopted: ${item.note}`);
       continue;

@@ -11,7 +11,7 @@ import { aborted, onAbort } from '../../shared/abort.js';
 import { ChildProgram, PROGRAM } from '../../shared/child-program.js';
 import { delay, systemClock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
-import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { invalidArgument } from '../../shared/errors.js';
 import { FatalError } from '../../shared/fatal.js';
 import { systemRandom } from '../../shared/random.js';
 import { SECOND_MS } from '../../shared/time-units.js';
@@ -48,7 +48,7 @@ const CLUSTER_ID_FILE = 'parseable-cluster-id';
 /** It exists once the first start is complete. */
 const SET_UP_FILE = 'set-up';
 const POLL_MS = 200;
-const LEADER_WAIT_MS = 15 * SECOND_MS;
+const READY_WAIT_MS = 30 * SECOND_MS;
 
 const COMMANDS: Readonly<Record<PartName, readonly string[]>> = {
   member: ['serve'],
@@ -96,11 +96,8 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     // On later starts the gateway does not wait for the member, because ingestion must not depend on it.
     begin(keep('gateway'));
     begin(keep('helper'));
-    await awaitGateway(listeners['--gateway-listen'], signal);
-    await client.leaderStatus({ signal, timeoutMs: LEADER_WAIT_MS }).catch((error: unknown) => {
-      if (signal.aborted || !(error instanceof SextonError)) throw error;
-      warn(`deletes are not possible yet: ${error.message}`);
-    });
+    const problem = await awaitGateway(listeners['--gateway-listen'], signal);
+    if (problem !== undefined) warn(`deletes are not possible yet; the gateway: ${problem}`);
     hooks.onReady();
   }
 
@@ -194,18 +191,24 @@ async function awaitDirectory({ directory }: Store, say: Voice['say'], signal: A
   while (!isReady()) await delay(systemClock, POLL_MS, signal);
 }
 
-async function awaitGateway(listener: string, signal: AbortSignal): Promise<void> {
+/** Waits until the gateway accepts deletes. Returns the reason if it does not in time. */
+async function awaitGateway(listener: string, signal: AbortSignal): Promise<string | undefined> {
   const caller = new HttpCaller({ clock: systemClock });
   const url = `http://${onThisMachine(listener)}/sexton/readyz`;
   const request = { method: 'GET', url, headers: {}, timeoutMs: SECOND_MS, bodyBytesMax: 4_096 } as const;
+  const untilMs = systemClock.monotonicMs() + READY_WAIT_MS;
   try {
     for (;;) {
       await delay(systemClock, POLL_MS, signal);
-      try {
-        if ((await caller.call(request, signal)).status === 200) return;
-      } catch (error) {
-        if (!(error instanceof HttpFailure)) throw error;
-      }
+      const answer = await caller.call(request, signal).then(
+        ({ body }) => body.trim(),
+        (error: unknown) => {
+          if (error instanceof HttpFailure) return error.message;
+          throw error;
+        },
+      );
+      if (answer === 'ok') return undefined;
+      if (systemClock.monotonicMs() >= untilMs) return answer;
     }
   } finally {
     caller.close();

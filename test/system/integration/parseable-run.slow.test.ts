@@ -1,0 +1,83 @@
+/** `sexton parseable run` as a process, beside a fake Parseable with a directory as its store. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { SextonClient } from '../../../src/client/index.js';
+import { freePorts } from '../../../src/demo/local-cluster.js';
+import { EXIT_STATUS } from '../../../src/shared/fatal.js';
+import { DAY_MS } from '../../../src/shared/time-units.js';
+import { FakeParseable } from '../../support/parseable/fake-parseable.js';
+import { OLD_STREAM_JSON } from '../../support/parseable/fixtures.js';
+import { USER } from '../../support/parseable/parseable-model.js';
+import { collect, PROGRAM, runProgram, scratchDirectory } from './processes.js';
+
+const PATIENCE = { timeout: 90_000 };
+
+it('sets up once, only for the right login and store, and leaves no process behind', async () => {
+  const directory = await scratchDirectory();
+  const parseable = await FakeParseable.start('Standalone');
+  const [grpcPort, gatewayPort] = await freePorts('127.0.0.1', 2);
+  const client = new SextonClient({ endpoints: `127.0.0.1:${grpcPort}` });
+  let child: ChildProcess | undefined;
+  let output = '';
+  onTestFinished(async () => {
+    client.close();
+    child?.kill('SIGKILL');
+    await parseable.close();
+    await rm(directory, { recursive: true, force: true, maxRetries: 10 });
+  });
+  const store = join(directory, 'data');
+  const put = async (key: string, text: string) => {
+    await mkdir(dirname(join(store, key)), { recursive: true });
+    await writeFile(join(store, key), text);
+  };
+  const deploy = (id: string) =>
+    put('.parseable/.parseable.json', JSON.stringify({ deployment_id: id, server_mode: 'All' }));
+  const env = { P_PASSWORD: USER.password, P_FS_DIR: store, P_ADDR: new URL(parseable.url).host };
+  const args = [
+    ...['parseable', 'run', '--data-dir', join(directory, 'sexton'), '--http-listen', 'off'],
+    ...['--members', `1=127.0.0.1:${grpcPort}`, '--gateway-listen', `127.0.0.1:${gatewayPort}`],
+  ];
+  const start = async () => {
+    output = '';
+    const started = spawn(process.execPath, [PROGRAM, ...args], { env });
+    child = started;
+    for (const pipe of [started.stdout, started.stderr])
+      pipe.on('data', (bytes) => (output += String(bytes)));
+    await expect.poll(() => output, PATIENCE).toContain('Sexton is running');
+    return started;
+  };
+  const names = async () => (await collect(client.listStreams())).map(({ name }) => name);
+
+  await deploy('another');
+  await put('web/.stream/.stream.json', OLD_STREAM_JSON);
+  await put('gone/date=2020-01-01/hour=00/minute=00/host.data.a.parquet', 'residue');
+  expect((await runProgram(args, { ...env, P_PASSWORD: 'wrong' })).stderr).toContain(
+    'refuses the credentials',
+  );
+  const refused = await runProgram(args, env);
+  expect(refused.status).toBe(EXIT_STATUS.INVALID_INPUT);
+  expect(refused.stderr).toContain('names another deployment');
+  expect(existsSync(join(store, '.parseable/.sexton'))).toBe(false);
+
+  await deploy(parseable.deploymentId);
+  const first = await start();
+  expect(await names()).toEqual(['web']);
+  expect((await client.guards.getPolicy()).policy?.defaultGracePeriodMs).toBe(7 * DAY_MS);
+  await client.guards.removePolicy();
+  expect((await runProgram(args, env)).status).toBe(EXIT_STATUS.PORT_IN_USE);
+  first.kill('SIGKILL');
+  // The parts share its pipes, which close when the last of them has ended.
+  await once(first, 'close');
+  expect(output).not.toContain(USER.password);
+
+  await put('api/.stream/.stream.json', OLD_STREAM_JSON);
+  const second = await start();
+  expect(await names()).toEqual(['web']);
+  expect((await client.guards.getPolicy()).policy).toBeUndefined();
+  second.kill('SIGTERM');
+  expect(await once(second, 'close')).toEqual([EXIT_STATUS.OK, null]);
+}, 300_000);

@@ -1,0 +1,80 @@
+/** What `sexton parseable run` takes from Parseable's settings, and what each part gets of them. */
+import { resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { parseEnvFile } from '../../../../src/parseable/run/env-file.js';
+import { environmentOf } from '../../../../src/parseable/run/run.js';
+import { deploymentOf, objectStoreOf } from '../../../../src/parseable/run/settings.js';
+
+const NO_FLAGS = { node: undefined, query: undefined, ingest: [] };
+const parse = (text: string) => parseEnvFile(Buffer.from(text));
+
+describe('the env file', () => {
+  it.each([
+    ['P_PASSWORD=a#b=$c', 'a#b=$c'],
+    ['\ufeff export P_PASSWORD = abc \r\n', 'abc'],
+    ['P_PASSWORD="a \\"b\\" # \\n" # comment', 'a "b" # \\n'],
+    ["P_PASSWORD='a\\b '", 'a\\b '],
+    ['P_PASSWORD=a\\\nb\\\\', 'ab\\'],
+    ['P_PASSWORD=old\nP_PASSWORD=new\n#P_PASSWORD=x\n;P_PASSWORD=y', 'new'],
+    ['P_PASSWORD=abc\nPATH=/bin # other\nKEY="first\nP_PASSWORD=inner"', 'abc'],
+  ])('%j', (text, password) => {
+    expect(parse(text)).toEqual({ P_PASSWORD: password });
+  });
+
+  it.each([
+    ['\nP_PASSWORD=hunter2 # mine', "'#' in line 2 (P_PASSWORD)"],
+    ['P_USERNAME=a\n\nP_PASSWORD="hunter2', 'not closed in line 3'],
+    ['P_PASSWORD="hunter2"x', 'after the closing quote'],
+    ['P_PASSWORD: hunter2', "none of Parseable's settings"],
+  ])('%j is refused without its value', (text, cause) => {
+    expect(() => parse(text)).toThrow(cause);
+    expect(() => parse(text)).not.toThrow('hunter2');
+  });
+});
+
+it("has Parseable's defaults", () => {
+  expect(deploymentOf(NO_FLAGS, {})).toEqual({
+    url: 'http://127.0.0.1:8000',
+    ingest: [],
+    credentials: { username: 'admin', password: 'admin' },
+  });
+  expect(objectStoreOf({})).toBe(`local:${resolve('data')}`);
+});
+
+it('finds the node whose settings it has, but never takes an ingest node for the query node', () => {
+  const env = { P_ADDR: '[::]:9000', P_TLS_CERT_PATH: 'c', P_TLS_KEY_PATH: 'k', P_MODE: 'query' };
+  const flags = { ...NO_FLAGS, ingest: ['i:8000'] };
+  expect(deploymentOf(flags, env)).toMatchObject({ url: 'https://[::1]:9000', ingest: ['http://i:8000'] });
+  expect(() => deploymentOf(NO_FLAGS, env)).toThrow('--ingest: is missing');
+  expect(() => deploymentOf(flags, { P_MODE: 'ingest' })).toThrow('--query: is missing');
+});
+
+it('does not guess between stores', () => {
+  expect(objectStoreOf({ P_S3_BUCKET: 'logs', P_FS_DIR: '' })).toBe('s3://logs');
+  expect(objectStoreOf({ P_AZR_CONTAINER: 'logs' })).toBe('azure://logs');
+  expect(() => objectStoreOf({ P_S3_BUCKET: 'logs', P_FS_DIR: '/data' })).toThrow('P_S3_BUCKET and P_FS_DIR');
+  expect(() => objectStoreOf({ P_GCS_BUCKET: 'logs' })).toThrow('HMAC');
+});
+
+it.each([
+  ['member', ['secret key', 'secret token'], 'm:1'],
+  ['helper', ['secret password'], undefined],
+  ['gateway', [], 'g:1'],
+] as const)('gives the %s only its own secrets and address', (name, secrets, listen) => {
+  const env = {
+    P_PASSWORD: 'secret password',
+    P_S3_SECRET_KEY: 'secret key',
+    AWS_SESSION_TOKEN: 'secret token',
+  };
+  const store = {
+    location: 's3://logs',
+    description: '',
+    directory: undefined,
+    read: () => Promise.resolve(undefined),
+  };
+  const listeners = { '--listen': 'm:1', '--http-listen': 'off', '--gateway-listen': 'g:1' };
+  const deployment = deploymentOf(NO_FLAGS, env);
+  const own = environmentOf(name, { env, deployment, store, directory: '/d', listeners }, 'c');
+  expect(Object.values(own).filter((value) => value?.startsWith('secret'))).toEqual(secrets);
+  expect(own['SEXTON_LISTEN']).toBe(listen);
+});

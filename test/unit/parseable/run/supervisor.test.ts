@@ -1,0 +1,85 @@
+import { expect, it } from 'vitest';
+import { type Part, type PartName, Supervisor } from '../../../../src/parseable/run/supervisor.js';
+import type { ExitInfo } from '../../../../src/shared/child-program.js';
+import { deferred } from '../../../../src/shared/deferred.js';
+import { EXIT_STATUS } from '../../../../src/shared/fatal.js';
+import { MINUTE_MS } from '../../../../src/shared/time-units.js';
+import { VirtualClock } from '../../../support/clocks.js';
+
+function supervised(...names: readonly PartName[]) {
+  const clock = new VirtualClock();
+  const events: string[] = [];
+  const warnings: string[] = [];
+  const supervisor = new Supervisor({
+    clock,
+    random: { next: () => 1 },
+    warn: (text) => warnings.push(text),
+  });
+  const ends = new Map<PartName, (info: ExitInfo) => void>();
+  for (const name of names) {
+    let exited = deferred<ExitInfo>();
+    const part: Part = {
+      start() {
+        events.push(`start ${name}`);
+        exited = deferred();
+        ends.set(name, exited.resolve);
+      },
+      get exited() {
+        return exited.promise;
+      },
+      stop() {
+        events.push(`stop ${name}`);
+        exited.resolve({ code: 0, signal: null });
+        return exited.promise;
+      },
+      describeEnd: () => Promise.resolve('ended'),
+    };
+    void supervisor.keep(name, part);
+  }
+  events.length = 0;
+  /** Ends a part, and lets `thenMs` pass. */
+  const end = (name: PartName, code: number, thenMs = MINUTE_MS) => {
+    ends.get(name)?.({ code, signal: null });
+    return clock.advance(thenMs);
+  };
+  return { clock, supervisor, events, warnings, end };
+}
+
+it('restarts a part ever more slowly, and quickly again after a steady run', async () => {
+  const { clock, warnings, events, end } = supervised('helper');
+  for (let round = 0; round < 8; round++) await end('helper', EXIT_STATUS.ERROR, 15_000);
+  await clock.advance(MINUTE_MS);
+  await end('helper', EXIT_STATUS.OK, 249);
+  const waits = warnings.flatMap((text) => /in (\S+) s$/.exec(text)?.[1] ?? []).map(Number);
+  expect(waits).toEqual([0.3, 0.5, 1, 2, 4, 8, 15, 15, 0.3]);
+  expect(events).toHaveLength(8);
+});
+
+it.each([EXIT_STATUS.INVALID_INPUT, EXIT_STATUS.DATA_DIRECTORY_LOCKED])(
+  'ends with status %i at the start, instead of a loop',
+  async (status) => {
+    const { supervisor, events, end } = supervised('member', 'gateway');
+    await end('member', status);
+    expect([supervisor.signal.aborted, supervisor.status, events]).toEqual([true, status, []]);
+  },
+);
+
+it.each([
+  [EXIT_STATUS.STORAGE_DAMAGED, 0, []],
+  [EXIT_STATUS.INVALID_INPUT, MINUTE_MS, []],
+  [EXIT_STATUS.PORT_IN_USE, MINUTE_MS, ['start member']],
+])('keeps the gateway when the member ends with %i after %i ms', async (status, afterMs, expected) => {
+  const { clock, supervisor, events, end } = supervised('member', 'gateway');
+  await clock.advance(afterMs);
+  await end('member', status);
+  expect([supervisor.signal.aborted, events]).toEqual([false, expected]);
+});
+
+it('stops the member last, and restarts nothing afterwards', async () => {
+  const { clock, supervisor, events, end } = supervised('member', 'helper', 'gateway');
+  await end('helper', EXIT_STATUS.ERROR, 1);
+  await supervisor.stopParts();
+  await clock.advance(MINUTE_MS);
+  expect(events).toEqual(['stop gateway', 'stop helper', 'stop member']);
+  expect(supervisor.status).toBe(EXIT_STATUS.OK);
+});
