@@ -26,7 +26,7 @@ it('sets up once, only for the right login and store, and leaves no process behi
   onTestFinished(async () => {
     client.close();
     child?.kill('SIGKILL');
-    await parseable.close();
+    await parseable.stop();
     await rm(directory, { recursive: true, force: true, maxRetries: 10 });
   });
   const store = join(directory, 'data');
@@ -59,7 +59,7 @@ it('sets up once, only for the right login and store, and leaves no process behi
     'refuses the credentials',
   );
   const refused = await runProgram(args, env);
-  expect(refused.status).toBe(EXIT_STATUS.INVALID_INPUT);
+  expect(refused.code).toBe(EXIT_STATUS.INVALID_INPUT);
   expect(refused.stderr).toContain('names another deployment');
   expect(existsSync(join(store, '.parseable/.sexton'))).toBe(false);
 
@@ -68,7 +68,7 @@ it('sets up once, only for the right login and store, and leaves no process behi
   expect(await names()).toEqual(['web']);
   expect((await client.guards.getPolicy()).policy?.defaultGracePeriodMs).toBe(7 * DAY_MS);
   await client.guards.removePolicy();
-  expect((await runProgram(args, env)).status).toBe(EXIT_STATUS.PORT_IN_USE);
+  expect((await runProgram(args, env)).code).toBe(EXIT_STATUS.PORT_IN_USE);
   first.kill('SIGKILL');
   // The parts share its pipes, which close when the last of them has ended.
   await once(first, 'close');
