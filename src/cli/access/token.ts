@@ -8,6 +8,7 @@ import { invalidArgument } from '../../shared/errors.js';
 import { ACCESS_FILE_BYTES_MAX, decodeText, readUserFile } from '../../shared/user-file.js';
 import { commandGroup, localCommand } from '../command.js';
 import { quoted } from '../completion/command-tree.js';
+import { VALIDATE_ONLY } from '../flags/common.js';
 import { flag, type FlagValues } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 
@@ -54,9 +55,9 @@ const revokeCommand = localCommand({
   name: 'revoke',
   description: 'withdraw a token from an access file; needs no node',
   argument: new Argument('<id-or-name>', 'the id of a token, or the name of a principal for all its tokens'),
-  flags: [flag('--access-file <path>', 'the access file to change', { isRequired: true })],
+  flags: [flag('--access-file <path>', 'the access file to change', { isRequired: true }), VALIDATE_ONLY],
   help: REVOKE_HELP,
-  run: (io, { accessFile }, which: string) => revoke(io, which, accessFile),
+  run: (io, { accessFile, validateOnly }, which: string) => revoke(io, which, accessFile, validateOnly),
 });
 
 export const tokenCommands = commandGroup('token', 'create and revoke bearer tokens for access control', [
@@ -111,9 +112,13 @@ async function rotated({ name, role, entryTo }: CreateFlags, hash: string): Prom
   return { text, output: commands.length === 0 ? '' : lead + commands.join('') };
 }
 
-async function revoke(io: CliIo, which: string, path: string): Promise<void> {
+async function revoke(io: CliIo, which: string, path: string, isDryRun: boolean): Promise<void> {
   const { removeTokens } = await import('../../access/token-entries.js');
   const { text, before, ids } = removeTokens(read('--access-file', path), which);
+  if (isDryRun) {
+    io.stdout(`Nothing was changed. These tokens of ${before.name} would be revoked: ${ids.join(', ')}\n`);
+    return;
+  }
   await write('--access-file', path, text);
   for (const id of ids) io.stdout(`Revoked the token ${id} of ${before.name}.\n`);
   if (before.certificates !== undefined || (before.subjects ?? []).length > 0)

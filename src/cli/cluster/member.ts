@@ -7,13 +7,17 @@ import type {
   MemberProgress,
   PromoteMemberAnswer,
   RemoveMemberAnswer,
+  SextonClient,
 } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
 import { printable } from '../../shared/text.js';
-import { CLIENT_FLAGS, clientCommand } from '../client-command.js';
+import { CLIENT_FLAGS, clientCommand, type ClientFlags } from '../client-command.js';
 import { commandGroup } from '../command.js';
 import { formatDuration } from '../duration.js';
+import { PREVIEW_ONLY } from '../flags/common.js';
 import { flag } from '../flags/flag.js';
 import { hostPort, wholeNumber } from '../flags/parsers.js';
+import type { CliIo } from '../io.js';
 import { printAnswer, tableLook } from '../terminal/print.js';
 import { type Column, renderTable, type TableLook } from '../terminal/table.js';
 import { promoteWithProgress } from './promotion.js';
@@ -78,7 +82,9 @@ const promoteCommand = clientCommand({
   description: 'make a learner a voter; waits up to --timeout until it has caught up',
   argument: new Argument('<member-id>', 'id of the learner').argParser(memberId),
   help: '\nExample:\n  sexton member promote 4 --timeout 10m',
+  flags: [PREVIEW_ONLY],
   run: async (io, flags, client, id: number) => {
+    if (flags.validateOnly) return preview(io, flags, client, 'promote', id);
     const answer = await promoteWithProgress(io, client, id, flags.timeout);
     printAnswer(io, flags, answer, () => promotedText(answer));
   },
@@ -89,7 +95,9 @@ const removeCommand = clientCommand({
   description: 'remove a member permanently; its id is never used again',
   argument: new Argument('<member-id>', 'id of the voter or learner').argParser(memberId),
   help: REMOVE_HELP,
+  flags: [PREVIEW_ONLY],
   run: async (io, flags, client, id: number) => {
+    if (flags.validateOnly) return preview(io, flags, client, 'remove', id);
     const answer = await client.removeMember(id);
     printAnswer(io, flags, answer, () => removedText(id, answer));
   },
@@ -101,6 +109,23 @@ export const memberCommands = commandGroup('member', 'list, add, promote and rem
   promoteCommand,
   removeCommand,
 ]);
+
+/** The cluster cannot try a change of members out. A dry run shows the members, by whose state the leader would decide. */
+async function preview(
+  io: CliIo,
+  flags: ClientFlags,
+  client: SextonClient,
+  verb: 'promote' | 'remove',
+  id: number,
+): Promise<void> {
+  const status = await client.leaderStatus();
+  const { member } = status.members.find((each) => each.member.memberId === id) ?? {};
+  if (member === undefined) throw new SextonError('MEMBER_NOT_FOUND', `the cluster has no member ${id}`);
+  printAnswer(io, flags, status.members, () => memberTable(status, tableLook(io)));
+  io.stderr(
+    `Nothing was changed. Without --dry-run, the cluster is asked to ${verb} member ${id} at ${printable(member.address)}.\n`,
+  );
+}
 
 function parseDirectoryId(text: string): string {
   if (!/^[0-9a-f]{32}$/.test(text))

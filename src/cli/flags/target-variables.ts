@@ -28,6 +28,8 @@ export function validateTargetVariables(command: Command, effect: Effect, io: Cl
   const isWritingCheck =
     path === 'check' && ['repair', 'acknowledge'].some((key) => command.getOptionValue(key) === true);
   if (effect === 'reads' && !isWritingCheck) {
+    // A scan writes its results into the bucket.
+    if (command.getOptionValue('scan') === true) refuse(command, dryRunProblem(command, true, io));
     const problem = path === 'stream get' || path === 'check' ? tenantProblem(command, io.env) : undefined;
     if (problem !== undefined) io.stderr(`warning: ${printable(problem)}\n`);
     return;
@@ -37,7 +39,7 @@ export function validateTargetVariables(command: Command, effect: Effect, io: Cl
     swallowedDryRun(command) ??
     dryRunProblem(command, effect === 'serves' || path === 'backup save', io) ??
     (isAboutStreams ? problemOf(command, path, io.env) : undefined);
-  if (problem !== undefined) command.error(`error: ${printable(problem)}. Nothing was changed`);
+  refuse(command, problem);
   const hasNames = isAboutStreams && names.length > 0;
   const tenant = io.env['SEXTON_TENANT'];
   if (hasNames && tenant && names.some((name) => !name.startsWith(`${tenant}/`)))
@@ -51,6 +53,10 @@ export function validateTargetVariables(command: Command, effect: Effect, io: Cl
     const variable = variablesOf(option).find((name) => !isSwitchedOff(io.env[name])) ?? variableOf(option);
     io.stderr(`note: ${printable(flagText(option, io.env))} comes from the variable ${variable}\n`);
   }
+}
+
+function refuse(command: Command, problem: string | undefined): void {
+  if (problem !== undefined) command.error(`error: ${printable(problem)}. Nothing was changed`);
 }
 
 /** A switch that a variable turns off changes nothing. */

@@ -58,6 +58,7 @@ describe('a dry run', () => {
     ['purge resume --all -y', 'ResumePurges'],
     ['purge retry old --discard-new-writes', 'RetryPurge'],
     ['policy remove', 'SetPolicy'],
+    ['member remove 1', 'RemoveMember'],
   ])('of %s sends no %s', async (line, method) => {
     const sent = (): string => JSON.stringify(server.requests);
     expect(await sexton(`${line} --dry-run`)).toMatchObject({ status: 0 });
@@ -126,6 +127,14 @@ it('usage does not tell a caller who may be a reader to scan', async () => {
   await writeFile(join(directory, 'token'), 'abc');
   const { stderr } = await sexton(`usage --token-file ${join(directory, 'token')}`);
   expect(stderr).toMatch(/An operator can start one with 'sexton usage --scan'\n$/);
+});
+
+it('backup save says when it has replaced a file', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'sexton-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const save = `backup save ${join(directory, 'a.backup')}`;
+  expect(await sexton(save)).toMatchObject({ status: 0, stderr: '' });
+  expect((await sexton(save)).stderr).toMatch(/^note: replaced the existing .*a\.backup/);
 });
 
 it('an unreadable certificate is an error in JSON with -o json', async () => {

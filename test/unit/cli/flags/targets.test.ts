@@ -138,7 +138,8 @@ describe('a variable', () => {
     ['SEXTON_ETAG=2', 'purge approve --all --yes'],
     ['SEXTON_DRY_RUN=1', 'leader transfer'],
     ['SEXTON_DRY_RUN=y', 'backup save x.backup'],
-    ['SEXTON_VALIDATE_ONLY=1', 'member remove 2'],
+    ['SEXTON_VALIDATE_ONLY=1', 'member add --address a:1'],
+    ['SEXTON_DRY_RUN=1', 'usage --scan'],
   ])('%s is not ignored: %s is refused', async (setting, line) => {
     const [variable = '', value] = setting.split('=');
     const { status, stderr } = await sexton(line, { [variable]: value });
