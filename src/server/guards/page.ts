@@ -107,11 +107,12 @@ function toUnapprovedRow(record: StreamRecord): UnapprovedRow {
 }
 
 export function toReceiptRow(receipt: PurgeReceipt): ReceiptRow {
-  const { approval, purgeTimeMs, objectsDeleted, bytesDeleted } = receipt;
+  const { approval, graceEnd, purgeTimeMs, objectsDeleted, bytesDeleted } = receipt;
   return {
     ...named(receipt),
     deletedBy: receipt.deletedBy ?? '',
     approvedBy: approval === undefined ? null : (approval.by ?? ''),
+    graceEndedBy: graceEnd === undefined ? null : (graceEnd.by ?? ''),
     purgeTimeMs,
     objectsDeleted,
     bytesDeleted,

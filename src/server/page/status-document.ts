@@ -155,6 +155,8 @@ export interface ReceiptRow extends NamedStream {
   readonly deletedBy: string;
   /** Null: nobody approved it. */
   readonly approvedBy: string | null;
+  /** Null: nobody ended its grace period early. */
+  readonly graceEndedBy: string | null;
   readonly purgeTimeMs: number;
   readonly objectsDeleted: number;
   readonly bytesDeleted: number;

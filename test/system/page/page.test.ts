@@ -248,7 +248,10 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
     await shows('#streams tr', /^auditActive \(held\)/);
     await shows('#approvals tr', /acme\/api-gateway.*bob/s);
     await shows('.purge', /checkout.*approval of an admin/s);
-    await shows('#receipts tr', /search.*bob, approved by alice52,000 objects.*Replicas/s);
+    await shows(
+      '#receipts tr',
+      /search.*bob, approved by alice, grace period ended by carol52,000 objects.*Replicas/s,
+    );
     await shows('#receipts tr', /trial-1-at least 4,200 objects/s);
     await isReadable();
   });

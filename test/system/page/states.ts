@@ -101,15 +101,16 @@ export function guarded(cluster: PageCluster): void {
     incarnation: undefined,
     ifRevision: undefined,
   });
-  const remove = (name: string, tenant = '') =>
+  const remove = (name: string, tenant = '', gracePeriodMs = 0) =>
     cluster.apply({
       kind: 'markDeleted',
       ...target(name, tenant),
-      gracePeriodMs: 0,
+      gracePeriodMs,
       allowMissing: false,
       by: 'bob',
     });
-  const { incarnation } = remove('search').stream!;
+  const { incarnation } = remove('search', '', HOUR_MS).stream!;
+  cluster.apply({ kind: 'endGracePeriod', ...target('search'), by: 'carol' });
   cluster.apply({ kind: 'approvePurge', ...target('search'), by: 'alice' });
   const drainRevision = cluster.apply({ kind: 'beginDrain', incarnation }).stream!.drainRevision!;
   cluster.apply({ kind: 'beginPurge', incarnation, drainRevision });

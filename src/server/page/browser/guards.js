@@ -102,9 +102,11 @@ export function policyText(policy) {
 }
 
 /** @param {ReceiptRow} row */
-function orderText({ deletedBy, approvedBy }) {
-  const approval = approvedBy === null ? '' : approvedBy === '' ? 'approved' : `approved by ${approvedBy}`;
-  return [deletedBy, approval].filter(Boolean).join(', ') || '-';
+function orderText({ deletedBy, approvedBy, graceEndedBy }) {
+  /** @param {string} act @param {string | null} by */
+  const signed = (act, by) => by !== null && (by === '' ? act : `${act} by ${by}`);
+  const parts = [deletedBy, signed('approved', approvedBy), signed('grace period ended', graceEndedBy)];
+  return parts.filter(Boolean).join(', ') || '-';
 }
 
 /** @param {ReceiptRow} row */
