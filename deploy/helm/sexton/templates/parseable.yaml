@@ -168,7 +168,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # The gateway stays ready while Sexton has no majority, unless SEXTON_STALE_AFTER is set.
+          # By default the gateway stays ready while Sexton has no majority, and forwards events.
           readinessProbe:
             httpGet:
               path: /sexton/readyz
