@@ -148,6 +148,9 @@ export class Actor {
     if (random.chance(0.3))
       return ['DeleteStream', { ...this.#target(['ACTIVE']), gracePeriod: wireDuration(LONG_GRACE_MS) }];
     const deleted = streams.filter(({ state }) => state === 'DELETED');
+    // A pause keeps a stream DELETED after the end of its grace period, so that an undelete can follow.
+    if (random.chance(0.15)) return ['PausePurges', { target: this.#target(['DELETED']) }];
+    if (random.chance(0.08)) return ['HoldStream', { ...this.#target(['DELETED']), reason: 'case 18' }];
     if (deleted.length === 0 || random.chance(0.3)) return ['UndeleteStream', this.#target(['DELETED'])];
     const { tenant, name, incarnation, revision } = random.pick(deleted);
     this.#previewed.push({
