@@ -35,7 +35,10 @@ async function listed(flags = ''): Promise<string[]> {
 describe('purge now', () => {
   const graceEndOf = (name: string) => readCurrent(world.node.catalog, '', name)?.graceEnd;
   beforeEach(async () => {
+    const served = new AbortController();
+    await world.node.sessions.serve(served.signal);
     for (const name of ['web', 'test-a']) await sexton(`stream delete ${name} --grace-period 7d`);
+    return () => served.abort();
   });
 
   it('is named by a second delete, which says that it changed nothing', async () => {
