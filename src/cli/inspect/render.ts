@@ -131,12 +131,14 @@ interface Given {
 export function nextSteps(inspection: Inspection, { url, envFile, minimumAgeMs }: Given): NextStep[] {
   const { verdict, clusterId, prefixes, totals } = inspection;
   const has = (kind: InspectedPrefix['kind']): boolean => prefixes.some((row) => row.kind === kind);
-  const word = (before: string, value: string | undefined): string =>
-    value === undefined ? '' : `${before} ${quoted(value)}`;
-  const file = word(' --parseable-env', envFile);
+  const line = (...words: (string | false | undefined)[]): string => words.filter(Boolean).join(' ');
+  const file = envFile && `--parseable-env ${quoted(envFile)}`;
   if (verdict === 'INCOMPLETE')
     return [
-      { command: `sexton inspect${word('', url)}${file}`, purpose: 'again, when the cause is corrected' },
+      {
+        command: line('sexton inspect', url && quoted(url), file),
+        purpose: 'again, when the cause is corrected',
+      },
     ];
   const check = totals.damagedStreams > 0 && {
     command: 'sexton check',
@@ -152,13 +154,12 @@ export function nextSteps(inspection: Inspection, { url, envFile, minimumAgeMs }
   };
   if (clusterId !== undefined) return [check, audit, usage].filter((step) => step !== false);
   const run = {
-    command: `sexton parseable run${word(' --object-store', url)}${file}`,
+    command: line('sexton parseable run', url && `--object-store ${quoted(url)}`, file),
     purpose: envFile === undefined ? "starts Sexton; it needs Parseable's variables" : 'starts Sexton',
   };
-  const age =
-    minimumAgeMs === DAY_MS ? '' : ` --minimum-age ${formatDuration(minimumAgeMs).replace(' ', '')}`;
+  const age = minimumAgeMs !== DAY_MS && `--minimum-age ${formatDuration(minimumAgeMs).replace(' ', '')}`;
   const adopt = has('RESIDUE') && {
-    command: `sexton adopt --all --as deleted${age}`,
+    command: line('sexton adopt --all --as deleted', age),
     purpose: 'a preview; with --yes, it schedules the purges',
   };
   return [run, adopt, check, audit].filter((step) => step !== false);

@@ -11,7 +11,7 @@ import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { run, testIo } from './run.js';
 
 /** These commands run until they are stopped, or read or write a file. They are only parsed. */
-const NOT_RUN = /^(serve|dev|demo|restore|backup verify|token|parseable (run|sync|gateway))\b/;
+const NOT_RUN = /^(serve|dev|demo|restore|inspect|backup verify|token|parseable (run|sync|gateway))\b/;
 
 const FILES = ['README.md', 'CHANGELOG.md'].concat(
   ['src', 'docs', 'deploy', 'proto'].flatMap((folder) =>
