@@ -92,7 +92,7 @@ export function endGracePeriod(context: ExecutionContext, command: EndGracePerio
   const underHold = refusedWhileHeld(stream);
   if (underHold !== undefined) return underHold;
   if (nowMs >= tombstoneOf(stream).purgeAfterMs) return unchanged(stream);
-  if (command.by !== undefined && command.by === stream.deletedBy)
+  if (command.by !== undefined && stream.deletedBy === command.by)
     return refused(graceEndOfOwnDelete(stream, command.by));
   // The first deadline must not move later, nor to before the delete.
   const pastFirstMs = nowMs - firstDeadlineOf(stream);

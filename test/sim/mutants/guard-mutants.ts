@@ -49,7 +49,7 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   }),
   mutant('own-grace-ended', 'An admin ends the grace period of its own delete (C7).', 100, {
     file: GUARD_COMMANDS,
-    find: 'command.by !== undefined && command.by === stream.deletedBy',
+    find: 'command.by !== undefined && stream.deletedBy === command.by',
     replace: "command.by === ''",
   }),
   mutant(
