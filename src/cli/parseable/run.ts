@@ -51,16 +51,20 @@ const RUN_FLAGS = [
   CA_FILE,
   flag('--object-store <url>', "Parseable's store, as for 'serve'; default: from its variables"),
   flag('--backup-to <location>', "directory or bucket for backups, or 'off'; default: backups in --data-dir"),
-  flag('--members <list>', 'all members as ID=host:port, separated by commas', {
-    parse: parseMembers,
-    default: parseMembers(`1=${ENDPOINT}`),
-    defaultText: `1=${ENDPOINT}`,
-  }),
+  flag(
+    '--members <list>',
+    'all members as ID=host:port, separated by commas; default: this one, at --listen',
+    { parse: parseMembers },
+  ),
   numberFlag('--member-id <number>', 'id of the member that runs here', 1, 1, 0xffff_ffff),
   flag('--cluster-id <name>', 'name of the cluster; default: a random one, kept in --data-dir'),
-  flag('--listen <host:port>', 'listen address for gRPC; default: the address in --members', {
-    parse: fixedPort,
-  }),
+  flag(
+    '--listen <host:port>',
+    'listen address for gRPC; default: the address in --members, or 127.0.0.1:7401',
+    {
+      parse: fixedPort,
+    },
+  ),
   flag('--http-listen <host:port>', "listen address for the status page and metrics, or 'off'", {
     parse: (text) => (text === 'off' ? text : fixedPort(text)),
     default: '127.0.0.1:7411',
@@ -90,7 +94,8 @@ async function run(io: CliIo, flags: RunFlags): Promise<number> {
     import('../../parseable/run/settings.js'),
     import('../../parseable/run/env-file.js'),
   ]);
-  const { parseableEnv: path, members, memberId } = flags;
+  const { parseableEnv: path, memberId } = flags;
+  const members = flags.members ?? [{ id: memberId, address: onThisMachine(flags.listen ?? ENDPOINT) }];
   const own = members.find(({ id }) => id === memberId)?.address;
   if (own === undefined)
     throw invalidArgument('--members', `must include member ${memberId}, which runs here`);

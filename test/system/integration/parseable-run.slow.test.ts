@@ -39,7 +39,7 @@ it('sets up once, only for the right login and store, and leaves no process behi
   const env = { P_PASSWORD: USER.password, P_FS_DIR: store, P_ADDR: new URL(parseable.url).host };
   const args = [
     ...['parseable', 'run', '--data-dir', join(directory, 'sexton'), '--http-listen', 'off'],
-    ...['--members', `1=127.0.0.1:${grpcPort}`, '--gateway-listen', `127.0.0.1:${gatewayPort}`],
+    ...['--listen', `127.0.0.1:${grpcPort}`, '--gateway-listen', `127.0.0.1:${gatewayPort}`],
   ];
   const start = async () => {
     output = '';
