@@ -1,6 +1,6 @@
 /** `sexton purge history`: the receipts of finished purges. */
 import type { PurgeReceipt, SextonClient } from '../../client/index.js';
-import { CLIENT_FLAGS, clientHelp, OUTPUT, withClient } from '../client-command.js';
+import { CLIENT_FLAGS_WITH_CSV, clientHelp, withClient } from '../client-command.js';
 import { localCommand } from '../command.js';
 import { timeFlag } from '../flags/common.js';
 import { flag, type FlagValues, onlyGiven } from '../flags/flag.js';
@@ -21,13 +21,8 @@ Examples:
   sexton purge history acme/web
   sexton purge history --principal ci --since 30d -o csv`;
 
-const OUTPUT_WITH_CSV = flag(OUTPUT.flags, OUTPUT.description, {
-  choices: ['table', 'json', 'csv'] as const,
-  default: 'table',
-});
-
 const HISTORY_FLAGS = [
-  ...CLIENT_FLAGS.map((row) => (row.flags === OUTPUT.flags ? OUTPUT_WITH_CSV : row)),
+  ...CLIENT_FLAGS_WITH_CSV,
   TENANT,
   NAME_PREFIX,
   flag('--principal <name>', 'only purges that this principal ordered, approved or brought forward'),
