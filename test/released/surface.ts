@@ -27,7 +27,7 @@ async function commandsBelow(checkout: string, path: readonly string[]): Promise
   const name = ['sexton', ...path].join(' ');
   const lines = [`command ${name}`];
   for (const [, short, long, value = ''] of section('Options').matchAll(
-    /^ {2}(?:(-\w), )?(--[\w-]+)( <)?/gm,
+    /^ {2}(?:(-[\w-]+), )?(--[\w-]+)( <)?/gm,
   )) {
     lines.push(
       ...[short, long].flatMap((flag) =>
@@ -35,7 +35,8 @@ async function commandsBelow(checkout: string, path: readonly string[]): Promise
       ),
     );
   }
-  for (const [, variable] of help.matchAll(/\[(SEXTON_\w+)\]/g)) lines.push(`variable ${variable}`);
+  for (const [, names = ''] of help.matchAll(/\[(SEXTON_[\w,\s]+)\]/g))
+    lines.push(...names.split(/,\s+/).map((variable) => `variable ${variable}`));
   for (const [, child = ''] of section('Commands').matchAll(/^ {2}([\w-]+)/gm)) {
     if (child !== 'help') lines.push(...(await commandsBelow(checkout, [...path, child])));
   }
