@@ -75,6 +75,8 @@ export class Outage {
       await this.#insist(() => admin.createStream({ tenant, name, prefix: `${folder}/` }));
       parseable.create(folder);
     }
+    // The helper cannot tell a stream that is deleted right after its creation from a later one.
+    await delay(clock, LEAD_MS);
     await this.#delete('fenced', 0);
     await this.#delete('spared', HOUR_MS);
     await delay(clock, LEAD_MS);
