@@ -74,7 +74,8 @@ export class GuardedWorld {
     try {
       await this.#run();
       if (this.#deps.plan.hasOccupiedFolders) await this.#amongNumberedFolders();
-      if (this.#deps.plan.endsGrace !== 'never') await this.#endingGracePeriods();
+      // No random call may follow that scene: an admin's discard would purge the numbered folders, and is allowed to.
+      else if (this.#deps.plan.endsGrace !== 'never') await this.#endingGracePeriods();
       return this.#result();
     } finally {
       giveBack();
@@ -174,8 +175,33 @@ export class GuardedWorld {
     // Those faults and objects belong to worlds without a restore.
     if (plan.endsGrace === 'restore' && !plan.recovers && plan.backups === undefined)
       return this.#restoreBeforeGraceEnd();
+    await loop.done(this.#askForEachGraceEnd(), ANSWER_WITHIN_MS, 'the calls about one grace period');
     await this.#act(plan.safetyMs, true);
     await this.#liftGuards(({ purge }) => purge.phase !== 'BLOCKED');
+  }
+
+  /** Random calls seldom meet these cases. The oracle judges each call that succeeds. */
+  async #askForEachGraceEnd(): Promise<void> {
+    const stream = { tenant: 'acme', name: 'hasty' };
+    const [root, second] = [this.#actor(ROOT), this.#actor(SECOND_ADMIN)];
+    const deleteIt = async (graceMs: number): Promise<object> => {
+      const answer = await root.call('DeleteStream', { ...stream, gracePeriod: wireDuration(graceMs) });
+      return { ...stream, etag: (answer as { stream?: { etag: string } } | undefined)?.stream?.etag ?? '' };
+    };
+    await root.call('CreateStream', stream);
+    const earlier = await deleteIt(30_000);
+    await root.call('UndeleteStream', stream);
+    const shown = await deleteIt(30_000);
+    await root.call('PausePurges', { target: stream });
+    await second.call('EndGracePeriod', earlier);
+    for (const principal of PRINCIPALS.filter((one) => one !== SECOND_ADMIN))
+      await this.#actor(principal).call('EndGracePeriod', shown);
+    await root.call('HoldStream', { ...stream, reason: 'case 19' });
+    await second.call('EndGracePeriod', shown);
+    await root.call('ReleaseHold', stream);
+    await second.call('EndGracePeriod', shown);
+    await root.call('UndeleteStream', stream);
+    await deleteIt(0);
   }
 
   /** The backup has a deadline that is later than every object of the stream's successor, which the backup does not know. */
