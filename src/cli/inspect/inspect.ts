@@ -28,7 +28,7 @@ Exit status:
 
 Examples:
   sexton inspect --parseable-env /etc/default/parseable
-  sexton inspect 's3://logs?endpoint=http://127.0.0.1:9000' -o csv > streams.csv
+  sexton inspect 's3://logs?endpoint=http://127.0.0.1:9000' -o csv
   sexton inspect /var/lib/parseable/data`;
 
 const INSPECT_FLAGS = [
@@ -69,7 +69,7 @@ export const inspectCommand = localCommand({
     // A name without a scheme is a directory: nothing is created if it is a mistake.
     const location = url === undefined || /^([a-z][a-z0-9+.-]*:|\.{0,2}\/)/i.test(url) ? url : `./${url}`;
     try {
-      return print(io, flags, location, await inspectAt(io, flags, location));
+      return await print(io, flags, location, await inspectAt(io, flags, location));
     } catch (error) {
       const failure = io.interrupt.aborted
         ? new SextonError('CANCELLED', 'the inspection was interrupted')
@@ -110,13 +110,19 @@ async function inspectAt(io: CliIo, flags: InspectFlags, url: string | undefined
   }
 }
 
-function print(io: CliIo, flags: InspectFlags, url: string | undefined, inspection: Inspection): number {
+async function print(
+  io: CliIo,
+  flags: InspectFlags,
+  url: string | undefined,
+  inspection: Inspection,
+): Promise<number> {
   const { verdict, incompleteReasons } = inspection;
   const steps = nextSteps(inspection, { url, envFile: flags.parseableEnv, minimumAgeMs: flags.minimumAge });
   if (flags.output === 'json') io.stdout(jsonDocument({ ...inspection, nextSteps: steps }));
   else if (flags.output === 'table') io.stdout(inspectionText(inspection, steps, tableLook(io)));
   else {
-    io.stdout(inspectionCsv(inspection));
+    // As bytes, because `stdout` would escape the byte order mark.
+    await io.stdoutBytes(Buffer.from(inspectionCsv(inspection)));
     for (const reason of incompleteReasons)
       io.stderr(`warning: the inspection is not complete: ${printable(reason)}\n`);
   }

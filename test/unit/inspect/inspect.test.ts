@@ -221,9 +221,10 @@ it('inspects a container of Azure with requests that only read', async () => {
 describe('the command', () => {
   it('prints CSV and JSON, and residue gives the status 0', async () => {
     const root = directoryWith({ ...DEPLOYMENT, [`gone/${FILE}`]: 'PAR1' });
-    const csv = await run(['inspect', root, '-o', 'csv']);
-    expect(csv.status).toBe(0);
-    expect(csv.stdout.split('\r\n')[1]).toBe(',gone,gone/,RESIDUE,1,4,,,0,,,');
+    let csv = '';
+    const stdoutBytes = (bytes: Uint8Array) => Promise.resolve(void (csv += Buffer.from(bytes).toString()));
+    expect((await run(['inspect', root, '-o', 'csv'], { stdoutBytes })).status).toBe(0);
+    expect(csv).toMatch(/^\ufefftenant,.*\r\n,gone,gone\/,RESIDUE,1,4,,,0,,,\r\n$/);
     const { stdout } = await run(['inspect', '-o', 'json', '--minimum-age', '90m'], {
       env: { P_FS_DIR: root },
     });
