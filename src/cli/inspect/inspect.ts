@@ -11,9 +11,10 @@ import { localCommand } from '../command.js';
 import { TEN_YEARS_MS } from '../flags/common.js';
 import { durationFlag, flag, type FlagValues } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
+import { csvFile } from '../terminal/csv.js';
 import { jsonDocument, tableLook } from '../terminal/print.js';
 import { ProgressLine } from '../terminal/progress-line.js';
-import { inspectionCsv, inspectionText, nextSteps, progressText } from './render.js';
+import { CSV_COLUMNS, inspectionText, nextSteps, progressText } from './render.js';
 
 const HELP = `
 It needs no cluster, and writes nothing. For its credentials, see 'sexton permissions --object-store s3://logs --read-only'.
@@ -122,7 +123,7 @@ async function print(
   else if (flags.output === 'table') io.stdout(inspectionText(inspection, steps, tableLook(io)));
   else {
     // As bytes, because `stdout` would escape the byte order mark.
-    await io.stdoutBytes(Buffer.from(inspectionCsv(inspection)));
+    await io.stdoutBytes(csvFile(CSV_COLUMNS, inspection.prefixes));
     for (const reason of incompleteReasons)
       io.stderr(`warning: the inspection is not complete: ${printable(reason)}\n`);
   }

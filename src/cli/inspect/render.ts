@@ -4,7 +4,7 @@ import { printable, quoted } from '../../shared/text.js';
 import { DAY_MS } from '../../shared/time-units.js';
 import { findingText } from '../check/render.js';
 import { formatDuration } from '../duration.js';
-import { CSV_START, type CsvCell, csvLine } from '../terminal/csv.js';
+import type { CsvCell } from '../terminal/csv.js';
 import { amountText, bytes, count, counted, qualifiedName } from '../terminal/format.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
 
@@ -21,7 +21,7 @@ const COLUMNS: readonly Column[] = [
   { title: 'FINDINGS' },
 ];
 
-const CSV: Readonly<Record<string, (row: InspectedPrefix) => CsvCell>> = {
+export const CSV_COLUMNS: Readonly<Record<string, (row: InspectedPrefix) => CsvCell>> = {
   tenant: (row) => row.tenant,
   name: (row) => row.name,
   prefix: (row) => row.prefix,
@@ -35,11 +35,6 @@ const CSV: Readonly<Record<string, (row: InspectedPrefix) => CsvCell>> = {
   findings: (row) => row.findings.map(({ kind }) => kind).join(' '),
   note: (row) => row.note,
 };
-
-export function inspectionCsv({ prefixes }: Inspection): string {
-  const lines = prefixes.map((row) => csvLine(Object.values(CSV).map((cell) => cell(row))));
-  return CSV_START + csvLine(Object.keys(CSV)) + lines.join('');
-}
 
 export function progressText({
   streamsDone,
