@@ -47,7 +47,7 @@ export function withoutSizes({ problem, isRunning, isRegular }) {
   const first = isRegular ? 'No scan has ended yet.' : 'Regular scans are switched off.';
   const state = isRunning
     ? 'Sizes follow when the scan has ended.'
-    : `${first} 'sexton usage --scan' starts one.`;
+    : `${first} An operator can start one with 'sexton usage --scan'.`;
   return h('p', { class: 'empty' }, prose(problem || state));
 }
 
