@@ -133,6 +133,8 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'gateway-ignores-stale-after': 36,
   'gateway-forgets-deletes-without-the-catalog': 2,
   'gateway-changes-streams-without-the-catalog': 2,
+  'gateway-keeps-a-fence-without-the-catalog': 8,
+  'gateway-ends-a-fence-early-without-the-catalog': 8,
   'gateway-does-not-wait-for-events': 2,
   'gateway-does-not-wait-for-unchecked-events': 2,
   'helper-follows-the-current-incarnation': 25,
