@@ -47,6 +47,7 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'ambiguous-name-takes-the-oldest-incarnation': 4,
   'grace-ended-under-a-hold': 1,
   'own-grace-ended': 1,
+  'grace-ended-by-an-operator': 1,
   'grace-of-a-later-delete-ended': 1,
   'grace-end-outlasts-undelete': 7,
   'held-stream-deleted': 2,
