@@ -8,7 +8,7 @@ import { printable } from '../../shared/text.js';
 import { HOUR_MS } from '../../shared/time-units.js';
 import { type ClientFlags, reportError, clientCommand } from '../client-command.js';
 import { CHECK_BUCKET } from '../error-advice.js';
-import { dryRunFlag, gracePeriodFlag, LABEL, TEN_YEARS_MS } from '../flags/common.js';
+import { dryRunFlag, gracePeriodFlag, LABEL, TEN_YEARS_MS, warnOfJoinedLabels } from '../flags/common.js';
 import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
@@ -91,6 +91,7 @@ async function run(
   client: SextonClient,
   streams: readonly string[],
 ): Promise<number> {
+  warnOfJoinedLabels(io, flags.label);
   const adoption = new Adoption(io, flags, client);
   try {
     await adoptStreams(adoption, streams, flags, client);

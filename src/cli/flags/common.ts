@@ -1,5 +1,7 @@
 /** Flags that commands of several features have. Each has one name, one description and one parser. */
+import { printable } from '../../shared/text.js';
 import { DAY_MS, HOUR_MS } from '../../shared/time-units.js';
+import type { CliIo } from '../io.js';
 import { durationFlag, flag, numberFlag, onlyGiven, switchFlag } from './flag.js';
 import { duration, parseLabel, parseTime } from './parsers.js';
 
@@ -28,15 +30,20 @@ export function writeOptions({
   return onlyGiven({ requestId, validateOnly });
 }
 
-export const LABEL = flag(
-  '--label <key=value>',
-  'label of the stream; repeat it, or separate labels by commas',
-  {
-    parse: parseLabel,
-    default: {},
-    defaultText: 'none',
-  },
-);
+export const LABEL = flag('--label <key=value>', 'label of the stream; repeat it for each label', {
+  parse: parseLabel,
+  default: {},
+  defaultText: 'none',
+});
+
+/** `a=1,b=2` may be meant as two labels. It stays one, because scripts also pass values such as `cn=a,ou=b`. */
+export function warnOfJoinedLabels(io: CliIo, labels: Readonly<Record<string, string>>): void {
+  for (const [key, value] of Object.entries(labels)) {
+    if (!/,[^,=]+=/.test(value)) continue;
+    const what = printable(`this is one label, '${key}', with the value '${value}'`);
+    io.stderr(`warning: ${what}. For several labels, give each its own --label\n`);
+  }
+}
 
 /** The minimum bounds the load on the cluster, and the flicker. */
 export const INTERVAL = durationFlag(

@@ -18,25 +18,14 @@ export function duration(minMs: number, maxMs: number): (text: string) => number
   return (text) => parseDuration(text, { minMs, maxMs });
 }
 
-/** A comma before the next `key=`. The comma in `owners=ann,bob` is part of the value. */
-const NEXT_LABEL = /(?<!\\),\s*(?=[^,=\s][^,=]*=)/;
-
-/** `key=value`, or several with commas between them; the flag may be repeated. `\,` is a comma that separates nothing. */
+/** `key=value`; the flag may be repeated, once for each label. */
 export function parseLabel(text: string, before: Readonly<Record<string, string>>): Record<string, string> {
-  const parts = text.split(NEXT_LABEL);
-  const labels = new Map(Object.entries(before));
-  for (const part of parts) {
-    const at = part.indexOf('=');
-    if (at < 1) throw new InvalidArgumentError('It must be key=value, for example team=shop.');
-    const [key, value] = [part.slice(0, at), part.slice(at + 1)];
-    if (parts.length > 1 && value.includes('='))
-      throw new InvalidArgumentError(
-        String.raw`It may be one label or several: give each its own --label, and write \, for a comma in a value.`,
-      );
-    if (labels.has(key)) throw new InvalidArgumentError(`The label '${key}' is given twice; give it once.`);
-    labels.set(key, value.replaceAll(/\\,(?=[^,=]+=)/g, ','));
-  }
-  return Object.fromEntries(labels);
+  const at = text.indexOf('=');
+  if (at < 1) throw new InvalidArgumentError('It must be key=value, for example team=shop.');
+  const key = text.slice(0, at);
+  if (Object.hasOwn(before, key))
+    throw new InvalidArgumentError(`The label '${key}' is given twice; give it once.`);
+  return { ...before, [key]: text.slice(at + 1) };
 }
 
 const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d:?\d\d)?)?$/i;

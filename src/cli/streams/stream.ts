@@ -9,7 +9,7 @@ import { SextonError } from '../../shared/errors.js';
 import { printable } from '../../shared/text.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';
 import { commandGroup } from '../command.js';
-import { LABEL, REQUEST_ID, VALIDATE_ONLY, writeOptions } from '../flags/common.js';
+import { LABEL, REQUEST_ID, VALIDATE_ONLY, warnOfJoinedLabels, writeOptions } from '../flags/common.js';
 import { flag, listFlag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { holdCommand, releaseCommand } from '../guards/hold.js';
 import type { CliIo } from '../io.js';
@@ -64,6 +64,7 @@ const createCommand = clientCommand({
   },
   run: async (io, flags, client, name: string) => {
     const { prefix, prefixPerLife, label: labels, wait } = flags;
+    warnOfJoinedLabels(io, labels);
     const input = { ...parseStreamName(name), labels, prefixPerLife, ...onlyGiven({ prefix }) };
     const onNote = (note: string): void => io.stderr(`${printable(note)}\n`);
     const create = (): Promise<Stream> => client.createStream(input, { ...writeOptions(flags), onNote });
