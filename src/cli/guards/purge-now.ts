@@ -106,7 +106,12 @@ async function purgeNow(io: CliIo, flags: NowFlags, client: SextonClient, names:
   }
   for (const { after, endsGrace } of plans) {
     if (!endsGrace) io.stderr(`the grace period of ${printable(qualifiedName(after))} was over already\n`);
-    if (flags.wait !== undefined) await waitForPurge(io, client, after, { limitMs: flags.wait });
+    if (flags.wait !== undefined) {
+      // A script has no line of progress, and nobody would learn that the purge needs a person.
+      for (const text of (await progressOf(io, client, after)).waitsFor)
+        io.stderr(`${printable(`the purge of ${qualifiedName(after)} waits for ${text}`)}\n`);
+      await waitForPurge(io, client, after, { limitMs: flags.wait });
+    }
     const { stream, waitsFor } = await progressOf(io, client, after);
     print({ ...stream, waitsFor }, answerText(stream, waitsFor));
   }
@@ -138,6 +143,8 @@ async function previewText(client: SextonClient, { before, endsGrace }: Plan): P
     sessionsText(client),
     client.listPurgesPage({ tenant: before.tenant, pageSize: 1 }),
   ]);
+  const guards = guardsBefore(before, page);
+  const waitsFor = guards.length > 0 && sessions.startsWith('nothing') ? guards : [...guards, sessions];
   return renderFields([
     ['purge now', `${qualifiedName(before)}, incarnation ${before.incarnation}`],
     ['prefix', before.prefix],
@@ -145,7 +152,7 @@ async function previewText(client: SextonClient, { before, endsGrace }: Plan): P
     ['last write', contents.lastWrite],
     ['deleted', time(before.deleteTimeMs) + by(before.deletedBy)],
     ['grace period', `ends now instead of at ${time(before.purgeAfterMs)}`],
-    ...[...guardsBefore(before, page), sessions].map((text) => ['waits for', text] as const),
+    ...waitsFor.map((text) => ['waits for', text] as const),
     ['name is free', nameText(before)],
   ]);
 }

@@ -54,15 +54,23 @@ export function purgeRow(purge: Purge, nowMs: number, stopMessage = ''): string[
 export function purgeDetails(purge: Purge, summary: PurgeSummary, nowMs: number): string {
   const { stream } = purge;
   const nextMs = stream.purge?.nextAttemptTimeMs;
-  const [objects, size] = sizeCells(purge);
   return renderFields([
     ['stream', `${qualifiedName(stream)}, incarnation ${stream.incarnation}, ${stateText(stream)}`],
     ['deleted', time(stream.deleteTimeMs) + by(stream.deletedBy)],
     ['phase', phaseText(stream)],
     ...obstacles(purge, summary, nowMs).map((text) => ['why', text] as const),
     ...(nextMs === undefined ? [] : [['next try', time(nextMs)] as const]),
-    ['objects', `${objects} (${size})`],
+    ['objects', sizeText(purge)],
   ]);
+}
+
+/** Without a column title, a count of deleted objects would read as the size of the stream. */
+function sizeText(purge: Purge): string {
+  const [objects, size] = sizeCells(purge);
+  if ((purge.stream.purge?.objectsDeleted ?? 0) > 0) return `${objects} (${size}) deleted so far`;
+  return purge.willFree === undefined
+    ? 'none deleted yet, and no scan has counted them'
+    : `${objects} (${size})`;
 }
 
 /** Everything that must end before the purge continues. */

@@ -58,12 +58,12 @@ export async function waitForPurge(
 function tooLate(stream: Stream, limitMs: number): SextonError {
   const name = qualifiedName(stream);
   const after =
-    stream.state === 'DELETED' && stream.purgeAfterMs !== undefined
+    stream.state === 'DELETED' && (stream.purgeAfterMs ?? 0) > Date.now()
       ? `, and its objects are removed after ${time(stream.purgeAfterMs)}`
-      : '';
+      : ', but not purged yet';
   return new SextonError(
     'DEADLINE_EXCEEDED',
-    `${name} is deleted${after}; --wait allows ${formatDuration(limitMs)}. 'sexton purge list' shows the progress`,
+    `${name} is deleted${after}; --wait allows ${formatDuration(limitMs)}. 'sexton purge list ${name}' shows what it waits for`,
   );
 }
 

@@ -3,7 +3,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { parseLabel } from '../../../src/cli/flags/parsers.js';
 import { createProgram } from '../../../src/cli/run-cli.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { FakeScans } from '../../support/fake-scans.js';
@@ -103,6 +102,7 @@ it('purge list NAME says everything that the purge waits for', async () => {
   const { stdout } = await sexton('purge list old');
   expect(stdout).toMatch(/PAUSED \(held\)\nwhy +held since .*: case-8\nwhy +paused since /);
   expect(stdout).not.toContain('web');
+  expect(stdout).toMatch(/objects +none deleted yet, and no scan has counted them/);
   expect((await sexton('purge list kept')).stderr).toContain('no unfinished purge');
   expect(await sexton('purge list wbe')).toMatchObject({ status: 4 });
 });
@@ -149,10 +149,12 @@ it('a variable for a list of values has whole values', async () => {
   for (const key of keys) expect(stdout).toContain(`"${key}"`);
 });
 
-it('--label separates labels at a comma before a key, and refuses what is ambiguous', () => {
-  expect(parseLabel('a=1,b=2, c=3', { d: '4' })).toEqual({ a: '1', b: '2', c: '3', d: '4' });
-  expect(parseLabel('owners=ann,bob', {})).toEqual({ owners: 'ann,bob' });
-  expect(parseLabel(String.raw`dn=cn=a\,ou=b`, {})).toEqual({ dn: 'cn=a,ou=b' });
-  expect(() => parseLabel('dn=cn=a,ou=b', {})).toThrow('one label or several');
-  expect(() => parseLabel('a=1,a=2', {})).toThrow('twice');
+it.each([
+  ['1,b=2', true],
+  ['cn=a,ou=b', true],
+  ['ann,bob', false],
+])('--label a=%s is one label, as in earlier releases; warns: %s', async (value, warns) => {
+  const { stdout, stderr } = await sexton(`stream create new --label a=${value} -o json`);
+  expect(JSON.parse(stdout)).toHaveProperty('labels', { a: value });
+  expect(stderr.includes('give each its own --label')).toBe(warns);
 });

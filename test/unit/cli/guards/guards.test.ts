@@ -66,6 +66,16 @@ describe('purge now', () => {
     });
   });
 
+  it('says what only a person can lift before --wait waits', async () => {
+    await sexton('purge pause --all');
+    expect((await sexton('purge now web --dry-run')).stdout).not.toMatch(/waits for +nothing/);
+    const { status, stderr } = await sexton('purge now web -y --wait 1s');
+    expect([status, stderr]).toEqual([
+      2,
+      expect.stringMatching(/waits for .*'sexton purge resume --all'.*but not purged yet/s),
+    ]);
+  });
+
   const deleteAgain = async () => {
     await sexton('stream undelete web');
     await sexton('stream delete web --grace-period 7d');
