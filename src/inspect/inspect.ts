@@ -110,12 +110,14 @@ export async function inspect(deps: InspectDeps, request: InspectRequest): Promi
 
   const doubts = await mapParallel(report.streams, 8, (stream) => doubtAbout(lister, stream));
   const streams = report.streams.filter((_, at) => doubts[at] === undefined);
-  const prefixes = rowsOf(streams, findings, clusterId !== undefined);
+  const prefixes = rowsOf(streams, findings, clusterId !== undefined, capabilities);
   const oversized = prefixes.find((row) => row.findings.some(({ kind }) => kind === 'OVERSIZED_METADATA'));
   const incompleteReasons = [
     report.incompleteReason,
     doubts.find((doubt) => doubt !== undefined),
     oversized && `${oversized.prefix} has metadata beyond the limits of a check`,
+    catalog.linkKey &&
+      `${catalog.linkKey} is a symbolic link, which is not followed: mount the folder instead`,
     catalog.count >= STREAMS_MAX ? `only ${STREAMS_MAX} streams are checked` : undefined,
     findingCount > FINDINGS_MAX ? `only ${FINDINGS_MAX} other prefixes are counted` : undefined,
   ].filter((reason) => reason !== undefined);
@@ -124,8 +126,11 @@ export async function inspect(deps: InspectDeps, request: InspectRequest): Promi
     description: store.description,
     clusterId,
     incompleteReasons,
-    unknowns: [...unknownsOf(prefixes, clusterId), ...(capabilities.limits ?? [])],
-    totals: totalsOf(prefixes),
+    unknowns: [
+      ...unknownsOf(prefixes, findings, clusterId, lister.versioned),
+      ...(capabilities.limits ?? []),
+    ],
+    totals: totalsOf(prefixes, capabilities),
     prefixes,
     requestsMade: lister.counts.requestsMade + report.requestsMade,
     elapsedMs: Math.round(clock.monotonicMs() - startedMs),
@@ -176,12 +181,22 @@ function verdictOf(
   return (['RESIDUE', 'UNCLEAR'] as const).find((kind) => rows.some((row) => row.kind === kind)) ?? 'OK';
 }
 
-function unknownsOf(rows: readonly InspectedPrefix[], clusterId: string | undefined): string[] {
+function unknownsOf(
+  rows: readonly InspectedPrefix[],
+  findings: readonly Finding[],
+  clusterId: string | undefined,
+  isVersioned: boolean,
+): string[] {
   return [
     clusterId !== undefined &&
       'which streams are deleted, held or being purged, and which damage is acknowledged: the catalog has that',
     rows.some(({ kind }) => kind === 'RESIDUE') &&
       'whether residue was deleted on purpose: a stream that lost its metadata looks the same',
     'whether whole days or streams are missing: that needs an earlier scan',
+    isVersioned &&
+      rows.some(({ kind }) => kind === 'RESIDUE' || kind === 'UNCLEAR') &&
+      'how much of what is residue or unclear is old versions: they are counted there, not as old versions',
+    findings.some(({ kind, tooYoung }) => kind === 'UNFINISHED_UPLOAD' && tooYoung) &&
+      'whether the uploads that are younger than the minimum age will finish: they are not counted',
   ].filter((text) => text !== false);
 }

@@ -36,10 +36,10 @@ export interface InspectedPrefix extends Size {
   /** Its snapshots and manifests were compared with its objects, as far as they could be read. */
   readonly checked: boolean;
   readonly damaged: boolean;
-  /** Known only if it was checked. */
+  /** Known only if it was checked, and the store lists them. */
   readonly oldVersions: Size | undefined;
-  /** Those that are older than the minimum age. A listing does not have their size. */
-  readonly unfinishedUploads: number;
+  /** Those that are older than the minimum age. A listing does not have their size. Undefined: the store does not list them. */
+  readonly unfinishedUploads: number | undefined;
   readonly findings: readonly InspectedFinding[];
   /** '' = nothing is unusual. */
   readonly note: string;
@@ -55,9 +55,11 @@ export interface Inspection {
   readonly incompleteReasons: readonly string[];
   /** What the inspection cannot know, one sentence each. */
   readonly unknowns: readonly string[];
-  readonly totals: Readonly<Record<'live' | 'internal' | 'residue' | 'unclear' | 'oldVersions', Size>> & {
+  readonly totals: Readonly<Record<'live' | 'internal' | 'residue' | 'unclear', Size>> & {
+    /** Of the checked streams. Undefined, like `unfinishedUploads`: the store does not list them. */
+    readonly oldVersions: Size | undefined;
     readonly damagedStreams: number;
-    readonly unfinishedUploads: number;
+    readonly unfinishedUploads: number | undefined;
   };
   /** Damage first, then residue and what is unclear, and the largest first among them. */
   readonly prefixes: readonly InspectedPrefix[];

@@ -23,6 +23,7 @@ export class LiveStreams implements StreamList {
   readonly #byName = new Map<string, StreamRecord>();
   /** The number of streams below the folder of each tenant. */
   readonly #tenants = new Map<string, number>();
+  #linkKey: string | undefined;
 
   private constructor(nowMs: number) {
     this.#nowMs = nowMs;
@@ -41,10 +42,14 @@ export class LiveStreams implements StreamList {
     const found = new LiveStreams(nowMs);
     const search = (folder: string): Promise<void> =>
       forEachParallel(lister.children(folder), FOLDERS_AT_ONCE, async (child: Child) => {
-        if (child.kind === 'object' || isHidden(child.prefix.slice(folder.length))) return;
-        const { prefix } = child;
+        const prefix = child.kind === 'object' ? `${child.object.key}/` : child.prefix;
         const owner = WRITER_LAYOUT.streamAt(prefix);
-        if (owner === undefined || found.count >= STREAMS_MAX) return;
+        if (isHidden(prefix.slice(folder.length)) || owner === undefined || found.count >= STREAMS_MAX)
+          return;
+        if (child.kind === 'object') {
+          if (child.object.isLink) found.#linkKey ??= child.object.key;
+          return;
+        }
         if (WRITER_LAYOUT.deployment.isInternalStream(owner.name) || deletions?.noteOn(prefix) !== undefined)
           return;
         try {
@@ -61,6 +66,11 @@ export class LiveStreams implements StreamList {
 
   get count(): number {
     return this.#streams.length;
+  }
+
+  /** A symbolic link in the place of a stream. Parseable follows it, but a listing does not. */
+  get linkKey(): string | undefined {
+    return this.#linkKey;
   }
 
   stream(incarnation: Incarnation): StreamRecord | undefined {

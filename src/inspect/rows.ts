@@ -3,10 +3,13 @@ import type { Finding } from '../audit/findings.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { CheckFinding } from '../check/findings.js';
 import { compareKeys } from '../objectstore/key-order.js';
+import type { ReadCapabilities } from '../objectstore/object-store.js';
 import { addCounts } from '../objectstore/store-numbers.js';
 import type { ScannedStream } from '../scan/report.js';
 import { joinNotes } from '../shared/text.js';
 import type { InspectedFinding, InspectedPrefix, Inspection, PrefixKind, Size } from './inspection.js';
+
+type Hidden = Pick<ReadCapabilities, 'hidesVersions' | 'hidesUploads'>;
 
 const ORDER: readonly PrefixKind[] = ['RESIDUE', 'UNCLEAR', 'LIVE', 'INTERNAL', 'FOREIGN'];
 
@@ -15,6 +18,7 @@ export function rowsOf(
   streams: readonly ScannedStream[],
   findings: readonly Finding[],
   hasCluster: boolean,
+  { hidesVersions, hidesUploads }: Hidden,
 ): InspectedPrefix[] {
   const rows = new Map(streams.map((stream) => [stream.prefix, streamRow(stream)]));
   for (const finding of findings)
@@ -25,7 +29,10 @@ export function rowsOf(
     const row = rows.get(finding.prefix);
     if (!finding.tooYoung) {
       const base = row ?? { ...findingRow(finding, hasCluster), objectCount: 0 };
-      rows.set(finding.prefix, { ...base, unfinishedUploads: base.unfinishedUploads + finding.objects });
+      rows.set(finding.prefix, {
+        ...base,
+        unfinishedUploads: (base.unfinishedUploads ?? 0) + finding.objects,
+      });
     }
   }
   for (const { kind, tooYoung, prefix } of findings) {
@@ -33,25 +40,38 @@ export function rowsOf(
     if (kind === 'UNFINISHED_UPLOAD' && tooYoung && row?.kind === 'RESIDUE')
       rows.set(prefix, { ...row, kind: 'UNCLEAR', note: 'no metadata, but an upload has begun recently' });
   }
-  return [...rows.values()].sort(
-    (a, b) =>
-      Number(b.damaged) - Number(a.damaged) ||
-      ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) ||
-      b.byteCount - a.byteCount ||
-      compareKeys(a.prefix, b.prefix),
-  );
+  const unknown = {
+    ...(hidesVersions === true && { oldVersions: undefined }),
+    ...(hidesUploads === true && { unfinishedUploads: undefined }),
+  };
+  return [...rows.values()]
+    .map((row) => ({ ...row, ...unknown }))
+    .sort(
+      (a, b) =>
+        Number(b.damaged) - Number(a.damaged) ||
+        ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) ||
+        b.byteCount - a.byteCount ||
+        compareKeys(a.prefix, b.prefix),
+    );
 }
 
-export function totalsOf(rows: readonly InspectedPrefix[]): Inspection['totals'] {
+export function totalsOf(
+  rows: readonly InspectedPrefix[],
+  { hidesVersions, hidesUploads }: Hidden,
+): Inspection['totals'] {
   const sizeOf = (kind: PrefixKind): Size => sum(rows.filter((row) => row.kind === kind));
   return {
     live: sizeOf('LIVE'),
     internal: sizeOf('INTERNAL'),
     residue: sizeOf('RESIDUE'),
     unclear: sizeOf('UNCLEAR'),
-    oldVersions: sum(rows.flatMap(({ oldVersions }) => oldVersions ?? [])),
+    oldVersions:
+      hidesVersions === true ? undefined : sum(rows.flatMap(({ oldVersions }) => oldVersions ?? [])),
     damagedStreams: rows.filter(({ damaged }) => damaged).length,
-    unfinishedUploads: rows.reduce((total, row) => total + row.unfinishedUploads, 0),
+    unfinishedUploads:
+      hidesUploads === true
+        ? undefined
+        : rows.reduce((total, row) => total + (row.unfinishedUploads ?? 0), 0),
   };
 }
 

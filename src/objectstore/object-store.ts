@@ -212,7 +212,11 @@ export interface ObjectStore {
 export type ReadCapabilities = Pick<
   Capabilities,
   'versioning' | 'hasSnapshots' | 'multipartUploads' | 'clockOffsetMs' | 'clockErrorMs' | 'limits'
->;
+> & {
+  /** The store may have old versions or unfinished uploads, but does not list them. `limits` says why. */
+  readonly hidesVersions?: boolean;
+  readonly hidesUploads?: boolean;
+};
 
 /** The part of the port that audits, checks and scans use. Every store has it; `openReadOnlyStore` returns nothing more. */
 export interface ObjectReader extends Pick<

@@ -64,8 +64,11 @@ export function inspectionText(inspection: Inspection, steps: readonly NextStep[
     ['live', amountText(totals.live)],
     ['residue', amountText(totals.residue)],
     ...lines('unclear', prefixes.some(({ kind }) => kind === 'UNCLEAR') ? [amountText(totals.unclear)] : []),
-    ['old versions', amountText(totals.oldVersions)],
-    ['unfinished uploads', count(totals.unfinishedUploads)],
+    ['old versions', totals.oldVersions === undefined ? 'not counted' : amountText(totals.oldVersions)],
+    [
+      'unfinished uploads',
+      totals.unfinishedUploads === undefined ? 'not counted' : count(totals.unfinishedUploads),
+    ],
     ...lines('not complete', incompleteReasons),
     ...lines('not known', unknowns),
     ['verdict', verdictText(inspection)],
@@ -90,7 +93,7 @@ function nameOf(row: InspectedPrefix): string {
 }
 
 function cellsOf(row: InspectedPrefix): string[] {
-  const { kind, damaged, findings, unfinishedUploads, note } = row;
+  const { kind, damaged, findings, unfinishedUploads = 0, note } = row;
   const kinds = findings.map((finding) => finding.kind).join(', ');
   const remarks = [
     damaged ? `DAMAGE ${kinds}`.trim() : kinds,
@@ -105,8 +108,10 @@ function verdictText({ verdict, prefixes, totals, incompleteReasons }: Inspectio
   const rowsOf = (kind: InspectedPrefix['kind']): number =>
     prefixes.filter((row) => row.kind === kind).length;
   const [residue, unclear] = [rowsOf('RESIDUE'), rowsOf('UNCLEAR')];
+  const unchecked = prefixes.filter(({ kind, checked }) => kind === 'LIVE' && !checked).length;
   const parts = [
     totals.damagedStreams > 0 ? counted(totals.damagedStreams, 'damaged stream') : 'no damage found',
+    unchecked > 0 && `${counted(unchecked, 'live stream')} not checked`,
     residue > 0 && `${bytes(totals.residue.byteCount)} left behind by ${counted(residue, 'deleted stream')}`,
     unclear > 0 && `${counted(unclear, 'prefix', 'prefixes')} that may be residue or still in use`,
     residue + unclear === 0 && 'no residue found',
@@ -155,7 +160,10 @@ export function nextSteps(inspection: Inspection, { url, envFile, minimumAgeMs }
   const age = minimumAgeMs !== DAY_MS && `--minimum-age ${formatDuration(minimumAgeMs).replace(' ', '')}`;
   const adopt = has('RESIDUE') && {
     command: line('sexton adopt --all --as deleted', age),
-    purpose: 'a preview; with --yes, it schedules the purges',
+    // The cluster judges by its own catalog, and later: it takes `web/2/` for residue, and young data has aged by then.
+    purpose: has('UNCLEAR')
+      ? 'a preview; it may also take what is UNCLEAR: read it before you add --yes'
+      : 'a preview; with --yes, it schedules the purges',
   };
   return [run, adopt, check, audit].filter((step) => step !== false);
 }

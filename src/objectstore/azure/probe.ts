@@ -102,6 +102,7 @@ export async function probeReading(account: AzureAccount, call: CallOptions): Pr
     multipartUploads: false,
     clockOffsetMs: account.time.offsetMs,
     clockErrorMs: account.time.errorMs,
+    hidesUploads: true,
     limits: ['unfinished uploads are not counted; Azure removes their blocks after a week'],
   };
 }

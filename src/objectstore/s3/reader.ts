@@ -56,8 +56,9 @@ export class S3Reader implements ObjectReader {
       this.#listsUploadsByPrefix = prefix !== key && items.length > 0;
     }
     const mayHaveVersions = state === undefined || state.Status === 'Enabled' || state.Status === 'Suspended';
+    const hidesVersions = mayHaveVersions && versions === undefined;
     const limits = [];
-    if (mayHaveVersions && versions === undefined)
+    if (hidesVersions)
       limits.push('old versions are not counted: the store refuses to list them (s3:ListBucketVersions)');
     if (uploads === undefined)
       limits.push(
@@ -69,6 +70,8 @@ export class S3Reader implements ObjectReader {
       multipartUploads: uploads !== undefined,
       clockOffsetMs: this.#transport.time.offsetMs,
       clockErrorMs: this.#transport.time.errorMs,
+      hidesVersions,
+      hidesUploads: uploads === undefined,
       limits,
     };
   }

@@ -1,5 +1,14 @@
 /** `sexton inspect` on a directory, on S3 and on Azure: what it calls residue, and that it writes nothing. */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -123,6 +132,15 @@ describe('a directory', () => {
     expect(state()).toEqual(before);
   });
 
+  it('is incomplete if a symbolic link stands in the place of a stream', async () => {
+    const root = directoryWith(DEPLOYMENT);
+    symlinkSync(join(directoryWith(stream('web/')), 'web'), join(root, 'web'));
+    expect(await inspectAt(root)).toMatchObject({
+      verdict: 'INCOMPLETE',
+      incompleteReasons: [expect.stringContaining('web is a symbolic link')],
+    });
+  });
+
   it.each(['', '.parseable/'])('calls nothing residue if a cluster has its marker in %j', async (home) => {
     const inspection = await inspectAt(
       directoryWith({ ...objects, [`${home}.sexton/owner.json`]: '{"cluster_id":"prod"}' }),
@@ -153,9 +171,18 @@ describe('S3', () => {
     });
     expect([...methods]).toEqual(['GET']);
     endpoint.quirks = { denyListVersions: true };
-    expect((await inspect()).unknowns).toContainEqual(
-      expect.stringContaining('old versions are not counted'),
+    const { unknowns, totals, prefixes } = await inspect();
+    expect(unknowns).toContainEqual(expect.stringContaining('old versions are not counted'));
+    expect([totals.oldVersions, prefixes[0]?.oldVersions]).toEqual([undefined, undefined]);
+  });
+
+  it('says what its totals of old versions and uploads leave out', async () => {
+    const { bucket, inspect } = await s3With(
+      { ...DEPLOYMENT, ...stream('web/'), [`gone/${FILE}`]: 'PAR1' },
+      'Enabled',
     );
+    bucket.uploads.set('1', { uploadId: '1', key: `web/${FILE}`, initiatedMs: Date.now(), parts: new Map() });
+    expect((await inspect()).unknowns.join()).toMatch(/not as old versions.*younger than the minimum age/);
   });
 
   it('lists the days of one stream in parallel, reads each manifest once, and finds damage', async () => {
@@ -214,7 +241,9 @@ it('inspects a container of Azure with requests that only read', async () => {
     endpoint.put(key, body, OLD_MS);
   const methods = new Set<string>();
   endpoint.intercept = (method) => void methods.add(method);
-  expect(kindsOf(await inspectAt('azure://logs', env))).toEqual({ 'web/': 'LIVE', 'gone/': 'RESIDUE' });
+  const inspection = await inspectAt('azure://logs', env);
+  expect(kindsOf(inspection)).toEqual({ 'web/': 'LIVE', 'gone/': 'RESIDUE' });
+  expect(inspection.totals.unfinishedUploads).toBeUndefined();
   expect([...methods]).toEqual(['GET']);
 });
 
@@ -234,6 +263,20 @@ describe('the command', () => {
         { command: 'sexton adopt --all --as deleted --minimum-age 1h30m' },
       ],
     });
+  });
+
+  it('names what it has not checked, and warns that the adoption may take more than the residue', async () => {
+    const { stdout } = await run([
+      'inspect',
+      directoryWith({
+        ...DEPLOYMENT,
+        ...stream('own/7/'),
+        [`gone/${FILE}`]: 'PAR1',
+        [`shop/2/${FILE}`]: 'PAR1',
+      }),
+    ]);
+    expect(stdout).toContain('no damage found; 1 live stream not checked;');
+    expect(stdout).toContain('it may also take what is UNCLEAR');
   });
 
   it('has the status 6 for damage', async () => {
