@@ -120,7 +120,6 @@ async function run(io: CliIo, flags: RunFlags): Promise<number> {
   const sexton = (command: string): string =>
     `sexton ${command}${own === ENDPOINT ? '' : ` --endpoints ${endpoints}`}`;
   const summary =
-    '\nSexton is running.\n' +
     renderFields([
       ['clients and console', gateway],
       ['Parseable', [deployment.url, ...deployment.ingest].join(' ')],
@@ -140,6 +139,7 @@ async function run(io: CliIo, flags: RunFlags): Promise<number> {
         store,
         directory,
         clusterId: flags.clusterId,
+        onlyMember: members.length === 1 ? members[0] : undefined,
         listeners: {
           '--listen': flags.listen ?? own,
           '--http-listen': flags.httpListen,
@@ -153,7 +153,8 @@ async function run(io: CliIo, flags: RunFlags): Promise<number> {
         client,
         say: (text) => io.stdout(lines(text)),
         warn: (text) => io.stderr(lines(`warning: ${text}`)),
-        onReady: () => io.stdout(summary),
+        onStarted: (isReady) =>
+          io.stdout(`\nSexton ${isReady ? 'is running' : 'is not ready: see the warnings'}.\n${summary}`),
         stop: io.interrupt,
       },
     );

@@ -102,8 +102,8 @@ export async function adoptStreams(client: SextonClient, voice: Voice, signal: A
       if (tries === BUCKET_TRIES_MAX)
         throw new FatalError(
           'OBJECT_STORE_UNUSABLE',
-          `${error.rawMessage}. To continue an earlier installation, use its --data-dir. ` +
-            'To replace one that will never run again, set SEXTON_TAKE_OVER_BUCKET_FROM to the name of its cluster',
+          `${error.rawMessage}. To continue an earlier installation, use its --data-dir, or restore its backup. ` +
+            'To replace it and lose its holds and deletes, set SEXTON_TAKE_OVER_BUCKET_FROM to the name of its cluster',
         );
     }
     await delay(systemClock, SECOND_MS, signal);

@@ -1,7 +1,7 @@
 /** `sexton parseable run`: a member, the helper and the gateway beside one Parseable. */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -12,8 +12,9 @@ import { ChildProgram, PROGRAM } from '../../shared/child-program.js';
 import { delay, systemClock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
-import { FatalError } from '../../shared/fatal.js';
+import { EXIT_STATUS, FatalError } from '../../shared/fatal.js';
 import { systemRandom } from '../../shared/random.js';
+import { quoted } from '../../shared/text.js';
 import { SECOND_MS } from '../../shared/time-units.js';
 import { parseListen } from '../gateway/options.js';
 import { HttpCaller, HttpFailure } from '../http-call.js';
@@ -28,6 +29,8 @@ export interface RunSettings {
   readonly directory: string;
   /** Undefined: the one in the directory, or a new one. */
   readonly clusterId: string | undefined;
+  /** Undefined: `--members` names others too. */
+  readonly onlyMember: { readonly id: number; readonly address: string } | undefined;
   /** `host:port`, by the flag that sets it. */
   readonly listeners: Readonly<Record<'--listen' | '--http-listen' | '--gateway-listen', string>>;
   /** PEM certificates to trust for Parseable's https. */
@@ -40,13 +43,14 @@ export interface RunSettings {
 
 export interface RunHooks extends Voice {
   readonly client: SextonClient;
-  readonly onReady: () => void;
+  readonly onStarted: (isReady: boolean) => void;
   readonly stop: AbortSignal;
 }
 
 const CLUSTER_ID_FILE = 'parseable-cluster-id';
 /** It exists once the first start is complete. */
 const SET_UP_FILE = 'set-up';
+const MEMBER_DIRECTORY = 'member';
 const POLL_MS = 200;
 const READY_WAIT_MS = 30 * SECOND_MS;
 
@@ -60,7 +64,8 @@ const COMMANDS: Readonly<Record<PartName, readonly string[]>> = {
 export async function runBesideParseable(settings: RunSettings, hooks: RunHooks): Promise<number> {
   const { directory, deployment, store, listeners } = settings;
   const { client, say, warn } = hooks;
-  const supervisor = new Supervisor({ clock: systemClock, random: systemRandom, warn });
+  const isFirstStart = !existsSync(join(directory, SET_UP_FILE));
+  const supervisor = new Supervisor({ clock: systemClock, random: systemRandom, warn, isFirstStart });
   const { signal } = supervisor;
   const forget = onAbort(hooks.stop, () => supervisor.end());
   let failure: { readonly error: unknown } | undefined;
@@ -71,16 +76,30 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     });
 
   async function start(): Promise<void> {
-    const isFirstStart = !existsSync(join(directory, SET_UP_FILE));
     if (isFirstStart) await awaitParseable(deployment, store, settings.ca, hooks, signal);
-    for (const [flag, address] of Object.entries(listeners)) await requireFree(flag, address);
+    for (const [flag, address] of Object.entries(listeners))
+      // No part calls the status page, so its port must not keep the gateway down later.
+      if (isFirstStart || flag !== '--http-listen') await requireFree(flag, address);
     const clusterId = await clusterIdOf(settings);
     const keep = (name: PartName): Promise<void> => {
       const logFile = settings.hasLogFiles ? join(directory, `${name}.log`) : undefined;
       const env = environmentOf(name, settings, clusterId);
       return supervisor.keep(name, new ChildProgram([PROGRAM, ...COMMANDS[name]], env, logFile));
     };
-    begin(awaitDirectory(store, say, signal).then(() => keep('member')));
+    const keepMember = async (): Promise<void> => {
+      const { onlyMember } = settings;
+      const member = join(directory, MEMBER_DIRECTORY);
+      // Other members would refuse an empty directory. The only member would begin again, without its holds and deletes.
+      if (!isFirstStart && onlyMember !== undefined && isEmpty(member)) {
+        warn(`the catalog in ${member} is missing, and the member stays down; the gateway keeps running`);
+      } else {
+        await awaitDirectory(store, say, signal);
+        await keep('member');
+        if (supervisor.status !== EXIT_STATUS.STORAGE_DAMAGED) return;
+      }
+      if (onlyMember !== undefined) warn(restoreAdvice(onlyMember, member, clusterId));
+    };
+    begin(keepMember());
     if (isFirstStart) {
       const leader = await client.leaderStatus({ signal });
       if (leader.clusterId !== clusterId)
@@ -98,7 +117,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     begin(keep('helper'));
     const problem = await awaitGateway(listeners['--gateway-listen'], signal);
     if (problem !== undefined) warn(`deletes are not possible yet; the gateway: ${problem}`);
-    hooks.onReady();
+    hooks.onStarted(problem === undefined);
   }
 
   begin(start());
@@ -115,7 +134,13 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
  */
 export function environmentOf(
   name: PartName,
-  { env, deployment, store, directory, listeners }: Omit<RunSettings, 'clusterId' | 'ca' | 'hasLogFiles'>,
+  {
+    env,
+    deployment,
+    store,
+    directory,
+    listeners,
+  }: Omit<RunSettings, 'clusterId' | 'onlyMember' | 'ca' | 'hasLogFiles'>,
   clusterId: string,
 ): Variables {
   const without = (names: RegExp) =>
@@ -124,7 +149,7 @@ export function environmentOf(
     return {
       ...without(/^P_(USERNAME|PASSWORD)$/),
       SEXTON_CLUSTER_ID: clusterId,
-      SEXTON_DATA_DIR: join(directory, 'member'),
+      SEXTON_DATA_DIR: join(directory, MEMBER_DIRECTORY),
       SEXTON_OBJECT_STORE: store.location,
       SEXTON_LISTEN: listeners['--listen'],
       SEXTON_HTTP_LISTEN: listeners['--http-listen'],
@@ -149,6 +174,26 @@ export function environmentOf(
     SEXTON_QUERY_NODE: query,
     SEXTON_INGEST_NODE: ingest,
   };
+}
+
+/** A directory that cannot be read is left to the member, which names the cause. */
+function isEmpty(directory: string): boolean {
+  try {
+    return readdirSync(directory).every((name) => name === 'lost+found');
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOENT';
+  }
+}
+
+function restoreAdvice(
+  { id, address }: NonNullable<RunSettings['onlyMember']>,
+  member: string,
+  clusterId: string,
+): string {
+  return `no other member has a copy of the catalog. If its disk does not come back, restore the newest backup under a new name (docs/backup.md):
+  1. Move ${member} away, if it exists.
+  2. sexton restore BACKUP --cluster-id NEW --member-id ${id} --members ${id}=${address} --data-dir ${quoted(member)}
+  3. Restart this command, from now on with SEXTON_CLUSTER_ID=NEW and SEXTON_TAKE_OVER_BUCKET_FROM=${clusterId}`;
 }
 
 /** The id is random, so that a second installation does not take the bucket's ownership marker for its own. */

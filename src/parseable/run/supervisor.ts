@@ -17,7 +17,7 @@ const STARTING_MS = 30 * SECOND_MS;
 /** Longer than the gateway's default wait for requests in flight. */
 const STOP_TIMEOUT_MS = 40 * SECOND_MS;
 
-/** They mean a wrong setting at the start. Later their cause may pass. */
+/** They mean a wrong setting at the first start. Later their cause may pass. */
 const WRONG_AT_START: ReadonlySet<number> = new Set([
   EXIT_STATUS.REFUSED,
   EXIT_STATUS.DATA_DIRECTORY_LOCKED,
@@ -46,6 +46,8 @@ export interface SupervisorDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly warn: (text: string) => void;
+  /** Otherwise clients depend on the gateway, and nobody may be watching: the machine may have restarted. */
+  readonly isFirstStart: boolean;
 }
 
 export class Supervisor {
@@ -70,7 +72,7 @@ export class Supervisor {
 
   /** Runs a part until {@link signal} aborts, or until it fails in a way that needs an operator. */
   async keep(name: PartName, part: Part): Promise<void> {
-    const { clock, random, warn } = this.#deps;
+    const { clock, random, warn, isFirstStart } = this.#deps;
     this.#parts.set(name, part);
     const firstMs = clock.monotonicMs();
     for (let ends = 1; !this.#isEnding(); ends++) {
@@ -81,13 +83,14 @@ export class Supervisor {
       if (this.#isEnding()) return;
       warn(`the ${name} ${await part.describeEnd(info)}`);
       const status = info.code ?? EXIT_STATUS.ERROR;
-      const isWrong =
-        WRONG_SETTING.has(status) || (endMs - firstMs < STARTING_MS && WRONG_AT_START.has(status));
+      // A locked directory means that another copy of the command is running.
+      const isWatched =
+        endMs - firstMs < STARTING_MS && (isFirstStart || status === EXIT_STATUS.DATA_DIRECTORY_LOCKED);
+      const isWrong = WRONG_SETTING.has(status) || (isWatched && WRONG_AT_START.has(status));
       if (isWrong || MEMBER_LOST.has(status)) {
         this.#status = status;
-        // An operator who has just started the command sees a wrong setting. Otherwise ingestion comes first.
-        const isWatched = isWrong && endMs - firstMs < STARTING_MS;
-        if (isWatched || name === 'gateway' || !this.#parts.has('gateway')) this.end();
+        // An operator who is setting Sexton up sees a wrong setting. Otherwise ingestion comes first.
+        if ((isWrong && isWatched) || name === 'gateway' || !this.#parts.has('gateway')) this.end();
         else warn(`the ${name} stays down until you start this command again; the gateway keeps running`);
         return;
       }

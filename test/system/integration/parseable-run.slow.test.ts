@@ -41,13 +41,13 @@ it('sets up once, only for the right login and store, and leaves no process behi
     ...['parseable', 'run', '--data-dir', join(directory, 'sexton'), '--http-listen', 'off'],
     ...['--listen', `127.0.0.1:${grpcPort}`, '--gateway-listen', `127.0.0.1:${gatewayPort}`],
   ];
-  const start = async () => {
+  const start = async (expected = 'Sexton is running') => {
     output = '';
     const started = spawn(process.execPath, [PROGRAM, ...args], { env });
     child = started;
     for (const pipe of [started.stdout, started.stderr])
       pipe.on('data', (bytes) => (output += String(bytes)));
-    await expect.poll(() => output, PATIENCE).toContain('Sexton is running');
+    await expect.poll(() => output, PATIENCE).toContain(expected);
     return started;
   };
   const names = async () => (await collect(client.listStreams())).map(({ name }) => name);
@@ -80,4 +80,14 @@ it('sets up once, only for the right login and store, and leaves no process behi
   expect((await client.guards.getPolicy()).policy).toBeUndefined();
   second.kill('SIGTERM');
   expect(await once(second, 'close')).toEqual([EXIT_STATUS.OK, null]);
+
+  const member = join(directory, 'sexton/member');
+  await rm(member, { recursive: true });
+  const third = await start('sexton restore BACKUP');
+  await expect
+    .poll(async () => (await fetch(`http://127.0.0.1:${gatewayPort}/sexton/readyz`)).ok, PATIENCE)
+    .toBe(true);
+  expect(existsSync(member)).toBe(false);
+  third.kill('SIGTERM');
+  await once(third, 'close');
 }, 300_000);

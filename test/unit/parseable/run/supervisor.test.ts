@@ -6,7 +6,7 @@ import { EXIT_STATUS } from '../../../../src/shared/fatal.js';
 import { MINUTE_MS } from '../../../../src/shared/time-units.js';
 import { VirtualClock } from '../../../support/clocks.js';
 
-function supervised(...names: readonly PartName[]) {
+function supervised(names: readonly PartName[], isFirstStart = true) {
   const clock = new VirtualClock();
   const events: string[] = [];
   const warnings: string[] = [];
@@ -14,6 +14,7 @@ function supervised(...names: readonly PartName[]) {
     clock,
     random: { next: () => 1 },
     warn: (text) => warnings.push(text),
+    isFirstStart,
   });
   const ends = new Map<PartName, (info: ExitInfo) => void>();
   for (const name of names) {
@@ -46,7 +47,7 @@ function supervised(...names: readonly PartName[]) {
 }
 
 it('restarts a part ever more slowly, and quickly again after a steady run', async () => {
-  const { clock, warnings, events, end } = supervised('helper');
+  const { clock, warnings, events, end } = supervised(['helper']);
   for (let round = 0; round < 8; round++) await end('helper', EXIT_STATUS.ERROR, 15_000);
   await clock.advance(MINUTE_MS);
   await end('helper', EXIT_STATUS.OK, 249);
@@ -58,7 +59,7 @@ it('restarts a part ever more slowly, and quickly again after a steady run', asy
 it.each([EXIT_STATUS.INVALID_INPUT, EXIT_STATUS.DATA_DIRECTORY_LOCKED])(
   'ends with status %i at the start, instead of a loop',
   async (status) => {
-    const { supervisor, events, end } = supervised('member', 'gateway');
+    const { supervisor, events, end } = supervised(['member', 'gateway']);
     await end('member', status);
     expect([supervisor.signal.aborted, supervisor.status, events]).toEqual([true, status, []]);
   },
@@ -69,14 +70,28 @@ it.each([
   [EXIT_STATUS.INVALID_INPUT, MINUTE_MS, []],
   [EXIT_STATUS.PORT_IN_USE, MINUTE_MS, ['start member']],
 ])('keeps the gateway when the member ends with %i after %i ms', async (status, afterMs, expected) => {
-  const { clock, supervisor, events, end } = supervised('member', 'gateway');
+  const { clock, supervisor, events, end } = supervised(['member', 'gateway']);
   await clock.advance(afterMs);
   await end('member', status);
   expect([supervisor.signal.aborted, events]).toEqual([false, expected]);
 });
 
+it.each([
+  ['member', EXIT_STATUS.DATA_DIRECTORY_UNUSABLE, false, []],
+  ['helper', EXIT_STATUS.INVALID_INPUT, false, []],
+  ['member', EXIT_STATUS.PORT_IN_USE, false, ['start member']],
+  ['member', EXIT_STATUS.DATA_DIRECTORY_LOCKED, true, []],
+] as const)(
+  'at a later start, the %s ends with %i; the command ends: %s',
+  async (name, status, ends, expected) => {
+    const { supervisor, events, end } = supervised(['member', 'helper', 'gateway'], false);
+    await end(name, status);
+    expect([supervisor.signal.aborted, events]).toEqual([ends, expected]);
+  },
+);
+
 it('stops the member last, and restarts nothing afterwards', async () => {
-  const { clock, supervisor, events, end } = supervised('member', 'helper', 'gateway');
+  const { clock, supervisor, events, end } = supervised(['member', 'helper', 'gateway']);
   await end('helper', EXIT_STATUS.ERROR, 1);
   await supervisor.stopParts();
   await clock.advance(MINUTE_MS);
