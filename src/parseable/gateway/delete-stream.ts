@@ -51,7 +51,9 @@ export async function deleteStream(
     const deleted = await orderDelete(clearance, deps.client, incarnation, grace, signal);
     return { kind: 'deleted', stream: deleted ?? incarnation, isNew: true };
   } catch (error) {
-    return refused(catalogRefusal(error, stream, `stream ${nameOf(stream)} is not deleted`));
+    const mayCommit = error instanceof SextonError && error.reason === 'OUTCOME_UNKNOWN';
+    const outcome = mayCommit ? 'may or may not be deleted' : 'is not deleted';
+    return refused(catalogRefusal(error, stream, `stream ${nameOf(stream)} ${outcome}`));
   }
 }
 

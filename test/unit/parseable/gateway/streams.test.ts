@@ -207,6 +207,16 @@ describe('DELETE /api/v1/logstream/NAME', () => {
     expect(node.streams.has('web')).toBe(true);
   });
 
+  it('does not deny a delete that may still commit', async () => {
+    const { world: at } = await world();
+    Object.assign(at.calls, { getStream: () => answerOf(ACTIVE), deleteStream: refuses('OUTCOME_UNKNOWN') });
+    const answer = await change(at, 'DELETE');
+    expect([answer.status, answer.body]).toEqual([
+      503,
+      expect.stringContaining('web may or may not be deleted'),
+    ]);
+  });
+
   it('does not trust the tenant header of a client', async () => {
     const { node, world: at } = await world();
     const refused = await change(at, 'DELETE', { 'x-p-tenant': 'other' });
