@@ -20,6 +20,7 @@ import { CHROMIUM } from './chromium.js';
 import {
   blocked,
   calm,
+  deletedAndDamaged,
   guarded,
   healthy,
   incident,
@@ -194,6 +195,12 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
     await shows('#record', /Deleted5.h ago by bob/);
     await page.getByRole('link', { name: 'All streams' }).click();
     await shows('#streams tbody', 'payments');
+  });
+
+  it('shows the damage of a deleted stream', async () => {
+    await open(deletedAndDamaged);
+    await page.goto(`${cluster.url}#stream=web`);
+    await shows('.finding.damage', 'Queries omit');
   });
 
   it('leads from a stream to the deleted incarnation of its name', async () => {

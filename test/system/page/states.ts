@@ -187,6 +187,18 @@ export async function scanned(cluster: PageCluster): Promise<void> {
   await cluster.scans.scanNow();
 }
 
+export async function deletedAndDamaged(cluster: PageCluster): Promise<void> {
+  cluster.apply({ kind: 'raiseFeatureLevel', level: NEWEST_LEVEL, programVersion: '0.0.0' }, 1_300);
+  cluster.create('web', 100);
+  const target = { tenant: '', name: 'web', incarnation: undefined, ifRevision: undefined };
+  const { stream } = cluster.apply(
+    { kind: 'markDeleted', ...target, gracePeriodMs: 24 * HOUR_MS, allowMissing: false },
+    5,
+  );
+  cluster.scans.add(stream!, 100, 0, [hiddenFiles('web/date=2026-03-01/a.data.parquet')]);
+  await cluster.scans.scanNow();
+}
+
 /** A recent scan without findings, and one stream in its grace period. */
 export async function calm(cluster: PageCluster): Promise<void> {
   cluster.scans.add(cluster.apply(create('web'), 1_000).stream!, 840_000, 2_900);

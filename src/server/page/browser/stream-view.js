@@ -113,7 +113,7 @@ function sizeSection({ usage, scan }, nowMs) {
 
 /** @param {StreamDetails} details */
 function findingSection({ usage, stream }) {
-  if (usage === null || stream?.state !== 'ACTIVE') return null;
+  if (usage === null || (stream?.state !== 'ACTIVE' && !usage.isDamaged)) return null;
   const none = usage.isDamaged
     ? 'The stream is damaged, but the scan has not kept the details.'
     : 'The last scan has none.';
