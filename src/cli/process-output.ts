@@ -19,8 +19,9 @@ export interface ProcessOutput {
 export function processOutput(): ProcessOutput {
   const stderr = (text: string): void => void process.stderr.write(text);
   const onError = (error: NodeJS.ErrnoException): never => {
-    // The reader closed the pipe because it has enough (`sexton stream list | head`). That is not an error.
-    if (error.code === 'EPIPE') process.exit(EXIT_STATUS.OK);
+    // The reader closed the pipe because it has enough (`sexton stream list | head`). That is not an error,
+    // but a command that has ended keeps its status (`sexton inspect | head` with damage).
+    if (error.code === 'EPIPE') process.exit(process.exitCode ?? EXIT_STATUS.OK);
     stderr(
       `error: cannot write the output, so it is incomplete: ${errorText(error)}\nRepeat the command with another destination for its output.\n`,
     );

@@ -122,8 +122,8 @@ async function print(
   if (flags.output === 'json') io.stdout(jsonDocument({ ...inspection, nextSteps: steps }));
   else if (flags.output === 'table') io.stdout(inspectionText(inspection, steps, tableLook(io)));
   else {
-    // As bytes, because `stdout` would escape the byte order mark.
-    await io.stdoutBytes(csvFile(CSV_COLUMNS, inspection.prefixes));
+    // As bytes, because `stdout` would escape the byte order mark. Not awaited: the status must be set before a reader closes the pipe.
+    void io.stdoutBytes(csvFile(CSV_COLUMNS, inspection.prefixes));
     for (const reason of incompleteReasons)
       io.stderr(`warning: the inspection is not complete: ${printable(reason)}\n`);
   }

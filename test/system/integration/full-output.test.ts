@@ -1,14 +1,31 @@
-/** Where output goes to a device that takes nothing, as a full disk does. */
+/** Where output goes to a device that takes nothing, as a full disk does, or to a pipe that is closed. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { type FileHandle, open, rm } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../../../src/demo/local-cluster.js';
 import { PROGRAM, scratchDirectory } from './processes.js';
 
 const FULL = '/dev/full';
+
+it('a closed pipe does not hide the status of a command that has ended', async () => {
+  const bucket = await scratchDirectory();
+  onTestFinished(() => rm(bucket, { recursive: true }));
+  for (const folder of ['.parseable', 'web/.stream']) await mkdir(join(bucket, folder), { recursive: true });
+  await writeFile(
+    join(bucket, '.parseable/.parseable.json'),
+    '{"deployment_id":"01ABC","server_mode":"All"}',
+  );
+  await writeFile(join(bucket, 'web/.stream/.stream.json'), 'damaged');
+  await utimes(join(bucket, 'web/.stream/.stream.json'), 1e9, 1e9);
+  const child = spawn(process.execPath, [PROGRAM, 'inspect', bucket], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
+  child.stdout.destroy();
+  expect(await once(child, 'exit')).toEqual([6, null]);
+});
 
 describe.runIf(existsSync(FULL))('with a full disk behind stdout', () => {
   const cleanups: (() => Promise<unknown>)[] = [];
