@@ -112,7 +112,8 @@ function verdictText({ verdict, prefixes, totals, incompleteReasons }: Inspectio
   const parts = [
     totals.damagedStreams > 0 ? counted(totals.damagedStreams, 'damaged stream') : 'no damage found',
     unchecked > 0 && `${counted(unchecked, 'live stream')} not checked`,
-    residue > 0 && `${bytes(totals.residue.byteCount)} left behind by ${counted(residue, 'deleted stream')}`,
+    residue > 0 &&
+      `${bytes(totals.residue.byteCount)} in ${counted(residue, 'stream')} without metadata, probably deleted`,
     unclear > 0 && `${counted(unclear, 'prefix', 'prefixes')} that may be residue or still in use`,
     residue + unclear === 0 && 'no residue found',
     incompleteReasons.length > 0 && 'there may be more',
