@@ -1,4 +1,5 @@
 /** `sexton health` and `sexton leader transfer`. */
+import type { Command } from 'commander';
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';
@@ -9,6 +10,7 @@ import { wholeNumber } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
 import { printAnswer } from '../terminal/print.js';
 import { paintFor } from '../terminal/style.js';
+import { expectedEndpoints } from './default-endpoints.js';
 import { healthLine } from './render.js';
 
 export const healthCommand = clientCommand({
@@ -44,9 +46,16 @@ const transferCommand = clientCommand({
 
 export const leaderCommands = commandGroup('leader', 'transfer leadership', [transferCommand]);
 
-async function health(io: CliIo, flags: ClientFlags, client: SextonClient): Promise<number> {
+async function health(
+  io: CliIo,
+  flags: ClientFlags,
+  client: SextonClient,
+  _: undefined,
+  command: Command,
+): Promise<number> {
+  const endpoints = await expectedEndpoints(client, command, flags.timeout);
   const answers = await Promise.all(
-    client.endpoints.map((endpoint) => client.checkHealth(endpoint, { timeoutMs: flags.timeout })),
+    endpoints.map((endpoint) => client.checkHealth(endpoint, { timeoutMs: flags.timeout })),
   );
   const json = answers.map((answer) =>
     answer.healthy ? answer : { ...answer, error: answer.error.message },

@@ -1,8 +1,10 @@
 /** `sexton doctor`: checks a deployment from outside, and reports what is wrong in order of importance. */
+import type { Command } from 'commander';
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';
+import { expectedEndpoints } from '../cluster/default-endpoints.js';
 import { retryingText } from '../cluster/verdict.js';
 import { forCaller, PURGES } from '../error-advice.js';
 import { flag } from '../flags/flag.js';
@@ -49,9 +51,15 @@ export const doctorCommand = clientCommand({
   run: doctor,
 });
 
-async function doctor(io: CliIo, flags: DoctorFlags, client: SextonClient): Promise<number> {
+async function doctor(
+  io: CliIo,
+  flags: DoctorFlags,
+  client: SextonClient,
+  _: undefined,
+  command: Command,
+): Promise<number> {
   const findings = await withStepProgress(io, { name: 'starting' }, (report) =>
-    examine(io, flags, client, report),
+    examine(io, flags, client, command, report),
   );
   const sorted = worstFirst(findings);
   // Programs rely on the three severities of earlier releases.
@@ -71,6 +79,7 @@ async function examine(
   io: CliIo,
   flags: DoctorFlags,
   client: SextonClient,
+  command: Command,
   report: ReportStep,
 ): Promise<readonly Finding[]> {
   const { objectStore, tlsCaFile: caFile, tlsCertFile: certFile } = flags;
@@ -81,7 +90,8 @@ async function examine(
   };
   // Loaded here, so that other commands do not load TLS.
   const { examineCertificates, examineDeployment } = await import('./examine.js');
-  const look = await examineDeployment(client, flags.timeout, tls, report);
+  const endpoints = await expectedEndpoints(client, command, flags.timeout);
+  const look = await examineDeployment(client, endpoints, flags.timeout, tls, report);
   const certificates = await examineCertificates(look, tls, report);
   const findings = [...judgeDeployment(look), ...certificates];
   if (tls.usesTls && certificates.length === 0) findings.push(ok('the certificates are valid'));

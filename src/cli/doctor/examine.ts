@@ -22,6 +22,7 @@ export interface TlsPaths {
 
 export async function examineDeployment(
   client: SextonClient,
+  endpoints: readonly string[],
   timeoutMs: number,
   { usesTls }: TlsPaths,
   report: ReportStep,
@@ -40,7 +41,7 @@ export async function examineDeployment(
   // A node answers at once or not at all. The time limit is therefore the best estimate.
   const limitMs = call.timeoutMs + (usesTls ? 0 : CONNECT_MS_MAX);
   report({ name: 'checking the nodes', limitMs });
-  const named = await Promise.all(client.endpoints.map((endpoint) => ask(endpoint, true)));
+  const named = await Promise.all(endpoints.map((endpoint) => ask(endpoint, true)));
   const members = named.flatMap(({ status }) => (status instanceof Error ? [] : status.members));
   const answering = new Set(
     named.flatMap(({ status }) => (status instanceof Error ? [] : [status.memberId])),
@@ -48,7 +49,7 @@ export async function examineDeployment(
   // A member that answers under the caller's name for it need not answer under the other one.
   const others = new Set(
     members
-      .filter(({ memberId, address }) => !answering.has(memberId) && !client.endpoints.includes(address))
+      .filter(({ memberId, address }) => !answering.has(memberId) && !endpoints.includes(address))
       .map(({ address }) => address),
   );
   report({ name: 'checking the other members', limitMs });
