@@ -5,8 +5,9 @@ import type { AdoptStreamInput, AuditFinding, AuditProgress, SextonClient } from
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import { HOUR_MS } from '../../shared/time-units.js';
+import { DAY_MS, HOUR_MS } from '../../shared/time-units.js';
 import { type ClientFlags, reportError, clientCommand } from '../client-command.js';
+import { formatDuration } from '../duration.js';
 import { CHECK_BUCKET } from '../error-advice.js';
 import { dryRunFlag, gracePeriodFlag, LABEL, TEN_YEARS_MS, warnOfJoinedLabels } from '../flags/common.js';
 import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
@@ -37,7 +38,7 @@ const ADOPT_FLAGS = [
   gracePeriodFlag('with --as deleted: '),
   flag(
     '--minimum-age <duration>',
-    'with --as deleted: refuse a prefix that holds data younger than this; default: 24h',
+    'with --as deleted: refuse a prefix that holds data younger than this; at least 1h; default: 24h',
     { parse: duration(HOUR_MS, TEN_YEARS_MS) },
   ),
   LABEL,
@@ -197,7 +198,10 @@ class Adoption {
   skip(finding: AuditFinding): void {
     // The age limit protects uploads in progress from a purge; it does not apply to a live stream.
     const isTooYoung = this.#flags.as === 'deleted' && finding.tooYoung;
-    const young = isTooYoung ? 'its data is younger than --minimum-age' : '';
+    const age = formatDuration(this.#flags.minimumAge ?? DAY_MS);
+    const young = isTooYoung
+      ? `its data is younger than --minimum-age (${age}), so a node may still write to it. Repeat this later`
+      : '';
     const why = [young, finding.note].filter((part) => part !== '').join('; ');
     this.flush();
     this.#io.stderr(`skipped ${printable(finding.prefix)}: ${printable(why)}\n`);

@@ -97,7 +97,10 @@ export function totalsText(
       `${amountText(unknown)}; see 'sexton adopt --all'`,
     ),
     ...optional(internal.objectCount > 0, "Parseable's own", amountText(internal)),
-    ['residue', residue.objectCount === 0 ? 'none' : `${amountText(residue)}; see 'sexton audit'`],
+    [
+      'residue',
+      residue.objectCount === 0 ? 'none older than a day' : `${amountText(residue)}; see 'sexton audit'`,
+    ],
     [
       'damage',
       damagedStreams === 0

@@ -211,7 +211,9 @@ describe('sexton adopt', () => {
     ]);
     expect(status).toBe(0);
     expect(stdout.match(/adopted/g)).toHaveLength(1);
-    expect(stderr).toContain('skipped young/: its data is younger than --minimum-age\n');
+    expect(stderr).toContain(
+      'skipped young/: its data is younger than --minimum-age (1d), so a node may still write to it. Repeat this later\n',
+    );
     const { stream: record } = await world.node.streams.getStream(
       { tenant: '', name: 'gone', incarnation: undefined },
       'local',
