@@ -51,7 +51,7 @@ export async function awaitParseable(
     new HttpCaller({ clock: systemClock, ca }),
   );
   try {
-    const deploymentId = await awaitNode(node, say, signal);
+    const deploymentId = await awaitNode(node, store, say, signal);
     const { deployment } = WRITER_LAYOUT;
     const file = await store.read(deployment.key, signal);
     if (file === undefined || deployment.idOf(file) !== deploymentId)
@@ -70,7 +70,12 @@ export async function awaitParseable(
 }
 
 /** Returns the id of its deployment. */
-async function awaitNode(node: ParseableNode, say: Voice['say'], signal: AbortSignal): Promise<string> {
+async function awaitNode(
+  node: ParseableNode,
+  { directory }: Store,
+  say: Voice['say'],
+  signal: AbortSignal,
+): Promise<string> {
   let said = '';
   for (;;) {
     try {
@@ -85,6 +90,12 @@ async function awaitNode(node: ParseableNode, say: Voice['say'], signal: AbortSi
           `${problem}. Give Parseable's settings (P_USERNAME, P_PASSWORD, P_ADDR, P_MODE) with --parseable-env, or its nodes with --node, --query and --ingest`,
         );
       if (problem !== said) say(`Waiting for Parseable at ${node.url}: ${problem}`);
+      // Parseable does not start beside residue, and only a running Parseable lets this command remove it.
+      if (said === '' && directory !== undefined)
+        say(
+          `If Parseable refuses to start because of "stale data", do not empty ${directory}. ` +
+            "Move out only the folders that 'sexton inspect' shows as RESIDUE, UNCLEAR or FOREIGN.",
+        );
       said = problem;
     }
     await delay(systemClock, SECOND_MS, signal);
