@@ -192,7 +192,7 @@ function restoreAdvice(
 ): string {
   return `no other member has a copy of the catalog. If its disk does not come back, restore the newest backup under a new name (docs/backup.md):
   1. Move ${member} away, if it exists.
-  2. sexton restore BACKUP --cluster-id NEW --member-id ${id} --members ${id}=${address} --data-dir ${quoted(member)}
+  2. Run: sexton restore BACKUP --cluster-id NEW --member-id ${id} --members ${id}=${address} --data-dir ${quoted(member)}
   3. Restart this command, from now on with SEXTON_CLUSTER_ID=NEW and SEXTON_TAKE_OVER_BUCKET_FROM=${clusterId}`;
 }
 

@@ -32,7 +32,10 @@ it('give only commands that the program accepts', async () => {
   const text = guides + readText('docs/operations.md');
   expect(text).toContain('-- sexton member add');
   // These need no node, and therefore do not fail like the others.
-  const withNodes = text.replace(/^sexton (token create|backup verify|parseable run) .*$|`sexton permissions`/gm, '');
+  const withNodes = text.replace(
+    /^sexton (token create|backup verify|parseable run) .*$|`sexton permissions`/gm,
+    '',
+  );
   expect(await refusedCommands(withNodes)).toEqual([]);
   const created = [...text.matchAll(/^sexton (token create .*?) --token-to \S+ --entry-to \S+$/gm)];
   expect(created.length).toBeGreaterThan(1);

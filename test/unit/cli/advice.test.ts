@@ -69,7 +69,7 @@ function withValues(command: string): readonly string[] {
   return command
     .replaceAll(/(--address|--advertise) (\$\{[^}]*\}|HOST:PORT)/g, '$1 host:7401')
     .replaceAll(/\$\{endpoints\}|--endpoints \$\{[^}]*\}/g, '--endpoints host:7401')
-    .replaceAll(/--members \$\{[^}]*\}/g, '--members 4=host:7401')
+    .replaceAll(/--members \$\{[^}]*\}\S*/g, '--members 4=host:7401')
     .replaceAll('URL', 'http://host:8000')
     .replaceAll('${verb}', 'pause')
     .replaceAll('${role}', 'admin')
