@@ -165,22 +165,34 @@ async function run(io: CliIo, flags: RunFlags): Promise<number> {
 
 /** Validates the settings of the store, without a request. */
 async function storeAt(location: string, env: NodeJS.ProcessEnv): Promise<Store> {
-  const [{ parseObjectStoreUrl, resolveObjectStoreConfig }, { openObjectStore }] = await Promise.all([
+  const [
+    { parseObjectStoreUrl, resolveObjectStoreConfig },
+    { openObjectStore },
+    { parseOwnerMarker },
+    { OWNERSHIP_MARKER_KEY },
+  ] = await Promise.all([
     import('../../objectstore/object-store-url.js'),
     import('../../objectstore/open-object-store.js'),
+    import('../../objectstore/owner-marker.js'),
+    import('../../objectstore/reserved-keys.js'),
   ]);
   const config = resolveObjectStoreConfig(parseObjectStoreUrl(location), env);
+  const read: Store['read'] = async (key, signal) => {
+    const store = await openObjectStore(config, { clock: systemClock, logger: silentLogger });
+    try {
+      return await store.getObject(key, { signal });
+    } finally {
+      await store.close();
+    }
+  };
   return {
     location,
     description: location.replace(/\?.*/s, ''),
     directory: config.kind === 'local' ? config.directory : undefined,
-    read: async (key, signal) => {
-      const store = await openObjectStore(config, { clock: systemClock, logger: silentLogger });
-      try {
-        return await store.getObject(key, { signal });
-      } finally {
-        await store.close();
-      }
+    read,
+    readOwner: async (signal) => {
+      const marker = await read(OWNERSHIP_MARKER_KEY, signal);
+      return marker === undefined ? undefined : parseOwnerMarker(marker)?.clusterId;
     },
   };
 }

@@ -14,6 +14,7 @@ const RECOMMENDED_POLICY = {
   minGracePeriodMs: DAY_MS,
   purgesPerHourMax: 20,
 };
+const CONTINUE_ADVICE = 'To continue an earlier installation, use its --data-dir, or restore its backup.';
 const BUCKET_TRIES_MAX = 5;
 const CALL_TIMEOUT_MS = 10 * SECOND_MS;
 
@@ -26,6 +27,8 @@ export interface Store {
   readonly directory: string | undefined;
   /** Writes nothing. Undefined: there is no such object. */
   readonly read: (key: string, signal: AbortSignal) => Promise<Uint8Array | undefined>;
+  /** The cluster that the ownership marker names, if any. */
+  readonly readOwner: (signal: AbortSignal) => Promise<string | undefined>;
 }
 
 export interface Voice {
@@ -67,6 +70,16 @@ export async function awaitParseable(
   } finally {
     node.close();
   }
+}
+
+/** A new catalog under the owner's name would take the bucket for its own, without the holds and deletes. Throws FatalError. */
+export async function requireNewName(clusterId: string, store: Store, signal: AbortSignal): Promise<void> {
+  if ((await store.readOwner(signal)) !== clusterId) return;
+  throw new FatalError(
+    'OBJECT_STORE_UNUSABLE',
+    `${store.description} belongs to the Sexton cluster '${clusterId}', but --data-dir does not have its catalog. ${CONTINUE_ADVICE} ` +
+      `To replace it and lose its holds and deletes, choose another --cluster-id, and set SEXTON_TAKE_OVER_BUCKET_FROM=${clusterId}`,
+  );
 }
 
 /** Returns the id of its deployment. */
@@ -113,7 +126,7 @@ export async function adoptStreams(client: SextonClient, voice: Voice, signal: A
       if (tries === BUCKET_TRIES_MAX)
         throw new FatalError(
           'OBJECT_STORE_UNUSABLE',
-          `${error.rawMessage}. To continue an earlier installation, use its --data-dir, or restore its backup. ` +
+          `${error.rawMessage}. ${CONTINUE_ADVICE} ` +
             'To replace it and lose its holds and deletes, set SEXTON_TAKE_OVER_BUCKET_FROM to the name of its cluster',
         );
     }

@@ -18,7 +18,14 @@ import { quoted } from '../../shared/text.js';
 import { SECOND_MS } from '../../shared/time-units.js';
 import { parseListen } from '../gateway/options.js';
 import { HttpCaller, HttpFailure } from '../http-call.js';
-import { adoptStreams, awaitParseable, setPolicyIfNone, type Store, type Voice } from './first-start.js';
+import {
+  adoptStreams,
+  awaitParseable,
+  requireNewName,
+  setPolicyIfNone,
+  type Store,
+  type Voice,
+} from './first-start.js';
 import { type Deployment, onThisMachine, type Variables } from './settings.js';
 import { type PartName, Supervisor } from './supervisor.js';
 
@@ -62,7 +69,7 @@ const COMMANDS: Readonly<Record<PartName, readonly string[]>> = {
 
 /** Resolves to the exit status. */
 export async function runBesideParseable(settings: RunSettings, hooks: RunHooks): Promise<number> {
-  const { directory, deployment, store, listeners } = settings;
+  const { directory, deployment, store, listeners, onlyMember } = settings;
   const { client, say, warn } = hooks;
   const isFirstStart = !existsSync(join(directory, SET_UP_FILE));
   const supervisor = new Supervisor({ clock: systemClock, random: systemRandom, warn, isFirstStart });
@@ -80,6 +87,11 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     for (const [flag, address] of Object.entries(listeners))
       // No part calls the status page, so its port must not keep the gateway down later.
       if (isFirstStart || flag !== '--http-listen') await requireFree(flag, address);
+    const member = join(directory, MEMBER_DIRECTORY);
+    // Other members would refuse an empty directory. The only member would begin again, without its holds and deletes.
+    const beginsEmpty = onlyMember !== undefined && isEmpty(member);
+    if (isFirstStart && beginsEmpty && settings.clusterId !== undefined)
+      await requireNewName(settings.clusterId, store, signal);
     const clusterId = await clusterIdOf(settings);
     const keep = (name: PartName): Promise<void> => {
       const logFile = settings.hasLogFiles ? join(directory, `${name}.log`) : undefined;
@@ -87,10 +99,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
       return supervisor.keep(name, new ChildProgram([PROGRAM, ...COMMANDS[name]], env, logFile));
     };
     const keepMember = async (): Promise<void> => {
-      const { onlyMember } = settings;
-      const member = join(directory, MEMBER_DIRECTORY);
-      // Other members would refuse an empty directory. The only member would begin again, without its holds and deletes.
-      if (!isFirstStart && onlyMember !== undefined && isEmpty(member)) {
+      if (!isFirstStart && beginsEmpty) {
         warn(`the catalog in ${member} is missing, and the member stays down; the gateway keeps running`);
       } else {
         await awaitDirectory(store, say, signal);

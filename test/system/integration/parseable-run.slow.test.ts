@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { SextonClient } from '../../../src/client/index.js';
@@ -90,4 +90,10 @@ it('sets up once, only for the right login and store, and leaves no process behi
   expect(existsSync(member)).toBe(false);
   third.kill('SIGTERM');
   await once(third, 'close');
+
+  const clusterId = (await readFile(join(directory, 'sexton/parseable-cluster-id'), 'utf8')).trim();
+  await rm(join(directory, 'sexton'), { recursive: true });
+  const sameName = await runProgram([...args, '--cluster-id', clusterId], env);
+  expect(sameName.code).toBe(EXIT_STATUS.OBJECT_STORE_UNUSABLE);
+  expect(sameName.stderr).toContain('does not have its catalog');
 }, 300_000);

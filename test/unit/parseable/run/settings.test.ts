@@ -71,6 +71,7 @@ it.each([
     description: '',
     directory: undefined,
     read: () => Promise.resolve(undefined),
+    readOwner: () => Promise.resolve(undefined),
   };
   const listeners = { '--listen': 'm:1', '--http-listen': 'off', '--gateway-listen': 'g:1' };
   const deployment = deploymentOf(NO_FLAGS, env);

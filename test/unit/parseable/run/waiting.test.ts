@@ -19,7 +19,13 @@ it.each([
     stop.abort(new Error('stopped'));
   };
   const deployment = { url, ingest: [], credentials: { username: 'admin', password: 'secret' } };
-  const store = { location: '', description: '', directory, read: () => Promise.resolve(undefined) };
+  const store = {
+    location: '',
+    description: '',
+    directory,
+    read: () => Promise.resolve(undefined),
+    readOwner: () => Promise.resolve(undefined),
+  };
   await awaitParseable(deployment, store, undefined, { say, warn: say }, stop.signal).catch(() => undefined);
   expect(said[0]).toContain('Waiting for Parseable');
   expect(said.join('\n').includes('do not empty /srv/logs')).toBe(hasAdvice);
