@@ -46,13 +46,17 @@ interface WriteSettings {
 export function writeBench({ inFlight, valueBytes = VALUE_BYTES, members = 3 }: WriteSettings): Bench {
   return {
     name: `write-${inFlight}`,
-    summary: `single writes from Go, ${inFlight} in flight: CreateStream, and an etcd put of the same size`,
+    summary: `single writes from Go, ${inFlight} in flight: CreateStream, an etcd put of the same size, and a transaction that claims a name and a prefix`,
     measures: MEASURES,
     rounds: 3,
     usesEtcd: true,
     open: async (context) => {
       const load = await buildGoLoad(context);
-      const servers = (await startSystems(context, members)).map((system) => serverOf(system));
+      const servers = (await startSystems(context, members)).flatMap((system): Server[] => {
+        const server = serverOf(system);
+        if (system.target.system !== 'etcd') return [server];
+        return [server, { ...server, name: 'etcd transaction', apis: { 'etcd-transaction': WAYS } }];
+      });
       return contestants(context, load, servers, () => ({
         operation: 'write',
         'in-flight': inFlight,

@@ -43,3 +43,25 @@ func (e etcd) read(ctx context.Context, name string) error {
 	}
 	return nil
 }
+
+// etcdClaims does the job of a create: it claims a name and a prefix if both are free. The field numbers are those of etcd's rpc.proto.
+type etcdClaims struct{ etcd }
+
+func (e etcdClaims) write(ctx context.Context, name string) error {
+	var request, response message
+	for _, put := range []struct {
+		key   string
+		value []byte
+	}{{name, e.value}, {"prefixes/" + name + "/", []byte(name)}} {
+		isFree := message{}.withNumber(2, 1).withString(3, put.key).withNumber(5, 0) // target CREATE, key, create_revision
+		claim := message{}.withBytes(2, message{}.withString(1, put.key).withBytes(2, put.value))
+		request = request.withBytes(1, isFree).withBytes(2, claim) // compare, success
+	}
+	if err := e.conn.Invoke(ctx, "/etcdserverpb.KV/Txn", request, &response); err != nil {
+		return err
+	}
+	if response.number(2) != 1 { // succeeded
+		return fmt.Errorf("the name or the prefix of %s was not free", name)
+	}
+	return nil
+}

@@ -28,7 +28,7 @@ const callTimeout = 2 * time.Minute
 
 var (
 	endpoint   = flag.String("endpoint", "", "host:port of the leader")
-	api        = flag.String("api", "unary", "unary or multiplexed (Sexton), or etcd")
+	api        = flag.String("api", "unary", "unary or multiplexed (Sexton), etcd or etcd-transaction")
 	operation  = flag.String("operation", "write", "write: create new records; read: read them, linearizably")
 	prefix     = flag.String("prefix", "r", "records are named PREFIX-0, PREFIX-1 and so on")
 	records    = flag.Int64("records", 0, "write: stop after so many; read: so many exist")
@@ -83,6 +83,8 @@ func open(conn *grpc.ClientConn) store {
 	switch *api {
 	case "etcd":
 		return newEtcd(conn, *valueBytes)
+	case "etcd-transaction":
+		return etcdClaims{newEtcd(conn, *valueBytes)}
 	case "unary":
 		return newSexton(unary(conn), *valueBytes)
 	case "multiplexed":
@@ -90,7 +92,7 @@ func open(conn *grpc.ClientConn) store {
 		check(err)
 		return newSexton(calls.call, *valueBytes)
 	}
-	log.Fatalf("-api: %q is not unary, multiplexed or etcd", *api)
+	log.Fatalf("-api: %q is not unary, multiplexed, etcd or etcd-transaction", *api)
 	return nil
 }
 
