@@ -108,6 +108,10 @@ export class Replay {
         return took(undefined, () => (record.heldSinceMs = this.#nowMs));
       case 'releaseHold':
         return took(undefined, () => record.released(this.#nowMs));
+      case 'endGracePeriod':
+        if (state !== 'DELETED' || isHeld)
+          return 'only a DELETED stream without a hold has a grace period to end';
+        return took(undefined, () => (record.purgeAfterMs = this.#nowMs));
       case 'markDeleted':
         return took(may.markDeleted({ state }), () => record.tombstoned(index, this.#purgeAfterMs(command)));
       case 'undelete': {

@@ -70,6 +70,7 @@ describe('stream', () => {
 
   it('delete takes the grace period from flag or variable', async () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
+    node.on('GetStream', () => ({ stream: { ...deleted, state: 'STREAM_STATE_ACTIVE', etag: 'earlier' } }));
     node.on('DeleteStream', () => ({ stream: deleted }));
     const { stdout } = await ask(
       [node],
