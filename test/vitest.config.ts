@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { defineConfig } from 'vitest/config';
+import { defineConfig, type ViteUserConfig } from 'vitest/config';
 import { FileOrder } from './support/suite/file-order.js';
 import './support/suite/late-optimizer.js';
 
@@ -12,11 +12,17 @@ import './support/suite/late-optimizer.js';
  *
  * All projects share the workers, and start in the order below. There are more workers than a small machine has cores, because many
  * tests wait for timers. With still more, nodes that share two cores would measure the machine, not the code.
+ *
+ * Files with `slow` in their names run only with `--mode slow`, and the others only without it. `.ci/run` runs both.
  */
 
-const WORLDS = ['test/sim/simulator.test.ts'];
-/** They have a configuration of their own. */
+const WORLDS = [
+  'test/sim/simulator.test.ts',
+  'test/sim/worlds.slow.test.ts',
+  'test/sim/mutants/hunts.slow.test.ts',
+];
 const SLOW = 'test/**/*.slow.test.ts';
+const QUICK = 'test/**/!(*.slow).test.ts';
 const ISOLATED = ['test/unit/**/*.isolated.test.ts'];
 const SUITE = join(import.meta.dirname, 'support', 'suite');
 const PROPERTY_SEED = join(SUITE, 'property-seed.ts');
@@ -39,56 +45,64 @@ const COMMON = {
   hookTimeout: 90_000,
 };
 
-export default defineConfig({
-  test: {
-    sequence: { sequencer: FileOrder },
-    projects: [
-      {
-        test: {
-          ...COMMON,
-          name: 'sim',
-          include: WORLDS,
-          // They take minutes on a busy machine. A world that does not end fails by its count of events.
-          testTimeout: 3_600_000,
-          hookTimeout: 3_600_000,
-        },
-      },
-      {
-        test: {
-          ...COMMON,
-          name: 'integration',
-          include: ['test/system/**/*.test.ts'],
-          // They have configurations of their own, and need a browser or the history of the repository.
-          exclude: ['test/system/page/**', 'test/system/upgrade/**', SLOW],
-          isolate: false,
-          env: {
-            NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${LATE_OPTIMIZER}`,
-            // If this names a file, Node 20 parses all root certificates at each start (75 ms). The tests bring their own.
-            NODE_EXTRA_CA_CERTS: '',
+export default defineConfig(({ mode }) => configWithout(mode === 'slow' ? QUICK : SLOW));
+
+function configWithout(excluded: string): ViteUserConfig {
+  return {
+    test: {
+      sequence: { sequencer: FileOrder },
+      projects: [
+        {
+          test: {
+            ...COMMON,
+            name: 'sim',
+            include: WORLDS,
+            exclude: [excluded],
+            // They take minutes on a busy machine. A world that does not end fails by its count of events.
+            testTimeout: 3_600_000,
+            hookTimeout: 3_600_000,
+            // Mutants get half of the cores, and the other worlds the rest.
+            maxConcurrency: Math.ceil(availableParallelism() / 2),
           },
-          testTimeout: 240_000,
         },
-      },
-      {
-        test: {
-          ...COMMON,
-          name: 'unit',
-          include: ['test/**/*.test.ts'],
-          exclude: ['test/system/**', ...WORLDS, SLOW, ...ISOLATED, 'node_modules/**'],
-          setupFiles: [PROPERTY_SEED],
-          // The files of a worker share their modules: loading them anew for each file took half of the processor time.
-          isolate: false,
+        {
+          test: {
+            ...COMMON,
+            name: 'integration',
+            include: ['test/system/**/*.test.ts'],
+            // They have configurations of their own, and need a browser or the history of the repository.
+            exclude: ['test/system/page/**', 'test/system/upgrade/**', excluded],
+            isolate: false,
+            env: {
+              NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${LATE_OPTIMIZER}`,
+              // If this names a file, Node 20 parses all root certificates at each start (75 ms). The tests bring their own.
+              NODE_EXTRA_CA_CERTS: '',
+            },
+            testTimeout: 240_000,
+          },
         },
-      },
-      {
-        test: {
-          ...COMMON,
-          name: 'isolated',
-          include: ISOLATED,
-          setupFiles: [PROPERTY_SEED],
-          testTimeout: 120_000,
+        {
+          test: {
+            ...COMMON,
+            name: 'unit',
+            include: ['test/**/*.test.ts'],
+            exclude: ['test/system/**', ...WORLDS, excluded, ...ISOLATED, 'node_modules/**'],
+            setupFiles: [PROPERTY_SEED],
+            // The files of a worker share their modules: loading them anew for each file took half of the processor time.
+            isolate: false,
+          },
         },
-      },
-    ],
-  },
-});
+        {
+          test: {
+            ...COMMON,
+            name: 'isolated',
+            include: ISOLATED,
+            exclude: [excluded],
+            setupFiles: [PROPERTY_SEED],
+            testTimeout: 120_000,
+          },
+        },
+      ],
+    },
+  };
+}

@@ -1,7 +1,7 @@
 /** The worlds of every run in continuous integration. Every night thousands more run (`.github/workflows/soak.yaml`). */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { failuresIn } from './failures.js';
-import { seedsFrom, Simulator } from './runner.js';
+import { seedsFrom, Simulator, type RunOptions } from './runner.js';
 
 /** `simulator.test.ts` has the first seeds. */
 const FIRST_SEED = 101;
@@ -21,4 +21,38 @@ it.each([
   [20, "Parseable's gateway", { gateway: true }],
 ])('finds nothing in %i worlds with %s', async (count, _, world) => {
   expect(await failuresIn(simulator, seedsFrom(FIRST_SEED, count), world)).toBe('');
+});
+
+/** Returns one trace for each seed, in the order in which the runs end. */
+async function tracesOf(
+  seeds: Iterable<number>,
+  world: Pick<RunOptions, 'parseable'> = {},
+): Promise<readonly string[]> {
+  const traces: string[] = [];
+  await simulator.run(seeds, {
+    ...world,
+    trace: true,
+    ended: ({ result }) => {
+      expect(result.trace.length).toBeGreaterThan(100);
+      traces.push([...result.trace, `${result.events} events`].join('\n'));
+      return true;
+    },
+  });
+  return traces;
+}
+
+// On more than one core the two run in threads of their own.
+it.each([4711, 20688, 20737])('writes the same trace, byte for byte, for seed %i', async (seed) => {
+  const [once, again] = await tracesOf([seed, seed]);
+  expect(again).toBe(once);
+});
+
+it('also writes the same trace for a world with a Parseable', async () => {
+  const [once, again] = await tracesOf([4711, 4711], { parseable: true });
+  expect(again).toBe(once);
+});
+
+it('writes another trace for another seed', async () => {
+  const [one, other] = await tracesOf([4711, 4712]);
+  expect(other).not.toBe(one);
 });

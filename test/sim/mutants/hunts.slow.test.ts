@@ -3,6 +3,7 @@
  * seed that found the bug last, and continues with the following seeds, because a change of the product can move it.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import '../../support/suite/late-optimizer.js';
 import { Simulator } from '../runner.js';
 import { FOUND_AT } from './found-at.js';
 import { hunt } from './hunt.js';

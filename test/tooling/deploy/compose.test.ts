@@ -1,6 +1,6 @@
 /**
  * The compose files. compose.yaml: three members with matching settings, an S3 server, and secrets and a bucket that are created first.
- * test/system/integration/compose.test.ts starts the nodes with these settings.
+ * test/system/integration/compose.slow.test.ts starts the nodes with these settings.
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
