@@ -49,7 +49,7 @@ export interface Inspection {
   /** The first that applies: DAMAGE, INCOMPLETE, RESIDUE, UNCLEAR, OK. */
   readonly verdict: 'DAMAGE' | 'INCOMPLETE' | 'RESIDUE' | 'UNCLEAR' | 'OK';
   readonly description: string;
-  /** The Sexton cluster that owns the bucket. '' = its marker cannot be read. Undefined: there is none. */
+  /** The Sexton cluster that owns the bucket. '' = its marker cannot be read. Undefined: no cluster owns it. */
   readonly clusterId: string | undefined;
   /** Empty: every listing and every read has succeeded. */
   readonly incompleteReasons: readonly string[];

@@ -42,7 +42,7 @@ export class DeadlineTimer {
   #timer: Timer | undefined;
   #firesAtMs = Infinity;
 
-  /** `expire` ends everything that is due at `nowMs`, and returns the next deadline; Infinity = there is none. */
+  /** `expire` ends everything that is due at `nowMs`, and returns the next deadline; Infinity if nothing waits. */
   constructor(clock: Clock, expire: (nowMs: number) => number) {
     this.#clock = clock;
     this.#expire = expire;

@@ -7,8 +7,8 @@
  *   <prefix>.stream.json                             in versions without that folder
  *
  * For Parseable a stream exists exactly if one of these objects exists. Each node writes its object before it uploads its
- * first event. A node that loads a stream again copies an existing object, including `created-at`. Only if there is none
- * does it create a new one, with a new `created-at`.
+ * first event. A node that loads a stream again copies an existing object, including `created-at`. It creates a new one,
+ * with a new `created-at`, only if it finds no object to copy.
  */
 import type { StreamMetadata } from '../bucket-layout.js';
 

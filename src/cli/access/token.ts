@@ -39,7 +39,7 @@ const CREATE_FLAGS = [
   flag('--role <role>', 'what it allows; required without --rotate', { choices: ROLES }),
   flag('--rotate', 'give a principal in --entry-to one more token; its old ones stay valid'),
   flag('--token-to <file>', 'write the token to a new file, and do not show it'),
-  flag('--entry-to <file>', 'add the entry to this access file; create it if there is none'),
+  flag('--entry-to <file>', 'add the entry to this access file; create the file if it is missing'),
 ];
 type CreateFlags = FlagValues<typeof CREATE_FLAGS>;
 

@@ -23,7 +23,7 @@ const HELP = `
 Runs a member, the helper and the gateway, and restarts a part that ends. The store, the login and the address come from
 Parseable's own variables: P_S3_*, P_AZR_*, P_FS_DIR, P_USERNAME, P_PASSWORD, P_ADDR and P_MODE.
 
-The first start waits for Parseable, adopts its streams, and sets the recommended policy if there is none. It deletes
+The first start waits for Parseable, adopts its streams, and sets the recommended policy unless one exists. It deletes
 nothing. Later starts change nothing. Every other setting of 'serve', 'parseable sync' and 'parseable gateway' can be given
 as its SEXTON_ variable. On a terminal the parts log to files in --data-dir, elsewhere to stdout and stderr.
 
