@@ -1,5 +1,6 @@
 /** What the probes of all stores share. */
 import { setTimeout } from 'node:timers/promises';
+import { allInOrder } from '../shared/all-in-order.js';
 import { clearScratch } from '../shared/destruction-gate.js';
 import {
   ObjectStoreError,
@@ -67,7 +68,7 @@ async function findFault(
   const key = base + HARD_NAME;
   const folder = key.slice(0, key.lastIndexOf('/') + 1);
   const plain = `${base}date`;
-  for (const options of [{ prefix: plain }, { prefix: plain, delimiter: '/' }, { prefix: folder }] as const) {
+  const faultOf = async (options: ListOptions): Promise<string | undefined> => {
     let name = await firstName(list, options);
     for (const waitMs of waitsMs) {
       if (name !== undefined) break;
@@ -75,10 +76,11 @@ async function findFault(
       name = await firstName(list, options);
     }
     if (name === undefined) return `does not show ${JSON.stringify(key)}, which was just written`;
-    if (name !== key && !(name === folder && 'delimiter' in options))
-      return `shows ${JSON.stringify(key)} as ${JSON.stringify(name)}`;
-  }
-  return undefined;
+    if (name === key || (name === folder && 'delimiter' in options)) return undefined;
+    return `shows ${JSON.stringify(key)} as ${JSON.stringify(name)}`;
+  };
+  const forms = [{ prefix: plain }, { prefix: plain, delimiter: '/' }, { prefix: folder }] as const;
+  return (await allInOrder(forms.map(faultOf))).find((fault) => fault !== undefined);
 }
 
 async function firstName(list: List, options: ListOptions): Promise<string | undefined> {

@@ -3,9 +3,11 @@
  * refuse CRC32, or have no batches. Headers and product names are not trusted.
  *
  * The probe fails if no purge could finish. Everything that needs no object is checked first, so that a probe that fails again and
- * again leaves nothing behind in a bucket that does not let go of objects.
+ * again leaves nothing behind in a bucket that does not let go of objects. Experiments that do not depend on each other run in parallel,
+ * because a new leader purges nothing before its probe has ended.
  */
 import { randomUUID } from 'node:crypto';
+import { allInOrder } from '../../shared/all-in-order.js';
 import { clearScratch } from '../../shared/destruction-gate.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import {
@@ -69,11 +71,14 @@ interface Access {
 async function checkAccess(options: ProbeOptions, call: CallOptions): Promise<Access> {
   const { transport, scratch } = options;
   const firstKey = { prefix: SCRATCH_PREFIX, maxKeys: 1 };
-  // The listing comes first, because it gives the best message for a missing or forbidden bucket.
-  await listObjects(transport, firstKey, call);
-  const versioning = await readVersioning(options, call);
-  // Every purge ends with a listing of versions, because versioning may have been switched on since the last probe.
-  const listsVersions = await isSupported(listVersions(transport, firstKey, call));
+  const [, versioning, listsVersions, multipartUploads] = await allInOrder([
+    // The listing comes first, because it gives the best message for a missing or forbidden bucket.
+    listObjects(transport, firstKey, call),
+    readVersioning(options, call),
+    // Every purge ends with a listing of versions, because versioning may have been switched on since the last probe.
+    isSupported(listVersions(transport, firstKey, call)),
+    isSupported(listUploads(transport, firstKey, call)),
+  ]);
   const isVersioned = versioning === 'enabled' || versioning === 'suspended';
   if (isVersioned && !listsVersions)
     throw new ObjectStoreError(
@@ -81,7 +86,6 @@ async function checkAccess(options: ProbeOptions, call: CallOptions): Promise<Ac
       undefined,
       `${transport.where} has versions, but the server cannot list them`,
     );
-  const multipartUploads = await isSupported(listUploads(transport, firstKey, call));
   if (isVersioned) await mayDelete(options, `${scratch.prefix}absent`, 'null', call);
   await mayDelete(options, `${scratch.prefix}absent`, undefined, call);
   return { versioning: listsVersions ? versioning : 'never', listsVersions, multipartUploads };
@@ -89,23 +93,27 @@ async function checkAccess(options: ProbeOptions, call: CallOptions): Promise<Ac
 
 export async function probe(options: ProbeOptions, call: CallOptions): Promise<Capabilities> {
   const { transport, dialect, scratch, config } = options;
-  const access = await checkAccess(options, call);
+  const [access] = await allInOrder([checkAccess(options, call), scratch.findLock(call)]);
   const { multipartUploads } = access;
-  await scratch.findLock(call);
   const first = await findEncryption(options, call);
   const limits = await checkFirstObject(options, access, first, call);
   await findDialect(options, first, call);
   const versioning =
     access.versioning ?? (await versioningByListing(options, scratch.isLocked ? LOCK_NOTE_KEY : first, call));
-  const honoursCreateOnly = await beginCreateOnly(options, versioning, call);
-  const hasConditions = await findConditions(options, call);
-  const conditionalDelete = hasConditions && (await mayReadData(options, call));
-  const requestExpiry = await honoursExpiry(options, call);
-  const deleteBatchMax = await findBatchMax(options, config.deleteBatchMax, versioning !== 'never', call);
   const uploadKey = `${scratch.prefix}upload/${HARD_NAME}`;
-  if (multipartUploads)
-    limits.push(...(await findUploadDialect(options, uploadKey, scratch.staleBeforeMs, call)));
-  else limits.push('the store cannot list unfinished uploads, and purges leave them');
+  const [conditionalCreate, hasConditions, mayRead, requestExpiry, deleteBatchMax, uploadLimits] =
+    await allInOrder([
+      honoursCreateOnly(options, versioning, call),
+      findConditions(options, call),
+      mayReadData(options, call),
+      honoursExpiry(options, call),
+      findBatchMax(options, config.deleteBatchMax, versioning !== 'never', call),
+      multipartUploads
+        ? findUploadDialect(options, uploadKey, scratch.staleBeforeMs, call)
+        : ['the store cannot list unfinished uploads, and purges leave them'],
+    ]);
+  const conditionalDelete = hasConditions && mayRead;
+  limits.push(...uploadLimits);
   if (hasConditions && !conditionalDelete)
     limits.push('deletes have no condition, because that needs s3:GetObject for all objects');
   if (scratch.isLocked)
@@ -117,7 +125,7 @@ export async function probe(options: ProbeOptions, call: CallOptions): Promise<C
     versioning,
     conditionalDelete,
     conditionalBatches: conditionalDelete && dialect.batches && dialect.batchConditions,
-    conditionalCreate: await honoursCreateOnly(),
+    conditionalCreate,
     requestExpiry,
     deleteBatchMax,
     multipartUploads,
@@ -249,35 +257,31 @@ async function mayReadData({ calls }: ProbeOptions, call: CallOptions): Promise<
 }
 
 /**
- * The server must refuse to create an object that exists (P9). This writes the object, and returns the rest of the experiment, which has
- * to wait. The result is therefore kept. It depends on the versioning: radosgw 16 ignores the condition in versioned buckets.
+ * The server must refuse to create an object that exists (P9). The experiment has to wait, and its result is therefore kept. It depends on
+ * the versioning: radosgw 16 ignores the condition in versioned buckets.
  */
-async function beginCreateOnly(
-  { calls, scratch, clock, createOnly, sameKeyWaitMs }: ProbeOptions,
+async function honoursCreateOnly(
+  { calls, scratch, createOnly, sameKeyWaitMs }: ProbeOptions,
   versioning: Versioning,
   call: CallOptions,
-): Promise<() => Promise<boolean>> {
-  if (createOnly.has(versioning) || scratch.isLocked)
-    return () => Promise.resolve(createOnly.get(versioning) ?? false);
+): Promise<boolean> {
+  if (createOnly.has(versioning) || scratch.isLocked) return createOnly.get(versioning) ?? false;
   const key = await scratch.put('create', call);
-  const againMs = clock.monotonicMs() + sameKeyWaitMs;
-  return async () => {
-    await pause(Math.max(againMs - clock.monotonicMs(), 0), call);
-    let isHonoured = false;
-    try {
-      await calls.put(
-        key,
-        Buffer.from('again\n'),
-        { createOnly: true },
-        { doing: 'creating a scratch object', call },
-      );
-    } catch (error) {
-      if (!isRefusal(error)) throw error;
-      isHonoured = error.kind === 'PRECONDITION_FAILED';
-    }
-    createOnly.set(versioning, isHonoured);
-    return isHonoured;
-  };
+  await pause(sameKeyWaitMs, call);
+  let isHonoured = false;
+  try {
+    await calls.put(
+      key,
+      Buffer.from('again\n'),
+      { createOnly: true },
+      { doing: 'creating a scratch object', call },
+    );
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+    isHonoured = error.kind === 'PRECONDITION_FAILED';
+  }
+  createOnly.set(versioning, isHonoured);
+  return isHonoured;
 }
 
 // -------------------------- deletes: the form that the server accepts, and the fences that it enforces
@@ -334,10 +338,10 @@ async function findConditions(options: ProbeOptions, call: CallOptions): Promise
 async function honoursCondition(options: ProbeOptions, name: string, call: CallOptions): Promise<boolean> {
   const { scratch } = options;
   const key = await scratch.put(name, call);
-  const isWrongAccepted = await isAccepted({ key, ifMatch: WRONG_ETAG }, options, call);
+  if (await isAccepted({ key, ifMatch: WRONG_ETAG }, options, call)) return false;
   const kept = await scratch.listed(key, call);
   // Without etags in listings, a purge has no condition to send.
-  if (kept?.etag === undefined || isWrongAccepted) return false;
+  if (kept?.etag === undefined) return false;
   return (
     (await isAccepted({ key, ifMatch: kept.etag }, options, call)) &&
     (await scratch.listed(key, call)) === undefined

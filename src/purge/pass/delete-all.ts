@@ -6,6 +6,7 @@
  *    +-----------------------------------+ (a few rounds)
  */
 import { ObjectStoreError } from '../../objectstore/object-store.js';
+import { allInOrder } from '../../shared/all-in-order.js';
 import { abortUploads } from './abort-uploads.js';
 import { deletePart } from './delete-part.js';
 import { PurgeFailure } from '../failure.js';
@@ -90,7 +91,7 @@ export async function findLeft(
 ): Promise<
   { readonly kind: 'object' | 'object without version' | 'version'; readonly key: string } | undefined
 > {
-  const [object, version] = await bothOrFirstError(firstObjectLeft(deletion), versionLeft(deletion));
+  const [object, version] = await allInOrder([firstObjectLeft(deletion), versionLeft(deletion)]);
   if (object !== undefined)
     return { kind: version === undefined ? 'object without version' : 'object', key: object };
   if (version !== undefined) return { kind: 'version', key: version };
@@ -110,12 +111,4 @@ async function versionLeft(deletion: PrefixDeletion): Promise<string | undefined
     if (unsupported && deletion.env.capabilities().versioning === 'never') return undefined;
     throw error;
   }
-}
-
-/** Like Promise.all, but both promises have settled when it throws. */
-async function bothOrFirstError<A, B>(first: Promise<A>, second: Promise<B>): Promise<readonly [A, B]> {
-  const [one, two] = await Promise.allSettled([first, second]);
-  if (one.status === 'rejected') throw one.reason;
-  if (two.status === 'rejected') throw two.reason;
-  return [one.value, two.value];
 }
