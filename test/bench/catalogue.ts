@@ -6,6 +6,7 @@ import { DISTURBED_WRITE_BENCHES } from './benches/disturbed-writes.js';
 import { gatewayBench } from './benches/gateway.js';
 import { growthBench } from './benches/growth.js';
 import { idleBench } from './benches/idle.js';
+import { largePurgeBench } from './benches/large-purge.js';
 import { LEADER_LOSS_BENCHES } from './benches/leader-loss.js';
 import { largeBench, listBench, memoryBench, restartBench } from './benches/many-records.js';
 import { PURGE_BENCHES } from './benches/purges.js';
@@ -36,6 +37,7 @@ export const BENCHES: readonly Bench[] = [
   sessionsBench,
   gatewayBench,
   ...PURGE_BENCHES,
+  largePurgeBench,
 ];
 
 /** Benchmarks that print their own results and have their own settings, described at the top of each file. */

@@ -4,11 +4,21 @@ import type { AddressInfo } from 'node:net';
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+/** The times are those of `performance.now()`. */
+export interface TimedRequest {
+  readonly text: string;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
 export class DelayingProxy {
+  /** In the order of their ends. The reader empties it. */
+  readonly requests: TimedRequest[];
   readonly #server: Server;
   readonly #agent: Agent;
 
-  private constructor(server: Server, agent: Agent) {
+  private constructor(server: Server, agent: Agent, requests: TimedRequest[]) {
+    this.requests = requests;
     this.#server = server;
     this.#agent = agent;
   }
@@ -17,7 +27,11 @@ export class DelayingProxy {
   static async start(target: string, delayMs: number): Promise<DelayingProxy> {
     const { hostname, port } = new URL(target);
     const agent = new Agent({ keepAlive: true });
+    const requests: TimedRequest[] = [];
     const server = createServer((incoming, outgoing) => {
+      const startMs = performance.now();
+      const text = `${incoming.method} ${incoming.url?.replaceAll(/X-Amz-[^&]*&?/g, '')}`;
+      outgoing.on('finish', () => requests.push({ text, startMs, endMs: performance.now() }));
       void sleep(delayMs).then(() => {
         // A program that was stopped has closed its connections.
         if (outgoing.destroyed) return;
@@ -32,7 +46,7 @@ export class DelayingProxy {
       });
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    return new DelayingProxy(server, agent);
+    return new DelayingProxy(server, agent, requests);
   }
 
   get url(): string {
@@ -44,4 +58,16 @@ export class DelayingProxy {
     this.#server.closeAllConnections();
     await new Promise((resolve) => this.#server.close(resolve));
   }
+}
+
+/** The longest chain of requests in which each began after the one before had ended. `requests`: in the order of their ends. */
+export function roundTripsOf(requests: readonly TimedRequest[]): number {
+  let count = 0;
+  let lastEndMs = -Infinity;
+  for (const { startMs, endMs } of requests) {
+    if (startMs < lastEndMs) continue;
+    count++;
+    lastEndMs = endMs;
+  }
+  return count;
 }

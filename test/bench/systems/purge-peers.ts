@@ -40,7 +40,7 @@ export async function openPurgePeers(context: Context, store: PurgeStore): Promi
 }
 
 /** Knows all keys, and has signed full batches before the time starts. It lists nothing and proves nothing. */
-async function bareDeletes(context: Context, { url }: PurgeStore): Promise<PurgePeer> {
+export async function bareDeletes(context: Context, { url }: Pick<PurgeStore, 'url'>): Promise<PurgePeer> {
   const config = resolveObjectStoreConfig(parseObjectStoreUrl(url), CREDENTIALS);
   const store = await openObjectStore(config, { clock: systemClock, logger: silentLogger });
   context.cleanup.add(() => store.close());

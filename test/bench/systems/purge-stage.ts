@@ -1,5 +1,6 @@
 /** A Sexton cluster and a bucket in this process, for purges of a chosen size. */
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
+import type { SextonClient } from '../../../src/client/index.js';
 import { parseableObjects } from '../../../src/demo/parseable-layout.js';
 import type { Context } from '../suite/bench.js';
 import { SextonSystem } from './sexton-system.js';
@@ -50,14 +51,18 @@ export class PurgeStage {
 
   /** Resolves when the stream is PURGED. */
   async purge(name: string): Promise<void> {
-    const { client } = this.system;
-    await client.deleteStream({ name, gracePeriodMs: 0 });
-    await until(
-      `${name} is purged`,
-      async () => ((await client.getStream({ name })).stream.state === 'PURGED' ? true : undefined),
-      PURGE_TIMEOUT_MS,
-    );
+    await purge(this.system.client, name);
     // The endpoint remembers every delete request.
     this.#endpoint.deletes.length = 0;
   }
+}
+
+/** Deletes the stream, and resolves when it is PURGED. */
+export async function purge(client: SextonClient, name: string): Promise<void> {
+  await client.deleteStream({ name, gracePeriodMs: 0 });
+  await until(
+    `${name} is purged`,
+    async () => ((await client.getStream({ name })).stream.state === 'PURGED' ? true : undefined),
+    PURGE_TIMEOUT_MS,
+  );
 }

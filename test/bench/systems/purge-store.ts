@@ -4,9 +4,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { freePorts } from '../../../src/demo/local-cluster.js';
 import type { LayoutObject } from '../../../src/demo/parseable-layout.js';
+import { OWNERSHIP_MARKER_KEY } from '../../../src/objectstore/reserved-keys.js';
 import { startProcess } from '../../support/run-process.js';
 import type { Context } from '../suite/bench.js';
-import { DelayingProxy } from './delaying-proxy.js';
+import { DelayingProxy, type TimedRequest } from './delaying-proxy.js';
 import { until } from './waiting.js';
 
 export const BUCKET = 'bench';
@@ -18,10 +19,19 @@ export class PurgeStore {
   /** With the delay, if there is one. */
   readonly endpoint: string;
   readonly pid: number;
+  /** See {@link DelayingProxy.requests}. Empty without a delay. */
+  readonly delayed: TimedRequest[];
   readonly #bucket: string;
   readonly #accessLog: string;
 
-  private constructor(endpoint: string, pid: number, bucket: string, accessLog: string) {
+  private constructor(
+    endpoint: string,
+    pid: number,
+    bucket: string,
+    accessLog: string,
+    delayed: TimedRequest[],
+  ) {
+    this.delayed = delayed;
     this.endpoint = endpoint;
     this.pid = pid;
     this.#bucket = bucket;
@@ -59,7 +69,7 @@ export class PurgeStore {
     await until('versitygw answers', async () => (await fetch(url)).text(), 30_000);
     const proxy = delayMs === 0 ? undefined : await DelayingProxy.start(url, delayMs);
     context.cleanup.add(() => proxy?.stop());
-    return new PurgeStore(proxy?.url ?? url, child.pid ?? 0, bucket, accessLog);
+    return new PurgeStore(proxy?.url ?? url, child.pid ?? 0, bucket, accessLog, proxy?.requests ?? []);
   }
 
   /** The value of `--object-store`. */
@@ -85,6 +95,11 @@ export class PurgeStore {
   async clear(): Promise<void> {
     for (const name of readdirSync(this.#bucket))
       if (!name.startsWith('.')) await rm(join(this.#bucket, name), { recursive: true });
+  }
+
+  /** For a new cluster. */
+  async removeOwnerMarker(): Promise<void> {
+    await rm(join(this.#bucket, OWNERSHIP_MARKER_KEY), { force: true });
   }
 
   /** The number of requests that the server has answered since the last call. */
