@@ -7,7 +7,12 @@ import { systemRandom } from '../shared/random.js';
 import { encodeBackup } from './backup-file.js';
 import { onlineBackup } from './backup-frames.js';
 import { openBackupPlace } from './backup-place.js';
-import { type BackupMetrics, type BackupScheduleDeps, runBackupSchedule } from './schedule.js';
+import {
+  type BackupMetrics,
+  type BackupScheduleDeps,
+  runBackupSchedule,
+  runRecentBackups,
+} from './schedule.js';
 
 /** What {@link ServeHooks.whileLeading} may use. */
 export interface LeadingNode {
@@ -20,24 +25,38 @@ export interface LeadingNode {
 /** The leader has a majority already when it begins. */
 const CONFIRM_MS_MAX = 30_000;
 
+type Schedule = Pick<BackupScheduleDeps, 'place' | 'everyMs' | 'keepCount' | 'random'>;
+
 export function backUpWhileLeading(
-  { cluster, clock, logger, backupMetrics: metrics }: LeadingNode,
-  schedule: Pick<BackupScheduleDeps, 'place' | 'everyMs' | 'keepCount' | 'random'>,
+  node: LeadingNode,
+  schedule: Schedule,
   leading: AbortSignal,
 ): Promise<void> {
-  return runBackupSchedule(
-    {
-      ...schedule,
-      clusterId: cluster.clusterId,
-      clusterUid: () => cluster.clusterUid(),
-      isPaused: async () => (await cluster.leaderView())?.summary.purgesPaused ?? true,
-      clock,
-      logger: logger.child({ component: 'backup' }),
-      metrics,
-      backup: (signal) => encodeBackup(onlineBackup(cluster, clock, { deadlineMs: CONFIRM_MS_MAX, signal })),
-    },
-    leading,
-  );
+  return runBackupSchedule(depsOf(node, schedule), leading);
+}
+
+function backUpWhileAlone(node: LeadingNode, schedule: Schedule, leading: AbortSignal): Promise<void> {
+  const soleRevision = async (): Promise<number | undefined> => {
+    const { core, revision } = await node.cluster.nodeView();
+    return core.configuration.voters.length === 1 ? revision : undefined;
+  };
+  return runRecentBackups(depsOf(node, schedule), soleRevision, leading);
+}
+
+function depsOf(
+  { cluster, clock, logger, backupMetrics: metrics }: LeadingNode,
+  schedule: Schedule,
+): BackupScheduleDeps {
+  return {
+    ...schedule,
+    clusterId: cluster.clusterId,
+    clusterUid: () => cluster.clusterUid(),
+    isPaused: async () => (await cluster.leaderView())?.summary.purgesPaused ?? true,
+    clock,
+    logger: logger.child({ component: 'backup' }),
+    metrics,
+    backup: (signal) => encodeBackup(onlineBackup(cluster, clock, { deadlineMs: CONFIRM_MS_MAX, signal })),
+  };
 }
 
 export interface ScheduledBackupSettings {
@@ -53,6 +72,11 @@ export async function openScheduledBackups(
   env: Environment,
 ): Promise<(node: LeadingNode, signal: AbortSignal) => Promise<void>> {
   const place = await openBackupPlace(location, env, '--backup-to');
-  return (node, leading) =>
-    backUpWhileLeading(node, { place, everyMs, keepCount, random: systemRandom }, leading);
+  const schedule = { place, everyMs, keepCount, random: systemRandom };
+  return async (node, leading) => {
+    await Promise.all([
+      backUpWhileLeading(node, schedule, leading),
+      backUpWhileAlone(node, schedule, leading),
+    ]);
+  };
 }

@@ -1,13 +1,15 @@
 /**
  * Backups at regular times, made by the leader. The place itself says when the last one was made, so the rhythm survives a change of the
  * leader, and two leaders that follow each other quickly do not both make one.
+ *
+ * The only member of a cluster also saves its recent changes, because no other disk has them.
  */
 import { backoffMs } from '../shared/backoff.js';
 import { type Clock, sleep } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
 import { isUnrecoverable } from '../shared/fatal.js';
 import type { Random } from '../shared/random.js';
-import { HOUR_MS, MINUTE_MS } from '../shared/time-units.js';
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../shared/time-units.js';
 import { BackupPruner, type PruneDeps } from './prune.js';
 
 const RETRY = { initialMs: MINUTE_MS, maxMs: HOUR_MS };
@@ -18,6 +20,10 @@ const TIME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
 const UID_POLL_MS = 200;
 const UID_POLLS_MAX = 150;
 const SUFFIX = '.backup';
+/** Backups of recent changes are counted separately, so that a burst of changes does not push out the regular ones. */
+const RECENT = { suffix: '.recent.backup', keepCount: 2, pauseMsMin: 30 * SECOND_MS };
+/** The pause after such a backup is at least this multiple of its duration, which limits the load for a large catalog. */
+const RECENT_PAUSE_FACTOR = 20;
 
 export interface BackupMetrics {
   /** A backup that began at `atMs` (wall clock) is complete. */
@@ -38,17 +44,54 @@ export interface BackupScheduleDeps extends PruneDeps {
 
 /** Runs until the signal fires. Never rejects, except for an error that must end the process. */
 export async function runBackupSchedule(deps: BackupScheduleDeps, signal: AbortSignal): Promise<void> {
-  const { clock, random, logger, metrics, place } = deps;
+  const { clock } = deps;
   const pruner = new BackupPruner(deps);
   // A new cluster gets its uid in its first moments. A backup without it would never be removed.
   for (let polls = 0; polls < UID_POLLS_MAX && deps.clusterUid() === undefined && !signal.aborted; polls++)
     await sleep(clock, UID_POLL_MS, signal);
+  await repeat(deps, signal, async () => {
+    const waitMs = await untilDueMs(deps);
+    if (waitMs === 0) await makeBackup(deps, SUFFIX, pruner, signal);
+    return waitMs;
+  });
+}
+
+/**
+ * Saves a backup soon after each change. `soleRevision` returns the revision of the catalog, or undefined if other members have a
+ * copy. Ends like {@link runBackupSchedule}.
+ */
+export async function runRecentBackups(
+  deps: BackupScheduleDeps,
+  soleRevision: () => Promise<number | undefined>,
+  signal: AbortSignal,
+): Promise<void> {
+  const { clock } = deps;
+  const pruner = new BackupPruner({ ...deps, keepCount: RECENT.keepCount });
+  // Unknown at first: the process may have ended between a change and its backup.
+  let savedRevision: number | undefined;
+  await sleep(clock, RECENT.pauseMsMin, signal);
+  await repeat(deps, signal, async () => {
+    const startMs = clock.monotonicMs();
+    const revision = await soleRevision();
+    if (revision !== undefined && revision !== savedRevision) {
+      await makeBackup(deps, RECENT.suffix, pruner, signal);
+      savedRevision = revision;
+    }
+    return Math.max(RECENT.pauseMsMin, (clock.monotonicMs() - startMs) * RECENT_PAUSE_FACTOR);
+  });
+}
+
+/** `step` returns the time until its next call. */
+async function repeat(
+  { clock, random, logger, metrics, place }: BackupScheduleDeps,
+  signal: AbortSignal,
+  step: () => Promise<number>,
+): Promise<void> {
   let failures = 0;
   while (!signal.aborted) {
     let waitMs;
     try {
-      waitMs = await untilDueMs(deps);
-      if (waitMs === 0) await makeBackup(deps, pruner, signal);
+      waitMs = await step();
       failures = 0;
     } catch (error) {
       if (signal.aborted) return;
@@ -71,8 +114,8 @@ export async function runBackupSchedule(deps: BackupScheduleDeps, signal: AbortS
 }
 
 /** Names from the future come from a wrong clock. They must neither hold back new backups nor push them out. */
-function backupsUntil(untilMs: number, clusterId: string, names: readonly string[]) {
-  return backupsOf(clusterId, names).filter(({ atMs }) => atMs <= untilMs);
+function backupsUntil(untilMs: number, clusterId: string, names: readonly string[], suffix = SUFFIX) {
+  return backupsOf(clusterId, names, suffix).filter(({ atMs }) => atMs <= untilMs);
 }
 
 async function untilDueMs({ place, clusterId, clock, everyMs }: BackupScheduleDeps): Promise<number> {
@@ -83,12 +126,13 @@ async function untilDueMs({ place, clusterId, clock, everyMs }: BackupScheduleDe
 
 async function makeBackup(
   deps: BackupScheduleDeps,
+  suffix: string,
   pruner: BackupPruner,
   signal: AbortSignal,
 ): Promise<void> {
   const { clusterId, place, backup, clock, logger, metrics } = deps;
   const atMs = clock.wallMs();
-  const name = backupName(clusterId, atMs);
+  const name = backupName(clusterId, atMs, suffix);
   let sizeBytes = 0;
   async function* counted(): AsyncGenerator<Uint8Array> {
     for await (const bytes of backup(signal)) {
@@ -101,7 +145,7 @@ async function makeBackup(
   metrics.saved(atMs, sizeBytes);
   logger.info({ event: 'backup.saved', place: place.description, name, sizeBytes }, 'scheduled backup saved');
   // Only after a success: a place whose newest backups cannot be written keeps its old ones.
-  const saved = backupsUntil(atMs, clusterId, await place.list());
+  const saved = backupsUntil(atMs, clusterId, await place.list(), suffix);
   await pruner.prune(
     saved.map((each) => each.name),
     signal,
@@ -109,21 +153,22 @@ async function makeBackup(
 }
 
 /** `CLUSTER-20261221T041500Z.backup`, in UTC. */
-export function backupName(clusterId: string, atMs: number): string {
+export function backupName(clusterId: string, atMs: number, suffix = SUFFIX): string {
   const time = new Date(atMs).toISOString().replace(/\.\d+/, '').replaceAll(/[-:]/g, '');
-  return `${clusterId}-${time}${SUFFIX}`;
+  return `${clusterId}-${time}${suffix}`;
 }
 
 /** The scheduled backups under this cluster's name, oldest first. Everything else in the place is left alone. */
 export function backupsOf(
   clusterId: string,
   names: readonly string[],
+  suffix = SUFFIX,
 ): readonly { readonly name: string; readonly atMs: number }[] {
   const start = `${clusterId}-`;
   return names
     .flatMap((name) => {
-      if (!name.startsWith(start) || !name.endsWith(SUFFIX)) return [];
-      const time = TIME.exec(name.slice(start.length, -SUFFIX.length));
+      if (!name.startsWith(start) || !name.endsWith(suffix)) return [];
+      const time = TIME.exec(name.slice(start.length, -suffix.length));
       const atMs = time === null ? NaN : Date.parse(time[0].replace(TIME, '$1-$2-$3T$4:$5:$6Z'));
       return Number.isNaN(atMs) ? [] : [{ name, atMs }];
     })

@@ -5,7 +5,7 @@
 import type { KeyRules } from './bucket-layout.js';
 
 /** The name of a scheduled backup (`backup/schedule.ts`). */
-const BACKUP_NAME = /-\d{8}T\d{6}Z\.backup$/;
+const BACKUP_NAME = /-\d{8}T\d{6}Z(?:\.recent)?\.backup$/;
 
 /** What the key, `relative` to the prefix, is a sign of. Undefined: it may be the stream's own. */
 export function foreignSignOf(keys: KeyRules, relative: string): string | undefined {

@@ -2,7 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { BackupPlace } from '../../../src/backup/backup-place.js';
-import { backupName, backupsOf, runBackupSchedule } from '../../../src/backup/schedule.js';
+import { backupName, backupsOf, runBackupSchedule, runRecentBackups } from '../../../src/backup/schedule.js';
+import { CAUTIOUS_KEYS } from '../../../src/bucket-layout/default-layout.js';
+import { foreignSignOf } from '../../../src/bucket-layout/foreign-data.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { VirtualClock } from '../../support/clocks.js';
 import { backupFixture } from './support.js';
@@ -76,7 +78,7 @@ async function* backup(): AsyncGenerator<Uint8Array> {
   yield await Promise.resolve(Buffer.from('content'));
 }
 
-function lead(): void {
+function lead(run = runBackupSchedule): void {
   const metrics = {
     saved: () => undefined,
     failed: () => {
@@ -84,7 +86,7 @@ function lead(): void {
     },
   };
   running.push(
-    runBackupSchedule(
+    run(
       {
         ...{ clusterId: 'logs', place, everyMs: HOUR_MS, keepCount: 3, backup, clock, metrics },
         random: { next: () => 0 },
@@ -104,6 +106,41 @@ const after = async (durationMs: number): Promise<void> => {
   clock.advanceSync(durationMs);
   await settled();
 };
+
+describe('backups of recent changes', () => {
+  let revision: number | undefined;
+  const leadAlone = () =>
+    lead((deps, signal) => runRecentBackups(deps, () => Promise.resolve(revision), signal));
+  const agesMs = () => backupsOf('logs', names, '.recent.backup').map(({ atMs }) => clock.wallMs() - atMs);
+  const agesSeconds = () => agesMs().map((ms) => Math.floor(ms / 1_000));
+
+  it('follow a change within 30 s, and never push out the regular ones', async () => {
+    const regular = [3, 2, 1].map((hours) => backupName('logs', clock.wallMs() - hours * HOUR_MS));
+    names = [...regular];
+    revision = 1;
+    leadAlone();
+    await after(30_000);
+    await after(30_000);
+    expect(agesSeconds()).toEqual([30]);
+    for (; revision < 120; revision++) await after(1_000);
+    await after(1_000);
+    expect(agesSeconds()).toEqual([30, 0]);
+    expect(names.slice(0, 3)).toEqual(regular);
+    expect(names.map((name) => foreignSignOf(CAUTIOUS_KEYS, name))).not.toContain(undefined);
+  });
+
+  it('are repeated after a failure, and not made if other members have a copy', async () => {
+    revision = undefined;
+    leadAlone();
+    await after(30_000);
+    expect(names).toEqual([]);
+    [revision, refuses] = [1, true];
+    await after(30_000);
+    refuses = false;
+    await after(60_000);
+    expect([failures, names.length]).toEqual([1, 1]);
+  });
+});
 
 describe('scheduled backups', () => {
   it('begin at once, follow each other at the interval, and the newest are kept', async () => {
