@@ -72,14 +72,15 @@ export async function awaitParseable(
   }
 }
 
-/** A new catalog under the owner's name would take the bucket for its own, without the holds and deletes. Throws FatalError. */
-export async function requireNewName(clusterId: string, store: Store, signal: AbortSignal): Promise<void> {
-  if ((await store.readOwner(signal)) !== clusterId) return;
-  throw new FatalError(
-    'OBJECT_STORE_UNUSABLE',
-    `${store.description} belongs to the Sexton cluster '${clusterId}', but --data-dir does not have its catalog. ${CONTINUE_ADVICE} ` +
-      `To replace it and lose its holds and deletes, choose another --cluster-id, and set SEXTON_TAKE_OVER_BUCKET_FROM=${clusterId}`,
-  );
+/** The cluster that owns the store, if a new catalog must not replace it: the holds and deletes of that cluster would be lost. */
+export async function ownerToContinue(
+  store: Store,
+  given: { readonly clusterId: string | undefined; readonly takeOverFrom: string | undefined },
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const owner = await store.readOwner(signal);
+  // Under the owner's name, a new catalog would take the marker for its own.
+  return owner === given.takeOverFrom && owner !== given.clusterId ? undefined : owner;
 }
 
 /** Returns the id of its deployment. */

@@ -21,7 +21,7 @@ import { HttpCaller, HttpFailure } from '../http-call.js';
 import {
   adoptStreams,
   awaitParseable,
-  requireNewName,
+  ownerToContinue,
   setPolicyIfNone,
   type Store,
   type Voice,
@@ -84,23 +84,32 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
 
   async function start(): Promise<void> {
     if (isFirstStart) await awaitParseable(deployment, store, settings.ca, hooks, signal);
-    for (const [flag, address] of Object.entries(listeners))
-      // No part calls the status page, so its port must not keep the gateway down later.
-      if (isFirstStart || flag !== '--http-listen') await requireFree(flag, address);
     const member = join(directory, MEMBER_DIRECTORY);
     // Other members would refuse an empty directory. The only member would begin again, without its holds and deletes.
     const beginsEmpty = onlyMember !== undefined && isEmpty(member);
-    if (isFirstStart && beginsEmpty && settings.clusterId !== undefined)
-      await requireNewName(settings.clusterId, store, signal);
-    const clusterId = await clusterIdOf(settings);
+    const given = {
+      clusterId: settings.clusterId,
+      takeOverFrom: settings.env['SEXTON_TAKE_OVER_BUCKET_FROM'],
+    };
+    // If the whole directory is lost, only the store shows that this is not a new installation.
+    const owner = isFirstStart && beginsEmpty ? await ownerToContinue(store, given, signal) : undefined;
+    const setsUp = isFirstStart && owner === undefined;
+    for (const [flag, address] of Object.entries(listeners))
+      // No part calls the status page, so its port must not keep the gateway down later.
+      if (setsUp || flag !== '--http-listen') await requireFree(flag, address);
+    if (owner !== undefined && settings.hasLogFiles) await mkdir(directory, { recursive: true, mode: 0o700 });
+    const clusterId = owner ?? (await clusterIdOf(settings));
     const keep = (name: PartName): Promise<void> => {
       const logFile = settings.hasLogFiles ? join(directory, `${name}.log`) : undefined;
       const env = environmentOf(name, settings, clusterId);
       return supervisor.keep(name, new ChildProgram([PROGRAM, ...COMMANDS[name]], env, logFile));
     };
     const keepMember = async (): Promise<void> => {
-      if (!isFirstStart && beginsEmpty) {
-        warn(`the catalog in ${member} is missing, and the member stays down; the gateway keeps running`);
+      if (!setsUp && beginsEmpty) {
+        warn(
+          `the catalog of the cluster '${clusterId}' is not in ${member}, and the member stays down; the gateway keeps running. ` +
+            'If the catalog is elsewhere, restart this command with that --data-dir',
+        );
       } else {
         await awaitDirectory(store, say, signal);
         await keep('member');
@@ -109,7 +118,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
       if (onlyMember !== undefined) warn(restoreAdvice(onlyMember, member, clusterId));
     };
     begin(keepMember());
-    if (isFirstStart) {
+    if (setsUp) {
       const leader = await client.leaderStatus({ signal });
       if (leader.clusterId !== clusterId)
         throw invalidArgument(
@@ -123,7 +132,8 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     }
     // On later starts the gateway does not wait for the member, because ingestion must not depend on it.
     begin(keep('gateway'));
-    begin(keep('helper'));
+    // A failure of the helper would end a first start.
+    if (owner === undefined) begin(keep('helper'));
     const problem = await awaitGateway(listeners['--gateway-listen'], signal);
     if (problem !== undefined) warn(`deletes are not possible yet; the gateway: ${problem}`);
     hooks.onStarted(problem === undefined);
@@ -202,7 +212,8 @@ function restoreAdvice(
   return `no other member has a copy of the catalog. If its disk does not come back, restore the newest backup under a new name (docs/backup.md):
   1. Move ${member} away, if it exists.
   2. Run: sexton restore BACKUP --cluster-id NEW --member-id ${id} --members ${id}=${address} --data-dir ${quoted(member)}
-  3. Restart this command, from now on with SEXTON_CLUSTER_ID=NEW and SEXTON_TAKE_OVER_BUCKET_FROM=${clusterId}`;
+  3. Restart this command, from now on with SEXTON_CLUSTER_ID=NEW and SEXTON_TAKE_OVER_BUCKET_FROM=${clusterId}
+Without a backup, do only step 3, with an empty --data-dir. That loses the holds and deletes, and adopts every complete stream again.`;
 }
 
 /** The id is random, so that a second installation does not take the bucket's ownership marker for its own. */

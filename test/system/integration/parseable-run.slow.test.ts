@@ -41,9 +41,9 @@ it('sets up once, only for the right login and store, and leaves no process behi
     ...['parseable', 'run', '--data-dir', join(directory, 'sexton'), '--http-listen', 'off'],
     ...['--listen', `127.0.0.1:${grpcPort}`, '--gateway-listen', `127.0.0.1:${gatewayPort}`],
   ];
-  const start = async (expected = 'Sexton is running') => {
+  const start = async (expected = 'Sexton is running', more = {}) => {
     output = '';
-    const started = spawn(process.execPath, [PROGRAM, ...args], { env });
+    const started = spawn(process.execPath, [PROGRAM, ...args], { env: { ...env, ...more } });
     child = started;
     for (const pipe of [started.stdout, started.stderr])
       pipe.on('data', (bytes) => (output += String(bytes)));
@@ -83,17 +83,23 @@ it('sets up once, only for the right login and store, and leaves no process behi
 
   const member = join(directory, 'sexton/member');
   await rm(member, { recursive: true });
-  const third = await start('sexton restore BACKUP');
-  await expect
-    .poll(async () => (await fetch(`http://127.0.0.1:${gatewayPort}/sexton/readyz`)).ok, PATIENCE)
-    .toBe(true);
-  expect(existsSync(member)).toBe(false);
-  third.kill('SIGTERM');
-  await once(third, 'close');
-
   const clusterId = (await readFile(join(directory, 'sexton/parseable-cluster-id'), 'utf8')).trim();
+  const runsOnlyGateway = async (more = {}) => {
+    const started = await start(`SEXTON_TAKE_OVER_BUCKET_FROM=${clusterId}`, more);
+    await expect
+      .poll(async () => (await fetch(`http://127.0.0.1:${gatewayPort}/sexton/readyz`)).ok, PATIENCE)
+      .toBe(true);
+    expect(existsSync(member)).toBe(false);
+    started.kill('SIGTERM');
+    await once(started, 'close');
+  };
+  await runsOnlyGateway();
   await rm(join(directory, 'sexton'), { recursive: true });
-  const sameName = await runProgram([...args, '--cluster-id', clusterId], env);
-  expect(sameName.code).toBe(EXIT_STATUS.OBJECT_STORE_UNUSABLE);
-  expect(sameName.stderr).toContain('does not have its catalog');
+  await runsOnlyGateway();
+  await runsOnlyGateway({ SEXTON_CLUSTER_ID: clusterId, SEXTON_TAKE_OVER_BUCKET_FROM: clusterId });
+
+  const last = await start(undefined, { SEXTON_CLUSTER_ID: 'new', SEXTON_TAKE_OVER_BUCKET_FROM: clusterId });
+  expect(await names()).toEqual(['api', 'web']);
+  last.kill('SIGTERM');
+  await once(last, 'close');
 }, 300_000);
