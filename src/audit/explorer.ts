@@ -31,6 +31,7 @@ import {
   lostNote,
   mixedNote,
   natureOf,
+  numberedNote,
   ownershipObstacle,
   recreatedNote,
   unclearNote,
@@ -298,9 +299,9 @@ export class PrefixExplorer {
         ? undefined
         : `it also contains objects that are not log data, such as ${JSON.stringify(besideKey)}`) ??
       others;
-    const hindrance = obstacle ?? futureNote(prefix, view) ?? mixed;
+    const hindrance = obstacle ?? futureNote(prefix, view) ?? mixed ?? numberedNote(prefix);
     const isForgotten = mixed === undefined && isPastIncarnation(prefix, view);
-    const residue = { obstacle: hindrance, note: isForgotten ? FORGOTTEN_NOTE : deletion };
+    const residue = { obstacle: hindrance, note: deletion };
     return [
       finding(isForgotten ? 'PURGED_PREFIX' : 'RESIDUE', prefix, contents.layout.totals(), ages(), residue),
     ];

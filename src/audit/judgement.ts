@@ -141,9 +141,22 @@ export function unprovenNote(
   isParseable: boolean,
 ): string | undefined {
   if (owner !== undefined || hasLogData(contents, isParseable)) return undefined;
-  const { tenant = '', name = 'NAME' } = nameOfPrefix(contents.prefix) ?? {};
-  const flags = `${tenant === '' ? '' : `--tenant ${quoted(tenant)} `}--prefix ${quoted(contents.prefix)}`;
-  return `only its number suggests a stream, and it may be a folder of another program. If it is a stream, run: sexton adopt ${quoted(name)} ${flags}`;
+  return `only its number suggests a stream, and it may be a folder of another program. If it is a stream, run: ${adoptCommand(contents.prefix)}`;
+}
+
+/**
+ * Why only a person can decide that a folder without a record or receipt may be purged. A stream in Sexton's own layout has no
+ * metadata, even while it is alive. Undefined: the folder is not in that layout.
+ */
+export function numberedNote(prefix: string): string | undefined {
+  return defaultIncarnationOf(prefix) === 0
+    ? undefined
+    : `another Sexton cluster may have assigned this numbered folder, and nothing shows that it was deleted. If it may be purged, run: ${adoptCommand(prefix)} --as deleted`;
+}
+
+function adoptCommand(prefix: string): string {
+  const { tenant = '', name = 'NAME' } = nameOfPrefix(prefix) ?? {};
+  return `sexton adopt ${quoted(tenant === '' ? name : `${tenant}/${name}`)} --prefix ${quoted(prefix)}`;
 }
 
 /** Why AdoptStream would refuse the prefix, whatever it contains; undefined: it would not. */

@@ -7,7 +7,7 @@
 import type { StreamRecord } from '../catalog/types.js';
 import type { AuditCatalog } from './catalog-port.js';
 import type { Finding } from './findings.js';
-import { finding, isLive, isTooYoung, type Ages } from './judgement.js';
+import { finding, isLive, isTooYoung, numberedNote, type Ages } from './judgement.js';
 import { nameOfPrefix, ownerByLooks } from '../bucket-layout/layouts.js';
 import { isHidden } from '../bucket-layout/segments.js';
 import { ListingFailed, type Lister } from './lister.js';
@@ -97,7 +97,7 @@ async function report(deps: UploadsDeps, { prefix, stream, isWhole, old, young }
       return;
     }
   }
-  const unowned = isLive(stream) ? 'the catalog has it' : await unownedObstacle(deps, prefix);
+  const unowned = isLive(stream) ? 'the catalog has it' : await unownedObstacle(deps, prefix, stream);
   for (const tally of [old, young]) {
     if (!tally.isEmpty)
       await put(finding('UNFINISHED_UPLOAD', prefix, tally.totals(), ages(), { stream, obstacle: unowned }));
@@ -105,14 +105,18 @@ async function report(deps: UploadsDeps, { prefix, stream, isWhole, old, young }
 }
 
 /** If the prefix has no objects, adopting it as DELETED aborts its uploads. */
-async function unownedObstacle({ lister }: UploadsDeps, prefix: string): Promise<string | undefined> {
+async function unownedObstacle(
+  { lister, catalog, signal }: UploadsDeps,
+  prefix: string,
+  purged: StreamRecord | undefined,
+): Promise<string | undefined> {
   if (nameOfPrefix(prefix) === undefined) return 'its name is not valid for a stream; give another name';
   try {
-    return (await lister.peek(prefix, 1)).length === 0
-      ? undefined
-      : 'see the other findings about this prefix';
+    if ((await lister.peek(prefix, 1)).length > 0) return 'see the other findings about this prefix';
   } catch (error) {
     if (error instanceof ListingFailed) return 'its objects could not be listed';
     throw error;
   }
+  const doubt = purged === undefined ? numberedNote(prefix) : undefined;
+  return doubt === undefined || (await catalog.hasReceipt(prefix, signal)) ? undefined : doubt;
 }

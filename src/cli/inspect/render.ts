@@ -161,10 +161,7 @@ export function nextSteps(inspection: Inspection, { url, envFile, minimumAgeMs }
   const age = minimumAgeMs !== DAY_MS && `--minimum-age ${formatDuration(minimumAgeMs).replace(' ', '')}`;
   const adopt = has('RESIDUE') && {
     command: line('sexton adopt --all --as deleted', age),
-    // The cluster judges by its own catalog, and later: it takes `web/2/` for residue, and young data has aged by then.
-    purpose: has('UNCLEAR')
-      ? 'a preview; it may also take what is UNCLEAR: read it before you add --yes'
-      : 'a preview; with --yes, it schedules the purges',
+    purpose: 'a preview; with --yes, it schedules the purges',
   };
   return [run, adopt, check, audit].filter((step) => step !== false);
 }

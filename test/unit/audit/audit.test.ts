@@ -87,7 +87,19 @@ describe('objects without an owner', () => {
     world.data(web.prefix.slice(0, -1));
     const { findings, said } = await world.audit();
     expect(said).toEqual([`PURGED_PREFIX ${web.prefix}`]);
-    expect(findings[0]).toMatchObject({ tenant: 'acme', name: 'web', adoptable: true });
+    expect(findings[0]).toMatchObject({ tenant: 'acme', name: 'web', adoptable: false });
+  });
+
+  it('leaves a numbered folder without a record or receipt to a person, and names the command', async () => {
+    const world = new World();
+    for (const name of ['a', 'b', 'c']) world.create(name, `${name}/`);
+    world.data('acme/shop/2');
+    world.bucket.putUpload(dataKey('parts/2'));
+    const { findings } = await world.audit();
+    expect(findings.map(({ adoptable, note }) => [adoptable, note?.replace(/.*run: /, '')]).sort()).toEqual([
+      [false, "sexton adopt 'acme/shop' --prefix 'acme/shop/2/' --as deleted"],
+      [false, "sexton adopt 'parts' --prefix 'parts/2/' --as deleted"],
+    ]);
   });
 
   it('refuses to adopt an incarnation with a future incarnation, because the catalog may be too old', async () => {

@@ -265,18 +265,15 @@ describe('the command', () => {
     });
   });
 
-  it('names what it has not checked, and warns that the adoption may take more than the residue', async () => {
+  it('names what it has not checked', async () => {
     const { stdout } = await run([
       'inspect',
       directoryWith({
         ...DEPLOYMENT,
         ...stream('own/7/'),
-        [`gone/${FILE}`]: 'PAR1',
-        [`shop/2/${FILE}`]: 'PAR1',
       }),
     ]);
     expect(stdout).toContain('no damage found; 1 live stream not checked;');
-    expect(stdout).toContain('it may also take what is UNCLEAR');
   });
 
   it('has the status 6 for damage', async () => {
