@@ -4,6 +4,7 @@
  *
  * The shell starts in an empty folder with the bucket in `bucket/`. It calls as the admin alice; `bob.token` is an operator's.
  * `setup/PAGE.sh` runs first and is not shown. The cluster has one member, unless that script has a line `# members: 3`.
+ * With a line `# access: open`, it has no access control.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -42,11 +43,12 @@ async function outputsOf(commands: readonly string[], setup: string): Promise<st
   const folder = await scratchDirectory();
   onTestFinished(() => rm(folder, { recursive: true }));
   mkdirSync(join(folder, 'bucket'));
+  const accessFlags = secure(folder);
   const running = await testCluster({
     clusterId: 'logs-eu-1',
     members: Number(/^# members: (\d)$/m.exec(setup)?.[1] ?? 1),
     objectStore: `local:${join(folder, 'bucket')}`,
-    serveArguments: secure(folder),
+    serveArguments: /^# access: open$/m.test(setup) ? [] : accessFlags,
   });
   onTestFinished(() => running.close());
   running.cluster.start();

@@ -41,7 +41,7 @@ const VARYING = [
   /(?<=\b(incarnation|revision|index|etag|term|commit|applied)"?:? +)[\da-f]+\b/g,
   /(?<=\/)\d+(?=\/)/g,
 ];
-const VARYING_COLUMN = /^(INCARNATION|REVISION|MATCH|ENTRIES BEHIND)$/;
+const VARYING_COLUMN = /^(INCARNATION|REVISION|MATCH|ENTRIES BEHIND|SESSION|DRAINED)$/;
 
 function masked(text: string): string {
   let titles: readonly string[] = [];

@@ -1,1 +1,2 @@
+# access: open
 mkdir sexton-data && ln -s ../bucket sexton-data/bucket
