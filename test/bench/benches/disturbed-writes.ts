@@ -56,6 +56,8 @@ const duringPurge: Bench = {
   open: async (context) => {
     const stage = await PurgeStage.start(context);
     const load = new Load(context, stage.system.target);
+    // Otherwise the first round, which has the purge, would also measure the compilation of the write path.
+    await load.run({ kind: 'write', inFlight: IN_FLIGHT, valueBytes: VALUE_BYTES, prefix: newPrefix() }, 2);
     return withAndWithout(context, load, 'during a purge', async () => {
       const name = await stage.prepare(context.scaled(OBJECTS));
       return () => stage.purge(name);
