@@ -2,6 +2,7 @@
 /** The `sexton` program: runs the command line in this process. */
 import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
+import { setFlagsFromString } from 'node:v8';
 import { HOUR_MS } from '../shared/time-units.js';
 import { processOutput } from './process-output.js';
 import { runCli } from './run-cli.js';
@@ -9,6 +10,9 @@ import { stopSignal } from './stop-signal.js';
 
 // Who runs the program cannot change its libraries. gRPC causes a warning for each TLS connection to an IP address.
 process.noDeprecation = true;
+// An inspection makes much garbage, and V8 would let it take hundreds of MiB. Unlike the limits of the heap, these flags work after the start.
+if (process.argv[2] === 'inspect')
+  setFlagsFromString('--semi-space-growth-factor=1 --heap-growing-percent=50');
 const interrupt = stopSignal();
 // The timers of `systemClock` keep no process alive. Without this one, a command that only waits would end with status 13.
 const keepAlive = setInterval(() => undefined, HOUR_MS);
