@@ -203,7 +203,8 @@ class Adoption {
       ? `its data is younger than --minimum-age (${age}), so a node may still write to it. Repeat this later`
       : '';
     const why = [young, finding.note].filter((part) => part !== '').join('; ');
-    this.flush();
+    // The rows stay in their buffer, so that they line up with the next ones.
+    this.#line.clear();
     this.#io.stderr(`skipped ${printable(finding.prefix)}: ${printable(why)}\n`);
   }
 

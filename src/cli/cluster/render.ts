@@ -51,7 +51,11 @@ export function leaderStatusText(status: LeaderStatus, nowMs: number, look: Tabl
     ['streams', states],
     ['purges', purgeSummaryText(purges)],
     ['next purge', nextPurgeText(status, nowMs)],
-    ['deleted', `${counted(purges.objectsDeletedTotal, 'object')}, ${bytes(purges.bytesDeletedTotal)}`],
+    // A leader that is killed has not committed its last count.
+    [
+      'deleted',
+      `${purges.objectsDeletedTotal > 0 ? 'at least ' : ''}${counted(purges.objectsDeletedTotal, 'object')}, ${bytes(purges.bytesDeletedTotal)}`,
+    ],
     ['object store', storeText(objectStore)],
   ];
   for (const limit of objectStore.limits ?? []) fields.push(['store limit', limit]);

@@ -60,7 +60,7 @@ describe('status', () => {
       streams       1,234 active, 0 deleted, 2 purging, 0 purged
       purges        1 running, 0 waiting, 0 retrying, 1 blocked
       next purge    see 'sexton purge list'
-      deleted       5,000,000 objects, 1.5 GiB
+      deleted       at least 5,000,000 objects, 1.5 GiB
       object store  s3://logs
 
       ID  ADDRESS  ROLE     STATE        MATCH  ENTRIES BEHIND  LAST CONTACT  CLOCK
@@ -127,7 +127,7 @@ describe('status', () => {
       streams         1,234 active, 0 deleted, 2 purging, 0 purged
       purges          1 running, 0 waiting, 0 retrying, 1 blocked, 2 paused individually; NOTHING IS PURGED: members differ
       next purge      see 'sexton purge list'
-      deleted         5,000,000 objects, 1.5 GiB
+      deleted         at least 5,000,000 objects, 1.5 GiB
       object store    s3://logs (versioned, accepts expired requests, conditional deletes, batches of 1000, clock +300.0ms ±505.0ms)
       late objects    3 objects were written after the purge of their stream, and then deleted
       oldest pending  due for 1h 30m
