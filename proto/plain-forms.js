@@ -33,6 +33,7 @@ export const PLAIN_FORMS = {
 
   // Purges
   PurgeStatus: { requiredUpTo: 16, fields: { blockedReason: UNLESS_ZERO, drainWait: UNLESS_ZERO } },
+  Pause: { requiredUpTo: 3 },
   Purge: { requiredUpTo: 7, fields: { stream: STREAM } },
   NodeTakenUp: { requiredUpTo: 2 },
   PurgeEstimate: { requiredUpTo: 3 },

@@ -206,7 +206,13 @@ function effectsOf(context: ExecutionContext, meta: CatalogMeta, outcome: Outcom
       return {
         result,
         // P10: an operator who pauses or resumes purges has taken note of the restore.
-        meta: { ...meta, revision: index, purgesPaused: outcome.paused, pausedByRestore: false },
+        meta: {
+          ...meta,
+          revision: index,
+          purgesPaused: outcome.paused,
+          pause: outcome.pause,
+          pausedByRestore: false,
+        },
         event: undefined,
         writes: [],
       };

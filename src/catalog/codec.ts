@@ -156,6 +156,7 @@ const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
       paused: bool,
       by: principal(2),
       isNotAdmin: added(3, trueOrNone),
+      reason: added(4, textOrNone),
     },
   },
   beginSweep: { version: 1, fields: { incarnation: varint, reusableAfterMs: varint } },

@@ -49,7 +49,7 @@ export function execute(context: ExecutionContext, command: Command): Outcome {
       return refusedWithoutAdmin(context, command) ?? retryPurge(context, command);
     case 'setPurgePaused':
       return command.name === undefined
-        ? (refusedWithoutAdmin(context, command) ?? pauseCluster(context, command.paused))
+        ? (refusedWithoutAdmin(context, command) ?? pauseCluster(context, command))
         : pauseStream(context, command, command.name);
     case 'amendReceipt':
       return amendReceipt(context, command);

@@ -54,8 +54,8 @@ export const EVENT_HISTORY_ENTRIES = 100_000;
 /** Each entry advances one index, and sometimes one more for an entry of the Raft core. Two therefore always catch up. */
 export const EVENTS_TRIMMED_PER_ENTRY_MAX = 2;
 
-/** Bytes of UTF-8. */
-export const HOLD_REASON_BYTES_MAX = 1024;
+/** Of a hold or a pause, in bytes of UTF-8. */
+export const REASON_BYTES_MAX = 1024;
 /** Principals that are counted by name for each alarm of the guards. */
 export const COUNTED_PRINCIPALS_MAX = 32;
 

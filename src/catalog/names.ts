@@ -16,7 +16,6 @@
 import type { FieldViolation } from '../shared/errors.js';
 import {
   GRACE_PERIOD_MS_MAX,
-  HOLD_REASON_BYTES_MAX,
   LABEL_KEY_BYTES_MAX,
   LABEL_VALUE_BYTES_MAX,
   LABELS_BYTES_MAX,
@@ -26,6 +25,7 @@ import {
   PREFIX_BYTES_MAX,
   PREFIX_SEGMENTS_MAX,
   TENANT_CHARACTERS_MAX,
+  REASON_BYTES_MAX,
 } from './limits.js';
 import type { Incarnation } from '../shared/ids.js';
 
@@ -162,10 +162,15 @@ export function nodeIdViolations(nodeId: string, field = 'node_id'): FieldViolat
 }
 
 export function holdReasonViolations(reason: string): FieldViolation[] {
+  return /^ *$/.test(reason)
+    ? [{ field: 'reason', description: 'is required: say why the stream is held' }]
+    : reasonViolations(reason);
+}
+
+/** Of a hold or a pause. */
+export function reasonViolations(reason: string): FieldViolation[] {
   const says = (description: string): FieldViolation[] => [{ field: 'reason', description }];
-  if (/^ *$/.test(reason)) return says('is required: say why the stream is held');
-  if (isLonger(reason, HOLD_REASON_BYTES_MAX))
-    return says(`is longer than ${HOLD_REASON_BYTES_MAX} bytes of UTF-8`);
+  if (isLonger(reason, REASON_BYTES_MAX)) return says(`is longer than ${REASON_BYTES_MAX} bytes of UTF-8`);
   if (UNPRINTABLE.test(reason)) return says('must not contain control characters or broken Unicode');
   return [];
 }

@@ -12,6 +12,7 @@ import type {
   CommandResult,
   EventKind,
   Incarnation,
+  Pause,
   PurgeProgress,
   Refusal,
   Revision,
@@ -44,7 +45,7 @@ export type Outcome =
   | { readonly kind: 'refused'; readonly refusal: Refusal }
   | { readonly kind: 'unchanged'; readonly stream: StreamRecord | undefined }
   | { readonly kind: 'changed'; readonly change: StreamChange }
-  | { readonly kind: 'clusterPauseChanged'; readonly paused: boolean }
+  | { readonly kind: 'clusterPauseChanged'; readonly paused: boolean; readonly pause: Pause | undefined }
   | { readonly kind: 'bucketBound'; readonly bucketId: string }
   /** A record that exists once in the cluster. */
   | { readonly kind: 'clusterRecordChanged'; readonly write: CatalogWrite; readonly enablesGuards?: boolean }

@@ -28,6 +28,7 @@ import {
   type EventKind,
   type Hold,
   type Incarnation,
+  type Pause,
   PURGE_PHASES,
   type PurgeProgress,
   type Revision,
@@ -41,13 +42,16 @@ import {
 
 /**
  * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. 6: guards.
- * 7: the amendment of its receipt. 8: who ended its grace period.
+ * 7: the amendment of its receipt. 8: who ended its grace period. 9: who paused its purge, and why.
  * A record gets the lowest version from 4 on that holds its fields: members of all versions must write the same bytes (S7).
  */
-const RECORD_VERSION = 8;
+const RECORD_VERSION = 9;
 const EVENT_VERSION = 1;
-/** 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`. */
-const META_VERSION = 7;
+/**
+ * 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`.
+ * 8: `pause`, whose feature level implies `hasGuards`.
+ */
+const META_VERSION = 8;
 const NODE_VERSION = 1;
 const POINTER_VERSION = 1;
 
@@ -61,10 +65,12 @@ const PURGE_PHASE = choice(PURGE_PHASES, 'purge phase');
 const AMENDMENT = object(AMENDMENT_FIELDS);
 
 const HOLD = optional(object<Hold>({ reason: text, ...SIGNATURE_FIELDS }));
+const PAUSE = object<Pause>({ reason: text, ...SIGNATURE_FIELDS });
 const SIGNATURE = object(SIGNATURE_FIELDS);
 const APPROVAL = optional(SIGNATURE);
 
 function streamVersionOf(stream: StreamRecord): number {
+  if (stream.purge.pause !== undefined) return 9;
   if (stream.graceEnd !== undefined) return 8;
   if (stream.amendment !== undefined) return 7;
   const { hold, approval, awaitsApproval, gracePeriodRaised, postponedMs, receiptNumber, purge } = stream;
@@ -122,7 +128,9 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
   }
   if (version >= 8) writer.bool(stream.amendment !== undefined);
   if (stream.amendment !== undefined) AMENDMENT.write(writer, stream.amendment);
+  if (version >= 9) writer.bool(stream.graceEnd !== undefined);
   if (stream.graceEnd !== undefined) SIGNATURE.write(writer, stream.graceEnd);
+  if (stream.purge.pause !== undefined) PAUSE.write(writer, stream.purge.pause);
   return writer.finish();
 }
 
@@ -186,7 +194,8 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
     setIfPresent(stream.purge, 'versionsDeleted', unlessZero(reader.varint()));
   }
   if (version >= 8 ? reader.bool() : version === 7) stream.amendment = AMENDMENT.read(reader);
-  if (version >= 8) stream.graceEnd = SIGNATURE.read(reader);
+  if (version >= 9 ? reader.bool() : version === 8) stream.graceEnd = SIGNATURE.read(reader);
+  if (version >= 9) stream.purge.pause = PAUSE.read(reader);
   setIfPresent(stream, 'createdBy', createdBy);
   setIfPresent(stream, 'deletedBy', deletedBy);
   reader.end();
@@ -372,6 +381,7 @@ export const EMPTY_META: CatalogMeta = {
   purges: { DRAINING: 0, RUNNING: 0, RETRYING: 0, BLOCKED: 0 },
   purgesPaused: false,
   pausedByRestore: false,
+  pause: undefined,
   bucketId: undefined,
   pausedStreams: 0,
   objectsDeletedTotal: 0,
@@ -389,8 +399,8 @@ export const EMPTY_META: CatalogMeta = {
 
 /** All fields except the digest, which is computed over these bytes (S7) and comes last. */
 export function encodeMetaBody(meta: Omit<CatalogMeta, 'digest'>): Uint8Array {
-  return new BinaryWriter(96)
-    .u8(meta.hasGuards ? META_VERSION : 6)
+  const writer = new BinaryWriter(96)
+    .u8(meta.pause !== undefined ? 8 : meta.hasGuards ? 7 : 6)
     .varint(meta.lastIndex)
     .varint(meta.committedTimeMs)
     .varint(meta.revision)
@@ -415,8 +425,9 @@ export function encodeMetaBody(meta: Omit<CatalogMeta, 'digest'>): Uint8Array {
     .varint(meta.pausedStreams)
     .bool(meta.pausedByRestore)
     .varint(meta.purges.DRAINING)
-    .string(meta.bucketId ?? '')
-    .finish();
+    .string(meta.bucketId ?? '');
+  if (meta.pause !== undefined) PAUSE.write(writer, meta.pause);
+  return writer.finish();
 }
 
 export function encodeMeta(body: Uint8Array, digest: CatalogDigest): Uint8Array {
@@ -463,6 +474,7 @@ export function decodeMeta(bytes: Uint8Array): CatalogMeta {
     bytesSweptTotal: version >= 2 ? reader.varint() : 0,
     pausedStreams: version >= 3 ? reader.varint() : 0,
     pausedByRestore: version >= 4 && reader.bool(),
+    pause: EMPTY_META.pause,
     bucketId: EMPTY_META.bucketId,
     hasGuards: version >= 7,
     digest: EMPTY_META.digest,
@@ -471,6 +483,7 @@ export function decodeMeta(bytes: Uint8Array): CatalogMeta {
   if (meta.requestsFirst < meta.requestsEnd) meta.oldestRequestMs ??= 0;
   if (version >= 5) meta.purges.DRAINING = reader.varint();
   if (version >= 6) meta.bucketId = unlessEmpty(reader.string());
+  if (version >= 8) meta.pause = PAUSE.read(reader);
   meta.digest = { high: reader.u32(), low: reader.u32() };
   reader.end();
   return meta;

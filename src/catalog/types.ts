@@ -87,6 +87,8 @@ export interface PurgeProgress extends PurgeTotals {
   readonly paused: boolean;
   /** Committed time of that pause. Undefined: not paused. */
   readonly pauseTimeMs: number | undefined;
+  /** Absent: not paused, or paused below the level of `pauseReason`. */
+  readonly pause?: Pause | undefined;
 }
 
 /** The sweeps after PURGED. They find what nodes wrote that no session covered. */
@@ -144,6 +146,12 @@ export interface Signature {
 
 /** A held stream cannot be deleted, and its purge cannot advance. A PURGED stream is never held. */
 export interface Hold extends Signature {
+  readonly reason: string;
+}
+
+/** The command that began a pause. It is only shown to people, and decides nothing. */
+export interface Pause extends Signature {
+  /** '' = none was given. */
   readonly reason: string;
 }
 
@@ -359,6 +367,7 @@ export interface SetPurgePaused {
   readonly paused: boolean;
   readonly by?: string;
   readonly isNotAdmin?: true | undefined;
+  readonly reason?: string | undefined;
 }
 
 /** Changes nothing if the stream is held already. */
@@ -593,6 +602,8 @@ export interface CatalogSummary {
   readonly purgesPaused: boolean;
   /** P10: paused because the state came from a backup, and no operator has resumed purges since. See `cluster/after-restore.ts`. */
   readonly pausedByRestore: boolean;
+  /** Of all purges. Undefined: not paused, paused only by a restore, or paused below the level of `pauseReason`. */
+  readonly pause?: Pause | undefined;
   /** P9: the id that the marker of the bucket must have. Undefined: no bucket has been marked yet. */
   readonly bucketId: string | undefined;
   /** Streams that are paused by name, in any state. */

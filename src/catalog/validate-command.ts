@@ -28,6 +28,7 @@ import {
   nameViolations,
   nodeIdViolations,
   prefixViolations,
+  reasonViolations,
   tenantViolations,
   utf8Bytes,
 } from './names.js';
@@ -40,6 +41,7 @@ import {
   type Remainder,
   REMAINDERS,
   type SessionId,
+  type SetPurgePaused,
 } from './types.js';
 
 /** The names of principals, as in the access file. */
@@ -90,10 +92,7 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
     case 'retryPurge':
       return targetViolations(command, alphabet);
     case 'setPurgePaused':
-      if (command.name !== undefined) return targetViolations({ ...command, name: command.name }, alphabet);
-      return command.tenant === '' && command.incarnation === undefined
-        ? []
-        : [{ field: 'name', description: 'is required with a tenant or an incarnation' }];
+      return [...pauseTargetViolations(command, alphabet), ...reasonViolations(command.reason ?? '')];
     case 'beginPurge':
       return [
         ...incarnationViolations(command.incarnation),
@@ -206,6 +205,16 @@ function targetViolations(
     ...nameViolations(target.name, alphabet),
     ...countViolations('incarnation', target.incarnation),
   ];
+}
+
+function pauseTargetViolations(
+  { tenant, name, incarnation }: SetPurgePaused,
+  alphabet: Alphabet,
+): FieldViolation[] {
+  if (name !== undefined) return targetViolations({ tenant, name, incarnation }, alphabet);
+  return tenant === '' && incarnation === undefined
+    ? []
+    : [{ field: 'name', description: 'is required with a tenant or an incarnation' }];
 }
 
 function incarnationViolations(incarnation: Incarnation): FieldViolation[] {

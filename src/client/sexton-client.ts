@@ -351,9 +351,19 @@ export class SextonClient {
     return toStream(present(answer.stream));
   }
 
-  /** Pauses the purge of one stream, or with 'cluster' all purges, until they are resumed. STREAM_NOT_DELETED. */
-  async pausePurges(target: StreamSelector | 'cluster', options: WriteOptions = {}): Promise<PauseAnswer> {
-    const request = { ...targetOf(target), requestId: this.#requestId(options) };
+  /**
+   * Pauses the purge of one stream, or with 'cluster' all purges, until they are resumed. STREAM_NOT_DELETED.
+   * `reason`: at most 1,024 bytes on one line. It is not kept below feature level 33, or if the target is paused already.
+   */
+  async pausePurges(
+    target: StreamSelector | 'cluster',
+    options: WriteOptions & { readonly reason?: string | undefined } = {},
+  ): Promise<PauseAnswer> {
+    const request = {
+      ...targetOf(target),
+      reason: options.reason ?? '',
+      requestId: this.#requestId(options),
+    };
     return toPauseAnswer(await this.#calls.write('PausePurges', request, options));
   }
 

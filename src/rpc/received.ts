@@ -9,6 +9,8 @@ type LaterField =
   | 'awaitsApproval'
   | 'approval'
   | 'graceEnd'
+  | 'pause'
+  | 'clusterPause'
   | 'gracePeriodRaised'
   | 'versionsDeleted'
   | 'nextPurge';

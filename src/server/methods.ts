@@ -158,7 +158,10 @@ function requireListedTenant(
   if (!allTenants) requireTenant(principal, tenant);
 }
 
-function requirePurgeTarget(principal: Principal, { target }: RequestOf<'PausePurges'>): void {
+function requirePurgeTarget(
+  principal: Principal,
+  { target }: RequestOf<'PausePurges' | 'ResumePurges'>,
+): void {
   if (target) requireStream(principal, target);
   else requireWholeCluster(principal, 'pause or resume all purges');
 }

@@ -99,12 +99,19 @@ export function isGuardCommand(command: Command): command is GuardCommand {
   return kind === 'holdStream' || kind === 'releaseHold' || kind === 'approvePurge' || kind === 'setPolicy';
 }
 
-/** The command in a form that every member can read: without what the feature `guards` added, until its level is agreed. */
+/** The command in a form that every member can read: without the fields whose level is not agreed yet. */
 export function forAgreedLevel(command: Command, catalog: CatalogReader): Command {
   const { kind } = command;
   const gainedPrincipal = kind === 'undelete' || kind === 'retryPurge' || kind === 'setPurgePaused';
   const plain = withoutAddedFields(gainedPrincipal ? withoutPrincipal(command) : command);
-  return plain === command || readMeta(catalog).hasGuards ? command : plain;
+  return plain === command || readMeta(catalog).hasGuards ? forLevelAboveGuards(command, catalog) : plain;
+}
+
+/** The same, for a caller that knows that the level of the guards is agreed. */
+export function forLevelAboveGuards(command: Command, catalog: CatalogReader): Command {
+  if (command.kind !== 'setPurgePaused' || hasFeature(catalog, 'pauseReason')) return command;
+  const { reason: _reason, ...older } = command;
+  return older;
 }
 
 /** Returns the same object if it names no principal. */

@@ -126,6 +126,6 @@ function isSamePolicy(a: Policy | undefined, b: Policy | undefined): boolean {
   );
 }
 
-function signatureOf({ nowMs }: ExecutionContext, { by }: GuardCommand | EndGracePeriod): Signature {
+export function signatureOf({ nowMs }: ExecutionContext, { by }: { readonly by?: string }): Signature {
   return { ...(by === undefined ? {} : { by }), timeMs: nowMs };
 }

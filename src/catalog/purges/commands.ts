@@ -3,6 +3,7 @@
  * stream, and address an older incarnation of it by its number.
  */
 import { mayHaveLostUndelete, readLostRevisions } from '../cluster/after-restore.js';
+import { signatureOf } from '../guards/commands.js';
 import { hasFeature } from '../cluster/feature-level.js';
 import { refusedWhileHeld, stoppedByBudget } from '../guards/rules.js';
 import {
@@ -32,6 +33,7 @@ import type {
   RecordPurgeProgress,
   RetryPurge,
   SetPurgePaused,
+  Pause,
   StreamRecord,
 } from '../types.js';
 import { mayBeStaged } from './given-up-nodes.js';
@@ -253,11 +255,19 @@ export function pauseStream(context: ExecutionContext, command: SetPurgePaused, 
     ...found.stream.purge,
     paused: command.paused,
     pauseTimeMs: command.paused ? context.nowMs : undefined,
+    pause: pauseOf(context, command),
   });
 }
 
-export function pauseCluster({ reader }: ExecutionContext, paused: boolean): Outcome {
-  return readMeta(reader).purgesPaused === paused
+export function pauseCluster(context: ExecutionContext, command: SetPurgePaused): Outcome {
+  const { paused } = command;
+  return readMeta(context.reader).purgesPaused === paused
     ? unchanged(undefined)
-    : { kind: 'clusterPauseChanged', paused };
+    : { kind: 'clusterPauseChanged', paused, pause: pauseOf(context, command) };
+}
+
+/** A second pause changes nothing. As with a hold, the first caller and reason therefore stay. */
+function pauseOf(context: ExecutionContext, command: SetPurgePaused): Pause | undefined {
+  if (!command.paused || !hasFeature(context.reader, 'pauseReason')) return undefined;
+  return { reason: command.reason ?? '', ...signatureOf(context, command) };
 }

@@ -9,7 +9,7 @@ import { printable } from '../../shared/text.js';
 import { CLIENT_FLAGS, clientCommand, type ClientFlags } from '../client-command.js';
 import { commandGroup } from '../command.js';
 import { INTERVAL, limitFlag, PREVIEW_ONLY, REQUEST_ID, writeOptions } from '../flags/common.js';
-import { listFlag, onlyGiven, switchFlag } from '../flags/flag.js';
+import { flag, listFlag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { approveCommand } from '../guards/approve.js';
 import { nowCommand } from '../guards/purge-now.js';
 import type { CliIo } from '../io.js';
@@ -21,7 +21,7 @@ import {
   selectedStream,
   TENANT,
 } from '../streams/selection.js';
-import { phaseName, qualifiedName, stateText } from '../terminal/format.js';
+import { pauseText, phaseName, qualifiedName, stateText } from '../terminal/format.js';
 import { LiveView } from '../terminal/live.js';
 import { jsonLine, pagesUpTo, printAnswer, printPages, tableLook } from '../terminal/print.js';
 import { historyCommand } from './history.js';
@@ -107,13 +107,19 @@ type TargetFlags = ClientFlags<ReturnType<typeof targetFlags>>;
 const pauseCommand = clientCommand({
   name: 'pause [stream]',
   description: 'stop purging one stream, or all streams with --all',
-  flags: targetFlags('pause'),
-  help: '\nExamples:\n  sexton purge pause web\n  sexton purge pause --all',
+  flags: [
+    flag('--reason <text>', 'why it is paused; at most 1,024 bytes on one line'),
+    ...targetFlags('pause'),
+  ],
+  help: '\nExamples:\n  sexton purge pause web --reason ticket-88\n  sexton purge pause --all',
   validate: requireTarget,
-  run: async (io, flags, client, name) =>
-    flags.validateOnly
-      ? preview(io, flags, client, name, 'pause')
-      : printPause(io, flags, client, await client.pausePurges(targetOf(name, flags), writeOptions(flags))),
+  run: async (io, flags, client, name) => {
+    if (flags.validateOnly) return preview(io, flags, client, name, 'pause');
+    const { reason } = flags;
+    const answer = await client.pausePurges(targetOf(name, flags), { ...writeOptions(flags), reason });
+    await printPause(io, flags, client, answer);
+    if (reason) warnOfLostReason(io, reason, answer);
+  },
 });
 
 const resumeCommand = clientCommand({
@@ -198,11 +204,21 @@ async function printPause(
   client: SextonClient,
   answer: PauseAnswer,
 ): Promise<void> {
-  if (answer.stream === undefined) printAnswer(io, flags, answer, () => pauseText(answer));
+  if (answer.stream === undefined) printAnswer(io, flags, answer, () => clusterText(answer));
   else await printChange(io, flags, client, answer.stream, answer);
 }
 
-function pauseText({ summary }: PauseAnswer): string {
+function warnOfLostReason(io: CliIo, reason: string, { stream, summary }: PauseAnswer): void {
+  const pause = stream === undefined ? summary.clusterPause : stream.purge?.pause;
+  if (pause?.reason === reason) return;
+  const cause =
+    pause === undefined
+      ? "only a new pause stores one, from feature level 33 on; 'sexton status' shows the level"
+      : `the earlier pause stays, of ${pauseText(pause)}`;
+  io.stderr(`warning: the reason was not kept: ${printable(cause)}\n`);
+}
+
+function clusterText({ summary }: PauseAnswer): string {
   return summary.clusterPaused
     ? "all purges of the cluster are paused; 'sexton purge resume --all' resumes them\n"
     : 'purges of the cluster are resumed\n';

@@ -1,8 +1,17 @@
 /** Formats purges for a terminal: a table, and above it a summary of all purges. */
-import type { Purge, PurgePage, PurgeSummary, StoreLoad } from '../../client/index.js';
+import type { Pause, Purge, PurgePage, PurgeSummary, StoreLoad } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
-import { by, bytes, count, phaseText, qualifiedName, stateText, time } from '../terminal/format.js';
+import {
+  by,
+  bytes,
+  count,
+  pauseText,
+  phaseText,
+  qualifiedName,
+  stateText,
+  time,
+} from '../terminal/format.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
 
 export const PURGE_COLUMNS: readonly Column[] = [
@@ -74,15 +83,21 @@ function sizeText(purge: Purge): string {
 }
 
 /** Everything that must end before the purge continues. */
-function obstacles(purge: Purge, { stopMessage, clusterPaused }: PurgeSummary, nowMs: number): string[] {
+function obstacles(
+  purge: Purge,
+  { stopMessage, clusterPaused, clusterPause }: PurgeSummary,
+  nowMs: number,
+): string[] {
   const { hold, state, purgeAfterMs = 0, purge: status } = purge.stream;
   const isInGrace = state === 'DELETED' && hold === undefined && purgeAfterMs > nowMs;
   const texts = [
     hold && `held since ${time(hold.holdTimeMs)}${by(hold.heldBy)}: ${hold.reason}`,
-    status?.pauseTimeMs !== undefined && `paused since ${time(status.pauseTimeMs)}`,
+    ownPause(purge),
     isInGrace && `its grace period ends at ${time(purgeAfterMs)}, in ${formatDuration(purgeAfterMs - nowMs)}`,
     delayOf(purge),
-    stopMessage || (clusterPaused && 'all purges are paused'),
+    // The leader's message for a pause is only this word.
+    stopMessage !== 'paused' && stopMessage,
+    clusterPaused && `all purges are paused${since(clusterPause)}`,
   ].filter((text): text is string => typeof text === 'string' && text !== '');
   return texts.length === 0 && status?.phase === 'QUEUED' ? ['it is due, and waits for its turn'] : texts;
 }
@@ -108,11 +123,16 @@ export function left({ estimate }: Purge): string {
 
 /** What delays the purge, as far as it is known. */
 export function reason(purge: Purge): string {
-  const { hold, purge: status } = purge.stream;
-  if (hold !== undefined) return `held: ${hold.reason}`;
-  return (
-    delayOf(purge) || (status?.pauseTimeMs === undefined ? '' : `paused since ${time(status.pauseTimeMs)}`)
-  );
+  const { hold } = purge.stream;
+  return hold === undefined ? delayOf(purge) || ownPause(purge) : `held: ${hold.reason}`;
+}
+
+function ownPause({ stream: { purge } }: Purge): string {
+  return purge?.pauseTimeMs === undefined ? '' : `paused since ${pauseText(purge.pause, purge.pauseTimeMs)}`;
+}
+
+function since(pause: Pause | undefined): string {
+  return pause === undefined ? '' : ` since ${pauseText(pause)}`;
 }
 
 function delayOf({ stream: { purge }, waitingNodeIds, silentNodeIds, takenUp }: Purge): string {
@@ -142,7 +162,7 @@ export function purgeSummaryText(purges: PurgeSummary): string {
     (purges.sweepsRetrying > 0 ? `, ${count(purges.sweepsRetrying)} sweeps retrying` : '') +
     (purges.rebornStreams > 0 ? `, ${count(purges.rebornStreams)} purged streams created again` : '');
   if (clusterPaused && (stopReason === undefined || stopReason === 'PAUSED' || stopReason === 'RESTORED'))
-    return `${counts}; ALL PAUSED${pauseReason === 'RESTORED' ? ' after a restore' : ''}`;
+    return `${counts}; ALL PAUSED${pauseReason === 'RESTORED' ? ' after a restore' : since(purges.clusterPause)}`;
   return stopReason === undefined ? counts : `${counts}; NOTHING IS PURGED: ${purges.stopMessage}`;
 }
 

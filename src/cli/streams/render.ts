@@ -1,7 +1,17 @@
 /** Formats streams for a terminal: as a row of a table, and with all details. */
 import type { DrainWait, Stream } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
-import { by, bytes, count, counted, phaseText, qualifiedName, stateText, time } from '../terminal/format.js';
+import {
+  by,
+  bytes,
+  count,
+  counted,
+  phaseText,
+  pauseText,
+  qualifiedName,
+  stateText,
+  time,
+} from '../terminal/format.js';
 import type { ListFormat } from '../terminal/print.js';
 import { type Column, renderFields } from '../terminal/table.js';
 
@@ -40,7 +50,9 @@ export const HELD_TABLE = streamTable({
 
 export const PAUSED_TABLE = streamTable({
   'PAUSED SINCE': ({ purge }) => time(purge?.pauseTimeMs),
+  'PAUSED BY': ({ purge }) => purge?.pause?.pausedBy || '-',
   'PURGE AFTER': purgeAfterText,
+  REASON: ({ purge }) => purge?.pause?.reason || '-',
 });
 
 export const DELETED_TABLE = streamTable({
@@ -106,7 +118,7 @@ export function streamDetails(stream: Stream): string {
     if (purge.drainWait !== undefined) fields.push(['waits for', DRAIN_WAIT_TEXT[purge.drainWait]]);
     if (purge.discardNewWrites) fields.push(['new writes', 'are also removed']);
     if (purge.beginTimeMs !== undefined) fields.push(['purge started', time(purge.beginTimeMs)]);
-    if (purge.pauseTimeMs !== undefined) fields.push(['paused', time(purge.pauseTimeMs)]);
+    if (purge.pauseTimeMs !== undefined) fields.push(['paused', pauseText(purge.pause, purge.pauseTimeMs)]);
     if (purge.lastError !== '') fields.push(['last error', purge.lastError]);
     if (purge.lastErrorTimeMs !== undefined) fields.push(['last error at', time(purge.lastErrorTimeMs)]);
     if (purge.lateObjectsDeleted > 0)

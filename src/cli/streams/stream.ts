@@ -90,7 +90,7 @@ const LIST_FLAGS = [
   listFlag('--state <list>', 'only these states', STREAM_STATES, 'ACTIVE'),
   switchFlag('-a, --all', 'also list streams that are not ACTIVE'),
   switchFlag('--held', 'only streams with a hold: since when, by whom and why'),
-  switchFlag('--paused', 'only streams whose own purge is paused, and since when'),
+  switchFlag('--paused', 'only streams whose own purge is paused: since when, by whom and why'),
   switchFlag('--awaits-approval', 'only streams whose purge waits for approval'),
   DELETED_BY,
   LOCAL,
@@ -182,10 +182,6 @@ async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<
   }
   await printPages(io, flags.output, shownPages(), tableFor(flags));
   if (hidden.note() !== '') io.stderr(hidden.note());
-  if (paused && flags.output === 'table')
-    io.stderr(
-      "note: a pause is stored without a caller or a reason; a node's --access-log names the caller\n",
-    );
 }
 
 /** The columns answer the question that the filter asks. */

@@ -1,5 +1,5 @@
 /** Formats times, numbers and names for a terminal. JSON output has the values themselves. */
-import type { Amount, Stream } from '../../client/index.js';
+import type { Pause, Amount, Stream } from '../../client/index.js';
 
 export function time(timeMs: number | undefined): string {
   return timeMs === undefined ? '-' : new Date(timeMs).toISOString().replace('.000Z', 'Z');
@@ -46,6 +46,11 @@ export function phaseText({ purge, hold }: Stream): string {
 /** '' = unknown. */
 export function by(principal: string): string {
   return principal === '' ? '' : ` by ${principal}`;
+}
+
+/** When, by whom and why, as far as that is stored. */
+export function pauseText(pause: Pause | undefined, timeMs = pause?.pauseTimeMs): string {
+  return `${time(timeMs)}${by(pause?.pausedBy ?? '')}${pause?.reason ? `: ${pause.reason}` : ''}`;
 }
 
 export function amountText({ objectCount, byteCount }: Amount): string {

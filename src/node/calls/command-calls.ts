@@ -1,6 +1,7 @@
 /** Changes of the catalog, as calls: checked before they are proposed, answered once they are applied here. */
 import {
   forAgreedLevel,
+  forLevelAboveGuards,
   isGuardCommand,
   withoutPrincipal,
   hasFeature,
@@ -154,8 +155,8 @@ export class CommandCalls implements CommandsApi {
 
   /** Leaves out the fields that some member cannot read yet. */
   #forAgreedLevel(command: Command): Command {
-    if (this.#hasGuards()) return command;
     const { featureLevels, catalogReads } = this.running();
+    if (this.#hasGuards()) return forLevelAboveGuards(command, catalogReads.current);
     // Every program that may be a member reads the principal of a delete. It therefore stays, also on a node that is behind.
     const isOfSession = command.kind === 'openSession' || command.kind === 'closeSession';
     const named = isOfSession && !featureLevels.mayUse('sessionOwner') ? withoutPrincipal(command) : command;

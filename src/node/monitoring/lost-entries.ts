@@ -44,6 +44,7 @@ export const PAUSE_ALL_PURGES = {
   name: undefined,
   incarnation: undefined,
   paused: true,
+  reason: 'the leader found that members have lost committed entries',
 } as const;
 
 export interface LostEntriesDeps {

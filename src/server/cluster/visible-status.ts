@@ -1,6 +1,7 @@
 /** What a principal with limits sees of a status. It sees nothing of other streams. */
 import type { StreamLimits } from '../../access/roles.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
+import type { PurgeSummary__Output } from '../../generated/sexton/v1/PurgeSummary.js';
 import type { AlarmKind } from '../../node/api/alarm.js';
 import type { ResponseOf } from '../../rpc/methods.js';
 
@@ -35,13 +36,22 @@ export function withVisibleAlarms<
   return { ...status, alarms };
 }
 
+/** The reason for a pause of all purges may name any stream. */
+export function visiblePurgeSummary(
+  limits: StreamLimits | undefined,
+  summary: PurgeSummary__Output,
+): PurgeSummary__Output {
+  return limits === undefined ? summary : { ...summary, clusterPause: null };
+}
+
 export function visibleLeaderStatus(
   limits: StreamLimits,
   status: ResponseOf<'GetLeaderStatus'>,
 ): ResponseOf<'GetLeaderStatus'> {
   const next = status.nextPurge?.stream;
-  return withVisibleAlarms(
-    limits,
-    !next || isInScope(limits, next) ? status : { ...status, nextPurge: null },
-  );
+  return withVisibleAlarms(limits, {
+    ...status,
+    purges: status.purges && visiblePurgeSummary(limits, status.purges),
+    nextPurge: !next || isInScope(limits, next) ? status.nextPurge : null,
+  });
 }

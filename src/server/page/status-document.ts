@@ -68,6 +68,8 @@ export interface PurgesPart {
   readonly next: { readonly stream: NextPurgeRow | null; readonly streamCount: number } | null;
   /** Why nothing is purged at all; '' = purges run. */
   readonly stopMessage: string;
+  /** Of all purges. Null: not paused, not stored, or not visible to this viewer. */
+  readonly pause: PauseFacts | null;
   readonly objectsDeleted: number;
   readonly bytesDeleted: number;
   /** Objects that were written after a purge, and that sweeps removed. */
@@ -87,6 +89,8 @@ export type PhaseName = Exclude<(typeof PURGE_PHASES)[number], 'DONE'>;
 export interface PurgeRow extends NamedStream {
   readonly phase: PhaseName;
   readonly isHeld: boolean;
+  /** Null: it has no pause of its own. */
+  readonly pause: PauseFacts | null;
   readonly awaitsApproval: boolean;
   /** '' = access control was off. */
   readonly deletedBy: string;
@@ -138,6 +142,13 @@ export interface HoldFacts {
   readonly reason: string;
   readonly heldBy: string;
   readonly holdTimeMs: number;
+}
+
+/** The reason and the principal are '' if they were not given, or not stored. */
+export interface PauseFacts {
+  readonly reason: string;
+  readonly pausedBy: string;
+  readonly pauseTimeMs: number;
 }
 
 export interface HoldRow extends NamedStream, HoldFacts {
@@ -372,6 +383,7 @@ export interface StreamFacts extends StreamRow {
   readonly createdBy: string;
   readonly deletedBy: string;
   readonly hold: HoldFacts | null;
+  readonly pause: PauseFacts | null;
 }
 
 export interface DetailedUsage extends RowUsage, Trend {

@@ -160,6 +160,7 @@ function limitedDocument(document: StatusDocument, limits: StreamLimits): Status
       purges: {
         ...leader.purges,
         rows: own(leader.purges.rows),
+        pause: null,
         next: !next?.stream || isInScope(limits, next.stream) ? next : null,
       },
       // A row does not say whose session it is.

@@ -5,6 +5,7 @@ import type { GetNodeStatusResponse__Output } from '../../generated/sexton/v1/Ge
 import type { MemberLink__Output } from '../../generated/sexton/v1/MemberLink.js';
 import type { MemberProgress__Output } from '../../generated/sexton/v1/MemberProgress.js';
 import type { ObjectStoreStatus__Output } from '../../generated/sexton/v1/ObjectStoreStatus.js';
+import type { Pause__Output } from '../../generated/sexton/v1/Pause.js';
 import type { Purge__Output } from '../../generated/sexton/v1/Purge.js';
 import type { Session__Output } from '../../generated/sexton/v1/Session.js';
 import type { Stream__Output } from '../../generated/sexton/v1/Stream.js';
@@ -15,6 +16,7 @@ import type {
   MemberRole,
   MemberRow,
   NextPurgeRow,
+  PauseFacts,
   PhaseName,
   PurgeRow,
   SessionRow,
@@ -61,6 +63,7 @@ export function toLeaderPart(
         streamCount: nextPurge.streamCount,
       },
       stopMessage: summary?.stopMessage ?? '',
+      pause: toPauseFacts(summary?.clusterPause ?? {}),
       objectsDeleted: summary?.objectsDeletedTotal ?? 0,
       bytesDeleted: summary?.bytesDeletedTotal ?? 0,
       lateObjects: summary?.lateObjectsTotal ?? 0,
@@ -96,6 +99,7 @@ function toPurgeRow(purge: Purge__Output): PurgeRow {
     prefix: stream?.prefix ?? '',
     phase,
     isHeld: Boolean(stream?.hold),
+    pause: toPauseFacts(status?.pause ?? { pauseTime: status?.pauseTime ?? null }),
     awaitsApproval: status?.awaitsApproval ?? false,
     deletedBy: stream?.deletedBy ?? '',
     objectsDeleted: status?.objectsDeleted ?? 0,
@@ -117,6 +121,15 @@ function toPurgeRow(purge: Purge__Output): PurgeRow {
       lastSeenTimeMs: fromTimestamp(lastSeenTime) ?? 0,
     })),
   };
+}
+
+function toPauseFacts({
+  reason = '',
+  pausedBy = '',
+  pauseTime = null,
+}: Partial<Pause__Output>): PauseFacts | null {
+  const pauseTimeMs = fromTimestamp(pauseTime);
+  return pauseTimeMs === undefined ? null : { reason, pausedBy, pauseTimeMs };
 }
 
 function toSessionRow(session: Session__Output): SessionRow {

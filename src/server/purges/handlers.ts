@@ -6,6 +6,7 @@ import type { NodeApi } from '../../node/api/node-api.js';
 import type { PurgeListPage, PurgeListQuery, PurgesApi } from '../../node/api/purges-api.js';
 import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import type { Clock } from '../../shared/clock.js';
+import { visiblePurgeSummary } from '../cluster/visible-status.js';
 import { toTimestamp } from '../convert/time.js';
 import type { Caller, CallScope } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
@@ -42,7 +43,7 @@ export function purgeHandlers(
 ): HandlersOf<'ListPurges' | 'RetryPurge' | 'PausePurges' | 'ResumePurges'> {
   const { purges, cluster, leader } = deps;
   const setPaused = async (
-    request: RequestOf<'PausePurges'>,
+    request: RequestOf<'PausePurges' | 'ResumePurges'>,
     paused: boolean,
     call: CallScope,
   ): Promise<ResponseOf<'PausePurges'> | undefined> => {
@@ -53,7 +54,7 @@ export function purgeHandlers(
     return {
       stream: request.target && stream ? toStream(stream) : null,
       // Undefined: the change is committed, and this node has lost its leadership since.
-      summary: view === undefined ? null : toPurgeSummary(view),
+      summary: view === undefined ? null : visiblePurgeSummary(call.principal.streams, toPurgeSummary(view)),
     };
   };
   return {
@@ -107,7 +108,10 @@ export async function listPurges(
       next === undefined
         ? ''
         : list.nextToken({ revision, stage: PURGE_LIST_STAGE[next.list], after: next.after }),
-    summary: toPurgeSummary({ ...view, summary: page.summary }),
+    summary: visiblePurgeSummary(
+      caller.principal.streams,
+      toPurgeSummary({ ...view, summary: page.summary }),
+    ),
     revision,
     storeLoad: toStoreLoad(view.purge),
   };

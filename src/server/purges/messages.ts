@@ -6,15 +6,17 @@ import { decodePurgeQueueKey, decodeStreamListKey } from '../../catalog/keys.js'
 import { nameViolations } from '../../catalog/names.js';
 import { largerTotals, totalsOf } from '../../catalog/purges/totals.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
-import type { CatalogSummary, RetryPurge, SetPurgePaused, StreamRecord } from '../../catalog/types.js';
+import type { CatalogSummary, Pause, RetryPurge, SetPurgePaused, StreamRecord } from '../../catalog/types.js';
 import type { DrainWait__Output } from '../../generated/sexton/v1/DrainWait.js';
 import type { EstimateBasis } from '../../generated/sexton/v1/EstimateBasis.js';
 import type { ListPurgesRequest__Output } from '../../generated/sexton/v1/ListPurgesRequest.js';
+import type { Pause__Output } from '../../generated/sexton/v1/Pause.js';
 import type { PausePurgesRequest__Output } from '../../generated/sexton/v1/PausePurgesRequest.js';
 import type { PurgeEstimate__Output } from '../../generated/sexton/v1/PurgeEstimate.js';
 import { PurgePhase, type PurgePhase__Output } from '../../generated/sexton/v1/PurgePhase.js';
 import type { PurgeStatus__Output } from '../../generated/sexton/v1/PurgeStatus.js';
 import type { PurgeSummary__Output } from '../../generated/sexton/v1/PurgeSummary.js';
+import type { ResumePurgesRequest__Output } from '../../generated/sexton/v1/ResumePurgesRequest.js';
 import type { RetryPurgeRequest__Output } from '../../generated/sexton/v1/RetryPurgeRequest.js';
 import type { StopReason } from '../../generated/sexton/v1/StopReason.js';
 import type { StoreLoad__Output } from '../../generated/sexton/v1/StoreLoad.js';
@@ -26,7 +28,7 @@ import type {
   PurgeStopKind,
   RetryingSweep,
 } from '../../purge/purge-status.js';
-import { unlessZero } from '../../shared/absent.js';
+import { unlessEmpty, unlessZero } from '../../shared/absent.js';
 import { assertNever } from '../../shared/assert.js';
 import {
   pageSizeOf,
@@ -94,7 +96,7 @@ export function fromRetryPurge(request: RetryPurgeRequest__Output): WriteRequest
 
 /** PausePurges and ResumePurges. Without a target: the whole cluster. */
 export function fromSetPurgePaused(
-  request: PausePurgesRequest__Output,
+  request: PausePurgesRequest__Output | ResumePurgesRequest__Output,
   paused: boolean,
 ): WriteRequest<SetPurgePaused> {
   const violations = new Violations();
@@ -104,7 +106,8 @@ export function fromSetPurgePaused(
   violations.throwIfAny();
   const { tenant = '', name } = target ?? {};
   const incarnation = unlessZero(target?.incarnation);
-  return toWrite({ kind: 'setPurgePaused', tenant, name, incarnation, paused }, request);
+  const reason = 'reason' in request ? unlessEmpty(request.reason) : undefined;
+  return toWrite({ kind: 'setPurgePaused', tenant, name, incarnation, paused, reason }, request);
 }
 
 // -------------------------------------------------------------------------------------------------- answers
@@ -225,6 +228,7 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
     blockedReason: `BLOCKED_REASON_${blockedReason === 'NONE' ? 'UNSPECIFIED' : blockedReason}`,
     beginTime: toTimestamp(purge.beginTimeMs),
     pauseTime: toTimestamp(purge.pauseTimeMs),
+    pause: toPause(purge.pause),
     lateObjectsDeleted: record.sweep.objectsFound,
     waitingSessions: waiting.count,
     drainTime: toTimestamp(purge.drainTimeMs),
@@ -282,6 +286,7 @@ export function toPurgeSummary({
     paused: summary.pausedStreams,
     clusterPaused: summary.purgesPaused,
     pauseReason: summary.purgesPaused ? pauseReason(purges) : 'PAUSE_REASON_UNSPECIFIED',
+    clusterPause: toPause(summary.pause),
     oldestPendingAge: toPositiveDuration(purges.oldestPendingAgeMs),
     objectsDeletedTotal: summary.objectsDeletedTotal,
     bytesDeletedTotal: summary.bytesDeletedTotal,
@@ -292,6 +297,11 @@ export function toPurgeSummary({
     clientsStillSending,
     rebornStreams: purges.rebornStreams.length,
   };
+}
+
+function toPause(pause: Pause | undefined): Pause__Output | null {
+  if (pause === undefined) return null;
+  return { reason: pause.reason, pausedBy: pause.by ?? '', pauseTime: toTimestamp(pause.timeMs) };
 }
 
 function pauseReason({ stopKind }: LivePurges): 'PAUSE_REASON_OPERATOR' | 'PAUSE_REASON_RESTORED' {

@@ -264,6 +264,7 @@ export function estimateStreamBytes(record: StreamRecord): number {
   for (const [key, value] of record.labels) characters += key.length + value.length + 4;
   characters += (record.createdBy?.length ?? 0) + (record.deletedBy?.length ?? 0);
   characters += (record.hold?.reason.length ?? 0) + (record.hold?.by?.length ?? 0);
+  characters += (record.purge.pause?.reason.length ?? 0) + (record.purge.pause?.by?.length ?? 0);
   characters += record.approval?.by?.length ?? 0;
   return 200 + 3 * characters;
 }

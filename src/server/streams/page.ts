@@ -230,12 +230,17 @@ export async function streamDetails(
 
 function toFacts(record: StreamRecord): StreamFacts {
   const { labels, createdBy = '', deletedBy = '', hold } = record;
+  const { pause, pauseTimeMs } = record.purge;
   return {
     ...toStreamRow(record),
     labels,
     createdBy,
     deletedBy,
     hold: hold === undefined ? null : toHoldFacts(hold),
+    pause:
+      pauseTimeMs === undefined
+        ? null
+        : { reason: pause?.reason ?? '', pausedBy: pause?.by ?? '', pauseTimeMs },
   };
 }
 

@@ -126,7 +126,15 @@ export class Actor {
       ],
       [3, () => ['ReleaseHold', this.#target([], ({ hold }) => hold !== undefined)]],
       [3, () => ['ApprovePurge', aimed('DELETED')]],
-      [1, () => ['PausePurges', random.chance(0.3) ? {} : { target: aimed('DELETED', 'PURGING', 'PURGED') }]],
+      [
+        1,
+        () => [
+          'PausePurges',
+          random.chance(0.3)
+            ? { reason: 'migration' }
+            : { target: aimed('DELETED', 'PURGING', 'PURGED'), reason: 'case 19' },
+        ],
+      ],
       [
         3,
         () => [

@@ -2,8 +2,17 @@
  * The oracle's own account of one cluster: who ordered what, and which guards stood in the way. It is kept from the commands that
  * changed something, and not from the records that apply wrote. Each method returns why a step was not allowed, or undefined.
  */
+import { levelOf } from '../../../src/catalog/features.js';
 import type { LifecycleState } from '../../../src/catalog/lifecycle.js';
-import type { Policy, AdoptStream, Command, MarkDeleted, StreamRecord } from '../../../src/catalog/types.js';
+import type {
+  Policy,
+  AdoptStream,
+  Command,
+  MarkDeleted,
+  Pause,
+  SetPurgePaused,
+  StreamRecord,
+} from '../../../src/catalog/types.js';
 import { hasRight } from './principals.js';
 
 export interface Order {
@@ -32,6 +41,8 @@ export interface Incarnation {
   order: Order | undefined;
   heldSinceMs: number | undefined;
   isPaused: boolean;
+  /** What the catalog must say about its pause. */
+  pauseNote?: Pause | undefined;
   /** Objects and versions that its purge has removed from the bucket. */
   removed: number;
   /** Objects that a node of the log system has removed since the point of no return. */
@@ -44,6 +55,8 @@ interface Account {
   readonly incarnations: Map<number, Incarnation>;
   policy: Policy | undefined;
   pause: 'none' | 'ordered' | 'restore';
+  pauseNote?: Pause | undefined;
+  featureLevel?: number;
   /** Points of no return without approval while there was a budget. No run lasts an hour. */
   passed: number;
   nowMs: number;
@@ -64,6 +77,11 @@ export class Ledger {
 
   incarnation(incarnation: number): Incarnation | undefined {
     return this.#account.incarnations.get(incarnation);
+  }
+
+  /** What the catalog must say about the pause of all purges. */
+  get pauseNote(): Pause | undefined {
+    return this.#account.pauseNote;
   }
 
   /** The account of a cluster that is restored from a backup of this moment. */
@@ -110,10 +128,18 @@ export class Ledger {
       account.policy = command.policy;
       return hasRight(command.by, 'admin', undefined) ? undefined : `${command.by} has no right to it`;
     }
+    if (command.kind === 'raiseFeatureLevel') account.featureLevel = command.level;
     if (command.kind !== 'setPurgePaused') return undefined;
+    account.pauseNote = this.#noteOf(command);
     const role = account.pause === 'restore' && account.policy !== undefined ? 'admin' : 'operator';
     account.pause = command.paused ? 'ordered' : 'none';
     return hasRight(command.by, role, undefined) ? undefined : `${command.by} has no right to it`;
+  }
+
+  #noteOf({ paused, by, reason = '' }: SetPurgePaused): Pause | undefined {
+    const { featureLevel = 0, nowMs } = this.#account;
+    if (!paused || featureLevel < levelOf('pauseReason')) return undefined;
+    return { reason, ...(by === undefined ? {} : { by }), timeMs: nowMs };
   }
 
   #incarnationChanged(
@@ -130,7 +156,12 @@ export class Ledger {
       case 'markDeleted':
         return this.#order(incarnation, command, revision, trueMs);
       case 'undelete':
-        Object.assign(incarnation, { state: 'ACTIVE', order: undefined, isPaused: false });
+        Object.assign(incarnation, {
+          state: 'ACTIVE',
+          order: undefined,
+          isPaused: false,
+          pauseNote: undefined,
+        });
         return undefined;
       case 'holdStream':
         incarnation.heldSinceMs = nowMs;
@@ -151,6 +182,7 @@ export class Ledger {
         return command.by === order!.by ? `${command.by} ends the grace period of its own delete` : undefined;
       case 'setPurgePaused':
         incarnation.isPaused = command.paused;
+        incarnation.pauseNote = this.#noteOf(command);
         return undefined;
       case 'retryPurge': {
         if (!command.discardNewWrites) return undefined;

@@ -6,7 +6,7 @@ import { readGuards } from '../../../src/catalog/guards/state.js';
 import { requesterOf } from '../../../src/catalog/idempotency.js';
 import { readReceipt, readReceiptNumbers } from '../../../src/catalog/purges/receipts.js';
 import { readSummary } from '../../../src/catalog/queries.js';
-import type { CatalogReader } from '../../../src/catalog/types.js';
+import type { CatalogReader, Pause } from '../../../src/catalog/types.js';
 import { guardAlarms } from '../../../src/node/status/alarms.js';
 import { Machine } from '../machine.js';
 import type { Invariant, SentDelete } from '../observer.js';
@@ -53,6 +53,8 @@ export function rightToDestroy(ledger: Ledger, trueMs: () => number): Invariant 
         if (command.kind === 'adoptStream') check(occupantOf(command.prefix));
         check(ledger.changed(command, after, trueMs()));
         const incarnation = after && ledger.incarnation(after.incarnation);
+        check(falsePause(readSummary(committed).pause, ledger.pauseNote));
+        check(falsePause(after?.purge.pause, incarnation?.pauseNote));
         if (incarnation?.state === 'DELETED') check(missingAlarm(incarnation, committed));
         if (incarnation !== undefined && command.kind === 'markPurged')
           check(falseReceipt(incarnation, committed));
@@ -124,6 +126,13 @@ export function obstacleAtSender(
       return `the stream of ${key} is held or paused`;
   }
   return undefined;
+}
+
+function falsePause(stored: Pause | undefined, ordered: Pause | undefined): string | undefined {
+  const [said, truth] = [stored, ordered].map(
+    (pause) => pause && `${pause.by} at ${pause.timeMs}: ${pause.reason}`,
+  );
+  return said === truth ? undefined : `the catalog names the pause of ${said}, not of ${truth}`;
 }
 
 function missingAlarm({ order }: Incarnation, catalog: CatalogReader): string | undefined {

@@ -42,6 +42,11 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
       replace: 'if (target) return;',
     },
   ),
+  mutant('resumed-purge-names-a-pause', 'A purge that was resumed still shows a pause.', 50, {
+    file: 'src/catalog/purges/commands.ts',
+    find: "!command.paused || !hasFeature(context.reader, 'pauseReason')",
+    replace: "!hasFeature(context.reader, 'pauseReason')",
+  }),
   mutant('grace-ended-under-a-hold', 'An admin ends the grace period of a held stream (C7).', 400, {
     file: GUARD_COMMANDS,
     find: 'if (underHold !== undefined) return underHold;',

@@ -115,6 +115,11 @@ const sessions: fc.Arbitrary<SessionRecord> = fc.record({
 
 const ownedSessions = fc.tuple(sessions, text).map(([session, by]): SessionRecord => ({ ...session, by }));
 
+const pauses = fc.record(
+  { reason: text, by: fc.constant('ops'), timeMs: count },
+  { requiredKeys: ['reason', 'timeMs'] },
+);
+
 const guardedStreams = fc
   .tuple(
     streams,
@@ -132,8 +137,13 @@ const guardedStreams = fc
       },
       { requiredKeys: [] },
     ),
+    fc.record({ pause: pauses }, { requiredKeys: [] }),
   )
-  .map(([stream, guards]): StreamRecord => ({ ...stream, ...guards }));
+  .map(([stream, guards, pause]): StreamRecord => ({
+    ...stream,
+    ...guards,
+    purge: { ...stream.purge, ...pause },
+  }));
 
 const texts = fc.option(fc.array(text, { maxLength: 3 }), { nil: undefined });
 const scopedSessions = fc
@@ -162,7 +172,9 @@ const metas: fc.Arbitrary<CatalogMeta> = fc
     oldestRequestMs: count,
     hasGuards: fc.boolean(),
     digest: fc.record({ high: u32, low: u32 }),
+    pause: fc.option(pauses, { nil: undefined, freq: 2 }),
   })
+  .map((meta) => (meta.hasGuards ? meta : { ...meta, pause: undefined }))
   .map((meta) =>
     meta.requestsFirst < meta.requestsEnd
       ? meta
@@ -431,6 +443,7 @@ describe('records of older versions', () => {
       objectsSweptTotal: 0,
       bytesSweptTotal: 0,
       pausedByRestore: false,
+      pause: undefined,
       pausedStreams: 0,
       purges: { ...meta.purges, DRAINING: 0 },
       bucketId: undefined,

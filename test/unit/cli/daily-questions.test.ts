@@ -89,10 +89,10 @@ describe('a dry run', () => {
 });
 
 it('tables show holds, pauses and deletes', async () => {
-  await sexton('purge pause old');
+  expect((await sexton('purge pause old --reason ticket-1')).stderr).toBe('');
   expect((await sexton('stream list')).stdout).toMatch(/^kept +\d+ +ACTIVE \(held\)/m);
   expect((await sexton('stream list --held')).stdout).toMatch(/HELD BY +REASON\nkept .*Z +- +case-7\n$/);
-  expect((await sexton('stream list --paused')).stdout).toMatch(/PAUSED SINCE.*\nold .*Z\n$/);
+  expect((await sexton('stream list --paused')).stdout).toMatch(/PAUSED BY.*REASON\nold .*Z +ticket-1\n$/);
   expect((await sexton('stream list --state deleted')).stdout).toMatch(/DELETED BY.*\nold .*\n$/);
 });
 
@@ -106,6 +106,17 @@ it('purge list NAME says everything that the purge waits for', async () => {
   expect((await sexton('purge list kept')).stderr).toContain('no unfinished purge');
   expect(await sexton('purge list wbe')).toMatchObject({ status: 4 });
 });
+
+it.each(['old', '--all'])(
+  'the first reason of purge pause %s stays, and the second caller is told',
+  async (target) => {
+    await sexton(`purge pause ${target} --reason first`);
+    expect((await sexton(`purge pause ${target} --reason second`)).stderr).toMatch(
+      /reason was not kept.*: first\n$/,
+    );
+    expect((await sexton('purge list old')).stdout).toMatch(/why .*paused since \S+Z: first\n/);
+  },
+);
 
 it('stream get shows that the leader blocks a purge that is committed as WAITING', async () => {
   const [node] = await cluster(1);

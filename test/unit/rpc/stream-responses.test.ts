@@ -40,6 +40,7 @@ const purge = fc.option(
     approval: fc.option(fc.record({ approvedBy: text, approveTime: time })),
     gracePeriodRaised: fc.boolean(),
     graceEnd: fc.constant(null),
+    pause: fc.option(fc.record({ reason: text, pausedBy: text, pauseTime: time })),
     versionsDeleted: number,
   }),
 );

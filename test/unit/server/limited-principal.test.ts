@@ -128,6 +128,23 @@ describe('a principal with limits', () => {
     expect(await shown('web')).not.toContain('db-1');
   });
 
+  it('does not learn why all purges are paused', async () => {
+    const { call, node, follower } = await securedCluster(PRINCIPALS);
+    node.raiseFeatureLevel();
+    node.apply({
+      kind: 'setPurgePaused',
+      tenant: '',
+      name: undefined,
+      incarnation: undefined,
+      paused: true,
+      reason: 'db-1',
+    });
+    for (const method of ['ClusterService/GetLeaderStatus', 'StorageService/ListPurges'] as const) {
+      expect(JSON.stringify(await call('root', method, {}, follower))).toContain('db-1');
+      expect(JSON.stringify(await call('web', method, {}, follower))).not.toContain('db-1');
+    }
+  });
+
   it('opens sessions for its own streams, and neither sees nor uses those of others', async () => {
     const { call, outcome, node, follower, bearer, change } = await securedCluster(PRINCIPALS);
     const open = async (name: string) =>

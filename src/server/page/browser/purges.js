@@ -4,7 +4,7 @@ import { bytes, clockTime, count, counted, duration, exactTime, qualified, sente
 import { h, prose, section, streamLink } from './elements.js';
 import { policyText } from './guards.js';
 
-/** @import { PurgeRow, StatusDocument } from '../status-document.js' */
+/** @import { PauseFacts, PurgeRow, StatusDocument } from '../status-document.js' */
 
 /** Purges in their grace period are many and dull. */
 const WAITING_MAX = 5;
@@ -12,7 +12,7 @@ const WAITING_MAX = 5;
 /** @param {StatusDocument} status */
 export function purgeSection({ leader, guards, isLimited, timeMs }) {
   if (leader === null) return null;
-  const { rows, hasMore, stopMessage, sweepsRetrying } = leader.purges;
+  const { rows, hasMore, stopMessage, pause, sweepsRetrying } = leader.purges;
   const due = rows.filter(({ phase }) => phase !== 'WAITING');
   const waiting = rows.filter(({ phase }) => phase === 'WAITING');
   const hidden = waiting.length - WAITING_MAX;
@@ -24,6 +24,7 @@ export function purgeSection({ leader, guards, isLimited, timeMs }) {
     `${count(PURGING)} begun, ${count(DELETED)} not begun${isLimited ? ', in the whole cluster' : ''}`,
     stopMessage !== '' &&
       h('p', { class: 'hint warning' }, 'Nothing is purged. ', prose(stopText(stopMessage))),
+    pause !== null && h('p', { class: 'hint' }, pauseText('All purges were paused', pause, timeMs)),
     sweepsRetrying > 0 &&
       h(
         'p',
@@ -107,6 +108,16 @@ function purge(row, nowMs) {
   );
 }
 
+/** When, by whom and why. @param {string} subject @param {PauseFacts} pause @param {number} nowMs */
+export function pauseText(subject, { reason, pausedBy, pauseTimeMs }, nowMs) {
+  return [
+    `${subject} `,
+    h('span', { title: exactTime(pauseTimeMs) }, `${duration(nowMs - pauseTimeMs)} ago`),
+    pausedBy !== '' && ` by ${pausedBy}`,
+    reason !== '' && [': ', h('bdi', {}, reason)],
+  ];
+}
+
 /** Undefined while nobody knows how much is left. @param {PurgeRow} row */
 function shareOf({ phase, left, objectsDeleted }) {
   if (phase === 'VERIFYING') return 1;
@@ -131,6 +142,7 @@ function reasonOf(row, nowMs) {
       ? h('span', { title: exactTime(nextTimeMs) }, `in ${duration(nextTimeMs - nowMs)}`)
       : 'now';
   if (row.isHeld) return 'Nothing is removed until an admin releases the hold';
+  if (row.pause !== null) return pauseText('Paused', row.pause, nowMs);
   if (row.awaitsApproval) return 'Waits for the approval of an admin';
   if (phase === 'WAITING') return ['begins ', next];
   if (waitingSessions > 0) {
@@ -144,7 +156,7 @@ function reasonOf(row, nowMs) {
   }
   if (phase === 'HELD') return 'Waits until purges can run again';
   if (phase === 'QUEUED') return 'Waits for its turn';
-  if (phase === 'PAUSED') return 'An operator, or a restore from a backup, has paused it';
+  if (phase === 'PAUSED') return 'Waits until all purges are resumed';
   if (phase === 'VERIFYING') return 'Looks once more whether anything is left';
   if (phase !== 'BLOCKED' && phase !== 'RETRYING') return '';
   const cause = [row.blockedReason === '' ? '' : sentence(row.blockedReason), row.lastError].filter(

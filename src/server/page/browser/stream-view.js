@@ -2,6 +2,7 @@
 import { bytes, count, counted, duration, exactTime, qualified, sentence } from './format.js';
 import { facts, h, prose, section, streamLink, table } from './elements.js';
 import { receiptTable } from './guards.js';
+import { pauseText } from './purges.js';
 import { sizeChart } from './size-chart.js';
 import { scanAge, sizeText, trendText, withoutSizes } from './storage.js';
 import { stateCell, whenCell } from './streams.js';
@@ -29,6 +30,8 @@ export function streamView(named, { value, problem }, nowMs) {
     value?.stream === null &&
       h('p', { key: 'gone', class: 'empty' }, 'The catalog has no such stream, or has forgotten it.'),
     value?.stream?.hold && holdNote(value.stream.hold, nowMs),
+    value?.stream?.pause &&
+      h('p', { key: 'pause', class: 'hold' }, pauseText('Its purge was paused', value.stream.pause, nowMs)),
     value !== undefined && [
       h(
         'div',

@@ -30,7 +30,7 @@ export function anyCommands(): fc.Arbitrary<Command> {
     closeSession: { by, operator: text },
     undelete: { by },
     retryPurge: { by },
-    setPurgePaused: { by },
+    setPurgePaused: { by, reason: by },
     holdStream: { by },
     releaseHold: { by },
     approvePurge: { by },
