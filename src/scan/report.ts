@@ -107,6 +107,8 @@ export interface Scans {
   stream(id: StreamId): ScannedStream | undefined;
   /** The state in the catalog now, for an entry in the report. A forgotten stream is PURGED. */
   stateOf(stream: ScannedStream): StreamRecord['state'];
+  /** The damaged entries whose streams are ACTIVE or held now. The alarm counts these. */
+  damagedStreams(): readonly ScannedStream[];
   /** What the purge of this stream has yet to delete, by the last scan. Undefined: the stream has no entry. */
   willFree(id: StreamId): Amount | undefined;
   /** The same for all streams that are DELETED or PURGING now. `select`: only these entries of the report. */

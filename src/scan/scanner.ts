@@ -123,7 +123,6 @@ export class Scanner implements Scans {
     return this.#state.completeMs;
   }
 
-  /** Those that are ACTIVE or held. */
   damagedStreams(): readonly ScannedStream[] {
     return this.#view.damagedStreams();
   }

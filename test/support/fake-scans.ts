@@ -103,6 +103,8 @@ export class FakeScans implements Scans {
   stream = ({ incarnation }: StreamId) =>
     this.#report?.streams.find((each) => each.incarnation === incarnation);
   stateOf = ({ incarnation }: ScannedStream) => this.states.get(incarnation)!;
+  damagedStreams = () =>
+    this.#report?.streams.filter((each) => each.isDamaged && this.stateOf(each) === 'ACTIVE') ?? [];
   willFree = (id: StreamId) => this.stream(id)?.usage;
   waitingPurges = (select: (stream: ScannedStream) => boolean = () => true) =>
     sumOf(

@@ -28,8 +28,6 @@ const WAIT_DEFAULT = '1h';
 const BEGIN_WAIT_MS = 1_000;
 const BEGIN_POLL_MS = 100;
 
-/** For an estimate: a delete request lives 60 s, and the margin for clocks is 15 s by default. */
-const USUAL_FENCE_MS = 75 * SECOND_MS;
 /** A fence that never ends has the last time of the year 9999. */
 const NEVER_FROM_MS = Date.UTC(9999, 0);
 
@@ -216,7 +214,7 @@ function answerText(stream: Stream, waitsFor: readonly string[]): string {
 function nameText({ prefix, incarnation, reusableAfterMs }: Stream): string {
   if (prefix.endsWith(`/${incarnation}/`)) return 'now: a new stream gets another prefix';
   if (reusableAfterMs === undefined)
-    return `with this prefix, about ${formatDuration(USUAL_FENCE_MS)} after the purge has ended`;
+    return "with this prefix, not before the purge has ended, and on some stores never; 'sexton stream get' then shows when";
   return reusableAfterMs < NEVER_FROM_MS
     ? `with this prefix, at ${time(reusableAfterMs)}`
     : 'only with another prefix: this store cannot stop late deletes';

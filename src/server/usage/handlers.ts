@@ -66,6 +66,9 @@ export async function listUsage(
   const isVisible = (stream: ScannedStream): boolean => isInScope(limits, stream);
   const views = viewsOf(report);
   const listed = views.sorted(list.order).filter((stream) => isVisible(stream) && list.matches(stream));
+  const damaged = new Set(scans.damagedStreams().filter(isVisible));
+  // The report's order also counts the damage of streams that were deleted.
+  if (list.order === 'DAMAGE') listed.sort((a, b) => Number(damaged.has(b)) - Number(damaged.has(a)));
   const afterAt = listed.findIndex(({ incarnation }) => incarnation === position?.incarnation);
   if (position !== undefined && (position.scanNumber !== report.number || afterAt < 0))
     throw invalidArgument('page_token', 'belongs to an earlier scan; start again without it');
@@ -80,6 +83,7 @@ export async function listUsage(
             scans.waitingPurges(limits && isVisible),
             limits === undefined ? freedBy(view.summary) : undefined,
             {
+              damagedStreams: damaged.size,
               acknowledgedStreams: report.streams.filter((one) => hasAcknowledged(one) && isVisible(one))
                 .length,
               oversizedStreams: report.streams.filter((one) => isOversized(one) && isVisible(one)).length,

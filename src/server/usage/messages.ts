@@ -141,7 +141,7 @@ export function toUsageTotals(
   { totals, history }: Pick<ScanReport, 'totals' | 'history'>,
   willFree: Amount,
   freed: Amount | undefined,
-  counts: Pick<UsageTotals__Output, 'acknowledgedStreams' | 'oversizedStreams'>,
+  counts: Pick<UsageTotals__Output, 'damagedStreams' | 'acknowledgedStreams' | 'oversizedStreams'>,
 ): UsageTotals__Output {
   return {
     live: toStoredAmount(totals.live),
@@ -150,7 +150,6 @@ export function toUsageTotals(
     internal: toAmount(totals.internal),
     residue: toAmount(totals.residue),
     streamCount: totals.streams,
-    damagedStreams: totals.damagedStreams,
     ...counts,
     willFree: toAmount(willFree),
     freed: toAmount(freed),

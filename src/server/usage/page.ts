@@ -41,7 +41,7 @@ export class UsageReader {
       order: 'USAGE_ORDER_DAMAGE',
       pageSize: DAMAGED_SHOWN,
     });
-    const damaged = streams.filter((stream) => stream.damaged);
+    const damaged = streams.slice(0, totals?.damagedStreams).filter((stream) => stream.damaged);
     return {
       scan,
       totals: totals && toTotals(totals),

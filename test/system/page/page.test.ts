@@ -199,8 +199,28 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
 
   it('shows the damage of a deleted stream', async () => {
     await open(deletedAndDamaged);
+    // Like the alarm, the figures do not count it.
+    await shows('.figures', /Needs attentionNo alarms Residue takes/);
     await page.goto(`${cluster.url}#stream=web`);
     await shows('.finding.damage', 'Queries omit');
+  });
+
+  it('says who paused a purge and why, as text', async () => {
+    await open(async (nodes) => {
+      await deletedAndDamaged(nodes);
+      const pause = {
+        kind: 'setPurgePaused',
+        tenant: '',
+        incarnation: undefined,
+        paused: true,
+        by: 'bob',
+      } as const;
+      nodes.apply({ ...pause, name: 'web', reason: '<b>one</b>' });
+      nodes.apply({ ...pause, name: undefined, reason: '<b>all</b>' });
+    });
+    await shows('#purges', /All purges were paused .* by bob: <b>all<\/b>.*Paused .* by bob: <b>one<\/b>/);
+    await page.goto(`${cluster.url}#stream=web`);
+    await shows('.hold', /Its purge was paused .* by bob: <b>one<\/b>/);
   });
 
   it('leads from a stream to the deleted incarnation of its name', async () => {

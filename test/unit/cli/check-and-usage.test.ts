@@ -227,6 +227,15 @@ describe('sexton usage', () => {
     expect((await sexton('usage acme/api')).stdout).toContain(String.raw`api/\x1b[2J  (11 rows)`);
   });
 
+  it('counts damaged streams like the alarm: not after their delete', async () => {
+    const { sexton, scans, create } = await served();
+    const web = create('web');
+    for (const stream of [web, create('api')]) scans.add(stream, 1, 0, [hiddenFiles('a')]);
+    expect((await sexton('usage --scan')).stdout).toMatch(/^damage +in 2 streams/m);
+    scans.states.set(web.incarnation, 'DELETED');
+    expect((await sexton('usage')).stdout).toMatch(/^damage +in 1 stream;/m);
+  });
+
   it('asks again if the promised number belongs to a scan from before the command', async () => {
     const { node, sexton, scans } = await served();
     await scans.scanNow();

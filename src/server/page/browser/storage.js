@@ -28,7 +28,7 @@ export function storageSection(overview, isLimited, nowMs) {
         ['To be purged', sizeText(totals.willFree)],
         totals.unknown.objects > 0 && ['Not adopted', sizeText(totals.unknown)],
         totals.internal.objects > 0 && ["Parseable's own", sizeText(totals.internal)],
-        ['Residue', sizeText(totals.residue)],
+        ['Residue', totals.residue.objects > 0 ? sizeText(totals.residue) : 'None older than a day'],
       ]),
     ),
     damaged.length > 0 &&

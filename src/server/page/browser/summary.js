@@ -185,7 +185,9 @@ function attentionFigure(status, usage, isLive) {
   return {
     value: 'Nothing',
     look: 'well',
-    sentences: [`There is no alarm, and the last scan found no new damage and no residue${where}.`],
+    sentences: [
+      `There is no alarm, and the last scan found no new damage and no residue older than a day${where}.`,
+    ],
   };
 }
 
