@@ -149,4 +149,5 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'last-record-not-written-again': 20,
   'number-taken-for-a-proof': 11,
   'older-folder-purged-with-a-new-stream': 11,
+  'resumed-purge-names-a-pause': 2,
 };
