@@ -1,6 +1,5 @@
 /** What the probes of all stores share. */
 import { setTimeout } from 'node:timers/promises';
-import { allInOrder } from '../shared/all-in-order.js';
 import { clearScratch } from '../shared/destruction-gate.js';
 import {
   ObjectStoreError,
@@ -80,7 +79,11 @@ async function findFault(
     return `shows ${JSON.stringify(key)} as ${JSON.stringify(name)}`;
   };
   const forms = [{ prefix: plain }, { prefix: plain, delimiter: '/' }, { prefix: folder }] as const;
-  return (await allInOrder(forms.map(faultOf))).find((fault) => fault !== undefined);
+  const faults = forms.map(faultOf);
+  await Promise.allSettled(faults);
+  // In order: a fault of one form explains the error of a later one.
+  for (const fault of faults) if ((await fault) !== undefined) return fault;
+  return undefined;
 }
 
 async function firstName(list: List, options: ListOptions): Promise<string | undefined> {
