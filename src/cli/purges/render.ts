@@ -161,8 +161,12 @@ export function purgeSummaryText(purges: PurgeSummary): string {
       : '') +
     (purges.sweepsRetrying > 0 ? `, ${count(purges.sweepsRetrying)} sweeps retrying` : '') +
     (purges.rebornStreams > 0 ? `, ${count(purges.rebornStreams)} purged streams created again` : '');
-  if (clusterPaused && (stopReason === undefined || stopReason === 'PAUSED' || stopReason === 'RESTORED'))
-    return `${counts}; ALL PAUSED${pauseReason === 'RESTORED' ? ' after a restore' : since(purges.clusterPause)}`;
+  if (clusterPaused && (stopReason === undefined || stopReason === 'PAUSED' || stopReason === 'RESTORED')) {
+    const stored = since(purges.clusterPause);
+    if (pauseReason !== 'RESTORED') return `${counts}; ALL PAUSED${stored}`;
+    // One resume ends both the pause after the restore and the pause that the backup contained.
+    return `${counts}; ALL PAUSED after a restore${stored && `, and before it${stored}`}`;
+  }
   return stopReason === undefined ? counts : `${counts}; NOTHING IS PURGED: ${purges.stopMessage}`;
 }
 

@@ -252,4 +252,13 @@ describe('purge', () => {
     );
     expect(purgeSummaryText(NO_PURGES)).toBe('0 running, 0 waiting, 0 retrying, 0 blocked');
   });
+
+  it('the summary after a restore also names a pause that the backup contained', () => {
+    const restored = { ...NO_PURGES, clusterPaused: true, pauseReason: 'RESTORED' } as const;
+    const clusterPause = { reason: 'case-9', pausedBy: 'bob', pauseTimeMs: 0 };
+    expect(purgeSummaryText(restored)).toMatch(/ALL PAUSED after a restore$/);
+    expect(purgeSummaryText({ ...restored, clusterPause })).toMatch(
+      /after a restore, and before it since 1970-01-01T00:00:00Z by bob: case-9$/,
+    );
+  });
 });
