@@ -79,7 +79,7 @@ export class BackupPruner {
       newest === undefined
         ? 'found damaged backups; they are never removed'
         : 'found backups of another cluster with this name; they are never removed. ' +
-            "If this cluster has lost its data, restore the one in the field 'newest': later ones are this cluster's own, or damaged",
+            "If this cluster has lost its data, restore the one in the field 'newest', unless another such warning names a later one",
     );
   }
 

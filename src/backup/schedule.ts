@@ -66,7 +66,9 @@ export async function runRecentBackups(
   signal: AbortSignal,
 ): Promise<void> {
   const { clock } = deps;
-  const pruner = new BackupPruner({ ...deps, keepCount: RECENT.keepCount });
+  // A pause keeps the regular backups. Keeping these too would add up to 2,880 a day, and could fill the member's disk.
+  const isPaused = () => Promise.resolve(false);
+  const pruner = new BackupPruner({ ...deps, keepCount: RECENT.keepCount, isPaused });
   // Unknown at first: the process may have ended between a change and its backup.
   let savedRevision: number | undefined;
   await sleep(clock, RECENT.pauseMsMin, signal);

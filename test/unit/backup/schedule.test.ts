@@ -129,6 +129,13 @@ describe('backups of recent changes', () => {
     expect(names.map((name) => foreignSignOf(CAUTIOUS_KEYS, name))).not.toContain(undefined);
   });
 
+  it('do not pile up while purges are paused', async () => {
+    isPaused = true;
+    leadAlone();
+    for (revision = 1; revision < 6; revision++) await after(30_000);
+    expect(agesSeconds()).toEqual([30, 0]);
+  });
+
   it('are repeated after a failure, and not made if other members have a copy', async () => {
     revision = undefined;
     leadAlone();
