@@ -20,7 +20,7 @@ it('sets up once, only for the right login and store, and leaves no process behi
   const directory = await scratchDirectory();
   const parseable = await FakeParseable.start('Standalone');
   const [grpcPort, gatewayPort] = await freePorts('127.0.0.1', 2);
-  const client = new SextonClient({ endpoints: `127.0.0.1:${grpcPort}` });
+  let client = new SextonClient({ endpoints: `127.0.0.1:${grpcPort}` });
   let child: ChildProcess | undefined;
   let output = '';
   onTestFinished(async () => {
@@ -99,6 +99,9 @@ it('sets up once, only for the right login and store, and leaves no process behi
   await runsOnlyGateway({ SEXTON_CLUSTER_ID: clusterId, SEXTON_TAKE_OVER_BUCKET_FROM: clusterId });
 
   const last = await start(undefined, { SEXTON_CLUSTER_ID: 'new', SEXTON_TAKE_OVER_BUCKET_FROM: clusterId });
+  // A client of the old cluster is refused.
+  client.close();
+  client = new SextonClient({ endpoints: `127.0.0.1:${grpcPort}` });
   expect(await names()).toEqual(['api', 'web']);
   last.kill('SIGTERM');
   await once(last, 'close');
