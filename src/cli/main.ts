@@ -17,7 +17,7 @@ const interrupt = stopSignal();
 // The timers of `systemClock` keep no process alive. Without this one, a command that only waits would end with status 13.
 const keepAlive = setInterval(() => undefined, HOUR_MS);
 const status = await runCli(process.argv.slice(2), {
-  ...processOutput(),
+  ...processOutput(process.argv[2] === 'check'),
   env: process.env,
   isTerminal: process.stdout.isTTY,
   isErrorTerminal: process.stderr.isTTY,

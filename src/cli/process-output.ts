@@ -16,7 +16,9 @@ export interface ProcessOutput {
   readonly stdoutBytes: (bytes: Uint8Array) => Promise<void>;
 }
 
-export function processOutput(): ProcessOutput {
+/** `isStatusVerdict`: the command continues without a reader, because ending early with status 0 would say that all is well. */
+export function processOutput(isStatusVerdict = false): ProcessOutput {
+  let isReaderGone = false;
   const stderr = (text: string): void => void process.stderr.write(text);
   const onError = (error: NodeJS.ErrnoException): never => {
     // The reader closed the pipe because it has enough (`sexton stream list | head`). That is not an error,
@@ -27,14 +29,19 @@ export function processOutput(): ProcessOutput {
     );
     process.exit(EXIT_STATUS.ERROR);
   };
-  process.stdout.on('error', onError);
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (!isStatusVerdict || error.code !== 'EPIPE') onError(error);
+    isReaderGone = true;
+    // Releases whoever waits in `drained`.
+    process.stdout.emit('drain');
+  });
   // An error of stderr cannot be reported anywhere. Without a listener it would end a node.
   process.stderr.on('error', () => undefined);
   const write: (bytes: string | Uint8Array) => void = isStream()
-    ? (bytes) => void process.stdout.write(bytes)
+    ? (bytes) => void (isReaderGone || process.stdout.write(bytes))
     : (bytes) => writeToFile(bytes, onError);
   const drained = (): Promise<void> =>
-    process.stdout.writableNeedDrain
+    process.stdout.writableNeedDrain && !isReaderGone
       ? new Promise((resolve) => process.stdout.once('drain', resolve))
       : Promise.resolve();
   return {

@@ -27,6 +27,18 @@ it('a closed pipe does not hide the status of a command that has ended', async (
   expect(await once(child, 'exit')).toEqual([6, null]);
 });
 
+it('a closed pipe does not end a command whose status is a verdict', async () => {
+  const module = new URL('../../../dist/cli/process-output.js', import.meta.url).href;
+  const script = `const output = (await import('${module}')).processOutput(true);
+    for (let n = 0; n < 3; n++) await output.stdoutBytes(new Uint8Array(1 << 20));
+    process.exitCode = 6;`;
+  const child = spawn(process.execPath, ['--input-type=module', '-e', script], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
+  child.stdout.destroy();
+  expect(await once(child, 'exit')).toEqual([6, null]);
+});
+
 describe.runIf(existsSync(FULL))('with a full disk behind stdout', () => {
   const cleanups: (() => Promise<unknown>)[] = [];
   afterEach(async () => {
