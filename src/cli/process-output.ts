@@ -38,7 +38,9 @@ export function processOutput(isStatusVerdict = false): ProcessOutput {
   // An error of stderr cannot be reported anywhere. Without a listener it would end a node.
   process.stderr.on('error', () => undefined);
   const write: (bytes: string | Uint8Array) => void = isStream()
-    ? (bytes) => void (isReaderGone || process.stdout.write(bytes))
+    ? (bytes) => {
+        if (!isReaderGone) process.stdout.write(bytes);
+      }
     : (bytes) => writeToFile(bytes, onError);
   const drained = (): Promise<void> =>
     process.stdout.writableNeedDrain && !isReaderGone
