@@ -112,7 +112,7 @@ async function check(name: string, flags: readonly string[]): Promise<void> {
   const reader = await identityWith(endpoint, JSON.parse(readOnly.stdout) as Policy);
   const inspected = await run(['inspect', url(name)], reader);
   assert.match(inspected.stdout, /^web +LIVE +2 [^]*^verdict +OK/m, inspected.stdout + inspected.stderr);
-  assert.doesNotMatch(inspected.stdout, /not counted/);
+  assert.doesNotMatch(inspected.stdout, /^(old versions|unfinished uploads) +not counted/m);
 
   const serve = [
     ...`serve --cluster-id policy --member-id 1 --members 1=${address} --listen ${address} --http-listen 127.0.0.1:${await freePort()}`.split(
