@@ -16,12 +16,15 @@ const PAUSE_PER_STEP = 3;
 /** A step may seem long because the process was stopped. */
 const PAUSE_MS_MAX = 100;
 const POLL_MS = 2;
+/** No write waits while the callers read their answers and send the next ones. Such a gap does not end the pause. */
+const GAP_MS = 10;
 
 export class LoopTurns {
   readonly #clock: Clock;
   readonly #areWritesWaiting: () => boolean;
   readonly #waiting: (() => void)[] = [];
   #isRunning = false;
+  #writesSeenMs = -Infinity;
 
   constructor(clock: Clock, areWritesWaiting: () => boolean = () => false) {
     this.#clock = clock;
@@ -52,9 +55,15 @@ export class LoopTurns {
       const untilMs = clock.monotonicMs() + Math.min(PAUSE_PER_STEP * stepMs, PAUSE_MS_MAX);
       // Writes that have arrived during the step are read in the next turn.
       await new Promise((resolve) => setImmediate(resolve));
-      while (this.#areWritesWaiting() && clock.monotonicMs() < untilMs) await delay(clock, POLL_MS);
+      while (this.#areWritesArriving() && clock.monotonicMs() < untilMs) await delay(clock, POLL_MS);
     }
     this.#isRunning = false;
+  }
+
+  #areWritesArriving(): boolean {
+    const nowMs = this.#clock.monotonicMs();
+    if (this.#areWritesWaiting()) this.#writesSeenMs = nowMs;
+    return nowMs - this.#writesSeenMs < GAP_MS;
   }
 
   /** Returns the duration of the step. Between two callbacks of one turn, Node runs only what the first one has resolved. */

@@ -41,9 +41,10 @@ describe('LoopTurns', () => {
     );
   });
 
-  it('waits until the writes are done', async () => {
+  it('waits until the writes are done, and not only between two of them', async () => {
     const { state, hasRunAfter } = await afterOneStep(10);
     state.areWritesWaiting = false;
+    expect(await hasRunAfter(8)).toBe(false);
     expect(await hasRunAfter(2)).toBe(true);
   });
 
