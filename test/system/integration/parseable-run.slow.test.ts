@@ -65,6 +65,14 @@ it('sets up once, only for the right login and store, and leaves no process behi
 
   await deploy(parseable.deploymentId);
   const first = await start();
+  const guide = await readFile(new URL('../../../docs/parseable-setup.md', import.meta.url), 'utf8');
+  const shown = /```text\n([^]*?)\n\.\.\.\n```/.exec(guide)?.[1] ?? 'the output in the guide';
+  const asInGuide = () =>
+    output
+      .replaceAll(/^\{.*\n/gm, '')
+      .replace(`local:${store}`, 's3://logs')
+      .replace(`:${gatewayPort}`, ':8080');
+  await expect.poll(asInGuide, PATIENCE).toContain(shown);
   expect(await names()).toEqual(['web']);
   expect((await client.guards.getPolicy()).policy?.defaultGracePeriodMs).toBe(7 * DAY_MS);
   await client.guards.removePolicy();

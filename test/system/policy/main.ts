@@ -167,11 +167,12 @@ async function check(name: string, flags: readonly string[]): Promise<void> {
       if (action === 's3:PutObject')
         assert.match((await run(['backup', 'save', backup], lacking)).stderr, /allow s3:PutObject to/);
     }
-    await until('the second scheduled backup', () => Promise.resolve(log.split('backup.saved').length > 2));
-    await until(
-      'the removal of the first one',
-      async () => (await backups.count('sexton/policy')).versions === 1,
-    );
+    // Without the backups of recent changes, which are counted separately.
+    const scheduled = () => log.match(/policy-\w+\.backup/g) ?? [];
+    const isStored = async (nth: number) => (await backups.count(`sexton/${scheduled()[nth]}`)).versions > 0;
+    await until('the second scheduled backup', () => Promise.resolve(scheduled().length > 1));
+    await until('the removal of the first one', async () => !(await isStored(0)));
+    assert.ok(await isStored(scheduled().length - 1), 'the newest backup stays');
     assert.doesNotMatch(log, /AccessDenied/);
     console.log(`passed: ${name} bucket, sexton permissions ${flags.join(' ')}`);
   } catch (error) {
