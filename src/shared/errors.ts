@@ -4,7 +4,7 @@
  *
  * Clients act on the reason, not on the status code or the message. Three reasons concern the outcome of a write and are separate on
  * purpose, because a dropped proposal is not a failed one: NOT_LEADER and NO_LEADER were certainly not proposed; OUTCOME_UNKNOWN may
- * still commit. The caller itself creates UNREACHABLE: the call was never sent. DEADLINE_EXCEEDED and CANCELLED are for calls that
+ * still commit. The caller itself creates UNREACHABLE: no node accepted the call. DEADLINE_EXCEEDED and CANCELLED are for calls that
  * change nothing; a write that ends in this way is OUTCOME_UNKNOWN.
  */
 export const REASONS = [

@@ -79,7 +79,7 @@ export class RetryPlan {
   #rounds = 0;
   /** A try may have been proposed. */
   #uncertain = false;
-  /** A try was sent, so the error UNREACHABLE would be wrong. */
+  /** A try was sent, so the error UNREACHABLE would be wrong for a read. */
   #wasSent = false;
   /** The last refusal in the current round. */
   #refusal: SextonError | undefined;
@@ -139,7 +139,8 @@ export class RetryPlan {
     }
     // The refusal of a server is more useful than the fact that other nodes could not be reached.
     if (this.#refusal !== undefined) return this.#refusal;
-    const reason = this.#wasSent ? 'DEADLINE_EXCEEDED' : 'UNREACHABLE';
+    // Every try of this write was refused or not sent. DEADLINE_EXCEEDED would not tell the caller that it had no effect.
+    const reason = this.#wasSent && !this.#call.write ? 'DEADLINE_EXCEEDED' : 'UNREACHABLE';
     const message =
       this.#tries === 1 && this.#last !== undefined ? this.#last.message : `no answer ${limit}${last}`;
     return new SextonError(reason, message, { metadata, cause: this.#last });

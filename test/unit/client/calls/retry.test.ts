@@ -156,6 +156,12 @@ describe('RetryPlan near the deadline', () => {
     expect(reasonOf(retries.decide(unanswered('timeout'), true, 0, wasCutShort))).toBe(told);
   });
 
+  it('says that a write had no effect if the nodes refused it and then went away', () => {
+    const retries = plan(WRITE);
+    retries.decide(refused('NO_LEADER'), true, 5_000);
+    expect(reasonOf(retries.decide(unanswered('unreachable'), true, 0))).toBe('UNREACHABLE');
+  });
+
   it('does not risk the definite refusal of a write for a try of a few milliseconds', () => {
     const retries = plan(WRITE);
     retries.decide(refused('NO_LEADER'), true, 5_000);
