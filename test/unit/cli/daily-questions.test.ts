@@ -108,7 +108,7 @@ it('purge list NAME says everything that the purge waits for', async () => {
 });
 
 it.each(['old', '--all'])(
-  'the first reason of purge pause %s stays, and the second caller is told',
+  'the first reason of purge pause %s stays, and the second caller gets a warning',
   async (target) => {
     await sexton(`purge pause ${target} --reason first`);
     expect((await sexton(`purge pause ${target} --reason second`)).stderr).toMatch(
