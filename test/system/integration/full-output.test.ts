@@ -89,12 +89,14 @@ describe.runIf(existsSync(FULL))('with a full disk behind stdout', () => {
     await expect
       .poll(
         async () => {
-          if (child.exitCode !== null) throw new Error(`ended with ${child.exitCode}`);
-          const ready = await fetch(`http://127.0.0.1:${http}/readyz`).catch(() => undefined);
-          if (ready?.status !== 200) return '';
-          return (await fetch(`http://127.0.0.1:${http}/metrics`)).text();
+          // This node has no log, so a failure must show everything else that is known.
+          expect([child.exitCode, child.signalCode]).toEqual([null, null]);
+          const get = async (path: string) =>
+            (await fetch(`http://127.0.0.1:${http}${path}`, { signal: AbortSignal.timeout(5_000) })).text();
+          expect(await get('/readyz')).toBe('ok\n');
+          return get('/metrics');
         },
-        { timeout: 30_000 },
+        { timeout: 90_000 },
       )
       .toMatch(/^sexton_log_lines_dropped_total [1-9]/m);
     child.kill('SIGTERM');
