@@ -67,5 +67,6 @@ STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 \
   CMD ["node", "dist/cli/main.js", "health", "--endpoints", "127.0.0.1:7401"]
 
-ENTRYPOINT ["tini", "--", "node", "/app/dist/cli/main.js"]
+# V8's memory reducer frees some memory in an idle node, and makes the next burst of writes a quarter slower.
+ENTRYPOINT ["tini", "--", "node", "--no-memory-reducer", "/app/dist/cli/main.js"]
 CMD ["serve"]

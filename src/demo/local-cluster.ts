@@ -18,6 +18,8 @@ export interface MemberProcessOptions {
   readonly httpPort: number;
   readonly dataDirectory: string;
   readonly logFile: string;
+  /** For Node itself: flags of V8, which `NODE_OPTIONS` refuses. */
+  readonly nodeArguments?: readonly string[] | undefined;
 }
 
 export interface LocalClusterOptions {
@@ -32,6 +34,7 @@ export interface LocalClusterOptions {
   readonly serveArguments: readonly string[];
   /** The program to run. Default: the built `cli/main.js` of this package. */
   readonly program?: string;
+  readonly nodeArguments?: MemberProcessOptions['nodeArguments'];
   readonly env?: NodeJS.ProcessEnv;
 }
 
@@ -42,7 +45,7 @@ export class MemberProcess extends ChildProgram {
   readonly #env: NodeJS.ProcessEnv;
 
   constructor(options: MemberProcessOptions, processArguments: readonly string[], env: NodeJS.ProcessEnv) {
-    super(processArguments, env, options.logFile);
+    super([...(options.nodeArguments ?? []), ...processArguments], env, options.logFile);
     this.options = options;
     this.#arguments = processArguments;
     this.#env = env;
@@ -91,7 +94,7 @@ export class LocalCluster {
       const logFile = join(options.directory, `node-${id}.log`);
       members.push(
         new MemberProcess(
-          { id, host, grpcPort, httpPort, dataDirectory, logFile },
+          { id, host, grpcPort, httpPort, dataDirectory, logFile, nodeArguments: options.nodeArguments },
           [
             program,
             'serve',

@@ -8,6 +8,8 @@ import type { Member, System } from './system.js';
 import { until } from './waiting.js';
 
 const PROGRAM = join(import.meta.dirname, '../../../dist/cli/main.js');
+/** As in the image. An earlier commit gets them too, so that they cannot hide a loss in the code. */
+const nodeArguments = ['--no-memory-reducer'];
 
 export interface SextonOptions {
   /** Default 3. */
@@ -49,6 +51,7 @@ export class SextonSystem implements System {
       objectStore,
       serveArguments: ['--log-level=warn', ...(options.serveArguments ?? [])],
       program,
+      nodeArguments,
       ...(options.env === undefined ? {} : { env: options.env }),
     });
     const system = new SextonSystem(cluster, objectStore, name);
@@ -79,7 +82,7 @@ export class SextonSystem implements System {
     const address = `${host}:${grpcPort}`;
     await this.client.addMember({ memberId: id, address });
     const learner = new MemberProcess(
-      { id, host, grpcPort, httpPort, dataDirectory, logFile: `${dataDirectory}.log` },
+      { id, host, grpcPort, httpPort, dataDirectory, logFile: `${dataDirectory}.log`, nodeArguments },
       [
         PROGRAM,
         'serve',

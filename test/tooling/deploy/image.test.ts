@@ -83,7 +83,13 @@ describe('deploy/Dockerfile', () => {
   });
 
   it('has tini as process 1 and stops on SIGTERM, in exec form', () => {
-    expect(execForm(last(runtime, 'ENTRYPOINT'))).toEqual(['tini', '--', 'node', '/app/dist/cli/main.js']);
+    expect(execForm(last(runtime, 'ENTRYPOINT'))).toEqual([
+      'tini',
+      '--',
+      'node',
+      '--no-memory-reducer',
+      '/app/dist/cli/main.js',
+    ]);
     expect(execForm(last(runtime, 'CMD'))).toEqual(['serve']);
     expect(last(runtime, 'STOPSIGNAL')).toBe('SIGTERM');
     expect(texts(runtime, 'RUN').join('\n')).toMatch(/apt-get install -y --no-install-recommends tini\b/);
