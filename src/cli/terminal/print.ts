@@ -44,9 +44,12 @@ export async function printPages<Item>(
   const table = new TableWriter(columns, tableLook(io));
   for await (const items of pages) {
     if (output === 'json') for (const item of items) io.stdout(jsonLine(item));
-    else io.stdout(table.add(items.map(row)));
+    // The titles wait for the first rows, which decide the widths.
+    else if (items.length > 0) io.stdout(table.add(items.map(row)));
     await io.drained();
   }
+  const titles = table.add([]);
+  if (output === 'table' && titles !== '') io.stdout(titles);
 }
 
 /** Yields the items of each page, until the list ends or `limit` items have been read. */

@@ -34,3 +34,18 @@ it.each([
     'drained',
   ]);
 });
+
+it.each([
+  [[[], ['checkout']], 'NAME      STATE\ncheckout  ACTIVE\n'],
+  [[[], []], 'NAME  STATE\n'],
+])('aligns the titles with the first rows, whatever empty pages come before: %j', async (lists, expected) => {
+  let printed = '';
+  async function* pages(): AsyncGenerator<readonly string[]> {
+    yield* lists;
+  }
+  await printPages(testIo({ stdout: (text) => void (printed += text) }), 'table', pages(), {
+    columns: [{ title: 'NAME' }, { title: 'STATE' }],
+    row: (name) => [name, 'ACTIVE'],
+  });
+  expect(printed).toBe(expected);
+});
