@@ -16,13 +16,13 @@ export interface ProcessOutput {
   readonly stdoutBytes: (bytes: Uint8Array) => Promise<void>;
 }
 
-/** `isStatusVerdict`: the command continues without a reader, because ending early with status 0 would say that all is well. */
-export function processOutput(isStatusVerdict = false): ProcessOutput {
+/** `mustFinish`: the command continues without a reader. */
+export function processOutput(mustFinish = false): ProcessOutput {
   let isReaderGone = false;
   const stderr = (text: string): void => void process.stderr.write(text);
   const onError = (error: NodeJS.ErrnoException): never => {
     // The reader closed the pipe because it has enough (`sexton stream list | head`). That is not an error,
-    // but a command that has ended keeps its status (`sexton inspect | head` with damage).
+    // but a command that has ended keeps its status.
     if (error.code === 'EPIPE') process.exit(process.exitCode ?? EXIT_STATUS.OK);
     stderr(
       `error: cannot write the output, so it is incomplete: ${errorText(error)}\nRepeat the command with another destination for its output.\n`,
@@ -30,7 +30,7 @@ export function processOutput(isStatusVerdict = false): ProcessOutput {
     process.exit(EXIT_STATUS.ERROR);
   };
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (!isStatusVerdict || error.code !== 'EPIPE') onError(error);
+    if (!mustFinish || error.code !== 'EPIPE') onError(error);
     isReaderGone = true;
     // Releases whoever waits in `drained`.
     process.stdout.emit('drain');
