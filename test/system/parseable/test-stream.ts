@@ -60,11 +60,13 @@ export class TestStream {
     );
   }
 
-  /** Until that wall time SQL sees exactly so many. */
+  /** Until that wall time SQL never sees fewer, and more only briefly. */
   async mustCountUntil(untilMs: number, expected: number, when: string): Promise<void> {
     await throughout(untilMs, LOOK_EVERY_MS, async () => {
       const { events, text } = await this.#world.query.count(this.name);
-      if (events !== expected)
+      // Parseable lists an uploaded file in its manifest before it removes the staged copy, and counts both in between.
+      if (events !== undefined && events > expected) await this.untilCount(expected, when);
+      else if (events !== expected)
         throw new Wrong(
           `SQL counts ${events ?? text.slice(0, 200)} events in ${this.name} ${when}, not ${expected}`,
         );
