@@ -6,6 +6,7 @@ import { fstatSync } from 'node:fs';
 import { errorText } from '../shared/error-text.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { writeFully } from '../shared/write-fully.js';
+import type { OnClosedPipe } from './closed-pipe.js';
 
 const STDOUT = 1;
 
@@ -16,21 +17,20 @@ export interface ProcessOutput {
   readonly stdoutBytes: (bytes: Uint8Array) => Promise<void>;
 }
 
-/** `mustFinish`: the command continues without a reader. */
-export function processOutput(mustFinish = false): ProcessOutput {
+export function processOutput(onClosedPipe: OnClosedPipe = 'end'): ProcessOutput {
   let isReaderGone = false;
   const stderr = (text: string): void => void process.stderr.write(text);
   const onError = (error: NodeJS.ErrnoException): never => {
     // The reader closed the pipe because it has enough (`sexton stream list | head`). That is not an error,
     // but a command that has ended keeps its status.
-    if (error.code === 'EPIPE') process.exit(process.exitCode ?? EXIT_STATUS.OK);
+    if (error.code === 'EPIPE' && onClosedPipe !== 'fail') process.exit(process.exitCode ?? EXIT_STATUS.OK);
     stderr(
       `error: cannot write the output, so it is incomplete: ${errorText(error)}\nRepeat the command with another destination for its output.\n`,
     );
     process.exit(EXIT_STATUS.ERROR);
   };
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (!mustFinish || error.code !== 'EPIPE') onError(error);
+    if (onClosedPipe !== 'finish' || error.code !== 'EPIPE') onError(error);
     isReaderGone = true;
     // Releases whoever waits in `drained`.
     process.stdout.emit('drain');

@@ -27,16 +27,20 @@ it('a closed pipe does not hide the status of a command that has ended', async (
   expect(await once(child, 'exit')).toEqual([6, null]);
 });
 
-it('a closed pipe does not end a command whose status is a verdict', async () => {
+it.each([
+  ['finish', 6],
+  ['end', 0],
+  ['fail', 1],
+])('a closed pipe lets a command %s, with status %i', async (action, status) => {
   const module = new URL('../../../dist/cli/process-output.js', import.meta.url).href;
-  const script = `const output = (await import('${module}')).processOutput(true);
+  const script = `const output = (await import('${module}')).processOutput('${action}');
     for (let n = 0; n < 3; n++) await output.stdoutBytes(new Uint8Array(1 << 20));
     process.exitCode = 6;`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', script], {
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   child.stdout.destroy();
-  expect(await once(child, 'exit')).toEqual([6, null]);
+  expect(await once(child, 'exit')).toEqual([status, null]);
 });
 
 describe.runIf(existsSync(FULL))('with a full disk behind stdout', () => {
