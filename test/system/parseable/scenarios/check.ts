@@ -13,6 +13,8 @@ const CHECK_EVERY_MS = 3_000;
 const SETTLE_TIME = '--settle-time=30s';
 /** Parseable flushes at the start of each minute. */
 const FLUSHED_WITHIN_MS = 70_000;
+/** Parseable removes its staged copy after the snapshot. A node that is killed before that uploads the file again. */
+const UNSTAGED_WITHIN_MS = 10_000;
 const FOUND_WITHIN_MS = 120_000;
 const DAMAGE_FOUND = 6;
 const DAY_MS = 86_400_000;
@@ -68,6 +70,7 @@ async function uploaded(
   await untilTrue(`a snapshot is written after ${key}`, UPLOAD_CYCLE_MS, () =>
     stage.world.bucket.hasSnapshotSince(key),
   );
+  await sleep(UNSTAGED_WITHIN_MS);
   return key;
 }
 
