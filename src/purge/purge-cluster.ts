@@ -3,7 +3,6 @@
  * term. When leadership ends, the AbortSignal fires and every later call rejects.
  */
 import type { LostRevisions } from '../catalog/cluster/after-restore.js';
-import type { PurgeReceipt } from '../catalog/purges/receipts.js';
 import type { CatalogSummary, Command, CommandResult, Incarnation, StreamRecord } from '../catalog/types.js';
 import type { Term } from '../shared/ids.js';
 import type { Span } from '../shared/tracing.js';
@@ -31,8 +30,6 @@ export interface PurgeCluster {
   pendingSweeps(): AsyncIterable<StreamRecord>;
   /** P8: whether the prefix still belongs to this PURGED stream, so that a sweep may delete below it. */
   maySweep(stream: StreamRecord): boolean;
-  /** For a PURGED stream. Undefined: it has no receipt. */
-  receipt(stream: StreamRecord): PurgeReceipt | undefined;
   /** Empty unless the cluster was restored from a backup. */
   lostRevisions(): readonly LostRevisions[];
   /** Called after each applied entry that changed a stream's lifecycle, its purge, or the pause switch. Returns unsubscribe. */

@@ -77,7 +77,6 @@ export class ObservedPurge {
       pendingPurges: () => cluster.pendingPurges(),
       pendingSweeps: () => cluster.pendingSweeps(),
       maySweep: (stream) => cluster.maySweep(stream),
-      receipt: (stream) => cluster.receipt(stream),
       lostRevisions: () => cluster.lostRevisions(),
       onStreamChanged: (listener) => cluster.onStreamChanged(listener),
       propose: (command) => {

@@ -13,7 +13,6 @@ import { forAgreedLevel } from '../../src/catalog/cluster/feature-level.js';
 import { decodeCommand, encodeCommand } from '../../src/catalog/codec.js';
 import { NEWEST_LEVEL } from '../../src/catalog/features.js';
 import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/catalog/keys.js';
-import { type PurgeReceipt, readReceiptOf } from '../../src/catalog/purges/receipts.js';
 import { readStreamByIncarnation, readSummary } from '../../src/catalog/queries.js';
 import { maySweepPrefix } from '../../src/catalog/streams/ownership.js';
 import type {
@@ -222,10 +221,6 @@ export class FakeLeader implements PurgeCluster {
 
   maySweep(stream: StreamRecord): boolean {
     return maySweepPrefix(this.#catalog.reader, stream);
-  }
-
-  receipt(stream: StreamRecord): PurgeReceipt | undefined {
-    return readReceiptOf(this.#catalog.reader, stream);
   }
 
   lostRevisions(): readonly LostRevisions[] {

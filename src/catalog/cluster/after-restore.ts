@@ -117,7 +117,7 @@ export function mayHaveLostUndelete(stream: StreamRecord, lost: readonly LostRev
   return stream.state === 'DELETED' && isFromBackup(stream, lost);
 }
 
-export function isFromBackup(stream: StreamRecord, lost: readonly LostRevisions[]): boolean {
+function isFromBackup(stream: StreamRecord, lost: readonly LostRevisions[]): boolean {
   const deletedAt = stream.tombstoneRevision ?? stream.incarnation;
   return lost.some(({ upTo }) => deletedAt <= upTo);
 }

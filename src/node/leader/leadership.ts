@@ -13,7 +13,6 @@ import {
   sweepQueueRange,
   type CatalogRange,
 } from '../../catalog/keys.js';
-import { readReceiptOf } from '../../catalog/purges/receipts.js';
 import { readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
 import { maySweepPrefix } from '../../catalog/streams/ownership.js';
 import type { Command, CommandResult, SessionId, StreamRecord } from '../../catalog/types.js';
@@ -208,7 +207,6 @@ export class LeadershipServices {
       pendingPurges: () => this.#queued(purgeQueueRange, (key) => decodePurgeQueueKey(key).incarnation),
       pendingSweeps: () => this.#queued(sweepQueueRange, (key) => decodeSweepQueueKey(key).incarnation),
       maySweep: (stream) => maySweepPrefix(storage.catalog, stream),
-      receipt: (stream) => readReceiptOf(storage.catalog, stream),
       lostRevisions: () => readLostRevisions(storage.catalog),
       onStreamChanged: (listener) => {
         this.#listeners.add(listener);

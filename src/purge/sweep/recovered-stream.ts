@@ -6,10 +6,9 @@
  *   a data file from long before the delete                     a recovered stream, copied with its times
  *   metadata that makes a stream, beside a data file            a recovered stream
  *   nothing but Parseable's data files                          late uploads
- *   about as many objects as the purge deleted, or a part       a recovered stream, perhaps still being copied
+ *   a tenth as many objects as the purge deleted, or more       a recovered stream, perhaps incomplete or in use again
  *   anything else                                               late uploads
  */
-import { isFromBackup } from '../../catalog/cluster/after-restore.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import { HOUR_MS } from '../../shared/time-units.js';
 import { adoptCommand } from '../command-text.js';
@@ -24,8 +23,6 @@ const COPY_OBJECTS_MIN = 10;
 const COPY_OBJECTS_MAX = 1_000;
 /** The count of a purge includes old versions, and a copy may be incomplete. */
 const COPY_SHARE_MIN = 0.1;
-/** Far more objects than the stream had come from a writer that is still active. */
-const COPY_SHARE_MAX = 2;
 /** A late object can have the time at which its upload began, or at which its file was written before it was moved. */
 const LATE_OBJECT_AGE_MS_MAX = HOUR_MS;
 
@@ -72,10 +69,7 @@ async function signOfRecovery(deletion: PrefixDeletion): Promise<string | undefi
   if (stream.prefixReusable && ownDataFiles === count) return undefined;
   const deleted = stream.purge.objectsDeleted;
   const least = Math.min(Math.max(deleted * COPY_SHARE_MIN, COPY_OBJECTS_MIN), COPY_OBJECTS_MAX);
-  // A restore may have lost the record of a stream that was recovered, and that has grown since.
-  const isSizeUnknown =
-    env.cluster.receipt(stream)?.countsExact === false || isFromBackup(stream, env.cluster.lostRevisions());
-  const most = isSizeUnknown ? Infinity : deleted * COPY_SHARE_MAX;
-  if (count < least || count > most) return undefined;
+  // No upper limit: a copy that is written to again looks like the objects of a writer that has missed the delete.
+  if (count < least) return undefined;
   return `${listed >= COPY_OBJECTS_MAX ? 'at least ' : ''}${count} objects, where the purge deleted ${deleted}`;
 }

@@ -48,8 +48,8 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
     300,
     {
       file: RECOVERED_STREAM,
-      find: 'count < least || count > most',
-      replace: 'count < least || count <= most',
+      find: 'if (count < least)',
+      replace: 'if (count < least || count > 0)',
     },
   ),
 ];

@@ -15,7 +15,7 @@ import {
   recordOf,
   type Scene,
 } from './new-incarnation-scene.js';
-import { PurgeWorld, streamJson, type WorldOptions } from './purge-world.js';
+import { PurgeWorld, stagedKey, streamJson, type WorldOptions } from './purge-world.js';
 
 /** `app/`, purged ten minutes ago. */
 async function purged(
@@ -53,7 +53,7 @@ describe('a sweep', () => {
   it('that finds it halfway deletes nothing more', async () => {
     const scene = await purged({}, { pageKeys: 10 });
     const { world } = scene;
-    for (let at = 0; at < 100; at++) world.store.put(`app/late/${at}`);
+    for (let at = 0; at < 100; at++) world.store.put(stagedKey(at));
     once(
       world,
       ({ kind }) => kind === 'delete',

@@ -213,3 +213,7 @@ export class PurgeWorld {
     return logger;
   }
 }
+
+/** A staged file of Parseable. Many objects with other names would be kept as a stream that was copied back. */
+export const stagedKey = (nth: number): string =>
+  `app/date=2026-01-01/hour=00/minute=00/n${nth}.data.01HZZZZZZZ0000000000000000.parquet`;

@@ -62,6 +62,7 @@ describe('a sweep', () => {
   it.each([
     ['a few files that were copied with their times', 'web/', files(2), { ageMs: DAY_MS }],
     ['far more such files than the purge deleted', 'web/', files(25), { ageMs: DAY_MS }],
+    ['a copy that has grown to more than twice its size', 'web/', logs(25), {}],
     [
       'a recovered stream that grew until a restore lost its record',
       undefined,
@@ -78,7 +79,6 @@ describe('a sweep', () => {
     ['a few objects', 12, logs(9)],
     ['a small part of what the purge deleted', 300, logs(29)],
     ['the staged files of a node, which come without a manifest', 300, files(30)],
-    ['far more than the purge deleted', 12, logs(25)],
     ['metadata without data', 12, [METADATA, '.stream/.schema']],
     ['files that were named after the delete', 60, [METADATA, ...files(60, '01ZZZZZZZZ0000000000000000')]],
   ])('removes %s', async (_, deleted, found) => {

@@ -4,7 +4,7 @@ import type { StreamRecord } from '../../../src/catalog/types.js';
 import type { ObjectStore } from '../../../src/objectstore/object-store.js';
 import { nextSweepTimeMs, resolveSweepAfter } from '../../../src/purge/sweep/schedule.js';
 import { storeError } from '../../support/memory-object-store.js';
-import { PurgeWorld, streamJson, type WorldOptions } from './purge-world.js';
+import { PurgeWorld, stagedKey, streamJson, type WorldOptions } from './purge-world.js';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -126,7 +126,7 @@ describe('sweeps after PURGED (P8)', () => {
 
   it('P11: nobody can own the prefix while their deletes may still arrive', async () => {
     const { world, dead } = await purgedWorld({ pageKeys: 10, latencyMs: 50 });
-    for (let at = 0; at < 100; at++) world.store.put(`app/late/${at}`);
+    for (let at = 0; at < 100; at++) world.store.put(stagedKey(at));
     const before = world.store.requestsOf('delete').length;
     const refusals: string[] = [];
     world.onRequest = ({ kind }) => {
@@ -180,7 +180,7 @@ describe('sweeps after PURGED (P8)', () => {
   it('P11: keep the fence ahead of a long sweep', async () => {
     const { world, dead } = await purgedWorld({ pageKeys: 10 });
     world.store.latencyMs = 20_000;
-    for (let at = 0; at < 200; at++) world.store.put(`app/late/${at}`);
+    for (let at = 0; at < 200; at++) world.store.put(stagedKey(at));
     world.store.onSend = () => {
       const record = world.catalog.stream(dead.incarnation);
       if ((record?.reusableAfterMs ?? 0) < world.clock.wallMs() + 60_000)
@@ -196,7 +196,7 @@ describe('sweeps after PURGED (P8)', () => {
     const { world, dead } = await purgedWorld({ pageKeys: 10, latencyMs: 50 });
     world.terms[0]?.leader.depose();
     await world.clock.advance(HOUR_MS / 2);
-    for (let at = 0; at < 500; at++) world.store.put(`app/late/${at}`);
+    for (let at = 0; at < 500; at++) world.store.put(stagedKey(at));
     const { leader } = world.lead();
     const before = world.store.requestsOf('delete').length;
     await world.clock.runUntil(() => world.store.requestsOf('delete').length > before + 20, HOUR_MS);
@@ -279,7 +279,7 @@ describe('sweeps after PURGED (P8)', () => {
 
   it('count objects once that a failed attempt has deleted', async () => {
     const { world, dead } = await purgedWorld({ pageKeys: 10 });
-    for (let at = 0; at < 30; at++) world.store.put(`app/late/${at}`);
+    for (let at = 0; at < 30; at++) world.store.put(stagedKey(at));
     let fails = 4;
     world.onRequest = ({ kind }) =>
       kind === 'listUploads' &&
