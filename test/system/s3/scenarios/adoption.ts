@@ -14,8 +14,8 @@ const OF_EACH_KIND = 5;
 const OBJECTS = 12;
 const GONE_NODE = '0123456789abcde';
 const DAY_MS = 24 * 3_600_000;
-/** Above the second to which a store's times are rounded, and the margin for clocks. */
-const CLEARLY_LATER_MS = 4_000;
+/** `lateAfterMs` allows up to 4.5 s and a round trip for the clocks, and a store rounds an object's time down to a second. */
+const CLEARLY_LATER_MS = 8_000;
 
 /** The ULID has no plausible time, so that the age of the file counts from its write. */
 function dataKey(prefix: string, day = '01'): string {
