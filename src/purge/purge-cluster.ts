@@ -22,6 +22,12 @@ export interface PurgeCluster {
    */
   sessionsDrained(stream: StreamRecord): boolean;
   /**
+   * Why an open session asks that this DELETED stream does not begin to drain, as a sentence without a full stop. The helper
+   * objects when a Parseable node uses another store than Sexton, and for as long as that is not known. When an objection ends,
+   * the listeners of {@link onStreamChanged} are called with undefined.
+   */
+  sessionObjection(stream: StreamRecord): string | undefined;
+  /**
    * DELETED and PURGING streams in (purgeAfterMs, incarnation) order. Each record is read when its turn comes. Keys are read
    * in bounded pages: memory use stays constant, and no database iterator is open while a stream is worked on.
    */

@@ -74,6 +74,7 @@ export class ObservedPurge {
       summary: () => cluster.summary(),
       inDoubt: () => cluster.inDoubt(),
       sessionsDrained: (stream) => cluster.sessionsDrained(stream),
+      sessionObjection: (stream) => cluster.sessionObjection(stream),
       pendingPurges: () => cluster.pendingPurges(),
       pendingSweeps: () => cluster.pendingSweeps(),
       maySweep: (stream) => cluster.maySweep(stream),

@@ -41,6 +41,8 @@ export class FakeCatalog {
   inDoubt = false;
   /** P3: the answer of a leader's session barrier. */
   sessionsDrained: (stream: StreamRecord) => boolean = () => true;
+  /** Why a session keeps a stream DELETED. */
+  sessionObjection: (stream: StreamRecord) => string | undefined = () => undefined;
   readonly #state = new Map<string, Uint8Array>();
   readonly reader: CatalogReader = { get: (key) => this.#state.get(textOf(key)) };
 
@@ -204,6 +206,10 @@ export class FakeLeader implements PurgeCluster {
 
   sessionsDrained(stream: StreamRecord): boolean {
     return this.#catalog.sessionsDrained(stream);
+  }
+
+  sessionObjection(stream: StreamRecord): string | undefined {
+    return this.#catalog.sessionObjection(stream);
   }
 
   async *pendingPurges(): AsyncIterable<StreamRecord> {

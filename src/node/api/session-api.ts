@@ -36,6 +36,8 @@ export interface SessionReport {
   readonly renewOnly: boolean;
   /** The holder cannot reach the node that it reports for. */
   readonly nodeDown?: boolean | undefined;
+  /** Why no stream in the session's scope may begin to drain. */
+  readonly objection?: string | undefined;
   /** Only for the list of sessions. */
   readonly libraryLevel?: number | undefined;
   /** The principal may report only for sessions that it opened itself. Undefined: for all. */

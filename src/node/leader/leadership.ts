@@ -214,6 +214,7 @@ export class LeadershipServices {
       },
       propose: (command, span) => this.#propose(tenure, command, span),
       sessionsDrained: (stream) => tenure.sessions.readyToBegin(stream),
+      sessionObjection: (stream) => tenure.sessions.objectionTo(stream),
       confirmLeadership: () => this.#confirm(tenure),
     };
   }

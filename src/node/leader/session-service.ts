@@ -39,6 +39,7 @@ import {
 } from '../api/session-api.js';
 import { refusalError } from '../driver/refusals.js';
 import { SessionBarrier } from './session-barrier.js';
+import { SessionHealth } from './session-health.js';
 import { SessionLeases } from './session-leases.js';
 
 /** Interval between checks of the leases. A purge waits up to this much longer for a node that has died. */
@@ -59,8 +60,8 @@ export interface SessionServiceDeps {
   /** Valid for one term only, like that of PurgeCluster. */
   readonly propose: (command: Command) => Promise<CommandResult>;
   readonly confirm: () => Promise<void>;
-  /** The purges of these streams no longer have to wait. */
-  readonly freed: (streams: readonly StreamRecord[]) => void;
+  /** The purges of these streams no longer have to wait. Undefined: any stream may be affected. */
+  readonly freed: (streams: readonly (StreamRecord | undefined)[]) => void;
   /** Fires when this node stops leading. */
   readonly signal: AbortSignal;
 }
@@ -69,6 +70,7 @@ export class SessionService implements LeaderSessions {
   readonly #deps: SessionServiceDeps;
   readonly #barrier = new SessionBarrier();
   readonly #leases = new SessionLeases();
+  readonly #health = new SessionHealth();
   /** The last report of each session to this leader. */
   readonly #reports = new Map<SessionId, SessionReport>();
   /** Sessions whose holder could not reach its node at the last keep-alive. */
@@ -83,6 +85,8 @@ export class SessionService implements LeaderSessions {
   readonly #rounds: SharedRound<void>;
   #loaded = false;
   #freeing = false;
+  /** The purger has been given an objection, and must be notified when one ends. */
+  #hasObjected = false;
 
   constructor(deps: SessionServiceDeps) {
     this.#deps = deps;
@@ -135,6 +139,12 @@ export class SessionService implements LeaderSessions {
     return this.#barrier.readyToBegin(stream);
   }
 
+  objectionTo(stream: StreamRecord): string | undefined {
+    const objection = this.#health.objectionTo(stream);
+    this.#hasObjected ||= objection !== undefined;
+    return objection;
+  }
+
   waitingFor(stream: StreamRecord): WaitingSessions {
     return this.#barrier.waitingFor(stream);
   }
@@ -150,6 +160,7 @@ export class SessionService implements LeaderSessions {
       if (!report.renewOnly) this.#take(held, report);
       if (report.nodeDown === true) this.#down.add(sessionId);
       else this.#down.delete(sessionId);
+      this.#changeHealth(sessionId, () => this.#health.heard(held, report));
       this.#libraryLevels.set(sessionId, report.libraryLevel);
       return held;
     });
@@ -272,6 +283,7 @@ export class SessionService implements LeaderSessions {
   /** Updates a session from applied state. */
   #refresh(id: SessionId): void {
     const record = readSession(this.#deps.storage.catalog, id);
+    this.#changeHealth(id, () => this.#health.learn(id, record));
     if (record === undefined) {
       this.#leases.forget(id);
       this.#barrier.delete(id);
@@ -282,6 +294,14 @@ export class SessionService implements LeaderSessions {
     }
     this.#leases.learn(record, this.#deps.clock.monotonicMs());
     this.#updateBarrier(record);
+  }
+
+  #changeHealth(id: SessionId, change: () => void): void {
+    const objected = this.#health.objects(id);
+    change();
+    if (!this.#hasObjected || !objected || this.#health.objects(id)) return;
+    this.#hasObjected = false;
+    this.#deps.freed([undefined]);
   }
 
   /** Runs once for all changes of one turn. */

@@ -92,7 +92,7 @@ export class World {
         await Promise.resolve();
         if (this.confirmFails !== undefined) throw this.confirmFails;
       },
-      freed: (streams) => this.freed.push(...streams.map(({ name }) => name)),
+      freed: (streams) => this.freed.push(...streams.map((stream) => stream?.name ?? '(any)')),
       signal: tenure.signal,
     });
     await this.service.load(() => this.catalog.index);

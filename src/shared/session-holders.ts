@@ -1,0 +1,12 @@
+/** Recognises the sessions of Parseable's helper and gateway. Every released version names its sessions in this way. */
+
+export type HolderKind = 'helper' | 'gateway';
+
+/** The helper names a session after the URL of its node, and the session covers earlier drains. Undefined: another program. */
+export function holderOf(session: {
+  readonly nodeId: string;
+  readonly openedRevision: number;
+}): HolderKind | undefined {
+  if (session.openedRevision === 0 && /^https?:\/\//.test(session.nodeId)) return 'helper';
+  return session.nodeId.startsWith('gateway ') ? 'gateway' : undefined;
+}
