@@ -15,17 +15,16 @@ import { clearStream } from '../shared/destruction-gate.js';
 import { SextonError } from '../shared/errors.js';
 import { HOUR_MS } from '../shared/time-units.js';
 import { agesAt, openLister, type AuditDeps } from './audit.js';
-import { notReady, readBucketFacts } from './bucket-facts.js';
+import { type BucketFacts, notReady, readBucketFacts } from './bucket-facts.js';
 import { isUnchanged, type PrefixView } from './catalog-port.js';
 import { Contents } from './contents.js';
 import type { Totals } from './findings.js';
-import { incarnationBelow } from './incarnation-below.js';
 import {
+  aliveNote,
   foreignNote,
   futureNote,
   isPastIncarnation,
   isTooYoung,
-  lostNote,
   mixedNote,
   natureOf,
 } from './judgement.js';
@@ -54,10 +53,10 @@ export async function inspectForAdoption(
   refuseHidden(prefix);
   const { lister, capabilities } = await openLister(deps, signal);
   const { description } = deps.store;
-  const { isParseable, deletions } = await readBucketFacts(lister, deps.clusterId, description);
-  const internal = isParseable ? internalPrefixNote(prefix) : undefined;
+  const facts = await readBucketFacts(lister, deps.clusterId, description);
+  const internal = facts.isParseable ? internalPrefixNote(prefix) : undefined;
   if (internal !== undefined) throw notResidue(internal, prefix);
-  const deletion = deletions?.noteOn(prefix);
+  const deletion = facts.deletions?.noteOn(prefix);
   if (request.as === 'ACTIVE' && deletion !== undefined)
     throw notResidue(`'${prefix}' cannot be adopted as ACTIVE: ${deletion}. Wait until it has ended`, prefix);
   try {
@@ -78,12 +77,7 @@ export async function inspectForAdoption(
       if (request.as === 'DELETED') {
         const hasReceipt =
           isPastIncarnation(prefix, after) && (await deps.catalog.hasReceipt(prefix, signal));
-        const incarnation = await incarnationBelow(lister, contents, after.owner);
-        askGate(
-          prefix,
-          after,
-          occupantOf(contents, after, request, { isParseable, hasReceipt, incarnation }),
-        );
+        askGate(prefix, after, occupantOf(contents, after, request, facts, hasReceipt));
         const newestMs = Math.max(contents.everything.newestMadeMs, newestUploadMs ?? 0);
         const ages = agesAt(deps.clock, capabilities, request.minimumAgeMs);
         if (isTooYoung(newestMs, ages)) throw tooYoung(prefix, newestMs, request.minimumAgeMs);
@@ -137,9 +131,10 @@ function occupantOf(
   contents: Contents,
   view: PrefixView,
   { prefix, force }: AdoptionRequest,
-  facts: Parameters<typeof natureOf>[2],
+  facts: BucketFacts,
+  hasReceipt: boolean,
 ): string | undefined {
-  const nature = natureOf(contents, view, facts);
+  const nature = natureOf(contents, view, facts, hasReceipt);
   const isFormerIncarnation = nature === 'FORMER_INCARNATION';
   // Only a prefix that is never reused is certain to contain nothing but the data of one incarnation.
   const isOfOneIncarnation = isFormerIncarnation && view.owner?.prefixReusable !== true;
@@ -148,8 +143,8 @@ function occupantOf(
   if (contents.foreign !== undefined) return `'${prefix}': ${foreignNote(contents)}`;
   if (isFormerIncarnation || force) return undefined;
   if (nature === 'COMPLETE_STREAM')
-    return `'${prefix}' is a complete stream, because '${contents.streamJsonKey}' exists. Delete the stream in Parseable, or use force`;
-  const doubt = lostNote(prefix, view, facts.incarnation) ?? futureNote(prefix, view);
+    return `'${prefix}' is a complete stream, because '${contents.streamJsonKey}' exists. If nobody needs it, adopt it by name with --as deleted --force`;
+  const doubt = aliveNote(contents, view, facts) ?? futureNote(prefix, view);
   if (doubt !== undefined) return `'${prefix}': ${doubt} Use force if it may be purged`;
   const mixed = mixedNote(contents);
   if (mixed !== undefined)

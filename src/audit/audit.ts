@@ -233,7 +233,7 @@ class AuditRun {
   }
 
   get #otherUnits(): readonly string[] {
-    return this.#facts.isParseable ? [UPLOADS, METADATA] : [UPLOADS];
+    return this.#facts.hasMetadata ? [UPLOADS, METADATA] : [UPLOADS];
   }
 
   async #explore(unit: string, put: (finding: Finding) => Promise<void>): Promise<void> {

@@ -19,6 +19,8 @@ export interface BucketFacts {
   readonly deploymentId: string | undefined;
   /** A valid deployment file exists. */
   readonly isParseable: boolean;
+  /** Parseable keeps its metadata in this bucket, not in a database. Only then does a missing `stream.json` prove anything. */
+  readonly hasMetadata: boolean;
   /** The registered node ids. Undefined when no ingest node is registered: then a missing entry proves nothing. */
   readonly registeredNodes: ReadonlySet<string> | undefined;
   /** The streams that Parseable itself is deleting. Undefined: no deployment uses the bucket. */
@@ -36,9 +38,10 @@ export async function readBucketFacts(
   try {
     if (clusterId !== undefined) await checkOwner(lister, clusterId, description);
     const deployment = await readDeployment(lister);
-    const registeredNodes = deployment.isParseable ? await readRegistry(lister) : undefined;
-    const deletions = deployment.isParseable ? await ParseableDeletions.read(lister, DEPLOYMENT) : undefined;
-    return { ...deployment, registeredNodes, deletions };
+    if (!deployment.isParseable)
+      return { ...deployment, hasMetadata: false, registeredNodes: undefined, deletions: undefined };
+    const registry = await readRegistry(lister);
+    return { ...deployment, ...registry, deletions: await ParseableDeletions.read(lister, DEPLOYMENT) };
   } catch (error) {
     if (error instanceof ListingFailed) throw notReady(description, error.message, error);
     throw error;
@@ -62,7 +65,9 @@ async function checkOwner(lister: Lister, clusterId: string, description: string
   );
 }
 
-async function readDeployment(lister: Lister): Promise<Omit<BucketFacts, 'registeredNodes' | 'deletions'>> {
+async function readDeployment(
+  lister: Lister,
+): Promise<Pick<BucketFacts, 'deploymentId' | 'isParseable' | 'note'>> {
   const none = { deploymentId: undefined, isParseable: false };
   const bytes = await lister.get(DEPLOYMENT.key);
   if (bytes === undefined)
@@ -73,18 +78,20 @@ async function readDeployment(lister: Lister): Promise<Omit<BucketFacts, 'regist
   return { deploymentId, isParseable: true, note: undefined };
 }
 
-async function readRegistry(lister: Lister): Promise<ReadonlySet<string> | undefined> {
+async function readRegistry(lister: Lister): Promise<Pick<BucketFacts, 'hasMetadata' | 'registeredNodes'>> {
   const nodes = new Set<string>();
   let hasIngestNode = false;
+  let hasMetadata = true;
   for await (const objects of lister.objects(DEPLOYMENT.registryFolder)) {
     for (const { key, current } of objects) {
+      if (current && key === DEPLOYMENT.databaseMarkerKey) hasMetadata = false;
       const node = current ? DEPLOYMENT.registeredNode(key) : undefined;
       if (node === undefined) continue;
       nodes.add(node.nodeId);
       hasIngestNode ||= node.ingests;
     }
   }
-  return hasIngestNode ? nodes : undefined;
+  return { hasMetadata, registeredNodes: hasIngestNode ? nodes : undefined };
 }
 
 /** The markers are kept in memory. A deployment normally has only a few. */

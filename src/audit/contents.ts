@@ -30,8 +30,6 @@ export class Contents {
   hasStreamJson = false;
   streamJsonKey: string | undefined;
   readonly streamJsonKeys: string[] = [];
-  /** There are more keys than {@link streamJsonKeys} holds. */
-  hasMoreStreamJsons = false;
   /** At least one object has one of Parseable's own names. */
   hasOwnName = false;
   /** At least one of them has a ULID, which also proves it in a bucket that no Parseable uses. */
@@ -81,9 +79,8 @@ export class Contents {
     if (part.kind !== 'streamJson' || !object.current) return;
     if (!this.hasStreamJson || nodeId === undefined) this.streamJsonKey = object.key;
     this.hasStreamJson = true;
-    if (this.streamJsonKeys.includes(object.key)) return;
-    if (this.streamJsonKeys.length > METADATA_NODES_MAX) this.hasMoreStreamJsons = true;
-    else this.streamJsonKeys.push(object.key);
+    if (this.streamJsonKeys.length <= METADATA_NODES_MAX && !this.streamJsonKeys.includes(object.key))
+      this.streamJsonKeys.push(object.key);
   }
 
   /** Adds only the objects in the metadata folder. */
@@ -103,7 +100,6 @@ export class Contents {
     this.hasStreamJson = true;
     this.streamJsonKey = metadata.streamJsonKey;
     this.streamJsonKeys.push(...metadata.streamJsonKeys);
-    this.hasMoreStreamJsons = metadata.hasMoreStreamJsons;
   }
 
   async addFolder(lister: Lister, folder: string): Promise<void> {

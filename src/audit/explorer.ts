@@ -8,7 +8,6 @@
  * is not complete. Nothing is concluded from a failed listing.
  */
 import { CAUTIOUS_KEYS, incarnationAt } from '../bucket-layout/default-layout.js';
-import type { IncarnationVerdict } from '../bucket-layout/incarnation-of-metadata.js';
 import { parseObject } from '../bucket-layout/json-object.js';
 import { nameOfPrefix, WRITER_LAYOUT, ownerByLooks } from '../bucket-layout/layouts.js';
 import { isHidden, lastSegment, isTenantName } from '../bucket-layout/segments.js';
@@ -19,8 +18,8 @@ import { Contents, FOLDERS_AT_ONCE } from './contents.js';
 import type { Finding } from './findings.js';
 import { goneNodes } from './gone-nodes.js';
 import type { HiddenPrefixes } from './hidden-prefixes.js';
-import { incarnationBelow } from './incarnation-below.js';
 import {
+  aliveNote,
   finding,
   foreignNote,
   futureNote,
@@ -28,22 +27,22 @@ import {
   isLive,
   isLostPrefix,
   isPastIncarnation,
-  lostNote,
   mixedNote,
   natureOf,
   numberedNote,
   ownershipObstacle,
-  recreatedNote,
-  unclearNote,
+  returnedNote,
   unprovenNote,
 } from './judgement.js';
 import { ListingFailed, type Child, type Lister } from './lister.js';
 import { ownedFindings, type OwnedPrefixDeps } from './owned-prefix.js';
+import { isRecreated } from './recreated.js';
 import { Tally } from './tally.js';
 
 const LOOKS_MAX = 3;
 /** The maximum number of segments of a prefix in the catalog. */
 const DEPTH_MAX = 16;
+const RECREATED_NOTE = 'was purged, and then created again without the catalog';
 const FORGOTTEN_NOTE = 'of a stream that the catalog has forgotten';
 
 export interface ExplorerDeps extends OwnedPrefixDeps {
@@ -145,7 +144,7 @@ export class PrefixExplorer {
     if ((isFormer || (view.owner === undefined && isLostPrefix(prefix, view))) && !view.anyBelow) {
       // Everything below the prefix belonged to one stream, whatever the names look like.
       await contents.addAll(lister, narrow(prefix) ?? prefix);
-      return { ...NO_FINDINGS, findings: await this.#verdict(contents, view, hasReceipt, undefined) };
+      return { ...NO_FINDINGS, findings: await this.#verdict(contents, view, hasReceipt) };
     }
     await contents.addMetadata(lister);
     const inTenant = place.depth === 0 && facts.isParseable && (await isTenant(lister, prefix));
@@ -159,9 +158,8 @@ export class PrefixExplorer {
     if (place.depth === 0 && isBlank && !inTenant && (await looksLikeTenant(lister, prefix, view))) {
       found = await this.#children(new Contents(prefix), view, { ...place, inTenant: true }, descend);
     }
-    const incarnation = await incarnationBelow(lister, contents, view.owner);
-    // A complete stream is listed in full only if its size was requested or it is dead.
-    if (!contents.hasStreamJson || this.#deps.includeUsage || incarnation?.kind === 'dead') {
+    // A complete stream is listed in full only if its size was requested.
+    if (!contents.hasStreamJson || this.#deps.includeUsage) {
       await contents.addFolders(
         lister,
         found.dates.map((folder) => narrow(folder) ?? folder),
@@ -171,12 +169,12 @@ export class PrefixExplorer {
           lister,
           found.others.map((folder) => narrow(folder) ?? folder),
         );
-        // A lost stream may have folders of any name. They must not be reported again as foreign.
-        if (!found.descended && lostNote(prefix, view, incarnation) !== undefined)
+        // A possible stream may have folders of any name. They must not be reported again as foreign.
+        if (!found.descended && aliveNote(contents, view, facts) !== undefined)
           found = { ...found, foreign: new Tally() };
       }
     }
-    const findings = await this.#verdict(contents, view, hasReceipt, incarnation, found);
+    const findings = await this.#verdict(contents, view, hasReceipt, found);
     if (findings.length > 0) return { ...found, findings };
     const { other, layout } = contents;
     for (const tally of [other, layout])
@@ -243,12 +241,11 @@ export class PrefixExplorer {
     contents: Contents,
     view: PrefixView,
     hasReceipt: boolean,
-    incarnation: IncarnationVerdict | undefined,
     beside: Pick<Found, 'foreign' | 'descended'> = { foreign: new Tally(), descended: false },
   ): Promise<Finding[]> {
-    const { facts, catalog, ages, nowMs, signal, includeUsage } = this.#deps;
+    const { lister, facts, catalog, ages, nowMs, signal, includeUsage } = this.#deps;
     const { prefix } = contents;
-    const nature = natureOf(contents, view, { isParseable: facts.isParseable, hasReceipt, incarnation });
+    const nature = natureOf(contents, view, facts, hasReceipt);
     if (nature === 'NOTHING' || nature === 'FOREIGN') return [];
     const stream = view.owner;
     const named = stream ?? nameOfPrefix(prefix);
@@ -257,8 +254,10 @@ export class PrefixExplorer {
     const unnamed = named === undefined ? 'its name is not valid for a stream; give another name' : undefined;
     const obstacle = ownershipObstacle(prefix, view, current, nowMs()) ?? unnamed;
     if (nature === 'COMPLETE_STREAM') {
-      const notes = [recreatedNote(stream, incarnation), await this.#oddStreamJson(contents)];
-      const obstacles = [deletion, internalNote(named?.name), unclearNote(incarnation), obstacle];
+      const isNew = stream !== undefined && (await isRecreated(lister, contents, stream));
+      const notes = [isNew ? RECREATED_NOTE : undefined, await this.#oddStreamJson(contents)];
+      const returned = stream === undefined || isNew ? undefined : returnedNote(stream);
+      const obstacles = [deletion, internalNote(named?.name), returned, obstacle];
       const totals = includeUsage ? contents.everything.totals() : contents.everything.uncounted();
       return [
         finding('UNKNOWN_STREAM', prefix, totals, ages(), {
@@ -270,13 +269,13 @@ export class PrefixExplorer {
       ];
     }
     const others = beside.descended ? 'prefixes of other streams lie below it' : undefined;
-    if (nature === 'LOST_STREAM') {
+    if (nature === 'POSSIBLE_STREAM') {
       const hindrance = joinNotes([
         deletion,
         obstacle ?? foreignNote(contents) ?? others ?? unprovenNote(contents, view, facts.isParseable),
       ]);
-      const lost = { stream, obstacle: hindrance, note: lostNote(prefix, view, incarnation) };
-      return [finding('UNKNOWN_STREAM', prefix, contents.everything.totals(), ages(), lost)];
+      const doubt = { stream, obstacle: hindrance, note: aliveNote(contents, view, facts) };
+      return [finding('UNKNOWN_STREAM', prefix, contents.everything.totals(), ages(), doubt)];
     }
     if (nature === 'FORMER_INCARNATION') {
       const totals = contents.everything.totals();

@@ -6,13 +6,13 @@
  * a folder proves nothing, because years, shards and account numbers look like incarnations.
  */
 import { DEFAULT_LAYOUT, endsInIncarnation, incarnationAt } from '../bucket-layout/default-layout.js';
-import type { IncarnationVerdict } from '../bucket-layout/incarnation-of-metadata.js';
 import { nameOfPrefix, WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import { mayHaveLostSuccessor } from '../catalog/cluster/after-restore.js';
 import { prefixViolations } from '../catalog/names.js';
 import { tombstoneOf } from '../catalog/streams/milestones.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { joinNotes, quoted } from '../shared/text.js';
+import type { BucketFacts } from './bucket-facts.js';
 import type { PrefixView } from './catalog-port.js';
 import type { Contents } from './contents.js';
 import { type Finding, type FindingKind, type Totals, RESIDUE_KINDS } from './findings.js';
@@ -70,20 +70,23 @@ function defaultIncarnationOf(prefix: string): number {
   return DEFAULT_LAYOUT.streamAt(prefix) === undefined ? 0 : (incarnationAt(prefix) ?? 0);
 }
 
-/** Why the objects may belong to a stream that the old cluster created after the backup. Undefined: they cannot. */
-export function lostNote(
-  prefix: string,
+/** Why the objects may belong to a live stream, although it has no `stream.json`. Undefined: they cannot. */
+export function aliveNote(
+  contents: Contents,
   view: PrefixView,
-  verdict: IncarnationVerdict | undefined,
+  facts: Pick<BucketFacts, 'hasMetadata'>,
 ): string | undefined {
+  const { prefix, hasCertainData } = contents;
   const { owner, lostRevisions } = view;
   const question = 'this cluster was restored from an older backup: is the stream alive?';
-  if (owner === undefined)
-    return isLostPrefix(prefix, view)
-      ? `its incarnation is ${defaultIncarnationOf(prefix)}, and ${question}`
-      : undefined;
-  const mayBeReused = mayHaveLostSuccessor(owner, lostRevisions) && verdict?.kind !== 'dead';
-  return mayBeReused ? `the prefix may have been assigned again, and ${question}` : undefined;
+  if (owner === undefined && isLostPrefix(prefix, view))
+    return `its incarnation is ${defaultIncarnationOf(prefix)}, and ${question}`;
+  if (owner !== undefined && mayHaveLostSuccessor(owner, lostRevisions))
+    return `the prefix may have been assigned again, and ${question}`;
+  const isParseableStream = hasCertainData && !endsInIncarnation(prefix) && WRITER_LAYOUT.streamAt(prefix);
+  return isParseableStream && !facts.hasMetadata
+    ? 'Parseable wrote these files, but it does not keep its metadata in this bucket: is the stream alive?'
+    : undefined;
 }
 
 /** Why apparent residue may be alive: its incarnation is higher than this catalog's revision. */
@@ -97,34 +100,25 @@ export function futureNote(prefix: string, view: PrefixView): string | undefined
 export type Nature =
   | 'NOTHING'
   | 'COMPLETE_STREAM'
-  | 'LOST_STREAM'
+  | 'POSSIBLE_STREAM'
   | 'FORMER_INCARNATION'
   | 'RESIDUE'
   | 'FOREIGN';
 
 /**
  * Classifies a prefix without a living owner. `contents` covers the whole prefix, or only the metadata for a complete
- * stream. `hasReceipt`: see `AuditCatalog.hasReceipt`. `incarnation`:
- * the incarnation to which the metadata below the prefix of a purged stream belongs.
+ * stream. `hasReceipt`: see `AuditCatalog.hasReceipt`.
  */
 export function natureOf(
   contents: Contents,
   view: PrefixView,
-  facts: {
-    readonly isParseable: boolean;
-    readonly hasReceipt: boolean;
-    readonly incarnation: IncarnationVerdict | undefined;
-  },
+  facts: BucketFacts,
+  hasReceipt: boolean,
 ): Nature {
-  const { owner } = view;
-  // A writer that reuses one prefix may have begun a new incarnation, and `tenant/12/` may be a tenant's stream with the name
-  // 12. A complete stream is therefore dead only below a prefix that is never reused, or if its metadata proves it
-  // (P12).
-  const isDead = owner?.prefixReusable === false || facts.incarnation?.kind === 'dead';
-  if (contents.hasStreamJson && !isDead) return 'COMPLETE_STREAM';
+  if (contents.hasStreamJson) return 'COMPLETE_STREAM';
   if (contents.everything.isEmpty) return 'NOTHING';
-  if (lostNote(contents.prefix, view, facts.incarnation) !== undefined) return 'LOST_STREAM';
-  if (owner !== undefined || facts.hasReceipt) return 'FORMER_INCARNATION';
+  if (aliveNote(contents, view, facts) !== undefined) return 'POSSIBLE_STREAM';
+  if (view.owner !== undefined || hasReceipt) return 'FORMER_INCARNATION';
   return hasLogData(contents, facts.isParseable) && nameOfPrefix(contents.prefix) !== undefined
     ? 'RESIDUE'
     : 'FOREIGN';
@@ -154,8 +148,8 @@ export function numberedNote(prefix: string): string | undefined {
     : `another Sexton cluster may have assigned this numbered folder, and nothing shows that it was deleted. If it may be purged, run: ${adoptCommand(prefix)} --as deleted`;
 }
 
-function adoptCommand(prefix: string): string {
-  const { tenant = '', name = 'NAME' } = nameOfPrefix(prefix) ?? {};
+function adoptCommand(prefix: string, named = nameOfPrefix(prefix)): string {
+  const { tenant = '', name = 'NAME' } = named ?? {};
   return `sexton adopt ${quoted(tenant === '' ? name : `${tenant}/${name}`)} --prefix ${quoted(prefix)}`;
 }
 
@@ -195,20 +189,13 @@ export function foreignNote({ foreign, dotFolderKey, hasStreamJson, prefix }: Co
   return `it contains ${JSON.stringify(dotFolderKey)}, which must never be touched`;
 }
 
-/** The note for a complete stream below the prefix of a purged one. */
-export function recreatedNote(
-  stream: StreamRecord | undefined,
-  incarnation: IncarnationVerdict | undefined,
-): string | undefined {
-  if (stream === undefined || incarnation?.kind === 'unclear') return undefined;
-  return 'was purged, and then created again without the catalog';
-}
-
-/** A sweep does not adopt it either. An operator must check it, and can adopt it by name. */
-export function unclearNote(incarnation: IncarnationVerdict | undefined): string | undefined {
-  return incarnation?.kind === 'unclear'
-    ? `was purged, and it is unclear whether this is a new incarnation: ${incarnation.why}`
-    : undefined;
+/** For a complete stream below the prefix of a purged one, unless its metadata shows that it is a new incarnation. */
+export function returnedNote(stream: StreamRecord): string {
+  const command = adoptCommand(stream.prefix, stream);
+  return (
+    'this stream was purged. Either somebody copied it back, or a node uploaded it late. ' +
+    `To keep it, run: ${command}. To have it purged, add --as deleted --force`
+  );
 }
 
 export function internalNote(name: string | undefined): string | undefined {

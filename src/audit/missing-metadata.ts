@@ -26,7 +26,7 @@ export interface MissingMetadataDeps {
   readonly signal: AbortSignal;
 }
 
-/** Only for a bucket that a Parseable deployment uses. Throws bugs, SextonError and the signal's reason. */
+/** Only for a bucket in which Parseable keeps its metadata. Throws bugs, SextonError and the signal's reason. */
 export async function auditMetadata(deps: MissingMetadataDeps, prefix: string): Promise<void> {
   const { catalog, signal } = deps;
   await forEachParallel(catalog.activeStreams(signal), FOLDERS_AT_ONCE, async (stream) => {

@@ -81,6 +81,8 @@ export interface DeploymentFormat {
   /** Reads that object. Undefined: it is not valid. */
   idOf(bytes: Uint8Array): string | undefined;
   readonly registryFolder: string;
+  /** An object in the registry folder. It exists if the deployment has moved its metadata from the bucket to a database. */
+  readonly databaseMarkerKey: string;
   /** Reads only the key of an entry, because the object may contain a credential. */
   registeredNode(key: string): { readonly nodeId: string; readonly ingests: boolean } | undefined;
   /** Below it, the system marks the prefixes that it is deleting itself. */

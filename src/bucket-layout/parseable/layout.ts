@@ -32,6 +32,7 @@ const PARSEABLE_DEPLOYMENT: DeploymentFormat = {
     return typeof id === 'string' && typeof file?.['server_mode'] === 'string' ? id : undefined;
   },
   registryFolder: '.parseable/',
+  databaseMarkerKey: '.parseable/postgres-metastore-id',
   registeredNode(key) {
     const match = REGISTERED_NODE.exec(key);
     return match === null ? undefined : { nodeId: match[2] ?? '', ingests: match[1] === 'ingestor' };

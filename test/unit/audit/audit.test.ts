@@ -334,7 +334,7 @@ describe('objects of other programs', () => {
     world.data('gone');
     world.bucket.put('lake/date=2026-01-01/manifest.json');
     const { said, items } = await world.audit();
-    expect(said).toEqual(['FOREIGN lake/', 'RESIDUE gone/']);
+    expect(said).toEqual(['FOREIGN lake/', 'UNKNOWN_STREAM gone/']);
     expect(items[0]).toMatchObject({
       kind: 'header',
       parseableDeploymentId: undefined,

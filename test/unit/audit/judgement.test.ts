@@ -1,7 +1,8 @@
 /** Prefixes of streams that the old cluster created after the backup from which this one was restored. */
 import { describe, expect, it } from 'vitest';
 import type { PrefixView } from '../../../src/audit/catalog-port.js';
-import { futureNote, isPastIncarnation, lostNote } from '../../../src/audit/judgement.js';
+import { Contents } from '../../../src/audit/contents.js';
+import { aliveNote, futureNote, isPastIncarnation } from '../../../src/audit/judgement.js';
 
 const view: PrefixView = {
   owner: undefined,
@@ -23,7 +24,7 @@ describe('in a restored cluster', () => {
   ])('a prefix with incarnation %i is %s', (incarnation, judgement, note) => {
     const prefix = `web/${incarnation}/`;
     expect(isPastIncarnation(prefix, view) ? 'past' : 'unknown').toBe(judgement);
-    const doubt = lostNote(prefix, view, undefined) ?? futureNote(prefix, view);
+    const doubt = aliveNote(new Contents(prefix), view, { hasMetadata: true }) ?? futureNote(prefix, view);
     expect((doubt ?? '').endsWith(note)).toBe(true);
     expect(doubt === undefined).toBe(note === '');
   });

@@ -53,6 +53,7 @@ export class ScanWorld {
   constructor(versioning: Capabilities['versioning'] = 'never') {
     this.bucket = new MemoryObjectStore({ clock: this.clock, versioning, pageKeys: 5 });
     this.mark(this.node.cluster.clusterId);
+    this.bucket.put('.parseable/.parseable.json', '{"deployment_id":"1","server_mode":"All"}');
   }
 
   mark(clusterId: string): void {
