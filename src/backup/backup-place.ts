@@ -3,7 +3,7 @@
  * show a new one only after its last byte.
  */
 import { createReadStream } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { LargeObjects } from '../objectstore/large-objects.js';
 import { type BucketPath, parseBucketPath } from '../objectstore/object-store-url.js';
@@ -11,6 +11,7 @@ import { openLargeObjects } from '../objectstore/open-object-store.js';
 import type { Environment } from '../objectstore/settings.js';
 import type { Clearance } from '../shared/destruction-gate.js';
 import { invalidArgument } from '../shared/errors.js';
+import { makeDirectories } from '../shared/volume.js';
 import { syncDirectory } from '../storage/files/local-durable-files.js';
 
 const READ_BYTES = 256 * 1024;
@@ -86,7 +87,7 @@ class BackupDirectory implements BackupPlace {
   }
 
   async save(name: string, content: AsyncIterable<Uint8Array>): Promise<void> {
-    await mkdir(this.description, { recursive: true });
+    await makeDirectories(this.description);
     await saveFile(join(this.description, name), content);
   }
 

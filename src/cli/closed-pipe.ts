@@ -4,6 +4,9 @@
  */
 export type OnClosedPipe = 'finish' | 'end' | 'fail';
 
+/** The output of these is only a log. Events must keep flowing when the volume of that log is full. */
+const ONLY_LOG = ['parseable gateway', 'parseable run', 'parseable sync'];
+
 /** These only list, or never end by themselves. */
 const MAY_END = [
   'dev',
@@ -21,8 +24,15 @@ const MAY_END = [
 
 /** `args`: the arguments of the program, from the name of the command on. */
 export function onClosedPipe(args: readonly string[]): OnClosedPipe {
-  const is = (command: string): boolean => command.split(' ').every((word, at) => args[at] === word);
   // A part of a backup is worth nothing.
-  if (is('backup save') && args.includes('-')) return 'fail';
-  return MAY_END.some(is) ? 'end' : 'finish';
+  if (isCommand(args, 'backup save') && args.includes('-')) return 'fail';
+  return MAY_END.some((command) => isCommand(args, command)) ? 'end' : 'finish';
+}
+
+export function isOutputOnlyLog(args: readonly string[]): boolean {
+  return ONLY_LOG.some((command) => isCommand(args, command));
+}
+
+function isCommand(args: readonly string[], command: string): boolean {
+  return command.split(' ').every((word, at) => args[at] === word);
 }

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
 import { setFlagsFromString } from 'node:v8';
 import { HOUR_MS } from '../shared/time-units.js';
-import { onClosedPipe } from './closed-pipe.js';
+import { isOutputOnlyLog, onClosedPipe } from './closed-pipe.js';
 import { processOutput } from './process-output.js';
 import { runCli } from './run-cli.js';
 import { stopSignal } from './stop-signal.js';
@@ -18,7 +18,7 @@ const interrupt = stopSignal();
 // The timers of `systemClock` keep no process alive. Without this one, a command that only waits would end with status 13.
 const keepAlive = setInterval(() => undefined, HOUR_MS);
 const status = await runCli(process.argv.slice(2), {
-  ...processOutput(onClosedPipe(process.argv.slice(2))),
+  ...processOutput(onClosedPipe(process.argv.slice(2)), isOutputOnlyLog(process.argv.slice(2))),
   env: process.env,
   isTerminal: process.stdout.isTTY,
   isErrorTerminal: process.stderr.isTTY,

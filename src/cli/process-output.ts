@@ -17,7 +17,8 @@ export interface ProcessOutput {
   readonly stdoutBytes: (bytes: Uint8Array) => Promise<void>;
 }
 
-export function processOutput(onClosedPipe: OnClosedPipe = 'end'): ProcessOutput {
+/** `isOnlyLog`: the command continues if its output goes to a file that cannot be written. */
+export function processOutput(onClosedPipe: OnClosedPipe = 'end', isOnlyLog = false): ProcessOutput {
   let isReaderGone = false;
   const stderr = (text: string): void => void process.stderr.write(text);
   const onError = (error: NodeJS.ErrnoException): never => {
@@ -37,11 +38,17 @@ export function processOutput(onClosedPipe: OnClosedPipe = 'end'): ProcessOutput
   });
   // An error of stderr cannot be reported anywhere. Without a listener it would end a node.
   process.stderr.on('error', () => undefined);
+  let hasLostLines = false;
+  const onLogError = (error: NodeJS.ErrnoException): void => {
+    if (!hasLostLines)
+      stderr(`warning: cannot write the output, so lines are missing: ${errorText(error)}\n`);
+    hasLostLines = true;
+  };
   const write: (bytes: string | Uint8Array) => void = isStream()
     ? (bytes) => {
         if (!isReaderGone) process.stdout.write(bytes);
       }
-    : (bytes) => writeToFile(bytes, onError);
+    : (bytes) => writeToFile(bytes, isOnlyLog ? onLogError : onError);
   const drained = (): Promise<void> =>
     process.stdout.writableNeedDrain && !isReaderGone
       ? new Promise((resolve) => process.stdout.once('drain', resolve))
@@ -61,7 +68,7 @@ export function processOutput(onClosedPipe: OnClosedPipe = 'end'): ProcessOutput
  * Node's own stream for files treats a short write as complete. On a full disk the end of the output would be lost
  * silently.
  */
-function writeToFile(output: string | Uint8Array, onError: (error: NodeJS.ErrnoException) => never): void {
+function writeToFile(output: string | Uint8Array, onError: (error: NodeJS.ErrnoException) => void): void {
   const { error } = writeFully(STDOUT, typeof output === 'string' ? Buffer.from(output, 'utf8') : output);
   if (error !== undefined) onError(error);
 }

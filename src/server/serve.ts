@@ -22,6 +22,7 @@ import type { RecreatedPolicy } from '../purge/sweep/recreated-streams.js';
 import { resolveSweepAfter } from '../purge/sweep/schedule.js';
 import type { ScanSettings } from '../scan/options.js';
 import { aborted } from '../shared/abort.js';
+import { reportEndToParent } from '../shared/child-program.js';
 import { systemClock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import { asFatal, EXIT_STATUS, FatalError } from '../shared/fatal.js';
@@ -431,5 +432,6 @@ function exitStatusOf(error: unknown, logger: Logger): number {
   const fatal = asFatal(error);
   logger.error({ event: 'node.failed', kind: fatal.kind, status: fatal.exitStatus }, fatal.message);
   process.stderr.write(`${fatal.kind}: ${fatal.message.split('\n').map(printable).join('\n')}\n`);
+  reportEndToParent(fatal);
   return fatal.exitStatus;
 }

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { deferred } from './deferred.js';
 import { errorText } from './error-text.js';
 import { EXIT_STATUS } from './fatal.js';
+import { type VolumeProblem, volumeProblemOf } from './volume.js';
 
 export const PROGRAM = fileURLToPath(new URL('../cli/main.js', import.meta.url));
 
@@ -19,6 +20,15 @@ export interface ExitInfo {
   readonly error?: Error;
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
+  /** Set if the process ended because its volume was full or read-only. The exit status does not distinguish that from a broken disk. */
+  readonly volume?: VolumeProblem;
+}
+
+/** A child calls this with the error that ends it. It does nothing in a process that has no such parent. */
+export function reportEndToParent(error: unknown): void {
+  const volume = volumeProblemOf(error);
+  // With a callback, a parent that has just ended causes no error event. Nobody needs the message then.
+  if (volume !== undefined && process.connected) process.send?.({ volume }, () => undefined);
 }
 
 /** It can be started again after it has ended. */
@@ -63,9 +73,12 @@ export class ChildProgram {
     });
     if (log !== 'inherit') closeSync(log);
     const exited = deferred<ExitInfo>();
-    child.once('exit', (code, signal) => {
-      this.#child = undefined;
-      exited.resolve({ code, signal });
+    let reported: Pick<ExitInfo, 'volume'> = {};
+    child.on('message', (message: Pick<ExitInfo, 'volume'>) => (reported = message));
+    // Unlike 'exit', this event comes after the last message.
+    child.once('close', (code, signal) => {
+      if (this.#child === child) this.#child = undefined;
+      exited.resolve({ ...reported, code, signal });
     });
     child.once('error', (error) => {
       // This event also reports a signal that could not be sent. The process is then still running.

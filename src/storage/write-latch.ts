@@ -7,6 +7,7 @@ import { AssertionError } from '../shared/assert.js';
 import { errorText } from '../shared/error-text.js';
 import { FatalError } from '../shared/fatal.js';
 import { fileLimitAdvice } from '../shared/file-limit-error.js';
+import { volumeAdvice } from '../shared/volume.js';
 
 export class WriteLatch {
   readonly #directory: string;
@@ -44,7 +45,7 @@ export class WriteLatch {
 }
 
 export function writeFailed(directory: string, what: string, cause: Error): FatalError {
-  const advice = fileLimitAdvice(cause) ?? 'check the disk (space, health, mount)';
+  const advice = fileLimitAdvice(cause) ?? volumeAdvice(cause) ?? 'check the disk (space, health, mount)';
   return new FatalError(
     'STORAGE_WRITE_FAILED',
     `${directory}: ${what} failed: ${describe(cause)}; ` +

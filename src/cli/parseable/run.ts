@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import type { SextonClientOptions } from '../../client/index.js';
 import type { Store } from '../../parseable/run/first-start.js';
+import type { FoundStore } from '../../parseable/run/settings.js';
 import { systemClock } from '../../shared/clock.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { silentLogger } from '../../shared/logger.js';
@@ -27,8 +28,10 @@ The first start waits for Parseable, adopts its streams, and sets the recommende
 nothing. Later starts change nothing. Every other setting of 'serve', 'parseable sync' and 'parseable gateway' can be given
 as its SEXTON_ variable. On a terminal the parts log to files in --data-dir, elsewhere to stdout and stderr.
 
+The systemd unit keeps the catalog in /var/lib/sexton-parseable. With that --data-dir, a trial can later become the service.
+
 Examples:
-  sexton parseable run --parseable-env /etc/default/parseable
+  sexton parseable run --parseable-env /etc/default/parseable --data-dir /var/lib/sexton-parseable
   sexton parseable run --query query-1:8000 --ingest ingest-1:8000,ingest-2:8000 --gateway-listen 0.0.0.0:8080`;
 
 const ENDPOINT = '127.0.0.1:7401';
@@ -39,7 +42,16 @@ function fixedPort(text: string): string {
 }
 
 const RUN_FLAGS = [
-  flag('--parseable-env <path>', "Parseable's env file; its variables take precedence over the environment"),
+  flag(
+    '--parseable-env <path>',
+    "Parseable's env file, which overrides the environment; if repeated, a later file overrides an earlier one",
+    {
+      parse: (path: string, before: readonly string[] | undefined): readonly string[] => [
+        ...(before ?? []),
+        path,
+      ],
+    },
+  ),
   flag('--data-dir <path>', 'directory for the catalog and its backups', { default: './sexton-data' }),
   flag('--gateway-listen <host:port>', "address for Parseable's clients and its console", {
     parse: fixedPort,
@@ -78,15 +90,16 @@ export const runCommand = localCommand({
   effect: 'serves',
   flags: RUN_FLAGS,
   help: HELP,
-  run,
+  run: (io, flags, _argument, command) =>
+    run(io, flags, command.getOptionValueSource('dataDir') === 'default'),
 });
 
-async function run(io: CliIo, flags: RunFlags): Promise<number> {
+async function run(io: CliIo, flags: RunFlags, isDirectoryDefault: boolean): Promise<number> {
   // Loaded here, so that help and other commands load neither the client nor the stores.
   const [
     { SextonClient },
     { runBesideParseable },
-    { deploymentOf, objectStoreOf, onThisMachine },
+    { deploymentOf, findObjectStore, oidcWarning, onThisMachine },
     { parseEnvFile },
   ] = await Promise.all([
     import('../../client/index.js'),
@@ -94,7 +107,7 @@ async function run(io: CliIo, flags: RunFlags): Promise<number> {
     import('../../parseable/run/settings.js'),
     import('../../parseable/run/env-file.js'),
   ]);
-  const { parseableEnv: path, memberId } = flags;
+  const { parseableEnv: paths = [], memberId } = flags;
   const members = flags.members ?? [{ id: memberId, address: onThisMachine(flags.listen ?? ENDPOINT) }];
   const own = members.find(({ id }) => id === memberId)?.address;
   if (own === undefined)
@@ -102,9 +115,12 @@ async function run(io: CliIo, flags: RunFlags): Promise<number> {
   const endpoints = members.map(({ address }) => address).join(',');
   const directory = resolve(flags.dataDir);
   const backups = flags.backupTo ?? resolve(directory, 'backups');
+  const fromFiles = paths.flatMap((path) =>
+    Object.entries(readUserFile({ field: '--parseable-env', path }, parseEnvFile)),
+  );
   const env = {
     ...io.env,
-    ...(path === undefined ? {} : readUserFile({ field: '--parseable-env', path }, parseEnvFile)),
+    ...Object.fromEntries(fromFiles),
     ...onlyGiven({ SEXTON_CA_FILE: flags.caFile }),
     SEXTON_MEMBERS: members.map(({ id, address }) => `${id}=${address}`).join(','),
     SEXTON_MEMBER_ID: String(memberId),
@@ -113,7 +129,10 @@ async function run(io: CliIo, flags: RunFlags): Promise<number> {
     SEXTON_ENDPOINTS: endpoints,
   };
   const deployment = deploymentOf(flags, env);
-  const store = await storeAt(flags.objectStore ?? objectStoreOf(env), env);
+  const store = await storeAt(
+    flags.objectStore === undefined ? findObjectStore(env) : { location: flags.objectStore },
+    env,
+  );
   const gateway = `http://${onThisMachine(flags.gatewayListen)}`;
   const scheme = io.env['SEXTON_TLS_CERT_FILE'] ? 'https' : 'http';
   const page = flags.httpListen === 'off' ? 'off' : `${scheme}://${onThisMachine(flags.httpListen)}/`;
@@ -125,21 +144,31 @@ async function run(io: CliIo, flags: RunFlags): Promise<number> {
       ['Parseable', [deployment.url, ...deployment.ingest].join(' ')],
       ['store', store.description],
       ['status page', page],
-      [io.isTerminal ? 'catalog and logs' : 'catalog', directory],
+      [
+        io.isTerminal ? 'catalog and logs' : 'catalog',
+        isDirectoryDefault
+          ? `${directory} (from another working directory, give it as --data-dir)`
+          : directory,
+      ],
       ['backups', flags.backupTo?.replace(/\?.*/s, '') ?? `${backups} (on the same disk: see --backup-to)`],
     ]) +
     `\nNext: point Parseable's clients at ${gateway}. Only a delete through that address can be undone.\n` +
     `  ${sexton('stream list')}\n  ${sexton('audit')}\n`;
   const client = new SextonClient(clientOptionsOf(endpoints, env));
   const lines = (text: string): string => `${text.split('\n').map(printable).join('\n')}\n`;
+  const warn = (text: string): void => io.stderr(lines(`warning: ${text}`));
+  const aboutOidc = oidcWarning(env, deployment, gateway);
+  if (aboutOidc !== undefined) warn(aboutOidc);
   try {
     return await runBesideParseable(
       {
         deployment,
         store,
         directory,
+        isDirectoryDefault,
         clusterId: flags.clusterId,
-        onlyMember: members.length === 1 ? members[0] : undefined,
+        member: { id: memberId, address: own },
+        otherMembers: members.filter(({ id }) => id !== memberId),
         listeners: {
           '--listen': flags.listen ?? own,
           '--http-listen': flags.httpListen,
@@ -152,7 +181,7 @@ async function run(io: CliIo, flags: RunFlags): Promise<number> {
       {
         client,
         say: (text) => io.stdout(lines(text)),
-        warn: (text) => io.stderr(lines(`warning: ${text}`)),
+        warn,
         onStarted: (isReady) =>
           io.stdout(`\nSexton ${isReady ? 'is running' : 'is not ready: see the warnings'}.\n${summary}`),
         stop: io.interrupt,
@@ -164,29 +193,36 @@ async function run(io: CliIo, flags: RunFlags): Promise<number> {
 }
 
 /** Validates the settings of the store, without a request. */
-async function storeAt(location: string, env: NodeJS.ProcessEnv): Promise<Store> {
+async function storeAt({ location, doubt }: FoundStore, env: NodeJS.ProcessEnv): Promise<Store> {
   const [
     { parseObjectStoreUrl, resolveObjectStoreConfig },
-    { openObjectStore },
+    { openReadOnlyStore },
     { parseOwnerMarker },
     { OWNERSHIP_MARKER_KEY },
+    { isStoreError },
   ] = await Promise.all([
     import('../../objectstore/object-store-url.js'),
     import('../../objectstore/open-object-store.js'),
     import('../../objectstore/owner-marker.js'),
     import('../../objectstore/reserved-keys.js'),
+    import('../../objectstore/object-store.js'),
   ]);
   const config = resolveObjectStoreConfig(parseObjectStoreUrl(location), env);
   const read: Store['read'] = async (key, signal) => {
-    const store = await openObjectStore(config, { clock: systemClock, logger: silentLogger });
+    const store = await openReadOnlyStore(config, { clock: systemClock, logger: silentLogger });
     try {
       return await store.getObject(key, { signal });
+    } catch (error) {
+      // The caller explains a missing directory better than the store can.
+      if (config.kind === 'local' && isStoreError(error, 'NO_SUCH_BUCKET')) return undefined;
+      throw error;
     } finally {
       await store.close();
     }
   };
   return {
     location,
+    doubt,
     description: location.replace(/\?.*/s, ''),
     directory: config.kind === 'local' ? config.directory : undefined,
     read,

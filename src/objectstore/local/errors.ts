@@ -1,6 +1,7 @@
 /** Maps errors of the file system to the error kinds of the object store port. */
 import { ObjectStoreError, type StoreErrorKind } from '../object-store.js';
 import { errorText } from '../../shared/error-text.js';
+import { volumeAdvice } from '../../shared/volume.js';
 
 const KIND_BY_CODE: Readonly<Record<string, StoreErrorKind>> = {
   EACCES: 'ACCESS_DENIED',
@@ -57,8 +58,8 @@ export function localError(error: unknown, doing: string): unknown {
 }
 
 function remedyFor(error: unknown, kind: StoreErrorKind): string | undefined {
-  if (isDiskFull(error)) return 'free 1 MiB and 20 inodes on the volume';
-  if (errnoOf(error) === 'EROFS') return 'mount the volume for writing';
+  if (isDiskFull(error)) return 'the volume is full: free 1 MiB and 20 inodes on it';
+  if (errnoOf(error) === 'EROFS') return volumeAdvice(error);
   if (errnoOf(error) === 'EXDEV')
     return 'the folder is on another file system or subvolume than the store: remove its files yourself';
   return kind === 'ACCESS_DENIED' ? "allow Sexton's user to read and write the directory" : undefined;

@@ -24,6 +24,7 @@ import {
 } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { HOUR_MS } from '../../shared/time-units.js';
+import { makeDirectories } from '../../shared/volume.js';
 import { checkObjectSize } from '../limits.js';
 import { ObjectStoreError } from '../object-store.js';
 import { OWNERSHIP_MARKER_KEY } from '../reserved-keys.js';
@@ -118,7 +119,7 @@ export class LocalFiles {
     const home = await findHome(root, this.#mayMove());
     if (home !== this.#home) {
       await this.checkRoot();
-      await mkdir(join(home, TEMPORARY_NAME), { recursive: true });
+      await makeDirectories(join(home, TEMPORARY_NAME));
       await this.deletesIn(home).keepReserve();
       this.#home = home;
     }

@@ -7,11 +7,12 @@
  * Older versions know only the root. Folders that exist there stay until no such version can share the directory. An older version
  * that comes back later finds no ownership marker, and purges nothing.
  */
-import { lstat, mkdir, readdir, rename, rmdir } from 'node:fs/promises';
+import { lstat, readdir, rename, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { OWNERSHIP_MARKER_KEY } from '../reserved-keys.js';
 import { errnoOf, ignoreAbsent } from './errors.js';
 import { TEMPORARY_NAME } from './paths.js';
+import { makeDirectories } from '../../shared/volume.js';
 
 export const PARSEABLE_FOLDER = '.parseable';
 export const OWN_FOLDER = dirname(OWNERSHIP_MARKER_KEY);
@@ -45,7 +46,7 @@ export async function moveOwnFiles(root: string, home: string, folder = OWN_FOLD
       for (const inner of await moveOwnFiles(root, home, name)) filled.add(inner);
       continue;
     }
-    await mkdir(join(home, folder), { recursive: true });
+    await makeDirectories(join(home, folder));
     await rename(join(root, name), join(home, name)).catch(ignoreAbsent);
     filled.add(join(home, folder));
   }

@@ -5,8 +5,9 @@
  * The ownership marker decides. Device and inode only show that the directory has changed: the right volume may come back with other
  * numbers, and a wrong one may get the same numbers.
  */
-import { mkdir, realpath, stat } from 'node:fs/promises';
+import { realpath, stat } from 'node:fs/promises';
 import type { Clock } from '../../shared/clock.js';
+import { makeDirectories } from '../../shared/volume.js';
 import { ObjectStoreError } from '../object-store.js';
 import { OWNERSHIP_MARKER_KEY } from '../reserved-keys.js';
 import { ignoreAbsent, MOUNT_REMEDY } from './errors.js';
@@ -52,7 +53,7 @@ export class LocalRoot {
 
   async #openFirst(): Promise<LocalFiles> {
     try {
-      await mkdir(this.#directory, { recursive: true });
+      await makeDirectories(this.#directory);
       const files = await LocalFiles.at(this.#directory, this.#options);
       await files.prepare(this.#clock.wallMs());
       return files;

@@ -1,4 +1,5 @@
 /** What `sexton parseable run` does only once. A later start must not undo what an operator has changed. */
+import type { PeerCertificate } from 'node:tls';
 import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import type { SextonClient } from '../../client/index.js';
 import { delay, systemClock } from '../../shared/clock.js';
@@ -25,6 +26,8 @@ export interface Store {
   readonly description: string;
   /** Undefined: a bucket. */
   readonly directory: string | undefined;
+  /** Why `location` may be wrong, with the remedy. */
+  readonly doubt?: string | undefined;
   /** Writes nothing. Undefined: there is no such object. */
   readonly read: (key: string, signal: AbortSignal) => Promise<Uint8Array | undefined>;
   /** The cluster that the ownership marker names, if any. */
@@ -61,7 +64,7 @@ export async function awaitParseable(
       throw invalidArgument(
         store.description,
         `is not the store of the Parseable at ${url}: its ${deployment.key} ${file === undefined ? 'is missing' : 'names another deployment'}. ` +
-          "Give Parseable's settings with --parseable-env, or its store with --object-store",
+          (store.doubt ?? "Give Parseable's settings with --parseable-env, or its store with --object-store"),
       );
     const listed = ingest.length === 0 ? [] : await node.listNodes(signal);
     const listedIngest = listed.filter(({ type }) => type === 'ingestor').map(({ address }) => address);
@@ -98,12 +101,16 @@ async function awaitNode(
       if (!(error instanceof NodeProblem)) throw error;
       // The advice in the message is about the helper's flags.
       const problem = error.message.replace(/; name it in .*/, '');
+      const flag = node.kind === 'query' ? '--query' : '--node';
+      const advice = certificateAdvice(error.cause, node.url, flag);
+      if (advice !== undefined) throw invalidArgument(node.url, `${problem}. ${advice}`);
       if (!(error.cause instanceof HttpFailure) && !/^(is not serving|answered 5)/.test(problem))
         throw invalidArgument(
           node.url,
           `${problem}. Give Parseable's settings (P_USERNAME, P_PASSWORD, P_ADDR, P_MODE) with --parseable-env, or its nodes with --node, --query and --ingest`,
         );
       if (problem !== said) say(`Waiting for Parseable at ${node.url}: ${problem}`);
+      if (said === '') say(`If Parseable has another address, give its URL with ${flag}.`);
       // Parseable does not start beside residue, and only a running Parseable lets this command remove it.
       if (said === '' && directory !== undefined)
         say(
@@ -114,6 +121,21 @@ async function awaitNode(
     }
     await delay(systemClock, SECOND_MS, signal);
   }
+}
+
+/** Waiting does not help if Parseable's certificate is refused. Undefined: the call failed for another reason. */
+function certificateAdvice(failure: unknown, url: string, flag: string): string | undefined {
+  if (!(failure instanceof HttpFailure) || !(failure.cause instanceof Error)) return undefined;
+  const { code = '', cert } = failure.cause as NodeJS.ErrnoException & { cert?: PeerCertificate };
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
+    // The name is only suggested, because it may lead to a load balancer or to the gateway.
+    const name = /DNS:([\w.-]+)(,|$)/.exec(cert?.subjectaltname ?? '')?.[1] ?? 'NAME';
+    return `Use a name that is in Parseable's certificate and leads directly to that node: ${flag} https://${name}:${new URL(url).port || 443}`;
+  }
+  if (/^CERT_(HAS_EXPIRED|NOT_YET_VALID)$/.test(code))
+    return "Renew Parseable's certificate, or correct the clock";
+  if (!/CERT|LEAF_SIGNATURE/.test(code)) return undefined;
+  return `Give the certificate of the authority that signed Parseable's with --ca-file, and a name that is in the certificate with ${flag} https://NAME:PORT`;
 }
 
 /** Throws FatalError OBJECT_STORE_UNUSABLE. It tries again, because a leader needs a moment to take a bucket over. */

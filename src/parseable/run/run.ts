@@ -1,23 +1,27 @@
 /** `sexton parseable run`: a member, the helper and the gateway beside one Parseable. */
-import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
-import { existsSync, readdirSync } from 'node:fs';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:net';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import type { SextonClient } from '../../client/index.js';
 import { aborted, onAbort } from '../../shared/abort.js';
 import { ChildProgram, PROGRAM } from '../../shared/child-program.js';
 import { delay, systemClock } from '../../shared/clock.js';
-import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { EXIT_STATUS, FatalError } from '../../shared/fatal.js';
 import { systemRandom } from '../../shared/random.js';
-import { quoted } from '../../shared/text.js';
 import { SECOND_MS } from '../../shared/time-units.js';
-import { parseListen } from '../gateway/options.js';
 import { HttpCaller, HttpFailure } from '../http-call.js';
+import {
+  clusterIdOf,
+  createDataDirectory,
+  isSetUp,
+  lacksCatalog,
+  markSetUp,
+  type MemberAddress,
+  memberDirectoryIn,
+  moveAdvice,
+  restoreAdvice,
+} from './data-directory.js';
 import {
   adoptStreams,
   awaitParseable,
@@ -26,6 +30,7 @@ import {
   type Store,
   type Voice,
 } from './first-start.js';
+import { awaitFree, clusterAt, listenError, requireFree } from './ports.js';
 import { type Deployment, onThisMachine, type Variables } from './settings.js';
 import { type PartName, Supervisor } from './supervisor.js';
 
@@ -34,10 +39,13 @@ export interface RunSettings {
   readonly store: Store;
   /** An absolute path. */
   readonly directory: string;
+  /** Nobody has named the directory, so it depends on the working directory. */
+  readonly isDirectoryDefault: boolean;
   /** Undefined: the one in the directory, or a new one. */
   readonly clusterId: string | undefined;
-  /** Undefined: `--members` names others too. */
-  readonly onlyMember: { readonly id: number; readonly address: string } | undefined;
+  /** The member that runs here. */
+  readonly member: MemberAddress;
+  readonly otherMembers: readonly MemberAddress[];
   /** `host:port`, by the flag that sets it. */
   readonly listeners: Readonly<Record<'--listen' | '--http-listen' | '--gateway-listen', string>>;
   /** PEM certificates to trust for Parseable's https. */
@@ -54,10 +62,8 @@ export interface RunHooks extends Voice {
   readonly stop: AbortSignal;
 }
 
-const CLUSTER_ID_FILE = 'parseable-cluster-id';
-/** It exists once the first start is complete. */
-const SET_UP_FILE = 'set-up';
-const MEMBER_DIRECTORY = 'member';
+/** No program can listen on port 0. A gateway with this endpoint runs without a catalog. */
+const NO_ENDPOINT = '127.0.0.1:0';
 const POLL_MS = 200;
 const READY_WAIT_MS = 30 * SECOND_MS;
 
@@ -69,9 +75,9 @@ const COMMANDS: Readonly<Record<PartName, readonly string[]>> = {
 
 /** Resolves to the exit status. */
 export async function runBesideParseable(settings: RunSettings, hooks: RunHooks): Promise<number> {
-  const { directory, deployment, store, listeners, onlyMember } = settings;
+  const { directory, deployment, store, listeners, member, otherMembers } = settings;
   const { client, say, warn } = hooks;
-  const isFirstStart = !existsSync(join(directory, SET_UP_FILE));
+  const isFirstStart = !isSetUp(directory);
   const supervisor = new Supervisor({ clock: systemClock, random: systemRandom, warn, isFirstStart });
   const { signal } = supervisor;
   const forget = onAbort(hooks.stop, () => supervisor.end());
@@ -82,58 +88,90 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
       supervisor.end();
     });
 
+  function keep(name: PartName, clusterId: string, changes: Variables = {}): Promise<void> {
+    const logFile = settings.hasLogFiles ? join(directory, `${name}.log`) : undefined;
+    const env = { ...environmentOf(name, settings, clusterId), ...changes };
+    return supervisor.keep(name, new ChildProgram([PROGRAM, ...COMMANDS[name]], env, logFile));
+  }
+
+  async function keepMember(clusterId: string): Promise<void> {
+    await awaitDirectory(store, say, signal);
+    await keep('member', clusterId);
+    if (supervisor.status === EXIT_STATUS.STORAGE_DAMAGED && otherMembers.length === 0)
+      warn(`the catalog is damaged. ${restoreAdvice(member, directory, clusterId)}`);
+  }
+
+  /** The first start. The gateway opens before the adoption, which can take long. */
+  async function setUp(clusterId: string): Promise<void> {
+    begin(keepMember(clusterId));
+    const leader = await client.leaderStatus({ signal });
+    if (leader.clusterId !== clusterId)
+      throw invalidArgument(
+        '--members',
+        `names a member of the cluster ${leader.clusterId}, not of ${clusterId}`,
+      );
+    begin(keep('gateway', clusterId));
+    await setPolicyIfNone(client, hooks, signal);
+    say(`Looking for streams in ${store.description} ...`);
+    await adoptStreams(client, hooks, signal);
+    await markSetUp(directory);
+    begin(keep('helper', clusterId));
+  }
+
+  /** Every later start. Clients depend on the gateway now, so it starts first, whatever keeps the member down. */
+  async function resume(clusterId: string, hasCatalog: boolean): Promise<void> {
+    const listener = listeners['--listen'];
+    const obstacle = await listenError(listener);
+    const occupant = obstacle && (await clusterAt(client, member.address, signal));
+    if (occupant === clusterId)
+      throw new FatalError(
+        'PORT_IN_USE',
+        `a member of this cluster already runs at ${listener}. Stop the other copy of this command first`,
+      );
+    // The gateway must never follow the catalog of another cluster.
+    const others = otherMembers.map(({ address }) => address).join(',') || NO_ENDPOINT;
+    begin(keep('gateway', clusterId, occupant === undefined ? {} : { SEXTON_ENDPOINTS: others }));
+    if (!hasCatalog) {
+      warn(
+        `${await missingCatalog(settings, clusterId)}\nUntil then the member stays down. The gateway forwards all events, also those for deleted streams.`,
+      );
+      return;
+    }
+    const startOthers = async (): Promise<void> => {
+      if (obstacle !== undefined) {
+        const cause =
+          occupant === undefined ? obstacle.message : `a node of the cluster '${occupant}' uses it`;
+        warn(
+          `the member cannot listen at ${listener} (${cause}). It starts as soon as that address is free; the gateway keeps running`,
+        );
+        await awaitFree(listener, signal);
+      }
+      begin(keepMember(clusterId));
+      if (occupant !== undefined) begin(keep('gateway', clusterId));
+      await keep('helper', clusterId);
+    };
+    begin(startOthers());
+  }
+
   async function start(): Promise<void> {
     if (isFirstStart) await awaitParseable(deployment, store, settings.ca, hooks, signal);
-    const member = join(directory, MEMBER_DIRECTORY);
     // Other members would refuse an empty directory. The only member would begin again, without its holds and deletes.
-    const beginsEmpty = onlyMember !== undefined && isEmpty(member);
+    const beginsEmpty = otherMembers.length === 0 && lacksCatalog(directory);
     const given = {
       clusterId: settings.clusterId,
       takeOverFrom: settings.env['SEXTON_TAKE_OVER_BUCKET_FROM'],
     };
-    // If the whole directory is lost, only the store shows that this is not a new installation.
+    // If the whole directory is missing, only the store shows that this is not a new installation.
     const owner = isFirstStart && beginsEmpty ? await ownerToContinue(store, given, signal) : undefined;
+    // The command was most likely typed in another working directory. A gateway would accept events for deleted streams.
+    if (owner !== undefined && settings.isDirectoryDefault)
+      throw invalidArgument('--data-dir', `is needed, because ${await missingCatalog(settings, owner)}`);
     const setsUp = isFirstStart && owner === undefined;
     for (const [flag, address] of Object.entries(listeners))
-      // No part calls the status page, so its port must not keep the gateway down later.
-      if (setsUp || flag !== '--http-listen') await requireFree(flag, address);
-    if (owner !== undefined && settings.hasLogFiles) await mkdir(directory, { recursive: true, mode: 0o700 });
-    const clusterId = owner ?? (await clusterIdOf(settings));
-    const keep = (name: PartName): Promise<void> => {
-      const logFile = settings.hasLogFiles ? join(directory, `${name}.log`) : undefined;
-      const env = environmentOf(name, settings, clusterId);
-      return supervisor.keep(name, new ChildProgram([PROGRAM, ...COMMANDS[name]], env, logFile));
-    };
-    const keepMember = async (): Promise<void> => {
-      if (!setsUp && beginsEmpty) {
-        warn(
-          `the catalog of the cluster '${clusterId}' is not in ${member}, and the member stays down; the gateway keeps running. ` +
-            'If the catalog is elsewhere, restart this command with that --data-dir',
-        );
-      } else {
-        await awaitDirectory(store, say, signal);
-        await keep('member');
-        if (supervisor.status !== EXIT_STATUS.STORAGE_DAMAGED) return;
-      }
-      if (onlyMember !== undefined) warn(restoreAdvice(onlyMember, member, clusterId));
-    };
-    begin(keepMember());
-    if (setsUp) {
-      const leader = await client.leaderStatus({ signal });
-      if (leader.clusterId !== clusterId)
-        throw invalidArgument(
-          '--members',
-          `names a member of the cluster ${leader.clusterId}, not of ${clusterId}`,
-        );
-      say(`Looking for streams in ${store.description} ...`);
-      await adoptStreams(client, hooks, signal);
-      await setPolicyIfNone(client, hooks, signal);
-      await writeFile(join(directory, SET_UP_FILE), '', { flush: true });
-    }
-    // On later starts the gateway does not wait for the member, because ingestion must not depend on it.
-    begin(keep('gateway'));
-    // A failure of the helper would end a first start.
-    if (owner === undefined) begin(keep('helper'));
+      if (setsUp || flag === '--gateway-listen') await requireFree(flag, address);
+    if (owner !== undefined && settings.hasLogFiles) await createDataDirectory(directory);
+    const clusterId = owner ?? (await clusterIdOf(directory, settings.clusterId));
+    await (setsUp ? setUp(clusterId) : resume(clusterId, !beginsEmpty));
     const problem = await awaitGateway(listeners['--gateway-listen'], signal);
     if (problem !== undefined) warn(`deletes are not possible yet; the gateway: ${problem}`);
     hooks.onStarted(problem === undefined);
@@ -159,7 +197,7 @@ export function environmentOf(
     store,
     directory,
     listeners,
-  }: Omit<RunSettings, 'clusterId' | 'onlyMember' | 'ca' | 'hasLogFiles'>,
+  }: Pick<RunSettings, 'env' | 'deployment' | 'store' | 'directory' | 'listeners'>,
   clusterId: string,
 ): Variables {
   const without = (names: RegExp) =>
@@ -168,7 +206,7 @@ export function environmentOf(
     return {
       ...without(/^P_(USERNAME|PASSWORD)$/),
       SEXTON_CLUSTER_ID: clusterId,
-      SEXTON_DATA_DIR: join(directory, MEMBER_DIRECTORY),
+      SEXTON_DATA_DIR: memberDirectoryIn(directory),
       SEXTON_OBJECT_STORE: store.location,
       SEXTON_LISTEN: listeners['--listen'],
       SEXTON_HTTP_LISTEN: listeners['--http-listen'],
@@ -195,58 +233,12 @@ export function environmentOf(
   };
 }
 
-/** A directory that cannot be read is left to the member, which names the cause. */
-function isEmpty(directory: string): boolean {
-  try {
-    return readdirSync(directory).every((name) => name === 'lost+found');
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ENOENT';
-  }
-}
-
-function restoreAdvice(
-  { id, address }: NonNullable<RunSettings['onlyMember']>,
-  member: string,
-  clusterId: string,
-): string {
-  return `no other member has a copy of the catalog. If its disk does not come back, restore the newest backup under a new name (docs/backup.md):
-  1. Move ${member} away, if it exists.
-  2. Run: sexton restore BACKUP --cluster-id NEW --member-id ${id} --members ${id}=${address} --data-dir ${quoted(member)}
-  3. Restart this command, from now on with SEXTON_CLUSTER_ID=NEW and SEXTON_TAKE_OVER_BUCKET_FROM=${clusterId}
-Without a backup, do only step 3, with an empty --data-dir. That loses the holds and deletes, and adopts every complete stream again.`;
-}
-
-/** The id is random, so that a second installation does not take the bucket's ownership marker for its own. */
-async function clusterIdOf({ directory, clusterId: given }: RunSettings): Promise<string> {
-  const file = join(directory, CLUSTER_ID_FILE);
-  try {
-    const stored = existsSync(file) ? (await readFile(file, 'utf8')).trim() : '';
-    // The member refuses an id that differs from that of its directory.
-    if (stored !== '') return given ?? stored;
-    const id = given ?? `parseable-${randomUUID().slice(0, 8)}`;
-    await mkdir(directory, { recursive: true, mode: 0o700 });
-    await writeFile(file, `${id}\n`, { flush: true });
-    return id;
-  } catch (error) {
-    throw invalidArgument('--data-dir', `cannot be used: ${errorText(error)}`);
-  }
-}
-
-/** Otherwise another program would answer in place of a part, and a second copy of this command would start a second helper. */
-async function requireFree(flag: string, address: string): Promise<void> {
-  if (address === 'off') return;
-  const server = createServer().listen(parseListen(address));
-  try {
-    await once(server, 'listening');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE')
-      throw invalidArgument(flag, `cannot be used: ${errorText(error)}`);
-    throw new FatalError(
-      'PORT_IN_USE',
-      `another program uses ${address}. Stop it (it may be another Sexton), or choose another address with ${flag}`,
-    );
-  }
-  await new Promise((resolve) => server.close(resolve));
+async function missingCatalog({ directory, member }: RunSettings, clusterId: string): Promise<string> {
+  return [
+    `the catalog of the cluster '${clusterId}' is not in ${directory}.`,
+    await moveAdvice(directory, clusterId),
+    restoreAdvice(member, directory, clusterId),
+  ].join('\n');
 }
 
 /** Parseable refuses to start in a new directory that already has Sexton's folders. */

@@ -1,5 +1,7 @@
 /** Derives from Parseable's own variables where it is and where its data is, with the defaults of version 2.9.5. */
-import { resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { isAbsolute, join, resolve } from 'node:path';
+import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { isHostPort } from '../../shared/host-port.js';
 import { parseNodeUrl } from '../node-address.js';
@@ -58,8 +60,30 @@ export function onThisMachine(listener: string): string {
 
 const STORE_VARIABLES = ['P_S3_BUCKET', 'P_AZR_CONTAINER', 'P_GCS_BUCKET', 'P_FS_DIR'] as const;
 
-/** As for `--object-store`. Parseable selects its store by a command, which its variables do not show. Throws INVALID_ARGUMENT. */
+/** The working directory in Parseable's own systemd units. */
+const PARSEABLE_WORKING_DIRECTORY = '/usr/local';
+
+export interface FoundStore {
+  /** As for `--object-store`. */
+  readonly location: string;
+  /** Why the location may be wrong, with the remedy. */
+  readonly doubt?: string;
+}
+
+/** For a command that cannot wait until Parseable creates its directory. Throws INVALID_ARGUMENT. */
 export function objectStoreOf(env: Variables, field = '--object-store'): string {
+  const { location, doubt } = findObjectStore(env, field);
+  if (doubt !== undefined && !existsSync(location.slice('local:'.length)))
+    throw invalidArgument(field, `is needed, because Parseable's directory was not found. ${doubt}`);
+  return location;
+}
+
+/** Parseable selects its store by a command, which its variables do not show. Throws INVALID_ARGUMENT. */
+export function findObjectStore(
+  env: Variables,
+  field = '--object-store',
+  workingDirectories: readonly string[] = [process.cwd(), PARSEABLE_WORKING_DIRECTORY],
+): FoundStore {
   const [name = 'P_FS_DIR', other] = STORE_VARIABLES.filter((each) => env[each]);
   if (other !== undefined)
     throw invalidArgument(
@@ -71,6 +95,38 @@ export function objectStoreOf(env: Variables, field = '--object-store'): string 
       field,
       "is needed for GCS: use 's3://BUCKET?endpoint=https://storage.googleapis.com', with an HMAC key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
     );
-  if (name === 'P_FS_DIR') return `local:${resolve(env[name] || 'data')}`;
-  return `${name === 'P_S3_BUCKET' ? 's3' : 'azure'}://${env[name]}`;
+  if (name === 'P_FS_DIR') return findDirectory(env[name] || undefined, workingDirectories);
+  return { location: `${name === 'P_S3_BUCKET' ? 's3' : 'azure'}://${env[name]}` };
+}
+
+/** A relative directory is below Parseable's working directory, which its variables do not show either. */
+function findDirectory(setting: string | undefined, workingDirectories: readonly string[]): FoundStore {
+  const path = setting ?? './data';
+  if (isAbsolute(path)) return { location: `local:${resolve(path)}` };
+  const candidates = [...new Set(workingDirectories.map((each) => resolve(each, path)))];
+  const found = candidates.find((each) => existsSync(join(each, WRITER_LAYOUT.deployment.key)));
+  return {
+    location: `local:${found ?? candidates[0]}`,
+    doubt:
+      `P_FS_DIR is ${setting === undefined ? 'not set' : 'relative'}, so Parseable keeps its data in ${path} below its own working directory. ` +
+      `Sexton has looked at ${candidates.join(' and ')}. Run this command in Parseable's working directory, or set P_FS_DIR to the absolute path`,
+  };
+}
+
+/**
+ * After a login with OIDC, the provider sends the browser to P_ORIGIN_URI, or without it to P_ADDR. The console then works past the
+ * gateway. Returns a warning if that is likely. A proxy may stand in front of the gateway, so only Parseable's own port is suspicious.
+ */
+export function oidcWarning(env: Variables, { url }: Deployment, gateway: string): string | undefined {
+  if (!env['P_OIDC_CLIENT_ID']) return undefined;
+  const origin = env['P_ORIGIN_URI'] ?? '';
+  const portOf = (of: string): string => (URL.canParse(of) ? new URL(of).port : '');
+  const isOfNode =
+    portOf(origin) !== '' && portOf(origin) === portOf(url) && portOf(origin) !== portOf(gateway);
+  if (origin !== '' && !isOfNode) return undefined;
+  return (
+    `Parseable uses OIDC, and P_ORIGIN_URI ${isOfNode ? "has Parseable's own port" : 'is not set'}. A login therefore leads past the gateway, where a delete cannot be undone. ` +
+    `Set P_ORIGIN_URI to the URL at which browsers reach the gateway (on this machine, ${gateway}), ` +
+    'allow that URL with the path /api/v1/o/code as a redirect URI at your provider, and restart Parseable'
+  );
 }

@@ -30,7 +30,7 @@ const WRONG_SETTING: ReadonlySet<number> = new Set([
   EXIT_STATUS.WRONG_DATA_DIRECTORY,
   EXIT_STATUS.DATA_DIRECTORY_UNUSABLE,
 ]);
-/** A restart would not help, and may hide the cause (`deploy/systemd/sexton.service`). */
+/** A restart would not help, and may hide the cause (`deploy/systemd/sexton.service`), unless the volume was only full or read-only. */
 const MEMBER_LOST: ReadonlySet<number> = new Set([
   EXIT_STATUS.STORAGE_DAMAGED,
   EXIT_STATUS.STORAGE_WRITE_FAILED,
@@ -53,6 +53,7 @@ export interface SupervisorDeps {
 export class Supervisor {
   readonly #deps: SupervisorDeps;
   readonly #parts = new Map<PartName, Part>();
+  readonly #replaced = new Set<Part>();
   readonly #stop = new AbortController();
   #status: number = EXIT_STATUS.OK;
 
@@ -70,24 +71,35 @@ export class Supervisor {
     return this.#status;
   }
 
-  /** Runs a part until {@link signal} aborts, or until it fails in a way that needs an operator. */
+  /** Runs a part until {@link signal} aborts, or until it fails in a way that needs an operator. It replaces a part of the same name. */
   async keep(name: PartName, part: Part): Promise<void> {
     const { clock, random, warn, isFirstStart } = this.#deps;
+    const replaced = this.#parts.get(name);
+    if (replaced !== undefined) {
+      this.#replaced.add(replaced);
+      await replaced.stop(STOP_TIMEOUT_MS);
+    }
     this.#parts.set(name, part);
+    const isOver = (): boolean => this.signal.aborted || this.#replaced.has(part);
     const firstMs = clock.monotonicMs();
-    for (let ends = 1; !this.#isEnding(); ends++) {
+    for (let ends = 1; !isOver(); ends++) {
       const startMs = clock.monotonicMs();
       part.start();
       const info = await part.exited;
       const endMs = clock.monotonicMs();
-      if (this.#isEnding()) return;
+      if (isOver()) return;
       warn(`the ${name} ${await part.describeEnd(info)}`);
       const status = info.code ?? EXIT_STATUS.ERROR;
       // A locked directory means that another copy of the command is running.
       const isWatched =
         endMs - firstMs < STARTING_MS && (isFirstStart || status === EXIT_STATUS.DATA_DIRECTORY_LOCKED);
       const isWrong = WRONG_SETTING.has(status) || (isWatched && WRONG_AT_START.has(status));
-      if (isWrong || MEMBER_LOST.has(status)) {
+      if (info.volume !== undefined && !isWatched) {
+        const until = info.volume === 'full' ? 'there is space' : 'it can be written';
+        warn(
+          `the volume of --data-dir is ${info.volume}. The ${name} recovers by itself as soon as ${until}`,
+        );
+      } else if (isWrong || MEMBER_LOST.has(status)) {
         this.#status = status;
         // An operator who is setting Sexton up sees a wrong setting. Otherwise ingestion comes first.
         if ((isWrong && isWatched) || name === 'gateway' || !this.#parts.has('gateway')) this.end();
@@ -106,15 +118,15 @@ export class Supervisor {
     this.#stop.abort(new Error('the command ends'));
   }
 
-  /** The member stops last, because the gateway closes its session there. */
+  /**
+   * The gateway keeps serving while the helper stops. Only the member outlasts it, because the gateway closes its session there:
+   * otherwise purges would wait for that session to expire.
+   */
   async stopParts(): Promise<void> {
     this.end();
     const stop = async (name: PartName) => this.#parts.get(name)?.stop(STOP_TIMEOUT_MS);
-    await Promise.all([stop('gateway'), stop('helper')]);
+    await stop('helper');
+    await stop('gateway');
     await stop('member');
-  }
-
-  #isEnding(): boolean {
-    return this.signal.aborted;
   }
 }

@@ -12,6 +12,7 @@ import { errorText } from '../../shared/error-text.js';
 import { FatalError } from '../../shared/fatal.js';
 import { fileLimitAdvice } from '../../shared/file-limit-error.js';
 import { quoted } from '../../shared/text.js';
+import { volumeAdvice } from '../../shared/volume.js';
 import { LocalDurableFiles, makeDirectory, syncDirectory } from '../files/local-durable-files.js';
 import { damageError, type Damage } from '../files/rejoin-advice.js';
 import type { KeyValueStore } from '../key-value-store.js';
@@ -46,6 +47,7 @@ export function unusable(directory: string, cause: Error): FatalError {
     'DATA_DIRECTORY_UNUSABLE',
     `${directory} cannot be used as a data directory: ${why}; ` +
       (fileLimitAdvice(cause) ??
+        volumeAdvice(cause) ??
         ownerAdvice(directory, why) ??
         'use a directory on a working disk with free space that this user can read and write'),
     { cause },

@@ -1,9 +1,10 @@
 /** {@link DurableFiles} in a directory of the local file system. */
 import { constants } from 'node:fs';
-import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
+import { open, readFile, rename, rm } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { DurableFiles, SlotFile } from './durable-file.js';
+import { makeDirectories } from '../../shared/volume.js';
 
 export class LocalDurableFiles implements DurableFiles {
   readonly #directory: string;
@@ -95,7 +96,7 @@ export async function syncDirectory(path: string): Promise<void> {
  */
 export async function makeDirectory(path: string, sync = syncDirectory): Promise<void> {
   const directory = resolve(path);
-  const highest = await mkdir(directory, { recursive: true, mode: 0o700 });
+  const highest = await makeDirectories(directory, 0o700);
   if (highest === undefined) return;
   for (let made = directory; made.length >= highest.length; made = dirname(made)) await sync(dirname(made));
 }

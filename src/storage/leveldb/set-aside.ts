@@ -5,10 +5,11 @@
  *
  * The later logs are moved first, then the torn one is cut. After a crash in between, the same tear is found again.
  */
-import { mkdir, open, readdir, rename, rm } from 'node:fs/promises';
+import { open, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { syncDirectory } from '../files/local-durable-files.js';
 import type { Tear } from './log-stream.js';
+import { makeDirectories } from '../../shared/volume.js';
 
 export function setAsideDirectory(database: string): string {
   return `${database}.set-aside`;
@@ -17,7 +18,7 @@ export function setAsideDirectory(database: string): string {
 /** `logs`: names of the live logs, in order. */
 export async function cutAt(database: string, tear: Tear, logs: readonly string[]): Promise<void> {
   const aside = setAsideDirectory(database);
-  await mkdir(aside, { recursive: true });
+  await makeDirectories(aside);
   await syncDirectory(dirname(aside));
   const later = logs.slice(logs.indexOf(tear.file) + 1).reverse();
   for (const name of later) await rename(join(database, name), join(aside, name));

@@ -29,6 +29,6 @@ describe('running out of file descriptors', () => {
   it('is not confused with other errors', () => {
     expect(fileLimitAdvice(levelError('No space left on device'))).toBeUndefined();
     expect(fileLimitAdvice('EMFILE')).toBeUndefined();
-    expect(writeFailed('/data', 'writing', new Error('ENOSPC')).message).toContain('check the disk');
+    expect(writeFailed('/data', 'writing', new Error('EIO')).message).toContain('check the disk');
   });
 });

@@ -1,9 +1,16 @@
 /** What `sexton parseable run` takes from Parseable's settings, and what each part gets of them. */
-import { resolve } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseEnvFile } from '../../../../src/parseable/run/env-file.js';
 import { environmentOf } from '../../../../src/parseable/run/run.js';
-import { deploymentOf, objectStoreOf } from '../../../../src/parseable/run/settings.js';
+import {
+  deploymentOf,
+  findObjectStore,
+  objectStoreOf,
+  oidcWarning,
+} from '../../../../src/parseable/run/settings.js';
 
 const NO_FLAGS = { node: undefined, query: undefined, ingest: [] };
 const parse = (text: string) => parseEnvFile(Buffer.from(text));
@@ -38,7 +45,34 @@ it("has Parseable's defaults", () => {
     ingest: [],
     credentials: { username: 'admin', password: 'admin' },
   });
-  expect(objectStoreOf({})).toBe(`local:${resolve('data')}`);
+  expect(findObjectStore({}, '', ['/nowhere']).location).toBe('local:/nowhere/data');
+});
+
+it("looks for a relative directory below Parseable's usual working directory too", () => {
+  const root = mkdtempSync(join(tmpdir(), 'sexton-store-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const find = () => findObjectStore({}, '', [join(root, 'here'), join(root, 'unit')]).location;
+  const initialise = (name: string): void => {
+    mkdirSync(join(root, name, 'data/.parseable'), { recursive: true });
+    writeFileSync(join(root, name, 'data/.parseable/.parseable.json'), '{}');
+  };
+  mkdirSync(join(root, 'here/data'), { recursive: true });
+  initialise('unit');
+  expect(find()).toBe(`local:${root}/unit/data`);
+  initialise('here');
+  expect(find()).toBe(`local:${root}/here/data`);
+  expect(() => objectStoreOf({ P_FS_DIR: 'no-such-folder' })).toThrow('P_FS_DIR is relative');
+});
+
+it.each([
+  [{}, undefined],
+  [{ P_OIDC_CLIENT_ID: 'id' }, 'is not set'],
+  [{ P_OIDC_CLIENT_ID: 'id', P_ORIGIN_URI: 'http://logs:8000' }, "has Parseable's own port"],
+  [{ P_OIDC_CLIENT_ID: 'id', P_ORIGIN_URI: 'http://logs:8080' }, undefined],
+  [{ P_OIDC_CLIENT_ID: 'id', P_ORIGIN_URI: 'https://logs.example.com' }, undefined],
+])('with %j, the warning about OIDC says that P_ORIGIN_URI %s', (env, cause) => {
+  const warning = oidcWarning(env, deploymentOf(NO_FLAGS, env), 'http://127.0.0.1:8080');
+  expect(warning && /P_ORIGIN_URI (.*?)\./.exec(warning)?.[1]).toBe(cause);
 });
 
 it('finds the node whose settings it has, but never takes an ingest node for the query node', () => {

@@ -17,7 +17,7 @@ function supervised(names: readonly PartName[], isFirstStart = true) {
     isFirstStart,
   });
   const ends = new Map<PartName, (info: ExitInfo) => void>();
-  for (const name of names) {
+  const add = (name: PartName): void => {
     let exited = deferred<ExitInfo>();
     const part: Part = {
       start() {
@@ -36,14 +36,15 @@ function supervised(names: readonly PartName[], isFirstStart = true) {
       describeEnd: () => Promise.resolve('ended'),
     };
     void supervisor.keep(name, part);
-  }
+  };
+  for (const name of names) add(name);
   events.length = 0;
   /** Ends a part, and lets `thenMs` pass. */
-  const end = (name: PartName, code: number, thenMs = MINUTE_MS) => {
-    ends.get(name)?.({ code, signal: null });
+  const end = (name: PartName, code: number, thenMs = MINUTE_MS, more: Pick<ExitInfo, 'volume'> = {}) => {
+    ends.get(name)?.({ code, signal: null, ...more });
     return clock.advance(thenMs);
   };
-  return { clock, supervisor, events, warnings, end };
+  return { clock, supervisor, events, warnings, end, add };
 }
 
 it('restarts a part ever more slowly, and quickly again after a steady run', async () => {
@@ -90,11 +91,34 @@ it.each([
   },
 );
 
-it('stops the member last, and restarts nothing afterwards', async () => {
+it.each([
+  [EXIT_STATUS.STORAGE_WRITE_FAILED, { volume: 'full' }, ['start member'], EXIT_STATUS.OK],
+  [EXIT_STATUS.DATA_DIRECTORY_UNUSABLE, { volume: 'read-only' }, ['start member'], EXIT_STATUS.OK],
+  [EXIT_STATUS.STORAGE_WRITE_FAILED, {}, [], EXIT_STATUS.STORAGE_WRITE_FAILED],
+] as const)('after status %i with %j, it does %j', async (status, reported, expected, ownStatus) => {
+  const { supervisor, events, end } = supervised(['member', 'gateway'], false);
+  await end('member', status, MINUTE_MS, reported);
+  expect([events, supervisor.status]).toEqual([expected, ownStatus]);
+});
+
+it('ends at the first start if the volume is read-only', async () => {
+  const { supervisor, end } = supervised(['member']);
+  await end('member', EXIT_STATUS.DATA_DIRECTORY_UNUSABLE, MINUTE_MS, { volume: 'read-only' });
+  expect(supervisor.signal.aborted).toBe(true);
+});
+
+it('stops a part before it starts its replacement, and does not restart the old one', async () => {
+  const { clock, events, warnings, add } = supervised(['gateway'], false);
+  add('gateway');
+  await clock.advance(MINUTE_MS);
+  expect([events, warnings]).toEqual([['stop gateway', 'start gateway'], []]);
+});
+
+it('stops the gateway after the helper, while the member can still close its session, and restarts nothing afterwards', async () => {
   const { clock, supervisor, events, end } = supervised(['member', 'helper', 'gateway']);
   await end('helper', EXIT_STATUS.ERROR, 1);
   await supervisor.stopParts();
   await clock.advance(MINUTE_MS);
-  expect(events).toEqual(['stop gateway', 'stop helper', 'stop member']);
+  expect(events).toEqual(['stop helper', 'stop gateway', 'stop member']);
   expect(supervisor.status).toBe(EXIT_STATUS.OK);
 });

@@ -1,0 +1,103 @@
+/** The `--data-dir` of `sexton parseable run`: its files, and what to do if the catalog is not in it. */
+import { randomUUID } from 'node:crypto';
+import { existsSync, readdirSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { errorText } from '../../shared/error-text.js';
+import { invalidArgument } from '../../shared/errors.js';
+import { quoted } from '../../shared/text.js';
+import { makeDirectories, volumeAdvice } from '../../shared/volume.js';
+
+/** Where the README's command and the systemd unit keep the catalog. */
+const SERVICE_DIRECTORY = '/var/lib/sexton-parseable';
+const CLUSTER_ID_FILE = 'parseable-cluster-id';
+/** It exists once the first start is complete. */
+const SET_UP_FILE = 'set-up';
+
+export interface MemberAddress {
+  readonly id: number;
+  readonly address: string;
+}
+
+export function memberDirectoryIn(directory: string): string {
+  return join(directory, 'member');
+}
+
+export function isSetUp(directory: string): boolean {
+  return existsSync(join(directory, SET_UP_FILE));
+}
+
+/** Throws INVALID_ARGUMENT. */
+export function markSetUp(directory: string): Promise<void> {
+  return using(() => writeFile(join(directory, SET_UP_FILE), '', { flush: true }));
+}
+
+/** Throws INVALID_ARGUMENT. */
+export async function createDataDirectory(directory: string): Promise<void> {
+  await using(() => makeDirectories(directory, 0o700));
+}
+
+/** A directory that cannot be read is left to the member, which names the cause. */
+export function lacksCatalog(directory: string): boolean {
+  try {
+    return readdirSync(memberDirectoryIn(directory)).every((name) => name === 'lost+found');
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOENT';
+  }
+}
+
+/**
+ * A new id is random, so that a second installation does not take the bucket's ownership marker for its own. Throws
+ * INVALID_ARGUMENT.
+ */
+export async function clusterIdOf(directory: string, given: string | undefined): Promise<string> {
+  const file = join(directory, CLUSTER_ID_FILE);
+  const stored = existsSync(file) ? (await using(() => readFile(file, 'utf8'))).trim() : '';
+  // The member refuses an id that differs from that of its directory.
+  if (stored !== '') return given ?? stored;
+  const id = given ?? `parseable-${randomUUID().slice(0, 8)}`;
+  await createDataDirectory(directory);
+  await using(() => writeFile(file, `${id}\n`, { flush: true }));
+  return id;
+}
+
+/** The first advice for a missing catalog. Usually nothing is lost, and a restore would discard the latest holds and deletes. */
+export async function moveAdvice(
+  directory: string,
+  clusterId: string,
+  candidates: readonly string[] = [SERVICE_DIRECTORY, resolve('sexton-data')],
+): Promise<string> {
+  let found: string | undefined;
+  for (const candidate of candidates) {
+    // Another user's directory cannot be read. The general advice then applies.
+    const id = await readFile(join(candidate, CLUSTER_ID_FILE), 'utf8').catch(() => '');
+    if (id.trim() === clusterId && !lacksCatalog(candidate)) found ??= candidate;
+  }
+  const old = found === undefined ? 'OLD' : quoted(found);
+  const where =
+    found === undefined
+      ? 'The catalog is probably in the directory of an earlier start: its --data-dir, or sexton-data in its working directory.'
+      : `The catalog is in ${found}.`;
+  return `${where}
+Start this command with --data-dir ${old}. Or stop it, move the catalog here, and start it again:
+  mkdir -p ${quoted(directory)} && mv ${old}/* ${quoted(directory)}/
+The files must belong to the user that runs this command.`;
+}
+
+export function restoreAdvice({ id, address }: MemberAddress, directory: string, clusterId: string): string {
+  const member = memberDirectoryIn(directory);
+  return `No other member has a copy of the catalog. Only if it is lost, restore the newest backup under a new name (docs/backup.md):
+  1. Move ${member} away, if it exists.
+  2. Run: sexton restore BACKUP --cluster-id NEW --member-id ${id} --members ${id}=${address} --data-dir ${quoted(member)}
+  3. Restart this command, from now on with SEXTON_CLUSTER_ID=NEW and SEXTON_TAKE_OVER_BUCKET_FROM=${clusterId}
+Without a backup, do only step 3, with an empty --data-dir. That loses the holds and deletes, and adopts every complete stream again.`;
+}
+
+async function using<T>(work: () => Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    const advice = volumeAdvice(error) ?? 'it must be a directory that this user can read and write';
+    throw invalidArgument('--data-dir', `cannot be used: ${errorText(error)}; ${advice}`);
+  }
+}
