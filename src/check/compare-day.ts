@@ -1,5 +1,7 @@
 /** Compares the listing of one day with the manifests that name its files. It makes no request. */
+import { madeMs } from '../audit/contents.js';
 import type { Listed } from '../audit/lister.js';
+import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { Day, ManifestFile, NamedPath } from '../bucket-layout/live-format.js';
 import type { DayListing } from './day-listing.js';
 import type { Fault } from './report.js';
@@ -24,16 +26,28 @@ export interface DayFacts {
   /** To the files of this day, by their ids. */
   readonly references: ReadonlyMap<string, readonly Reference[]>;
   readonly settledMs: number;
+  /** An upload after this time may be part of a batch that its node is still recording. */
+  readonly inFlightMs: number;
+  /** The ingest nodes that have a snapshot. No other ingest node can record an upload. */
+  readonly nodeIds: ReadonlySet<string | undefined>;
   readonly isBeforeEntries: boolean;
   /** Retention may be deleting the day. */
   readonly mayBeExpired: (day: Day) => boolean;
 }
 
-/** `young` and `expired`: the file may be on its way in or out, and is not judged. */
-export type Verdict = Fault | 'right' | 'young' | 'expired';
+interface Origin {
+  readonly isYoung: boolean;
+  /** Only versions that write manifests use such a name. */
+  readonly hasModernName: boolean;
+  /** The node that wrote the file, if that node has no snapshot. */
+  readonly stuckNodeId: string | undefined;
+}
 
-/** One verdict for each file that is listed or named. */
-export function* compareDay(facts: DayFacts): Generator<Verdict> {
+/** `young` and `expired`: the file may be on its way in or out, and is not judged. */
+export type FileResult = Fault | 'right' | 'young' | 'expired';
+
+/** One result for each file that is listed or named. */
+export function* compareDay(facts: DayFacts): Generator<FileResult> {
   const { listing, references } = facts;
   for (const [id, object] of listing.data) {
     const all = references.get(id) ?? [];
@@ -50,29 +64,47 @@ function isEntered({ manifest }: Reference): boolean {
   return manifest.timesEntered > 0;
 }
 
-function judgeHidden(facts: DayFacts, object: Listed, reference: Reference | undefined): Verdict {
+/** A stuck node uploads the same files every few minutes. The age of a file therefore comes from its name, if that has a time. */
+function originOf(
+  { prefix, settledMs, inFlightMs, nodeIds }: DayFacts,
+  { key, lastModifiedMs }: Listed,
+): Origin {
+  const part = WRITER_LAYOUT.keys.partOf(key.slice(prefix.length));
+  const { nodeId, certain = false } = part.kind === 'data' ? part : {};
+  const stuckNodeId = nodeIds.has(nodeId) ? undefined : nodeId;
+  const isInFlight = stuckNodeId === undefined && lastModifiedMs >= inFlightMs;
+  return {
+    isYoung: isInFlight || madeMs(part, lastModifiedMs) >= settledMs,
+    hasModernName: certain,
+    stuckNodeId,
+  };
+}
+
+function judgeHidden(facts: DayFacts, object: Listed, reference: Reference | undefined): FileResult {
   const { day, manifests } = facts.listing;
   const { key, sizeBytes } = object;
-  if (object.lastModifiedMs >= facts.settledMs) return 'young';
-  if (facts.mayBeExpired(day)) return 'expired';
+  const { isYoung, hasModernName, stuckNodeId } = originOf(facts, object);
+  if (isYoung) return 'young';
+  if (stuckNodeId === undefined && facts.mayBeExpired(day)) return 'expired';
   if (reference !== undefined) {
     const file = { key, sizeBytes, rows: reference.rows, note: `listed in ${reference.manifest.object.key}` };
     return { kind: 'MANIFEST_IN_NO_SNAPSHOT', day, file };
   }
-  const isOldFormat = facts.isBeforeEntries && manifests.size === 0;
+  const isOldFormat = !hasModernName && facts.isBeforeEntries && manifests.size === 0;
+  const note = stuckNodeId && { note: `its ingest node ${stuckNodeId} has no snapshot` };
   return {
     kind: isOldFormat ? 'DAY_WITHOUT_MANIFESTS' : 'FILE_IN_NO_MANIFEST',
     day,
-    file: { key, sizeBytes },
+    file: { key, sizeBytes, ...note },
   };
 }
 
-function judgeVisible(facts: DayFacts, object: Listed, references: readonly Reference[]): Verdict {
+function judgeVisible(facts: DayFacts, object: Listed, references: readonly Reference[]): FileResult {
   const { day } = facts.listing;
   const { key, sizeBytes } = object;
   const other = references.find((reference) => reference.sizeBytes !== sizeBytes);
   if (other === undefined && references.length === 1) return 'right';
-  if (object.lastModifiedMs >= facts.settledMs) return 'young';
+  if (originOf(facts, object).isYoung) return 'young';
   const rows = references[0]?.rows ?? 0;
   if (other !== undefined) {
     const note = `the manifest says ${other.sizeBytes} bytes`;
@@ -82,7 +114,7 @@ function judgeVisible(facts: DayFacts, object: Listed, references: readonly Refe
   return { kind: 'DUPLICATE_FILE', day, file, surplusRows: rows * (references.length - 1) };
 }
 
-function judgeMissing(facts: DayFacts, { day, id, sizeBytes, rows, manifest }: Reference): Verdict {
+function judgeMissing(facts: DayFacts, { day, id, sizeBytes, rows, manifest }: Reference): FileResult {
   if (facts.mayBeExpired(manifest.day)) return 'expired';
   const file = { key: facts.prefix + id, sizeBytes, rows, note: `listed in ${manifest.object.key}` };
   return { kind: 'MISSING_FILE', day, file };

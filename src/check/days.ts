@@ -7,21 +7,23 @@
  *
  * - A file that a manifest names was uploaded before the listing. If it is missing, it was deleted.
  * - A file from before `settledMs` was recorded before any snapshot or manifest was read.
- * - If retention has deleted anything, the policy shows that the day has expired.
+ * - If retention has deleted anything, the policy shows that the day has expired, and entries of the day are gone.
  */
 import { ListingFailed, type Listed } from '../audit/lister.js';
 import type { Day } from '../bucket-layout/live-format.js';
-import { DAY_MS } from '../shared/time-units.js';
-import { compareDay, leadsOutside, repeatedEntry, type Reference, type Verdict } from './compare-day.js';
+import { DAY_MS, MINUTE_MS } from '../shared/time-units.js';
+import { compareDay, leadsOutside, repeatedEntry, type Reference, type FileResult } from './compare-day.js';
 import { DayListing } from './day-listing.js';
 import type { CheckFindingKind, CheckMemo, FindingFile } from './findings.js';
 import { readMetadata, type CheckContext, type Read } from './metadata-reader.js';
 import type { CheckDeps } from './options.js';
 import type { Fault } from './report.js';
 import { latestPolicy, mayBeExpired, rememberedDays, WRITER_SKEW_MS } from './retention.js';
-import type { Snapshots } from './snapshots.js';
+import { unchangedEntries, type Snapshots } from './snapshots.js';
 
 const FILES_PER_TURN = 5_000;
+/** A node that catches up uploads files with old names. It gets this long to record them. */
+const IN_FLIGHT_MS = MINUTE_MS;
 const HIDDEN_FILES_PER_CALL = 1_000;
 /** Changes when the check looks for more, so that no day counts as sound by the verdict of an earlier version. */
 const RULES_VERSION = '2';
@@ -104,10 +106,15 @@ export class Days {
     if (typeof read === 'string') return false;
     let young = 0;
     let faults = read.faults.length;
-    await this.#compare(listing, read, [], (verdict) => {
-      if (verdict === 'young') young++;
-      else faults++;
-    });
+    await this.#compare(
+      listing,
+      read,
+      () => false,
+      (verdict) => {
+        if (verdict === 'young') young++;
+        else faults++;
+      },
+    );
     const kept = this.#kept + read.strays.length + (faults > 0 ? manifests.size : 0);
     if (kept > limits.dayFilesMax) {
       this.#giveUp(day);
@@ -155,7 +162,10 @@ export class Days {
     for (const stray of this.#strays.get(listing.day) ?? []) addTo(read.references, stray.id, stray);
     const hidden = new Map<CheckFindingKind, FindingFile[]>();
     let expired = 0;
-    await this.#compare(listing, read, policies, (verdict) => {
+    const isCovered = (day: Day): boolean => policies.some((days) => mayBeExpired(this.#context, day, days));
+    const hasRunBegun = isCovered(listing.day) && (await this.#hasLostEntries(listing));
+    const isExpiring = (day: Day): boolean => (day === listing.day ? hasRunBegun : isCovered(day));
+    await this.#compare(listing, read, isExpiring, (verdict) => {
       if (verdict === 'young') report.leftOut.youngFiles++;
       else if (verdict === 'expired') expired++;
       else {
@@ -170,20 +180,30 @@ export class Days {
     }
   }
 
+  /** Retention removes the entries of a day first. As long as they are all there, no run has begun, however overdue it is. */
+  async #hasLostEntries({ day, manifests }: DayListing): Promise<boolean> {
+    const entries = await unchangedEntries(this.#context, this.#snapshots.entriesOf(day));
+    const entered = new Set(entries.map(({ id }) => id));
+    const hasLost = entries.length < this.#snapshots.entriesOf(day).length || entries.length === 0;
+    return hasLost || [...manifests.keys()].some((id) => !entered.has(id));
+  }
+
   async #compare(
     listing: DayListing,
     { references }: DayManifests,
-    policies: Policies,
-    take: (verdict: Exclude<Verdict, 'right'>) => void,
+    isExpiring: (day: Day) => boolean,
+    take: (verdict: Exclude<FileResult, 'right'>) => void,
   ): Promise<void> {
     const context = this.#context;
-    const { oldestDay } = this.#snapshots;
+    const { oldestDay, nodeIds } = this.#snapshots;
     const verdicts = compareDay({
       ...context,
       listing,
       references,
+      nodeIds,
+      inFlightMs: context.settledMs + Math.max(0, context.limits.settleMs - IN_FLIGHT_MS),
       isBeforeEntries: oldestDay === undefined || listing.day < oldestDay,
-      mayBeExpired: (day) => policies.some((days) => mayBeExpired(context, day, days)),
+      mayBeExpired: isExpiring,
     });
     // Such a file would stay young, and would never be judged.
     const latestMs = context.storeNowMs() + WRITER_SKEW_MS;

@@ -4,7 +4,9 @@
  *
  * A loss stays in the memo until the data is back, or until a retention policy covers it.
  */
+import { madeMs } from '../audit/contents.js';
 import type { Listed } from '../audit/lister.js';
+import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { Day, LiveKey } from '../bucket-layout/live-format.js';
 import { DAY_MS } from '../shared/time-units.js';
 import { dayAt, decodeDays, encodeDays } from './day-set.js';
@@ -33,7 +35,8 @@ export class Inventory {
   #newest: { readonly day: Day; first: string; last: string } | undefined;
   #hasMetNewestBefore = false;
   #hasSnapshot = false;
-  #hasSettledManifest = false;
+  /** A settled manifest, or a settled file of an ingest node. */
+  #needsSnapshot = false;
   #isJudged = false;
 
   constructor(context: CheckContext, before: Seen | undefined) {
@@ -48,7 +51,11 @@ export class Inventory {
   /** Takes each current object of the listing. */
   add(key: LiveKey, { lastModifiedMs }: Listed): void {
     if (key.kind === 'snapshot') this.#hasSnapshot = true;
-    if (key.kind === 'manifest' && lastModifiedMs < this.#context.settledMs) this.#hasSettledManifest = true;
+    if (!this.#hasSnapshot && !this.#needsSnapshot && 'id' in key) {
+      const part = WRITER_LAYOUT.keys.partOf(key.id);
+      const isWriters = key.kind === 'manifest' || (part.kind === 'data' && part.nodeId !== undefined);
+      this.#needsSnapshot = isWriters && madeMs(part, lastModifiedMs) < this.#context.settledMs;
+    }
     if (key.kind !== 'data' || !this.#isInRange(key.day)) return;
     const { day, id } = key;
     this.#days.add(day);
@@ -79,7 +86,7 @@ export class Inventory {
   async judgeSnapshots(isActive: boolean): Promise<void> {
     const { lister, report, prefix, format } = this.#context;
     // Residue has manifests without a snapshot, and is adopted as DELETED.
-    const isExpected = this.#before?.days !== undefined || (isActive && this.#hasSettledManifest);
+    const isExpected = this.#before?.days !== undefined || (isActive && this.#needsSnapshot);
     if (this.#hasSnapshot || !isExpected) return;
     // The listing may have begun before the first snapshot was written.
     for await (const page of lister.objects(prefix + format.snapshots.keysPrefix))

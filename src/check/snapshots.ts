@@ -22,6 +22,7 @@ export class Snapshots {
   oldestDay: Day | undefined;
   /** False: one of the files cannot be used, so nothing can be said about any manifest. */
   isWhole = false;
+  readonly nodeIds = new Set<string | undefined>();
   #isOwnBase: (base: string) => boolean = () => false;
   readonly #byDay = new Map<Day, Entry[]>();
   readonly #times = new Map<string, number>();
@@ -72,6 +73,7 @@ export class Snapshots {
   }
 
   #add(file: SnapshotFile, { entries }: Snapshot): void {
+    this.nodeIds.add(file.nodeId);
     for (const entry of entries) {
       const ofDay = this.#byDay.get(entry.day) ?? [];
       ofDay.push({ ...entry, snapshot: file });

@@ -8,7 +8,7 @@ const EDIT_SNAPSHOT = 'stop the node that owns the snapshot and remove';
 const setPolicy = ({ name }: FindingFacts): string =>
   `PUT /api/v1/logstream/${encodeURIComponent(name)}/retention`;
 const recoverFiles = (facts: FindingFacts): string =>
-  `These files usually hold real events. List them with ${checkCommand(facts, '--files')}, send their rows to Parseable again, and then move the files out of the stream.`;
+  `Restart the node that wrote the files, and check again: a node records the files that it still has in its staging directory. Do not send their rows again before that, or they will count twice. Files that stay hidden usually hold real events. List them with ${checkCommand(facts, '--files')}, send their rows to Parseable again, and then move the files out of the stream.`;
 const count = (number: number, noun: string): string =>
   `${number.toLocaleString('en-US')} ${noun}${number === 1 ? '' : 's'}`;
 const repeated = ({ rows, surplusRows }: FindingFacts): string =>
@@ -23,7 +23,7 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
     effect:
       'Parseable no longer knows the stream, or forgets it at its next start. Queries return none of the stored rows. The files are still in the bucket.',
     cause:
-      'Something has deleted the folder .stream/: a lifecycle rule of the bucket, or a delete in Parseable that was interrupted.',
+      'Something has deleted the folder .stream/: a lifecycle rule of the bucket, or a delete in Parseable that was interrupted or that an ingest node missed.',
     remedy:
       'Do not delete the stream: its purge would destroy the files. Check the lifecycle rules. Restore .stream/ from old versions or from a backup, and restart the nodes.',
   }),
@@ -36,14 +36,14 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
   FILE_IN_NO_MANIFEST: (facts) => ({
     effect: `Queries omit the rows of ${count(facts.objects, 'file')}, without an error.${unlessListed(facts)}`,
     cause:
-      'A node has overwritten its manifest, usually after its hostname changed during the day. Or a node stopped in the middle of an upload.',
-    remedy: `Start any node that is down. ${FIX_HOSTNAME} ${recoverFiles(facts)}`,
+      'An ingest node has missed a delete of the stream, and cannot record its uploads. Or a node has overwritten its manifest, usually after its hostname changed during the day. Or a node stopped in the middle of an upload.',
+    remedy: `${recoverFiles(facts)} If the hostname has changed: ${FIX_HOSTNAME}`,
   }),
   MANIFEST_IN_NO_SNAPSHOT: (facts) => ({
     effect: `Queries omit ${count(facts.rows, 'row')} in ${count(facts.objects, 'file')}, without an error.${unlessListed(facts)}`,
     cause:
       'A node that had forgotten the stream wrote an empty snapshot, or its snapshot was deleted. Or a node stopped in the middle of an upload.',
-    remedy: `Start any node that is down. If the bucket has an earlier version of the snapshot, stop the node and copy the lost entries from it. ${recoverFiles(facts)}`,
+    remedy: `If the bucket has an earlier version of the snapshot, stop the node and copy the lost entries from it. ${recoverFiles(facts)}`,
   }),
   DANGLING_ENTRY: (facts) => ({
     effect: `POST /api/v1/counts answers 400 for every range that includes ${facts.dayCount === 1 ? 'this day' : 'one of these days'}, and the statistics are too high. SQL does not fail.`,

@@ -21,8 +21,6 @@ const mutant = (name: string, about: string, ...edits: Edit[]): Mutant => ({
 });
 
 const ADD = 'let sum = this.#sums.get(kind);';
-const SETTLED =
-  "if (object.lastModifiedMs >= facts.settledMs) return 'young';\n  if (facts.mayBeExpired(day))";
 
 export const CHECK_MUTANTS: readonly Mutant[] = [
   // Purged streams have no writer. A unit test covers their statistics.
@@ -38,7 +36,7 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'young-file-judged',
     'A file is hidden until its upload is recorded.',
-    edit('compare-day', SETTLED, 'if (facts.mayBeExpired(day))'),
+    edit('compare-day', "if (isYoung) return 'young';", ''),
   ),
   mutant(
     'age-from-now',
@@ -52,7 +50,7 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'expired-file-hidden',
     'Retention removes the entries before the files.',
-    edit('compare-day', "if (facts.mayBeExpired(day)) return 'expired';", ''),
+    edit('compare-day', 'stuckNodeId === undefined && facts.mayBeExpired(day)', 'false'),
   ),
   mutant(
     'expired-file-missing',
