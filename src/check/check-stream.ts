@@ -57,13 +57,14 @@ export async function checkStream(
   const findings = report.findings(format, facts, acknowledged);
   const seen = comparison?.seen ?? previous?.seen ?? (hasObjects ? {} : undefined);
   return {
-    ...resultOf(stream, isGone ? new Reasons() : report.incomplete),
+    ...emptyResult(stream, isGone ? new Reasons() : report.incomplete),
     scope: isGone ? 'GONE' : comparison?.hasSnapshots === true ? 'COMPARED' : 'USAGE_ONLY',
     // A hold also stops a purge that has begun, and retention must not finish it.
     findings: isGone ? findings.filter(({ kind }) => kind === 'RETENTION_ON_HOLD') : findings,
     damageIds: isGone ? [] : damageIds,
     usage,
     leftOut: report.leftOut,
+    unreadDays: report.incomplete.failure === undefined ? comparison?.unreadDays : undefined,
     manifestsRead: comparison?.manifestsRead ?? 0,
     memo: {
       incarnation,
@@ -90,23 +91,35 @@ export async function checkRetention(deps: CheckDeps, stream: CheckedStream): Pr
     return judgePolicy({ ...context, format }, found, undefined, stream.hold !== undefined);
   });
   return {
-    ...resultOf(stream, report.incomplete),
+    ...emptyResult(stream, report.incomplete),
     scope: 'RETENTION_ONLY',
     findings: report.findings(format, { ...stream, retentionDays: policy?.days, oldestEntryDay: undefined }),
-    damageIds: [],
-    usage: undefined,
-    leftOut: report.leftOut,
-    manifestsRead: 0,
-    memo: { incarnation: stream.incarnation, days: {} },
   };
 }
 
-function resultOf(
-  { tenant, name, incarnation, prefix, state }: CheckedStream,
+/** The result of a check that has listed and found nothing. */
+export function emptyResult(
+  stream: CheckedStream,
   { first: incompleteReasons, failure }: Reasons,
-): Pick<StreamCheck, keyof (CheckedStream | StreamCheck) | 'complete' | 'incompleteReasons' | 'failure'> {
-  const complete = incompleteReasons.length === 0;
-  return { tenant, name, incarnation, prefix, state, complete, incompleteReasons, failure };
+): StreamCheck {
+  const { tenant, name, incarnation, prefix, state } = stream;
+  return {
+    tenant,
+    name,
+    incarnation,
+    prefix,
+    state,
+    incompleteReasons,
+    failure,
+    scope: 'USAGE_ONLY',
+    findings: [],
+    damageIds: [],
+    usage: undefined,
+    leftOut: { youngFiles: 0, days: 0 },
+    complete: incompleteReasons.length === 0,
+    manifestsRead: 0,
+    memo: { incarnation, days: {} },
+  };
 }
 
 export function liveFormatOf(stream: CheckedStream): LiveFormat | undefined {

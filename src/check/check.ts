@@ -8,6 +8,7 @@ import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { LiveFormat } from '../bucket-layout/live-format.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { onAbort } from '../shared/abort.js';
+import { isDamage, isKept } from '../shared/verdict.js';
 import { containedCheck } from './contained-check.js';
 import type {
   CheckFinding,
@@ -16,6 +17,7 @@ import type {
   CheckProgress,
   CheckSummary,
   PurgedStreamFinding,
+  StreamCheck,
 } from './findings.js';
 import { openCheck, type RequestDeps, type StreamName } from './open.js';
 import { CHECK_LIMITS, type CheckDeps } from './options.js';
@@ -120,7 +122,7 @@ class CheckRun {
     const limits = { width: this.#request.listFiles ? 1 : STREAMS_AT_ONCE, buffered: ITEMS_BUFFERED_MAX };
     const work = this.#checkOne.bind(this);
     for await (const step of inOrder<CheckedStream, CheckItem>(this.#streams(), limits, work, stop)) {
-      if (step.kind === 'item') yield this.#counted(step.item);
+      if (step.kind === 'item') yield step.item;
       else if (this.#named.length === 0) tenants.add(step.unit.tenant);
     }
     if (this.#request.retentionOnly === true) return;
@@ -130,48 +132,39 @@ class CheckRun {
         (this.#named.length === 0 || purged.some((one) => one.tenant === tenant && one.name === name));
       const result = await checkStatistics(this.#checkDeps, WRITER_LAYOUT.liveFormat, tenant, isWanted);
       if (result.incompleteReason !== undefined) this.#reasons.add(result.incompleteReason);
-      for (const found of result.found) yield this.#counted({ kind: 'purged', ...found });
+      for (const found of result.found) {
+        this.#countFindings([found.finding]);
+        yield { kind: 'purged', ...found };
+      }
     }
   }
 
   async #checkOne(stream: CheckedStream, put: (item: CheckItem) => Promise<void>): Promise<void> {
     const { tenant, name } = stream;
-    const deps: CheckDeps = this.#request.listFiles
-      ? {
-          ...this.#checkDeps,
-          onHiddenFiles: (finding, files) => put({ kind: 'files', tenant, name, finding, files }),
-        }
-      : this.#checkDeps;
+    const { listFiles, retentionOnly = false } = this.#request;
+    const deps = { ...this.#checkDeps, budget: this.#deps.budget, isUrgent: true, retentionOnly };
+    const onHiddenFiles: CheckDeps['onHiddenFiles'] = (finding, files) =>
+      put({ kind: 'files', tenant, name, finding, files });
     const previous = await this.#deps.previous?.(stream);
-    await put({
-      kind: 'stream',
-      result: await containedCheck(
-        {
-          ...deps,
-          budget: this.#deps.budget,
-          isUrgent: true,
-          retentionOnly: this.#request.retentionOnly === true,
-        },
-        stream,
-        previous && { ...previous, days: {} },
-      ),
-    });
+    const result = await containedCheck(
+      listFiles ? { ...deps, onHiddenFiles } : deps,
+      stream,
+      previous && { ...previous, days: {} },
+    );
+    this.#counts.streamsDone++;
+    if (this.#named.length > 0 || isKept(stream)) this.#count(result);
+    await put({ kind: 'stream', result });
   }
 
-  #counted(item: CheckItem): CheckItem {
-    if (item.kind === 'purged') this.#countFindings([item.finding]);
-    if (item.kind !== 'stream') return item;
-    const { findings, leftOut, incompleteReasons } = item.result;
-    this.#counts.streamsDone++;
+  #count({ name, findings, leftOut, incompleteReasons }: StreamCheck): void {
     this.#countFindings(findings);
     this.#leftOut.youngFiles += leftOut.youngFiles;
     this.#leftOut.days += leftOut.days;
-    for (const reason of incompleteReasons) this.#reasons.add(`${item.result.name}: ${reason}`);
-    return item;
+    for (const reason of incompleteReasons) this.#reasons.add(`${name}: ${reason}`);
   }
 
   #countFindings(findings: readonly CheckFinding[]): void {
-    const damage = findings.filter(({ severity }) => severity === 'DAMAGE').length;
+    const damage = findings.filter(isDamage).length;
     this.#counts.damageCount += damage;
     this.#counts.noticeCount += findings.length - damage;
     if (damage > 0) this.#counts.damagedStreams++;

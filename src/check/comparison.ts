@@ -69,6 +69,11 @@ export class Comparison {
     return this.#days?.manifestsRead ?? 0;
   }
 
+  /** Undefined: no day was compared to the end. */
+  get unreadDays(): readonly Day[] | undefined {
+    return this.#isFinished ? [...(this.#days?.unread ?? [])] : undefined;
+  }
+
   /** The newest ones. After a failure, those of the previous check stay. */
   get fingerprints(): CheckMemo['days'] {
     const previous = this.#isFinished ? [] : Object.entries(this.#options.previous?.days ?? {});

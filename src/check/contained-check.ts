@@ -3,9 +3,10 @@ import { errorText } from '../shared/error-text.js';
 import { SextonError } from '../shared/errors.js';
 import { FatalError } from '../shared/fatal.js';
 import type { CheckBudget } from './budget.js';
-import { checkRetention, checkStream } from './check-stream.js';
+import { checkRetention, checkStream, emptyResult } from './check-stream.js';
 import type { CheckMemo, StreamCheck } from './findings.js';
 import type { CheckDeps } from './options.js';
+import { Reasons } from './report.js';
 import type { CheckedStream } from './targets.js';
 
 export interface ContainedDeps extends CheckDeps {
@@ -33,24 +34,8 @@ export async function containedCheck(
     });
   } catch (error) {
     if (signal.aborted || error instanceof SextonError || error instanceof FatalError) throw error;
-    const { tenant, name, incarnation, prefix, state } = stream;
-    const failure = `the check failed: ${errorText(error)}`;
-    return {
-      tenant,
-      name,
-      incarnation,
-      prefix,
-      state,
-      scope: 'USAGE_ONLY',
-      findings: [],
-      damageIds: [],
-      usage: undefined,
-      leftOut: { youngFiles: 0, days: 0 },
-      complete: false,
-      incompleteReasons: [failure],
-      failure,
-      manifestsRead: 0,
-      memo: previous ?? { incarnation, days: {} },
-    };
+    const reasons = new Reasons();
+    reasons.add(`the check failed: ${errorText(error)}`);
+    return { ...emptyResult(stream, reasons), ...(previous && { memo: previous }) };
   }
 }

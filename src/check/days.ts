@@ -14,6 +14,7 @@ import type { Day } from '../bucket-layout/live-format.js';
 import { DAY_MS, MINUTE_MS } from '../shared/time-units.js';
 import { compareDay, leadsOutside, repeatedEntry, type Reference, type FileResult } from './compare-day.js';
 import { DayListing } from './day-listing.js';
+import { dayAt } from './day-set.js';
 import type { CheckFindingKind, CheckMemo, FindingFile } from './findings.js';
 import { readMetadata, type CheckContext, type Read } from './metadata-reader.js';
 import type { CheckDeps } from './options.js';
@@ -48,6 +49,8 @@ type Policies = readonly (number | undefined)[];
 export class Days {
   /** Of the days in which nothing is wrong. */
   readonly fingerprints = new Map<Day, string>();
+  /** The days whose manifests are not all known, and their neighbours, whose files those manifests may name. */
+  readonly unread = new Set<Day>();
   manifestsRead = 0;
   readonly #context: CheckContext;
   readonly #snapshots: Snapshots;
@@ -56,8 +59,6 @@ export class Days {
   readonly #suspects = new Map<Day, Suspect>();
   /** Around midnight, a file can lie in the folder of one day and be listed in a manifest of the other. */
   readonly #strays = new Map<Day, Reference[]>();
-  /** The beginnings of the days whose manifests are not all known. */
-  readonly #unreadMs = new Set<number>();
   /** Strays, and manifests of suspects. */
   #kept = 0;
 
@@ -83,12 +84,10 @@ export class Days {
 
   /** Call it only after a complete listing. */
   async secondRound(): Promise<void> {
-    const unreadMs = new Set(this.#unreadMs);
+    const unread = new Set(this.unread);
     for (const day of [...new Set([...this.#suspects.keys(), ...this.#strays.keys()])].sort()) {
-      // The manifests of a neighbour may name files of this day.
-      const isUnknown = [-DAY_MS, 0, DAY_MS].some((offsetMs) => unreadMs.has(Date.parse(day) + offsetMs));
       try {
-        if (isUnknown) this.#context.report.leftOut.days++;
+        if (unread.has(day)) this.#context.report.leftOut.days++;
         else await this.#confirm(day);
       } catch (error) {
         if (!(error instanceof ListingFailed)) throw error;
@@ -247,7 +246,7 @@ export class Days {
         return 'unusable';
       }
     }
-    if (failure !== undefined) this.#unreadMs.add(Date.parse(day));
+    if (failure !== undefined) this.#markUnread(day);
     return failure ?? read;
   }
 
@@ -257,7 +256,11 @@ export class Days {
       prefix + format.folderOf(day),
       `${day} was not compared: that needs more than ${limits.dayFilesMax} files in memory`,
     );
-    this.#unreadMs.add(Date.parse(day));
+    this.#markUnread(day);
+  }
+
+  #markUnread(day: Day): void {
+    for (const offsetMs of [-DAY_MS, 0, DAY_MS]) this.unread.add(dayAt(Date.parse(day) + offsetMs));
   }
 }
 

@@ -127,6 +127,8 @@ export interface StreamCheck {
   readonly incompleteReasons: readonly string[];
   /** The first reason that another check may not meet. Undefined: there are only limits and corrupt files, which are findings. */
   readonly failure: string | undefined;
+  /** Set if only limits or corrupt files make the check incomplete, and only for these days. */
+  readonly unreadDays?: readonly Day[] | undefined;
   readonly manifestsRead: number;
   /** Also valid after an incomplete check. */
   readonly memo: CheckMemo;
@@ -150,6 +152,7 @@ export interface CheckProgress {
 }
 
 export interface CheckSummary extends CheckProgress {
+  /** These counts, and `complete`, include a deleted stream only if it is held or was named. */
   readonly damagedStreams: number;
   /** Numbers of findings. */
   readonly damageCount: number;

@@ -10,6 +10,7 @@ import {
 } from '../bucket-layout/live-format.js';
 import { addCounts } from '../objectstore/store-numbers.js';
 import { ONGOING_DAMAGE } from '../shared/ongoing-damage.js';
+import { counted } from '../shared/text.js';
 import {
   DAMAGE_IDS_MAX,
   SEVERITIES,
@@ -44,7 +45,7 @@ const UNFINISHED_UPLOADS: Explanation = {
 
 function explainMissingData(facts: FindingFacts): Explanation {
   const { dayCount, circumstances } = facts;
-  const days = `${dayCount.toLocaleString('en-US')} ${dayCount === 1 ? 'day' : 'days'}`;
+  const days = counted(dayCount, 'day');
   const remedy = `Restore the objects from old versions, a replica or a backup. Do not delete the stream before that: its purge removes old versions too. If the loss is intended or final, run ${checkCommand(facts, '--acknowledge')}.`;
   if (circumstances.emptied !== undefined)
     return {

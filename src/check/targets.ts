@@ -2,6 +2,7 @@
 import type { AuditCatalog } from '../audit/catalog-port.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { StreamRecord } from '../catalog/types.js';
+import { isKept } from '../shared/verdict.js';
 import { findStream, type StreamName } from './open.js';
 
 /** What a check needs to know about a stream. */
@@ -16,8 +17,8 @@ export const INTERNAL_INCARNATION = 0;
 const STATES_WITH_DATA = ['ACTIVE', 'DELETED', 'PURGING'] as const;
 
 /** Whether somebody may still want the data of the stream. */
-export function isWorthChecking({ state, hold }: Pick<StreamRecord, 'state' | 'hold'>): boolean {
-  return state === 'ACTIVE' || state === 'DELETED' || (state === 'PURGING' && hold !== undefined);
+export function isWorthChecking(stream: Pick<StreamRecord, 'state' | 'hold'>): boolean {
+  return isKept(stream) || stream.state === 'DELETED';
 }
 
 export async function* allTargets(

@@ -17,6 +17,7 @@ import { OWNERSHIP_MARKER_KEY } from '../objectstore/reserved-keys.js';
 import { SCAN_LIMITS } from '../scan/options.js';
 import type { ScannedStream } from '../scan/report.js';
 import { scanBucket } from '../scan/scan-bucket.js';
+import { NOT_LISTED } from '../scan/stream-results.js';
 import { noResults } from '../scan/tally.js';
 import { systemClock, type Clock } from '../shared/clock.js';
 import { silentLogger } from '../shared/logger.js';
@@ -24,7 +25,7 @@ import { mapParallel } from '../shared/parallel.js';
 import { systemRandom, type Random } from '../shared/random.js';
 import type { InspectedPrefix, Inspection, InspectionProgress } from './inspection.js';
 import { isComplete, LiveStreams, STREAMS_MAX } from './live-streams.js';
-import { rowsOf, totalsOf } from './rows.js';
+import { blankRow, rowsOf, totalsOf } from './rows.js';
 
 /** Findings about prefixes that are not live streams. */
 const FINDINGS_MAX = 100_000;
@@ -70,7 +71,9 @@ export async function inspect(deps: InspectDeps, request: InspectRequest): Promi
     request.onProgress((progress = { ...progress, ...change }));
   setMaxListeners(0, signal); // One listener for each request that is in flight or waiting.
   const { lister, capabilities } = await openLister({ store, clock, random }, signal);
-  const { clusterId, catalog } = await begin(deps, lister, (streamCount) => advance({ streamCount }));
+  const { clusterId, catalog, distributed } = await begin(deps, lister, (streamCount) =>
+    advance({ streamCount }),
+  );
 
   const findings: Finding[] = [];
   let findingCount = 0;
@@ -110,12 +113,17 @@ export async function inspect(deps: InspectDeps, request: InspectRequest): Promi
 
   const doubts = await mapParallel(report.streams, 8, (stream) => doubtAbout(lister, stream));
   const streams = report.streams.filter((_, at) => doubts[at] === undefined);
-  const prefixes = rowsOf(streams, findings, clusterId !== undefined, capabilities);
-  const oversized = prefixes.find((row) => row.findings.some(({ kind }) => kind === 'OVERSIZED_METADATA'));
+  const blanks = [
+    ...catalog.unlisted.map((folder) => blankRow(folder, 'UNCLEAR', 'the folder could not be listed')),
+    ...catalog.all.map((stream) => blankRow(stream, 'LIVE', NOT_LISTED)),
+    ...report.streams.map((stream, at) => blankRow(stream, 'LIVE', doubts[at])),
+  ];
+  const prefixes = rowsOf(blanks, streams, findings, clusterId !== undefined, capabilities);
+  const unchecked = prefixes.find(({ verdict }) => verdict === 'INCOMPLETE');
   const incompleteReasons = [
-    report.incompleteReason,
-    doubts.find((doubt) => doubt !== undefined),
-    oversized && `${oversized.prefix} has metadata beyond the limits of a check`,
+    report.incompleteReason ??
+      doubts.find(Boolean) ??
+      (unchecked && `${unchecked.prefix}: ${unchecked.leftOut}`),
     catalog.linkKey &&
       `${catalog.linkKey} is a symbolic link, which is not followed: mount the folder instead`,
     catalog.count >= STREAMS_MAX ? `only ${STREAMS_MAX} streams are checked` : undefined,
@@ -125,6 +133,7 @@ export async function inspect(deps: InspectDeps, request: InspectRequest): Promi
     verdict: verdictOf(prefixes, incompleteReasons),
     description: store.description,
     clusterId,
+    distributed,
     incompleteReasons,
     unknowns: [
       ...unknownsOf(prefixes, findings, clusterId, lister.versioned),
@@ -141,7 +150,7 @@ async function begin(
   { store, clock }: InspectDeps,
   lister: Lister,
   onFound: (count: number) => void,
-): Promise<{ readonly clusterId: string | undefined; readonly catalog: LiveStreams }> {
+): Promise<Pick<Inspection, 'clusterId' | 'distributed'> & { readonly catalog: LiveStreams }> {
   try {
     const marker = await lister.get(OWNERSHIP_MARKER_KEY);
     const clusterId = marker && (parseOwnerMarker(marker)?.clusterId ?? '');
@@ -150,10 +159,11 @@ async function begin(
       const advice =
         clusterId === undefined
           ? 'Name the bucket or directory that Parseable writes to: its P_S3_BUCKET, P_AZR_CONTAINER or P_FS_DIR'
-          : "A Sexton cluster owns it, and only its catalog knows the streams: run 'sexton usage'";
+          : "A Sexton cluster owns it, and only its catalog knows the streams: run 'sexton usage' where that cluster can be reached";
       throw notReady(store.description, `${facts.note}. ${advice}`);
     }
-    return { clusterId, catalog: await LiveStreams.find(lister, facts, clock.wallMs(), onFound) };
+    const catalog = await LiveStreams.find(lister, facts, clock.wallMs(), onFound);
+    return { clusterId, catalog, distributed: facts.registeredNodes !== undefined };
   } catch (error) {
     if (error instanceof ListingFailed) throw notReady(store.description, error.message, error);
     throw error;
@@ -178,7 +188,8 @@ function verdictOf(
 ): Inspection['verdict'] {
   if (rows.some(({ damaged }) => damaged)) return 'DAMAGE';
   if (incompleteReasons.length > 0) return 'INCOMPLETE';
-  return (['RESIDUE', 'UNCLEAR'] as const).find((kind) => rows.some((row) => row.kind === kind)) ?? 'OK';
+  const unowned = (['RESIDUE', 'UNCLEAR'] as const).find((kind) => rows.some((row) => row.kind === kind));
+  return unowned ?? (rows.some(({ leftOut }) => leftOut !== '') ? 'PARTIAL' : 'OK');
 }
 
 function unknownsOf(

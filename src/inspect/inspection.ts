@@ -1,5 +1,6 @@
 /** The result of an inspection. It is plain data, and `sexton inspect -o json` prints it as it is. */
 import type { CheckFinding } from '../check/findings.js';
+import type { Verdict } from '../shared/verdict.js';
 
 export interface Size {
   readonly objectCount: number;
@@ -36,6 +37,12 @@ export interface InspectedPrefix extends Size {
   /** Its snapshots and manifests were compared with its objects, as far as they could be read. */
   readonly checked: boolean;
   readonly damaged: boolean;
+  /** Undefined: it is not a live stream. */
+  readonly verdict: Verdict | undefined;
+  /** What was not compared, and why. '' = nothing. */
+  readonly leftOut: string;
+  /** False: its size is not known, and is given as 0. */
+  readonly measured: boolean;
   /** Known only if it was checked, and the store lists them. */
   readonly oldVersions: Size | undefined;
   /** Those that are older than the minimum age. A listing does not have their size. Undefined: the store does not list them. */
@@ -46,11 +53,13 @@ export interface InspectedPrefix extends Size {
 }
 
 export interface Inspection {
-  /** The first that applies: DAMAGE, INCOMPLETE, RESIDUE, UNCLEAR, OK. */
-  readonly verdict: 'DAMAGE' | 'INCOMPLETE' | 'RESIDUE' | 'UNCLEAR' | 'OK';
+  /** The first that applies: DAMAGE, INCOMPLETE, RESIDUE, UNCLEAR, PARTIAL, OK. PARTIAL: something in a live stream was left out. */
+  readonly verdict: 'DAMAGE' | 'INCOMPLETE' | 'RESIDUE' | 'UNCLEAR' | 'PARTIAL' | 'OK';
   readonly description: string;
   /** The Sexton cluster that owns the bucket. '' = its marker cannot be read. Undefined: no cluster owns it. */
   readonly clusterId: string | undefined;
+  /** Ingest nodes are registered in the bucket. */
+  readonly distributed: boolean;
   /** Empty: every listing and every read has succeeded. */
   readonly incompleteReasons: readonly string[];
   /** What the inspection cannot know, one sentence each. */

@@ -16,22 +16,25 @@ export const STREAMS_MAX = 100_000;
 const FOLDERS_AT_ONCE = 32;
 
 export class LiveStreams implements StreamList {
+  /** Folders that could not be listed, and that may be streams. */
+  readonly unlisted: KeyOwner[] = [];
   readonly #nowMs: number;
   /** The incarnation of a stream is its position, from 1. */
-  readonly #streams: StreamRecord[] = [];
+  readonly all: StreamRecord[] = [];
   readonly #byPrefix = new Map<string, StreamRecord>();
   readonly #byName = new Map<string, StreamRecord>();
   /** The number of streams below the folder of each tenant. */
   readonly #tenants = new Map<string, number>();
-  #linkKey: string | undefined;
+  /** A symbolic link in the place of a stream. Parseable follows it, but a listing does not. */
+  linkKey: string | undefined;
 
   private constructor(nowMs: number) {
     this.#nowMs = nowMs;
   }
 
   /**
-   * Leaves out Parseable's internal streams, those that it is deleting, and folders that cannot be listed. The audit meets them all, and
-   * reports them. Throws ListingFailed if the root cannot be listed.
+   * Leaves out Parseable's internal streams, and those that it is deleting. The audit reports them.
+   * Throws ListingFailed if the root cannot be listed.
    */
   static async find(
     lister: Lister,
@@ -47,7 +50,7 @@ export class LiveStreams implements StreamList {
         if (isHidden(prefix.slice(folder.length)) || owner === undefined || found.count >= STREAMS_MAX)
           return;
         if (child.kind === 'object') {
-          if (child.object.isLink) found.#linkKey ??= child.object.key;
+          if (child.object.isLink) found.linkKey ??= child.object.key;
           return;
         }
         if (WRITER_LAYOUT.deployment.isInternalStream(owner.name) || deletions?.noteOn(prefix) !== undefined)
@@ -57,6 +60,7 @@ export class LiveStreams implements StreamList {
           else if (folder === '' && (await isTenant(lister, prefix))) await search(prefix);
         } catch (error) {
           if (!(error instanceof ListingFailed)) throw error;
+          if (found.unlisted.length < STREAMS_MAX) found.unlisted.push(owner);
         }
         onFound(found.count);
       });
@@ -65,16 +69,11 @@ export class LiveStreams implements StreamList {
   }
 
   get count(): number {
-    return this.#streams.length;
-  }
-
-  /** A symbolic link in the place of a stream. Parseable follows it, but a listing does not. */
-  get linkKey(): string | undefined {
-    return this.#linkKey;
+    return this.all.length;
   }
 
   stream(incarnation: Incarnation): StreamRecord | undefined {
-    return this.#streams[incarnation - 1];
+    return this.all[incarnation - 1];
   }
 
   lookUp(prefix: string): Promise<PrefixView> {
@@ -103,7 +102,7 @@ export class LiveStreams implements StreamList {
   }
 
   async *activeStreams(): AsyncGenerator<readonly StreamRecord[]> {
-    yield await Promise.resolve(this.#streams);
+    yield await Promise.resolve(this.all);
   }
 
   #add({ tenant, name, prefix }: KeyOwner): void {
@@ -111,7 +110,7 @@ export class LiveStreams implements StreamList {
       tenant,
       name,
       prefix,
-      incarnation: this.#streams.length + 1,
+      incarnation: this.all.length + 1,
       state: 'ACTIVE',
       prefixReusable: true,
       labels: [],
@@ -127,7 +126,7 @@ export class LiveStreams implements StreamList {
       purge: NO_PROGRESS,
       sweep: NO_SWEEP,
     };
-    this.#streams.push(stream);
+    this.all.push(stream);
     this.#byPrefix.set(prefix, stream);
     this.#byName.set(`${tenant}/${name}`, stream);
     const top = prefix.slice(0, prefix.indexOf('/') + 1);

@@ -1,39 +1,36 @@
 /** Turns the results of a scan into one row for each prefix. It decides what is called residue. Pure. */
 import type { Finding } from '../audit/findings.js';
+import type { KeyOwner } from '../bucket-layout/bucket-layout.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { CheckFinding } from '../check/findings.js';
 import { compareKeys } from '../objectstore/key-order.js';
 import type { ReadCapabilities } from '../objectstore/object-store.js';
 import { addCounts } from '../objectstore/store-numbers.js';
-import type { ScannedStream } from '../scan/report.js';
+import { judgeEntry, type ScannedStream } from '../scan/report.js';
 import { joinNotes } from '../shared/text.js';
+import { judge, notCompared } from '../shared/verdict.js';
 import type { InspectedFinding, InspectedPrefix, Inspection, PrefixKind, Size } from './inspection.js';
 
 type Hidden = Pick<ReadCapabilities, 'hidesVersions' | 'hidesUploads'>;
 
 const ORDER: readonly PrefixKind[] = ['RESIDUE', 'UNCLEAR', 'LIVE', 'INTERNAL', 'FOREIGN'];
 
-/** `hasCluster`: a cluster owns the bucket. `findings`: of the audit, except the sizes of `streams`. */
+/** `blanks`: a row for each prefix that must have one. `findings`: of the audit, except the sizes of `streams`. */
 export function rowsOf(
+  blanks: readonly InspectedPrefix[],
   streams: readonly ScannedStream[],
   findings: readonly Finding[],
   hasCluster: boolean,
   { hidesVersions, hidesUploads }: Hidden,
 ): InspectedPrefix[] {
-  const rows = new Map(streams.map((stream) => [stream.prefix, streamRow(stream)]));
+  const rows = new Map([...blanks, ...streams.map(streamRow)].map((row) => [row.prefix, row]));
   for (const finding of findings)
     if (['UNKNOWN_STREAM', 'RESIDUE', 'PURGED_PREFIX', 'FOREIGN'].includes(finding.kind))
       rows.set(finding.prefix, findingRow(finding, hasCluster));
   for (const finding of findings) {
-    if (finding.kind !== 'UNFINISHED_UPLOAD') continue;
-    const row = rows.get(finding.prefix);
-    if (!finding.tooYoung) {
-      const base = row ?? { ...findingRow(finding, hasCluster), objectCount: 0 };
-      rows.set(finding.prefix, {
-        ...base,
-        unfinishedUploads: (base.unfinishedUploads ?? 0) + finding.objects,
-      });
-    }
+    if (finding.kind !== 'UNFINISHED_UPLOAD' || finding.tooYoung) continue;
+    const row = rows.get(finding.prefix) ?? { ...findingRow(finding, hasCluster), objectCount: 0 };
+    rows.set(finding.prefix, { ...row, unfinishedUploads: (row.unfinishedUploads ?? 0) + finding.objects });
   }
   for (const { kind, tooYoung, prefix } of findings) {
     const row = rows.get(prefix);
@@ -82,71 +79,82 @@ function sum(sizes: readonly Size[]): Size {
   };
 }
 
-function streamRow({ prefix, tenant, name, usage, isDamaged, findings }: ScannedStream): InspectedPrefix {
+/** The row of a prefix that was neither measured nor checked. `reason`: why a check that was due did not happen. */
+export function blankRow(
+  { prefix, tenant, name }: KeyOwner,
+  kind: PrefixKind,
+  reason?: string,
+): InspectedPrefix {
   return {
     prefix,
     tenant,
     name,
-    kind: 'LIVE',
-    objectCount: usage.objects,
-    byteCount: usage.bytes,
-    checked: true,
-    damaged: isDamaged,
-    oldVersions: { objectCount: usage.oldVersions, byteCount: usage.oldVersionBytes },
+    kind,
+    objectCount: 0,
+    byteCount: 0,
+    measured: false,
+    checked: false,
+    damaged: false,
+    ...(reason === undefined ? { verdict: undefined, leftOut: '' } : judge(notCompared(reason), [])),
+    oldVersions: undefined,
     unfinishedUploads: 0,
-    findings: findings.map(plainFinding),
+    findings: [],
     note: '',
   };
 }
 
-function plainFinding(finding: CheckFinding): InspectedFinding {
-  const { kind, severity, effect, cause, remedy, days, dayCount, objects, bytes, rows: rowCount } = finding;
-  const files = finding.files.map(({ key, sizeBytes, rows, note = '' }) => ({
-    key,
-    byteCount: sizeBytes,
-    rowCount: rows,
-    note,
-  }));
+function streamRow(stream: ScannedStream): InspectedPrefix {
+  const { usage, isDamaged, findings } = stream;
   return {
-    kind,
-    severity,
-    effect,
-    cause,
-    remedy,
-    days,
-    dayCount,
+    ...blankRow(stream, 'LIVE'),
+    ...judgeEntry(stream),
+    objectCount: usage.objects,
+    byteCount: usage.bytes,
+    measured: true,
+    checked: true,
+    damaged: isDamaged,
+    oldVersions: { objectCount: usage.oldVersions, byteCount: usage.oldVersionBytes },
+    findings: findings.map(plainFinding),
+  };
+}
+
+function plainFinding({ objects, bytes, rows: rowCount, files, ...finding }: CheckFinding): InspectedFinding {
+  const { remedy } = finding;
+  return {
+    ...finding,
+    remedy: remedy.includes('`sexton ')
+      ? `${remedy} (\`sexton check\` needs a running Sexton cluster.)`
+      : remedy,
     objectCount: objects,
     byteCount: bytes,
     rowCount,
-    files,
+    files: files.map(({ key, sizeBytes, rows, note = '' }) => ({
+      key,
+      byteCount: sizeBytes,
+      rowCount: rows,
+      note,
+    })),
   };
 }
 
 function findingRow(finding: Finding, hasCluster: boolean): InspectedPrefix {
-  const { prefix, tenant, name = '', objects, bytes } = finding;
-  const [kind, note = ''] = judge(finding, hasCluster);
-  return {
-    prefix,
-    tenant,
-    name,
-    kind,
-    objectCount: objects,
-    byteCount: bytes,
-    checked: false,
-    damaged: false,
-    oldVersions: undefined,
-    unfinishedUploads: 0,
-    findings: [],
-    note,
-  };
+  const { name = '', objects, bytes } = finding;
+  const [kind, note = ''] = classify(finding, hasCluster);
+  const counted = {
+    verdict: 'COUNTED',
+    leftOut: "not checked, because it is not in one of Parseable's folders",
+  } as const;
+  const row = { ...blankRow({ ...finding, name }, kind), ...(kind === 'LIVE' && counted) };
+  return { ...row, objectCount: objects, byteCount: bytes, measured: kind !== 'FOREIGN', note };
 }
 
-function judge(finding: Finding, hasCluster: boolean): readonly [PrefixKind, note?: string | undefined] {
+function classify(finding: Finding, hasCluster: boolean): readonly [PrefixKind, note?: string | undefined] {
   const { kind, name = '', prefix, tenant, tooYoung, adoptable, note } = finding;
   if (kind === 'FOREIGN') return ['FOREIGN', 'not log data; not counted'];
   if (WRITER_LAYOUT.deployment.isInternalStream(name)) return ['INTERNAL'];
   // The audit has a note if Parseable is deleting it.
-  if (kind === 'UNKNOWN_STREAM') return [adoptable ? 'LIVE' : 'UNCLEAR', joinNotes(['not checked', note])];
+  if (kind === 'UNKNOWN_STREAM')
+    return [adoptable ? 'LIVE' : 'UNCLEAR', joinNotes([adoptable ? undefined : 'not checked', note])];
   if (hasCluster) return ['UNCLEAR', 'no metadata; only the catalog knows if it is needed'];
   // A stream in Sexton's own layout never has Parseable's metadata.
   const owner = WRITER_LAYOUT.streamAt(prefix);

@@ -1,5 +1,7 @@
 /** The alarms that follow from the scan's state. They are stored with it, and therefore survive a change of the leader. Pure. */
+import { counted } from '../shared/text.js';
 import { HOUR_MS, MINUTE_MS } from '../shared/time-units.js';
+import { isDamage } from '../shared/verdict.js';
 import type { ScannedStream, ScanReport } from './report.js';
 import type { ScanState } from './state.js';
 
@@ -40,11 +42,11 @@ export function scanAlarms(facts: AlarmFacts): ScanAlarm[] {
 function damageText({ endMs }: ScanReport, damaged: readonly ScannedStream[]): string | undefined {
   if (damaged.length === 0) return undefined;
   const names = examples(damaged, damaged.length, ({ tenant, name, findings }) => {
-    const kind = findings.find(({ severity }) => severity === 'DAMAGE')?.kind;
+    const kind = findings.find(isDamage)?.kind;
     return `${tenant === '' ? name : `${tenant}/${name}`}${kind === undefined ? '' : `: ${kind}`}`;
   });
   return (
-    `the scan of ${timeText(endMs)} found damage in ${counted(damaged.length, 'stream', 'streams')} (${names}). ` +
+    `the scan of ${timeText(endMs)} found damage in ${counted(damaged.length, 'stream')} (${names}). ` +
     `'sexton check' shows the effect and the remedy, and its flag --acknowledge records known damage. ${SCAN_AGAIN}`
   );
 }
@@ -58,7 +60,7 @@ function residueText({ endMs, totals, prefixFindings }: ScanReport): string | un
     ({ prefix, kind }) => `${JSON.stringify(prefix)}: ${kind}`,
   );
   return (
-    `the scan of ${timeText(endMs)} found ${counted(totals.residue.objects, 'object', 'objects')} that no stream needs ` +
+    `the scan of ${timeText(endMs)} found ${counted(totals.residue.objects, 'object')} that no stream needs ` +
     `(${names}). 'sexton audit' shows the details and the remedy. ${SCAN_AGAIN}`
   );
 }
@@ -78,10 +80,6 @@ function failureText({ state, everyMs, nowMs, ledForMs }: AlarmFacts): string | 
 function examples<T>(items: readonly T[], total: number, describe: (item: T) => string): string {
   const named = items.slice(0, NAMED_MAX).map(describe);
   return [...named, ...(total > named.length ? [`and ${total - named.length} more`] : [])].join(', ');
-}
-
-function counted(count: number, one: string, many: string): string {
-  return `${count} ${count === 1 ? one : many}`;
 }
 
 function timeText(atMs: number): string {

@@ -3,7 +3,9 @@
  * the streams, and names the parts that have them. Everything that is read is validated. Pure.
  */
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { isCheckFinding, isCheckMemo } from '../check/stored.js';
+import { isObject } from '../bucket-layout/json-pieces.js';
+import type { LeftOut } from '../check/findings.js';
+import { isCheckFinding, isCheckMemo, listOf, optional, recordOf, text, type Rule } from '../check/stored.js';
 import { AUDIT_FINDING_KINDS } from '../shared/enum-names.js';
 import { errorText } from '../shared/error-text.js';
 import { NUMBERS_PER_POINT, POINTS_MAX } from './history.js';
@@ -68,7 +70,7 @@ function decode(bytes: Uint8Array, isValid: Rule, room: Room = { bytes: Infinity
     throw new UnusableFile(`is damaged: ${errorText(error)}`);
   }
   if (room.bytes < 0) throw new UnusableFile('is more than the results of a scan can hold');
-  const { version, content } = isRecord(file) ? file : {};
+  const { version, content } = isObject(file) ? file : {};
   if (typeof version === 'number' && version > VERSION)
     throw new UnusableFile(`has format ${version}, and this version reads format ${VERSION}`);
   if (version !== VERSION || !isValid(content))
@@ -78,35 +80,9 @@ function decode(bytes: Uint8Array, isValid: Rule, room: Room = { bytes: Infinity
 
 // ------------------------------------------------------------------------------- validation
 
-type Rule = (value: unknown) => boolean;
-/** The compiler demands a rule for every field. */
-type Rules<T> = Readonly<Record<keyof NonNullable<T>, Rule>>;
-
 /** The latest time that `Date` can represent. */
 const CALENDAR_END_MS = 8.64e15;
 
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function recordOf<T>(rules: Rules<T>): Rule {
-  const fields = Object.entries<Rule>(rules);
-  return (value) => isRecord(value) && fields.every(([name, isValid]) => isValid(value[name]));
-}
-
-function listOf(isValid: Rule): Rule {
-  return (value) => Array.isArray(value) && value.every((each) => isValid(each));
-}
-
-function optional(isValid: Rule): Rule {
-  return (value) => value === undefined || isValid(value);
-}
-
-function oneOf(names: readonly unknown[]): Rule {
-  return (value) => names.includes(value);
-}
-
-const text: Rule = (value) => typeof value === 'string';
 const flag: Rule = (value) => typeof value === 'boolean';
 const count: Rule = (value) => Number.isFinite(value) && (value as number) >= 0;
 const time: Rule = (value) => count(value) && (value as number) <= CALENDAR_END_MS;
@@ -134,6 +110,13 @@ const STREAM = recordOf<ScannedStream>({
   purged: optional(AMOUNT),
   isDamaged: flag,
   findings: listOf(isCheckFinding),
+  coverage: optional(
+    recordOf<ScannedStream['coverage']>({
+      scope: text,
+      leftOut: recordOf<LeftOut>({ youngFiles: count, days: count }),
+      incompleteReasons: listOf(text),
+    }),
+  ),
   memo: optional(isCheckMemo),
   history,
 });
@@ -156,7 +139,7 @@ const RESULT_FIELDS = {
   }),
   prefixFindings: listOf(
     recordOf<ScanReport['prefixFindings'][number]>({
-      kind: oneOf(AUDIT_FINDING_KINDS),
+      kind: (value) => AUDIT_FINDING_KINDS.some((kind) => kind === value),
       prefix: text,
       ...AMOUNT_FIELDS,
       isResidue: flag,

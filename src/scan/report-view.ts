@@ -1,16 +1,18 @@
 /** A report together with what has happened to its streams since. It follows the catalog, so that every answer comes from memory. */
 import type { StreamRecord } from '../catalog/types.js';
+import { isKept, type Verdict } from '../shared/verdict.js';
 import { NOTHING, sumOf, type Amount } from './history.js';
 import { forEachInTurns, type ScanDeps } from './options.js';
-import type { ScannedStream, ScanReport, StreamId } from './report.js';
+import { judgeEntry, type ScannedStream, type ScanReport, type StreamId } from './report.js';
 import { keyOf } from './state.js';
 
 type State = StreamRecord['state'];
 
 interface Followed {
   readonly entry: ScannedStream;
+  readonly verdict: Verdict;
   state: State;
-  isHeld: boolean;
+  isKept: boolean;
   purged: Amount;
 }
 
@@ -21,7 +23,6 @@ export function purgedOf({ purge }: StreamRecord): Amount {
 export class ReportView {
   readonly report: ScanReport | undefined;
   readonly #streams = new Map<string, Followed>();
-  readonly #damaged: ScannedStream[] = [];
   /** Deleted streams that have no entry. */
   #otherDeleted: Amount;
   #unsubscribe = (): void => undefined;
@@ -36,9 +37,9 @@ export class ReportView {
     const { cluster } = deps;
     this.#unsubscribe = cluster.onStreamChanged((record) => this.#update(record));
     await forEachInTurns(deps, this.report?.streams ?? [], (entry) => {
-      this.#streams.set(keyOf(entry), { entry, state: 'PURGED', isHeld: false, purged: NOTHING });
+      const { verdict } = judgeEntry(entry);
+      this.#streams.set(keyOf(entry), { entry, verdict, state: 'PURGED', isKept: false, purged: NOTHING });
       this.#update(cluster.stream(entry.incarnation));
-      if (entry.isDamaged) this.#damaged.push(entry);
       if (entry.purged !== undefined) this.#otherDeleted = less(this.#otherDeleted, entry.usage);
     });
   }
@@ -55,12 +56,9 @@ export class ReportView {
     return this.#streams.get(keyOf(id))?.state ?? 'PURGED';
   }
 
-  /** Damage ends with the delete of its stream, unless the stream is held. */
-  damagedStreams(): readonly ScannedStream[] {
-    return this.#damaged.filter((entry) => {
-      const followed = this.#streams.get(keyOf(entry));
-      return followed?.state === 'ACTIVE' || (followed?.isHeld === true && followed.state !== 'PURGED');
-    });
+  keptStreams(verdicts: readonly Verdict[]): readonly ScannedStream[] {
+    const kept = [...this.#streams.values()].filter((one) => one.isKept && verdicts.includes(one.verdict));
+    return kept.map(({ entry }) => entry);
   }
 
   willFree(id: StreamId): Amount | undefined {
@@ -79,7 +77,7 @@ export class ReportView {
     const followed = record && this.#streams.get(keyOf(record));
     if (record === undefined || followed === undefined) return;
     followed.state = record.state;
-    followed.isHeld = record.hold !== undefined;
+    followed.isKept = isKept(record);
     followed.purged = purgedOf(record);
   }
 }

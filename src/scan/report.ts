@@ -2,6 +2,7 @@
 import type { FindingKind } from '../audit/findings.js';
 import type { StreamRecord } from '../catalog/types.js';
 import type { CheckFinding, CheckMemo } from '../check/findings.js';
+import { judge, notCompared, type Coverage, type Verdict } from '../shared/verdict.js';
 import type { Amount, History } from './history.js';
 
 /** Everything that is stored, and the part of it that is old versions and delete markers. */
@@ -22,9 +23,23 @@ export interface ScannedStream extends StreamId {
   readonly isDamaged: boolean;
   /** Empty beyond the limit of findings, also if the stream is damaged. */
   readonly findings: readonly CheckFinding[];
+  /** Absent in the entries of releases up to 0.4.0. */
+  readonly coverage?: Coverage | undefined;
   /** For the next check. It includes the retention policy that was last seen. */
   readonly memo: CheckMemo | undefined;
   readonly history: History;
+}
+
+const NOT_RECORDED = notCompared(
+  'an earlier version of Sexton made this scan, and did not record what it left out',
+);
+
+export function judgeEntry({
+  coverage = NOT_RECORDED,
+  findings,
+  isDamaged,
+}: ScannedStream): ReturnType<typeof judge> {
+  return judge(coverage, findings, isDamaged);
 }
 
 /** A finding of the audit. */
@@ -107,8 +122,8 @@ export interface Scans {
   stream(id: StreamId): ScannedStream | undefined;
   /** The state in the catalog now, for an entry in the report. A forgotten stream is PURGED. */
   stateOf(stream: ScannedStream): StreamRecord['state'];
-  /** The damaged entries whose streams are ACTIVE or held now. The alarm counts these. */
-  damagedStreams(): readonly ScannedStream[];
+  /** The entries with one of these verdicts whose streams are ACTIVE or held now. The alarm and all totals count these. */
+  keptStreams(...verdicts: Verdict[]): readonly ScannedStream[];
   /** What the purge of this stream has yet to delete, by the last scan. Undefined: the stream has no entry. */
   willFree(id: StreamId): Amount | undefined;
   /** The same for all streams that are DELETED or PURGING now. `select`: only these entries of the report. */

@@ -7,12 +7,13 @@ import type { AuditCounts, AuditSummary, Finding } from '../audit/findings.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { isWorthChecking } from '../check/targets.js';
 import { assertDefined } from '../shared/assert.js';
+import { notCompared } from '../shared/verdict.js';
 import { withPoint } from './history.js';
 import { forEachInTurns, type BucketScanDeps } from './options.js';
 import { PreviousScan, recordOf } from './previous-scan.js';
 import type { ScannedStream, ScanReport, ScanTotals } from './report.js';
 import { keyOf, type Checkpoint, type ScanResults } from './state.js';
-import { StreamResults } from './stream-results.js';
+import { NOT_LISTED, StreamResults } from './stream-results.js';
 import { DetailBudget, topFindings, topStreams, NO_USAGE, ScanTally, storedIn, withStream } from './tally.js';
 
 /** After this many streams that cannot be listed, the store is taken to be down. */
@@ -169,10 +170,17 @@ async function mergeStreams(
     if (merged.has(keyOf(entry)) || (recordOf(deps, entry)?.state ?? 'PURGED') === 'PURGED') return;
     if (isListed) {
       // Its purge has removed all objects.
-      addMeasured({ ...entry, scannedMs: atMs, usage: NO_USAGE, isDamaged: false, findings: [] });
+      addMeasured({
+        ...entry,
+        scannedMs: atMs,
+        usage: NO_USAGE,
+        isDamaged: false,
+        findings: [],
+        coverage: notCompared(),
+      });
       return;
     }
-    merged.set(keyOf(entry), entry);
+    merged.set(keyOf(entry), { ...entry, coverage: notCompared(NOT_LISTED) });
     totals = withStream(totals, entry);
   });
   const budget = new DetailBudget(deps.limits);

@@ -12,6 +12,7 @@ import { WakeUp } from '../shared/condition.js';
 import { errorText } from '../shared/error-text.js';
 import { FatalError } from '../shared/fatal.js';
 import { MINUTE_MS } from '../shared/time-units.js';
+import type { Verdict } from '../shared/verdict.js';
 import { scanAlarms, type ScanAlarm } from './alarms.js';
 import { isBucketMarked, ScanArchive } from './archive.js';
 import type { Amount } from './history.js';
@@ -123,14 +124,14 @@ export class Scanner implements Scans {
     return this.#state.completeMs;
   }
 
-  damagedStreams(): readonly ScannedStream[] {
-    return this.#view.damagedStreams();
+  keptStreams(...verdicts: Verdict[]): readonly ScannedStream[] {
+    return this.#view.keptStreams(verdicts);
   }
 
   alarms(): readonly ScanAlarm[] {
     const { everyMs } = this.#deps.settings;
     const state = { ...this.#state, failures: allFailures(this.#state) };
-    return scanAlarms({ state, damaged: this.damagedStreams(), everyMs, ...this.#times() });
+    return scanAlarms({ state, damaged: this.keptStreams('DAMAGE'), everyMs, ...this.#times() });
   }
 
   async #run(): Promise<void> {

@@ -4,14 +4,18 @@ import type { HookTools, StreamHook } from '../audit/stream-hook.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { liveFormatOf } from '../check/check-stream.js';
 import { containedCheck, type ContainedDeps } from '../check/contained-check.js';
+import type { CheckFinding, StreamCheck } from '../check/findings.js';
 import { isWorthChecking } from '../check/targets.js';
 import { assertDefined } from '../shared/assert.js';
 import { WeightedSemaphore } from '../shared/semaphore.js';
+import { isDamage, notCompared } from '../shared/verdict.js';
 import type { Amount } from './history.js';
 import type { BucketScanDeps } from './options.js';
 import type { PreviousScan } from './previous-scan.js';
 import { purgedOf } from './report-view.js';
 import type { ScannedStream } from './report.js';
+
+export const NOT_LISTED = 'the stream could not be listed';
 
 export interface StreamResult {
   readonly entry: ScannedStream;
@@ -51,6 +55,7 @@ export class StreamResults implements StreamHook {
       usage: { objects, bytes, oldVersions: old.objects, oldVersionBytes: old.totals().bytes },
       isDamaged: standing?.isDamaged ?? false,
       findings: standing?.findings ?? [],
+      coverage: isChecked ? notCompared(NOT_LISTED) : notCompared(),
       memo: before?.memo,
     });
     this.#waiting.set(stream.incarnation, checked ?? { entry, manifestsRead: 0, unreadReason: undefined });
@@ -67,16 +72,22 @@ export class StreamResults implements StreamHook {
       if (unreadReason !== undefined) tools.incomplete(unreadReason);
       return undefined;
     }
-    // A check that has failed does not disprove earlier damage. After a limit or a corrupt file, no later one would either.
-    const standing = check.failure === undefined ? undefined : before;
-    const earlier = (standing?.findings ?? []).filter(
-      ({ kind, severity }) => severity === 'DAMAGE' && !check.findings.some((each) => each.kind === kind),
+    const { scope, leftOut, incompleteReasons, complete } = check;
+    const earlier = (before?.findings ?? []).filter(
+      (finding) => isDamage(finding) && stillStands(finding, check),
     );
+    const findings = [
+      ...earlier,
+      ...check.findings.filter(({ kind }) => !earlier.some((one) => one.kind === kind)),
+    ];
+    // Beyond the limit of findings, an entry says only that the stream is damaged.
+    const wasDamaged = before?.isDamaged === true && !before.findings.some(isDamage);
     const { objects, bytes, oldVersions, oldVersionBytes } = check.usage;
     const entry = this.#entryOf(stream, {
       usage: { objects, bytes, oldVersions, oldVersionBytes },
-      isDamaged: standing?.isDamaged === true || check.findings.some(({ severity }) => severity === 'DAMAGE'),
-      findings: [...earlier, ...check.findings],
+      isDamaged: findings.some(isDamage) || (wasDamaged && !complete),
+      findings,
+      coverage: { scope, leftOut, incompleteReasons: incompleteReasons.slice(0, 1) },
       memo: check.memo,
     });
     return { entry, manifestsRead: check.manifestsRead, unreadReason };
@@ -91,7 +102,7 @@ export class StreamResults implements StreamHook {
 
   #entryOf(
     stream: StreamRecord,
-    found: Pick<ScannedStream, 'usage' | 'isDamaged' | 'findings' | 'memo'>,
+    found: Pick<ScannedStream, 'usage' | 'isDamaged' | 'findings' | 'coverage' | 'memo'>,
   ): ScannedStream {
     const { tenant, name, incarnation, prefix } = stream;
     const purged = stream.state === 'ACTIVE' ? undefined : purgedOf(stream);
@@ -122,4 +133,16 @@ export class StreamResults implements StreamHook {
       isUrgent: false,
     };
   }
+}
+
+/** Earlier damage stays until a check has looked at the same place again. */
+function stillStands({ kind, days, dayCount, files }: CheckFinding, check: StreamCheck): boolean {
+  const again = check.findings.find((finding) => finding.kind === kind);
+  if (check.complete || (again !== undefined && (isDamage(again) || check.failure === undefined)))
+    return false;
+  // A finding names only its oldest days, and a corrupt file has its day only in its key.
+  const mayInclude = (day: string): boolean =>
+    [...days, ...files.map(({ key }) => key)].some((text) => text.includes(day)) ||
+    (dayCount > days.length && day > (days.at(-1) ?? ''));
+  return check.unreadDays?.some(mayInclude) ?? true;
 }

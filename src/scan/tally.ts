@@ -49,11 +49,11 @@ export function storedIn({ live, deleted, unknown, internal = NOTHING, residue }
 
 // ------------------------------------------------------------- keeping the results within their limits
 
-/** Damaged streams first, then the largest. */
+/** Damaged streams first, then those whose check was incomplete, then the largest. */
 export function topStreams(streams: readonly ScannedStream[], countMax: number): ScannedStream[] {
-  return streams
-    .toSorted((a, b) => Number(b.isDamaged) - Number(a.isDamaged) || b.usage.bytes - a.usage.bytes)
-    .slice(0, countMax);
+  const rank = ({ isDamaged, coverage }: ScannedStream): number =>
+    isDamaged ? 2 : Number(coverage?.incompleteReasons[0] !== undefined);
+  return streams.toSorted((a, b) => rank(b) - rank(a) || b.usage.bytes - a.usage.bytes).slice(0, countMax);
 }
 
 /** Residue first, then the largest. */

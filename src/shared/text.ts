@@ -39,3 +39,7 @@ export function joinNotes(notes: readonly (string | undefined)[]): string | unde
   const present = notes.filter((note) => note !== undefined);
   return present.length === 0 ? undefined : present.join('; ');
 }
+
+export function counted(value: number, one: string, many = `${one}s`): string {
+  return `${value.toLocaleString('en-US')} ${value === 1 ? one : many}`;
+}

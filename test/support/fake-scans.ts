@@ -2,7 +2,15 @@
 import type { StreamRecord } from '../../src/catalog/types.js';
 import type { CheckFinding } from '../../src/check/findings.js';
 import { type History, NOTHING, sumOf, sumOfHistories, withPoint } from '../../src/scan/history.js';
-import type { ScannedStream, ScanReport, Scans, ScanStatus, StreamId } from '../../src/scan/report.js';
+import {
+  judgeEntry,
+  type ScannedStream,
+  type ScanReport,
+  type Scans,
+  type ScanStatus,
+  type StreamId,
+} from '../../src/scan/report.js';
+import { isDamage, notCompared, type Coverage, type Verdict } from '../../src/shared/verdict.js';
 
 const DAY_MS = 24 * 3_600_000;
 const OBJECT_BYTES = 2 ** 20;
@@ -45,6 +53,7 @@ export class FakeScans implements Scans {
     objects: number,
     daily: number,
     findings: CheckFinding[] = [],
+    coverage: Coverage = { ...notCompared(), scope: 'COMPARED' },
   ): void {
     let history: History = [];
     for (let days = 40; days >= 0; days--) {
@@ -65,8 +74,9 @@ export class FakeScans implements Scans {
       scannedMs: this.#endMs,
       usage: { objects, bytes: objects * OBJECT_BYTES, oldVersions: 0, oldVersionBytes: 0 },
       purged: state === 'ACTIVE' ? undefined : NOTHING,
-      isDamaged: findings.length > 0,
+      isDamaged: findings.some(isDamage),
       findings,
+      coverage,
       memo: { incarnation, retention: { days: 90, sinceMs: this.#endMs - 40 * DAY_MS }, days: {} },
       history,
     });
@@ -103,8 +113,10 @@ export class FakeScans implements Scans {
   stream = ({ incarnation }: StreamId) =>
     this.#report?.streams.find((each) => each.incarnation === incarnation);
   stateOf = ({ incarnation }: ScannedStream) => this.states.get(incarnation)!;
-  damagedStreams = () =>
-    this.#report?.streams.filter((each) => each.isDamaged && this.stateOf(each) === 'ACTIVE') ?? [];
+  keptStreams = (...verdicts: Verdict[]) =>
+    this.#report?.streams.filter(
+      (each) => verdicts.includes(judgeEntry(each).verdict) && this.stateOf(each) === 'ACTIVE',
+    ) ?? [];
   willFree = (id: StreamId) => this.stream(id)?.usage;
   waitingPurges = (select: (stream: ScannedStream) => boolean = () => true) =>
     sumOf(

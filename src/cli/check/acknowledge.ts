@@ -3,6 +3,7 @@ import type { CheckFinding, SextonClient, StreamCheck } from '../../client/index
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { ONGOING_DAMAGE } from '../../shared/ongoing-damage.js';
 import { printable } from '../../shared/text.js';
+import { isDamage } from '../../shared/verdict.js';
 import type { OutputFormat } from '../client-command.js';
 import type { CliIo } from '../io.js';
 import { isYes } from '../streams/many-streams.js';
@@ -56,10 +57,6 @@ export async function acknowledgeStreams(
   io.stderr("The alarm follows with the next scan. 'sexton usage --scan' starts one now.\n");
   if (ongoing.size > 0) return undefined;
   return checked.every(({ complete }) => complete) ? EXIT_STATUS.OK : EXIT_STATUS.ERROR;
-}
-
-function isDamage({ severity }: CheckFinding): boolean {
-  return severity === 'DAMAGE';
 }
 
 function isOngoing({ kind }: CheckFinding): boolean {

@@ -4,6 +4,7 @@
  */
 import type { CheckHeader, CheckItem, PurgedStreamCheck, StreamCheck } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
+import { isDamage } from '../../shared/verdict.js';
 import type { OutputFormat } from '../client-command.js';
 import type { CliIo } from '../io.js';
 import { counted } from '../terminal/format.js';
@@ -36,7 +37,7 @@ export class CheckPrinter {
   readonly #rows: RowBuffer;
   readonly #explained = { damage: [] as string[], notices: [] as string[] };
   #unexplained = 0;
-  readonly #counts: StreamCounts = { onlyCounted: 0, acknowledged: 0 };
+  readonly #counts: StreamCounts = { onlyCounted: 0, acknowledged: 0, damaged: 0 };
   #header: CheckHeader | undefined;
 
   /** `writeKeys` receives the list of hidden files. */
@@ -86,6 +87,7 @@ export class CheckPrinter {
     this.#rows.add(checkRow(result));
     if (result.kind === 'stream' && result.scope === 'USAGE_ONLY') this.#counts.onlyCounted++;
     if (result.findings.some(({ acknowledged }) => acknowledged)) this.#counts.acknowledged++;
+    if (result.findings.some(isDamage)) this.#counts.damaged++;
     for (const finding of result.findings) {
       const list = finding.severity === 'NOTICE' ? 'notices' : 'damage';
       if (this.#explained[list].length >= EXPLAINED_MAX[list]) this.#unexplained++;

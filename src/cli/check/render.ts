@@ -10,6 +10,7 @@ import type {
   StreamCheck,
 } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
+import { isDamage, judge } from '../../shared/verdict.js';
 import { formatDuration } from '../duration.js';
 import { amountText, bytes, count, counted, qualifiedName } from '../terminal/format.js';
 import { plain } from '../terminal/style.js';
@@ -41,13 +42,13 @@ export function checkHeaderText({ description, streamCount }: CheckHeader): stri
 export function checkRow(result: StreamCheck | PurgedStreamCheck): string[] {
   const stored = result.kind === 'stream' ? result.stored : undefined;
   const kinds = result.findings.map(titleOf).join(', ');
-  const [verdict, remark] = verdictOf(result);
+  const { verdict, leftOut } = verdictOf(result);
   return [
     checkedName(result),
     verdict,
     stored === undefined ? '-' : count(stored.objectCount),
     stored === undefined ? '-' : bytes(stored.byteCount),
-    [kinds, remark].filter((part) => part !== '').join('; '),
+    [kinds, leftOut].filter((part) => part !== '').join('; '),
   ];
 }
 
@@ -61,20 +62,13 @@ function titleOf({ kind, acknowledged }: CheckFinding): string {
   return acknowledged ? `${kind} (acknowledged)` : kind;
 }
 
-function verdictOf(result: StreamCheck | PurgedStreamCheck): readonly [verdict: string, remark: string] {
-  if (result.kind === 'purgedStream') return ['PURGED', ''];
-  const reasons = result.incompleteReasons.join('; ');
-  if (result.findings.some(({ severity }) => severity === 'DAMAGE')) return ['DAMAGE', reasons];
-  if (result.scope === 'GONE') return ['PURGING', ''];
-  if (!result.complete) return ['INCOMPLETE', reasons];
-  if (result.scope === 'USAGE_ONLY') return ['COUNTED', 'no snapshot to compare with'];
-  const { youngFiles, days } = result.leftOut;
-  const leftOut = [
-    youngFiles > 0 && counted(youngFiles, 'young file'),
-    days > 0 && counted(days, 'expired day'),
-  ].filter((part) => part !== false);
-  if (leftOut.length > 0) return ['PARTIAL', `not compared yet: ${leftOut.join(', ')}`];
-  return [result.findings.length === 0 ? 'OK' : 'NOTICE', ''];
+function verdictOf(result: StreamCheck | PurgedStreamCheck): {
+  readonly verdict: string;
+  readonly leftOut: string;
+} {
+  if (result.kind === 'purgedStream') return { verdict: 'PURGED', leftOut: '' };
+  const isGone = result.scope === 'GONE' && !result.findings.some(isDamage);
+  return isGone ? { verdict: 'PURGING', leftOut: '' } : judge(result, result.findings);
 }
 
 /** A paragraph that begins with an empty line. Keys are never cut, so that they can be copied. */
@@ -124,16 +118,17 @@ export function noDamageText(acknowledgedStreams: number): string {
     : `nothing new; acknowledged in ${counted(acknowledgedStreams, 'stream')}`;
 }
 
-/** The numbers of streams without a snapshot, and with acknowledged damage. */
+/** The numbers of streams without a snapshot, with acknowledged damage, and with damage that is not acknowledged. */
 export interface StreamCounts {
   onlyCounted: number;
   acknowledged: number;
+  damaged: number;
 }
 
 export function checkSummaryText(
   summary: CheckSummary,
   header: CheckHeader | undefined,
-  { onlyCounted, acknowledged }: StreamCounts,
+  { onlyCounted, acknowledged, damaged }: StreamCounts,
 ): string {
   const { damageCount, damagedStreams, leftOut } = summary;
   const young = `${counted(leftOut.youngFiles, 'file')} younger than ${formatDuration(header?.settleTimeMs ?? 0)}`;
@@ -141,6 +136,7 @@ export function checkSummaryText(
     leftOut.youngFiles > 0 ? `${young} that no snapshot leads to yet` : '',
     leftOut.days > 0 ? `${counted(leftOut.days, 'day')} that retention may be deleting` : '',
     onlyCounted > 0 ? `${counted(onlyCounted, 'stream')} without a snapshot to compare with` : '',
+    damaged > damagedStreams ? `the damage in ${counted(damaged - damagedStreams, 'deleted stream')}` : '',
   ].filter((part) => part !== '');
   return `\n${renderFields([
     ['complete', summary.complete ? 'yes' : `NO: ${summary.incompleteReasons.join('; ')}`],

@@ -26,14 +26,16 @@ export const CSV_COLUMNS: Readonly<Record<string, (row: InspectedPrefix) => CsvC
   name: (row) => row.name,
   prefix: (row) => row.prefix,
   kind: (row) => row.kind,
-  objects: (row) => (row.kind === 'FOREIGN' ? undefined : row.objectCount),
-  bytes: (row) => (row.kind === 'FOREIGN' ? undefined : row.byteCount),
+  objects: (row) => (row.measured ? row.objectCount : undefined),
+  bytes: (row) => (row.measured ? row.byteCount : undefined),
   old_versions: (row) => row.oldVersions?.objectCount,
   old_version_bytes: (row) => row.oldVersions?.byteCount,
   unfinished_uploads: (row) => row.unfinishedUploads,
   damaged: (row) => (row.checked ? row.damaged : undefined),
   findings: (row) => row.findings.map(({ kind }) => kind).join(' '),
   note: (row) => row.note,
+  verdict: (row) => row.verdict,
+  left_out: (row) => row.leftOut,
 };
 
 export function progressText({
@@ -93,14 +95,15 @@ function nameOf(row: InspectedPrefix): string {
 }
 
 function cellsOf(row: InspectedPrefix): string[] {
-  const { kind, damaged, findings, unfinishedUploads = 0, note } = row;
+  const { kind, damaged, verdict, leftOut, findings, unfinishedUploads = 0, note } = row;
   const kinds = findings.map((finding) => finding.kind).join(', ');
   const remarks = [
     damaged ? `DAMAGE ${kinds}`.trim() : kinds,
     unfinishedUploads > 0 ? counted(unfinishedUploads, 'unfinished upload') : '',
     note,
+    damaged || leftOut === '' ? leftOut : `${verdict}: ${leftOut}`,
   ];
-  const size = kind === 'FOREIGN' ? ['-', '-'] : [count(row.objectCount), bytes(row.byteCount)];
+  const size = row.measured ? [count(row.objectCount), bytes(row.byteCount)] : ['-', '-'];
   return [nameOf(row), kind, ...size, remarks.filter((text) => text !== '').join('; ')];
 }
 
@@ -109,9 +112,11 @@ function verdictText({ verdict, prefixes, totals, incompleteReasons }: Inspectio
     prefixes.filter((row) => row.kind === kind).length;
   const [residue, unclear] = [rowsOf('RESIDUE'), rowsOf('UNCLEAR')];
   const unchecked = prefixes.filter(({ kind, checked }) => kind === 'LIVE' && !checked).length;
+  const partly = prefixes.filter(({ checked, leftOut }) => checked && leftOut !== '').length;
   const parts = [
     totals.damagedStreams > 0 ? counted(totals.damagedStreams, 'damaged stream') : 'no damage found',
     unchecked > 0 && `${counted(unchecked, 'live stream')} not checked`,
+    partly > 0 && `${counted(partly, 'stream')} not fully compared`,
     residue > 0 &&
       `${bytes(totals.residue.byteCount)} in ${counted(residue, 'stream')} without metadata, probably deleted`,
     unclear > 0 && `${counted(unclear, 'prefix', 'prefixes')} that may be residue or still in use`,
@@ -130,7 +135,7 @@ interface Given {
 
 /** No step destroys anything: the operator has to add `--yes`. */
 export function nextSteps(inspection: Inspection, { url, envFile, minimumAgeMs }: Given): NextStep[] {
-  const { verdict, clusterId, prefixes, totals } = inspection;
+  const { verdict, clusterId, distributed, prefixes, totals } = inspection;
   const has = (kind: InspectedPrefix['kind']): boolean => prefixes.some((row) => row.kind === kind);
   const line = (...words: (string | false | undefined)[]): string => words.filter(Boolean).join(' ');
   const file = envFile && `--parseable-env ${quoted(envFile)}`;
@@ -141,27 +146,23 @@ export function nextSteps(inspection: Inspection, { url, envFile, minimumAgeMs }
         purpose: 'again, when the cause is corrected',
       },
     ];
-  const check = totals.damagedStreams > 0 && {
-    command: 'sexton check',
-    purpose: 'shows the damage, and can repair or acknowledge it',
-  };
-  const audit = has('UNCLEAR') && {
-    command: 'sexton audit',
-    purpose: 'compares what is unclear with the catalog',
-  };
-  const usage = {
-    command: 'sexton usage',
-    purpose: "shows the cluster's last scan, with the state of each stream",
-  };
+  const later = (command: string, purpose: string): NextStep => ({
+    command,
+    purpose: `needs ${clusterId === undefined ? 'a running Sexton' : 'the cluster'}: ${purpose}`,
+  });
+  const check = totals.damagedStreams > 0 && later('sexton check', 'can repair or acknowledge damage');
+  const audit = has('UNCLEAR') && later('sexton audit', 'compares what is unclear with the catalog');
+  const usage = later('sexton usage', 'shows its last scan, with the state of each stream');
   if (clusterId !== undefined) return [check, audit, usage].filter((step) => step !== false);
+  // A store that was named by hand may be a copy, and `run` would reach the original Parseable at its default address.
+  const isComplete = file !== undefined && url === undefined && !distributed;
   const run = {
-    command: line('sexton parseable run', url && `--object-store ${quoted(url)}`, file),
-    purpose: envFile === undefined ? "starts Sexton; it needs Parseable's variables" : 'starts Sexton',
+    command: `sexton parseable run ${isComplete ? file : '--help'}`,
+    purpose: `${isComplete ? 'starts' : 'how to start'} Sexton on Parseable's own store, never on a copy${distributed ? '; it needs --query and --ingest' : ''}`,
   };
   const age = minimumAgeMs !== DAY_MS && `--minimum-age ${formatDuration(minimumAgeMs).replace(' ', '')}`;
-  const adopt = has('RESIDUE') && {
-    command: line('sexton adopt --all --as deleted', age),
-    purpose: 'a preview; with --yes, it schedules the purges',
-  };
+  const adopt =
+    has('RESIDUE') &&
+    later(line('sexton adopt --all --as deleted', age), 'a preview; --yes schedules the purges');
   return [run, adopt, check, audit].filter((step) => step !== false);
 }

@@ -1,4 +1,5 @@
 /** Formats times, numbers and names for a terminal. JSON output has the values themselves. */
+import { counted } from '../../shared/text.js';
 import type { Pause, Amount, Stream } from '../../client/index.js';
 
 export function time(timeMs: number | undefined): string {
@@ -9,9 +10,7 @@ export function count(value: number): string {
   return value.toLocaleString('en-US');
 }
 
-export function counted(value: number, one: string, many = `${one}s`): string {
-  return `${count(value)} ${value === 1 ? one : many}`;
-}
+export { counted };
 
 export function bytes(value: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'] as const;

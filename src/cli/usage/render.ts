@@ -49,6 +49,8 @@ export const USAGE_CSV: CsvColumns<StreamUsage> = {
   old_version_bytes: ({ stored }) => stored.oldVersionBytes,
   damaged: ({ damaged }) => damaged,
   scan_time: ({ scanTimeMs }) => (scanTimeMs === undefined ? undefined : new Date(scanTimeMs)),
+  verdict: ({ verdict }) => verdict,
+  left_out: ({ leftOut }) => leftOut,
 };
 
 /** `held`: the incarnations that have a hold. */
@@ -64,9 +66,14 @@ export function usageTable(
     stream.stored.oldVersionCount === 0 ? '-' : bytes(stream.stored.oldVersionBytes),
     growthCell(stream.growthWeek, 7),
     growthCell(stream.growthMonth, 30),
-    `${stream.state === 'ACTIVE' ? (stream.damaged ? 'DAMAGE' : '') : stream.state}${held.has(stream.incarnation) ? ' (held)' : ''}`.trim(),
+    `${stream.state === 'ACTIVE' ? noteOf(stream) : stream.state}${held.has(stream.incarnation) ? ' (held)' : ''}`.trim(),
   ]);
   return renderTable(USAGE_COLUMNS, rows, look);
+}
+
+/** A leader of an older version sends no verdict. */
+function noteOf({ damaged, verdict = '' }: StreamUsage): string {
+  return damaged ? 'DAMAGE' : verdict === 'OK' ? '' : verdict;
 }
 
 /** `growing`: the streams that grow fastest, in that order. */
@@ -77,11 +84,9 @@ export function totalsText(
   nowMs: number,
 ): string {
   const { live, deleted, unknown, residue, freed, damagedStreams } = totals;
-  const {
-    internal = { objectCount: 0, byteCount: 0 },
-    acknowledgedStreams = 0,
-    oversizedStreams = 0,
-  } = totals;
+  const { internal = { objectCount: 0, byteCount: 0 }, acknowledgedStreams = 0 } = totals;
+  const { uncheckedStreams = 0, partlyCheckedStreams = 0, oversizedStreams = 0 } = totals;
+  const unchecked = Math.max(uncheckedStreams, oversizedStreams);
   const fastest = growing.flatMap((stream) =>
     (stream.growthWeek?.byteCount ?? 0) > 0
       ? [`${qualifiedName(stream)} ${growthText(stream.growthWeek)}`]
@@ -94,7 +99,7 @@ export function totalsText(
     ...optional(
       unknown.objectCount > 0,
       'unknown streams',
-      `${amountText(unknown)}; see 'sexton adopt --all'`,
+      `${amountText(unknown)}, not checked; see 'sexton adopt --all'`,
     ),
     ...optional(internal.objectCount > 0, "Parseable's own", amountText(internal)),
     [
@@ -108,10 +113,11 @@ export function totalsText(
         : `in ${counted(damagedStreams, 'stream')}; see 'sexton check'`,
     ],
     ...optional(
-      oversizedStreams > 0,
+      unchecked > 0,
       'NOT CHECKED',
-      `files beyond a limit, in ${counted(oversizedStreams, 'stream')}; see 'sexton check'`,
+      `${counted(unchecked, 'stream')}; 'sexton usage NAME' says why`,
     ),
+    ...optional(partlyCheckedStreams > 0, 'not fully compared', counted(partlyCheckedStreams, 'stream')),
     ['growth', trendText(totals)],
     ...optional(fastest.length > 0, 'fastest growing', fastest.join(', ')),
     ['purges will free', amountText(totals.willFree)],
@@ -125,7 +131,7 @@ export function streamUsageText(
   nowMs: number,
   look: TableLook,
 ): string {
-  const { history, findings, retentionDays } = stream;
+  const { history, findings, retentionDays, verdict, leftOut = '' } = stream;
   const name = qualifiedName(stream);
   const fields = renderFields([
     ['stream', `${name}, incarnation ${stream.incarnation}, ${stream.state}`],
@@ -145,11 +151,7 @@ export function streamUsageText(
         ? `found; 'sexton check ${name}' has the present state`
         : noDamageText(Number(findings.some((one) => one.acknowledged))),
     ],
-    ...optional(
-      findings.some(({ kind }) => kind === 'OVERSIZED_METADATA'),
-      'NOT CHECKED',
-      'files beyond a limit; see below',
-    ),
+    ...optional(leftOut !== '', verdict === 'INCOMPLETE' ? 'NOT CHECKED' : 'left out', leftOut),
   ]);
   const rows = history.map((point, at) => [
     time(wholeSeconds(point.timeMs)),

@@ -190,7 +190,7 @@ function oneStreamText(name: string, { scans, streams }: UsagePage, nowMs: numbe
   if (streams.length > 0)
     return streams.map((stream) => streamUsageText(stream, scans, nowMs, look)).join('\n');
   return (
-    `The last scan (${ago(scans.last?.endTimeMs, nowMs)}) has no size for '${printable(name)}': the stream is empty, newer or purged.\n` +
+    `The last scan (${ago(scans.last?.endTimeMs, nowMs)}) has no size for '${printable(name)}': the stream is empty, newer or purged, or could not be listed.\n` +
     `'sexton check ${printable(name)}' counts a live stream now.\n`
   );
 }

@@ -345,6 +345,8 @@ export interface TotalsPart extends Trend {
   readonly residue: Size;
   readonly willFree: Size;
   readonly damagedStreams: number;
+  readonly uncheckedStreams: number;
+  readonly partlyCheckedStreams: number;
 }
 
 /** A stream at the last scan. */
@@ -390,6 +392,8 @@ export interface DetailedUsage extends RowUsage, Trend {
   readonly oldVersions: Size;
   /** The writer's policy. Null: none was seen. */
   readonly retentionDays: number | null;
+  /** What the scan did not compare, and why. '' = nothing. */
+  readonly leftOut: string;
   readonly findings: readonly FindingRow[];
 }
 

@@ -10,6 +10,7 @@ import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import { type Amount, sumOf } from '../../scan/history.js';
 import type { ScannedStream, Scans } from '../../scan/report.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { type Verdict, VERDICTS } from '../../shared/verdict.js';
 import type { CallScope } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
@@ -66,7 +67,8 @@ export async function listUsage(
   const isVisible = (stream: ScannedStream): boolean => isInScope(limits, stream);
   const views = viewsOf(report);
   const listed = views.sorted(list.order).filter((stream) => isVisible(stream) && list.matches(stream));
-  const damaged = new Set(scans.damagedStreams().filter(isVisible));
+  const kept = (...verdicts: Verdict[]): ScannedStream[] => scans.keptStreams(...verdicts).filter(isVisible);
+  const damaged = new Set(kept('DAMAGE'));
   // The report's order also counts the damage of streams that were deleted.
   if (list.order === 'DAMAGE') listed.sort((a, b) => Number(damaged.has(b)) - Number(damaged.has(a)));
   const afterAt = listed.findIndex(({ incarnation }) => incarnation === position?.incarnation);
@@ -84,9 +86,10 @@ export async function listUsage(
             limits === undefined ? freedBy(view.summary) : undefined,
             {
               damagedStreams: damaged.size,
-              acknowledgedStreams: report.streams.filter((one) => hasAcknowledged(one) && isVisible(one))
-                .length,
-              oversizedStreams: report.streams.filter((one) => isOversized(one) && isVisible(one)).length,
+              acknowledgedStreams: kept(...VERDICTS).filter(hasAcknowledged).length,
+              oversizedStreams: kept(...VERDICTS).filter(isOversized).length,
+              uncheckedStreams: kept('INCOMPLETE').length,
+              partlyCheckedStreams: kept('COUNTED', 'PARTIAL').length,
             },
           )
         : null,

@@ -9,7 +9,7 @@ import type { StreamUsage__Output } from '../../generated/sexton/v1/StreamUsage.
 import type { UsagePoint__Output } from '../../generated/sexton/v1/UsagePoint.js';
 import type { UsageTotals__Output } from '../../generated/sexton/v1/UsageTotals.js';
 import { type Amount, growthOf, type History, pointsOf } from '../../scan/history.js';
-import type { ScannedStream, ScanReport, ScanStatus } from '../../scan/report.js';
+import { judgeEntry, type ScannedStream, type ScanReport, type ScanStatus } from '../../scan/report.js';
 import { BinaryReader, BinaryWriter } from '../../shared/binary.js';
 import { USAGE_ORDERS } from '../../shared/enum-names.js';
 import { toCheckFinding, toStoredAmount } from '../check/messages.js';
@@ -141,7 +141,7 @@ export function toUsageTotals(
   { totals, history }: Pick<ScanReport, 'totals' | 'history'>,
   willFree: Amount,
   freed: Amount | undefined,
-  counts: Pick<UsageTotals__Output, 'damagedStreams' | 'acknowledgedStreams' | 'oversizedStreams'>,
+  counts: Pick<UsageTotals__Output, Extract<keyof UsageTotals__Output, `${string}Streams`>>,
 ): UsageTotals__Output {
   return {
     live: toStoredAmount(totals.live),
@@ -177,6 +177,7 @@ export function toStreamUsage(
     growthWeek: toGrowth(history, WEEK_DAYS),
     growthMonth: toGrowth(history, MONTH_DAYS),
     damaged: stream.isDamaged,
+    ...judgeEntry(stream),
     retention:
       retention === undefined ? null : { days: retention.days, since: toTimestamp(retention.sinceMs) },
     history: includeDetails ? toPoints(history) : [],

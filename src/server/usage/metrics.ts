@@ -3,6 +3,7 @@ import { SEVERITIES } from '../../check/findings.js';
 import type { MetricSet } from '../../metrics/metric-set.js';
 import type { ScanMetrics } from '../../scan/options.js';
 import type { Scanner } from '../../scan/scanner.js';
+import { VERDICTS } from '../../shared/verdict.js';
 
 const PARTS = ['live', 'deleted', 'unknown', 'internal', 'residue'] as const;
 const DAMAGE_KINDS = Object.entries(SEVERITIES).flatMap(([kind, severity]) =>
@@ -14,7 +15,7 @@ export function scanMetrics(metrics: MetricSet, current: () => Scanner | undefin
   const now = metrics.sampled(() => {
     const scanner = current();
     const report = scanner?.report();
-    return { scanner, report, damaged: report && scanner?.damagedStreams() };
+    return { scanner, report, damaged: report && scanner?.keptStreams('DAMAGE') };
   });
   for (const unit of ['objects', 'bytes'] as const)
     now.gaugeBy(
@@ -35,7 +36,7 @@ export function scanMetrics(metrics: MetricSet, current: () => Scanner | undefin
   );
   now.gauge(
     'sexton_scan_damaged_streams',
-    'ACTIVE streams in which the last scan found damage.',
+    'ACTIVE or held streams in which the last scan found damage.',
     ({ damaged }) => damaged?.length,
   );
   now.gaugeBy(
@@ -47,6 +48,13 @@ export function scanMetrics(metrics: MetricSet, current: () => Scanner | undefin
         kind.toLowerCase(),
         damaged?.filter(({ findings }) => findings.some((each) => each.kind === kind)).length,
       ]),
+  );
+  now.gaugeBy(
+    'sexton_scan_streams',
+    'ACTIVE or held streams by the verdict of the last scan.',
+    'verdict',
+    ({ scanner, report }) =>
+      VERDICTS.map((verdict) => [verdict.toLowerCase(), report && scanner?.keptStreams(verdict).length]),
   );
   now.gauge(
     'sexton_scan_last_complete_timestamp_seconds',

@@ -118,6 +118,8 @@ function toTotals(totals: UsageTotals__Output): TotalsPart {
     residue: toSize(totals.residue),
     willFree: toSize(totals.willFree),
     damagedStreams: totals.damagedStreams,
+    uncheckedStreams: totals.uncheckedStreams,
+    partlyCheckedStreams: totals.partlyCheckedStreams,
     ...toTrend(totals),
   };
 }
@@ -132,6 +134,7 @@ function toDetails(stream: StreamUsage__Output): DetailedUsage {
     ...toTrend(stream),
     oldVersions: oldVersionsOf(stream.stored),
     retentionDays: stream.retention?.days ?? null,
+    leftOut: stream.leftOut,
     findings: stream.findings.map(toFindingRow),
   };
 }

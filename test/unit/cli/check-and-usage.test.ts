@@ -6,6 +6,7 @@ import { SextonClient } from '../../../src/client/index.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { systemRandom } from '../../../src/shared/random.js';
+import { notCompared } from '../../../src/shared/verdict.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { FakeScans, hiddenFiles } from '../../support/fake-scans.js';
 import { startGrpc } from '../../support/grpc-fixture.js';
@@ -118,6 +119,19 @@ describe('sexton check', () => {
     expect(await sexton('stream hold app --reason case')).toMatchObject({ status: 0, stderr: '' });
   });
 
+  it('counts the damage of a deleted stream only if the stream is held or named', async () => {
+    const { node, sexton } = await withDanglingEntry();
+    node.raiseFeatureLevel();
+    await sexton('stream delete web --grace-period 1h --yes');
+    expect(await sexton('check')).toMatchObject({
+      status: 0,
+      stdout: expect.stringMatching(/^web .* DAMAGE .*^left out +the damage in 1 deleted stream$/ms),
+    });
+    expect((await sexton('check web')).status).toBe(6);
+    await sexton('stream hold web --reason case');
+    expect((await sexton('check')).status).toBe(6);
+  });
+
   it('does not call a stream OK while a file is left out', async () => {
     const { create, sexton, bucket } = await served();
     create('web');
@@ -207,9 +221,15 @@ describe('sexton usage', () => {
 
   it('says that a limit has kept the scan from looking', async () => {
     const { create, sexton, scans } = await served();
-    scans.add(create('web'), 1, 0, [{ ...hiddenFiles('m'), kind: 'OVERSIZED_METADATA', severity: 'NOTICE' }]);
-    expect((await sexton('usage --scan')).stdout).toMatch(/^NOT CHECKED +files beyond a limit, in 1 stream/m);
-    expect((await sexton('usage web')).stdout).toContain('NOT CHECKED');
+    scans.add(
+      create('web'),
+      1,
+      0,
+      [{ ...hiddenFiles('m'), kind: 'OVERSIZED_METADATA', severity: 'NOTICE' }],
+      notCompared('too large'),
+    );
+    expect((await sexton('usage --scan')).stdout).toMatch(/^NOT CHECKED +1 stream;.*^web .* INCOMPLETE$/ms);
+    expect((await sexton('usage web')).stdout).toMatch(/^NOT CHECKED +too large$/m);
   });
 
   it('explains that there is no scan, and scans on request', async () => {

@@ -216,7 +216,10 @@ describe('S3', () => {
         query.get('prefix')?.startsWith(prefix) === true
           ? { kind: 'error', status: 403, code: 'AccessDenied' }
           : undefined;
-      expect(await inspect()).toMatchObject({ verdict: 'INCOMPLETE', prefixes: [] });
+      expect(await inspect()).toMatchObject({
+        verdict: 'INCOMPLETE',
+        prefixes: [{ prefix: 'web/', verdict: 'INCOMPLETE', measured: false }],
+      });
     },
   );
 
@@ -253,16 +256,32 @@ describe('the command', () => {
     let csv = '';
     const stdoutBytes = (bytes: Uint8Array) => Promise.resolve(void (csv += Buffer.from(bytes).toString()));
     expect((await run(['inspect', root, '-o', 'csv'], { stdoutBytes })).status).toBe(0);
-    expect(csv).toMatch(/^\ufefftenant,.*\r\n,gone,gone\/,RESIDUE,1,4,,,0,,,\r\n$/);
+    expect(csv).toMatch(/^\ufefftenant,.*\r\n,gone,gone\/,RESIDUE,1,4,,,0,,,,,\r\n$/);
     const { stdout } = await run(['inspect', '-o', 'json', '--minimum-age', '90m'], {
       env: { P_FS_DIR: root },
     });
     expect(JSON.parse(stdout)).toMatchObject({
       nextSteps: [
-        { command: 'sexton parseable run' },
-        { command: 'sexton adopt --all --as deleted --minimum-age 1h30m' },
+        { command: 'sexton parseable run --help' },
+        {
+          command: 'sexton adopt --all --as deleted --minimum-age 1h30m',
+          purpose: expect.stringContaining('needs a running Sexton') as string,
+        },
       ],
     });
+  });
+
+  it("starts Sexton only on the store that a standalone Parseable's own settings name", async () => {
+    const root = directoryWith(DEPLOYMENT);
+    const file = join(directoryWith({ env: `P_FS_DIR=${root}` }), 'env');
+    const next = async (...args: string[]) =>
+      /^Next:\n +(.*?) +#/m.exec((await run(['inspect', ...args])).stdout)?.[1];
+    expect(await next('--parseable-env', file)).toBe(`sexton parseable run --parseable-env '${file}'`);
+    expect(await next(directoryWith(DEPLOYMENT), '--parseable-env', file)).toBe(
+      'sexton parseable run --help',
+    );
+    writeFileSync(join(root, '.parseable/ingestor.0a1b2c3d4e5f6a7.json'), '{}');
+    expect(await next('--parseable-env', file)).toBe('sexton parseable run --help');
   });
 
   it('names what it has not checked', async () => {
@@ -273,7 +292,7 @@ describe('the command', () => {
         ...stream('own/7/'),
       }),
     ]);
-    expect(stdout).toContain('no damage found; 1 live stream not checked;');
+    expect(stdout).toContain('PARTIAL: no damage found; 1 live stream not checked;');
   });
 
   it('has the status 6 for damage', async () => {

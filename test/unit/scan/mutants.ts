@@ -41,8 +41,8 @@ export const SCAN_MUTANTS: readonly ScanMutant[] = [
     4,
     'forgets damage in a stream that it could not read',
     'scan/stream-results.ts',
-    'check.failure === undefined ? undefined : before',
-    'undefined',
+    'isDamage(finding) && stillStands(finding, check)',
+    'false',
   ),
   mutant(
     2,

@@ -271,12 +271,15 @@ describe('the alarms', () => {
     expect(alarmKinds(await world.failOver(leader))).toEqual([]);
   });
 
-  it('do not count a limit as a failure, and do not keep healed damage because of it', async () => {
+  it('do not count a limit as a failure, and keep the damage that it hides', async () => {
     const { world, web, leader } = await troubled();
     world.bucket.put(`${web.prefix}.stream/.stream.json`, 65 * 2 ** 20);
     for (let scans = 0; scans < 3; scans++) await world.scan(leader);
-    expect(leader.scanner.stream(web)?.findings).toMatchObject([{ kind: 'OVERSIZED_METADATA' }]);
-    expect(alarmKinds(leader)).toEqual(['RESIDUE_FOUND']);
+    expect(leader.scanner.stream(web)?.findings).toMatchObject([
+      { kind: 'CORRUPT_METADATA' },
+      { kind: 'OVERSIZED_METADATA' },
+    ]);
+    expect(alarmKinds(leader)).toEqual(['STREAMS_DAMAGED', 'RESIDUE_FOUND']);
   });
 
   it('name a stream whose folder is gone', async () => {

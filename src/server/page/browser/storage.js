@@ -28,6 +28,10 @@ export function storageSection(overview, isLimited, nowMs) {
         ['To be purged', sizeText(totals.willFree)],
         totals.unknown.objects > 0 && ['Not adopted', sizeText(totals.unknown)],
         totals.internal.objects > 0 && ["Parseable's own", sizeText(totals.internal)],
+        totals.partlyCheckedStreams > 0 && [
+          'Not fully compared',
+          counted(totals.partlyCheckedStreams, 'stream'),
+        ],
         ['Residue', totals.residue.objects > 0 ? sizeText(totals.residue) : 'None older than a day'],
       ]),
     ),

@@ -124,6 +124,7 @@ function findingSection({ usage, stream }) {
     'findings',
     'Findings',
     prose("'sexton check' has the present state"),
+    usage.leftOut !== '' && h('p', { class: 'hint' }, `Left out: ${usage.leftOut}`),
     usage.findings.length === 0 ? h('p', { class: 'empty' }, none) : usage.findings.map(findingCard),
   );
 }

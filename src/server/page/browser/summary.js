@@ -197,6 +197,7 @@ function scanNotes(usage, nowMs) {
   const { scan, totals } = usage;
   return [
     totals.damagedStreams > 0 && `${counted(totals.damagedStreams, 'stream is', 'streams are')} damaged.`,
+    totals.uncheckedStreams > 0 && `${counted(totals.uncheckedStreams, 'stream')} could not be checked.`,
     totals.residue.objects > 0 && `Residue takes ${bytes(totals.residue.bytes)}.`,
     scan.problem !== ''
       ? 'The last scan was not complete, and may have missed damage or residue.'

@@ -1,0 +1,47 @@
+/** The verdict about a stream. `inspect`, `check`, `usage`, the alarm, the metrics and the status page all take it from here. Pure. */
+import { counted, joinNotes } from './text.js';
+
+/** A stream gets the first one that applies. Only NOTICE and OK mean that everything was compared. */
+export const VERDICTS = ['DAMAGE', 'INCOMPLETE', 'COUNTED', 'PARTIAL', 'NOTICE', 'OK'] as const;
+export type Verdict = (typeof VERDICTS)[number];
+
+/** What a check has compared, and what it has left out. The fields are those of `StreamCheck`. */
+export interface Coverage {
+  readonly scope: string;
+  readonly leftOut: { readonly youngFiles: number; readonly days: number };
+  readonly incompleteReasons: readonly string[];
+}
+
+/** The coverage of a stream that was only measured. With a reason, a check was due and did not happen. */
+export function notCompared(...incompleteReasons: string[]): Coverage {
+  return { scope: 'USAGE_ONLY', leftOut: { youngFiles: 0, days: 0 }, incompleteReasons };
+}
+
+export function isDamage({ severity }: { readonly severity: string }): boolean {
+  return severity === 'DAMAGE';
+}
+
+/** `leftOut` says what was not compared, and why. It is empty only if everything was compared. */
+export function judge(
+  { scope, leftOut: { youngFiles, days }, incompleteReasons }: Coverage,
+  findings: readonly { readonly severity: string }[],
+  isDamaged = findings.some(isDamage),
+): { readonly verdict: Verdict; readonly leftOut: string } {
+  const parts = [
+    youngFiles > 0 && counted(youngFiles, 'young file'),
+    days > 0 && counted(days, 'expired day'),
+  ];
+  const why = {
+    INCOMPLETE: joinNotes(incompleteReasons),
+    COUNTED: scope === 'COMPARED' || incompleteReasons.length > 0 ? undefined : 'no snapshot to compare with',
+    PARTIAL: youngFiles + days > 0 ? `not compared yet: ${parts.filter(Boolean).join(', ')}` : undefined,
+  };
+  const gap = (['INCOMPLETE', 'COUNTED', 'PARTIAL'] as const).find((each) => why[each] !== undefined);
+  const verdict = isDamaged ? 'DAMAGE' : (gap ?? (findings.length > 0 ? 'NOTICE' : 'OK'));
+  return { verdict, leftOut: joinNotes(Object.values(why)) ?? '' };
+}
+
+/** Whether the verdict counts in totals, alarms and exit statuses. A deleted stream is on its way out, unless it is held. */
+export function isKept({ state, hold }: { readonly state: string; readonly hold?: unknown }): boolean {
+  return state === 'ACTIVE' || (hold !== undefined && state !== 'PURGED');
+}
