@@ -95,7 +95,7 @@ export async function probe(
 /** Writes nothing. Listings then include versions and snapshots, whether the account has any or not. */
 export async function probeReading(account: AzureAccount, call: CallOptions): Promise<ReadCapabilities> {
   if (await isHierarchical(account, call)) throw hierarchical(account);
-  await list(account, SCRATCH_PREFIX, call);
+  await list(account, '', call);
   return {
     versioning: 'never',
     hasSnapshots: true,

@@ -81,7 +81,7 @@ const WRONG_DATE_HINT =
   "requests are signed with the time of the store's Date header: either the store's clocks differ, or it sends no Date and the clock of this machine is wrong";
 
 const OLD_CREDENTIALS_HINT =
-  'a credentials file is read again automatically; variables are read only at start: restart the node with the new ones';
+  'check the credentials; a running program reads a credentials file again, but needs a restart for new variables';
 
 /** Alibaba OSS and Tencent COS refuse a bucket in the path with a 403. */
 const PATH_STYLE_REFUSED = /SecondLevelDomainForbidden|PathStyleDomainForbidden|virtual[ -]hosted style/i;

@@ -13,7 +13,6 @@ import {
   type UploadInfo,
   type VersionPage,
 } from '../object-store.js';
-import { SCRATCH_PREFIX } from '../reserved-keys.js';
 import { S3Calls } from './client.js';
 import { describe, type S3Config } from './config.js';
 import { listObjects, listUploads, listUploadsOfBucket, listVersions } from './listing.js';
@@ -40,13 +39,13 @@ export class S3Reader implements ObjectReader {
   }
 
   async #probe(call: CallOptions): Promise<ReadCapabilities> {
-    const firstKey = { prefix: SCRATCH_PREFIX, maxKeys: 1 };
+    const firstKey = { prefix: '', maxKeys: 1 };
     // The listing comes first, because it gives the best message for a missing or forbidden bucket.
     await this.listObjects(firstKey, call);
     const [state, versions, uploads] = await Promise.all([
       unlessRefused(this.#calls.versioning({ doing: 'reading the versioning state of the bucket', call })),
       unlessRefused(this.listVersions(firstKey, call)),
-      unlessRefused(listUploads(this.#transport, { prefix: '', maxKeys: 1 }, call)),
+      unlessRefused(listUploads(this.#transport, firstKey, call)),
     ]);
     const key = uploads?.items[0]?.key;
     if (key !== undefined) {

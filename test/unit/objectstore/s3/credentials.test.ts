@@ -194,6 +194,6 @@ describe('credentials that are replaced', () => {
     store = open({ AWS_ACCESS_KEY_ID: 'old-key', AWS_SECRET_ACCESS_KEY: 'old-secret' });
     expect(await keys()).toEqual(['a']);
     endpoint.credentials = pair('new');
-    await expect(keys()).rejects.toThrow(/variables are read only at start: restart the node/);
+    await expect(keys()).rejects.toThrow(/needs a restart for new variables/);
   });
 });
