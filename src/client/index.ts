@@ -42,6 +42,7 @@ export type { Upload, UploadContext } from './ingest/upload.js';
 export type { MutateOptions, Mutation, MutationResult } from './streams/mutations.js';
 export type {
   ConfirmedReport,
+  NodeProblems,
   SessionLease,
   SessionLeaseEnd,
   SessionLeaseOptions,

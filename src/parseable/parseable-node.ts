@@ -1,7 +1,7 @@
 /**
  * The HTTP calls to a Parseable node, and the meaning of its answers. Nothing here waits or repeats.
  *
- *   GET    /api/v1/about                      identifies the node: mode, deployment, and whether it has tenants
+ *   GET    /api/v1/about                      identifies the node: mode, deployment, store, and whether it has tenants
  *   DELETE /api/v1/logstream/NAME/sync        an ingest node drops staging, memory and statistics of a stream. The bucket is
  *                                             not touched, but the next event for the name makes everything invisible that
  *                                             the node has uploaded
@@ -41,8 +41,8 @@ import { prefixOf, type StreamKey } from './stream-key.js';
 export type NodeKind = 'ingest' | 'query' | 'standalone';
 
 /**
- * UP: the node answers. DOWN: it does not answer, refuses the credentials, or is of another kind. UNKNOWN: not asked
- * yet.
+ * UP: the node answers. DOWN: it does not answer, refuses the credentials, is of another kind, or uses another store.
+ * UNKNOWN: not asked yet.
  */
 export type NodeState = 'UP' | 'DOWN' | 'UNKNOWN';
 
@@ -83,6 +83,8 @@ export interface NodeIdentity {
   readonly mode: string;
   readonly deploymentId: string;
   readonly version: string;
+  /** Where the node stores its data: see store-check.ts. '' = not reported. */
+  readonly store: string;
 }
 
 export interface ListedNode {
@@ -130,10 +132,13 @@ export class ParseableNode {
     const answer = await this.#call('GET', '/api/v1/about', {}, ANSWER_BYTES_MAX, signal);
     if (answer.status !== 200) throw new NodeProblem(`answered ${this.#said(answer)} to GET /api/v1/about`);
     const about = parseObject(answer.body);
+    const store = about?.['store'];
     const identity: NodeIdentity = {
       mode: textOf(about?.['mode']),
       deploymentId: textOf(about?.['deploymentId']),
       version: excerpt(textOf(about?.['version'])),
+      // The URL of an endpoint may contain a login.
+      store: textOf(isObject(store) ? store['path'] : '').replace(/^(\w+:\/\/)[^/]*@/, '$1'),
     };
     if (identity.mode === '' || identity.deploymentId === '') {
       throw new NodeProblem('is not a Parseable node: its answer has no mode or no deployment id');
@@ -268,7 +273,10 @@ export class ParseableNode {
     if (status >= 300 && status < 400) {
       throw new NodeProblem(`redirects to ${excerpt(location ?? '')}: configure the final address instead`);
     }
-    if (status === 401 || status === 403) throw new NodeProblem(`refuses the credentials (${status})`);
+    if (status === 401 || status === 403)
+      throw new NodeProblem(
+        `refuses the credentials (${status}); give the helper Parseable's current P_USERNAME and P_PASSWORD`,
+      );
     if (status === 429 || status === 503)
       throw new NodeProblem(`is not serving: answered ${this.#said(answer)}`);
     return answer;

@@ -16,7 +16,7 @@
  * - A newer session is never closed. If nobody renews it, the helper moves to it, and then closes the one that it has
  *   left. Otherwise two helpers could close each other's sessions, and no purge would wait for the node.
  */
-import type { ConfirmedReport, SessionLease, SessionLeaseEnd } from '../client/index.js';
+import type { ConfirmedReport, NodeProblems, SessionLease, SessionLeaseEnd } from '../client/index.js';
 import { onAbort } from '../shared/abort.js';
 import { backoffMs, type BackoffOptions } from '../shared/backoff.js';
 import { type Clock, sleep } from '../shared/clock.js';
@@ -44,11 +44,13 @@ const RECHECK_MS = MINUTE_MS;
  */
 export type SessionState = 'NONE' | 'OPENING' | 'OPEN' | 'RELEASED';
 
-/** A stream that the node has taken up again, or may have taken up again. The time is wall-clock time. */
+/** A stream that has not drained, although the reported revision covers it. */
 export interface NamedStream {
   readonly incarnation: number;
-  /** Undefined: this run has not seen it. */
+  /** When the node was last seen to hold the stream again, by the wall clock. Undefined: this run has not seen that. */
   readonly lastSeenTimeMs: number | undefined;
+  /** Why the last request about the stream failed. */
+  readonly problem?: string | undefined;
 }
 
 /** What the session may report now. */
@@ -80,6 +82,7 @@ export interface LeaseHolder {
   /** Streams at or below that revision that are not drained. Called right after `drainedRevision`. */
   takenUp(): readonly NamedStream[];
   isNodeDown(): boolean;
+  problems(): NodeProblems;
   onConfirmed(confirmed: Omit<ConfirmedReport, 'leaseRemainingMs'>): void;
 }
 
@@ -111,6 +114,7 @@ export interface SessionKeeperDeps {
   readonly hasAnsweredSince: (sinceMs: number) => boolean;
   /** Absent: the session is the holder's own. */
   readonly isNodeDown?: () => boolean;
+  readonly problems?: () => NodeProblems;
 }
 
 export interface SessionStatus {
@@ -128,6 +132,7 @@ export class SessionKeeper {
   /** The next report cannot go below this revision. */
   #reportedRevision = 0;
   #report: Report | undefined;
+  #reportedObjection: string | undefined;
   #confirmedRevision = 0;
   #awaitedRevision = 0;
   #held: HeldSession | undefined;
@@ -143,6 +148,11 @@ export class SessionKeeper {
       },
       takenUp: () => this.#report?.takenUp ?? [],
       isNodeDown: () => deps.isNodeDown?.() ?? false,
+      problems: () => {
+        const problems = deps.problems?.() ?? {};
+        this.#reportedObjection = problems.objection;
+        return problems;
+      },
       onConfirmed: ({ drainedRevision, awaitedRevision }) => {
         this.#confirmedRevision = drainedRevision;
         this.#awaitedRevision = awaitedRevision;
@@ -169,6 +179,7 @@ export class SessionKeeper {
   #nudgeIfWorthIt(): void {
     // Only a change that a purge waits for gets a report of its own. Others wait for the next regular report.
     if (this.#held === undefined) return;
+    if (this.#deps.problems?.().objection !== this.#reportedObjection) this.#held.nudge();
     const report = this.#deps.report(this.#reportedRevision);
     if (report === undefined) return;
     const isAwaited = this.#awaitedRevision > this.#confirmedRevision;

@@ -5,6 +5,8 @@ import { CHECK_BUCKET, CHECK_CLOCK, MEMBERS, type NextCommand, PURGES, VERSION }
 
 type Advice = readonly [whatToDo: string, next: NextCommand];
 
+const SESSIONS = 'sexton session list';
+
 /** The most serious alarm comes first. */
 const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string, undelete: string) => Advice>> = {
   COMMITTED_ENTRIES_LOST: (member) => [
@@ -54,10 +56,16 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string, undelete: string
     `check the issuer of JWTs, and the network from ${member} to it`,
     'sexton doctor',
   ],
+  GATEWAY_GONE: () => ['start the gateway, or see its log', SESSIONS],
   INGEST_NODE_DOWN: () => [
-    `start the ingest node, or give it up with 'sexton parseable release URL'`,
-    'sexton session list --waiting',
+    `correct what the alarm says about the node, or give up a removed node with 'sexton parseable release URL'`,
+    SESSIONS,
   ],
+  HELPER_GONE: () => [
+    `start the helper with all nodes, or give up a removed node with 'sexton parseable release URL'`,
+    SESSIONS,
+  ],
+  PURGE_OVERDUE: () => ['remove the cause that the alarm names; the purge then continues by itself', PURGES],
   CLIENTS_STILL_SENDING: () => ['stop the clients of deleted streams', 'sexton purge list --phase DRAINING'],
   STREAM_REBORN: () => [
     'adopt the streams that you want to keep, and stop the clients of the others',

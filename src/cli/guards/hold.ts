@@ -6,6 +6,7 @@ import { clientCommand } from '../client-command.js';
 import { writeOptions, REQUEST_ID, VALIDATE_ONLY } from '../flags/common.js';
 import { flag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
+import { MAY_BE_EMPTIED, mayBeEmptied } from '../purges/standalone.js';
 import { printChange } from '../streams/other-incarnations.js';
 import { selectedStream, incarnationFlag } from '../streams/selection.js';
 import { bytes, counted, qualifiedName } from '../terminal/format.js';
@@ -50,7 +51,12 @@ export const releaseCommand = clientCommand({
 
 function warnOfBegunPurge(io: CliIo, stream: Stream): void {
   const { hold, purge, incarnation } = stream;
-  if (hold === undefined || purge?.beginTimeMs === undefined) return;
+  if (hold === undefined) return;
+  if (mayBeEmptied(stream))
+    io.stderr(
+      `warning: ${printable(qualifiedName(stream))} had passed the point of no return, and ${MAY_BE_EMPTIED}\n`,
+    );
+  if (purge?.beginTimeMs === undefined) return;
   const gone = `${counted(purge.objectsDeleted, 'object')}, ${bytes(purge.bytesDeleted)}`;
   const get = printable(`sexton stream get ${qualifiedName(stream)} --incarnation ${incarnation}`);
   io.stderr(

@@ -1,7 +1,9 @@
 /** `sexton parseable ...`: keeps the nodes of a Parseable deployment in step with the catalog. */
-import type { SextonClient } from '../../client/index.js';
+import type { Session, SextonClient } from '../../client/index.js';
+import { SESSION_TTL_MS_MIN } from '../../catalog/limits.js';
 import { unlessEmpty } from '../../shared/absent.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
+import { holderOf } from '../../shared/session-holders.js';
 import { printable } from '../../shared/text.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 import {
@@ -16,7 +18,7 @@ import { commandGroup, localCommand } from '../command.js';
 import { durationFlag, flag, type FlagValues, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { jsonLine } from '../terminal/print.js';
-import { CA_FILE, logger, nodesFlag, readCertificates, withStatus } from './common.js';
+import { CA_FILE, logger, nodesFlag, readCertificates, SAME_STORE, withStatus } from './common.js';
 import { ParseableCredentials } from './credentials.js';
 import { gatewayCommand } from './gateway.js';
 import { runCommand } from './run.js';
@@ -28,7 +30,11 @@ API. It does nothing during the grace period: an undelete finds all data. After 
 forget the stream. An object is deleted only after the node has not held the stream for one --upload-deadline. While
 clients continue to send to the stream, its purge waits ('sexton purge list' shows this). A node that is down delays purges
 until it is back. No node forgets a stream that is held or whose purge is paused.
-Give up a node that will never come back with 'sexton parseable release URL'.
+After you have removed a node for good, run 'sexton parseable release URL'.
+
+Every node must use the store that Sexton purges. While a node reports another store, it receives no delete, deleted streams
+stay DELETED, and 'sexton status' shows both locations. If they are two names of one store, as with a container, pass the
+--same-store that the status shows.
 
 At every --compare-every interval it compares the catalog with the streams that a query node or a standalone node lists.
 It adopts streams that were created only in Parseable. Streams that were deleted through Parseable's own API are shown as
@@ -65,6 +71,7 @@ const SYNC_FLAGS = [
     '--credentials-file <path>',
     'file with lines P_USERNAME=... and P_PASSWORD=...; default: the environment',
   ),
+  SAME_STORE,
   CA_FILE,
   durationFlag(
     '--session-ttl <duration>',
@@ -119,9 +126,9 @@ const releaseCommand = clientCommand({
   name: 'release <nodes...>',
   description: 'give up nodes that will never come back, so that no purge waits for them',
   help: `
-Closes the sessions of these nodes as unsettled. Purges then wait for one more --session-ttl and --upload-deadline, because
-the last uploads of such a node may still arrive. A running helper detects the release, and opens a new session if the node
-answers again. Also remove the node from the flags of the helper, or purges wait for it again after the next start.
+Run this after you have stopped a node for good, for example to scale down or to replace it under a new name. Purges then wait
+for one more --upload-deadline, because the last uploads of the node may still arrive. A running helper detects the release, and
+opens a new session if the node answers again. A helper that starts with the node in its flags waits for the node again.
 
 The node keeps the events that it has staged, and receipts name them as STAGED_EVENTS. Before it ever starts again, remove from
 its P_STAGING_DIR the folders of the streams that were purged since it stopped. Otherwise it uploads their events into the next
@@ -158,6 +165,7 @@ async function sync(io: CliIo, flags: SyncFlags): Promise<number> {
         discover: unlessEmpty(flags.discover),
         credentials,
         deploymentId: unlessEmpty(flags.deploymentId),
+        sameStores: flags.sameStore,
         tenant: flags.tenant,
         sessionTtlMs: flags.sessionTtl,
         uploadDeadlineMs: flags.uploadDeadline,
@@ -189,6 +197,28 @@ function stagingWarning(nodeId: string): string {
   );
 }
 
+/**
+ * A session that is closed as unsettled delays purges for its TTL and one upload deadline, because its holder may upload until
+ * its lease ends. A Parseable node knows nothing of the helper's lease, so only the deadline matters. The helper's session is
+ * therefore replaced by one with the shortest TTL. At every step at least one of the two delays all purges.
+ */
+async function giveUp({ sessions }: SextonClient, session: Session): Promise<void> {
+  const { sessionId, nodeId, uploadDeadlineMs } = session;
+  const isReplaced = holderOf(session) === 'helper';
+  if (isReplaced) {
+    const times = { ttlMs: SESSION_TTL_MS_MIN, uploadDeadlineMs };
+    const short = await sessions.hold({
+      nodeId,
+      ...times,
+      coversEarlier: true,
+      drainedRevision: () => undefined,
+      problems: () => ({ objection: `${nodeId} is being released` }),
+    });
+    await short.close({ settled: false });
+  }
+  await sessions.close(sessionId, { settled: isReplaced });
+}
+
 async function release(
   io: CliIo,
   flags: ClientFlags,
@@ -198,11 +228,12 @@ async function release(
   const { parseNodeUrl } = await import('../../parseable/node-address.js');
   let status: number = EXIT_STATUS.OK;
   for (const nodeId of nodes.map((node) => parseNodeUrl(node, 'node'))) {
-    const sessionIds: string[] = [];
+    const open: Session[] = [];
     for await (const session of client.sessions.list({ nodeId })) {
-      if (session.nodeId === nodeId && session.state === 'OPEN') sessionIds.push(session.sessionId);
+      if (session.nodeId === nodeId && session.state === 'OPEN') open.push(session);
     }
-    for (const sessionId of sessionIds) await client.sessions.close(sessionId, { settled: false });
+    for (const session of open) await giveUp(client, session);
+    const sessionIds = open.map(({ sessionId }) => sessionId);
     if (flags.output === 'json') io.stdout(jsonLine({ nodeId, released: sessionIds }));
     else if (sessionIds.length > 0) io.stdout(`released ${printable(nodeId)}\n`);
     if (sessionIds.length > 0) {

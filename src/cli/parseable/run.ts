@@ -18,7 +18,7 @@ import { hostPort } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
 import { parseMembers } from '../serve/flags.js';
 import { renderFields } from '../terminal/table.js';
-import { CA_FILE, nodesFlag, readCertificates } from './common.js';
+import { CA_FILE, nodesFlag, readCertificates, SAME_STORE } from './common.js';
 
 const HELP = `
 Runs a member, the helper and the gateway, and restarts a part that ends. The store, the login and the address come from
@@ -60,6 +60,7 @@ const RUN_FLAGS = [
   flag('--node <url>', 'a Parseable that runs as a single process; default: P_ADDR on this machine'),
   flag('--query <url>', 'the query node of a distributed Parseable; default with P_MODE=query: P_ADDR'),
   nodesFlag('--ingest <urls>', 'all its ingest nodes, separated by commas; may be repeated'),
+  SAME_STORE,
   CA_FILE,
   flag('--object-store <url>', "Parseable's store, as for 'serve'; default: from its variables"),
   flag('--backup-to <location>', "directory or bucket for backups, or 'off'; default: backups in --data-dir"),
@@ -122,6 +123,7 @@ async function run(io: CliIo, flags: RunFlags, isDirectoryDefault: boolean): Pro
     ...io.env,
     ...Object.fromEntries(fromFiles),
     ...onlyGiven({ SEXTON_CA_FILE: flags.caFile }),
+    SEXTON_SAME_STORE: flags.sameStore.join(','),
     SEXTON_MEMBERS: members.map(({ id, address }) => `${id}=${address}`).join(','),
     SEXTON_MEMBER_ID: String(memberId),
     SEXTON_BACKUP_TO: backups,

@@ -12,6 +12,7 @@ import {
   stateText,
   time,
 } from '../terminal/format.js';
+import { MAY_BE_EMPTIED, mayBeEmptied } from './standalone.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
 
 export const PURGE_COLUMNS: readonly Column[] = [
@@ -77,6 +78,10 @@ export function purgeDetails(purge: Purge, summary: PurgeSummary, nowMs: number)
 function sizeText(purge: Purge): string {
   const [objects, size] = sizeCells(purge);
   if ((purge.stream.purge?.objectsDeleted ?? 0) > 0) return `${objects} (${size}) deleted so far`;
+  if (mayBeEmptied(purge.stream))
+    return purge.willFree === undefined
+      ? MAY_BE_EMPTIED
+      : `${objects} (${size}) at the last scan; ${MAY_BE_EMPTIED}`;
   return purge.willFree === undefined
     ? 'none deleted yet, and no scan has counted them'
     : `${objects} (${size})`;

@@ -1,6 +1,7 @@
 /** Formats streams for a terminal: as a row of a table, and with all details. */
 import type { DrainWait, Stream } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
+import { MAY_BE_EMPTIED, mayBeEmptied } from '../purges/standalone.js';
 import {
   by,
   bytes,
@@ -102,9 +103,10 @@ export function streamDetails(stream: Stream): string {
   if (purge !== undefined) {
     const hasCounts = purge.objectsDeleted > 0 || purge.phase === 'DONE';
     const deleted = `${counted(purge.objectsDeleted, 'object')}, ${bytes(purge.bytesDeleted)}`;
+    const uncounted = mayBeEmptied(stream) ? MAY_BE_EMPTIED : 'no object deleted yet';
     fields.push([
       'purge',
-      `${phaseText(stream)}, ${hasCounts ? deleted : 'no object deleted yet'}` +
+      `${phaseText(stream)}, ${hasCounts ? deleted : uncounted}` +
         (purge.uploadsAborted > 0 ? `, ${count(purge.uploadsAborted)} uploads` : ''),
     ]);
     if (purge.gracePeriodRaised === true) fields.push(['grace period', "raised to the policy's minimum"]);

@@ -28,6 +28,8 @@ import { onAbort } from '../../shared/abort.js';
 
 /** Raise it when `sexton doctor` must recognise the helpers and gateways of earlier versions. Up to 0.3.0 it was 0. */
 const LIBRARY_LEVEL = 1;
+/** The server refuses a longer sentence. */
+const SENTENCE_CHARACTERS_MAX = 1_024;
 
 /** The session to hold, and where its reports come from. */
 export interface SessionLeaseOptions {
@@ -72,6 +74,8 @@ export interface SessionLeaseOptions {
    * report. The cluster raises an alarm while purges wait for such a node. Default: false.
    */
   readonly isNodeDown?: () => boolean;
+  /** For a holder that reports for another process: what is wrong there. Called before each report. Default: nothing. */
+  readonly problems?: () => NodeProblems;
   /** Called when the cluster has accepted a report. */
   readonly onConfirmed?: (confirmed: ConfirmedReport) => void;
   /** Aborts the opening with the signal's reason. Use `leave` or `close` to end an open lease. */
@@ -83,6 +87,18 @@ export interface TakenUp {
   readonly incarnation: number;
   /** When the node was last seen to hold it. Milliseconds since the epoch. */
   readonly lastSeenTimeMs: number;
+  /** The stream has not drained yet, and no client is known to send to it. An operator cannot discard this wait. */
+  readonly undrained?: boolean | undefined;
+  /** Why the stream does not drain. The cluster shows it when the purge is overdue. */
+  readonly problem?: string | undefined;
+}
+
+/** Sentences for people. Each is cut after 1,024 characters. */
+export interface NodeProblems {
+  /** Why the holder cannot use its node. The sentence names the node, and the cluster shows it in an alarm. */
+  readonly nodeProblem?: string | undefined;
+  /** Why no deleted stream may begin to drain. The streams stay DELETED until a report has no objection. */
+  readonly objection?: string | undefined;
 }
 
 /** What the cluster has recorded of the last report. */
@@ -225,14 +241,29 @@ export class SessionLease {
       countsDeletes: this.#options.countsDeletes === true,
       countsDeletesUpTo: this.#countsDeletesUpTo,
     };
-    const always = { sessionId: this.sessionId, libraryLevel: LIBRARY_LEVEL, ...meaning, ...down };
+    const { nodeProblem, objection } = this.#options.problems?.() ?? {};
+    const problems = {
+      ...(nodeProblem === undefined ? {} : { nodeProblem: shortened(nodeProblem) }),
+      ...(objection === undefined ? {} : { objection: shortened(objection) }),
+    };
+    const always = {
+      sessionId: this.sessionId,
+      libraryLevel: LIBRARY_LEVEL,
+      ...meaning,
+      ...down,
+      ...problems,
+    };
     const drained = this.#options.drainedRevision(this.#reported);
     if (drained === undefined) return { ...always, drainedRevision: this.#reported, renewOnly: true };
     this.#reported = Math.max(this.#reported, drained);
-    const takenUp = (this.#options.takenUp?.() ?? []).map(({ incarnation, lastSeenTimeMs }) => ({
-      incarnation,
-      lastSeenTime: wireTimestamp(lastSeenTimeMs),
-    }));
+    const takenUp = (this.#options.takenUp?.() ?? []).map(
+      ({ incarnation, lastSeenTimeMs, undrained, problem }) => ({
+        incarnation,
+        lastSeenTime: wireTimestamp(lastSeenTimeMs),
+        ...(undrained === true ? { undrained } : {}),
+        ...(problem === undefined ? {} : { problem: shortened(problem) }),
+      }),
+    );
     return { ...always, drainedRevision: this.#reported, takenUp };
   }
 
@@ -277,6 +308,10 @@ export class SessionLease {
     this.#scope.end();
     this.#end.resolve(end);
   }
+}
+
+function shortened(sentence: string): string {
+  return sentence.slice(0, SENTENCE_CHARACTERS_MAX);
 }
 
 /** The other two options exist for nodes that keep deleted streams, and imply false. */

@@ -12,11 +12,15 @@ import type {
 } from '../../catalog/types.js';
 import type { ProposeOptions, ProposeResult } from './calls.js';
 
-/** A stream that a node holds again after it had released it. */
+/** A stream that a node holds again after it had released it, or that has not drained although later ones have. */
 export interface TakenUpStream {
   readonly incarnation: Incarnation;
   /** When the node last held it, by the clock of the session's holder. */
   readonly lastSeenTimeMs: number;
+  /** The stream has not drained yet, and no client is known to send to it. An operator cannot discard this wait. */
+  readonly isUndrained?: boolean | undefined;
+  /** Why the stream does not drain, if the holder knows. */
+  readonly problem?: string | undefined;
 }
 
 export interface SessionReport {
@@ -36,6 +40,8 @@ export interface SessionReport {
   readonly renewOnly: boolean;
   /** The holder cannot reach the node that it reports for. */
   readonly nodeDown?: boolean | undefined;
+  /** Why the holder cannot use its node, or a node without a session. It names the node. */
+  readonly nodeProblem?: string | undefined;
   /** Why no stream in the session's scope may begin to drain. */
   readonly objection?: string | undefined;
   /** Only for the list of sessions. */
@@ -92,6 +98,36 @@ export interface WaitingSessions {
   readonly takenUp: readonly { readonly nodeId: string; readonly lastSeenTimeMs: number }[];
 }
 
+export interface UnusableNode {
+  /** It names the node. */
+  readonly problem: string;
+  /** Undefined: the node has no session, and no purge waits for it. */
+  readonly nodeId: string | undefined;
+}
+
+export interface OverduePurge {
+  readonly tenant: string;
+  readonly name: string;
+  /** The node that the purge waits for. */
+  readonly nodeId: string;
+  readonly waitedMs: number;
+  /** Undefined: the holder of the session gives no cause. */
+  readonly problem: string | undefined;
+}
+
+/** The facts for the alarms about sessions. */
+export interface SessionTroubles {
+  readonly unusableNodes: readonly UnusableNode[];
+  /** Nodes with an open session that the helper no longer renews. Sorted. */
+  readonly unreportedNodeIds: readonly string[];
+  /** How long the helper has been silent about all nodes. Undefined: it reports, or this leader knows no helper. */
+  readonly helperSilentMs: number | undefined;
+  /** The same for all gateways. */
+  readonly gatewaySilentMs: number | undefined;
+  /** Purges that wait too long for a reason that is not among the above. The longest wait comes first. */
+  readonly overdue: readonly OverduePurge[];
+}
+
 export interface LeaderSessions {
   /**
    * Takes a report, and grants another TTL once a majority has confirmed that this node leads. SESSION_EXPIRED,
@@ -103,8 +139,7 @@ export interface LeaderSessions {
   /** Ordered by node id, then session id. */
   list(): readonly SessionView[];
   totals(): SessionTotals;
-  /** The ids of nodes that their holders report as down, and that at least one purge waits for. Sorted. */
-  awaitedDownNodes(): readonly string[];
+  troubles(): SessionTroubles;
   /** The sessions that the purge of a DRAINING stream waits for. */
   waitingFor(stream: StreamRecord): WaitingSessions;
 }

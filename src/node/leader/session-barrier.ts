@@ -9,7 +9,8 @@
  *
  * A session also names the streams that its node has loaded again after it had released them. Only the purges of these
  * streams wait. One stream whose clients never stop must not delay the purges of all later ones (P5). An operator can decide
- * to discard what such clients write. That removes this second condition, but never the first.
+ * to discard what such clients write. That removes this second condition, but never the first. A session may also name a stream
+ * that has not drained at all, for example a held one, in order to report later drains. That counts as the first condition.
  *
  * A purge must not begin if its drain is beyond `coveredIndex`: a session may have been opened just before the drain and not
  * be known here yet. Pure bookkeeping without a clock. `SessionLeases` decides when a session ends.
@@ -17,20 +18,34 @@
 import { drainRevisionOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, Revision, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
 import type { LogIndex } from '../../shared/ids.js';
+import { countUpTo } from '../../shared/sorted.js';
 import type { TakenUpStream, WaitingSessions } from '../api/session-api.js';
-import { countUpTo, type DrainingPurge, type SessionDrain, SessionGroup } from './session-group.js';
+import { type DrainingPurge, type SessionDrain, SessionGroup } from './session-group.js';
 
 /** Limit of waiting purges that are remembered. Further ones wait too; the purger's regular poll checks them again. */
 const WAITING_PURGES_MAX = 100_000;
 const NODE_IDS_MAX = 20;
 
+/** A session that names a stream. */
+interface Naming extends TakenUpStream {
+  readonly id: SessionId;
+  readonly nodeId: string;
+}
+
+export interface PurgeWait {
+  readonly purge: DrainingPurge;
+  readonly sinceMs: number;
+  /** The sessions that have not drained the stream. Those that give a cause come first. */
+  readonly sessions: readonly Pick<Naming, 'id' | 'nodeId' | 'problem'>[];
+}
+
 export class SessionBarrier {
   /** By the scope and the meaning of reports. No group is empty. */
   readonly #groups = new Map<string, SessionGroup>();
   readonly #members = new Map<SessionId, { readonly key: string; readonly group: SessionGroup }>();
-  readonly #waiting = new Map<Incarnation, DrainingPurge>();
-  /** The sessions that name a stream as loaded again. */
-  readonly #takenUp = new Map<Incarnation, Set<SessionId>>();
+  readonly #waiting = new Map<Incarnation, DrainingPurge & { sinceMs: number }>();
+  /** The sessions that name each stream. */
+  readonly #takenUp = new Map<Incarnation, Map<SessionId, Naming>>();
   /** What the waiting purges need from a group, ascending. Computed when it is asked for. */
   readonly #needed = new Map<SessionGroup, readonly Revision[]>();
   #coveredIndex: LogIndex = 0;
@@ -68,7 +83,7 @@ export class SessionBarrier {
     if (isSame && before.takenUp.length === 0 && takenUp.length === 0) return;
     // The lowest watermark may cost a pass over the group, so it is not read while no purge waits.
     const lowest = this.#waiting.size > 0 ? group.lowestWatermark : Infinity;
-    this.#name(id, before?.takenUp ?? [], takenUp);
+    this.#name(id, nodeId, before?.takenUp ?? [], takenUp);
     this.#groups.set(key, group);
     this.#members.set(id, { key, group });
     group.set(id, { nodeId, isExpired, drainWatermark, takenUp });
@@ -79,7 +94,7 @@ export class SessionBarrier {
     const member = this.#members.get(id);
     if (member === undefined) return;
     const { key, group } = member;
-    this.#name(id, group.get(id)?.takenUp ?? [], []);
+    this.#name(id, '', group.get(id)?.takenUp ?? [], []);
     this.#members.delete(id);
     group.delete(id);
     this.#mayHaveFreed = true;
@@ -88,8 +103,8 @@ export class SessionBarrier {
     this.#needed.delete(group);
   }
 
-  /** True if the purge of a DRAINING stream may begin. If not, {@link takeFreed} returns the stream later. */
-  readyToBegin(stream: StreamRecord): boolean {
+  /** True if the purge of a DRAINING stream may begin. If not, {@link takeFreed} returns the stream later. `nowMs` is only for {@link longestWaits}. */
+  readyToBegin(stream: StreamRecord, nowMs = 0): boolean {
     const { incarnation } = stream;
     const wanted = drainingPurge(stream);
     if (this.#isFree(incarnation, wanted)) {
@@ -99,7 +114,7 @@ export class SessionBarrier {
     const known = this.#waiting.get(incarnation);
     if (known?.discardNewWrites === wanted.discardNewWrites) return false;
     if (this.#waiting.size < WAITING_PURGES_MAX || known !== undefined) {
-      this.#waiting.set(incarnation, wanted);
+      this.#waiting.set(incarnation, { ...wanted, sinceMs: nowMs });
       this.#needed.clear();
       this.#latestDrain = Math.max(this.#latestDrain, wanted.drainRevision);
     }
@@ -109,6 +124,27 @@ export class SessionBarrier {
   /** The stream was paused or changed in another way. If its purge still has to wait, the purger asks again. */
   streamChanged({ incarnation }: StreamRecord): void {
     this.#forget(incarnation);
+  }
+
+  /** All purges were paused or resumed. The time before that does not count as a wait for sessions. */
+  restartWaits(nowMs: number): void {
+    for (const waiting of this.#waiting.values()) waiting.sinceMs = nowMs;
+  }
+
+  /** The purges that have waited longest, at most `max`. */
+  longestWaits(max: number): readonly PurgeWait[] {
+    const waits: PurgeWait[] = [];
+    for (const [incarnation, purge] of this.#waiting) {
+      if (waits.length === max) break;
+      const sessions: PurgeWait['sessions'][number][] = this.#undrained(incarnation, purge);
+      for (const [id, { group }] of this.#members) {
+        const session = group.get(id);
+        if (session !== undefined && session.drainWatermark < group.needs(purge))
+          sessions.push({ id, nodeId: session.nodeId });
+      }
+      waits.push({ purge, sinceMs: purge.sinceMs, sessions });
+    }
+    return waits;
   }
 
   /** Returns the purges that no longer have to wait. Each is returned once. */
@@ -131,7 +167,9 @@ export class SessionBarrier {
   get stillSentTo(): number {
     let count = 0;
     for (const [incarnation, waiting] of this.#waiting) {
-      if (this.#naming(incarnation, waiting).length > 0 && this.#isDrained(waiting)) count += 1;
+      const naming = this.#naming(incarnation, waiting);
+      const isSentTo = naming.length > 0 && naming.every(({ isUndrained }) => isUndrained !== true);
+      if (isSentTo && this.#isDrained(waiting)) count += 1;
     }
     return count;
   }
@@ -142,9 +180,9 @@ export class SessionBarrier {
     const session = group?.get(id);
     if (group === undefined || session === undefined) return 0;
     const { drainWatermark } = session;
-    const named = session.takenUp.filter(({ incarnation }) => {
+    const named = session.takenUp.filter(({ incarnation, isUndrained }) => {
       const waiting = this.#waiting.get(incarnation);
-      if (waiting === undefined || waiting.discardNewWrites) return false;
+      if (waiting === undefined || (waiting.discardNewWrites && isUndrained !== true)) return false;
       return group.isAbout(waiting) && group.needs(waiting) <= drainWatermark;
     });
     const needed = this.#neededFrom(group);
@@ -175,17 +213,21 @@ export class SessionBarrier {
       count += below;
       behind.push(...ofFirstNodes(group.sorted, below));
     }
+    for (const { id } of this.#undrained(stream.incarnation, purge)) {
+      const group = this.#members.get(id)?.group;
+      const session = group?.get(id);
+      if (group === undefined || session === undefined || session.drainWatermark < group.needs(purge))
+        continue;
+      count += 1;
+      behind.push(session);
+    }
     behind.sort((a, b) => a.drainWatermark - b.drainWatermark);
     const shown = ofFirstNodes(behind, behind.length);
     const nodeIds = [...new Set(shown.map(({ nodeId }) => nodeId))];
     const silentNodeIds = nodeIds.filter((id) => shown.every((one) => one.nodeId !== id || one.isExpired));
     const takenUp = this.#naming(stream.incarnation, purge)
-      .flatMap(({ nodeId, takenUp: named }) =>
-        named
-          .filter(({ incarnation }) => incarnation === stream.incarnation)
-          .slice(0, 1)
-          .map(({ lastSeenTimeMs }) => ({ nodeId, lastSeenTimeMs })),
-      )
+      .filter(({ isUndrained }) => isUndrained !== true)
+      .map(({ nodeId, lastSeenTimeMs }) => ({ nodeId, lastSeenTimeMs }))
       .sort((a, b) => b.lastSeenTimeMs - a.lastSeenTimeMs)
       .slice(0, NODE_IDS_MAX);
     return { count, nodeIds, silentNodeIds, takenUp };
@@ -207,19 +249,30 @@ export class SessionBarrier {
   }
 
   /** The sessions that delay the purge by naming its stream. A session cannot name a stream outside its scope. */
-  #naming(incarnation: Incarnation, purge: DrainingPurge): readonly SessionDrain[] {
-    if (purge.discardNewWrites) return [];
-    return [...(this.#takenUp.get(incarnation) ?? [])].flatMap((id) => {
-      const group = this.#members.get(id)?.group;
-      return (group?.isAbout(purge) === true ? group.get(id) : undefined) ?? [];
-    });
+  #naming(incarnation: Incarnation, purge: DrainingPurge): Naming[] {
+    return [...(this.#takenUp.get(incarnation)?.values() ?? [])].filter(
+      ({ id, isUndrained }) =>
+        (isUndrained === true || !purge.discardNewWrites) &&
+        this.#members.get(id)?.group.isAbout(purge) === true,
+    );
   }
 
-  #name(id: SessionId, before: readonly TakenUpStream[], after: readonly TakenUpStream[]): void {
-    for (const { incarnation } of after) {
-      const naming = this.#takenUp.get(incarnation);
-      if (naming === undefined) this.#takenUp.set(incarnation, new Set([id]));
-      else naming.add(id);
+  #undrained(incarnation: Incarnation, purge: DrainingPurge): Naming[] {
+    return this.#naming(incarnation, purge)
+      .filter(({ isUndrained }) => isUndrained === true)
+      .sort((a, b) => Number(a.problem === undefined) - Number(b.problem === undefined));
+  }
+
+  #name(
+    id: SessionId,
+    nodeId: string,
+    before: readonly TakenUpStream[],
+    after: readonly TakenUpStream[],
+  ): void {
+    for (const stream of after) {
+      const naming = this.#takenUp.get(stream.incarnation) ?? new Map<SessionId, Naming>();
+      this.#mayHaveFreed ||= naming.get(id)?.isUndrained === true && stream.isUndrained !== true;
+      this.#takenUp.set(stream.incarnation, naming.set(id, { ...stream, id, nodeId }));
     }
     if (before.length === 0) return;
     const stays = new Set(after.map(({ incarnation }) => incarnation));

@@ -4,6 +4,7 @@
  */
 import { isInScope, type StreamScope } from '../../catalog/sessions/scope.js';
 import type { Revision, SessionId } from '../../catalog/types.js';
+import { countUpTo } from '../../shared/sorted.js';
 import type { TakenUpStream } from '../api/session-api.js';
 
 export interface SessionDrain {
@@ -91,16 +92,4 @@ export class SessionGroup {
   countBelow(revision: Revision): number {
     return countUpTo(this.sorted, ({ drainWatermark }) => drainWatermark < revision);
   }
-}
-
-/** The number of items at the start of a sorted list for which `isWithin` is true. Binary search. */
-export function countUpTo<T>(sorted: readonly T[], isWithin: (item: T) => boolean): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (isWithin(sorted[middle] as T)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -31,9 +31,11 @@ import type { NodeStorage } from '../../storage/node-storage.js';
 import {
   compareSessions,
   type LeaderSessions,
+  type OverduePurge,
   type SessionLease,
   type SessionReport,
   type SessionTotals,
+  type SessionTroubles,
   type SessionView,
   type WaitingSessions,
 } from '../api/session-api.js';
@@ -51,6 +53,10 @@ const LEASE_CHECK_MS = 250;
 export const GATHER_MS = 50;
 /** Limit of entries in flight. Other sessions that have expired wait for the next check. */
 const EXPIRED_AT_ONCE_MAX = 64;
+/** A drain takes one upload deadline. It is overdue after two deadlines and this much more. */
+const OVERDUE_SLACK_MS = 60_000;
+/** Limit of waiting purges that are examined for the status. */
+const OVERDUE_MAX = 100;
 
 export interface SessionServiceDeps {
   readonly storage: Pick<NodeStorage, 'catalog' | 'iterateCatalog'>;
@@ -73,8 +79,6 @@ export class SessionService implements LeaderSessions {
   readonly #health = new SessionHealth();
   /** The last report of each session to this leader. */
   readonly #reports = new Map<SessionId, SessionReport>();
-  /** Sessions whose holder could not reach its node at the last keep-alive. */
-  readonly #down = new Set<SessionId>();
   /** From the last keep-alive, also one that only renewed the lease. */
   readonly #libraryLevels = new Map<SessionId, number | undefined>();
   /**
@@ -131,12 +135,15 @@ export class SessionService implements LeaderSessions {
   }
 
   streamsChanged(streams: readonly (StreamRecord | undefined)[]): void {
-    for (const stream of streams) if (stream !== undefined) this.#barrier.streamChanged(stream);
+    for (const stream of streams) {
+      if (stream === undefined) this.#barrier.restartWaits(this.#nowMs());
+      else this.#barrier.streamChanged(stream);
+    }
   }
 
   /** Whether every session that the purge waits for has drained the stream (P3). */
   readyToBegin(stream: StreamRecord): boolean {
-    return this.#barrier.readyToBegin(stream);
+    return this.#barrier.readyToBegin(stream, this.#nowMs());
   }
 
   objectionTo(stream: StreamRecord): string | undefined {
@@ -158,9 +165,7 @@ export class SessionService implements LeaderSessions {
       // The holder now sees streams whose purges do not wait for this session.
       if (!isWithinScope(report.scope, held.scope)) throw scopeWidened(sessionId);
       if (!report.renewOnly) this.#take(held, report);
-      if (report.nodeDown === true) this.#down.add(sessionId);
-      else this.#down.delete(sessionId);
-      this.#changeHealth(sessionId, () => this.#health.heard(held, report));
+      this.#changeHealth(sessionId, () => this.#health.heard(held, report, this.#nowMs()));
       this.#libraryLevels.set(sessionId, report.libraryLevel);
       return held;
     });
@@ -207,14 +212,14 @@ export class SessionService implements LeaderSessions {
 
   async renew(sessionId: SessionId): Promise<SessionRecord> {
     await this.#judged(() => this.#held(sessionId));
-    this.#leases.renew(sessionId, this.#deps.clock.monotonicMs());
+    this.#leases.renew(sessionId, this.#nowMs());
     await this.#rounds.answer();
     // The session may have been closed meanwhile.
     return this.#held(sessionId);
   }
 
   list(): readonly SessionView[] {
-    const nowMs = this.#deps.clock.monotonicMs();
+    const nowMs = this.#nowMs();
     const views: SessionView[] = [];
     for (const record of this.#leases.all) {
       views.push({
@@ -239,9 +244,23 @@ export class SessionService implements LeaderSessions {
     return { lagMax, awaited, waitingPurges, stillSentTo };
   }
 
-  awaitedDownNodes(): readonly string[] {
-    const awaited = [...this.#down].filter((id) => this.#barrier.waitingOn(id) > 0);
-    return [...new Set(awaited.flatMap((id) => this.#leases.get(id)?.nodeId ?? []))].sort();
+  troubles(): SessionTroubles {
+    const nowMs = this.#nowMs();
+    const overdue: OverduePurge[] = [];
+    for (const { purge, sinceMs, sessions } of this.#barrier.longestWaits(OVERDUE_MAX)) {
+      const waitedMs = nowMs - sinceMs;
+      const late = sessions.find(({ id, problem }) => {
+        const workingMs = this.#health.workingForMs(id, nowMs);
+        const deadlineMs = this.#leases.get(id)?.uploadDeadlineMs ?? Infinity;
+        // A node that has recovered needs its time again, unless this stream still fails.
+        const lateMs = problem === undefined ? Math.min(waitedMs, workingMs) : waitedMs;
+        return workingMs > 0 && lateMs > 2 * deadlineMs + OVERDUE_SLACK_MS;
+      });
+      if (late === undefined) continue;
+      const { tenant, name } = purge;
+      overdue.push({ tenant, name, waitedMs, nodeId: late.nodeId, problem: late.problem });
+    }
+    return { ...this.#health.troubles(nowMs, (id) => this.#barrier.waitingOn(id) > 0), overdue };
   }
 
   // ------------------------------------------------------------------------------------- private
@@ -264,7 +283,7 @@ export class SessionService implements LeaderSessions {
   /** Returns only an OPEN session with a valid lease. A session that has expired stays expired. */
   #held(sessionId: SessionId): SessionRecord {
     const record = this.#leases.get(sessionId);
-    if (record !== undefined && this.#leases.isHeld(sessionId, this.#deps.clock.monotonicMs())) return record;
+    if (record !== undefined && this.#leases.isHeld(sessionId, this.#nowMs())) return record;
     const { coveredIndex } = this.#barrier;
     if (record === undefined && sessionId > coveredIndex && sessionId <= this.#deps.commitIndex()) {
       // The node where it was opened has already applied it, and this node has not.
@@ -283,17 +302,20 @@ export class SessionService implements LeaderSessions {
   /** Updates a session from applied state. */
   #refresh(id: SessionId): void {
     const record = readSession(this.#deps.storage.catalog, id);
-    this.#changeHealth(id, () => this.#health.learn(id, record));
+    this.#changeHealth(id, () => this.#health.learn(id, record, this.#nowMs()));
     if (record === undefined) {
       this.#leases.forget(id);
       this.#barrier.delete(id);
       this.#reports.delete(id);
-      this.#down.delete(id);
       this.#libraryLevels.delete(id);
       return;
     }
-    this.#leases.learn(record, this.#deps.clock.monotonicMs());
+    this.#leases.learn(record, this.#nowMs());
     this.#updateBarrier(record);
+  }
+
+  #nowMs(): number {
+    return this.#deps.clock.monotonicMs();
   }
 
   #changeHealth(id: SessionId, change: () => void): void {

@@ -1,4 +1,4 @@
-/** Alarms about links, clocks, disks, guards and ingest nodes. They are for status only; no decision depends on them. */
+/** Alarms about links, clocks, disks and guards. They are for status only; no decision depends on them. */
 import type { Guards, PrincipalCount } from '../../catalog/guards/state.js';
 import type { Capabilities } from '../../objectstore/object-store.js';
 import type { MemberId } from '../../raft/types.js';
@@ -156,16 +156,4 @@ function alarmAbout(kind: AlarmKind, counts: readonly PrincipalCount[], what: st
     `${total === 1 ? '1 stream is' : `${total} streams are`} ${what} (${principals.join(', ')}): ` +
     'undelete what was deleted by mistake, and have an admin approve the rest';
   return [{ kind, memberId: undefined, message, raisedMs: undefined }];
-}
-
-const NAMED_MAX = 5;
-
-/** The alarm about ingest nodes that are down and delay purges. Pure. */
-export function downNodeAlarms(nodeIds: readonly string[]): readonly AlarmView[] {
-  if (nodeIds.length === 0) return [];
-  const more = nodeIds.length > NAMED_MAX ? ` and ${nodeIds.length - NAMED_MAX} more` : '';
-  const message =
-    `purges wait for ingest nodes that are down: ${nodeIds.slice(0, NAMED_MAX).join(', ')}${more}. Start each node, or ` +
-    `give up one that will not return with 'sexton parseable release URL'`;
-  return [{ kind: 'INGEST_NODE_DOWN', memberId: undefined, message, raisedMs: undefined }];
 }

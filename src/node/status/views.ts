@@ -11,16 +11,9 @@ import type { DiskSpace, LeaderView, NodeView, PeerView } from '../api/cluster-a
 import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
 import type { Engine } from '../engine.js';
 import { atCurrentAddresses } from '../membership/addresses.js';
-import {
-  downNodeAlarms,
-  guardAlarms,
-  clockAlarms,
-  diskAlarms,
-  linkAlarms,
-  timeAlarms,
-  type TimeView,
-} from './alarms.js';
+import { guardAlarms, clockAlarms, diskAlarms, linkAlarms, timeAlarms, type TimeView } from './alarms.js';
 import type { PendingPurges } from './pending-purges.js';
+import { sessionAlarms } from './session-alarms.js';
 
 /** Time for a new leader to apply earlier entries and to probe the bucket for the first time. */
 const NEW_LEADER_MS = 10_000;
@@ -91,6 +84,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
   const summary = readSummary(storage.catalog);
   const purge = sources.purgeStatus();
   const clientsStillSending = engine.leadership.sessions?.totals().stillSentTo ?? 0;
+  const troubles = engine.leadership.sessions?.troubles();
   const links = engine.reports.links();
   const leaderSinceMs = engine.leadership.leaderSinceMs ?? 0;
   const awayForMs = 2 * electionTimeoutMs(options);
@@ -133,7 +127,10 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       ...timeAlarms(time, options.clockOffsetAlarmMs),
       ...guardAlarms(readGuards(storage.catalog), pending?.shortGrace),
       ...alarms(facts),
-      ...downNodeAlarms(engine.leadership.sessions?.awaitedDownNodes() ?? []),
+      // While all purges are stopped, the alarm about that has the cause.
+      ...(troubles ? sessionAlarms(troubles, pending?.failing) : []).filter(
+        ({ kind }) => kind !== 'PURGE_OVERDUE' || purge.stopKind === undefined,
+      ),
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
       ...clockAlarms(peers, purge.store?.capabilities, options.clockOffsetAlarmMs, time),
       ...(sources.serviceAlarms?.() ?? []),
@@ -242,7 +239,8 @@ function alarms(facts: AlarmFacts): AlarmView[] {
       'CLIENTS_STILL_SENDING',
       undefined,
       `${clientsStillSending} purges wait because clients still send to deleted streams: stop the clients ` +
-        `('sexton purge list' names the nodes), or discard what they send with 'sexton purge retry NAME --discard-new-writes'`,
+        `('sexton purge list' names the nodes), or discard what they send with 'sexton purge retry NAME --discard-new-writes'. ` +
+        'This alarm ends one upload deadline after the last event',
     );
   }
   for (const recreated of purge.rebornStreams) add('STREAM_REBORN', undefined, recreatedText(recreated));

@@ -38,8 +38,13 @@ export class ClientSessions implements SessionPort {
       reportEveryMs: REPORT_EVERY_MS,
       drainedRevision: (reportedRevision) => holder.drainedRevision(reportedRevision),
       takenUp: () =>
-        holder.takenUp().map((stream) => ({ ...stream, lastSeenTimeMs: stream.lastSeenTimeMs ?? 0 })),
+        holder.takenUp().map((stream) => ({
+          ...stream,
+          lastSeenTimeMs: stream.lastSeenTimeMs ?? 0,
+          undrained: stream.lastSeenTimeMs === undefined,
+        })),
       isNodeDown: () => holder.isNodeDown(),
+      problems: () => holder.problems(),
       onConfirmed: (confirmed) => holder.onConfirmed(confirmed),
       signal,
     });

@@ -2,6 +2,7 @@
  * What a session may report about the streams that drain on its node. The streams are kept in the order of
  * their drains. A report therefore costs one pass, and nothing while nothing has changed. Pure.
  */
+import { countUpTo } from '../../shared/sorted.js';
 import type { NamedStream, Report } from '../session-keeper.js';
 import type { Tombstone } from '../catalog-step.js';
 
@@ -12,6 +13,8 @@ export interface DrainingStream {
   readonly tombstone: Tombstone;
   /** When the node was last seen to hold the stream after it had acknowledged to have forgotten it; undefined: never. */
   readonly takenUpTimeMs: number | undefined;
+  /** Why the last request about the stream failed; undefined: it did not fail. */
+  readonly problem: string | undefined;
 }
 
 export class DrainReport {
@@ -58,13 +61,13 @@ export class DrainReport {
     let drainedRevision = viewRevision;
     const takenUp: NamedStream[] = [];
     // The streams that must be named have the earliest drains. The others are named while there is room.
-    for (const { tombstone, takenUpTimeMs } of this.#streams) {
+    for (const { tombstone, takenUpTimeMs, problem } of this.#streams) {
       const { incarnation, drainRevision } = tombstone;
       const mustBeNamed = drainRevision <= reportedRevision;
       const hasRoom = takenUp.length < NAMED_MAX;
       if (mustBeNamed && !hasRoom) return undefined;
-      if (hasRoom && (mustBeNamed || takenUpTimeMs !== undefined)) {
-        takenUp.push({ incarnation, lastSeenTimeMs: takenUpTimeMs });
+      if (hasRoom && (mustBeNamed || (takenUpTimeMs ?? problem) !== undefined)) {
+        takenUp.push({ incarnation, lastSeenTimeMs: takenUpTimeMs, problem });
       } else drainedRevision = Math.min(drainedRevision, drainRevision - 1);
     }
     return { drainedRevision, takenUp };
@@ -72,14 +75,6 @@ export class DrainReport {
 
   /** The index of the first stream with this drain or a later one. */
   #firstAt(drainRevision: number): number {
-    let low = 0;
-    let high = this.#streams.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const { tombstone } = this.#streams[middle] as DrainingStream;
-      if (tombstone.drainRevision < drainRevision) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countUpTo(this.#streams, ({ tombstone }) => tombstone.drainRevision < drainRevision);
   }
 }

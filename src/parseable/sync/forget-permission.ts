@@ -7,8 +7,8 @@
  * - The stream and the pause of the cluster are read last, linearizably, and for every request. The watch may lag, and
  *   it reports neither holds nor pauses.
  * - Parseable knows a stream only by its name. While a stream drains, the time of creation shows whether the node holds
- *   the deleted incarnation or a later one, which must be spared (P12). A restored catalog, for example, still drains a
- *   stream that was purged and created again after the backup.
+ *   the deleted incarnation or a later one, which must be spared (P12). Only an operator who discards new writes gives
+ *   that one up too.
  * - After PURGED a node's memory may be stale, and only the bucket shows a later incarnation. {@link queryWindowEndMs} has
  *   the rules for that time.
  */
@@ -53,12 +53,6 @@ const OWNING = ['ACTIVE', 'DELETED', 'PURGING'] as const;
 /** One for each node. */
 export class ForgetPermission {
   readonly #deps: ForgetPermissionDeps;
-  /**
-   * Streams that this standalone node has been sent a delete for. The delete removes the metadata, and the next event
-   * creates the stream again with a new time. Such events were sent to the draining stream, and are dropped like those
-   * on an ingest node. A pause or a hold ends this rule, because the name may be in real use by the time it is lifted.
-   */
-  readonly #emptied = new WeakSet<Tombstone>();
   /** Streams whose objects were counted for the receipt. The purge finds none after the delete of a standalone node. */
   readonly #counted = new WeakSet<Tombstone>();
 
@@ -98,20 +92,16 @@ export class ForgetPermission {
   ): Promise<Permission> {
     const facts = await this.#readCatalog(tombstone, signal);
     if (facts.stream?.state !== 'PURGING') return 'over';
-    const isDiscarded = facts.stream.purge?.discardNewWrites === true || this.#emptied.has(tombstone);
+    const isDiscarded = facts.stream.purge?.discardNewWrites === true;
     const occupant = isDiscarded || entry === undefined ? 'none' : occupantOf(entry, facts);
     // The purge spares a later incarnation too, and adopts it.
     if (occupant === 'other') return 'absent';
     const permission = this.#passGate(tombstone, facts, occupant);
-    if (permission === 'over' || this.#deps.node.kind !== 'standalone' || entry === undefined)
-      return permission;
-    if (!this.#counted.has(tombstone)) {
-      await this.#deps.amender.recordContents(tombstone, signal);
-      this.#counted.add(tombstone);
-      return 'again';
-    }
-    this.#emptied.add(tombstone);
-    return permission;
+    const empties = permission !== 'over' && this.#deps.node.kind === 'standalone' && entry !== undefined;
+    if (!empties || this.#counted.has(tombstone)) return permission;
+    await this.#deps.amender.recordContents(tombstone, signal);
+    this.#counted.add(tombstone);
+    return 'again';
   }
 
   /**
@@ -153,7 +143,6 @@ export class ForgetPermission {
     });
     if (typeof verdict !== 'string') return verdict;
     if (verdict === 'not-committed' || verdict === 'not-owned') return 'over';
-    this.#emptied.delete(tombstone);
     throw new StreamProblem(WAITS[verdict]);
   }
 

@@ -7,8 +7,8 @@
  *   that time, because it takes a stream up again for any event that names it. Each such event restarts the deadline. A
  *   request with a lost answer may have hidden such an event: the deadline then restarts with the next answer.
  * - The reported revision lies below the drain of every stream that is not drained, and never above what the catalog
- *   has shown. Streams that the node has taken up again are named separately instead. Their clients may never stop, and
- *   must not delay the purges of other streams (P5).
+ *   has shown. Streams that fail, or that the node has taken up again, are named separately instead. This may never end,
+ *   and must not delay the purges of other streams (P5).
  * - An answer counts only for the tombstone that it was requested for, not for a later one of the same stream.
  * - A stream that failed waits for its own next try. The others continue.
  * - At most `tombstonesMax` streams wait at once. A stream that does not fit holds the reported revision down until
@@ -23,7 +23,7 @@ import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
 import type { Random } from '../../shared/random.js';
 import { RequestSchedule } from './request-schedule.js';
 import type { Report } from '../session-keeper.js';
-import { DrainReport } from './drain-report.js';
+import { DrainReport, type DrainingStream } from './drain-report.js';
 import type { Tombstone } from '../catalog-step.js';
 
 export interface ForgetPlanOptions {
@@ -65,8 +65,7 @@ export interface AnswerTimes {
   readonly wallMs: number;
 }
 
-interface Task {
-  readonly tombstone: Tombstone;
+interface Task extends DrainingStream {
   kind: Requirement['kind'];
   expiresMs: number;
   hasAcknowledged: boolean;
@@ -74,8 +73,8 @@ interface Task {
   isAccepted: boolean;
   /** Since when the node has not been seen to hold the stream. Undefined: it must acknowledge first. */
   quietSinceMs: number | undefined;
-  /** When the node was last seen to hold the stream after it had acknowledged; undefined: never. Wall clock. */
   takenUpTimeMs: number | undefined;
+  problem: string | undefined;
   attempts: number;
   /** The one request in flight. An answer to another one changes nothing. */
   request: ForgetRequest | undefined;
@@ -154,6 +153,7 @@ export class ForgetPlan {
       isAccepted: false,
       quietSinceMs: undefined,
       takenUpTimeMs: undefined,
+      problem: undefined,
       attempts: 0,
       request: undefined,
       isSent: false,
@@ -250,7 +250,7 @@ export class ForgetPlan {
     task.isSent = false;
     task.isAccepted = false;
     task.attempts = 0;
-    this.#failing.delete(task);
+    this.#setProblem(task, undefined);
     if (task.kind !== 'drain') {
       this.#remove(task);
       return;
@@ -292,19 +292,20 @@ export class ForgetPlan {
   }
 
   /** The node could not forget this stream. Other streams are not affected. */
-  failed(request: ForgetRequest, nowMs: number): void {
+  failed(request: ForgetRequest, nowMs: number, problem: string): void {
     const task = this.#taskOf(request);
     if (task === undefined) return;
     this.#unanswered(task);
     task.attempts += 1;
-    this.#failing.add(task);
+    this.#setProblem(task, problem);
     this.#putAt(task, nowMs + backoffMs(this.#options.backoff, task.attempts, this.#random));
   }
 
-  /** The request failed for a reason that concerns the whole node. It is repeated when the node is back. */
-  withdrawn(request: ForgetRequest, nowMs: number): void {
+  /** The request is repeated as soon as possible. `problem`: the whole node failed, perhaps only for this stream. */
+  withdrawn(request: ForgetRequest, nowMs: number, problem?: string): void {
     const task = this.#taskOf(request);
     if (task === undefined) return;
+    if (problem !== undefined) this.#setProblem(task, problem);
     this.#unanswered(task);
     this.#putAt(task, nowMs);
   }
@@ -352,6 +353,13 @@ export class ForgetPlan {
     task.takenUpTimeMs = wallMs;
     this.#heldAgain += 1;
     this.#draining.changed();
+  }
+
+  #setProblem(task: Task, problem: string | undefined): void {
+    if (task.problem !== problem) this.#draining.changed();
+    task.problem = problem;
+    if (problem === undefined) this.#failing.delete(task);
+    else this.#failing.add(task);
   }
 
   #putAt(task: Task, atMs: number): void {

@@ -4,13 +4,13 @@
  *
  * - A failure of the node pauses everything, for a time that doubles with jitter. A failure of one stream pauses only
  *   that stream. Both are retried until they succeed or the tombstone is released.
- * - An acknowledgement counts only from a node that has identified itself within the last half minute and has not
- *   failed since. An idle node is asked to identify itself at the same interval, and its state is therefore
- *   current.
+ * - A request is sent only to a node that has just identified itself, and that uses Sexton's store. An idle node is asked
+ *   every half minute, so that the status shows its problems before a purge is due.
  */
 import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
 import type { Clock } from '../../shared/clock.js';
 import { WakeUp } from '../../shared/condition.js';
+import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
 import type { Tombstone } from '../catalog-step.js';
@@ -24,13 +24,15 @@ import {
   type ParseableNode,
 } from '../parseable-node.js';
 import type { Report } from '../session-keeper.js';
+import type { StoreCheck } from '../store-check.js';
 import type { Permission } from './forget-permission.js';
 import { ForgetPlan, type ForgetRequest, type Requirement } from './forget-plan.js';
 import type { NodeStatus } from './status.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 
-/** How long an identification is valid. */
+/** How long an identification is valid for an idle node, and for a request. */
 const IDENTITY_MS = 30_000;
+const FRESH_IDENTITY_MS = 1_000;
 /** A node that failed within this time may have restarted during the end of a purge. */
 const RESTARTED_WITHIN_MS = 5 * MINUTE_MS;
 
@@ -42,6 +44,7 @@ export interface NodeWorkerOptions {
 
 export interface NodeWorkerDeps {
   readonly node: ParseableNode;
+  readonly stores: Pick<StoreCheck, 'difference'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -73,6 +76,8 @@ export class NodeWorker {
   #acknowledged = 0;
   #lastAcknowledgedTimeMs: number | undefined;
   #lastError: string | undefined;
+  /** How the node's store differed from Sexton's when the node last answered. */
+  #otherStore: string | undefined;
 
   constructor(deps: NodeWorkerDeps, options: NodeWorkerOptions) {
     this.#deps = deps;
@@ -124,6 +129,19 @@ export class NodeWorker {
     return this.#state;
   }
 
+  /** Why the node cannot be used. */
+  get problem(): string | undefined {
+    return this.#state === 'DOWN' ? `${this.node.url}: ${this.#lastError}` : undefined;
+  }
+
+  /** Why deleted streams must not begin to drain. A query node that is down delays no purge. */
+  get objection(): string | undefined {
+    const { url, kind } = this.node;
+    if (this.#otherStore !== undefined) return `${url} ${this.#otherStore}`;
+    if (this.#identity !== undefined || (kind === 'query' && this.#state === 'DOWN')) return undefined;
+    return `${url} has not answered the helper yet, so it is not known which store it uses`;
+  }
+
   /** Whether the node has answered since `sinceMs` (monotonic). */
   hasAnsweredSince(sinceMs: number): boolean {
     return this.#state === 'UP' && this.#identifiedMs > sinceMs;
@@ -173,13 +191,13 @@ export class NodeWorker {
 
   /** Does one step. Returns how long to wait before the next one. */
   async #turn(signal: AbortSignal): Promise<number> {
-    const { clock, node } = this.#deps;
-    const nowMs = clock.monotonicMs();
+    const nowMs = this.#deps.clock.monotonicMs();
     if (nowMs < this.#restUntilMs) return this.#restUntilMs - nowMs;
     let request: ForgetRequest | undefined;
     try {
-      if (nowMs - this.#identifiedMs >= IDENTITY_MS) {
-        this.#succeeded(await node.identify(signal));
+      const validMs = this.#plan.nextTimeMs() <= nowMs ? FRESH_IDENTITY_MS : IDENTITY_MS;
+      if (nowMs - this.#identifiedMs >= validMs) {
+        await this.#identify(signal);
         return 0;
       }
       request = this.#plan.due(nowMs);
@@ -191,6 +209,8 @@ export class NodeWorker {
     } catch (error) {
       if (error instanceof StreamProblem && request !== undefined) this.#streamFailed(request, error);
       else if (error instanceof NodeProblem) this.#nodeFailed(request, error);
+      // The leader has not said which store it uses. The catalog's status shows why.
+      else if (error instanceof SextonError && !signal.aborted) return FRESH_IDENTITY_MS;
       else throw error;
     }
     return 0;
@@ -236,8 +256,11 @@ export class NodeWorker {
     logger.debug({ node: node.url, prefix, incarnation, held }, 'stream forgotten');
   }
 
-  #succeeded(identity: NodeIdentity): void {
-    const { clock, node, logger } = this.#deps;
+  async #identify(signal: AbortSignal): Promise<void> {
+    const { clock, node, stores, logger } = this.#deps;
+    const identity = await node.identify(signal);
+    this.#otherStore = await stores.difference(identity.store, signal);
+    if (this.#otherStore !== undefined) throw new NodeProblem(this.#otherStore);
     const { mode, version, deploymentId } = identity;
     if (version !== this.#identity?.version && !isTestedVersion(version)) {
       logger.warn({ event: 'parseable.version_untested', node: node.url, version }, versionWarning(version));
@@ -259,7 +282,7 @@ export class NodeWorker {
     const { clock, node, logger } = this.#deps;
     const { prefix, incarnation } = request.tombstone;
     if (error instanceof DeleteUnfinished) this.#plan.accepted(request);
-    this.#plan.failed(request, clock.monotonicMs());
+    this.#plan.failed(request, clock.monotonicMs(), error.message);
     this.#lastError = error.message;
     if (request.attempts === 0) {
       logger.warn({ node: node.url, prefix, incarnation, problem: error.message }, 'stream not forgotten');
@@ -268,7 +291,7 @@ export class NodeWorker {
 
   #nodeFailed(request: ForgetRequest | undefined, error: NodeProblem): void {
     const { clock, node, logger, random } = this.#deps;
-    if (request !== undefined) this.#plan.withdrawn(request, clock.monotonicMs());
+    if (request !== undefined) this.#plan.withdrawn(request, clock.monotonicMs(), error.message);
     this.#plan.advance(clock.monotonicMs());
     this.#failures += 1;
     this.#failedMs = clock.monotonicMs();
@@ -277,7 +300,7 @@ export class NodeWorker {
     if (this.#state !== 'DOWN' || this.#lastError !== error.message) {
       logger.warn(
         { event: 'parseable.node_down', node: node.url, problem: error.message },
-        'cannot reach the node',
+        'cannot use the node',
       );
     }
     this.#state = 'DOWN';

@@ -15,6 +15,8 @@ export interface ParseableSyncSettings {
   readonly discover: string | undefined;
   readonly credentials: Credentials;
   readonly deploymentId: string | undefined;
+  /** Pairs of names for one store: see store-check.ts. */
+  readonly sameStores?: readonly string[];
   /** In a deployment with tenants: the tenant of the credentials, '' for the default one. Undefined: not known. */
   readonly tenant?: string | undefined;
   /**

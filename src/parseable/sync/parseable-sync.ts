@@ -7,7 +7,7 @@
  *                              SessionKeeper (one per ingest node) --keep-alive--> Sexton's leader
  */
 import { setMaxListeners } from 'node:events';
-import type { SextonClient, Timed, WatchItem } from '../../client/index.js';
+import type { NodeProblems, SextonClient, Timed, WatchItem } from '../../client/index.js';
 import { onAbort } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
@@ -20,6 +20,7 @@ import type { ComparisonClient } from '../compare/stream-actions.js';
 import type { HttpPort } from '../http-call.js';
 import { ParseableNode, type NodeKind } from '../parseable-node.js';
 import { SessionKeeper, type SessionPort } from '../session-keeper.js';
+import { StoreCheck } from '../store-check.js';
 import { Discovery } from './discovery.js';
 import { ForgetPermission, queryWindowEndMs } from './forget-permission.js';
 import type { Requirement } from './forget-plan.js';
@@ -35,7 +36,9 @@ import { ReceiptAmender, type AmenderClient } from './receipt-amender.js';
 import type { NodeStatus, SyncStatus } from './status.js';
 
 export interface ParseableSyncDeps {
-  readonly client: Pick<SextonClient, 'watchStreams' | 'listPurgesPage'> & ComparisonClient & AmenderClient;
+  readonly client: Pick<SextonClient, 'watchStreams' | 'listPurgesPage' | 'leaderStatus'> &
+    ComparisonClient &
+    AmenderClient;
   readonly sessions: SessionPort;
   /** Called once for each node. */
   readonly openHttp: () => HttpPort;
@@ -59,6 +62,8 @@ export class ParseableSync {
   readonly #settings: ParseableSyncSettings;
   readonly #deps: ParseableSyncDeps;
   readonly #members = new Map<string, Member>();
+  readonly #queryWorkers: NodeWorker[] = [];
+  readonly #stores: StoreCheck;
   readonly #follower: CatalogFollower;
   readonly #amender: ReceiptAmender;
   readonly #discovery: Discovery | undefined;
@@ -71,6 +76,7 @@ export class ParseableSync {
     this.#settings = resolveSettings(settings);
     this.#deps = deps;
     const { client, clock, random, logger } = deps;
+    this.#stores = new StoreCheck(settings.sameStores ?? [], deps);
     this.#amender = new ReceiptAmender({ client, clock, random, logger, backoff: BACKOFF });
     this.#follower = new CatalogFollower(
       { client, clock, random, logger, backoff: BACKOFF },
@@ -158,11 +164,13 @@ export class ParseableSync {
     const worker: NodeWorker = new NodeWorker(
       {
         node,
+        stores: this.#stores,
         clock,
         random,
         logger,
         permission: (...args) => permission.obtain(...args),
-        onChange: () => keeper?.notify(),
+        onChange: () =>
+          keeper === undefined ? this.#each((each) => each.keeper?.notify()) : keeper.notify(),
         onMissed: (tombstone) => {
           if (kind === 'query') amender.queryNodeMissed(url, tombstone);
         },
@@ -183,10 +191,24 @@ export class ParseableSync {
               member.viewRevision === 0 ? undefined : worker.report(member.viewRevision, reported),
             hasAnsweredSince: (sinceMs) => worker.hasAnsweredSince(sinceMs),
             isNodeDown: () => worker.state === 'DOWN',
+            problems: () => this.#problemsOf(worker),
           });
     const member: Member = { kind, isListed: false, viewRevision: 0, worker, keeper };
     this.#members.set(url, member);
+    if (kind === 'query') this.#queryWorkers.push(worker);
     this.#start?.(member);
+  }
+
+  /** Query nodes have no sessions, so every session reports for them too. One query node that works is enough. */
+  #problemsOf(worker: NodeWorker): NodeProblems {
+    const objecting = this.#queryWorkers.find(({ objection }) => objection !== undefined);
+    const failing = this.#queryWorkers.every(({ state }) => state === 'DOWN')
+      ? this.#queryWorkers[0]
+      : objecting;
+    return {
+      nodeProblem: worker.problem ?? failing?.problem,
+      objection: worker.objection ?? objecting?.objection,
+    };
   }
 
   #onItem(item: Timed<WatchItem>): void {
@@ -277,10 +299,7 @@ export class ParseableSync {
   #queryNodeBeside(node: ParseableNode): ParseableNode | undefined {
     const deploymentId = this.#members.get(node.url)?.worker.identity?.deploymentId;
     if (deploymentId === undefined) return undefined;
-    for (const { kind, worker } of this.#members.values()) {
-      if (kind === 'query' && worker.identity?.deploymentId === deploymentId) return worker.node;
-    }
-    return undefined;
+    return this.#queryWorkers.find(({ identity }) => identity?.deploymentId === deploymentId)?.node;
   }
 
   #each(act: (member: Member) => void): void {

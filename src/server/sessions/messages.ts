@@ -41,6 +41,7 @@ const UPLOAD_DEADLINE: DurationBounds = {
 const SESSION_ID_CHARACTERS_MAX = 64;
 /** Enough characters to distinguish two clusters of the same name, and few enough to type. */
 const CLUSTER_MARK_CHARACTERS = 8;
+const SENTENCE_CHARACTERS_MAX = 1_024;
 const UINT32_MAX = 0xffff_ffff;
 
 export function fromOpenSession(request: OpenSessionRequest__Output): WriteRequest<OpenSession> {
@@ -90,6 +91,8 @@ export function fromKeepAlive(
   if (!renewOnly) safeInteger(drainedRevision, 'drained_revision', violations);
   safeInteger(countsDeletesUpTo, 'counts_deletes_up_to', violations);
   const takenUp = renewOnly ? [] : takenUpOf(frame, violations);
+  const objection = sentenceOf(frame.objection, 'objection', violations);
+  const nodeProblem = sentenceOf(frame.nodeProblem, 'node_problem', violations);
   if (!Number.isSafeInteger(frame.sequence) || frame.sequence <= after) {
     violations.add(
       'sequence',
@@ -97,7 +100,23 @@ export function fromKeepAlive(
     );
   }
   violations.throwIfAny();
-  return { drainedRevision, takenUp, renewOnly, countsDeletes, countsDeletesUpTo, nodeDown, libraryLevel };
+  return {
+    drainedRevision,
+    takenUp,
+    renewOnly,
+    countsDeletes,
+    countsDeletesUpTo,
+    nodeDown,
+    nodeProblem,
+    objection,
+    libraryLevel,
+  };
+}
+
+function sentenceOf(text: string, field: string, violations: Violations): string | undefined {
+  if (text.length > SENTENCE_CHARACTERS_MAX)
+    violations.add(field, `is longer than ${SENTENCE_CHARACTERS_MAX} characters`);
+  return unlessEmpty(text);
 }
 
 function takenUpOf({ takenUp }: KeepAliveRequest__Output, violations: Violations): readonly TakenUpStream[] {
@@ -109,7 +128,7 @@ function takenUpOf({ takenUp }: KeepAliveRequest__Output, violations: Violations
     return [];
   }
   const seen = new Set<number>();
-  return takenUp.map(({ incarnation, lastSeenTime }, at) => {
+  return takenUp.map(({ incarnation, lastSeenTime, undrained, problem }, at) => {
     const isNew = Number.isSafeInteger(incarnation) && incarnation > 0 && !seen.has(incarnation);
     if (!isNew)
       violations.add(
@@ -121,7 +140,12 @@ function takenUpOf({ takenUp }: KeepAliveRequest__Output, violations: Violations
     const isTime =
       Number.isSafeInteger(lastSeenTimeMs) && lastSeenTimeMs >= 0 && lastSeenTimeMs <= TIME_MS_MAX;
     if (!isTime) violations.add(`taken_up[${at}].last_seen_time`, 'must be a time from 1970 to 9999');
-    return { incarnation, lastSeenTimeMs: isTime ? lastSeenTimeMs : 0 };
+    return {
+      incarnation,
+      lastSeenTimeMs: isTime ? lastSeenTimeMs : 0,
+      isUndrained: undrained,
+      problem: sentenceOf(problem, `taken_up[${at}].problem`, violations),
+    };
   });
 }
 

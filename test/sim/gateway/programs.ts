@@ -197,6 +197,7 @@ export function followingHelper(deps: ProgramDeps): ParseableSync {
       client: {
         guards: client.guards,
         watchStreams: (...args) => client.watchStreams(...args),
+        leaderStatus: (...args) => client.leaderStatus(...args),
         listStreams: (...args) => client.listStreams(...args),
         listPurgesPage: (...args) => client.listPurgesPage(...args),
         getStream: (...args) => client.getStream(...args),

@@ -9,6 +9,7 @@ import type {
   AuditInput,
   AuditItem,
   DeleteStreamInput,
+  LeaderStatus,
   PurgePage,
   SessionLeaseEnd,
   Stream,
@@ -49,6 +50,8 @@ export class FakeCatalog {
   readMayEnd: Promise<void> | undefined;
   /** What a read fails with. */
   readProblem: SextonError | undefined;
+  /** As the leader describes its store. */
+  objectStore = 's3://logs at http://minio:9000';
   #wakeUp: Deferred<void> = deferred();
   #events: Timed<WatchItem>[] = [];
   #broken: SextonError | undefined;
@@ -70,6 +73,7 @@ export class FakeCatalog {
         input?.states ?? (input?.showDeleted === true ? STREAM_STATES : ['ACTIVE']),
         input?.namePrefix ?? '',
       ),
+    leaderStatus: async () => ({ objectStore: { description: this.objectStore } }) as LeaderStatus,
     listPurgesPage: async () => ({ summary: { clusterPaused: this.isPaused } }) as PurgePage,
     adoptStream: async (input) => {
       this.adoptions.push(input);

@@ -57,6 +57,9 @@ export abstract class ParseableModel {
   /** The node in the keys of its objects. */
   protected abstract readonly id: string;
 
+  /** Where the node says that its data is. Undefined: it does not say. */
+  store: string | undefined;
+
   protected constructor(mode: Mode) {
     this.mode = mode;
   }
@@ -104,7 +107,13 @@ export abstract class ParseableModel {
     switch (`${method} ${path}`) {
       case 'GET /api/v1/about': {
         const { version, mode, deploymentId } = this;
-        return json({ version, mode, deploymentId, staging: '/staging' });
+        return json({
+          version,
+          mode,
+          deploymentId,
+          staging: '/staging',
+          store: this.store && { path: this.store },
+        });
       }
       case 'GET /api/v1/cluster/info':
         return this.mode === 'Distributed (Query)' ? json(this.clusterInfo) : NO_ROUTE;

@@ -180,7 +180,9 @@ describe('the leader, of streams that live on', () => {
     const view = await leader.cluster.leaderView();
     expect(view?.clientsStillSending).toBe(1);
     const alarm = view?.alarms.find(({ kind }) => kind === 'CLIENTS_STILL_SENDING');
-    expect(alarm?.message).toMatch(/^1 purges wait because clients still send.*--discard-new-writes'$/);
+    expect(alarm?.message).toMatch(
+      /^1 purges wait because clients still send.*--discard-new-writes'\. This alarm ends/,
+    );
   });
 });
 

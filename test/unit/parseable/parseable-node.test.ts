@@ -221,7 +221,9 @@ describe('the streams of a node', () => {
 describe('the identity of a node', () => {
   it('is what the node reports', async () => {
     const fake = await start();
+    fake.store = 'http://user:secret@minio:9000/logs';
     expect(await nodeOf(fake).identify(never)).toEqual({
+      store: 'http://minio:9000/logs',
       mode: 'Distributed (Ingest)',
       deploymentId: fake.deploymentId,
       version: 'v2.9.5',

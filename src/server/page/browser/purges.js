@@ -141,7 +141,7 @@ function reasonOf(row, nowMs) {
     nextTimeMs > nowMs
       ? h('span', { title: exactTime(nextTimeMs) }, `in ${duration(nextTimeMs - nowMs)}`)
       : 'now';
-  if (row.isHeld) return 'Nothing is removed until an admin releases the hold';
+  if (row.isHeld) return 'The purge waits until an admin releases the hold';
   if (row.pause !== null) return pauseText('Paused', row.pause, nowMs);
   if (row.awaitsApproval) return 'Waits for the approval of an admin';
   if (phase === 'WAITING') return ['begins ', next];

@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { sessionAlarms } from '../../../../src/node/status/session-alarms.js';
+import type { SessionReport } from '../../../../src/node/api/session-api.js';
 import { World } from './session-world.js';
 
 const NODE = 'http://ingest-1:8000';
@@ -38,5 +40,82 @@ describe('objections', () => {
     expect(world.service.objectionTo(web)).toBeUndefined();
     await world.keepAlive(id, 0, { objection: 'not now', scope: { namePrefixes: ['web'] } });
     expect([web, api].map((stream) => world.service.objectionTo(stream))).toEqual(['not now', undefined]);
+  });
+});
+
+describe('alarms', () => {
+  const HELPER = { coversEarlier: true, ttlMs: 120_000, uploadDeadlineMs: 1_000 };
+  const alarms = () =>
+    sessionAlarms(world.service.troubles()).map(({ kind, message }) => `${kind}: ${message}`);
+
+  async function reportFor(ms: number, id: number, revision = 0, fields: Partial<SessionReport> = {}) {
+    for (let passedMs = 0; passedMs < ms; passedMs += 10_000) {
+      await world.clock.advance(10_000);
+      await world.keepAlive(id, revision, fields);
+    }
+  }
+
+  it('name the problem of a node although no purge waits, and end with it', async () => {
+    const id = world.open(HELPER, NODE);
+    await world.keepAlive(id, 0, { nodeDown: true, nodeProblem: `${NODE}: refuses the credentials` });
+    expect(alarms()).toEqual([expect.stringMatching(/^INGEST_NODE_DOWN: \S+ refuses the credentials\./)]);
+    await world.keepAlive(id, 0);
+    expect(alarms()).toEqual([]);
+  });
+
+  it('name a node that the helper has left out, until it is released', async () => {
+    const [kept, sessionId] = [world.open(HELPER, 'http://kept'), world.open(HELPER, NODE)];
+    await reportFor(30_000, kept);
+    expect(alarms()).toEqual([expect.stringContaining(`'sexton parseable release ${NODE}'`)]);
+    world.apply({ kind: 'closeSession', sessionId, settled: false });
+    expect(alarms()).toEqual([]);
+  });
+
+  it('show a helper that is gone, also after its sessions have expired', async () => {
+    world.open({ ...HELPER, ttlMs: 40_000 }, NODE);
+    await world.clock.advance(31_000);
+    expect(alarms()).toEqual([expect.stringMatching(/^HELPER_GONE: .* 30 s, and purges wait/)]);
+    await world.clock.advance(20_000);
+    expect(alarms()).toEqual([expect.stringMatching(/^HELPER_GONE: .* no longer wait/)]);
+    world.open(HELPER, NODE);
+    expect(alarms()).toEqual([]);
+  });
+
+  it('show that the last gateway is gone, however it has ended', async () => {
+    const [one, two] = [world.open({}, 'gateway a'), world.open({}, 'gateway b')];
+    world.apply({ kind: 'closeSession', sessionId: one, settled: true });
+    await reportFor(30_000, two, two);
+    expect(alarms()).toEqual([]);
+    world.apply({ kind: 'closeSession', sessionId: two, settled: true });
+    await world.clock.advance(31_000);
+    expect(alarms()).toEqual([expect.stringMatching(/^GATEWAY_GONE/)]);
+  });
+
+  it('give the cause of an overdue purge, which delays no other and cannot be discarded', async () => {
+    const id = world.open(HELPER, NODE);
+    const [web, api] = [world.draining('web'), world.draining('api')];
+    const discarding = { ...web, purge: { ...web.purge, discardNewWrites: true } };
+    const revision = world.catalog.index;
+    const named = { incarnation: web.incarnation, lastSeenTimeMs: 0, isUndrained: true };
+    const failing = { takenUp: [{ ...named, problem: 'answered 500' }] };
+    await world.keepAlive(id, revision, failing);
+    expect([discarding, api].map((stream) => world.service.readyToBegin(stream))).toEqual([false, true]);
+    expect(world.service.waitingFor(web)).toMatchObject({ count: 1, nodeIds: [NODE], takenUp: [] });
+    await reportFor(60_000, id, revision, failing);
+    expect([alarms(), world.service.totals().stillSentTo]).toEqual([[], 0]);
+    await reportFor(10_000, id, revision, failing);
+    expect(alarms()).toEqual([`PURGE_OVERDUE: the purge of web has waited 1 min for ${NODE}: answered 500`]);
+    await world.keepAlive(id, revision, { takenUp: [named] });
+    expect(alarms()).toEqual([]);
+    await world.keepAlive(id, revision, { takenUp: [{ ...named, isUndrained: false }] });
+    expect(world.freed).toEqual(['web']);
+  });
+
+  it('name a purge whose attempts keep failing', () => {
+    const web = world.draining('web');
+    const failing = { ...web, purge: { ...web.purge, attempts: 10, lastError: 'timeout' } };
+    expect(sessionAlarms(world.service.troubles(), failing)).toMatchObject([
+      { kind: 'PURGE_OVERDUE', message: 'the purge of web has failed 10 times: timeout' },
+    ]);
   });
 });

@@ -10,7 +10,11 @@ function streamAt(
   takenUpTimeMs?: number,
 ): DrainingStream & { takenUpTimeMs: number | undefined } {
   const incarnation = drainRevision + VIEW;
-  return { tombstone: tombstoneOf(`s${drainRevision}/`, drainRevision, incarnation), takenUpTimeMs };
+  return {
+    tombstone: tombstoneOf(`s${drainRevision}/`, drainRevision, incarnation),
+    takenUpTimeMs,
+    problem: undefined,
+  };
 }
 
 function reportOf(...streams: readonly DrainingStream[]): DrainReport {

@@ -311,7 +311,7 @@ describe('sexton parseable sync', () => {
     expect(store.keys('web/')).toEqual([]);
   });
 
-  it('raises an alarm while a purge waits for a node that is down', async () => {
+  it('raises an alarm about a node that is down before any purge is due', async () => {
     const [up, down] = [await node(), await node()];
     await down.stop();
     const { sync } = help([up, down], [], 5_000);
@@ -319,10 +319,9 @@ describe('sexton parseable sync', () => {
     await until(() => (sync.status().nodes[1]?.state === 'DOWN' ? true : undefined));
     const alarm = async () =>
       (await client.leaderStatus()).alarms.find(({ kind }) => kind === 'INGEST_NODE_DOWN');
-    expect(await alarm()).toBeUndefined();
+    expect((await until(alarm)).message).toContain(`'sexton parseable release ${down.url}'`);
     await createWeb();
     await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
-    expect((await until(alarm)).message).toContain(`are down: ${down.url}. Start`);
     await down.listen();
     await untilPurged();
     expect(await alarm()).toBeUndefined();
@@ -363,7 +362,7 @@ describe('sexton parseable sync', () => {
   it('no longer waits for a node that an operator has released', async () => {
     const gone = await node();
     await gone.stop();
-    const { sync } = help([gone], [], 5_000);
+    const { sync } = help([gone], [], 3_600_000);
     await untilHeld([gone]);
     await createWeb();
     await client.deleteStream({ name: 'web', gracePeriodMs: 0 });

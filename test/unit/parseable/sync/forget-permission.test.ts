@@ -89,6 +89,57 @@ describe.each(Object.entries(GUARDS))('%s', (_name, guard) => {
   });
 });
 
+describe('a node with another store', () => {
+  const [OURS, OTHER] = ['http://minio:9000/logs', 'http://minio:9000/original'];
+  const problemsOf = (fake: FakeParseable) => sessions.holders.get(fake.url)?.problems();
+
+  it.each(Object.keys(FLAGS) as Mode[])(
+    'gets no delete in mode %s, even right after it has moved',
+    async (mode) => {
+      const fake = await holding(mode);
+      fake.store = OURS;
+      const sync = help(fake);
+      await clock.advance(2_000);
+      expect(statusOf(sync, fake).state).toBe('UP');
+      fake.store = OTHER;
+      if (mode === 'Distributed (Query)') catalog.purged('web', clock.wallMs() + MINUTE_MS);
+      else catalog.drain('web');
+      await clock.advance(2 * DEADLINE_MS);
+      expect(fake.deletes).toEqual([]);
+      expect(statusOf(sync, fake).lastError).toContain(`--same-store '${OTHER}=${OURS}'`);
+    },
+  );
+
+  it('does not count as drained although it lacks the stream', async () => {
+    const fake = await node();
+    fake.store = OTHER;
+    const revision = catalog.drain('web');
+    help(fake);
+    await clock.advance(2 * DEADLINE_MS);
+    expect(sessions.holdsUp(fake.url, revision)).toBe(true);
+  });
+
+  it('keeps streams DELETED until every node is known to use the right one', async () => {
+    const [ingest, query] = [await node(), await node('Distributed (Query)')];
+    [ingest.store, query.store] = [OURS, OTHER];
+    await ingest.stop();
+    run({ ingestNodes: [ingest.url], queryNodes: [query.url] });
+    await clock.advance(2_000);
+    expect(problemsOf(ingest)?.objection).toContain(`${ingest.url} has not answered`);
+    await ingest.listen();
+    await query.stop();
+    await clock.advance(MINUTE_MS);
+    expect(problemsOf(ingest)?.objection).toContain(`${query.url} stores its data in ${OTHER}`);
+    query.store = OURS;
+    await query.listen();
+    await clock.advance(2 * MINUTE_MS);
+    expect(problemsOf(ingest)).toEqual({});
+    await query.stop();
+    await clock.advance(MINUTE_MS);
+    expect(problemsOf(ingest)).toEqual({ nodeProblem: expect.stringContaining(query.url) as string });
+  });
+});
+
 describe('a later incarnation of a draining stream', () => {
   it.each<Mode>(['Standalone', 'Distributed (Ingest)'])(
     'is left alone in mode %s, and delays no purge',
@@ -103,21 +154,16 @@ describe('a later incarnation of a draining stream', () => {
     },
   );
 
-  it("is dropped if it came from the helper's own delete on a standalone node, unless a pause lay between", async () => {
+  it("is left alone after the helper's own delete on a standalone node", async () => {
     const fake = await holding('Standalone');
-    catalog.drain('web');
+    const revision = catalog.drain('web');
     help(fake);
     await clock.runUntil(() => fake.deletes.length === 1);
     fake.createdAt.set('web', afterTombstone(MINUTE_MS));
     fake.post('web');
-    await clock.advance(MINUTE_MS);
-    expect(fake.deletes).toHaveLength(2);
-    catalog.isPaused = true;
-    fake.post('web');
-    await clock.advance(MINUTE_MS);
-    catalog.isPaused = false;
     await clock.advance(2 * DEADLINE_MS);
-    expect(fake.deletes).toHaveLength(2);
+    expect(fake.deletes).toHaveLength(1);
+    expect(sessions.holdsUp(fake.url, revision)).toBe(false);
   });
 
   it.each([afterTombstone(2_000), 'unreadable'])(

@@ -116,7 +116,7 @@ class World {
         const { ask } = request;
         if (each.kind === 'lose') this.plan.withdrawn(ask, this.nowMs);
         else {
-          this.plan.failed(ask, this.nowMs);
+          this.plan.failed(ask, this.nowMs, 'answered 500');
           const { prefix, incarnation } = ask.tombstone;
           // A failure for an earlier incarnation does not delay the next one.
           if (this.facts.get(prefix)?.incarnation === incarnation)

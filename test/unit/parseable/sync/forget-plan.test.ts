@@ -125,7 +125,7 @@ describe('a stream that drains', () => {
     const plan = planWith(['web/', 50]);
     const lost = ask(plan, 0);
     plan.sent(lost);
-    plan.failed(lost, 0);
+    plan.failed(lost, 0, 'answered 500');
     answer(plan, 1_000, true);
     expect(plan.counts()).toMatchObject({ takenUp: 0, heldAgain: 0, settling: 1 });
   });
@@ -153,12 +153,12 @@ describe('answers', () => {
 
   it('that failed are requested again after increasing delays, and delay no other stream', () => {
     const plan = planWith(['web/', 50], ['app/', 60]);
-    plan.failed(ask(plan, 0), 0);
+    plan.failed(ask(plan, 0), 0, 'answered 500');
     expect(ask(plan, 0).tombstone.prefix).toBe('app/');
     expect(plan.due(749)).toBeUndefined();
     const again = ask(plan, 750);
     expect(again.attempts).toBe(1);
-    plan.failed(again, 750);
+    plan.failed(again, 750, 'answered 500');
     expect(plan.due(750 + 1_499)).toBeUndefined();
     expect(plan.counts().failing).toEqual(['web/']);
     expect(answer(plan, 750 + 1_500, true).tombstone.prefix).toBe('web/');
@@ -226,7 +226,7 @@ describe('a query node', () => {
   it('that was not reached in its window counts as missed once, and is then checked for a stale entry', () => {
     const plan = new ForgetPlan(OPTIONS, fixed);
     inWindow(plan, 100);
-    plan.failed(ask(plan, 0), 0);
+    plan.failed(ask(plan, 0), 0, 'answered 500');
     expect(plan.nextTimeMs()).toBe(100);
     expect(ask(plan, 100).kind).toBe('stale');
     expect(plan.counts()).toMatchObject({ missed: 1, pending: 0 });

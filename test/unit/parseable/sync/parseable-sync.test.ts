@@ -155,13 +155,16 @@ describe('an ingest node', () => {
     await clock.advance(60 * MINUTE_MS);
     expect(statusOf(sync, ingest)).toMatchObject({ state: 'UP', pending: 1, settling: 0 });
     expect(statusOf(sync, ingest).lastError).toBe('answered 500: cannot remove bad (bad/)');
-    expect(sessions.drained(ingest.url)).toBe(bad - 1);
+    expect(sessions.drained(ingest.url)).toBe(catalog.revision);
+    expect(sessions.named.get(ingest.url)).toMatchObject([{ problem: 'answered 500: cannot remove bad' }]);
+    expect(sessions.holdsUp(ingest.url, bad)).toBe(true);
     const tries = ingest.deletes.filter((path) => path.includes('bad')).length;
     expect(tries).toBeGreaterThan(50);
     expect(tries).toBeLessThan(150);
     ingest.poisoned.clear();
     await clock.advance(2 * MINUTE_MS + DEADLINE_MS);
     expect(sessions.drained(ingest.url)).toBe(catalog.revision);
+    expect(sessions.holdsUp(ingest.url, bad)).toBe(false);
     expect(statusOf(sync, ingest).lastError).toBe('');
   });
 

@@ -14,6 +14,8 @@ function frame(fields: object = {}): KeepAliveRequest__Output {
     takenUp: [],
     renewOnly: false,
     nodeDown: false,
+    nodeProblem: '',
+    objection: '',
     libraryLevel: 0,
     countsDeletes: false,
     countsDeletesUpTo: 0,
@@ -24,6 +26,8 @@ function frame(fields: object = {}): KeepAliveRequest__Output {
 const takenUp = (incarnation: number, lastSeenTime: object | null = { seconds: 5, nanos: 0 }): object => ({
   incarnation,
   lastSeenTime,
+  undrained: false,
+  problem: '',
 });
 
 /** The fields that an error names. */
@@ -39,6 +43,20 @@ function fieldsOf(fields: object, after = 1): readonly string[] {
 }
 
 describe('a keep-alive', () => {
+  it('limits the length of its sentences', () => {
+    const sentences = (text: string) => ({
+      objection: text,
+      nodeProblem: text,
+      takenUp: [{ ...takenUp(3), problem: text }],
+    });
+    expect(fieldsOf(sentences('x'.repeat(1_024)))).toEqual([]);
+    expect(fieldsOf(sentences('x'.repeat(1_025)))).toEqual([
+      'taken_up[0].problem',
+      'objection',
+      'node_problem',
+    ]);
+  });
+
   it('reports a revision, and streams with the time in whole milliseconds', () => {
     const named = [
       takenUp(3, { seconds: 1, nanos: 234_999_999 }),
@@ -48,9 +66,9 @@ describe('a keep-alive', () => {
     expect(fromKeepAlive(frame({ takenUp: named }), 1)).toEqual({
       drainedRevision: 7,
       takenUp: [
-        { incarnation: 3, lastSeenTimeMs: 1_234 },
-        { incarnation: 4, lastSeenTimeMs: 0 },
-        { incarnation: 5, lastSeenTimeMs: 0 },
+        { incarnation: 3, lastSeenTimeMs: 1_234, isUndrained: false },
+        { incarnation: 4, lastSeenTimeMs: 0, isUndrained: false },
+        { incarnation: 5, lastSeenTimeMs: 0, isUndrained: false },
       ],
       renewOnly: false,
       nodeDown: false,

@@ -1,0 +1,90 @@
+/** Alarms about the programs that hold sessions, and about purges that take too long. Pure. */
+import type { StreamRecord } from '../../catalog/types.js';
+import { quoted } from '../../shared/text.js';
+import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
+import type { AlarmKind, AlarmView } from '../api/alarm.js';
+import type { OverduePurge, SessionTroubles } from '../api/session-api.js';
+
+const NAMED_MAX = 5;
+
+/** `failing`: a purge whose attempts keep failing. */
+export function sessionAlarms(troubles: SessionTroubles, failing?: StreamRecord): readonly AlarmView[] {
+  const overdue = [
+    ...(failing === undefined ? [] : [failingText(failing)]),
+    ...troubles.overdue.map(overdueText),
+  ];
+  const messages: readonly (readonly [AlarmKind, string | undefined])[] = [
+    ['INGEST_NODE_DOWN', unusableText(troubles)],
+    ['HELPER_GONE', helperText(troubles)],
+    ['GATEWAY_GONE', gatewayText(troubles)],
+    ['PURGE_OVERDUE', overdue.length === 0 ? undefined : some(overdue)],
+  ];
+  return messages.flatMap(([kind, message]) =>
+    message === undefined ? [] : [{ kind, memberId: undefined, message, raisedMs: undefined }],
+  );
+}
+
+function unusableText({ unusableNodes }: SessionTroubles): string | undefined {
+  if (unusableNodes.length === 0) return undefined;
+  const problems = some(unusableNodes.map(({ problem }) => problem));
+  const nodeIds = unusableNodes.flatMap(({ nodeId }) => nodeId ?? []);
+  if (nodeIds.length === 0) return problems;
+  // The command is not filled in for several nodes: the operator must decide about each one.
+  const command = releaseCommand(nodeIds.length === 1 ? nodeIds : ['URL']);
+  return `${problems}. Purges cannot finish until this is corrected. If a node was removed for good, run ${command}`;
+}
+
+function helperText({ unreportedNodeIds, helperSilentMs }: SessionTroubles): string | undefined {
+  const command = releaseCommand(unreportedNodeIds.slice(0, NAMED_MAX));
+  if (helperSilentMs !== undefined) {
+    const silence = `the helper has not reported for ${durationText(helperSilentMs)}`;
+    const advice = "Start 'sexton parseable sync' or 'sexton parseable run', or see its log";
+    return unreportedNodeIds.length === 0
+      ? `${silence}. Its sessions have expired, so purges no longer wait for Parseable's nodes. ${advice}`
+      : `${silence}, and purges wait for it until its sessions expire. ${advice}`;
+  }
+  if (unreportedNodeIds.length === 0) return undefined;
+  return (
+    `the helper runs, but no longer reports for ${some(unreportedNodeIds, ', ')}, and purges wait for every node. ` +
+    `If a node was removed for good, run ${command}. Otherwise add it to the helper's flags again`
+  );
+}
+
+function gatewayText({ gatewaySilentMs }: SessionTroubles): string | undefined {
+  if (gatewaySilentMs === undefined) return undefined;
+  return (
+    `no gateway has reported for ${durationText(gatewaySilentMs)}, so clients may be unable to reach Parseable. ` +
+    "Start 'sexton parseable gateway' or 'sexton parseable run', or see its log. " +
+    'If you have removed the last gateway on purpose, this alarm ends after a day'
+  );
+}
+
+function overdueText(purge: OverduePurge): string {
+  const { nodeId, waitedMs, problem } = purge;
+  const cause = problem ?? 'its session has not reported the stream as drained; see the log of its program';
+  return `the purge of ${nameOf(purge)} has waited ${durationText(waitedMs)} for ${nodeId}: ${cause}`;
+}
+
+function failingText(stream: StreamRecord): string {
+  return `the purge of ${nameOf(stream)} has failed ${stream.purge.attempts} times: ${stream.purge.lastError}`;
+}
+
+function nameOf({ tenant, name }: Pick<StreamRecord, 'tenant' | 'name'>): string {
+  return tenant === '' ? name : `${tenant}/${name}`;
+}
+
+function releaseCommand(nodeIds: readonly string[]): string {
+  const words = nodeIds.map((nodeId) => (/^[\w:/.-]+$/.test(nodeId) ? nodeId : quoted(nodeId)));
+  return `'sexton parseable release ${words.join(' ')}'`;
+}
+
+function some(texts: readonly string[], separator = '; '): string {
+  const more = texts.length > NAMED_MAX ? `${separator}and ${texts.length - NAMED_MAX} more` : '';
+  return texts.slice(0, NAMED_MAX).join(separator) + more;
+}
+
+/** Coarse, so that the text of an alarm does not change with every request. */
+function durationText(ms: number): string {
+  if (ms < MINUTE_MS) return `${Math.floor(ms / (30 * SECOND_MS)) * 30} s`;
+  return `${Math.floor(ms / MINUTE_MS)} min`;
+}
