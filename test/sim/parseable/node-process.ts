@@ -55,7 +55,7 @@ const STREAM_PATH = /^\/api\/v1\/logstream\/([^/]+)(?:\/(sync|info))?$/;
 
 export function about(mode: string, { namesTenant }: NodeRequest, version = 'v2.9.5'): NodeAnswer {
   if (namesTenant === true) return { status: 400, body: 'Unexpected header found- x-p-tenant' };
-  return ok(JSON.stringify({ version, mode, deploymentId: DEPLOYMENT_ID, store: { path: 'simulated' } }));
+  return ok(JSON.stringify({ version, mode, deploymentId: DEPLOYMENT_ID }));
 }
 
 export function ok(body = ''): NodeAnswer {
