@@ -66,7 +66,13 @@ const GATEWAY_FLAGS = [
     1_000,
     10 * MINUTE_MS,
   ),
-  durationFlag('--connect-timeout <duration>', 'time limit to connect to a node', '2s', 100, MINUTE_MS),
+  durationFlag(
+    '--connect-timeout <duration>',
+    'time limit to connect to a node, and for its liveness check',
+    '2s',
+    100,
+    MINUTE_MS,
+  ),
   durationFlag(
     '--idle-timeout <duration>',
     'close a connection after this long without a byte in either direction',

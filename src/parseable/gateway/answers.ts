@@ -1,7 +1,7 @@
 /** Answers that the gateway writes itself, instead of streaming a node's bytes. Refusals are counted by reason. */
 import type { ServerResponse } from 'node:http';
 import type { HttpAnswer, HttpHeaders } from '../http-call.js';
-import type { WholeAnswer } from './forward.js';
+import type { WholeAnswer } from './attempt.js';
 import type { GatewayMetrics } from './gateway-metrics.js';
 import { refusalBody, refusalHeaders, type Refusal } from './refusal.js';
 

@@ -115,7 +115,7 @@ export class Caller {
     signal: AbortSignal,
   ): Promise<HttpAnswer | Refusal> {
     const { http, pool, clock, logger, timeoutMs } = this.#deps;
-    const upstream = pool.next(clock.monotonicMs(), new Set());
+    const upstream = pool.next(clock.monotonicMs());
     const headers: Record<string, string> = {};
     for (const name of CREDENTIALS) {
       const value = from[name];

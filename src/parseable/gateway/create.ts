@@ -10,6 +10,7 @@ import { CatalogLink, gatewaySessions } from './catalog-link.js';
 import { notReadyBecause } from './decide.js';
 import { GatewayMetrics } from './gateway-metrics.js';
 import { GatewayServer } from './gateway-server.js';
+import { checkNodes } from './node-checks.js';
 import {
   ADOPT_TIMEOUT_MS,
   DEAD_NAMES_MAX,
@@ -52,7 +53,7 @@ export interface GatewayStatus {
   readonly uncheckedTotal: number;
   readonly nodes: readonly {
     readonly node: string;
-    /** DOWN: a recent connection attempt failed, and the node is skipped for a while. */
+    /** DOWN: a recent request or check failed, and the node gets requests only if no other node is UP. */
     readonly state: 'UP' | 'DOWN';
   }[];
 }
@@ -60,12 +61,14 @@ export interface GatewayStatus {
 /** Throws INVALID_ARGUMENT that names the flag. The caller must close the client. */
 export function createParseableGateway(client: SextonClient, settings: GatewaySettings, log: Log): Gateway {
   const logger = loggerOf(log);
-  const pools = poolsOf(settings);
+  const pools = poolsOf(settings, logger);
   const nodeId = nodeIdOf(settings);
   // An address that is not valid is refused now, and not after the wait for the catalog.
   parseListen(settings.listen);
   const clock = systemClock;
   const http = new HttpCaller({ clock, connectionsMax: PROBES_AT_ONCE, ca: settings.ca });
+  // A check must not wait behind slow questions about callers.
+  const checkHttp = new HttpCaller({ clock, ca: settings.ca });
   const { staleAfterMs, brokenWriteMs, unknownStreams, gracePeriodMs } = settings;
   const link = new CatalogLink(
     {
@@ -110,7 +113,8 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
     run: async (signal, onListening) => {
       // The session outlives the listener: purges must wait for the last requests.
       const ending = new AbortController();
-      const following = link.run(ending.signal);
+      const checks = { http: checkHttp, clock, timeoutMs: settings.connectTimeoutMs };
+      const following = Promise.all([link.run(ending.signal), checkNodes(pools, checks, ending.signal)]);
       // An error that ends the watch is fatal, and ends the listener too.
       following.catch(() => ending.abort());
       try {
@@ -126,6 +130,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
         await following.finally(async () => {
           await link.close();
           http.close();
+          checkHttp.close();
           pools.ingest.close();
           pools.query.close();
         });
@@ -142,12 +147,10 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
       writesInFlight: link.writesInFlight,
       refusedTotal: metrics.refusedTotal,
       uncheckedTotal: metrics.uncheckedTotal,
-      nodes: [...new Set([...pools.ingest.upstreams, ...pools.query.upstreams])].map(
-        ({ url, downUntilMs }) => ({
-          node: url,
-          state: downUntilMs > clock.monotonicMs() ? 'DOWN' : 'UP',
-        }),
-      ),
+      nodes: [...new Set([...pools.ingest.upstreams, ...pools.query.upstreams])].map((upstream) => ({
+        node: upstream.url,
+        state: upstream.sickness(clock.monotonicMs()) > 0 ? 'DOWN' : 'UP',
+      })),
     }),
   };
 }

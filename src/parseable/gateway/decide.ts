@@ -63,6 +63,8 @@ export function decide(route: Route, knowledge: Knowledge, rules: Rules): Decisi
       return { kind: 'own', path: route.path };
     case 'other':
       return { kind: 'forward', to: 'query', counts: [] };
+    case 'health':
+      return health(knowledge, rules);
     case 'ambiguous':
       return refuse({ status: 400, reason: 'AMBIGUOUS_PATH', error: route.why });
     case 'internal':
@@ -84,6 +86,14 @@ export function decide(route: Route, knowledge: Knowledge, rules: Rules): Decisi
     case 'delete':
       return inCatalog(route, knowledge, rules);
   }
+}
+
+/** A load balancer that asks wants to know whether events pass. The query node has no part in that. */
+function health(knowledge: Knowledge, rules: Rules): Decision {
+  const problem = notReadyBecause(knowledge, rules);
+  if (problem === undefined) return { kind: 'forward', to: 'ingest', counts: [] };
+  const error = `the gateway refuses events: ${problem}`;
+  return refuse({ status: 503, reason: 'STATE_UNKNOWN', error, retryAfterMs: STATE_UNKNOWN_RETRY_MS });
 }
 
 function inCatalog(

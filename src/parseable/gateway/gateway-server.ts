@@ -2,8 +2,7 @@
  * The HTTP listener: routes each request, decides on it and executes the decision. The decisions are in route.ts and
  * decide.ts. The slow parts are in forward.ts, delete-stream.ts and create-stream.ts.
  *
- * The shutdown is orderly and has a time limit: the listener accepts no new connections, requests in flight may finish,
- * and the rest is cut.
+ * A stop closes the port, and serves the open connections until their last request is answered (client-connections.ts).
  */
 import {
   createServer,
@@ -12,20 +11,21 @@ import {
   type ServerOptions,
   type ServerResponse,
 } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
-import { delay, type Clock } from '../../shared/clock.js';
+import { Server as NetServer, type AddressInfo, type Socket } from 'node:net';
+import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { FatalError } from '../../shared/fatal.js';
 import type { Logger } from '../../shared/logger.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
 import { Answers } from './answers.js';
+import type { Forwarded } from './attempt.js';
 import type { Declined } from './caller.js';
 import type { CatalogLink } from './catalog-link.js';
+import { ClientConnections } from './client-connections.js';
 import { createStream, type CreateStreamDeps } from './create-stream.js';
 import { decide, notReadyBecause, type Decision } from './decide.js';
 import { deleteStream, type DeleteStreamDeps } from './delete-stream.js';
-import { Forwarder, type Forwarded } from './forward.js';
+import { Forwarder } from './forward.js';
 import type { GatewayMetrics } from './gateway-metrics.js';
 import { addForwarded, headWithoutOffer, isWebSocket, removeHopByHop } from './headers.js';
 import { withoutDead, type StreamList } from './list-filter.js';
@@ -69,7 +69,7 @@ export class GatewayServer {
   readonly #forwarder: Forwarder;
   readonly #answers: Answers;
   readonly #server: Server;
-  readonly #upgraded = new Set<Duplex>();
+  readonly #connections: ClientConnections;
   #inFlight = 0;
   #isStopping = false;
 
@@ -78,14 +78,12 @@ export class GatewayServer {
     const { settings, clock, metrics, logger } = deps;
     const { connectTimeoutMs, idleTimeoutMs } = settings;
     this.#answers = new Answers(metrics);
+    this.#connections = new ClientConnections(clock);
     this.#forwarder = new Forwarder({
       clock,
       connectTimeoutMs,
       idleTimeoutMs,
-      onUnreachable: (node, error) => {
-        metrics.unreachable(node);
-        logger.warn({ event: 'parseable.node_down', node, err: errorText(error) }, 'node cannot be reached');
-      },
+      onUnreachable: (node) => metrics.unreachable(node),
       onFailure: (node, problem) =>
         logger.warn({ event: 'parseable.node_down', node, problem }, 'node did not answer'),
     });
@@ -102,6 +100,7 @@ export class GatewayServer {
     this.#server = createServer(options);
     this.#server.timeout = idleTimeoutMs + HEADERS_TIMEOUT_MS;
     this.#server.maxConnections = settings.requestsMax * 2;
+    this.#server.on('connection', (socket: Socket) => this.#connections.add(socket));
     this.#server.on('request', (req: IncomingMessage, res: ServerResponse) => this.#take(req, res, false));
     this.#server.on('checkContinue', (req: IncomingMessage, res: ServerResponse) =>
       this.#take(req, res, true),
@@ -131,16 +130,11 @@ export class GatewayServer {
 
   /** Idempotent in its effect. */
   async stop(): Promise<void> {
-    const { clock, settings } = this.#deps;
     this.#isStopping = true;
-    const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    this.#server.closeIdleConnections();
-    const drained = new AbortController();
-    const patience = delay(clock, settings.drainTimeoutMs, drained.signal).catch(() => undefined);
-    await Promise.race([closed, patience]);
-    drained.abort(new Error('drained'));
-    for (const socket of this.#upgraded) socket.destroy();
-    this.#server.closeAllConnections();
+    // The HTTP server's own `close` would also close idle connections at once, under requests that are on their way.
+    const closed = new Promise((resolve) => NetServer.prototype.close.call(this.#server, resolve));
+    await this.#connections.drain(this.#deps.settings.drainTimeoutMs);
+    this.#server.close();
     await closed;
   }
 
@@ -151,11 +145,13 @@ export class GatewayServer {
     const startMs = clock.monotonicMs();
     removeHopByHop(req.headers);
     addForwarded(req);
-    const { method = '', url: target = '', headers } = req;
+    const { method = '', url: target = '', headers, socket } = req;
     const route = routeOf({ method, target, headers });
     this.#inFlight += 1;
-    res.once('close', () => {
+    this.#connections.requestBegan(socket, res);
+    res.on('close', () => {
       this.#inFlight -= 1;
+      this.#connections.requestEnded(socket, res);
       metrics.answered(route.kind, res.writableFinished ? res.statusCode : 0, clock.monotonicMs() - startMs);
     });
     const exchange = { req, res, route, expectsContinue };
@@ -182,8 +178,8 @@ export class GatewayServer {
       return;
     }
     const { requestsMax } = settings;
-    if (this.#isStopping)
-      this.#refuse(exchange, retryLater('STOPPING', 'the gateway is stopping; retry on another one'));
+    if (this.#isStopping && route.kind === 'health')
+      this.#refuse(exchange, retryLater('STOPPING', 'the gateway is stopping'));
     else if (this.#inFlight > requestsMax)
       this.#refuse(exchange, retryLater('TOO_MANY_REQUESTS', `${requestsMax} requests are in flight`));
     else if (decision.kind === 'refuse') this.#refuse(exchange, decision.refusal);
@@ -214,17 +210,18 @@ export class GatewayServer {
   async #forward(exchange: Exchange, { to, counts }: Extract<Decision, { kind: 'forward' }>): Promise<void> {
     const { pools, settings } = this.#deps;
     const pool = pools[to];
-    const isWrite = counts.length > 0;
-    const limits = isWrite ? { totalTimeoutMs: settings.writeTimeoutMs } : {};
+    const totalTimeoutMs = counts.length > 0 ? settings.writeTimeoutMs : undefined;
     const result = await this.#counted(exchange, counts, (onSettled) =>
       this.#forwarder.forward(exchange.req, exchange.res, {
         pool,
         expectsContinue: exchange.expectsContinue,
         onSettled,
-        ...limits,
+        totalTimeoutMs,
       }),
     );
     if (result?.kind === 'failed') this.#refuse(exchange, result.refusal);
+    else if (result?.kind === 'passed' && result.isEndless)
+      this.#connections.markEndless(exchange.req.socket);
   }
 
   /** Runs a forwarding that purges wait for. Undefined: the request was refused. */
@@ -349,11 +346,8 @@ export class GatewayServer {
       return;
     }
     this.#inFlight += 1;
-    this.#upgraded.add(socket);
-    socket.once('close', () => {
-      this.#inFlight -= 1;
-      this.#upgraded.delete(socket);
-    });
+    this.#connections.markEndless(socket);
+    socket.once('close', () => (this.#inFlight -= 1));
     if (!this.#forwarder.upgrade(req, socket, head, pools.query)) socket.destroy();
   }
 }

@@ -1,11 +1,11 @@
 /**
- * Prepares the headers of a request for the node: removes those that belong to one connection, and adds where the
- * request came from. This happens before the gateway reads the headers. The gateway therefore decides on exactly what
- * the node receives.
+ * Prepares headers for the next hop: removes those that belong to one connection, and adds where a request came from.
+ * This happens before the gateway reads the headers of a request. The gateway therefore decides on exactly what the node
+ * receives.
  */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 
-const HOP_BY_HOP = [
+const HOP_BY_HOP = new Set([
   'connection',
   'keep-alive',
   'proxy-connection',
@@ -17,9 +17,9 @@ const HOP_BY_HOP = [
   'http2-settings',
   // The gateway answers it, when the node is ready for the body.
   'expect',
-];
+]);
 
-/** `transfer-encoding` and `content-length` frame the body, and the HTTP library sets the former itself. */
+/** `transfer-encoding` and `content-length` frame the body. `Connection` cannot remove them, nor `host`. */
 const FRAMING = new Set(['transfer-encoding', 'content-length', 'host']);
 
 /** The headers with which a request offers another protocol. */
@@ -38,8 +38,43 @@ export function addForwarded({ headers, socket: { remoteAddress } }: IncomingMes
 
 /** Changes `headers`. Also removes the headers that `Connection` names. */
 export function removeHopByHop(headers: IncomingHttpHeaders): void {
-  const named = (headers.connection ?? '').split(',').map((token) => token.trim().toLowerCase());
-  for (const name of [...HOP_BY_HOP, ...named]) if (!FRAMING.has(name)) Reflect.deleteProperty(headers, name);
+  const named = headers.connection?.split(',').map((token) => token.trim().toLowerCase()) ?? [];
+  for (const name in headers) {
+    const isHopByHop = HOP_BY_HOP.has(name) || (named.includes(name) && !FRAMING.has(name));
+    if (isHopByHop) Reflect.deleteProperty(headers, name);
+  }
+}
+
+/** The length of a body. Infinity: it comes in chunks. Undefined: the headers do not say. */
+export function bodyBytesOf(headers: IncomingHttpHeaders): number | undefined {
+  if (headers['transfer-encoding'] !== undefined) return Infinity;
+  const length = headers['content-length'];
+  return length === undefined ? undefined : Number(length);
+}
+
+/** Names and values in turn. Node sends such a list as it is, which is much cheaper than an object. */
+export function headersForNode({ method, headers }: IncomingMessage, nodeUrl: string): string[] {
+  const list: string[] = [];
+  for (const name in headers) {
+    const value = headers[name] ?? [];
+    if (typeof value === 'string') list.push(name, value);
+    else for (const each of value) list.push(name, each);
+  }
+  // HTTP/1.0 does not require it.
+  if (headers.host === undefined) list.push('host', new URL(nodeUrl).host);
+  const bytes = bodyBytesOf(headers);
+  // Against request smuggling: if the node reads the chunks differently, no other request follows on that connection.
+  if (bytes === Infinity) list.push('connection', 'close');
+  // Node would otherwise announce chunks.
+  else if (bytes === undefined && method !== 'GET' && method !== 'HEAD') list.push('content-length', '0');
+  return list;
+}
+
+/** Changes the headers of the answer. Node frames the body anew, in a way that the client understands. */
+export function headersForClient({ headers }: IncomingMessage): IncomingHttpHeaders {
+  removeHopByHop(headers);
+  if (headers['transfer-encoding'] === 'chunked') delete headers['transfer-encoding'];
+  return headers;
 }
 
 /**

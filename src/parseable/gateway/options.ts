@@ -2,6 +2,7 @@
 import { hostname } from 'node:os';
 import { invalidArgument } from '../../shared/errors.js';
 import { isHostPort } from '../../shared/host-port.js';
+import type { Logger } from '../../shared/logger.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 import { UpstreamPool } from './upstreams.js';
 import type { SessionTimes } from '../session-keeper.js';
@@ -34,7 +35,7 @@ export interface GatewaySettings {
   readonly writeTimeoutMs: number;
   /** How long a node may continue a write after its connection broke. 1 s to 10 minutes. */
   readonly brokenWriteMs: number;
-  /** 100 ms to 1 minute. */
+  /** To connect to a node, and for its liveness check. 100 ms to 1 minute. */
   readonly connectTimeoutMs: number;
   /** Without a byte in either direction. 1 s to 1 h. */
   readonly idleTimeoutMs: number;
@@ -81,8 +82,8 @@ export interface Pools {
 }
 
 /** Throws INVALID_ARGUMENT that names the flag. */
-export function poolsOf({ node, ingest, query, ca }: GatewaySettings): Pools {
-  const options = ca === undefined ? {} : { ca };
+export function poolsOf({ node, ingest, query, ca }: GatewaySettings, logger: Logger): Pools {
+  const options = { ca, logger };
   if (node !== undefined) {
     if (ingest.length > 0 || query !== undefined)
       throw invalidArgument('--node', 'is a complete Parseable; use either --node, or --ingest and --query');

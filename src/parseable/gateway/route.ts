@@ -10,6 +10,8 @@
  * - The stream of an event is the one that Parseable will use: the stream in the path, otherwise the header
  *   `X-P-Stream`. Amazon Firehose names it inside another header, which replaces the first one. Such an event counts
  *   for both names.
+ * - A POST to an unknown path is an event if it names a stream. Later versions of Parseable add such paths, for example
+ *   for Prometheus remote write.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { listAt, type StreamList } from './list-filter.js';
@@ -32,6 +34,8 @@ export type Route =
       readonly setsRetention?: true;
       readonly removesRetention?: true;
     }
+  /** Parseable's liveness and readiness pages, which load balancers ask. */
+  | { readonly kind: 'health' }
   /** The gateway's own pages: the path below `/sexton`, '' for that itself. */
   | { readonly kind: 'own'; readonly path: string }
   | { readonly kind: 'ambiguous'; readonly why: string }
@@ -48,6 +52,16 @@ export interface RequestHead {
 
 const FIREHOSE_HEADER = 'x-amz-firehose-common-attributes';
 const OTEL_SIGNALS = new Set(['logs', 'metrics', 'traces']);
+const HEALTH_PAGES = new Set(['liveness', 'readiness']);
+/**
+ * The calls below `/api/v1/` that only the query node serves. They are no events, even if a client sets `X-P-Stream` on all of its
+ * requests. The same holds for everything below `/api/prism/`.
+ */
+const QUERY_NODE_CALLS = new Set(
+  `alert-target-policy alerts apikeys cluster correlation counts dashboards demodata filters llm o query role roles targets user users`.split(
+    ' ',
+  ),
+);
 const READS = new Set(['GET', 'HEAD', 'OPTIONS']);
 /** `[]` with some white space. The shortest rule, `[["","delete","1d"]]`, has 20 bytes. */
 const EMPTY_RETENTION_BYTES_MAX = 8;
@@ -60,11 +74,19 @@ export function routeOf(head: RequestHead): Route {
   if (/[#\s]/.test(target)) return ambiguous('the request target holds a # or a space');
   const query = target.indexOf('?');
   const path = query === -1 ? target : target.slice(0, query);
-  const read = strictRoute(head, path.slice(1).split('/').map(decodeOnce));
+  const segments = path.slice(1).split('/').map(decodeOnce);
+  const read = strictRoute(head, segments);
   if (read !== undefined) return read;
-  return looksIntercepted(path)
-    ? ambiguous('the path can be read in more than one way; write it as in the documentation of Parseable')
-    : OTHER;
+  if (looksIntercepted(path))
+    return ambiguous(
+      'the path can be read in more than one way; write it as in the documentation of Parseable',
+    );
+  const namesStream = head.headers['x-p-stream'] !== undefined;
+  return namesStream && !isQueryNodeCall(segments) ? eventsByHeader(head) : OTHER;
+}
+
+function isQueryNodeCall([first, second, third]: readonly (string | undefined)[]): boolean {
+  return first === 'api' && (second === 'prism' || QUERY_NODE_CALLS.has(third ?? ''));
 }
 
 /** Undefined: to a strict reader, this is not an intercepted path. */
@@ -75,7 +97,10 @@ function strictRoute(head: RequestHead, segments: readonly (string | undefined)[
     return segments.length === 2 && OTEL_SIGNALS.has(second ?? '') ? eventsByHeader(head) : undefined;
   }
   if (first !== 'api') return undefined;
-  if (second === 'v1' && third === 'ingest' && segments.length === 3) return eventsByHeader(head);
+  if (second === 'v1' && segments.length === 3) {
+    if (third === 'ingest') return eventsByHeader(head);
+    if (HEALTH_PAGES.has(third ?? '') && READS.has(head.method)) return { kind: 'health' };
+  }
   const list = listAt(head.method, segments);
   if (list !== undefined) return { kind: 'list', list };
   if (second === 'prism' && third === 'v1' && name === 'logstream' && segments.length > 4) {
@@ -181,6 +206,8 @@ function tenantOf({ headers }: RequestHead): string {
  * UTF-8 here.
  */
 function decodeOnce(segment: string): string | undefined {
+  // Nearly every segment is plain ASCII.
+  if (/^[\w.-]*$/.test(segment)) return segment;
   if (/%(?![0-9a-f]{2})/i.test(segment)) return undefined;
   const bytes = Buffer.from(
     segment.replace(/%([0-9a-f]{2})/gi, (_match, hex: string) => String.fromCharCode(parseInt(hex, 16))),

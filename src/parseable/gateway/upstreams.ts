@@ -1,80 +1,100 @@
 /**
- * The nodes behind the gateway, in a list from which they take turns. A node that cannot be reached is skipped for a
- * while, longer each time, as long as another one is left. If all are skipped, the gateway tries the one that is due
- * first.
+ * The nodes behind the gateway, their health, and the choice among them.
+ *
+ * - A node is down from the moment at which a request or a check fails, until a later check passes (node-checks.ts).
+ *   The gateway keeps no idle connection to such a node, because that would delay the node's shutdown.
+ * - After a failed request the node also rests, for longer each time. An overloaded Parseable passes the checks, but
+ *   refuses events.
+ * - A request goes to the healthiest node, and among equals to the one with the fewest requests in flight. A node that
+ *   freezes therefore stops receiving requests even before a check notices. Remaining ties are broken in turn.
  */
-import http from 'node:http';
-import https from 'node:https';
-import { isIP } from 'node:net';
+import type { Agent } from 'node:http';
 import { rootCertificates } from 'node:tls';
+import type { Logger } from '../../shared/logger.js';
 import { parseNodeUrl } from '../node-address.js';
+import { closeIdleConnections, nodeAgent, type NodeAddress } from './node-connections.js';
 
-const COOL_DOWN = { initialMs: 1_000, maxMs: 30_000 };
-
-/**
- * Parseable closes a connection that was idle for 5 s (P_ACTIX_KEEP_ALIVE). A request that is sent on it at that moment
- * fails and cannot be repeated. The gateway therefore closes idle connections first.
- */
-const IDLE_CONNECTION_MS = 4_000;
-const IDLE_CONNECTIONS_MAX = 256;
+const REST = { initialMs: 1_000, maxMs: 30_000 };
 
 export interface UpstreamOptions {
   /** PEM certificates to trust beside Node's own, for https. */
-  readonly ca?: string;
-}
-
-/** A target of the proxy library. */
-export interface UpstreamAddress {
-  readonly protocol: string;
-  readonly hostname: string;
-  readonly port: number;
-  readonly pathname: string;
+  readonly ca?: string | undefined;
+  /** Gets a line when a node goes down, and when it is back. */
+  readonly logger?: Logger;
 }
 
 export class Upstream {
   readonly url: string;
-  readonly address: UpstreamAddress;
-  readonly agent: http.Agent;
+  readonly address: NodeAddress;
+  readonly agent: Agent;
   /** PEM certificates to trust; undefined: Node's own. */
   readonly ca: string | undefined;
-  #failures = 0;
-  #downUntilMs = -Infinity;
+  /** Requests that wait for this node's answer. */
+  inFlight = 0;
+  readonly #logger: Logger | undefined;
+  #isDown = false;
+  #failedAtMs = -Infinity;
+  #rests = 0;
+  #restsUntilMs = -Infinity;
 
-  constructor(url: string, { ca }: UpstreamOptions) {
+  constructor(url: string, { ca, logger }: UpstreamOptions) {
     const { protocol, hostname, port, pathname } = new URL(url);
-    const isTls = protocol === 'https:';
-    const host = hostname.replace(/^\[(.*)\]$/, '$1');
     this.url = url;
-    this.address = { protocol, hostname: host, port: Number(port) || (isTls ? 443 : 80), pathname };
-    const pooled = { keepAlive: true, maxFreeSockets: IDLE_CONNECTIONS_MAX, timeout: IDLE_CONNECTION_MS };
-    // The certificate is checked against the node's own name. Otherwise Node would use the client's Host header.
-    this.ca = ca === undefined ? undefined : [...rootCertificates, ca].join('\n');
-    const tls = {
-      servername: isIP(host) === 0 ? host : '',
-      ...(this.ca === undefined ? {} : { ca: this.ca }),
+    this.address = {
+      protocol,
+      hostname: hostname.replace(/^\[(.*)\]$/, '$1'),
+      port: Number(port) || (protocol === 'https:' ? 443 : 80),
+      pathname: pathname === '/' ? '' : pathname,
     };
-    this.agent = isTls ? new https.Agent({ ...pooled, ...tls }) : new http.Agent(pooled);
+    this.ca = ca === undefined ? undefined : [...rootCertificates, ca].join('\n');
+    this.agent = nodeAgent(this.address, this.ca, () => !this.#isDown);
+    this.#logger = logger;
   }
 
-  get downUntilMs(): number {
-    return this.#downUntilMs;
+  get isDown(): boolean {
+    return this.#isDown;
   }
 
-  answered(): void {
-    this.#failures = 0;
-    this.#downUntilMs = -Infinity;
+  /** 0: healthy, 1: resting, 2: down. */
+  sickness(nowMs: number): 0 | 1 | 2 {
+    if (this.#isDown) return 2;
+    return nowMs < this.#restsUntilMs ? 1 : 0;
   }
 
-  unreachable(nowMs: number): void {
-    this.#failures += 1;
-    const waitMs = COOL_DOWN.initialMs * 2 ** Math.min(this.#failures - 1, 10);
-    this.#downUntilMs = nowMs + Math.min(COOL_DOWN.maxMs, waitMs);
+  /** A node that shuts down still answers the requests that it had begun. Only a request after the failure counts. */
+  requestPassed(sentAtMs: number): void {
+    if (sentAtMs <= this.#failedAtMs) return;
+    this.#rests = 0;
+    this.#restsUntilMs = -Infinity;
+  }
+
+  requestFailed(problem: string, nowMs: number): void {
+    // Requests that fail together count once.
+    if (nowMs >= this.#restsUntilMs) {
+      this.#restsUntilMs = nowMs + Math.min(REST.maxMs, REST.initialMs * 2 ** this.#rests);
+      this.#rests += 1;
+    }
+    this.checkFailed(problem, nowMs);
+  }
+
+  checkPassed(sentAtMs: number): void {
+    if (!this.#isDown || sentAtMs <= this.#failedAtMs) return;
+    this.#isDown = false;
+    this.#logger?.info({ event: 'parseable.node_up', node: this.url }, 'node answers again');
+  }
+
+  checkFailed(problem: string, nowMs: number): void {
+    this.#failedAtMs = nowMs;
+    if (this.#isDown) return;
+    this.#isDown = true;
+    closeIdleConnections(this.agent);
+    this.#logger?.warn({ event: 'parseable.node_down', node: this.url, problem }, 'node is down');
   }
 }
 
 export class UpstreamPool {
   readonly upstreams: readonly Upstream[];
-  #next = 0;
+  #turn = 0;
 
   /** `urls`: the value of the flag `field`. Throws INVALID_ARGUMENT that names the flag. */
   constructor(urls: readonly string[], field: string, options: UpstreamOptions = {}) {
@@ -83,21 +103,26 @@ export class UpstreamPool {
   }
 
   /** Undefined: all nodes were tried. */
-  next(nowMs: number, tried: ReadonlySet<Upstream>): Upstream | undefined {
+  next(nowMs: number, tried: readonly Upstream[] = []): Upstream | undefined {
     const { upstreams } = this;
-    const turn = this.#next;
-    this.#next = (turn + 1) % upstreams.length;
-    const inTurn = [...upstreams.slice(turn), ...upstreams.slice(0, turn)];
-    const left = inTurn.filter((upstream) => !tried.has(upstream));
-    const up = left.find(({ downUntilMs }) => downUntilMs <= nowMs);
-    if (up !== undefined || tried.size > 0) return up;
-    return left.reduce<Upstream | undefined>(
-      (first, each) => (first === undefined || each.downUntilMs < first.downUntilMs ? each : first),
-      undefined,
-    );
+    const first = this.#turn;
+    let best: Upstream | undefined;
+    for (let step = 0; step < upstreams.length; step++) {
+      const at = (first + step) % upstreams.length;
+      const each = upstreams[at];
+      if (each === undefined || tried.includes(each)) continue;
+      if (best !== undefined && !isBetter(each, best, nowMs)) continue;
+      best = each;
+      this.#turn = at + 1;
+    }
+    return best;
   }
 
   close(): void {
     for (const { agent } of this.upstreams) agent.destroy();
   }
+}
+
+function isBetter(one: Upstream, other: Upstream, nowMs: number): boolean {
+  return (one.sickness(nowMs) - other.sickness(nowMs) || one.inFlight - other.inFlight) < 0;
 }

@@ -8,7 +8,7 @@ import { GatewayServer } from '../../../../src/parseable/gateway/gateway-server.
 import { poolsOf, type GatewaySettings } from '../../../../src/parseable/gateway/options.js';
 import { HttpCaller } from '../../../../src/parseable/http-call.js';
 import { systemClock } from '../../../../src/shared/clock.js';
-import { silentLogger } from '../../../../src/shared/logger.js';
+import { silentLogger, type LogFields } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';
 import { FakeCatalog, FakeSessions } from '../../../support/parseable/fake-catalog.js';
 
@@ -23,6 +23,8 @@ export interface World {
   stop(): Promise<void>;
   /** The options with which sessions were closed. */
   readonly closings: readonly object[];
+  /** What the gateway has logged about nodes. */
+  readonly warnings: readonly LogFields[];
   /** What the gateway asks of the catalog; each test brings what it needs. */
   readonly calls: Partial<CatalogClient>;
 }
@@ -67,7 +69,9 @@ export async function assembleGateway(
     adoptStream: (...args) => (calls.adoptStream ?? absent('adoptStream'))(...args),
   };
   const closings: object[] = [];
-  const pools = poolsOf(all);
+  const warnings: LogFields[] = [];
+  const logger = { ...silentLogger, warn: (fields: LogFields) => void warnings.push(fields) };
+  const pools = poolsOf(all, logger);
   const http = new HttpCaller({ clock: systemClock });
   const link = new CatalogLink(
     {
@@ -111,7 +115,7 @@ export async function assembleGateway(
       isStateKnown: link.unknownBecause() === undefined,
     })),
     clock: systemClock,
-    logger: silentLogger,
+    logger,
   });
   const ending = new AbortController();
   const following = link.run(ending.signal);
@@ -125,5 +129,5 @@ export async function assembleGateway(
     pools.ingest.close();
     pools.query.close();
   };
-  return { catalog, sessions, link, server, port, calls, closings, stop };
+  return { catalog, sessions, link, server, port, calls, closings, warnings, stop };
 }

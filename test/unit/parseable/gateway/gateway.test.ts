@@ -1,9 +1,13 @@
 /** The gateway over real connections: forwarded requests, refusals, and failures. */
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import http from 'node:http';
+import https from 'node:https';
 import net from 'node:net';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { SextonError } from '../../../../src/client/index.js';
 import { EDITOR, WRITER } from '../../../support/parseable/parseable-model.js';
+import { pemPath } from '../../../support/tls/files.js';
 import {
   call,
   fakeNode,
@@ -185,10 +189,48 @@ describe('forwarding', () => {
     sent.destroy();
     await until(() => ended);
     await until(() => world.link.writesInFlight === 0);
+    // It is not the fault of the node.
+    expect(world.warnings).toEqual([]);
     // The node may be busy with it still: a purge of the stream waits.
     const revision = world.catalog.change('DELETED', { name: 'web', ...DELETED, tombstoneRevision: 101 });
     await until(() => world.link.states.revision === revision);
     expect(world.sessions.drained(NODE_ID)).toBe(revision - 1);
+  });
+
+  it('frames each request so that a node cannot mistake where it ends', async () => {
+    const node = await fakeNode();
+    const world = await gateway({ node: `${node.url}/below` });
+    const start = 'POST /api/v1/query HTTP/1.1\r\nhost: x\r\nconnection: close, content-length\r\n';
+    await raw(world.port, `${start}transfer-encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n`);
+    await raw(world.port, `${start}content-length: 2\r\n\r\n{}`);
+    await raw(world.port, 'POST /api/v1/query HTTP/1.0\r\n\r\n');
+    const both = await raw(
+      world.port,
+      `${start}content-length: 5\r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n`,
+    );
+    expect(both).toMatch(/^HTTP\/1.1 400/);
+    expect(node.requests).toMatchObject([
+      { body: '{}', headers: { 'transfer-encoding': 'chunked', connection: 'close' } },
+      { body: '{}', headers: { 'content-length': '2', connection: 'keep-alive' } },
+      { target: '/below/api/v1/query', headers: { 'content-length': '0', host: new URL(node.url).host } },
+    ]);
+  });
+
+  it('checks the certificate of a node against the name of the node, not against the Host header', async () => {
+    const [cert, key, ca] = (['member', 'member-key', 'authority'] as const).map((name) =>
+      readFileSync(pemPath(name), 'utf8'),
+    );
+    const node = https.createServer({ cert, key }, (request, response) => request.pipe(response));
+    onTestFinished(() => void node.close());
+    await once(node.listen(0, '127.0.0.1'), 'listening');
+    const url = `https://127.0.0.1:${(node.address() as net.AddressInfo).port}`;
+    const ask = async (settings: object) =>
+      call((await gateway({ node: url, ...settings })).port, 'POST', '/', {
+        headers: { host: 'logs.example' },
+        body: 'echo',
+      });
+    expect(await ask({ ca })).toMatchObject({ status: 200, body: 'echo' });
+    expect((await ask({})).status).toBe(502);
   });
 
   it('forwards WebSockets in both directions', async () => {
@@ -495,6 +537,74 @@ describe('when a node fails', () => {
     expect(other.events).toEqual([]);
   });
 
+  it('avoids a node that answers 503, and closes its connections so that it can stop', async () => {
+    const [stopping, other] = [await fakeNode(), await fakeNode()];
+    const world = await gateway({ ingest: [stopping.url, other.url], query: other.url });
+    const post = async (body: string): Promise<number> =>
+      (await call(world.port, 'POST', '/api/v1/ingest', { headers: { ...auth, 'x-p-stream': 'web' }, body }))
+        .status;
+    await Promise.all(['a', 'b', 'c', 'd'].map(post));
+    await until(() => stopping.sockets.size > 0);
+    stopping.aboutFault = { kind: 'status', status: 503 };
+    const statuses: number[] = [];
+    for (const body of ['e', 'f', 'g', 'h']) statuses.push(await post(body));
+    expect(statuses.sort((a, b) => a - b)).toEqual([200, 200, 200, 503]);
+    expect(stopping.requests.length + other.requests.length).toBe(8);
+    const closedAtOnce = Date.now() + 3_000;
+    await until(() => stopping.sockets.size === 0 || Date.now() > closedAtOnce);
+    expect(stopping.sockets.size).toBe(0);
+  });
+
+  it('answers a health check by an ingest node while the query node is down', async () => {
+    const node = await fakeNode();
+    node.handler = (_request, response) => response.end('alive').writableEnded;
+    const world = await gateway({ ingest: [node.url], query: 'http://127.0.0.1:9' });
+    expect(await call(world.port, 'GET', '/api/v1/liveness')).toMatchObject({ status: 200, body: 'alive' });
+    await node.stop();
+    expect((await call(world.port, 'GET', '/api/v1/liveness')).status).toBe(502);
+  });
+
+  it('passes on an answer after which the node has closed, while the client still sends', async () => {
+    const node = await fakeNode();
+    const world = await gateway({ node: node.url });
+    const client = net.connect(world.port, '127.0.0.1');
+    let received = '';
+    client.on('data', (chunk: Buffer) => (received += chunk.toString()));
+    node.handler = ({ socket }) => {
+      // The gateway finds more of the body first, and writes it to a connection that is reset.
+      client.write('more');
+      socket.write('HTTP/1.1 413 Payload Too Large\r\ncontent-length: 3\r\n\r\nbig');
+      socket.resetAndDestroy();
+      return true;
+    };
+    const rest = Buffer.alloc(4_000_000);
+    client.write(
+      `POST /api/v1/ingest HTTP/1.1\r\nhost: x\r\nconnection: close\r\ncontent-length: ${rest.length + 8}\r\n\r\nsome`,
+    );
+    await until(() => received.includes('\r\n\r\n'));
+    client.write(rest);
+    // Rejects if the gateway resets the connection.
+    await once(client, 'close');
+    expect(received).toMatch(/^HTTP\/1.1 413 .*big$/s);
+  });
+
+  it('breaks the connection of the client when an answer is incomplete', async () => {
+    const node = await fakeNode();
+    node.aboutFault = { kind: 'half-answer' };
+    const world = await gateway({ node: node.url });
+    await expect(call(world.port, 'GET', '/api/v1/about')).rejects.toThrow(/aborted|hang up/);
+  });
+
+  it('does not blame the node when the body of a client stalls', async () => {
+    const world = await gateway({ node: (await fakeNode()).url, idleTimeoutMs: 50 });
+    const answer = await call(world.port, 'POST', '/api/v1/ingest', {
+      headers: { 'content-length': 9 },
+      body: 'half',
+    });
+    expect(answer.body).toContain('the body of the request did not arrive in time');
+    expect(world.warnings).toEqual([]);
+  });
+
   it('answers 502 without a reachable node, and 504 when a node is silent', async () => {
     const node = await fakeNode();
     node.handler = () => true;
@@ -523,21 +633,5 @@ describe('when a node fails', () => {
     expect(world.sessions.drained(NODE_ID)).toBe(revision - 1);
     expect((await answer).status).toBe(504);
     await until(() => world.sessions.drained(NODE_ID) === revision);
-  });
-});
-
-describe('the shutdown', () => {
-  it('lets requests in flight finish, and accepts no more', async () => {
-    const node = await fakeNode();
-    const waiting: http.ServerResponse[] = [];
-    node.handler = (_request, response) => waiting.push(response) > 0;
-    const world = await gateway({ node: node.url });
-    const answer = call(world.port, 'GET', '/api/v1/about');
-    await until(() => waiting.length === 1);
-    const stopped = world.server.stop();
-    await expect(call(world.port, 'GET', '/api/v1/about')).rejects.toThrow('ECONNREFUSED');
-    waiting[0]?.end('done');
-    expect((await answer).body).toBe('done');
-    await stopped;
   });
 });

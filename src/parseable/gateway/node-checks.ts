@@ -1,0 +1,56 @@
+/**
+ * Asks the nodes once a second whether they are alive. Parseable's liveness page needs no credentials, and answers 503 from
+ * the start of a shutdown. Because of these checks, no event has to be risked to find out whether a node is back.
+ */
+import { sleep, type Clock } from '../../shared/clock.js';
+import { HttpFailure, type HttpPort } from '../http-call.js';
+import type { Pools } from './options.js';
+import type { Upstream } from './upstreams.js';
+
+const CHECK_EVERY_MS = 1_000;
+const ANSWER_BYTES_MAX = 65_536;
+/** A kept connection would delay the node's shutdown. */
+const HEADERS = { connection: 'close' };
+
+export interface NodeCheckDeps {
+  readonly http: HttpPort;
+  readonly clock: Clock;
+  readonly timeoutMs: number;
+}
+
+/** Runs until `signal` aborts. */
+export async function checkNodes(pools: Pools, deps: NodeCheckDeps, signal: AbortSignal): Promise<void> {
+  const loops = [...new Set([pools.ingest, pools.query])].flatMap(({ upstreams }) =>
+    upstreams.map(async (upstream) => {
+      while (true) {
+        await sleep(deps.clock, CHECK_EVERY_MS, signal);
+        if (signal.aborted) return;
+        // A node without an alternative gets all requests anyway. It is checked only to notice its return.
+        if (upstreams.length > 1 || upstream.isDown) await check(upstream, deps, signal);
+      }
+    }),
+  );
+  await Promise.all(loops);
+}
+
+async function check(
+  upstream: Upstream,
+  { http, clock, timeoutMs }: NodeCheckDeps,
+  signal: AbortSignal,
+): Promise<void> {
+  const sentAtMs = clock.monotonicMs();
+  const url = `${upstream.url}/api/v1/liveness`;
+  try {
+    const { status } = await http.call(
+      { method: 'GET', url, headers: HEADERS, timeoutMs, bodyBytesMax: ANSWER_BYTES_MAX },
+      signal,
+    );
+    // A proxy in front of the node may hide the page with 401 or 404. That says nothing against the node.
+    if (status < 500) upstream.checkPassed(sentAtMs);
+    else upstream.checkFailed(`the liveness check got status ${status}`, clock.monotonicMs());
+  } catch (error) {
+    if (signal.aborted) return;
+    if (!(error instanceof HttpFailure)) throw error;
+    upstream.checkFailed(`the liveness check failed: ${error.message}`, clock.monotonicMs());
+  }
+}

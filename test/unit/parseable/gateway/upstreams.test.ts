@@ -1,0 +1,85 @@
+/** The choice among the nodes, and the checks that inform it. */
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { checkNodes } from '../../../../src/parseable/gateway/node-checks.js';
+import { UpstreamPool, type Upstream } from '../../../../src/parseable/gateway/upstreams.js';
+import { VirtualClock } from '../../../support/clocks.js';
+import { memoryHttp, NONE, type Fault } from '../../../support/parseable/fake-parseable.js';
+import { fakeNode, useGatewayWorld } from './world.js';
+
+useGatewayWorld();
+
+function poolOf(...urls: readonly string[]) {
+  const pool = new UpstreamPool(urls, '--ingest');
+  const [a, b] = pool.upstreams as [Upstream, Upstream];
+  /** Who gets the next four requests, as sorted letters. */
+  const chosen = (nowMs: number): string =>
+    Array.from({ length: 4 }, () => (pool.next(nowMs) === a ? 'a' : 'b'))
+      .sort()
+      .join('');
+  return { pool, a, b, chosen };
+}
+
+describe('the choice of a node', () => {
+  it('avoids the node that has more requests in flight', () => {
+    const { a, chosen } = poolOf('a:1', 'b:1');
+    expect(chosen(0)).toBe('aabb');
+    a.inFlight = 1;
+    expect(chosen(0)).toBe('bbbb');
+  });
+
+  it('takes a node back after its rest and a later check, and doubles the rest while requests fail', () => {
+    const { a, chosen } = poolOf('a:1', 'b:1');
+    a.requestFailed('503', 100);
+    a.requestFailed('503', 101);
+    // Both were sent before the failure.
+    a.requestPassed(99);
+    a.checkPassed(99);
+    expect(chosen(5_000)).toBe('bbbb');
+    a.checkPassed(200);
+    expect([chosen(1_099), chosen(1_100)]).toEqual(['bbbb', 'aabb']);
+    a.requestFailed('503', 2_000);
+    a.checkPassed(2_100);
+    expect([chosen(3_999), chosen(4_000)]).toEqual(['bbbb', 'aabb']);
+    a.requestPassed(4_000);
+    a.requestFailed('503', 5_000);
+    a.checkPassed(5_100);
+    expect(chosen(6_000)).toBe('aabb');
+  });
+
+  it('prefers a resting node to one that is down, and tries each node once when all are down', () => {
+    const { pool, a, b, chosen } = poolOf('a:1', 'b:1');
+    a.requestFailed('503', 0);
+    b.checkFailed('frozen', 0);
+    expect([pool.next(1, [a]), pool.next(1, [b]), pool.next(1, [a, b])]).toEqual([b, a, undefined]);
+    a.checkPassed(1);
+    expect(chosen(2)).toBe('aaaa');
+  });
+});
+
+describe('the liveness checks', () => {
+  it.each<Fault>([{ kind: 'status', status: 503 }, { kind: 'hang' }, { kind: 'reset-after-effect' }])(
+    'notice a node with the fault $kind, and its return, without any request of a client',
+    async (fault) => {
+      const [sick, healthy, query] = [await fakeNode(), await fakeNode(), await fakeNode()];
+      const { pool, chosen } = poolOf(sick.url, healthy.url);
+      const clock = new VirtualClock();
+      const ending = new AbortController();
+      const checking = checkNodes(
+        { ingest: pool, query: poolOf(query.url).pool },
+        { http: memoryHttp([sick, healthy, query], clock), clock, timeoutMs: 2_000 },
+        ending.signal,
+      );
+      onTestFinished(() => {
+        ending.abort();
+        return checking;
+      });
+      sick.aboutFault = fault;
+      await clock.advance(3_000);
+      expect(chosen(clock.monotonicMs())).toBe('bbbb');
+      sick.aboutFault = NONE;
+      await clock.advance(1_000);
+      expect(chosen(clock.monotonicMs())).toBe('aabb');
+      expect(query.calls()).toEqual([]);
+    },
+  );
+});
