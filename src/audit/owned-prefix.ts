@@ -63,7 +63,7 @@ async function deletedFindings(
   const after = `newer than the tombstone of ${new Date(tombstoneOf(stream).deleteTimeMs).toISOString()}`;
   const outlook = mayHaveLostUndelete(stream, lost)
     ? 'the stream may have been undeleted after the backup from which this cluster was restored'
-    : 'the purge that it waits for removes them';
+    : 'its purge removes late uploads, and stops if the stream is still in use';
   const note = waitsForPurge(stream) ? `${after}; ${outlook}` : after;
   const late = finding('LATE_OBJECTS', stream.prefix, contents.late.totals(), ages(), {
     stream,

@@ -22,3 +22,8 @@ export function foreignSignOf(keys: KeyRules, relative: string): string | undefi
 export function isInDotFolder(keys: KeyRules, relative: string): boolean {
   return !relative.startsWith(keys.metadataFolder) && /(?:^|\/)\.[^/]*\//.test(relative);
 }
+
+/** Whether the key, `relative` to the prefix, lies where the writer puts its objects. Dot files, such as `.DS_Store`, count too. */
+export function isInWritersPlace(keys: KeyRules, relative: string): boolean {
+  return relative.startsWith(keys.dataFolderStart) || keys.partOf(relative).kind !== 'other';
+}

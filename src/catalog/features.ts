@@ -42,7 +42,8 @@ export const COMMAND_TAGS: Readonly<Record<CommandKind, number>> = {
  * the session of another. `historyPages`: events and requests in pages, on disk and in snapshots. `mirroredJournal`: the journal's
  * layout with one copy of each record in each file. `guards`: the four commands before it, receipts, the scope of a session, and the
  * principal that a request id belongs to. `recovery`: the decision to discard new writes of a DELETED stream after a restore, and
- * skipped sweeps in receipts. `pauseReason`: who paused purges, why and when.
+ * skipped sweeps in receipts. `pauseReason`: who paused purges, why and when. `lastLook`: the decision to discard new
+ * writes for every DELETED stream.
  */
 const OTHER_FEATURES = {
   by: 20,
@@ -52,6 +53,7 @@ const OTHER_FEATURES = {
   guards: 29,
   recovery: 30,
   pauseReason: 33,
+  lastLook: 34,
 } as const;
 
 export type Feature = CommandKind | keyof typeof OTHER_FEATURES;

@@ -1,12 +1,34 @@
-/** Arguments for the commands that the purger's messages suggest. */
+/** The commands that the purger's messages suggest. Each one runs as it is printed, and selects only the stream that it is about. */
 import type { StreamRecord } from '../catalog/types.js';
 import { quoted } from '../shared/text.js';
+import { cutText } from './failure.js';
 
-export function streamArgument({ tenant, name }: Pick<StreamRecord, 'tenant' | 'name'>): string {
+/** A long key must not push the advice out of a message. */
+const SHOWN_KEY_BYTES_MAX = 256;
+
+export function shownKey(key: string): string {
+  return JSON.stringify(cutText(key, SHOWN_KEY_BYTES_MAX));
+}
+
+function streamArgument({ tenant, name }: Pick<StreamRecord, 'tenant' | 'name'>): string {
   return quoted(tenant === '' ? name : `${tenant}/${name}`);
 }
 
+const target = (stream: StreamRecord): string =>
+  `${streamArgument(stream)} --incarnation ${stream.incarnation}`;
+
+export const undeleteCommand = (stream: StreamRecord): string => `sexton stream undelete ${target(stream)}`;
+export const retryCommand = (stream: StreamRecord): string => `sexton purge retry ${target(stream)}`;
+export const discardCommand = (stream: StreamRecord): string =>
+  `${retryCommand(stream)} --discard-new-writes`;
+
+/** The two answers for a DELETED stream that does not pass its last look. */
+export function keepOrPurge(stream: StreamRecord): string {
+  return `Keep the stream with \`${undeleteCommand(stream)}\`, or purge all of it anyway with \`${discardCommand(stream)}\``;
+}
+
 /** The command that adds the objects below the prefix of a purged stream to the catalog again. */
-export function adoptCommand(stream: StreamRecord): string {
-  return `sexton adopt ${streamArgument(stream)} --prefix ${quoted(stream.prefix)} --yes`;
+export function adoptCommand(stream: StreamRecord, isNameInUse: boolean): string {
+  const name = isNameInUse ? `${stream.name}-${stream.incarnation}` : stream.name;
+  return `sexton adopt ${streamArgument({ ...stream, name })} --prefix ${quoted(stream.prefix)} --wait --yes`;
 }

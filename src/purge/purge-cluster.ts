@@ -36,6 +36,8 @@ export interface PurgeCluster {
   pendingSweeps(): AsyncIterable<StreamRecord>;
   /** P8: whether the prefix still belongs to this PURGED stream, so that a sweep may delete below it. */
   maySweep(stream: StreamRecord): boolean;
+  /** Whether another stream of this name is ACTIVE. */
+  isNameInUse(stream: StreamRecord): boolean;
   /** Empty unless the cluster was restored from a backup. */
   lostRevisions(): readonly LostRevisions[];
   /** Called after each applied entry that changed a stream's lifecycle, its purge, or the pause switch. Returns unsubscribe. */

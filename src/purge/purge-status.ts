@@ -26,14 +26,18 @@ export interface ActivePurge extends PurgeTotals {
 export interface RetryingSweep {
   readonly incarnation: Incarnation;
   readonly lastError: string;
+  /** Nothing failed: the sweep has kept what it found, and an operator decides. */
+  readonly isKept?: boolean;
   /** Wall clock, like the next field. */
   readonly failedTimeMs: number;
   readonly nextTryTimeMs: number;
 }
 
-/** P10: why a DELETED stream from a backup does not pass its point of no return. Only this leader knows it. */
-export interface SuspectedUndelete extends Omit<RetryingSweep, 'incarnation'> {
-  /** NONE: the listing failed for a temporary reason. */
+/** P14: why a DELETED stream does not pass its point of no return. Only this leader knows it. */
+export interface HeldBackStream extends Omit<RetryingSweep, 'incarnation'> {
+  readonly tenant: string;
+  readonly name: string;
+  /** NONE: the reason is temporary. */
   readonly blockedReason: BlockedReason;
 }
 
@@ -66,7 +70,7 @@ export interface PurgeStatus {
   readonly active: readonly ActivePurge[];
   /** At most 1,024, the most recent failures. */
   readonly retryingSweeps: readonly RetryingSweep[];
-  readonly suspectedUndeletes: ReadonlyMap<Incarnation, SuspectedUndelete>;
+  readonly heldBack: ReadonlyMap<Incarnation, HeldBackStream>;
   /** The number of those that need an operator. The catalog counts them as waiting. */
   readonly blockedChecks: number;
   /** At most 1,024, the most recently found. Adopted ones are shown for an hour. */
@@ -98,7 +102,7 @@ export const IDLE_PURGES: PurgeStatus = {
   notReadyReason: 'the new leader is starting',
   active: [],
   retryingSweeps: [],
-  suspectedUndeletes: new Map(),
+  heldBack: new Map(),
   blockedChecks: 0,
   rebornStreams: [],
   waiting: 0,

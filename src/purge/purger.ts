@@ -24,6 +24,7 @@ import { BucketOwnership } from './store/ownership-marker.js';
 import { Remainders } from './store/remainders.js';
 import { StoreReadiness } from './store/store-readiness.js';
 import { StoreRequests } from './store/store-requests.js';
+import { watchGracePeriods } from './streams/grace-watch.js';
 import { NoProgressCounter } from './streams/no-progress-counter.js';
 import { PurgeScheduler } from './streams/scheduler.js';
 import { SweepLane } from './sweep/lane.js';
@@ -141,6 +142,7 @@ export function startPurger(deps: PurgerDeps): Purger {
     recreated: new RecreatedStreams(clock),
     readyToBegin: (stream) => cluster.sessionsDrained(stream),
     capabilities: () => readiness.capabilities,
+    storeNowMs: () => readiness.storeNowMs,
   };
 
   let bug: { readonly error: unknown } | undefined;
@@ -153,7 +155,8 @@ export function startPurger(deps: PurgerDeps): Purger {
 
   const run = async (): Promise<void> => {
     try {
-      await Promise.all([scheduler.run(), sweeps.run()]);
+      const watch = watchGracePeriods(env, readiness, scheduler.heldBack).catch(onUnrecoverable);
+      await Promise.all([scheduler.run(), sweeps.run(), watch]);
     } finally {
       forget();
       leading.abort(new Error('the purger has ended'));
@@ -203,7 +206,7 @@ function describe(
   const { oldestPendingMs } = scheduler;
   const stop = stopOf(env, readiness);
   let blockedChecks = 0;
-  for (const { blockedReason } of scheduler.suspectedUndeletes.values())
+  for (const { blockedReason } of scheduler.heldBack.all.values())
     if (blockedReason !== 'NONE') blockedChecks++;
   return {
     running: stop === undefined,
@@ -211,7 +214,7 @@ function describe(
     notReadyReason: stop?.because,
     active: scheduler.attempts.map((attempt) => attempt.describe()),
     retryingSweeps: sweeps.retrying,
-    suspectedUndeletes: scheduler.suspectedUndeletes,
+    heldBack: scheduler.heldBack.all,
     blockedChecks,
     rebornStreams: env.recreated.list(),
     waiting: scheduler.waiting,

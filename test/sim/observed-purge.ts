@@ -78,6 +78,7 @@ export class ObservedPurge {
       pendingPurges: () => cluster.pendingPurges(),
       pendingSweeps: () => cluster.pendingSweeps(),
       maySweep: (stream) => cluster.maySweep(stream),
+      isNameInUse: (stream) => cluster.isNameInUse(stream),
       lostRevisions: () => cluster.lostRevisions(),
       onStreamChanged: (listener) => cluster.onStreamChanged(listener),
       propose: (command) => {

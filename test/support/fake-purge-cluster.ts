@@ -13,7 +13,7 @@ import { forAgreedLevel } from '../../src/catalog/cluster/feature-level.js';
 import { decodeCommand, encodeCommand } from '../../src/catalog/codec.js';
 import { NEWEST_LEVEL } from '../../src/catalog/features.js';
 import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/catalog/keys.js';
-import { readStreamByIncarnation, readSummary } from '../../src/catalog/queries.js';
+import { readCurrent, readStreamByIncarnation, readSummary } from '../../src/catalog/queries.js';
 import { maySweepPrefix } from '../../src/catalog/streams/ownership.js';
 import type {
   CatalogReader,
@@ -66,7 +66,8 @@ export class FakeCatalog {
       else this.#state.set(textOf(key), value);
     }
     if (event !== undefined) this.events.push(event);
-    if (result.ok && result.changed) for (const listener of [...this.listeners]) listener(result.stream);
+    if (result.ok && (result.changed || command.kind === 'retryPurge'))
+      for (const listener of [...this.listeners]) listener(result.stream);
     return result;
   }
 
@@ -227,6 +228,10 @@ export class FakeLeader implements PurgeCluster {
 
   maySweep(stream: StreamRecord): boolean {
     return maySweepPrefix(this.#catalog.reader, stream);
+  }
+
+  isNameInUse({ tenant, name }: StreamRecord): boolean {
+    return readCurrent(this.#catalog.reader, tenant, name)?.state === 'ACTIVE';
   }
 
   lostRevisions(): readonly LostRevisions[] {

@@ -41,6 +41,7 @@ const HIDDEN: KeyPart = { kind: 'hidden' };
 
 const DATE_FOLDER = /^date=\d{4}-\d{2}-\d{2}\/$/;
 const DATA = /^date=\d{4}-\d{2}-\d{2}\/(.+)$/s;
+const MINUTE_FOLDER = /^date=([\d-]+)\/hour=(\d{2})\/minute=(\d{2})/;
 const MANIFEST = /^(?:(?:ingestor\.)?(?:[^/]*\.)?([^./]+)\.)?manifest\.json$/;
 const PARQUET =
   /^hour=\d{2}\/minute=\d{2}(?:-\d{2})?\/(?:[^/=]+=[^/]*\/)*([^/]*)\.data(?:\.([0-9A-HJKMNP-TV-Z]{26})(?:-\d+)?)?\.parquet$/;
@@ -81,6 +82,19 @@ function timeOfUlid(ulid: string): number | undefined {
   let timeMs = 0;
   for (const digit of ulid.slice(0, ULID_TIME_DIGITS)) timeMs = timeMs * 32 + ULID_DIGITS.indexOf(digit);
   return timeMs >= EARLIEST_MS ? timeMs : undefined;
+}
+
+/** The start of the minute in which a node accepted the events of a data file. Undefined: the key is not a data file. */
+export function eventTimeMs(relative: string): number | undefined {
+  const match = MINUTE_FOLDER.exec(relative);
+  if (match === null || !relative.endsWith('.parquet') || partOf(relative).kind !== 'data') return undefined;
+  const timeMs = Date.parse(`${match[1]}T${match[2]}:${match[3]}Z`);
+  return Number.isNaN(timeMs) ? undefined : timeMs;
+}
+
+/** The folder of the events of this minute, without its last slash. */
+export function folderOfMinute(timeMs: number): string {
+  return new Date(timeMs).toISOString().replace(/^(.+)T(\d\d):(\d\d).*$/, 'date=$1/hour=$2/minute=$3');
 }
 
 function metadataPart(file: string): KeyPart {

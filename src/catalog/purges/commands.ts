@@ -212,7 +212,7 @@ export function retryPurge(context: ExecutionContext, command: RetryPurge): Outc
   const found = readStream(context.reader, command);
   if (!found.ok) return refused(found.refusal);
   const before = found.stream;
-  if (command.discardNewWrites && awaitsUndeleteCheck(context, before))
+  if (command.discardNewWrites && mayDiscardBeforeDrain(context, before))
     return refusedWhileHeld(before) ?? updated(before, { ...before.purge, discardNewWrites: true });
   const transition = transitionOf(before, 'retryPurge');
   if (transition.kind !== 'update') {
@@ -237,8 +237,9 @@ export function retryPurge(context: ExecutionContext, command: RetryPurge): Outc
   });
 }
 
-/** P10: the purge is due, and new writes keep it from its point of no return. See `purge/streams/undelete-detector.ts`. */
-function awaitsUndeleteCheck({ reader, nowMs }: ExecutionContext, stream: StreamRecord): boolean {
+/** P14: new writes keep a DELETED stream from its point of no return. See `purge/streams/last-look.ts`. */
+function mayDiscardBeforeDrain({ reader, nowMs }: ExecutionContext, stream: StreamRecord): boolean {
+  if (hasFeature(reader, 'lastLook')) return stream.state === 'DELETED';
   return (
     hasFeature(reader, 'recovery') &&
     mayHaveLostUndelete(stream, readLostRevisions(reader)) &&

@@ -66,7 +66,7 @@ export function candidatesFor(
   current: StreamRecord | undefined,
 ): readonly StreamRecord[] {
   const deleted = incarnations.filter(({ state }) => state === 'DELETED' || state === 'PURGING');
-  // After a restore, new writes can also be discarded for a DELETED stream, which the table does not show.
+  // New writes can also be discarded for a DELETED stream, which the table does not show.
   const discards = command.kind === 'retryPurge' && command.discardNewWrites;
   const allowed = discards
     ? deleted

@@ -39,9 +39,9 @@ Examples:
   sexton purge list -o json`;
 
 const RETRY_HELP = `
-Use --discard-new-writes if a purge waits because clients still send to the stream, or if it is BLOCKED because a writer
-has created the stream again. It applies until the end of this purge and cannot be undone: events that nodes accept in
-the meantime are removed too.
+Use --discard-new-writes to purge a stream that Sexton holds back because it seems to be in use: clients still send to it,
+or a writer has created it again. Everything below the prefix is then removed, including events that nodes accept until
+the purge ends. The grace period still applies, and only an undelete takes the decision back.
 
 Examples:
   sexton purge retry acme/web

@@ -155,7 +155,8 @@ export class Applier {
         const progress = progressOf(applied, entry.index);
         if (applied.event !== undefined) events.push(applied.event);
         if (progress !== undefined) progressed.push(progress);
-        if (applied.result.ok && applied.result.changed) {
+        // A retry of a DELETED stream changes no record, but the purger must repeat its last look.
+        if (applied.result.ok && (applied.result.changed || envelope.command.kind === 'retryPurge')) {
           if (applied.result.session !== undefined) changedSessions.push(applied.result.session.id);
           else changedStreams.push(applied.result.stream);
         }

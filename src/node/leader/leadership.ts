@@ -13,7 +13,7 @@ import {
   sweepQueueRange,
   type CatalogRange,
 } from '../../catalog/keys.js';
-import { readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
+import { readCurrent, readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
 import { maySweepPrefix } from '../../catalog/streams/ownership.js';
 import type { Command, CommandResult, SessionId, StreamRecord } from '../../catalog/types.js';
 import type { PurgeCluster } from '../../purge/purge-cluster.js';
@@ -207,6 +207,7 @@ export class LeadershipServices {
       pendingPurges: () => this.#queued(purgeQueueRange, (key) => decodePurgeQueueKey(key).incarnation),
       pendingSweeps: () => this.#queued(sweepQueueRange, (key) => decodeSweepQueueKey(key).incarnation),
       maySweep: (stream) => maySweepPrefix(storage.catalog, stream),
+      isNameInUse: ({ tenant, name }) => readCurrent(storage.catalog, tenant, name)?.state === 'ACTIVE',
       lostRevisions: () => readLostRevisions(storage.catalog),
       onStreamChanged: (listener) => {
         this.#listeners.add(listener);

@@ -200,6 +200,9 @@ const STOP_ALARM = {
   starting: 'PURGES_STOPPED',
 } as const satisfies Record<PurgeStopKind, AlarmView['kind']>;
 
+/** So many streams that have failed their last look get an alarm of their own. The others are counted. */
+const HELD_BACK_ALARMS_MAX = 10;
+
 interface AlarmFacts {
   readonly voters: readonly PeerView[];
   readonly isAway: (peer: PeerView) => boolean;
@@ -211,7 +214,7 @@ interface AlarmFacts {
 
 /** Conditions that need an operator, worst first. */
 function alarms(facts: AlarmFacts): AlarmView[] {
-  const { voters, isAway, isNewLeader, blockedPurges, clientsStillSending, purge } = facts;
+  const { voters, isAway, isNewLeader, clientsStillSending, purge } = facts;
   const found: AlarmView[] = [];
   const add = (kind: AlarmView['kind'], memberId: MemberId | undefined, message: string): void => {
     found.push({ kind, memberId, message, raisedMs: undefined });
@@ -227,6 +230,14 @@ function alarms(facts: AlarmFacts): AlarmView[] {
   if (purge.stopKind !== undefined && !(purge.stopKind === 'starting' && isNewLeader)) {
     add(STOP_ALARM[purge.stopKind], undefined, `nothing is purged: ${purge.notReadyReason}`);
   }
+  const heldBack = [...purge.heldBack.values()]
+    .filter(({ blockedReason }) => blockedReason !== 'NONE')
+    .slice(0, HELD_BACK_ALARMS_MAX);
+  for (const { tenant, name, lastError } of heldBack) {
+    const stream = tenant === '' ? name : `${tenant}/${name}`;
+    add('PURGE_BLOCKED', undefined, `stream ${stream} stays DELETED, and is not purged: ${lastError}`);
+  }
+  const blockedPurges = facts.blockedPurges - heldBack.length;
   if (blockedPurges > 0) {
     add(
       'PURGE_BLOCKED',
@@ -257,9 +268,9 @@ function recreatedText({
 }: RecreatedStream): string {
   const stream = tenant === '' ? name : `${tenant}/${name}`;
   if (createdTimeMs === undefined)
-    return `stream ${stream} was purged, and ${prefix} has objects again: nothing below it is deleted; ${obstacle}`;
+    return `stream ${stream} was purged, and ${prefix} has objects again, which Sexton keeps: ${obstacle}`;
   const when = ` at ${new Date(createdTimeMs).toISOString()}`;
-  const what = `stream ${stream} was purged, and its writer has created it again below ${prefix}${when}, behind the catalog`;
+  const what = `stream ${stream} was purged, and its writer has created it again below ${prefix}${when}, outside Sexton`;
   return adoptedAs === undefined
     ? `${what}: nothing below it is deleted; ${obstacle}`
     : `${what}: it has been adopted as incarnation ${adoptedAs}; stop its clients before you delete it again`;

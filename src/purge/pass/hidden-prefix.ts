@@ -2,10 +2,10 @@
  * An empty listing proves nothing where an object or a mount point can hide the prefix from listings (P4). Such an object is not the
  * stream's, and stays.
  */
-import { hiddenPrefixText, ObjectStoreError } from '../../objectstore/object-store.js';
+import { hiddenPrefixText } from '../../objectstore/object-store.js';
 import { PurgeFailure } from '../failure.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
-import { RequestRetry } from './request-retry.js';
+import { retried } from './request-retry.js';
 
 /** Throws PurgeFailure, PurgeStopped. */
 export async function assertNotHidden(deletion: PrefixDeletion): Promise<void> {
@@ -17,14 +17,10 @@ export async function assertNotHidden(deletion: PrefixDeletion): Promise<void> {
     await store.assertPurgeable?.(stream.prefix, call);
     return store.isHiddenByObject?.(stream.prefix, call);
   };
-  const retry = new RequestRetry(deletion, 'listVersions');
-  for (;;) {
-    try {
-      if ((await env.requests.run('list', stopSignal, isHidden)) !== true) return;
-      throw new PurgeFailure('LISTING_UNTRUSTED', hiddenPrefixText(stream.prefix));
-    } catch (error) {
-      if (!(error instanceof ObjectStoreError)) throw error;
-      await retry.afterError(error, stream.prefix);
-    }
-  }
+  if (
+    await retried(deletion, 'listVersions', stream.prefix, () =>
+      env.requests.run('list', stopSignal, isHidden),
+    )
+  )
+    throw new PurgeFailure('LISTING_UNTRUSTED', hiddenPrefixText(stream.prefix));
 }

@@ -27,6 +27,7 @@ import { ObjectStoreError, type ObjectInfo } from '../../objectstore/object-stor
 import { abortable } from '../../shared/abort.js';
 import { forEachParallel } from '../../shared/parallel.js';
 import { SharedRound } from '../../shared/shared-round.js';
+import { discardCommand, keepOrPurge } from '../command-text.js';
 import type { PurgeEnvironment } from '../environment.js';
 import { failureOf, PurgeFailure, type StoreAction, StreamRecreated } from '../failure.js';
 
@@ -73,7 +74,7 @@ export class IncarnationVerifier {
    * operator has chosen to discard new writes, a purge that has begun makes no more looks.
    */
   async assertNoNewIncarnation(): Promise<void> {
-    const { cluster, leading, store } = this.#env;
+    const { cluster, leading } = this.#env;
     if (!this.#stream.prefixReusable) return;
     const record = cluster.stream(this.#stream.incarnation);
     if (record?.state === 'PURGING' && record.purge.discardNewWrites) return;
@@ -87,11 +88,7 @@ export class IncarnationVerifier {
       case 'recreated':
         throw new StreamRecreated(verdict.createdMs, verdict.key);
       case 'unclear':
-        throw new PurgeFailure(
-          'METADATA_UNCLEAR',
-          `nothing more is deleted below ${JSON.stringify(this.#stream.prefix)} in ${store.description}: ${verdict.why}. ` +
-            remedyFor(this.#stream),
-        );
+        throw new PurgeFailure('METADATA_UNCLEAR', unclearText(this.#stream, verdict.why));
     }
   }
 
@@ -101,10 +98,10 @@ export class IncarnationVerifier {
       const file = await this.#read(object);
       if (file !== undefined) files.push(file);
     });
-    const { purge, purgeTimeMs } = this.#stream;
+    const { state, purge, purgeTimeMs } = this.#stream;
     return incarnationOfMetadata(files, {
       deletedMs: tombstoneOf(this.#stream).deleteTimeMs,
-      purgeBeganMs: purge.beginTimeMs,
+      purgeBeganMs: state === 'DELETED' ? this.#env.clock.wallMs() : purge.beginTimeMs,
       purgedMs: purgeTimeMs,
     });
   }
@@ -168,9 +165,12 @@ export class IncarnationVerifier {
   }
 }
 
-function remedyFor({ state }: StreamRecord): string {
-  const dead = 'If everything there belongs to the deleted stream, remove that object';
-  return state === 'PURGED'
-    ? `${dead}. If it is a new incarnation, adopt it with \`sexton adopt NAME --prefix PREFIX\``
-    : `${dead}. To discard everything written since, run \`sexton purge retry NAME --discard-new-writes\``;
+function unclearText(stream: StreamRecord, why: string): string {
+  if (stream.state === 'PURGED') return why;
+  if (stream.state === 'DELETED')
+    return `the metadata may belong to a new stream: ${why}. ${keepOrPurge(stream)}`;
+  return (
+    `nothing more is deleted below ${JSON.stringify(stream.prefix)}: ${why}. If that object belongs to the deleted stream, ` +
+    `remove it. To discard everything written since, run \`${discardCommand(stream)}\``
+  );
 }

@@ -2,6 +2,7 @@
  * The listing requests of a purge, and the complete listings that prove that nothing is left (P4). `pass-listing.ts` lists what
  * a pass deletes.
  */
+import { compareKeys } from '../../objectstore/key-order.js';
 import {
   firstItems,
   listPages,
@@ -21,7 +22,7 @@ import {
 import { PurgeFailure, type StoreAction } from '../failure.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
 import type { ListedKey } from './listed-key.js';
-import { RequestRetry } from './request-retry.js';
+import { retried } from './request-retry.js';
 import { hashOf } from './key-sample.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 
@@ -118,6 +119,26 @@ export async function* listObjects(
   for await (const { items } of objectPages(deletion, { prefix })) yield items;
 }
 
+/**
+ * The objects below the prefix. Once a page in key order has ended with a key that `maySkip`, the listing continues after `skipTo`.
+ * Directory buckets list in another order, and are listed completely.
+ */
+export async function* listObjectsSkipping(
+  deletion: PrefixDeletion,
+  skipTo: string | undefined,
+  maySkip: (key: string) => boolean,
+): AsyncGenerator<readonly ObjectInfo[]> {
+  const { prefix } = deletion.stream;
+  for await (const { items, isLast } of objectPages(deletion, { prefix })) {
+    yield items;
+    const keys = items.map(({ key }) => key);
+    if (isLast || skipTo === undefined || keys.length < 2 || !maySkip(keys.at(-1) ?? '')) continue;
+    if (!keys.every((key, at) => compareKeys(key, keys[at + 1] ?? skipTo) < 0)) continue;
+    for await (const rest of objectPages(deletion, { prefix, startAfter: skipTo })) yield rest.items;
+    return;
+  }
+}
+
 /** A key that still exists, or undefined after a complete listing without one (P4). */
 export async function firstObjectLeft(deletion: PrefixDeletion): Promise<string | undefined> {
   return (await firstItems(objectPages(deletion, { prefix: deletion.stream.prefix })))[0]?.key;
@@ -180,18 +201,11 @@ async function* pages<T extends ListedEntry>(
   const { env, stopSignal } = deletion;
   const prefix = JSON.stringify(options.prefix);
   try {
-    yield* listPages(options, async (page) => {
-      const retry = new RequestRetry(deletion, action);
-      for (;;) {
-        stopSignal.throwIfAborted();
-        try {
-          return await env.requests.run('list', stopSignal, () => fetch(page));
-        } catch (error) {
-          if (!(error instanceof ObjectStoreError)) throw error;
-          await retry.afterError(error, options.prefix);
-        }
-      }
-    });
+    yield* listPages(options, (page) =>
+      retried(deletion, action, options.prefix, () =>
+        env.requests.run('list', stopSignal, () => fetch(page)),
+      ),
+    );
   } catch (error) {
     if (!(error instanceof ObjectStoreError)) throw error;
     if (!(error instanceof StrayKeyError))

@@ -15,18 +15,17 @@ import type { KeyRules } from '../../bucket-layout/bucket-layout.js';
 import { endsInIncarnation } from '../../bucket-layout/default-layout.js';
 import { foreignSignOf, isInDotFolder } from '../../bucket-layout/foreign-data.js';
 import { SKEW_MS } from '../../bucket-layout/incarnation-of-metadata.js';
+import { UPLOAD_MARGIN_MS } from '../../bucket-layout/late-uploads.js';
 import { layoutOf, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import { mayHaveLostSuccessor } from '../../catalog/cluster/after-restore.js';
 import { dotSegmentViolations } from '../../catalog/names.js';
 import { firstDeadlineOf, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
-import { HOUR_MS } from '../../shared/time-units.js';
+import { retryCommand, shownKey, undeleteCommand } from '../command-text.js';
 import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { PossibleSuccessor, PurgeFailure } from '../failure.js';
 import type { IncarnationVerifier } from './incarnation-verifier.js';
 
-/** A writer may move a file into a local directory that it began before it created the stream. The file keeps its time. */
-const MOVED_FILE_AGE_MS_MAX = HOUR_MS;
 const NUMBERED_FOLDER = /^\d+\//;
 
 export class Occupants {
@@ -53,13 +52,13 @@ export class Occupants {
     this.#offsetMs = storeOffsetMs(env);
     // Below an adopted prefix of the default layout, everything belonged to one stream.
     this.#inheritedBeforeMs = endsInIncarnation(stream.prefix) ? -Infinity : stream.createTimeMs - SKEW_MS;
-    this.#olderBeforeMs = stream.createTimeMs - env.committedAheadMs() - MOVED_FILE_AGE_MS_MAX;
-    this.#isDiscarded = stream.state === 'PURGING' && stream.purge.discardNewWrites;
+    this.#olderBeforeMs = stream.createTimeMs - env.committedAheadMs() - UPLOAD_MARGIN_MS;
+    this.#isDiscarded = stream.state !== 'PURGED' && stream.purge.discardNewWrites;
     this.#isRestored = !this.#isDiscarded && mayHaveLostSuccessor(stream, env.cluster.lostRevisions());
     // Catalogs of earlier versions accepted such a prefix.
     if (dotSegmentViolations(stream.prefix).length > 0) {
       this.#found = this.#refusal(
-        'it is a dot folder or lies in one, and Sexton never deletes there. The purge ends when the folder is empty',
+        'the prefix is a dot folder or lies in one, and Sexton never deletes there',
       );
     }
   }
@@ -82,7 +81,11 @@ export class Occupants {
     const relative = key.slice(stream.prefix.length);
     // The time 0 stands for one that the store does not know.
     const isOlder = writtenMs > 0 && timeMs < this.#olderBeforeMs;
-    if (isOlder && this.#mayBeAnothers(relative)) this.#sawOlder(key);
+    if (isOlder && this.#mayBeAnothers(relative))
+      this.#found = this.#refusal(
+        `${shownKey(key)} is older than the stream, so another program may have used this folder before`,
+        true,
+      );
     if (this.#found !== undefined || !stream.prefixReusable) return;
     const isInherited = timeMs < this.#inheritedBeforeMs && isInDotFolder(this.#keyRules, relative);
     const sign =
@@ -95,9 +98,7 @@ export class Occupants {
   }
 
   sawForeign(key: string, sign: string): void {
-    this.#found ??= this.#refusal(
-      `${JSON.stringify(key)} is ${sign}. The purge continues when that data has been moved or removed`,
-    );
+    this.#found ??= this.#refusal(`${shownKey(key)} is ${sign}`);
   }
 
   /** In a bucket that has `web/2025/`, the stream `web` can get the incarnation 2025. Beside Parseable it gets all of `web/`. */
@@ -110,15 +111,15 @@ export class Occupants {
     return wasAlive && layoutOf(stream) === WRITER_LAYOUT && NUMBERED_FOLDER.test(relative);
   }
 
-  #sawOlder(key: string): void {
-    const discard = this.#stream.state === 'PURGING' ? ', or purge it too with --discard-new-writes' : '';
-    this.#found = this.#refusal(
-      `${JSON.stringify(key)} is older than the stream, so another program may have used this folder before. Move its data away${discard}`,
-    );
-  }
-
-  #refusal(why: string): PurgeFailure {
-    const message = `nothing more is deleted below ${JSON.stringify(this.#stream.prefix)}: ${why}`;
-    return new PurgeFailure('METADATA_UNCLEAR', message);
+  #refusal(seen: string, mayDiscard = false): PurgeFailure {
+    const stream = this.#stream;
+    if (stream.state === 'PURGED') return new PurgeFailure('METADATA_UNCLEAR', seen);
+    const advice = [
+      `nothing ${stream.state === 'DELETED' ? '' : 'more '}is deleted below ${JSON.stringify(stream.prefix)}: ${seen}`,
+      `Move that data away, and run \`${retryCommand(stream)}\``,
+      ...(mayDiscard ? ['To purge that data too, add --discard-new-writes'] : []),
+      ...(stream.state === 'DELETED' ? [`To keep the stream, run \`${undeleteCommand(stream)}\``] : []),
+    ];
+    return new PurgeFailure('METADATA_UNCLEAR', advice.join('. '));
   }
 }

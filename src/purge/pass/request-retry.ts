@@ -3,7 +3,7 @@
  * back-pressure, so it gets many retries). A request that got no answer waits here for a short time. After the last retry the
  * whole attempt ends, and the stream releases its slot (P5).
  */
-import type { ObjectStoreError } from '../../objectstore/object-store.js';
+import { ObjectStoreError } from '../../objectstore/object-store.js';
 import { backoffMs } from '../../shared/backoff.js';
 import { delay } from '../../shared/clock.js';
 import { failureOf, type StoreAction } from '../failure.js';
@@ -12,6 +12,25 @@ import type { PrefixDeletion } from './prefix-deletion.js';
 const THROTTLED_TRIES_MAX = 8;
 const DIED_TRIES_MAX = 4;
 const DIED_BACKOFF = { initialMs: 200, maxMs: 5_000 };
+
+/** Repeats `request` until it succeeds or a retry is pointless. Throws PurgeFailure, PurgeStopped. */
+export async function retried<T>(
+  deletion: PrefixDeletion,
+  action: StoreAction,
+  subject: string,
+  request: () => Promise<T>,
+): Promise<T> {
+  const retry = new RequestRetry(deletion, action);
+  for (;;) {
+    deletion.stopSignal.throwIfAborted();
+    try {
+      return await request();
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError)) throw error;
+      await retry.afterError(error, subject);
+    }
+  }
+}
 
 export class RequestRetry {
   readonly #deletion: PrefixDeletion;

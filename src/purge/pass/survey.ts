@@ -1,8 +1,7 @@
 /** The listings before the first delete, for the two rare cases in which checking each page (`occupants.ts`) comes too late. */
-import { ObjectStoreError } from '../../objectstore/object-store.js';
 import { listObjects } from './listing.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
-import { RequestRetry } from './request-retry.js';
+import { retried } from './request-retry.js';
 
 export async function survey(deletion: PrefixDeletion): Promise<void> {
   await findStreamAbove(deletion);
@@ -10,7 +9,7 @@ export async function survey(deletion: PrefixDeletion): Promise<void> {
 }
 
 /** A prefix in a day folder may be a part of a stream that the catalog does not know. */
-async function findStreamAbove(deletion: PrefixDeletion): Promise<void> {
+export async function findStreamAbove(deletion: PrefixDeletion): Promise<void> {
   const {
     keyRules,
     stream: { prefix },
@@ -26,24 +25,11 @@ async function findStreamAbove(deletion: PrefixDeletion): Promise<void> {
 
 /** A stream that was undeleted after the backup has old objects too, and they may come first. */
 async function findSuccessor(deletion: PrefixDeletion): Promise<void> {
-  const { occupants, stream } = deletion;
-  await checkMetadata(deletion);
+  const { occupants, stream, verifier } = deletion;
+  await retried(deletion, 'listMetadata', stream.prefix, () => verifier.assertNoNewIncarnation());
   if (!occupants.mayHaveSuccessor) return;
   for await (const objects of listObjects(deletion, stream.prefix)) {
     for (const { key, lastModifiedMs } of objects) occupants.saw(key, lastModifiedMs, true);
     if (occupants.found !== undefined) return;
-  }
-}
-
-async function checkMetadata(deletion: PrefixDeletion): Promise<void> {
-  const retry = new RequestRetry(deletion, 'listMetadata');
-  for (;;) {
-    try {
-      await deletion.verifier.assertNoNewIncarnation();
-      return;
-    } catch (error) {
-      if (!(error instanceof ObjectStoreError)) throw error;
-      await retry.afterError(error, deletion.stream.prefix);
-    }
   }
 }

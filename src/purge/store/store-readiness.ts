@@ -1,7 +1,7 @@
 /**
  * Decides whether the store can be purged. Nothing starts before a probe has succeeded and the bucket bears this cluster's
  * marker (P9). The next probe is due after `probeIntervalMs`, because versioning may have been switched on, or at once after
- * an error that concerns the whole bucket. The marker is checked every minute.
+ * an error that concerns the whole bucket or a jump of our clock. The marker is checked every minute.
  */
 import { ObjectStoreError, type Capabilities, type ObjectStore } from '../../objectstore/object-store.js';
 import { backoffMs } from '../../shared/backoff.js';
@@ -19,6 +19,8 @@ import { abortable } from '../../shared/abort.js';
 
 /** The longest time that two clusters may share a bucket before one of them notices. */
 const OWNERSHIP_INTERVAL_MS = MINUTE_MS;
+/** If our wall clock has been set by more than this, the measured offset of the store's clock is outdated. */
+const CLOCK_JUMP_MS = 30_000;
 
 export interface StoreReadinessDeps {
   readonly store: ObjectStore;
@@ -39,6 +41,8 @@ export class StoreReadiness {
   #notReadyReason: string | undefined = 'not probed yet';
   /** Wall clock. */
   #probedMs = 0;
+  /** Our wall clock minus the monotonic one, at the last successful probe. */
+  #probedAheadMs = 0;
   #failures = 0;
   /** Monotonic. */
   #nextProbeMs = 0;
@@ -71,6 +75,13 @@ export class StoreReadiness {
     return assertDefined(this.#capabilities, 'the store was used before it was probed');
   }
 
+  /** Undefined: the store reports no time. */
+  get storeNowMs(): number | undefined {
+    const { clockOffsetMs } = this.capabilities;
+    if (clockOffsetMs === undefined) return undefined;
+    return this.#deps.clock.monotonicMs() + this.#probedAheadMs + clockOffsetMs;
+  }
+
   get msToNextProbe(): number {
     return Math.max(0, Math.min(this.#nextProbeMs, this.#nextVerifyMs) - this.#deps.clock.monotonicMs());
   }
@@ -83,8 +94,10 @@ export class StoreReadiness {
 
   /** Probes, or checks the marker, if it is due. Throws only bugs; after `leading` has aborted it may throw any error. */
   async probeIfDue(leading: AbortSignal): Promise<void> {
-    if (this.msToNextProbe > 0) return;
     const { clock, logger, metrics, store } = this.#deps;
+    const jumpMs = Math.abs(clock.wallMs() - clock.monotonicMs() - this.#probedAheadMs);
+    if (jumpMs > CLOCK_JUMP_MS && this.#failures === 0) this.#nextProbeMs = 0;
+    if (this.msToNextProbe > 0) return;
     const startedMs = clock.monotonicMs();
     try {
       if (startedMs < this.#nextProbeMs) {
@@ -92,8 +105,10 @@ export class StoreReadiness {
         return;
       }
       const capabilities = await abortable(store.probe({ signal: leading }), leading);
+      const aheadMs = clock.wallMs() - clock.monotonicMs();
       await this.#verify(capabilities, leading);
       this.#capabilities = capabilities;
+      this.#probedAheadMs = aheadMs;
       this.#probedMs = clock.wallMs();
       this.#failures = 0;
       this.#nextProbeMs = clock.monotonicMs() + this.#deps.probeIntervalMs;

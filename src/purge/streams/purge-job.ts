@@ -18,6 +18,7 @@ import { backoffMs } from '../../shared/backoff.js';
 import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { failureName } from '../../shared/tracing.js';
+import { discardCommand } from '../command-text.js';
 import { propose, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { PurgeFailure, PurgeStopped, type StopReason, StreamRecreated } from '../failure.js';
 import { deleteAll } from '../pass/delete-all.js';
@@ -120,8 +121,8 @@ async function deleteAllButNewIncarnation(deletion: PrefixDeletion): Promise<Str
     throw new PurgeFailure(
       'STREAM_REBORN',
       `nothing more is deleted below ${JSON.stringify(deletion.stream.prefix)}: ${error.message}, and ` +
-        `${JSON.stringify(older)} is older. Stop the clients and delete the stream where it was created, or discard what ` +
-        'was written since with `sexton purge retry NAME --discard-new-writes`',
+        `${JSON.stringify(older)} is older. To keep the new stream, remove the objects from before that time: Sexton then adopts it. ` +
+        `To purge both, stop the clients and run \`${discardCommand(deletion.stream)}\``,
       { cause: error },
     );
   }

@@ -17,14 +17,14 @@ import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import type { PurgeEnvironment } from '../environment.js';
-import { PurgeStopped } from '../failure.js';
-import type { SuspectedUndelete } from '../purge-status.js';
+import { PurgeFailure, PurgeStopped } from '../failure.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
 import { dueTimeOf, type DueTime, type Lane } from './due-time.js';
 import { DueWindow } from './due-window.js';
+import { HeldBackStreams } from './held-back-streams.js';
+import { lastLook, needsLook } from './last-look.js';
 import { PurgeAttempt } from './purge-attempt.js';
 import { beginDrain, beginPurge, runPurge, type AttemptOutcome } from './purge-job.js';
-import { UndeleteDetector } from './undelete-detector.js';
 
 /** How long a stream is deferred when its attempt ended without a commit. A failed catalog scan is retried after the same time. */
 const DEFER_MS = 1_000;
@@ -46,11 +46,11 @@ interface Slot {
 }
 
 export class PurgeScheduler {
+  readonly heldBack: HeldBackStreams;
   readonly #env: PurgeEnvironment;
   readonly #readiness: StoreReadiness;
   readonly #onUnrecoverable: (error: unknown) => void;
   readonly #wakeUp: WakeUp;
-  readonly #undeleteDetector: UndeleteDetector;
   readonly #windows: Readonly<Record<Lane, DueWindow>>;
   readonly #slots = new Map<Incarnation, Slot>();
   readonly #ends = new Set<Promise<void>>();
@@ -71,17 +71,13 @@ export class PurgeScheduler {
     this.#readiness = readiness;
     this.#onUnrecoverable = onUnrecoverable;
     this.#wakeUp = new WakeUp(env.clock);
-    this.#undeleteDetector = new UndeleteDetector(env);
+    this.heldBack = new HeldBackStreams(env);
     const max = env.options.dueWindowMax;
     this.#windows = { fresh: new DueWindow(max), retry: new DueWindow(max) };
   }
 
   get attempts(): readonly PurgeAttempt[] {
     return [...this.#slots.values()].flatMap(({ attempt }) => (attempt === undefined ? [] : [attempt]));
-  }
-
-  get suspectedUndeletes(): ReadonlyMap<Incarnation, SuspectedUndelete> {
-    return this.#undeleteDetector.failed;
   }
 
   /** Number of due streams that wait for a slot. */
@@ -142,11 +138,14 @@ export class PurgeScheduler {
   #onStreamChanged(stream: StreamRecord | undefined): void {
     if (stream === undefined) {
       if (this.#env.cluster.summary().purgesPaused) this.#stopAll();
+      // A session's objection may have ended.
+      for (const [incarnation, { blockedReason }] of this.heldBack.all)
+        if (blockedReason === 'NONE' || blockedReason === 'FOREIGN_MARKER') this.heldBack.forget(incarnation);
       this.#scanWanted = true;
     } else {
       const attempt = this.#slots.get(stream.incarnation)?.attempt;
       if (purgeObstacleOf(stream) !== undefined) attempt?.stop('paused');
-      this.#undeleteDetector.forget(stream.incarnation);
+      this.heldBack.forget(stream.incarnation);
       if (stream.state === 'PURGED') this.#deferred.delete(stream.incarnation);
       if (attempt === undefined) this.#consider(stream);
     }
@@ -169,17 +168,22 @@ export class PurgeScheduler {
       if (deferredUntilMs > nowMs) return { kind: 'at', timeMs: deferredUntilMs };
       this.#deferred.delete(stream.incarnation);
     }
-    const checkAgainMs = this.suspectedUndeletes.get(stream.incarnation)?.nextTryTimeMs;
-    if (checkAgainMs !== undefined)
-      return checkAgainMs > nowMs ? { kind: 'at', timeMs: checkAgainMs } : { kind: 'now', lane: 'retry' };
     const aheadMs = this.#aheadOfTombstoneMs(stream, nowMs);
+    const longestBackoffMs = Math.max(options.blockedBackoffMaxMs, options.transientBackoffMaxMs);
     const due = dueTimeOf(stream, {
       nowMs: nowMs - aheadMs,
       readyToBegin,
       barrierPollMs: BARRIER_POLL_MS,
-      longestBackoffMs: Math.max(options.blockedBackoffMaxMs, options.transientBackoffMaxMs),
+      longestBackoffMs,
     });
-    return due.kind === 'at' ? { kind: 'at', timeMs: due.timeMs + aheadMs } : due;
+    if (due.kind === 'at') return { kind: 'at', timeMs: due.timeMs + aheadMs };
+    const lookAgainMs = this.heldBack.all.get(stream.incarnation)?.nextTryTimeMs;
+    if (due.kind === 'never' || lookAgainMs === undefined) return due;
+    // A time that is further away was set while the clock ran ahead.
+    const waitMs = lookAgainMs - nowMs;
+    return waitMs > 0 && waitMs <= longestBackoffMs
+      ? { kind: 'at', timeMs: lookAgainMs }
+      : { kind: 'now', lane: 'retry' };
   }
 
   /**
@@ -265,7 +269,11 @@ export class PurgeScheduler {
 
   async #work(stream: StreamRecord, slot: Slot): Promise<void> {
     const { incarnation } = stream;
-    if (this.#undeleteDetector.isNeeded(stream) && !(await this.#isStillDeleted(stream, slot))) return;
+    if (stream.state === 'DELETED') {
+      if (this.#isObjectedTo(stream)) return;
+      if (needsLook(this.#env, stream) && !(await this.#passesLook(stream, slot))) return;
+      this.heldBack.forget(incarnation);
+    }
     const purging = await this.#begun(stream);
     if (purging === 'refused') this.#defer(incarnation);
     if (purging === 'refused' || purging === 'draining') return;
@@ -279,22 +287,33 @@ export class PurgeScheduler {
     }
   }
 
-  /**
-   * After a restore, objects from after the delete stop the purge before its point of no return (P10). The attempt only
-   * lists: the gate refuses every delete of a DELETED stream.
-   */
-  async #isStillDeleted(stream: StreamRecord, slot: Slot): Promise<boolean> {
+  /** P14. The attempt only lists: the gate refuses every delete of a DELETED stream. */
+  async #passesLook(stream: StreamRecord, slot: Slot): Promise<boolean> {
     const attempt = new PurgeAttempt(this.#env, stream, false, () => this.#slots.size);
     slot.attempt = attempt;
     try {
-      const failure = await this.#undeleteDetector.run(attempt.deletion);
-      if (failure !== undefined)
-        this.#settle(stream.incarnation, { kind: failure.outcome, storeWide: failure.storeWide });
-      return failure === undefined;
+      await lastLook(attempt.deletion);
+      // The look was about this tombstone. The stream may have been undeleted, used and deleted again since.
+      const isSame = this.#env.cluster.stream(stream.incarnation)?.revision === stream.revision;
+      return isSame && !this.#isObjectedTo(stream);
+    } catch (error) {
+      if (!(error instanceof PurgeFailure)) throw error;
+      this.heldBack.note(stream, error);
+      this.#settle(stream.incarnation, { kind: error.outcome, storeWide: error.storeWide });
+      return false;
     } finally {
       slot.attempt = undefined;
       attempt.dispose();
     }
+  }
+
+  /** After every failover a session objects until it has reported. An operator is needed only if the next try fails too. */
+  #isObjectedTo(stream: StreamRecord): boolean {
+    const objection = this.#env.cluster.sessionObjection(stream);
+    if (objection === undefined) return false;
+    const outcome = this.heldBack.all.has(stream.incarnation) ? 'FOREIGN_MARKER' : 'retrying';
+    this.heldBack.note(stream, new PurgeFailure(outcome, objection));
+    return true;
   }
 
   /** Passes the point of no return and the session barrier. `draining`: the stream waits for sessions, without a slot. */

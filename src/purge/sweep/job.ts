@@ -6,8 +6,7 @@
  *   prefix reassigned: nothing there is ours to delete ---^
  *   deleted, but new data appeared: recorded too, so that the writer is notified; another sweep follows soon
  *   a new incarnation, unknown to the catalog: nothing is deleted (P12), and the lane decides what to do with it
- *   somebody else's data, or perhaps an incarnation that a restore has lost: nothing is deleted (P13), and an alarm is raised
- *   the purged stream itself, copied back by its owner: the same
+ *   anything that is not plainly a late upload (`late-objects.ts`): nothing is deleted, and an alarm is raised
  *
  * A node that no barrier covered wrote whatever a sweep finds. The sweep deletes it, counts it, and reports it with the time
  * of the most recent write.
@@ -25,7 +24,7 @@ import { deleteAll, findLeft } from '../pass/delete-all.js';
 import { internalStreamNote } from '../pass/internal-stream.js';
 import { listUploads } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
-import { assertNotRecovered } from './recovered-stream.js';
+import { doubtAboutObjects } from './late-objects.js';
 import { nextSweepTimeMs, sweepAgainTimeMs } from './schedule.js';
 import type { SweepAttempt } from './sweep-attempt.js';
 
@@ -46,7 +45,7 @@ export type SweepOutcome =
       readonly message: string;
       readonly storeWide: boolean;
       /** The objects below the prefix may not be late uploads, and an operator must decide. */
-      readonly isUnclear: boolean;
+      readonly isKept: boolean;
       readonly findings: SweepFindings;
     }
   /** The writer has begun a new incarnation below the prefix. */
@@ -93,19 +92,20 @@ function outcomeOf(error: unknown, attempt: SweepAttempt, findings: SweepFinding
   if (isUnrecoverable(error)) throw error;
   if (attempt.deletion.env.leading.aborted || error instanceof PurgeStopped)
     return { kind: 'stopped', findings };
-  if (error instanceof PossibleSuccessor) {
+  const isUnclear = error instanceof PurgeFailure && error.blockedReason === 'METADATA_UNCLEAR';
+  if (isUnclear || error instanceof PossibleSuccessor) {
+    const { env, stream } = attempt.deletion;
     const message =
-      `nothing is deleted below ${JSON.stringify(attempt.deletion.stream.prefix)}: ${error.message}. ` +
-      `Keep it with \`${adoptCommand(attempt.deletion.stream)}\`, under another name if this one is in use. ` +
-      'If the objects are not wanted, delete the adopted stream';
-    return { kind: 'failed', message, storeWide: false, isUnclear: true, findings };
+      `${error.message}. Either the stream was copied back, or a writer has missed the delete. Run ` +
+      `\`${adoptCommand(stream, env.cluster.isNameInUse(stream))}\` to keep the objects. ` +
+      'If you do not want them, stop the writer and then delete the adopted stream';
+    return { kind: 'failed', message, storeWide: false, isKept: true, findings };
   }
   if (error instanceof StreamRecreated)
     return { kind: 'recreated', createdMs: error.createdMs, key: error.key, findings };
   const storeWide = error instanceof PurgeFailure && error.storeWide;
-  const isUnclear = error instanceof PurgeFailure && error.blockedReason === 'METADATA_UNCLEAR';
   attempt.deletion.span?.failed(failureName(error));
-  return { kind: 'failed', message: errorText(error), storeWide, isUnclear, findings };
+  return { kind: 'failed', message: errorText(error), storeWide, isKept: false, findings };
 }
 
 /**
@@ -132,7 +132,8 @@ async function sweep(deletion: PrefixDeletion): Promise<boolean> {
   try {
     if (await isEmpty(deletion)) return true;
     await deletion.verifier.assertNoNewIncarnation(); // P12: before a fence is raised unnecessarily.
-    await assertNotRecovered(deletion);
+    const doubt = await doubtAboutObjects(deletion);
+    if (doubt !== undefined) throw new PurgeFailure('METADATA_UNCLEAR', doubt);
     await deleteAll(deletion);
     return true;
   } catch (error) {

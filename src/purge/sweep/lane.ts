@@ -16,6 +16,7 @@ import { WakeUp } from '../../shared/condition.js';
 import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
+import { adoptCommand } from '../command-text.js';
 import { propose, type PurgeEnvironment } from '../environment.js';
 import { cutText, PurgeStopped } from '../failure.js';
 import type { RetryingSweep } from '../purge-status.js';
@@ -192,8 +193,9 @@ export class SweepLane {
           });
           return false;
         case 'failed':
-          if (outcome.isUnclear) this.#env.recreated.held(stream, undefined, outcome.message);
-          this.#failed(incarnation, outcome.message, outcome.findings);
+          if (outcome.isKept) this.#env.recreated.held(stream, undefined, outcome.message);
+          this.#env.metrics.sweepFinished(outcome.isKept ? 'reborn' : 'failed');
+          this.#defer(incarnation, outcome.message, outcome.findings, outcome.isKept);
           if (outcome.storeWide)
             this.#readiness.doubt('storage: a sweep met an error that concerns the whole bucket');
           return false;
@@ -218,25 +220,31 @@ export class SweepLane {
     if (typeof adopted === 'string') {
       logger.warn(
         { event: 'sweep.new_life', ...facts },
-        `found a new life below a purged prefix; nothing is deleted there, and ${adopted}`,
+        `a purged stream was created again under the same prefix; nothing is deleted there, and ${adopted}`,
       );
       recreated.held(purged, createdMs, adopted);
-      this.#defer(incarnation, `a new incarnation of the stream is below its prefix: ${adopted}`, findings);
+      this.#defer(
+        incarnation,
+        `a new incarnation of the stream is below its prefix: ${adopted}`,
+        findings,
+        true,
+      );
       return false;
     }
     logger.warn(
       { event: 'sweep.new_life', ...facts, adoptedAs: adopted },
-      'found a new life below a purged prefix and adopted it',
+      'a purged stream was created again under the same prefix, and has been adopted',
     );
     recreated.adopted(purged, createdMs, adopted);
     this.#deferred.delete(incarnation);
     return false;
   }
 
-  /** The incarnation of the new incarnation, or the reason why it is not in the catalog. Undefined: leadership may be over. */
-  async #adopt({ tenant, name, prefix }: StreamRecord): Promise<Incarnation | string | undefined> {
+  /** The number of the adopted incarnation, or the reason why it is not in the catalog. Undefined: leadership may be over. */
+  async #adopt(purged: StreamRecord): Promise<Incarnation | string | undefined> {
+    const { tenant, name, prefix } = purged;
     if (this.#env.recreatedPolicy === 'alarm')
-      return `it is not adopted, because of --reborn-streams alarm: run 'sexton adopt NAME --prefix PREFIX', or delete the stream where it was created`;
+      return `it is not adopted, because of --reborn-streams alarm: run \`${adoptCommand(purged, this.#env.cluster.isNameInUse(purged))}\`, or delete the stream where it was created`;
     const adoption = { kind: 'adoptStream', tenant, name, prefix, labels: [] } as const;
     try {
       const result = await propose(this.#env, { ...adoption, state: 'ACTIVE', gracePeriodMs: 0 });
@@ -254,17 +262,17 @@ export class SweepLane {
     this.#defer(incarnation, message, findings);
   }
 
-  #defer(incarnation: Incarnation, message: string, findings: SweepFindings): void {
+  #defer(incarnation: Incarnation, message: string, findings: SweepFindings, isKept = false): void {
     const { clock, logger, random } = this.#env;
     const failures = (this.#deferred.get(incarnation)?.failures ?? 0) + 1;
     const waitMs = backoffMs(BACKOFF, failures, random);
     logger.warn(
       { event: 'sweep.failed', incarnation, err: message, failures, waitMs },
-      'sweep failed, will retry',
+      isKept ? 'a sweep has kept what it found, and will look again' : 'sweep failed, will retry',
     );
     const failedTimeMs = Math.ceil(clock.wallMs());
     const nextTryTimeMs = Math.ceil(failedTimeMs + waitMs);
-    const failure = { lastError: cutText(message), failedTimeMs, nextTryTimeMs };
+    const failure = { lastError: cutText(message), isKept, failedTimeMs, nextTryTimeMs };
     this.#keep(incarnation, { untilMs: clock.monotonicMs() + waitMs, failures, findings, failure });
   }
 

@@ -62,7 +62,7 @@ export class SweepAttempt implements DeletionPolicy {
     const { env, stream } = this.deletion;
     const fencedUntilMs = env.cluster.stream(stream.incarnation)?.reusableAfterMs ?? 0;
     if (this.#fenceFor(requestDiesMs) > fencedUntilMs)
-      throw new PurgeFailure('retrying', 'the fence of the prefix ends before the request would die');
+      throw new PurgeFailure('retrying', 'the delete could arrive after the prefix is free for reuse');
   }
 
   /** Extends the fence beyond the expiry of the next delete (P11). Throws PurgeStopped when the prefix has been reassigned. */

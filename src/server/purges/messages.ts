@@ -173,9 +173,9 @@ export function purgePhase(record: StreamRecord, live: LivePurgeView | undefined
   if (record.hold !== undefined || record.purge.paused || live?.purgesPaused === true)
     return 'PURGE_PHASE_PAUSED';
   if (record.awaitsApproval) return 'PURGE_PHASE_WAITING';
-  const undelete = live?.purges.suspectedUndeletes.get(record.incarnation);
-  if (undelete !== undefined)
-    return undelete.blockedReason === 'NONE' ? 'PURGE_PHASE_RETRYING' : 'PURGE_PHASE_BLOCKED';
+  const heldBack = live?.purges.heldBack.get(record.incarnation);
+  if (heldBack !== undefined)
+    return heldBack.blockedReason === 'NONE' ? 'PURGE_PHASE_RETRYING' : 'PURGE_PHASE_BLOCKED';
   // HELD applies only to purges that would run now. One that waits for its time or is blocked keeps its own
   // phase.
   const ready = live?.purges.stopKind === undefined ? 'PURGE_PHASE_QUEUED' : 'PURGE_PHASE_HELD';
@@ -215,9 +215,9 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
   const { purge } = record;
   const active = live?.active.get(record.incarnation);
   const waiting = waitingSessions(record, live);
-  const undelete = live?.purges.suspectedUndeletes.get(record.incarnation);
-  const failure = record.state === 'PURGED' ? live?.retryingSweeps.get(record.incarnation) : undelete;
-  const { blockedReason } = undelete ?? purge;
+  const heldBack = live?.purges.heldBack.get(record.incarnation);
+  const failure = record.state === 'PURGED' ? live?.retryingSweeps.get(record.incarnation) : heldBack;
+  const { blockedReason } = heldBack ?? purge;
   return {
     phase,
     ...totalsOf(active === undefined ? purge : largerTotals(purge, active)),
@@ -278,9 +278,9 @@ export function toPurgeSummary({
 }: Pick<LeaderView, 'summary' | 'purge' | 'clientsStillSending'>): PurgeSummary__Output {
   const { blockedChecks } = purges;
   return {
-    waiting: summary.streams.DELETED - purges.suspectedUndeletes.size,
+    waiting: summary.streams.DELETED - purges.heldBack.size,
     running: summary.purges.RUNNING,
-    retrying: summary.purges.RETRYING + purges.suspectedUndeletes.size - blockedChecks,
+    retrying: summary.purges.RETRYING + purges.heldBack.size - blockedChecks,
     blocked: summary.purges.BLOCKED + blockedChecks,
     draining: summary.purges.DRAINING,
     paused: summary.pausedStreams,
@@ -293,7 +293,7 @@ export function toPurgeSummary({
     lateObjectsTotal: summary.objectsSweptTotal,
     stopReason: purges.stopKind === undefined ? 'STOP_REASON_UNSPECIFIED' : WIRE_STOP[purges.stopKind],
     stopMessage: purges.notReadyReason ?? '',
-    sweepsRetrying: purges.retryingSweeps.length,
+    sweepsRetrying: purges.retryingSweeps.filter(({ isKept }) => isKept !== true).length,
     clientsStillSending,
     rebornStreams: purges.rebornStreams.length,
   };

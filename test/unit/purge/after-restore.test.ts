@@ -92,7 +92,7 @@ describe('a stream that is DELETED in the backup', () => {
   }
 
   const checkOf = ({ terms }: PurgeWorld, { incarnation }: StreamRecord) =>
-    terms.at(-1)?.purger.status().suspectedUndeletes.get(incarnation);
+    terms.at(-1)?.purger.status().heldBack.get(incarnation);
   const undelete = {
     kind: 'undelete',
     tenant: '',
@@ -127,10 +127,9 @@ describe('a stream that is DELETED in the backup', () => {
     },
   );
 
-  it('is purged once new writes are discarded, which is possible only after the grace period', async () => {
+  it('is purged once new writes are discarded', async () => {
     const { world, stream } = await restored('web/', object);
     world.lead();
-    expect(world.catalog.retry('web', true).ok).toBe(false);
     await world.clock.runUntil(() => checkOf(world, stream) !== undefined);
     expect(world.catalog.retry('web', true).ok).toBe(true);
     await world.until(stream, 'PURGED', MINUTE_MS);

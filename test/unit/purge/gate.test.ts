@@ -87,7 +87,8 @@ it('streams that wait for approval cost no log entry and one scan a minute, and 
   const { leader, purger } = world.lead({ dueWindowMax: 16 });
   await world.clock.advance(10 * MINUTE_MS);
   expect(world.catalog.count('beginDrain')).toBe(0);
-  expect(leader.pendingRead).toBeLessThanOrEqual(11 * streams.length);
+  // Eleven scans, and two rounds of the watch for new events.
+  expect(leader.pendingRead).toBeLessThanOrEqual(13 * streams.length);
   expect(purger.status().oldestPendingAgeMs).toBeUndefined();
   world.catalog.must({
     kind: 'approvePurge',
@@ -200,7 +201,7 @@ describe('after a restore', () => {
     world.catalog.pause(undefined, false);
     world.catalog.release('web');
     const { purger } = world.lead();
-    await world.clock.runUntil(() => purger.status().suspectedUndeletes.has(stream.incarnation));
+    await world.clock.runUntil(() => purger.status().heldBack.has(stream.incarnation));
     expect(world.store.keys('web/')).toEqual(['web/second.log']);
     await world.assertClean();
   });

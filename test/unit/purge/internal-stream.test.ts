@@ -18,12 +18,12 @@ describe('a deleted pstats', () => {
     const { purger } = world.lead();
     await world.clock.advance(60 * MINUTE_MS);
     expect([world.state(stream), world.store.requestsOf('delete')]).toEqual(['DELETED', []]);
-    expect(purger.status().suspectedUndeletes.get(stream.incarnation)?.lastError).toContain(
+    expect(purger.status().heldBack.get(stream.incarnation)?.lastError).toContain(
       `sexton stream undelete 'pstats' --incarnation ${stream.incarnation}`,
     );
     const { tenant, name, incarnation } = stream;
     world.catalog.must({ kind: 'undelete', tenant, name, incarnation, ifRevision: undefined });
-    expect(purger.status().suspectedUndeletes.size).toBe(0);
+    expect(purger.status().heldBack.size).toBe(0);
     await world.assertClean();
   });
 

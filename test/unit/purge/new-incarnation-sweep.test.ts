@@ -79,7 +79,7 @@ describe('a sweep', () => {
     const [held] = recreatedOf(scene) ?? [];
     expect(held).toMatchObject({ adoptedAs: undefined, createdTimeMs, prefix: 'app/' });
     expect(held?.obstacle).toMatch(
-      /not adopted, because of --reborn-streams alarm: run 'sexton adopt NAME --prefix PREFIX'/,
+      /not adopted, because of --reborn-streams alarm: run `sexton adopt 'app' --prefix 'app\/' --wait --yes`/,
     );
     const { purger } = world.terms[0] ?? {};
     expect(purger?.status().retryingSweeps).toHaveLength(1);

@@ -19,12 +19,13 @@ import {
 } from './new-incarnation-scene.js';
 import { PurgeWorld, streamJson, type WorldOptions } from './purge-world.js';
 
-/** `app/`, a caller-chosen prefix, deleted a minute ago. There is no leader yet. */
+/** `app/`, a caller-chosen prefix, deleted a minute ago and past its last look. There is no leader yet. */
 async function deleted(options: WorldOptions = {}, objects = 5): Promise<Scene> {
   const world = new PurgeWorld(options);
   const dead = world.stream('app', objects, 'app/');
   world.catalog.markDeleted('app');
   await world.clock.advance(MINUTE_MS);
+  world.catalog.must({ kind: 'beginDrain', incarnation: dead.incarnation });
   return { world, dead };
 }
 
@@ -100,7 +101,9 @@ describe('a purge that finds a new incarnation', () => {
     expect(purge.lastError).toMatch(
       /a new incarnation of the stream began at .*node\.stream\.json.* is older/,
     );
-    expect(purge.lastError).toContain('sexton purge retry NAME --discard-new-writes');
+    expect(purge.lastError).toContain(
+      `sexton purge retry 'app' --incarnation ${dead.incarnation} --discard-new-writes`,
+    );
     await world.assertClean();
   });
 

@@ -280,8 +280,11 @@ describe('P5: one stream never delays another', () => {
         request.kind === 'listObjects' && request.prefix.startsWith('bad')
           ? { error: storeError('TRANSIENT') }
           : undefined;
-      world.lead({ streamConcurrency: slots, transientBackoffMaxMs: 2_000 });
-      await world.clock.runUntil(() => world.catalog.summary().purges.RETRYING === 60);
+      const { purger } = world.lead({ streamConcurrency: slots, transientBackoffMaxMs: 2_000 });
+      // Streams that wait longer than a minute already fail in their last look.
+      await world.clock.runUntil(
+        () => world.catalog.summary().purges.RETRYING + purger.status().heldBack.size === 60,
+      );
       const good = world.stream('good', 50);
       world.catalog.markDeleted('good');
       await world.until(good, 'PURGED', 30_000);

@@ -345,7 +345,8 @@ export class ModelCatalog {
       case 'retryPurge': {
         if (stream.state === 'ACTIVE') return 'STREAM_NOT_DELETED';
         const isPurged = stream.state === 'DRAINING' || stream.state === 'PURGING';
-        if (!isPurged) return command.discardNewWrites ? 'PURGE_PENDING' : done(false);
+        if (!isPurged && !(stream.state === 'DELETED' && this.#featureLevel > 0))
+          return command.discardNewWrites ? 'PURGE_PENDING' : done(false);
         if (isHeld && command.discardNewWrites) return 'STREAM_HELD';
         const before = `${stream.progress} ${stream.discards}`;
         stream.discards ||= command.discardNewWrites;

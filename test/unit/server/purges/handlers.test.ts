@@ -283,6 +283,8 @@ describe('ListPurges', () => {
     const before = await list({ phases: ['PURGE_PHASE_WAITING'] });
     const incarnation = Number(before.purges[0]?.stream?.incarnation);
     const check = {
+      tenant: '',
+      name: 'web',
       blockedReason: 'STREAM_REBORN',
       lastError: 'why',
       failedTimeMs: 1,
@@ -290,7 +292,7 @@ describe('ListPurges', () => {
     } as const;
     leader.cluster.purges = {
       ...leader.cluster.purges,
-      suspectedUndeletes: new Map([[incarnation, check]]),
+      heldBack: new Map([[incarnation, check]]),
       blockedChecks: 1,
     };
     const { summary, purges } = await list({ phases: ['PURGE_PHASE_BLOCKED'] });

@@ -1,4 +1,4 @@
-/** P8: a sweep tells a stream that its owner has copied back from late uploads. */
+/** P8: a sweep removes only what are plainly late uploads. */
 import { describe, expect, it } from 'vitest';
 import { readReceipt } from '../../../src/catalog/purges/receipts.js';
 import { DAY_MS, MINUTE_MS } from './new-incarnation-scene.js';
@@ -22,6 +22,7 @@ async function swept(
   world.catalog.markDeleted('web');
   const { purger } = world.lead({}, { sweepAfterMs: [5 * MINUTE_MS, 60 * MINUTE_MS] });
   await world.until(stream, 'PURGED');
+  await world.clock.advance(2 * MINUTE_MS);
   for (const key of found) world.store.put(stream.prefix + key, streamJson(0), world.clock.wallMs() - ageMs);
   if (isRestored) {
     world.catalog.restored();
@@ -35,18 +36,23 @@ describe('a sweep', () => {
   it.each<[string, string | undefined, number, readonly string[]]>([
     ["Parseable's metadata and one file", 'web/', 300, [METADATA, ...files(1)]],
     ['all objects of a default prefix', undefined, 12, files(12)],
-    ['a tenth of the objects', 'web/', 300, logs(30)],
+    ['ten objects, however many the purge deleted', 'web/', 300, logs(10)],
+    [
+      'a file with events from after the delete',
+      'web/',
+      12,
+      ['date=2099-01-01/hour=00/minute=00/n.data.parquet'],
+    ],
     [
       "as many of Parseable's files, with a manifest",
       'web/',
       300,
       [...files(29), 'date=2024-06-10/n.manifest.json'],
     ],
-    ['the first thousand objects of a large stream', undefined, 10_100, files(1_000)],
   ])('keeps %s, raises an alarm, and ends with the adoption', async (_, prefix, deleted, found) => {
     const { world, stream, purger } = await swept(prefix, deleted, found);
     expect(purger.status().rebornStreams).toMatchObject([
-      { obstacle: expect.stringContaining(`sexton adopt 'web' --prefix '${stream.prefix}' --yes`) },
+      { obstacle: expect.stringContaining(`sexton adopt 'web' --prefix '${stream.prefix}' --wait --yes`) },
     ]);
     const adoption = { tenant: '', name: 'web', prefix: stream.prefix, labels: [], gracePeriodMs: 0 };
     world.catalog.must({ kind: 'adoptStream', state: 'ACTIVE', ...adoption });
@@ -75,12 +81,18 @@ describe('a sweep', () => {
     expect(purger.status().rebornStreams).toHaveLength(1);
   });
 
+  it('advises another name if a new stream has the old one', async () => {
+    const { world, stream, purger } = await swept(undefined, 12, logs(10));
+    world.catalog.create('web');
+    await world.clock.advance(11 * MINUTE_MS);
+    expect(purger.status().rebornStreams[0]?.obstacle).toContain(`sexton adopt 'web-${stream.incarnation}' `);
+  });
+
   it.each<[string, number, readonly string[]]>([
     ['a few objects', 12, logs(9)],
-    ['a small part of what the purge deleted', 300, logs(29)],
     ['the staged files of a node, which come without a manifest', 300, files(30)],
     ['metadata without data', 12, [METADATA, '.stream/.schema']],
-    ['files that were named after the delete', 60, [METADATA, ...files(60, '01ZZZZZZZZ0000000000000000')]],
+    ['staged files that were converted after the delete', 60, files(60, '01ZZZZZZZZ0000000000000000')],
   ])('removes %s', async (_, deleted, found) => {
     const { world, purger } = await swept('web/', deleted, found);
     expect([world.store.keys('web/'), purger.status().rebornStreams]).toEqual([[], []]);

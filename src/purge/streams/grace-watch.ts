@@ -1,0 +1,61 @@
+/**
+ * Reports already during the grace period that a deleted stream of Parseable still gets events. In key order the newest events come
+ * last, so one request for each stream is enough. The report only warns early: `last-look.ts` decides.
+ */
+import { hasNewEvents, newEventsStartAfter } from '../../bucket-layout/late-uploads.js';
+import { layoutOf, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
+import { tombstoneOf } from '../../catalog/streams/milestones.js';
+import type { StreamRecord } from '../../catalog/types.js';
+import { delay, sleep } from '../../shared/clock.js';
+import { isUnrecoverable } from '../../shared/fatal.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
+import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
+import type { StoreReadiness } from '../store/store-readiness.js';
+import type { HeldBackStreams } from './held-back-streams.js';
+import { inUse, newEventsText } from './last-look.js';
+
+const ROUND_PAUSE_MS = 5 * MINUTE_MS;
+/** Bounds the cost of many deleted streams. */
+const REQUEST_PAUSE_MS = 1_000;
+
+/** Runs until `env.leading` aborts. Throws only bugs and fatal errors. */
+export async function watchGracePeriods(
+  env: PurgeEnvironment,
+  readiness: StoreReadiness,
+  heldBack: HeldBackStreams,
+): Promise<void> {
+  const { clock, cluster, leading, logger } = env;
+  for (;;) {
+    await sleep(clock, ROUND_PAUSE_MS, leading);
+    if (leading.aborted) return;
+    try {
+      for await (const stream of cluster.pendingPurges()) {
+        if (readiness.notReadyReason !== undefined || !isWatched(stream, clock.wallMs())) continue;
+        const key = await firstNewEvents(env, stream);
+        if (key === undefined) heldBack.forget(stream.incarnation);
+        else heldBack.note(stream, inUse(stream, newEventsText(key)));
+        await delay(clock, REQUEST_PAUSE_MS, leading);
+      }
+    } catch (error) {
+      if (isUnrecoverable(error)) throw error;
+      if (!env.leading.aborted) logger.warn({ err: error }, 'could not check deleted streams for new events');
+    }
+  }
+}
+
+function isWatched(stream: StreamRecord, nowMs: number): boolean {
+  if (stream.state !== 'DELETED' || stream.purge.discardNewWrites) return false;
+  return nowMs < tombstoneOf(stream).purgeAfterMs && layoutOf(stream) === WRITER_LAYOUT;
+}
+
+async function firstNewEvents(env: PurgeEnvironment, stream: StreamRecord): Promise<string | undefined> {
+  const { prefix } = stream;
+  const { deleteTimeMs } = tombstoneOf(stream);
+  const options = { prefix, startAfter: prefix + newEventsStartAfter(deleteTimeMs) };
+  const page = await env.requests.run('list', env.leading, () =>
+    env.store.listObjects(options, { signal: env.leading }),
+  );
+  return page.items.find(({ key, lastModifiedMs }) =>
+    hasNewEvents(key.slice(prefix.length), lastModifiedMs - storeOffsetMs(env), deleteTimeMs),
+  )?.key;
+}

@@ -1,0 +1,157 @@
+/**
+ * P14: the last look at a DELETED stream, before its point of no return. The stream can still be undeleted then, and no node has been
+ * asked to forget it. It stays DELETED unless all of this is true:
+ *
+ *   1. Nobody uses it: it has no metadata of a later incarnation, and no events from after the delete.
+ *   2. Nothing below its prefix belongs to somebody else.
+ *   3. No session reports that its node uses another store.
+ *   4. The store's clock agrees that the grace period is over.
+ *
+ * `held-back-streams.ts` keeps the results. Nothing is committed about them: a new leader looks again.
+ */
+import { isInWritersPlace } from '../../bucket-layout/foreign-data.js';
+import { SKEW_MS } from '../../bucket-layout/incarnation-of-metadata.js';
+import {
+  EVENT_MARGIN_MS,
+  hasEventTime,
+  hasNewEvents,
+  LATE_OBJECTS_MAX,
+  newEventsStartAfter,
+  UPLOAD_MARGIN_MS,
+} from '../../bucket-layout/late-uploads.js';
+import { internalPrefixNote, layoutOf, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
+import { mayHaveLostUndelete } from '../../catalog/cluster/after-restore.js';
+import { tombstoneOf } from '../../catalog/streams/milestones.js';
+import type { StreamRecord } from '../../catalog/types.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
+import { keepOrPurge, shownKey, undeleteCommand } from '../command-text.js';
+import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
+import { PurgeFailure, StreamRecreated } from '../failure.js';
+import { assertNotHidden } from '../pass/hidden-prefix.js';
+import { internalStreamNote } from '../pass/internal-stream.js';
+import { listObjectsSkipping, listUploads } from '../pass/listing.js';
+import type { PrefixDeletion } from '../pass/prefix-deletion.js';
+import { retried } from '../pass/request-retry.js';
+import { findStreamAbove } from '../pass/survey.js';
+
+/** A store's clock may be so far behind without delaying a purge. */
+const STORE_CLOCK_LAG_MS_MAX = MINUTE_MS;
+
+/**
+ * A look can find nothing new right after a delete without a grace period. The purge then checks each page for data of others, unless
+ * a session's node may empty the prefix first.
+ */
+export function needsLook({ cluster, clock }: PurgeEnvironment, stream: StreamRecord): boolean {
+  const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
+  return (
+    purgeAfterMs > deleteTimeMs ||
+    clock.wallMs() > deleteTimeMs + EVENT_MARGIN_MS ||
+    (cluster.summary().sessions.OPEN > 0 && layoutOf(stream) === WRITER_LAYOUT) ||
+    mayHaveLostUndelete(stream, cluster.lostRevisions()) ||
+    internalPrefixNote(stream.prefix) !== undefined
+  );
+}
+
+/** Returns if the stream may pass its point of no return. Throws PurgeFailure, PurgeStopped. */
+export async function lastLook(deletion: PrefixDeletion): Promise<void> {
+  const { env, stream, occupants } = deletion;
+  const internal = await internalStreamNote(deletion);
+  if (internal !== undefined)
+    throw new PurgeFailure('METADATA_UNCLEAR', `${internal}. Run \`${undeleteCommand(stream)}\``);
+  const isDecided = stream.purge.discardNewWrites;
+  if (!isDecided) assertGraceOverInStore(env, stream);
+  await assertNotHidden(deletion);
+  await findStreamAbove(deletion);
+  const signs = await listSigns(deletion);
+  if (occupants.found instanceof PurgeFailure) throw occupants.found;
+  if (isDecided) return;
+  if (signs.use !== undefined) throw inUse(stream, signs.use);
+  if (signs.hasNewMetadata) await assertSameIncarnation(deletion);
+  if (signs.hasMetadata && signs.strayKey !== undefined) {
+    const seen = `${shownKey(signs.strayKey)} was not written by Parseable. Move it away if another program needs it`;
+    throw new PurgeFailure('METADATA_UNCLEAR', `${seen}. ${keepOrPurge(stream)}`);
+  }
+}
+
+export function inUse(stream: StreamRecord, seen: string): PurgeFailure {
+  return new PurgeFailure('STREAM_REBORN', `the stream seems to be in use: ${seen}. ${keepOrPurge(stream)}`);
+}
+
+export const newEventsText = (key: string): string => `${shownKey(key)} has events from after the delete`;
+
+/** An admin who has ended the grace period, or chosen none, does not rely on any clock. */
+function assertGraceOverInStore(env: PurgeEnvironment, stream: StreamRecord): void {
+  const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
+  const storeNowMs = env.storeNowMs();
+  if (storeNowMs === undefined || purgeAfterMs === deleteTimeMs || stream.graceEnd !== undefined) return;
+  if (storeNowMs + env.committedAheadMs() + STORE_CLOCK_LAG_MS_MAX >= purgeAfterMs) return;
+  throw new PurgeFailure(
+    'METADATA_UNCLEAR',
+    `the grace period ends at ${new Date(purgeAfterMs).toISOString()}, but the object store's clock shows only ` +
+      `${new Date(storeNowMs).toISOString()}. Correct the wrong clock, and the purge begins on time. ${keepOrPurge(stream)}`,
+  );
+}
+
+interface Signs {
+  /** What shows that the stream is in use. */
+  use?: string | undefined;
+  hasMetadata?: true;
+  /** Only metadata that was written since the delete can belong to a later incarnation. */
+  hasNewMetadata?: true;
+  /** An object outside Parseable's own folders. */
+  strayKey?: string;
+}
+
+/** Lists the prefix once, and shows each object to `deletion.occupants` too. */
+async function listSigns(deletion: PrefixDeletion): Promise<Signs> {
+  const { env, stream, keyRules, occupants } = deletion;
+  const { deleteTimeMs } = tombstoneOf(stream);
+  const offsetMs = storeOffsetMs(env);
+  // P10: a restore may have lost an undelete, and then any newer object is a sign of use.
+  const isRestored = mayHaveLostUndelete(stream, env.cluster.lostRevisions());
+  const restoredText = (key: string): string =>
+    `${shownKey(key)} was written after the delete, and the restore of this cluster may have lost an undelete`;
+  const signs: Signs = {};
+  let lateObjects = 0;
+  const skipTo = isRestored ? undefined : stream.prefix + newEventsStartAfter(deleteTimeMs);
+  const isOldData = (key: string): boolean => hasEventTime(key.slice(stream.prefix.length));
+  for await (const objects of listObjectsSkipping(deletion, skipTo, isOldData)) {
+    for (const { key, lastModifiedMs, isLink } of objects) {
+      const relative = key.slice(stream.prefix.length);
+      const writtenMs = lastModifiedMs - offsetMs;
+      if (isLink) occupants.sawForeign(key, 'a symbolic link, whose target Sexton never deletes');
+      occupants.saw(key, lastModifiedMs, true);
+      if (keyRules.makesStream(relative)) {
+        signs.hasMetadata = true;
+        if (writtenMs > deleteTimeMs - SKEW_MS) signs.hasNewMetadata = true;
+      }
+      if (layoutOf(stream) === WRITER_LAYOUT && !isInWritersPlace(keyRules, relative) && !key.endsWith('/'))
+        signs.strayKey ??= key;
+      if (isRestored && writtenMs > deleteTimeMs + SKEW_MS) signs.use ??= restoredText(key);
+      if (hasNewEvents(relative, writtenMs, deleteTimeMs)) signs.use ??= newEventsText(key);
+      // A node rewrites its metadata and manifests at every start.
+      if (hasEventTime(relative) || keyRules.recurs(relative) || key.endsWith('/')) continue;
+      if (writtenMs > deleteTimeMs + UPLOAD_MARGIN_MS && ++lateObjects > LATE_OBJECTS_MAX)
+        signs.use ??= `at least ${lateObjects} objects, such as ${shownKey(key)}, were written over an hour after the delete`;
+    }
+    if (occupants.found !== undefined || (signs.use !== undefined && !stream.purge.discardNewWrites))
+      return signs;
+  }
+  if (!isRestored || !env.capabilities().multipartUploads) return signs;
+  for await (const uploads of listUploads(deletion)) {
+    for (const { key, initiatedMs, isAgeUnknown = false } of uploads)
+      if (!isAgeUnknown && initiatedMs - offsetMs > deleteTimeMs + SKEW_MS) signs.use ??= restoredText(key);
+  }
+  return signs;
+}
+
+async function assertSameIncarnation(deletion: PrefixDeletion): Promise<void> {
+  const { env, stream, verifier } = deletion;
+  // So soon after the delete the times prove nothing. The purge reads the metadata again before each request (P12).
+  if (env.clock.wallMs() < tombstoneOf(stream).deleteTimeMs + 2 * SKEW_MS) return;
+  try {
+    await retried(deletion, 'listMetadata', stream.prefix, () => verifier.assertNoNewIncarnation());
+  } catch (error) {
+    throw error instanceof StreamRecreated ? inUse(stream, error.message) : error;
+  }
+}

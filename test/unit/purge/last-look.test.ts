@@ -1,0 +1,152 @@
+/** P14: what keeps a stream DELETED when its grace period is over, and what does not. */
+import { describe, expect, it } from 'vitest';
+import { folderOfMinute } from '../../../src/bucket-layout/parseable/keys.js';
+import { HOUR_MS, MINUTE_MS } from './new-incarnation-scene.js';
+import { PurgeWorld, streamJson, type WorldOptions } from './purge-world.js';
+
+const GRACE_MS = 2 * HOUR_MS;
+const file = (eventMs: number, nth = 0) => `${folderOfMinute(eventMs)}/host${nth}.data.parquet`;
+const range = (count: number) => Array.from({ length: count }, (_, at) => at);
+
+/** `web` with Parseable's prefix and files, or with a default prefix. It is deleted now. */
+function deleted(prefix: string | undefined, options: WorldOptions = {}, graceMs = GRACE_MS) {
+  const world = new PurgeWorld(options);
+  world.catalog.enableGuards();
+  const stream = world.stream('web', 0, prefix);
+  const deletedMs = world.clock.wallMs();
+  const put = (key: string, body?: string) => world.store.put(stream.prefix + key, body);
+  for (const at of range(30)) put(file(deletedMs - HOUR_MS, at));
+  world.catalog.markDeleted('web', graceMs);
+  const result = () => world.terms.at(-1)?.purger.status().heldBack.get(stream.incarnation);
+  const untilBlocked = async () => {
+    await world.clock.runUntil(() => (result()?.blockedReason ?? 'NONE') !== 'NONE', 2 * GRACE_MS);
+    expect(world.state(stream)).toBe('DELETED');
+    return result()?.lastError;
+  };
+  return { world, stream, deletedMs, put, result, untilBlocked };
+}
+type Scene = ReturnType<typeof deleted>;
+
+describe('the last look', () => {
+  it.each<[string, string | undefined, (scene: Scene) => void]>([
+    ['events from after the delete', 'web/', ({ put, deletedMs }) => put(file(deletedMs + 2 * MINUTE_MS))],
+    [
+      'a later incarnation',
+      'web/',
+      ({ put, world }) => put('.stream/.stream.json', streamJson(world.clock.wallMs())),
+    ],
+    ['unreadable new metadata', 'web/', ({ put }) => put('.stream/.stream.json', '{')],
+    ['many new objects of another writer', undefined, ({ put }) => range(10).map((at) => put(`${at}.log`))],
+    ["another program's folder", 'web/', ({ put }) => put('exports/a.csv')],
+  ])('keeps a stream with %s, until it is purged anyway', async (_, prefix, write) => {
+    const scene = deleted(prefix, { pageKeys: 5 });
+    const { world, stream } = scene;
+    await world.clock.advance(GRACE_MS);
+    write(scene);
+    world.lead();
+    const text = await scene.untilBlocked();
+    expect(text).toContain(`sexton stream undelete 'web' --incarnation ${stream.incarnation}`);
+    expect(text).toContain(
+      `sexton purge retry 'web' --incarnation ${stream.incarnation} --discard-new-writes`,
+    );
+    await world.clock.advance(25 * MINUTE_MS);
+    expect([world.catalog.count('beginDrain'), world.store.requestsOf('delete')]).toEqual([0, []]);
+    world.catalog.retry('web', true);
+    await world.until(stream, 'PURGED', MINUTE_MS);
+    await world.assertClean();
+  });
+
+  it.each<[string, string | undefined, (scene: Scene) => void]>([
+    [
+      'old events, however late and many',
+      'web/',
+      ({ put, deletedMs }) => range(50).map((at) => put(file(deletedMs, at))),
+    ],
+    ['events of the first minute', 'web/', ({ put, deletedMs }) => put(file(deletedMs + MINUTE_MS))],
+    [
+      'metadata that a restart has rewritten',
+      'web/',
+      ({ put }) => put('.stream/.stream.json', streamJson(0)),
+    ],
+    ['a few late objects of another writer', undefined, ({ put }) => range(9).map((at) => put(`${at}.log`))],
+  ])('needs no operator for %s', async (_, prefix, write) => {
+    const scene = deleted(prefix);
+    await scene.world.clock.advance(GRACE_MS);
+    write(scene);
+    scene.world.lead();
+    await scene.world.until(scene.stream, 'PURGED', MINUTE_MS);
+  });
+
+  it('takes events that were dated ahead for as old as their upload', async () => {
+    const { world, stream, put, deletedMs } = deleted('web/');
+    put(file(deletedMs + HOUR_MS));
+    await world.clock.advance(GRACE_MS);
+    world.lead();
+    await world.until(stream, 'PURGED', MINUTE_MS);
+  });
+
+  it('never gives up another stream, and looks again at once after a retry', async () => {
+    const { world, stream, put, untilBlocked } = deleted('web/', {}, 1_000);
+    put('other/.stream/.stream.json');
+    world.catalog.retry('web', true);
+    world.lead();
+    expect(await untilBlocked()).toContain('another complete stream');
+    world.store.remove('web/other/.stream/.stream.json');
+    world.catalog.retry('web');
+    await world.until(stream, 'PURGED', MINUTE_MS);
+  });
+
+  it('skips the days before the delete', async () => {
+    const { world, put, deletedMs, untilBlocked } = deleted('web/', { pageKeys: 5 });
+    await world.clock.advance(GRACE_MS);
+    put(file(deletedMs + HOUR_MS));
+    let listings = 0;
+    world.onRequest = (request) =>
+      void (listings += Number(request.kind === 'listObjects' && request.prefix === 'web/'));
+    world.lead();
+    await untilBlocked();
+    expect(listings).toBe(2);
+  });
+
+  it('reports new events during the grace period, and stops after an undelete', async () => {
+    const { world, stream, put, result, untilBlocked } = deleted('web/');
+    world.lead();
+    await world.clock.advance(3 * MINUTE_MS);
+    put(file(world.clock.wallMs()));
+    const putMs = world.clock.wallMs();
+    expect(await untilBlocked()).toContain('has events from after the delete');
+    expect(world.clock.wallMs() - putMs).toBeLessThan(5 * MINUTE_MS);
+    const { tenant, name, incarnation } = stream;
+    world.catalog.must({ kind: 'undelete', tenant, name, incarnation, ifRevision: undefined });
+    expect(result()).toBeUndefined();
+    await world.assertClean();
+  });
+
+  it("waits for a session's objection, even if new writes are discarded", async () => {
+    const { world, stream, result, untilBlocked } = deleted('web/', {}, 0);
+    world.catalog.sessionObjection = () => 'the node uses another store';
+    world.catalog.retry('web', true);
+    world.lead();
+    await world.clock.advance(20_000);
+    expect(result()?.blockedReason).toBe('NONE');
+    expect(await untilBlocked()).toBe('the node uses another store');
+    world.catalog.sessionObjection = () => undefined;
+    for (const listener of world.catalog.listeners) listener(undefined);
+    await world.until(stream, 'PURGED', 5_000);
+  });
+
+  it("waits until the store's clock agrees that the grace period is over", async () => {
+    const { world, stream, untilBlocked } = deleted('web/');
+    await world.clock.advance(GRACE_MS);
+    const store = world.store.as('leader-1');
+    const probe: typeof store.probe = async (call) => ({
+      ...(await store.probe(call)),
+      clockOffsetMs: -HOUR_MS,
+    });
+    world.lead({}, { store: { ...store, probe } });
+    expect(await untilBlocked()).toContain("the object store's clock shows only");
+    await world.clock.advance(50 * MINUTE_MS);
+    expect(world.state(stream)).toBe('DELETED');
+    await world.until(stream, 'PURGED', 25 * MINUTE_MS);
+  });
+});
