@@ -57,8 +57,8 @@ const { outputFiles } = await build({
   splitting: true,
   external: Object.keys(dependencies).filter((name) => !BUNDLED.includes(name)),
   plugins: [installedDirectories, metricsTelemetry],
-  // The bundled packages are CommonJS, and load Node's modules with `require`.
-  banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
+  // The bundled packages are CommonJS, and load Node's modules with `require`. An old Node must get as far as the check in main.ts.
+  banner: { js: "const require = process.getBuiltinModule?.('node:module').createRequire(import.meta.url);" },
   format: 'esm',
   platform: 'node',
   target: 'node20',

@@ -27,6 +27,13 @@ function restoreGlobalFolder() {
   mkdirSync(folder);
 }
 
+// npm only warns about `engines`, and the build would then end with a stack trace.
+if (process.getBuiltinModule === undefined) {
+  console.error(
+    `error: Sexton needs Node 20.19 or a later LTS release, but ${process.execPath} is Node ${process.versions.node}.`,
+  );
+  process.exit(1);
+}
 if ((global === 'true' || location === 'global') && !existsSync('node_modules/.bin/tsc')) {
   // npm sets this variable while it prepares a clone. Without it, the link is wanted.
   if (process.env._PACOTE_NO_PREPARE_ !== undefined) restoreGlobalFolder();

@@ -7,11 +7,10 @@ import { notReady } from '../audit/bucket-facts.js';
 import type { Lister } from '../audit/lister.js';
 import { parseObject } from '../bucket-layout/json-object.js';
 import { ObjectStoreError } from '../objectstore/object-store.js';
+import { ACKNOWLEDGED_PREFIX } from '../objectstore/reserved-keys.js';
 import { SextonError } from '../shared/errors.js';
 import { openCheck, type StreamName } from './open.js';
 import { INTERNAL_INCARNATION, targetsNamed, type CheckedStream } from './targets.js';
-
-const ACKNOWLEDGED_PREFIX = '.sexton/acknowledged/';
 
 export interface AcknowledgeRequest extends StreamName {
   readonly incarnation: number;

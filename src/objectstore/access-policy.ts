@@ -1,6 +1,7 @@
 /** The IAM policy that allows exactly the requests that Sexton sends to S3. `test/system/policy/main.ts` runs every feature under it. */
 import { invalidArgument } from '../shared/errors.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from './object-store-url.js';
+import { ACKNOWLEDGED_PREFIX, OWNERSHIP_MARKER_KEY, SCAN_PREFIX } from './reserved-keys.js';
 import type { S3Config } from './s3/config.js';
 import { configError, type Environment } from './settings.js';
 
@@ -31,9 +32,14 @@ export function accessPolicy(setup: AccessSetup, env: Environment): string {
   return s3AccessPolicy(config, setup);
 }
 
-/** Sexton's own objects, Parseable's deployment file, the metadata of streams in both of its layouts, and manifests. */
+/**
+ * Sexton's own objects, Parseable's deployment file, the metadata of streams in both of its layouts, and manifests. Scratch objects are
+ * left out on purpose: the probe learns from them whether log data can be read, and therefore whether deletes may have a condition.
+ */
 const METADATA_KEYS = [
-  '.sexton/*',
+  OWNERSHIP_MARKER_KEY,
+  `${ACKNOWLEDGED_PREFIX}*`,
+  `${SCAN_PREFIX}*`,
   '.parseable/.parseable.json',
   '*/.stream/*',
   '*/.stream.json',

@@ -4,6 +4,7 @@
  *
  * A scan only reads the bucket and the catalog. Even a bug in it therefore fails the scan, and never the member.
  */
+import { SCAN_PREFIX } from '../objectstore/reserved-keys.js';
 import { isStoreError } from '../objectstore/object-store.js';
 import { abortable } from '../shared/abort.js';
 import { backoffMs } from '../shared/backoff.js';
@@ -29,7 +30,6 @@ import type {
 } from './report.js';
 import { scanBucket } from './scan-bucket.js';
 import { allFailures, NO_STATE, type ScanState } from './state.js';
-import { SCAN_PREFIX } from './stored-files.js';
 import { noResults, storedIn } from './tally.js';
 
 /** For reads and writes of the state that fail for a temporary reason. */

@@ -8,10 +8,9 @@
 import { PAGE_KEYS_MAX } from '../objectstore/limits.js';
 import { listPages } from '../objectstore/lister.js';
 import type { DeleteTarget, ObjectStore } from '../objectstore/object-store.js';
+import { SCAN_PREFIX } from '../objectstore/reserved-keys.js';
 import { clearScratch, type Clearance } from '../shared/destruction-gate.js';
 import type { ScanDeps } from './options.js';
-
-export const SCAN_PREFIX = '.sexton/scan/';
 
 const NAME = /^(\d{1,15})-(\d{1,16})-(\d{1,15})\.(head|part)\.json\.gz$/;
 /** With leading zeros, listings have the oldest files first. */

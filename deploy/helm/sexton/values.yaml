@@ -12,6 +12,7 @@ imagePullSecrets: []
 
 # The variables of `sexton serve`, the same for all members; sexton.env.example explains each of them. The chart sets
 # those that name a member: SEXTON_MEMBER_ID, SEXTON_MEMBERS, SEXTON_ADVERTISE and SEXTON_JOIN. Use strings.
+# A change restarts the members one at a time. After a change in the Secret credentialsSecret, use `kubectl rollout restart`.
 settings:
   # Required. Can never be changed.
   SEXTON_CLUSTER_ID: ''

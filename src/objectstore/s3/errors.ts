@@ -6,6 +6,7 @@
 import { unlessEmpty } from '../../shared/absent.js';
 import { errorText } from '../../shared/error-text.js';
 import { ObjectStoreError, type StoreErrorKind } from '../object-store.js';
+import { TO_DELETE_WITH_CONDITION } from './permissions.js';
 import { childOf, childText, parseXml, XmlError, type XmlElement } from './xml.js';
 
 const KIND_BY_CODE: Readonly<Record<string, StoreErrorKind>> = {
@@ -119,6 +120,11 @@ const REMEDY_BY_CODE: Readonly<Record<string, string>> = {
     'the object is in an archive storage class: restore it, and keep metadata out of transition rules',
 };
 
+const OTHER_REMEDY_BY_PERMISSION: Readonly<Record<string, string>> = {
+  's3:PutObject': ', or set the parameter sse if the bucket demands encryption headers',
+  [TO_DELETE_WITH_CONDITION]: ", or use the policy that 'sexton permissions --metadata-only' prints now",
+};
+
 /** `status` 0: the error of one key inside a batch response. */
 export function classifyS3Error(status: number, code: string, message: string): StoreErrorKind {
   if (LOCK_CODES.has(code) && (status === 0 || status >= 400) && LOCK_MESSAGE.test(message))
@@ -205,11 +211,7 @@ function remedyFor({ code, message, permission }: S3Failure, kind: StoreErrorKin
   if (isWrongDate(code)) return WRONG_DATE_HINT;
   const known = REMEDY_BY_TEXT.find(([text]) => text.test(`${code} ${message}`))?.[1] ?? REMEDY_BY_CODE[code];
   if (known !== undefined || kind !== 'ACCESS_DENIED' || permission === undefined) return known;
-  const encryption =
-    permission === 's3:PutObject'
-      ? ', or set the parameter sse if the bucket demands encryption headers'
-      : '';
-  return `allow ${permission} to Sexton's identity${encryption}`;
+  return `allow ${permission} to Sexton's identity${OTHER_REMEDY_BY_PERMISSION[permission] ?? ''}`;
 }
 
 /** The contents of an `<Error>` element. */

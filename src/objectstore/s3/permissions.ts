@@ -13,6 +13,7 @@ const TO_READ: Readonly<Record<string, string>> = {
 
 /** AWS asks for the second one, and MinIO for the first. */
 const TO_DELETE_VERSIONS = 's3:DeleteObject and s3:DeleteObjectVersion';
+export const TO_DELETE_WITH_CONDITION = 's3:DeleteObject and s3:GetObject';
 
 /** For a batch delete, see {@link permissionToDelete}. */
 export function permissionFor(method: string, query: object = {}): string {
@@ -27,5 +28,5 @@ export function permissionFor(method: string, query: object = {}): string {
 export function permissionToDelete(targets: readonly DeleteTarget[]): string {
   if (targets.some(({ versionId }) => versionId !== undefined)) return TO_DELETE_VERSIONS;
   const isConditional = targets.some(({ ifMatch }) => ifMatch !== undefined);
-  return isConditional ? 's3:DeleteObject and s3:GetObject' : 's3:DeleteObject';
+  return isConditional ? TO_DELETE_WITH_CONDITION : 's3:DeleteObject';
 }

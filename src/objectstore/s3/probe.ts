@@ -114,8 +114,7 @@ export async function probe(options: ProbeOptions, call: CallOptions): Promise<C
     ]);
   const conditionalDelete = hasConditions && mayRead;
   limits.push(...uploadLimits);
-  if (hasConditions && !conditionalDelete)
-    limits.push('deletes have no condition, because that needs s3:GetObject for all objects');
+  if (!mayRead) limits.push('deletes have no condition, because that needs s3:GetObject for all objects');
   if (scratch.isLocked)
     limits.push(
       'conditions are not checked and not used, because the store would retain the scratch objects',
@@ -240,11 +239,14 @@ async function findEncryption({ scratch, calls, config }: ProbeOptions, call: Ca
 }
 
 /**
- * AWS refuses a delete with an etag unless the identity may read the object. A policy may allow that below `.sexton/` and not for log
- * data. The key does not exist, and no narrower policy covers it.
+ * AWS refuses a delete with an etag unless the identity may read the object. A scratch object stands in for log data, as in the policy
+ * of `--metadata-only`. Another policy may allow all of `.sexton/`, so a key outside it is tried too. That key does not exist, and AWS
+ * may then answer 404 without checking the permission.
  */
-async function mayReadData({ calls }: ProbeOptions, call: CallOptions): Promise<boolean> {
+async function mayReadData({ calls, scratch }: ProbeOptions, call: CallOptions): Promise<boolean> {
+  const key = await scratch.put('read', call);
   try {
+    await calls.get(key, { doing: 'reading a scratch object', call });
     await calls.get(`.sexton-absent-${randomUUID()}`, {
       doing: 'reading an object that does not exist',
       call,

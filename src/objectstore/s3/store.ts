@@ -37,6 +37,7 @@ import {
   listVersions,
   type UploadDialect,
 } from './listing.js';
+import { withMissingPermissions } from './missing-permissions.js';
 import { probe, SAME_KEY_WAIT_MS, type ProbeOptions } from './probe.js';
 import { retainedCopies } from './retained-copies.js';
 import { Scratch } from './scratch.js';
@@ -115,6 +116,8 @@ export class S3Store implements ObjectStore {
     let found: Capabilities;
     try {
       found = await probe(options, call);
+    } catch (error) {
+      throw await withMissingPermissions(error, options, call);
     } finally {
       await scratch.remove(call);
     }

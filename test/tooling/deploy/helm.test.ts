@@ -136,9 +136,18 @@ describe('helm', () => {
   ])('renders the manifests in deploy/kubernetes, %s those for Parseable', (_, parseable, manifests) => {
     const { version } = JSON.parse(readText('package.json')) as { version: string };
     const withImage = JSON.stringify(manifests).replaceAll('"image":"sexton"', `"image":"sexton:${version}"`);
-    expect(rendered({ initialPolicy: { enabled: false }, parseable })).toEqual(
+    const found = JSON.stringify(rendered({ initialPolicy: { enabled: false }, parseable }));
+    // Only Helm can compute the checksum.
+    expect(JSON.parse(found.replace(/"checksum\/settings":"\w+",/, ''))).toEqual(
       byKey(JSON.parse(withImage) as Manifest[]),
     );
+  });
+
+  it('restarts the members when a setting changes, but not when one member is replaced', () => {
+    const podWith = (values: object) => podOf(rendered(values)['StatefulSet/sexton']);
+    const before = podWith({});
+    expect(podWith({ settings: { ...settings, SEXTON_BACKUP_TO: 's3://backups' } })).not.toEqual(before);
+    expect(podWith({ memberIds: { 2: 4 } })).toEqual(before);
   });
 
   it('sets the policy of the manifests after the installation, as a client of the service', async () => {

@@ -30,7 +30,7 @@ function loadedBy(entry: string): { readonly files: Set<string>; readonly packag
 
 describe('loaded modules', () => {
   it('of the command line are commander and little else', () => {
-    const { files, packages } = loadedBy('cli/main.ts');
+    const { files, packages } = loadedBy('cli/run-process.ts');
     expect([...packages].filter((name) => !name.startsWith('node:'))).toEqual(['commander']);
     expect([...files].filter((name) => !/^(cli|shared|client\/(options|enum-names))/.test(name))).toEqual([]);
   });

@@ -8,7 +8,7 @@ import { decodePart, encodePart } from '../../../src/scan/format.js';
 import { pointsOf } from '../../../src/scan/history.js';
 import type { ScannedStream } from '../../../src/scan/report.js';
 import { toStoredEntry } from '../../../src/scan/stored-entry.js';
-import { SCAN_PREFIX } from '../../../src/scan/stored-files.js';
+import { SCAN_PREFIX } from '../../../src/objectstore/reserved-keys.js';
 import { storeError } from '../../support/memory-object-store.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS, ScanWorld } from './world.js';
 

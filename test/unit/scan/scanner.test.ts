@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { CheckBudget } from '../../../src/check/budget.js';
 import { IN_PROCESS_PARSER } from '../../../src/check/parse-file.js';
 import { growthOf, pointsOf } from '../../../src/scan/history.js';
-import { SCAN_PREFIX } from '../../../src/scan/stored-files.js';
+import { SCAN_PREFIX } from '../../../src/objectstore/reserved-keys.js';
 import { AssertionError } from '../../../src/shared/assert.js';
 import { storeError } from '../../support/memory-object-store.js';
 import { alarmKinds, DAY_MS, HOUR_MS, MINUTE_MS, ScanWorld } from './world.js';

@@ -8,7 +8,7 @@ import { BUDGET_LIMITS, CheckBudget } from '../../../src/check/budget.js';
 import { IN_PROCESS_PARSER, type MetadataParser } from '../../../src/check/parse-file.js';
 import { POINTS_MAX, pointsOf } from '../../../src/scan/history.js';
 import type { ScanReport } from '../../../src/scan/report.js';
-import { SCAN_PREFIX } from '../../../src/scan/stored-files.js';
+import { SCAN_PREFIX } from '../../../src/objectstore/reserved-keys.js';
 import { AssertionError } from '../../../src/shared/assert.js';
 import { seededRandom } from '../../support/clocks.js';
 import { storeError } from '../../support/memory-object-store.js';

@@ -7,7 +7,7 @@ import { OWNERSHIP_MARKER_KEY } from '../../../src/objectstore/reserved-keys.js'
 import { SCAN_LIMITS, type ScanDeps, type ScanLimits, type ScanSettings } from '../../../src/scan/options.js';
 import type { ScanReport } from '../../../src/scan/report.js';
 import { Scanner } from '../../../src/scan/scanner.js';
-import { SCAN_PREFIX } from '../../../src/scan/stored-files.js';
+import { SCAN_PREFIX } from '../../../src/objectstore/reserved-keys.js';
 import { nodeCatalog } from '../../../src/server/audit/audit-catalog.js';
 import { abortable } from '../../../src/shared/abort.js';
 import { delay } from '../../../src/shared/clock.js';

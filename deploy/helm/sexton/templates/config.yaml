@@ -1,4 +1,4 @@
-# The settings that all members share. A change takes effect when the pods restart.
+# The settings that all members share. A change restarts them, one at a time.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -27,6 +27,8 @@ spec:
   template:
     metadata:
       {{- $annotations := dict "prometheus.io/scrape" "true" "prometheus.io/port" "7411" "prometheus.io/path" "/metrics" }}
+      {{- /* A pod reads the settings only when it starts. With this checksum, a change restarts the members one at a time. */}}
+      {{- $_ := set $annotations "checksum/settings" (toJson .Values.settings | sha256sum) }}
       {{- include "sexton.podMetadata" (dict "values" .Values "labels" (dict "app.kubernetes.io/name" .Release.Name) "annotations" $annotations) | nindent 6 }}
     spec:
       automountServiceAccountToken: false

@@ -183,6 +183,33 @@ describe('the S3 probe', () => {
     await expect(store.probe(call)).rejects.toThrow(`allow ${permission}`);
   });
 
+  it('names every missing permission in the first refusal', async () => {
+    const bucket = endpoint.createBucket('probe');
+    const denied = ['ListObjectVersions', 'ListMultipartUploads', 'AbortMultipartUpload'];
+    endpoint.onRequest = ({ operation }) =>
+      denied.includes(operation) ? { kind: 'error', status: 403, code: 'AccessDenied' } : undefined;
+    store = new S3Store(s3Config(endpoint.storeUrl('probe'), endpoint.environment), DEPS);
+    await expect(store.probe(call)).rejects.toMatchObject({
+      remedy:
+        "allow s3:ListBucketVersions to Sexton's identity; the identity also lacks s3:ListBucketMultipartUploads, s3:AbortMultipartUpload; " +
+        "'sexton permissions --object-store s3://probe' prints the whole policy",
+    });
+    expect(bucket.keys()).toEqual([]);
+  });
+
+  it('uses no conditions if it may not read its scratch objects, although a missing key gets 404', async () => {
+    endpoint.createBucket('probe');
+    endpoint.onRequest = ({ operation, key }) =>
+      operation === 'GetObject' && key.startsWith('.sexton/probe/')
+        ? { kind: 'error', status: 403, code: 'AccessDenied' }
+        : undefined;
+    store = new S3Store(s3Config(endpoint.storeUrl('probe'), endpoint.environment), DEPS);
+    expect(await store.probe(call)).toMatchObject({
+      conditionalDelete: false,
+      limits: [expect.stringContaining('needs s3:GetObject')],
+    });
+  });
+
   it('leaves nothing behind if it may write but not delete, however often it is tried', async () => {
     const bucket = endpoint.createBucket('probe');
     endpoint.onRequest = ({ operation }) =>

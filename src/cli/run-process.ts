@@ -1,0 +1,48 @@
+/** Runs the command line in this process. */
+import { once } from 'node:events';
+import { createInterface } from 'node:readline/promises';
+import { setFlagsFromString } from 'node:v8';
+import { HOUR_MS } from '../shared/time-units.js';
+import { isOutputOnlyLog, onClosedPipe } from './closed-pipe.js';
+import { processOutput } from './process-output.js';
+import { runCli } from './run-cli.js';
+import { stopSignal } from './stop-signal.js';
+
+// Who runs the program cannot change its libraries. gRPC causes a warning for each TLS connection to an IP address.
+process.noDeprecation = true;
+// An inspection makes much garbage, and V8 would let it take hundreds of MiB. Unlike the limits of the heap, these flags work after the start.
+if (process.argv[2] === 'inspect')
+  setFlagsFromString('--semi-space-growth-factor=1 --heap-growing-percent=50');
+const interrupt = stopSignal();
+// The timers of `systemClock` keep no process alive. Without this one, a command that only waits would end with status 13.
+const keepAlive = setInterval(() => undefined, HOUR_MS);
+const status = await runCli(process.argv.slice(2), {
+  ...processOutput(onClosedPipe(process.argv.slice(2)), isOutputOnlyLog(process.argv.slice(2))),
+  env: process.env,
+  isTerminal: process.stdout.isTTY,
+  isErrorTerminal: process.stderr.isTTY,
+  get columns() {
+    return process.stdout.isTTY ? process.stdout.columns : process.stderr.columns;
+  },
+  get rows() {
+    return process.stdout.rows;
+  },
+  ask: process.stdin.isTTY && process.stderr.isTTY ? (question) => ask(question, interrupt) : undefined,
+  interrupt,
+});
+clearInterval(keepAlive);
+process.exitCode = status;
+// Handles that are still open must not keep a stopped node alive.
+if (process.argv[2] === 'serve') process.exit(status);
+
+/** Resolves with the answer; '' also if the input ends. Rejects with the reason of `signal`. */
+async function ask(question: string, signal: AbortSignal): Promise<string> {
+  // Without `terminal`, Ctrl-C reaches this process as SIGINT, as during every other command.
+  const lines = createInterface({ input: process.stdin, output: process.stderr, terminal: false });
+  try {
+    const ended = once(lines, 'close').then(() => '');
+    return await Promise.race([lines.question(question, { signal }), ended]);
+  } finally {
+    lines.close();
+  }
+}
