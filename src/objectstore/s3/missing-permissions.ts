@@ -2,13 +2,11 @@
 import { isStoreError, ObjectStoreError, type CallOptions } from '../object-store.js';
 import { OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
 import type { S3Calls } from './client.js';
-import type { S3Config } from './config.js';
 import { permissionFor } from './permissions.js';
 import type { Scratch } from './scratch.js';
 import type { S3Transport } from './transport.js';
 
 interface Requests {
-  readonly config: S3Config;
   readonly transport: S3Transport;
   readonly calls: S3Calls;
   readonly scratch: Scratch;
@@ -36,7 +34,7 @@ export async function withMissingPermissions(
   const remedy = [
     error.remedy,
     ...(others.length === 0 ? [] : [`the identity also lacks ${others.join(', ')}`]),
-    `'sexton permissions --object-store s3://${requests.config.bucket}' prints the whole policy`,
+    "'sexton permissions --object-store s3://BUCKET' prints the whole policy",
   ].join('; ');
   return new ObjectStoreError(error.kind, error.code, error.problem, { cause: error, remedy });
 }

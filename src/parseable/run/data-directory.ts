@@ -79,7 +79,7 @@ export async function moveAdvice(
       ? 'The catalog is probably in the directory of an earlier start: its --data-dir, or sexton-data in its working directory.'
       : `The catalog is in ${found}.`;
   return `${where}
-Start this command with --data-dir ${old}. Or stop it, move the catalog here, and start it again:
+Start this command with --data-dir ${old}. Or move the catalog while the command is not running:
   mkdir -p ${quoted(directory)} && mv ${old}/* ${quoted(directory)}/
 The files must belong to the user that runs this command.`;
 }

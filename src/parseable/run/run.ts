@@ -164,8 +164,10 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     // If the whole directory is missing, only the store shows that this is not a new installation.
     const owner = isFirstStart && beginsEmpty ? await ownerToContinue(store, given, signal) : undefined;
     // The command was most likely typed in another working directory. A gateway would accept events for deleted streams.
-    if (owner !== undefined && settings.isDirectoryDefault)
-      throw invalidArgument('--data-dir', `is needed, because ${await missingCatalog(settings, owner)}`);
+    if (owner !== undefined && settings.isDirectoryDefault) {
+      warn(await missingCatalog(settings, owner));
+      throw invalidArgument('--data-dir', 'is needed, because the store already has a catalog, which is not below this working directory');
+    }
     const setsUp = isFirstStart && owner === undefined;
     for (const [flag, address] of Object.entries(listeners))
       if (setsUp || flag === '--gateway-listen') await requireFree(flag, address);

@@ -94,7 +94,8 @@ export class Supervisor {
       const isWatched =
         endMs - firstMs < STARTING_MS && (isFirstStart || status === EXIT_STATUS.DATA_DIRECTORY_LOCKED);
       const isWrong = WRONG_SETTING.has(status) || (isWatched && WRONG_AT_START.has(status));
-      if (info.volume !== undefined && !isWatched) {
+      // Without a gateway, the first start has not got far, and an operator is waiting for its result.
+      if (info.volume !== undefined && this.#parts.has('gateway')) {
         const until = info.volume === 'full' ? 'there is space' : 'it can be written';
         warn(
           `the volume of --data-dir is ${info.volume}. The ${name} recovers by itself as soon as ${until}`,

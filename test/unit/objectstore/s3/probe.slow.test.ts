@@ -192,7 +192,7 @@ describe('the S3 probe', () => {
     await expect(store.probe(call)).rejects.toMatchObject({
       remedy:
         "allow s3:ListBucketVersions to Sexton's identity; the identity also lacks s3:ListBucketMultipartUploads, s3:AbortMultipartUpload; " +
-        "'sexton permissions --object-store s3://probe' prints the whole policy",
+        "'sexton permissions --object-store s3://BUCKET' prints the whole policy",
     });
     expect(bucket.keys()).toEqual([]);
   });

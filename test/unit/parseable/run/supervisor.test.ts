@@ -96,7 +96,7 @@ it.each([
   [EXIT_STATUS.DATA_DIRECTORY_UNUSABLE, { volume: 'read-only' }, ['start member'], EXIT_STATUS.OK],
   [EXIT_STATUS.STORAGE_WRITE_FAILED, {}, [], EXIT_STATUS.STORAGE_WRITE_FAILED],
 ] as const)('after status %i with %j, it does %j', async (status, reported, expected, ownStatus) => {
-  const { supervisor, events, end } = supervised(['member', 'gateway'], false);
+  const { supervisor, events, end } = supervised(['member', 'gateway']);
   await end('member', status, MINUTE_MS, reported);
   expect([events, supervisor.status]).toEqual([expected, ownStatus]);
 });
