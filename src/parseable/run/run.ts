@@ -166,7 +166,10 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     // The command was most likely typed in another working directory. A gateway would accept events for deleted streams.
     if (owner !== undefined && settings.isDirectoryDefault) {
       warn(await missingCatalog(settings, owner));
-      throw invalidArgument('--data-dir', 'is needed, because the store already has a catalog, which is not below this working directory');
+      throw invalidArgument(
+        '--data-dir',
+        'is needed, because the store already has a catalog, which is not below this working directory',
+      );
     }
     const setsUp = isFirstStart && owner === undefined;
     for (const [flag, address] of Object.entries(listeners))

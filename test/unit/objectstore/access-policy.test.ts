@@ -19,11 +19,13 @@ function resourcesOf(action: string, setup: Partial<AccessSetup>): string[] {
   return Statement.flatMap(({ Action, Resource }) => (Action.includes(action) ? Resource : []));
 }
 
-it('with --metadata-only, allows reading Sexton\'s own objects, except those of the probe', () => {
+it("with --metadata-only, allows reading Sexton's own objects, except those of the probe", () => {
   const own = resourcesOf('s3:GetObject', { isMetadataOnly: true }).filter((each) =>
     each.includes('/.sexton'),
   );
-  expect(own).toEqual(['owner.json', 'acknowledged/*', 'scan/*'].map((key) => `arn:aws:s3:::logs/.sexton/${key}`));
+  expect(own).toEqual(
+    ['owner.json', 'acknowledged/*', 'scan/*'].map((key) => `arn:aws:s3:::logs/.sexton/${key}`),
+  );
 });
 
 it.each<[string, Partial<AccessSetup>, string[]]>([
