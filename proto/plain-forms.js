@@ -69,6 +69,7 @@ export const PLAIN_FORMS = {
   CheckHeader: { kind: 'header', requiredUpTo: 4, fields: { settleTime: ALWAYS } },
   HiddenFiles: { kind: 'hiddenFiles', requiredUpTo: 4, fields: { kind: { name: 'finding' } } },
   CheckProgress: { kind: 'progress', requiredUpTo: 6, fields: { elapsed: ALWAYS } },
+  StreamCheck: { kind: 'stream', requiredUpTo: 11, fields: { leftOut: ALWAYS } },
   CheckFinding: { requiredUpTo: 11 },
   CheckedFile: { requiredUpTo: 4 },
   CheckLeftOut: { requiredUpTo: 2 },

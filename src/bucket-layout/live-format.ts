@@ -69,26 +69,39 @@ export interface FileParser<T> {
   end(): T;
 }
 
+/**
+ * The kinds of findings, in the order in which they are reported. DAMAGE: queries are wrong or fail, or data is kept or deleted against
+ * the operator's will. NOTICE: worth knowing.
+ */
+export const SEVERITIES = {
+  MISSING_DATA: 'DAMAGE',
+  MISSING_SNAPSHOT: 'DAMAGE',
+  PATH_OUTSIDE_STREAM: 'DAMAGE',
+  FILE_IN_NO_MANIFEST: 'DAMAGE',
+  MANIFEST_IN_NO_SNAPSHOT: 'DAMAGE',
+  DANGLING_ENTRY: 'DAMAGE',
+  DUPLICATE_ENTRY: 'DAMAGE',
+  DUPLICATE_FILE: 'DAMAGE',
+  MISSING_FILE: 'DAMAGE',
+  WRONG_SIZE: 'DAMAGE',
+  CORRUPT_METADATA: 'DAMAGE',
+  RETENTION_STALLED: 'DAMAGE',
+  RETENTION_BLOCKED: 'DAMAGE',
+  RETENTION_LOST: 'DAMAGE',
+  RETENTION_ON_HOLD: 'DAMAGE',
+  OVERSIZED_METADATA: 'NOTICE',
+  DAY_WITHOUT_MANIFESTS: 'NOTICE',
+  PAST_RETENTION: 'NOTICE',
+  STATISTICS_OF_PURGED: 'NOTICE',
+  OLD_VERSIONS: 'NOTICE',
+  UNFINISHED_UPLOADS: 'NOTICE',
+} as const;
+
 /** The findings whose effect, cause and remedy depend on the program that writes the stream. */
-export type FormatFindingKind =
-  | 'MISSING_SNAPSHOT'
-  | 'PATH_OUTSIDE_STREAM'
-  | 'FILE_IN_NO_MANIFEST'
-  | 'MANIFEST_IN_NO_SNAPSHOT'
-  | 'DANGLING_ENTRY'
-  | 'DUPLICATE_ENTRY'
-  | 'DUPLICATE_FILE'
-  | 'MISSING_FILE'
-  | 'WRONG_SIZE'
-  | 'CORRUPT_METADATA'
-  | 'OVERSIZED_METADATA'
-  | 'DAY_WITHOUT_MANIFESTS'
-  | 'PAST_RETENTION'
-  | 'RETENTION_STALLED'
-  | 'RETENTION_BLOCKED'
-  | 'RETENTION_LOST'
-  | 'RETENTION_ON_HOLD'
-  | 'STATISTICS_OF_PURGED';
+export type FormatFindingKind = Exclude<
+  keyof typeof SEVERITIES,
+  'MISSING_DATA' | 'OLD_VERSIONS' | 'UNFINISHED_UPLOADS'
+>;
 
 /**
  * What changes the explanation of a finding. `emptied`: the stream has no object left. `waiting`: the next retention run

@@ -46,7 +46,7 @@ export async function checkStream(
     reportEmptied(report, stream.prefix);
   const { damageIds } = report;
   const acknowledged =
-    damageIds.length === 0 ? undefined : await attempt(report, () => readAcknowledged(lister, stream));
+    damageIds.length === 0 ? undefined : await report.attempt(() => readAcknowledged(lister, stream));
   const isGone = !(await isIntact(deps, stream));
   const retention = comparison?.policy;
   const facts = {
@@ -65,7 +65,7 @@ export async function checkStream(
     usage,
     leftOut: report.leftOut,
     unreadDays: report.incomplete.failure === undefined ? comparison?.unreadDays : undefined,
-    manifestsRead: comparison?.manifestsRead ?? 0,
+    manifestsRead: comparison?.days?.manifestsRead ?? 0,
     memo: {
       incarnation,
       ...(retention && { retention }),
@@ -81,7 +81,7 @@ export async function checkRetention(deps: CheckDeps, stream: CheckedStream): Pr
   const context = contextOf(deps, stream);
   const { report } = context;
   const format = liveFormatOf(stream);
-  const policy = await attempt(report, async () => {
+  const policy = await report.attempt(async () => {
     if (format === undefined) return undefined;
     const key = stream.prefix + format.snapshots.policyKey;
     const file = (await deps.lister.peek(key, 1)).find((object) => object.key === key && object.current);
@@ -166,9 +166,8 @@ async function listStream(
 ): Promise<StreamUsage | undefined> {
   const { lister, prefix, report } = context;
   const usage = { objects: 0, bytes: 0, oldVersions: 0, oldVersionBytes: 0, unfinishedUploads: 0 };
-  const isListed = await attempt(report, async () => {
+  const isListed = await report.attempt(async () => {
     for await (const page of pages) {
-      deps.onListed?.(page);
       for (const object of page) count(usage, report, object);
       await comparison?.add(page);
     }
@@ -177,21 +176,10 @@ async function listStream(
     return true;
   });
   if (isListed === undefined) return undefined;
-  await attempt(report, () => comparison?.finish());
-  await attempt(report, () => comparison?.findLosses(isEmpty(usage)));
-  if (deps.skipUploads !== true) await attempt(report, () => countUploads(context, usage));
+  await report.attempt(() => comparison?.finish());
+  await report.attempt(() => comparison?.findLosses(isEmpty(usage)));
+  if (deps.skipUploads !== true) await report.attempt(() => countUploads(context, usage));
   return usage;
-}
-
-/** Undefined: a request has failed, and the check is incomplete. */
-async function attempt<T>(report: Report, work: () => Promise<T> | undefined): Promise<T | undefined> {
-  try {
-    return await work();
-  } catch (error) {
-    if (!(error instanceof ListingFailed)) throw error;
-    report.incomplete.add(error.message);
-    return undefined;
-  }
 }
 
 function isEmpty({ objects, oldVersions }: StreamUsage): boolean {

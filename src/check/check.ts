@@ -5,7 +5,6 @@ import { ListingFailed } from '../audit/lister.js';
 import { AUDIT_LIMITS } from '../audit/options.js';
 import { ticking } from '../audit/ticking.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
-import type { LiveFormat } from '../bucket-layout/live-format.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { onAbort } from '../shared/abort.js';
 import { isDamage, isKept } from '../shared/verdict.js';
@@ -130,9 +129,7 @@ class CheckRun {
       const isWanted = (name: string): boolean =>
         this.#request.mayRead(tenant, name) &&
         (this.#named.length === 0 || purged.some((one) => one.tenant === tenant && one.name === name));
-      const result = await checkStatistics(this.#checkDeps, WRITER_LAYOUT.liveFormat, tenant, isWanted);
-      if (result.incompleteReason !== undefined) this.#reasons.add(result.incompleteReason);
-      for (const found of result.found) {
+      for (const found of await checkStatistics(this.#checkDeps, tenant, isWanted, this.#reasons)) {
         this.#countFindings([found.finding]);
         yield { kind: 'purged', ...found };
       }
@@ -193,21 +190,17 @@ class CheckRun {
   }
 }
 
-interface StatisticsCheck {
-  readonly found: readonly PurgedStreamFinding[];
-  readonly incompleteReason: string | undefined;
-}
-
 /**
  * Finds purged streams whose values are still in the statistics that the writer keeps about all streams. Only streams that the
  * catalog still has as PURGED are found. Throws like `checkStream`.
  */
 async function checkStatistics(
   deps: CheckDeps,
-  format: LiveFormat,
   tenant: string,
   isWanted: (name: string) => boolean,
-): Promise<StatisticsCheck> {
+  incomplete: Reasons,
+): Promise<readonly PurgedStreamFinding[]> {
+  const format = WRITER_LAYOUT.liveFormat;
   const { lister, catalog, signal } = deps;
   const sampleMax = deps.limits?.sampleMax ?? CHECK_LIMITS.sampleMax;
   const prefix = format.statistics.prefixOf(tenant);
@@ -234,15 +227,15 @@ async function checkStatistics(
     }
   } catch (error) {
     if (!(error instanceof ListingFailed)) throw error;
-    return { found: [], incompleteReason: error.message };
+    incomplete.add(error.message);
+    return [];
   }
   const facts = { tenant, retentionDays: undefined, oldestEntryDay: undefined };
-  const found = [...byName].flatMap(([name, purged]) =>
+  return [...byName].flatMap(([name, purged]) =>
     purged === undefined
       ? []
       : purged.report
           .findings(format, { ...facts, name })
           .map((finding) => ({ tenant, name, incarnation: purged.stream.incarnation, finding })),
   );
-  return { found, incompleteReason: undefined };
 }

@@ -1,6 +1,7 @@
 /** Compares the listing of one day with the manifests that name its files. It makes no request. */
 import { madeMs } from '../audit/contents.js';
 import type { Listed } from '../audit/lister.js';
+import type { KeyPart } from '../bucket-layout/bucket-layout.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { Day, ManifestFile, NamedPath } from '../bucket-layout/live-format.js';
 import type { DayListing } from './day-listing.js';
@@ -35,14 +36,6 @@ export interface DayFacts {
   readonly mayBeExpired: (day: Day) => boolean;
 }
 
-interface Origin {
-  readonly isYoung: boolean;
-  /** Only versions that write manifests use such a name. */
-  readonly hasModernName: boolean;
-  /** The node that wrote the file, if that node has no snapshot. */
-  readonly stuckNodeId: string | undefined;
-}
-
 /** `young` and `expired`: the file may be on its way in or out, and is not judged. */
 export type FileResult = Fault | 'right' | 'young' | 'expired';
 
@@ -64,39 +57,32 @@ function isEntered({ manifest }: Reference): boolean {
   return manifest.timesEntered > 0;
 }
 
+function isStuck({ nodeIds }: DayFacts, part: KeyPart): part is KeyPart & { readonly nodeId: string } {
+  return part.kind === 'data' && part.nodeId !== undefined && !nodeIds.has(part.nodeId);
+}
+
 /** A stuck node uploads the same files every few minutes. The age of a file therefore comes from its name, if that has a time. */
-function originOf(
-  { prefix, settledMs, inFlightMs, nodeIds }: DayFacts,
-  { key, lastModifiedMs }: Listed,
-): Origin {
-  const part = WRITER_LAYOUT.keys.partOf(key.slice(prefix.length));
-  const { nodeId, certain = false } = part.kind === 'data' ? part : {};
-  const stuckNodeId = nodeIds.has(nodeId) ? undefined : nodeId;
-  const isInFlight = stuckNodeId === undefined && lastModifiedMs >= inFlightMs;
-  return {
-    isYoung: isInFlight || madeMs(part, lastModifiedMs) >= settledMs,
-    hasModernName: certain,
-    stuckNodeId,
-  };
+function isYoung(facts: DayFacts, { lastModifiedMs }: Listed, part: KeyPart): boolean {
+  const isInFlight = !isStuck(facts, part) && lastModifiedMs >= facts.inFlightMs;
+  return isInFlight || madeMs(part, lastModifiedMs) >= facts.settledMs;
 }
 
 function judgeHidden(facts: DayFacts, object: Listed, reference: Reference | undefined): FileResult {
   const { day, manifests } = facts.listing;
   const { key, sizeBytes } = object;
-  const { isYoung, hasModernName, stuckNodeId } = originOf(facts, object);
-  if (isYoung) return 'young';
-  if (stuckNodeId === undefined && facts.mayBeExpired(day)) return 'expired';
+  const part = WRITER_LAYOUT.keys.partOf(key.slice(facts.prefix.length));
+  if (isYoung(facts, object, part)) return 'young';
+  if (!isStuck(facts, part) && facts.mayBeExpired(day)) return 'expired';
   if (reference !== undefined) {
     const file = { key, sizeBytes, rows: reference.rows, note: `listed in ${reference.manifest.object.key}` };
     return { kind: 'MANIFEST_IN_NO_SNAPSHOT', day, file };
   }
-  const isOldFormat = !hasModernName && facts.isBeforeEntries && manifests.size === 0;
-  const note = stuckNodeId && { note: `its ingest node ${stuckNodeId} has no snapshot` };
-  return {
-    kind: isOldFormat ? 'DAY_WITHOUT_MANIFESTS' : 'FILE_IN_NO_MANIFEST',
-    day,
-    file: { key, sizeBytes, ...note },
-  };
+  // Only versions that write manifests have a ULID in their names.
+  const hasUlid = part.kind === 'data' && part.certain;
+  const isOldFormat = !hasUlid && facts.isBeforeEntries && manifests.size === 0;
+  const kind = isOldFormat ? 'DAY_WITHOUT_MANIFESTS' : 'FILE_IN_NO_MANIFEST';
+  const note = isStuck(facts, part) && { note: `its ingest node ${part.nodeId} has no snapshot` };
+  return { kind, day, file: { key, sizeBytes, ...note } };
 }
 
 function judgeVisible(facts: DayFacts, object: Listed, references: readonly Reference[]): FileResult {
@@ -104,7 +90,7 @@ function judgeVisible(facts: DayFacts, object: Listed, references: readonly Refe
   const { key, sizeBytes } = object;
   const other = references.find((reference) => reference.sizeBytes !== sizeBytes);
   if (other === undefined && references.length === 1) return 'right';
-  if (originOf(facts, object).isYoung) return 'young';
+  if (isYoung(facts, object, WRITER_LAYOUT.keys.partOf(key.slice(facts.prefix.length)))) return 'young';
   const rows = references[0]?.rows ?? 0;
   if (other !== undefined) {
     const note = `the manifest says ${other.sizeBytes} bytes`;

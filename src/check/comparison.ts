@@ -12,7 +12,7 @@ import type { CheckMemo, Seen } from './findings.js';
 import { Inventory } from './inventory.js';
 import type { CheckContext } from './metadata-reader.js';
 import type { CheckDeps } from './options.js';
-import { judgeAge, judgePolicy, latestPolicy, WRITER_SKEW_MS } from './retention.js';
+import { judgeAge, judgePolicy, latestPolicy, WRITER_SKEW_MS, type Policies } from './retention.js';
 import { Snapshots, unchangedEntries, type Entry, type SnapshotFile } from './snapshots.js';
 import type { CheckedStream } from './targets.js';
 
@@ -34,6 +34,7 @@ export class Comparison {
   /** Undefined if they are not read yet, do not exist, or include an unusable one. */
   snapshots: Snapshots | undefined;
   policy: CheckMemo['retention'];
+  days: Days | undefined;
   dangling: readonly DanglingEntry[] = [];
   /** Also set if another file than that of the policy is unusable. */
   #withPolicy: Snapshots | undefined;
@@ -48,7 +49,6 @@ export class Comparison {
   readonly #listedDays = new Set<Day>();
   /** Entries whose manifest was not in the listing, by day. */
   readonly #unmatched = new Map<Day, readonly Entry[]>();
-  #days: Days | undefined;
   #listing: DayListing | undefined;
   #hasBegun = false;
   #isAbandoned = false;
@@ -65,19 +65,15 @@ export class Comparison {
     return this.#snapshotFiles.length > 0;
   }
 
-  get manifestsRead(): number {
-    return this.#days?.manifestsRead ?? 0;
-  }
-
   /** Undefined: no day was compared to the end. */
   get unreadDays(): readonly Day[] | undefined {
-    return this.#isFinished ? [...(this.#days?.unread ?? [])] : undefined;
+    return this.#isFinished ? [...(this.days?.unread ?? [])] : undefined;
   }
 
   /** The newest ones. After a failure, those of the previous check stay. */
   get fingerprints(): CheckMemo['days'] {
     const previous = this.#isFinished ? [] : Object.entries(this.#options.previous?.days ?? {});
-    const all = [...new Map([...previous, ...(this.#days?.fingerprints ?? [])])];
+    const all = [...new Map([...previous, ...(this.days?.fingerprints ?? [])])];
     all.sort(([one], [other]) => (one < other ? -1 : 1));
     return Object.fromEntries(all.slice(-this.#context.limits.memoDaysMax));
   }
@@ -86,7 +82,7 @@ export class Comparison {
     return this.#inventory.seen(this.#policies);
   }
 
-  get #policies(): readonly (number | undefined)[] {
+  get #policies(): Policies {
     return [this.#options.previous?.retention?.days, this.#withPolicy?.retentionDays, this.#latestDays];
   }
 
@@ -151,7 +147,7 @@ export class Comparison {
     this.#isFinished = true;
     for (const day of snapshots.days)
       if (!this.#listedDays.has(day)) this.#unmatched.set(day, snapshots.entriesOf(day));
-    await this.#days?.secondRound();
+    await this.days?.secondRound();
     await this.#confirmDangling(snapshots);
   }
 
@@ -188,7 +184,7 @@ export class Comparison {
     this.policy = await judgePolicy(context, snapshots, this.policy, stream.hold !== undefined);
     if (!snapshots.isWhole) return;
     this.snapshots = snapshots;
-    if (entriesOnly !== true) this.#days = new Days(context, snapshots, previous, onHiddenFiles);
+    if (entriesOnly !== true) this.days = new Days(context, snapshots, previous, onHiddenFiles);
     for (const day of snapshots.days)
       for (const entry of snapshots.entriesOf(day))
         if (!snapshots.isInside(entry)) context.report.add(leadsOutside(day, entry.snapshot, entry));
@@ -210,7 +206,7 @@ export class Comparison {
     if (this.#options.stream.hold === undefined) await judgeAge(this.#context, ended, this.policy);
     const unmatched = withoutManifest(snapshots.entriesOf(ended.day), ended);
     if (unmatched.length > 0) this.#unmatched.set(ended.day, unmatched);
-    await this.#days?.firstRound(ended);
+    await this.days?.firstRound(ended);
   }
 
   /** An entry dangles if it was there both before and after a listing that does not have its manifest. */

@@ -9,7 +9,7 @@
  * - A file from before `settledMs` was recorded before any snapshot or manifest was read.
  * - If retention has deleted anything, the policy shows that the day has expired, and entries of the day are gone.
  */
-import { ListingFailed, type Listed } from '../audit/lister.js';
+import type { Listed } from '../audit/lister.js';
 import type { Day } from '../bucket-layout/live-format.js';
 import { DAY_MS, MINUTE_MS } from '../shared/time-units.js';
 import { compareDay, leadsOutside, repeatedEntry, type Reference, type FileResult } from './compare-day.js';
@@ -19,7 +19,7 @@ import type { CheckFindingKind, CheckMemo, FindingFile } from './findings.js';
 import { readMetadata, type CheckContext, type Read } from './metadata-reader.js';
 import type { CheckDeps } from './options.js';
 import type { Fault } from './report.js';
-import { latestPolicy, mayBeExpired, rememberedDays, WRITER_SKEW_MS } from './retention.js';
+import { latestPolicy, mayBeExpired, rememberedDays, WRITER_SKEW_MS, type Policies } from './retention.js';
 import { unchangedEntries, type Snapshots } from './snapshots.js';
 
 const FILES_PER_TURN = 5_000;
@@ -42,9 +42,6 @@ interface DayManifests {
   /** What is wrong with the manifests themselves. */
   readonly faults: Fault[];
 }
-
-/** The days of retention that were seen during the check, or by the one before. */
-type Policies = readonly (number | undefined)[];
 
 export class Days {
   /** Of the days in which nothing is wrong. */
@@ -84,15 +81,11 @@ export class Days {
 
   /** Call it only after a complete listing. */
   async secondRound(): Promise<void> {
+    const { report } = this.#context;
     const unread = new Set(this.unread);
     for (const day of [...new Set([...this.#suspects.keys(), ...this.#strays.keys()])].sort()) {
-      try {
-        if (unread.has(day)) this.#context.report.leftOut.days++;
-        else await this.#confirm(day);
-      } catch (error) {
-        if (!(error instanceof ListingFailed)) throw error;
-        this.#context.report.incomplete.add(error.message);
-      }
+      if (unread.has(day)) report.leftOut.days++;
+      else await report.attempt(() => this.#confirm(day));
     }
   }
 
@@ -105,15 +98,10 @@ export class Days {
     if (typeof read === 'string') return false;
     let young = 0;
     let faults = read.faults.length;
-    await this.#compare(
-      listing,
-      read,
-      () => false,
-      (verdict) => {
-        if (verdict === 'young') young++;
-        else faults++;
-      },
-    );
+    for await (const result of this.#compare(listing, read, () => false)) {
+      if (result === 'young') young++;
+      else faults++;
+    }
     const kept = this.#kept + read.strays.length + (faults > 0 ? manifests.size : 0);
     if (kept > limits.dayFilesMax) {
       this.#giveUp(day);
@@ -151,7 +139,7 @@ export class Days {
   /** A day that loses files cannot be judged. Only retention is an excuse for that. */
   #leaveOutShrinking(day: Day, policies: Policies | undefined): void {
     const { report } = this.#context;
-    if (policies?.some((days) => mayBeExpired(this.#context, day, days)) === true) report.leftOut.days++;
+    if (mayBeExpired(this.#context, day, policies ?? [])) report.leftOut.days++;
     else report.incomplete.add(`${day} lost files during the check, and no retention policy covers that day`);
   }
 
@@ -161,17 +149,17 @@ export class Days {
     for (const stray of this.#strays.get(listing.day) ?? []) addTo(read.references, stray.id, stray);
     const hidden = new Map<CheckFindingKind, FindingFile[]>();
     let expired = 0;
-    const isCovered = (day: Day): boolean => policies.some((days) => mayBeExpired(this.#context, day, days));
+    const isCovered = (day: Day): boolean => mayBeExpired(this.#context, day, policies);
     const hasRunBegun = isCovered(listing.day) && (await this.#hasLostEntries(listing));
     const isExpiring = (day: Day): boolean => (day === listing.day ? hasRunBegun : isCovered(day));
-    await this.#compare(listing, read, isExpiring, (verdict) => {
-      if (verdict === 'young') report.leftOut.youngFiles++;
-      else if (verdict === 'expired') expired++;
+    for await (const result of this.#compare(listing, read, isExpiring)) {
+      if (result === 'young') report.leftOut.youngFiles++;
+      else if (result === 'expired') expired++;
       else {
-        report.add(verdict);
-        if (isHidden(verdict.kind)) addTo(hidden, verdict.kind, verdict.file);
+        report.add(result);
+        if (isHidden(result.kind)) addTo(hidden, result.kind, result.file);
       }
-    });
+    }
     if (expired > 0) report.leftOut.days++;
     for (const [kind, files] of hidden) {
       for (let at = 0; at < files.length; at += HIDDEN_FILES_PER_CALL)
@@ -187,15 +175,14 @@ export class Days {
     return hasLost || [...manifests.keys()].some((id) => !entered.has(id));
   }
 
-  async #compare(
+  async *#compare(
     listing: DayListing,
     { references }: DayManifests,
     isExpiring: (day: Day) => boolean,
-    take: (verdict: Exclude<FileResult, 'right'>) => void,
-  ): Promise<void> {
+  ): AsyncGenerator<Exclude<FileResult, 'right'>> {
     const context = this.#context;
     const { oldestDay, nodeIds } = this.#snapshots;
-    const verdicts = compareDay({
+    const results = compareDay({
       ...context,
       listing,
       references,
@@ -207,10 +194,10 @@ export class Days {
     // Such a file would stay young, and would never be judged.
     const latestMs = context.storeNowMs() + WRITER_SKEW_MS;
     let files = 0;
-    for (const verdict of verdicts) {
-      if (verdict === 'young' && listing.newestMs > latestMs)
+    for (const result of results) {
+      if (result === 'young' && listing.newestMs > latestMs)
         context.report.incomplete.add(`${listing.day} has a file whose time of writing lies in the future`);
-      if (verdict !== 'right') take(verdict);
+      if (result !== 'right') yield result;
       if (++files % FILES_PER_TURN === 0) await context.takeTurn();
     }
   }

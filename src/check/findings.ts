@@ -1,36 +1,10 @@
 /** The results of a check. All of them are plain data that survives JSON. */
 import type { StreamState } from '../catalog/types.js';
-import type { Day, Explanation, FormatFindingKind } from '../bucket-layout/live-format.js';
+import type { Day, Explanation, SEVERITIES } from '../bucket-layout/live-format.js';
+import type { Coverage } from '../shared/verdict.js';
 
-export type CheckFindingKind = FormatFindingKind | 'MISSING_DATA' | 'OLD_VERSIONS' | 'UNFINISHED_UPLOADS';
-
-/** DAMAGE: queries are wrong or fail, or data is kept or deleted against the operator's will. NOTICE: worth knowing. */
-export type Severity = 'DAMAGE' | 'NOTICE';
-
-/** In the order in which findings are reported. */
-export const SEVERITIES: Readonly<Record<CheckFindingKind, Severity>> = {
-  MISSING_DATA: 'DAMAGE',
-  MISSING_SNAPSHOT: 'DAMAGE',
-  PATH_OUTSIDE_STREAM: 'DAMAGE',
-  FILE_IN_NO_MANIFEST: 'DAMAGE',
-  MANIFEST_IN_NO_SNAPSHOT: 'DAMAGE',
-  DANGLING_ENTRY: 'DAMAGE',
-  DUPLICATE_ENTRY: 'DAMAGE',
-  DUPLICATE_FILE: 'DAMAGE',
-  MISSING_FILE: 'DAMAGE',
-  WRONG_SIZE: 'DAMAGE',
-  CORRUPT_METADATA: 'DAMAGE',
-  RETENTION_STALLED: 'DAMAGE',
-  RETENTION_BLOCKED: 'DAMAGE',
-  RETENTION_LOST: 'DAMAGE',
-  RETENTION_ON_HOLD: 'DAMAGE',
-  OVERSIZED_METADATA: 'NOTICE',
-  DAY_WITHOUT_MANIFESTS: 'NOTICE',
-  PAST_RETENTION: 'NOTICE',
-  STATISTICS_OF_PURGED: 'NOTICE',
-  OLD_VERSIONS: 'NOTICE',
-  UNFINISHED_UPLOADS: 'NOTICE',
-};
+export type CheckFindingKind = keyof typeof SEVERITIES;
+export type Severity = (typeof SEVERITIES)[CheckFindingKind];
 
 export const DAMAGE_IDS_MAX = 10_000;
 
@@ -72,14 +46,6 @@ export interface StreamUsage {
   readonly unfinishedUploads: number;
 }
 
-/** What was not judged because it may still be changing. It does not make a check incomplete. */
-export interface LeftOut {
-  /** Files that are younger than `settleMs` and that no snapshot leads to yet. */
-  readonly youngFiles: number;
-  /** Days that retention may be deleting, and their neighbours. */
-  readonly days: number;
-}
-
 /** The data that earlier checks saw, including what is lost by now. An empty object: the stream had objects. */
 export interface Seen {
   /** Those with data, see `day-set.ts`. Absent: the stream never had a snapshot. */
@@ -103,7 +69,7 @@ export interface CheckMemo {
   readonly days: Readonly<Record<Day, string>>;
 }
 
-export interface StreamCheck {
+export interface StreamCheck extends Coverage {
   readonly tenant: string;
   readonly name: string;
   readonly incarnation: number;
@@ -120,11 +86,8 @@ export interface StreamCheck {
   readonly damageIds: readonly string[];
   /** Undefined: the stream was not listed. */
   readonly usage: StreamUsage | undefined;
-  readonly leftOut: LeftOut;
   /** False: the findings are true, but there may be more. */
   readonly complete: boolean;
-  /** The first three reasons. Empty if the check is complete. */
-  readonly incompleteReasons: readonly string[];
   /** The first reason that another check may not meet. Undefined: there are only limits and corrupt files, which are findings. */
   readonly failure: string | undefined;
   /** Set if only limits or corrupt files make the check incomplete, and only for these days. */
@@ -151,16 +114,13 @@ export interface CheckProgress {
   readonly elapsedMs: number;
 }
 
-export interface CheckSummary extends CheckProgress {
+export interface CheckSummary extends CheckProgress, Omit<Coverage, 'scope'> {
   /** These counts, and `complete`, include a deleted stream only if it is held or was named. */
   readonly damagedStreams: number;
   /** Numbers of findings. */
   readonly damageCount: number;
   readonly noticeCount: number;
-  readonly leftOut: LeftOut;
   readonly complete: boolean;
-  /** The first three reasons. */
-  readonly incompleteReasons: readonly string[];
 }
 
 /** A header, then the streams in order with progress between them, then purged streams, then a summary. */

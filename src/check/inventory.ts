@@ -13,10 +13,7 @@ import { dayAt, decodeDays, encodeDays } from './day-set.js';
 import type { Seen } from './findings.js';
 import type { CheckContext } from './metadata-reader.js';
 import type { Report } from './report.js';
-import { mayBeExpired } from './retention.js';
-
-/** Days of retention. Undefined: no policy. */
-type Policies = readonly (number | undefined)[];
+import { mayBeExpired, type Policies } from './retention.js';
 
 export function reportEmptied(report: Report, prefix: string): void {
   const file = { key: prefix, sizeBytes: 0, note: 'the whole stream' };
@@ -103,7 +100,7 @@ export class Inventory {
     const before = this.#before;
     // The days of another writer may come and go by rules that Sexton does not know.
     if (!this.#hasSnapshot && before?.days === undefined) return before;
-    const isKept = (day: Day): boolean => this.#isInRange(day) && !this.#isCovered(day, policies);
+    const isKept = (day: Day): boolean => this.#isInRange(day) && !mayBeExpired(this.#context, day, policies);
     const days = encodeDays([...this.#daysBefore, ...this.#days].filter(isKept));
     const isPending = before?.newest !== undefined && !(this.#isJudged && this.#hasMetNewestBefore);
     const newest = [isPending ? before.newest : undefined, this.#newest].find(
@@ -116,12 +113,8 @@ export class Inventory {
     // A stream that is deleted and created again has the current day again, with files of later minutes.
     const replaced = this.#hasMetNewestBefore ? undefined : this.#before?.newest?.day;
     return this.#daysBefore.filter(
-      (day) => (!this.#days.has(day) || day === replaced) && !this.#isCovered(day, policies),
+      (day) => (!this.#days.has(day) || day === replaced) && !mayBeExpired(this.#context, day, policies),
     );
-  }
-
-  #isCovered(day: Day, policies: Policies): boolean {
-    return policies.some((days) => mayBeExpired(this.#context, day, days));
   }
 
   #isInRange(day: Day): boolean {

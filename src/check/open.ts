@@ -1,8 +1,6 @@
 /** The first steps of a check or a repair on request. */
 import { agesAt, openLister, type AuditDeps } from '../audit/audit.js';
 import { readBucketFacts } from '../audit/bucket-facts.js';
-import type { StreamRecord } from '../catalog/types.js';
-import { SextonError } from '../shared/errors.js';
 import type { CheckBudget } from './budget.js';
 import type { CheckDeps } from './options.js';
 
@@ -22,16 +20,4 @@ export async function openCheck(deps: AuditDeps, signal: AbortSignal): Promise<C
   const { lister, capabilities } = await openLister(deps, signal);
   await readBucketFacts(lister, clusterId, store.description);
   return { lister, catalog, signal, storeNowMs: () => agesAt(clock, capabilities, 0).storeNowMs };
-}
-
-/** Throws STREAM_NOT_FOUND. */
-export async function findStream(
-  { catalog }: Pick<CheckDeps, 'catalog'>,
-  { tenant, name }: StreamName,
-  signal: AbortSignal,
-): Promise<StreamRecord> {
-  const stream = await catalog.current(tenant, name, signal);
-  if (stream !== undefined) return stream;
-  const where = tenant === '' ? '' : ` in tenant '${tenant}'`;
-  throw new SextonError('STREAM_NOT_FOUND', `stream '${name}' does not exist${where}`);
 }

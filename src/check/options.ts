@@ -1,6 +1,6 @@
 /** What a check depends on, and all its limits. */
 import type { AuditCatalog } from '../audit/catalog-port.js';
-import type { Listed, Lister } from '../audit/lister.js';
+import type { Lister } from '../audit/lister.js';
 import { MINUTE_MS } from '../shared/time-units.js';
 import type { Share } from './budget.js';
 import type { CheckFindingKind, FindingFile } from './findings.js';
@@ -49,8 +49,6 @@ export interface CheckDeps {
   readonly takeTurn?: () => Promise<void>;
   /** For a caller that lists the unfinished uploads of the whole bucket itself. */
   readonly skipUploads?: boolean;
-  /** Receives each page of the one listing of the whole stream. */
-  readonly onListed?: (objects: readonly Listed[]) => void;
   /** Receives all hidden files, up to 1,000 at a time. */
   readonly onHiddenFiles?: (kind: CheckFindingKind, files: readonly FindingFile[]) => Promise<void>;
 }

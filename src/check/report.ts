@@ -1,7 +1,9 @@
 /** Collects what the check of one stream finds. Its size does not depend on the number of affected files. */
 import { createHash } from 'node:crypto';
+import { ListingFailed } from '../audit/lister.js';
 import {
   checkCommand,
+  SEVERITIES,
   type Circumstance,
   type Day,
   type Explanation,
@@ -13,7 +15,6 @@ import { ONGOING_DAMAGE } from '../shared/ongoing-damage.js';
 import { counted } from '../shared/text.js';
 import {
   DAMAGE_IDS_MAX,
-  SEVERITIES,
   type CheckFinding,
   type CheckFindingKind,
   type CheckMemo,
@@ -142,6 +143,17 @@ export class Report {
       .digest();
     const before = sum.hashes.get(day ?? '') ?? 0n;
     sum.hashes.set(day ?? '', BigInt.asUintN(64, before + hash.readBigUInt64BE()));
+  }
+
+  /** Undefined: a request has failed, and the check is incomplete. */
+  async attempt<T>(work: () => Promise<T> | undefined): Promise<T | undefined> {
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof ListingFailed)) throw error;
+      this.incomplete.add(error.message);
+      return undefined;
+    }
   }
 
   /** `key`: the file or folder that exceeds a limit. */

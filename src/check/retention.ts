@@ -10,6 +10,8 @@ import { daysOf, readSnapshot, type Snapshots } from './snapshots.js';
 export const WRITER_SKEW_MS = HOUR_MS;
 
 type Policy = CheckMemo['retention'];
+/** The days of retention that were seen during the check, or by the one before. Undefined: no policy. */
+export type Policies = readonly (number | undefined)[];
 
 /** Returns the policy to remember. Throws ListingFailed. */
 export async function judgePolicy(
@@ -49,10 +51,10 @@ export async function judgeAge(context: CheckContext, listing: DayListing, polic
   report.add({ kind: hasSurvivedRun ? 'RETENTION_STALLED' : 'PAST_RETENTION', day, file, objects });
 }
 
-/** Whether a run may have begun to delete the day by now. */
-export function mayBeExpired(context: CheckContext, day: Day, retentionDays: number | undefined): boolean {
-  if (retentionDays === undefined) return false;
-  return context.format.expiryMs(day, retentionDays) <= context.storeNowMs() + WRITER_SKEW_MS;
+/** Whether a run under one of these policies may have begun to delete the day by now. */
+export function mayBeExpired(context: CheckContext, day: Day, policies: Policies): boolean {
+  const latestMs = context.storeNowMs() + WRITER_SKEW_MS;
+  return policies.some((days) => days !== undefined && context.format.expiryMs(day, days) <= latestMs);
 }
 
 /**

@@ -1,7 +1,8 @@
 /** Validates findings and memos that were stored as JSON and are read back. Anyone may have written them. */
 import { isObject } from '../bucket-layout/json-pieces.js';
+import { SEVERITIES } from '../bucket-layout/live-format.js';
 import { isEncodedDays } from './day-set.js';
-import { SEVERITIES, type CheckFinding, type CheckMemo, type FindingFile, type Seen } from './findings.js';
+import type { CheckFinding, CheckMemo, FindingFile, Seen } from './findings.js';
 
 export type Rule = (value: unknown) => boolean;
 

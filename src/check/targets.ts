@@ -2,8 +2,9 @@
 import type { AuditCatalog } from '../audit/catalog-port.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { StreamRecord } from '../catalog/types.js';
+import { SextonError } from '../shared/errors.js';
 import { isKept } from '../shared/verdict.js';
-import { findStream, type StreamName } from './open.js';
+import type { StreamName } from './open.js';
 
 /** What a check needs to know about a stream. */
 export type CheckedStream = Pick<
@@ -39,8 +40,12 @@ export async function targetsNamed(
   for await (const page of catalog.activeStreams(signal, { states: STATES_WITH_DATA, tenant, name }))
     found.push(...page);
   if (found.length > 0) return found;
-  if (!WRITER_LAYOUT.deployment.isInternalStream(name))
-    return [await findStream({ catalog }, { tenant, name }, signal)];
+  if (!WRITER_LAYOUT.deployment.isInternalStream(name)) {
+    const stream = await catalog.current(tenant, name, signal);
+    if (stream !== undefined) return [stream];
+    const where = tenant === '' ? '' : ` in tenant '${tenant}'`;
+    throw new SextonError('STREAM_NOT_FOUND', `stream '${name}' does not exist${where}`);
+  }
   const prefix = WRITER_LAYOUT.defaultPrefix(tenant, name);
   return [{ tenant, name, incarnation: INTERNAL_INCARNATION, prefix, state: 'ACTIVE', createTimeMs: 0 }];
 }

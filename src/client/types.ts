@@ -17,5 +17,5 @@ export type { ClockMeasurement } from '../rpc/plain-values.js';
 export type { Consistency } from './calls/requests.js';
 export type * from './cluster/types.js';
 export type { Policy, PolicyAnswer, PolicyRules } from './guards/policy.js';
-export type { CheckItem, CheckSummary, PurgedStreamCheck, StreamCheck } from './storage/check-items.js';
+export type { CheckItem, CheckSummary, PurgedStreamCheck } from './storage/check-items.js';
 export type * from './streams/answers.js';

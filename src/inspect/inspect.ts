@@ -71,9 +71,8 @@ export async function inspect(deps: InspectDeps, request: InspectRequest): Promi
     request.onProgress((progress = { ...progress, ...change }));
   setMaxListeners(0, signal); // One listener for each request that is in flight or waiting.
   const { lister, capabilities } = await openLister({ store, clock, random }, signal);
-  const { clusterId, catalog, distributed } = await begin(deps, lister, (streamCount) =>
-    advance({ streamCount }),
-  );
+  const { catalog, ...bucket } = await begin(deps, lister, (streamCount) => advance({ streamCount }));
+  const { clusterId } = bucket;
 
   const findings: Finding[] = [];
   let findingCount = 0;
@@ -119,11 +118,10 @@ export async function inspect(deps: InspectDeps, request: InspectRequest): Promi
     ...report.streams.map((stream, at) => blankRow(stream, 'LIVE', doubts[at])),
   ];
   const prefixes = rowsOf(blanks, streams, findings, clusterId !== undefined, capabilities);
-  const unchecked = prefixes.find(({ verdict }) => verdict === 'INCOMPLETE');
+  const first = prefixes.find(({ verdict }) => verdict === 'INCOMPLETE');
+  const unchecked = first && `${first.prefix}: ${first.leftOut}`;
   const incompleteReasons = [
-    report.incompleteReason ??
-      doubts.find(Boolean) ??
-      (unchecked && `${unchecked.prefix}: ${unchecked.leftOut}`),
+    report.incompleteReason ?? doubts.find(Boolean) ?? unchecked,
     catalog.linkKey &&
       `${catalog.linkKey} is a symbolic link, which is not followed: mount the folder instead`,
     catalog.count >= STREAMS_MAX ? `only ${STREAMS_MAX} streams are checked` : undefined,
@@ -132,8 +130,7 @@ export async function inspect(deps: InspectDeps, request: InspectRequest): Promi
   return {
     verdict: verdictOf(prefixes, incompleteReasons),
     description: store.description,
-    clusterId,
-    distributed,
+    ...bucket,
     incompleteReasons,
     unknowns: [
       ...unknownsOf(prefixes, findings, clusterId, lister.versioned),

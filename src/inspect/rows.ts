@@ -5,7 +5,7 @@ import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { CheckFinding } from '../check/findings.js';
 import { compareKeys } from '../objectstore/key-order.js';
 import type { ReadCapabilities } from '../objectstore/object-store.js';
-import { addCounts } from '../objectstore/store-numbers.js';
+import { sumOf } from '../scan/history.js';
 import { judgeEntry, type ScannedStream } from '../scan/report.js';
 import { joinNotes } from '../shared/text.js';
 import { judge, notCompared } from '../shared/verdict.js';
@@ -73,10 +73,8 @@ export function totalsOf(
 }
 
 function sum(sizes: readonly Size[]): Size {
-  return {
-    objectCount: sizes.reduce((total, size) => addCounts(total, size.objectCount), 0),
-    byteCount: sizes.reduce((total, size) => addCounts(total, size.byteCount), 0),
-  };
+  const total = sumOf(sizes.map((size) => ({ objects: size.objectCount, bytes: size.byteCount })));
+  return { objectCount: total.objects, byteCount: total.bytes };
 }
 
 /** The row of a prefix that was neither measured nor checked. `reason`: why a check that was due did not happen. */
@@ -140,10 +138,7 @@ function plainFinding({ objects, bytes, rows: rowCount, files, ...finding }: Che
 function findingRow(finding: Finding, hasCluster: boolean): InspectedPrefix {
   const { name = '', objects, bytes } = finding;
   const [kind, note = ''] = classify(finding, hasCluster);
-  const counted = {
-    verdict: 'COUNTED',
-    leftOut: "not checked, because it is not in one of Parseable's folders",
-  } as const;
+  const counted = { verdict: 'COUNTED', leftOut: 'Parseable does not use this folder' } as const;
   const row = { ...blankRow({ ...finding, name }, kind), ...(kind === 'LIVE' && counted) };
   return { ...row, objectCount: objects, byteCount: bytes, measured: kind !== 'FOREIGN', note };
 }
@@ -152,13 +147,13 @@ function classify(finding: Finding, hasCluster: boolean): readonly [PrefixKind, 
   const { kind, name = '', prefix, tenant, tooYoung, adoptable, note } = finding;
   if (kind === 'FOREIGN') return ['FOREIGN', 'not log data; not counted'];
   if (WRITER_LAYOUT.deployment.isInternalStream(name)) return ['INTERNAL'];
-  // The audit has a note if Parseable is deleting it.
-  if (kind === 'UNKNOWN_STREAM')
-    return [adoptable ? 'LIVE' : 'UNCLEAR', joinNotes([adoptable ? undefined : 'not checked', note])];
-  if (hasCluster) return ['UNCLEAR', 'no metadata; only the catalog knows if it is needed'];
   // A stream in Sexton's own layout never has Parseable's metadata.
   const owner = WRITER_LAYOUT.streamAt(prefix);
-  if (owner?.tenant !== tenant || owner.name !== name)
+  const isNumbered = owner?.tenant !== tenant || owner.name !== name;
+  if (kind === 'UNKNOWN_STREAM')
+    return adoptable && isNumbered ? ['LIVE', note] : ['UNCLEAR', joinNotes(['not checked', note])];
+  if (hasCluster) return ['UNCLEAR', 'no metadata; only the catalog knows if it is needed'];
+  if (isNumbered)
     return ['UNCLEAR', 'no metadata, in a numbered folder that a Sexton cluster may have assigned'];
   if (tooYoung)
     return ['UNCLEAR', joinNotes(['no metadata, but recent data: a node may still write to it', note])];

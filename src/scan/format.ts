@@ -4,10 +4,10 @@
  */
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { isObject } from '../bucket-layout/json-pieces.js';
-import type { LeftOut } from '../check/findings.js';
 import { isCheckFinding, isCheckMemo, listOf, optional, recordOf, text, type Rule } from '../check/stored.js';
 import { AUDIT_FINDING_KINDS } from '../shared/enum-names.js';
 import { errorText } from '../shared/error-text.js';
+import type { Coverage } from '../shared/verdict.js';
 import { NUMBERS_PER_POINT, POINTS_MAX } from './history.js';
 import type { ScannedStream, ScanReport } from './report.js';
 import type { Checkpoint, ScanState } from './state.js';
@@ -111,9 +111,9 @@ const STREAM = recordOf<ScannedStream>({
   isDamaged: flag,
   findings: listOf(isCheckFinding),
   coverage: optional(
-    recordOf<ScannedStream['coverage']>({
+    recordOf<Coverage>({
       scope: text,
-      leftOut: recordOf<LeftOut>({ youngFiles: count, days: count }),
+      leftOut: recordOf<Coverage['leftOut']>({ youngFiles: count, days: count }),
       incompleteReasons: listOf(text),
     }),
   ),

@@ -10,21 +10,13 @@ export function recordOf({ catalog }: BucketScanDeps, entry: StreamId): StreamRe
   return stream !== undefined && keyOf(stream) === keyOf(entry) ? stream : undefined;
 }
 
-export class PreviousScan {
+export interface PreviousScan {
   readonly report: ScanReport | undefined;
-  readonly #entries = new Map<string, ScannedStream>();
+  stream(id: StreamId): ScannedStream | undefined;
+}
 
-  private constructor(report: ScanReport | undefined) {
-    this.report = report;
-  }
-
-  static async of(deps: BucketScanDeps, report: ScanReport | undefined): Promise<PreviousScan> {
-    const previous = new PreviousScan(report);
-    await forEachInTurns(deps, report?.streams ?? [], (entry) => previous.#entries.set(keyOf(entry), entry));
-    return previous;
-  }
-
-  stream(id: StreamId): ScannedStream | undefined {
-    return this.#entries.get(keyOf(id));
-  }
+export async function previousScan(deps: BucketScanDeps, report?: ScanReport): Promise<PreviousScan> {
+  const entries = new Map<string, ScannedStream>();
+  await forEachInTurns(deps, report?.streams ?? [], (entry) => entries.set(keyOf(entry), entry));
+  return { report, stream: (id) => entries.get(keyOf(id)) };
 }

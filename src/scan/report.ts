@@ -1,15 +1,11 @@
 /** What a scan has found, and what the leader answers about its scans. Plain data; times are by the wall clock. */
 import type { FindingKind } from '../audit/findings.js';
 import type { StreamRecord } from '../catalog/types.js';
-import type { CheckFinding, CheckMemo } from '../check/findings.js';
+import type { CheckFinding, CheckMemo, StreamUsage } from '../check/findings.js';
 import { judge, notCompared, type Coverage, type Verdict } from '../shared/verdict.js';
 import type { Amount, History } from './history.js';
 
-/** Everything that is stored, and the part of it that is old versions and delete markers. */
-export interface Usage extends Amount {
-  readonly oldVersions: number;
-  readonly oldVersionBytes: number;
-}
+export type Usage = Omit<StreamUsage, 'unfinishedUploads'>;
 
 export type StreamId = Pick<StreamRecord, 'tenant' | 'name' | 'incarnation'>;
 

@@ -10,14 +10,15 @@ import { assertDefined } from '../shared/assert.js';
 import { notCompared } from '../shared/verdict.js';
 import { withPoint } from './history.js';
 import { forEachInTurns, type BucketScanDeps } from './options.js';
-import { PreviousScan, recordOf } from './previous-scan.js';
+import { previousScan, recordOf, type PreviousScan } from './previous-scan.js';
 import type { ScannedStream, ScanReport, ScanTotals } from './report.js';
 import { keyOf, type Checkpoint, type ScanResults } from './state.js';
-import { NOT_LISTED, StreamResults } from './stream-results.js';
+import { NOT_LISTED, PURGE_BEGUN, StreamResults } from './stream-results.js';
 import { DetailBudget, topFindings, topStreams, NO_USAGE, ScanTally, storedIn, withStream } from './tally.js';
 
 /** After this many streams that cannot be listed, the store is taken to be down. */
 const UNLISTED_MAX = 20;
+const PURGED_EMPTY = { usage: NO_USAGE, isDamaged: false, findings: [], coverage: PURGE_BEGUN };
 
 export interface ScanListener {
   progressed(totals: ScanTotals): void;
@@ -37,7 +38,7 @@ export async function scanBucket(
   listener: ScanListener,
 ): Promise<ScanReport> {
   const { store, catalog, clusterId, clock, random, limits, settings, signal } = deps;
-  const previous = await PreviousScan.of(deps, last);
+  const previous = await previousScan(deps, last);
   const tally = new ScanTally(from, limits, (stream) => previous.stream(stream) !== undefined);
   const streamHook = new StreamResults(deps, previous);
   const pace = {
@@ -170,14 +171,7 @@ async function mergeStreams(
     if (merged.has(keyOf(entry)) || (recordOf(deps, entry)?.state ?? 'PURGED') === 'PURGED') return;
     if (isListed) {
       // Its purge has removed all objects.
-      addMeasured({
-        ...entry,
-        scannedMs: atMs,
-        usage: NO_USAGE,
-        isDamaged: false,
-        findings: [],
-        coverage: notCompared(),
-      });
+      addMeasured({ ...entry, ...PURGED_EMPTY, scannedMs: atMs });
       return;
     }
     merged.set(keyOf(entry), { ...entry, coverage: notCompared(NOT_LISTED) });

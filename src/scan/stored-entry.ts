@@ -6,30 +6,12 @@ import { dayAt, encodeDays } from '../check/day-set.js';
 import type { CheckFinding, CheckFindingKind, CheckMemo } from '../check/findings.js';
 import { CHECK_LIMITS } from '../check/options.js';
 import { isCheckFinding } from '../check/stored.js';
+import { CHECK_FINDING_KINDS } from '../shared/enum-names.js';
 import { DAY_MS } from '../shared/time-units.js';
 import type { ScannedStream } from './report.js';
 
-/** The first reader of format 1 drops the whole history if `findings` has another kind or an acknowledged one. Never add to this. */
-const FIRST_KINDS: ReadonlySet<CheckFindingKind> = new Set([
-  'FILE_IN_NO_MANIFEST',
-  'MANIFEST_IN_NO_SNAPSHOT',
-  'DANGLING_ENTRY',
-  'DUPLICATE_ENTRY',
-  'DUPLICATE_FILE',
-  'MISSING_FILE',
-  'WRONG_SIZE',
-  'CORRUPT_METADATA',
-  'RETENTION_STALLED',
-  'RETENTION_BLOCKED',
-  'RETENTION_LOST',
-  'RETENTION_ON_HOLD',
-  'OVERSIZED_METADATA',
-  'DAY_WITHOUT_MANIFESTS',
-  'PAST_RETENTION',
-  'STATISTICS_OF_PURGED',
-  'OLD_VERSIONS',
-  'UNFINISHED_UPLOADS',
-]);
+/** The first reader of format 1 drops the whole history if `findings` has a later kind or an acknowledged one. Never add to this. */
+const FIRST_KINDS: ReadonlySet<CheckFindingKind> = new Set(CHECK_FINDING_KINDS.slice(0, 18));
 
 export interface StoredEntry extends ScannedStream {
   /** Present if `findings` has only some of them. A reader takes those that it understands. */

@@ -16,6 +16,7 @@ import { purgedOf } from './report-view.js';
 import type { ScannedStream } from './report.js';
 
 export const NOT_LISTED = 'the stream could not be listed';
+export const PURGE_BEGUN = { ...notCompared(), scope: 'GONE' };
 
 export interface StreamResult {
   readonly entry: ScannedStream;
@@ -55,7 +56,7 @@ export class StreamResults implements StreamHook {
       usage: { objects, bytes, oldVersions: old.objects, oldVersionBytes: old.totals().bytes },
       isDamaged: standing?.isDamaged ?? false,
       findings: standing?.findings ?? [],
-      coverage: isChecked ? notCompared(NOT_LISTED) : notCompared(),
+      coverage: isChecked ? notCompared(NOT_LISTED) : isWorthChecking(stream) ? notCompared() : PURGE_BEGUN,
       memo: before?.memo,
     });
     this.#waiting.set(stream.incarnation, checked ?? { entry, manifestsRead: 0, unreadReason: undefined });
@@ -73,13 +74,9 @@ export class StreamResults implements StreamHook {
       return undefined;
     }
     const { scope, leftOut, incompleteReasons, complete } = check;
-    const earlier = (before?.findings ?? []).filter(
-      (finding) => isDamage(finding) && stillStands(finding, check),
-    );
-    const findings = [
-      ...earlier,
-      ...check.findings.filter(({ kind }) => !earlier.some((one) => one.kind === kind)),
-    ];
+    const earlier = (before?.findings ?? []).filter((one) => isDamage(one) && stillStands(one, check));
+    const fresh = check.findings.filter(({ kind }) => !earlier.some((one) => one.kind === kind));
+    const findings = [...earlier, ...fresh];
     // Beyond the limit of findings, an entry says only that the stream is damaged.
     const wasDamaged = before?.isDamaged === true && !before.findings.some(isDamage);
     const { objects, bytes, oldVersions, oldVersionBytes } = check.usage;
@@ -106,16 +103,8 @@ export class StreamResults implements StreamHook {
   ): ScannedStream {
     const { tenant, name, incarnation, prefix } = stream;
     const purged = stream.state === 'ACTIVE' ? undefined : purgedOf(stream);
-    return {
-      tenant,
-      name,
-      incarnation,
-      prefix,
-      scannedMs: this.#deps.clock.wallMs(),
-      purged,
-      ...found,
-      history: [],
-    };
+    const scannedMs = this.#deps.clock.wallMs();
+    return { tenant, name, incarnation, prefix, scannedMs, purged, ...found, history: [] };
   }
 
   #checkDeps({ lister, ages, signal }: HookTools): ContainedDeps {

@@ -5,10 +5,12 @@ import { counted, joinNotes } from './text.js';
 export const VERDICTS = ['DAMAGE', 'INCOMPLETE', 'COUNTED', 'PARTIAL', 'NOTICE', 'OK'] as const;
 export type Verdict = (typeof VERDICTS)[number];
 
-/** What a check has compared, and what it has left out. The fields are those of `StreamCheck`. */
+/** What a check has compared, and what it has left out. */
 export interface Coverage {
   readonly scope: string;
+  /** What may still be changing: files that no snapshot leads to yet, and days that retention may be deleting. */
   readonly leftOut: { readonly youngFiles: number; readonly days: number };
+  /** The first reasons. Empty: the check is complete. */
   readonly incompleteReasons: readonly string[];
 }
 
@@ -31,9 +33,10 @@ export function judge(
     youngFiles > 0 && counted(youngFiles, 'young file'),
     days > 0 && counted(days, 'expired day'),
   ];
+  const uncompared = scope === 'GONE' ? 'its purge has begun' : 'no snapshot to compare with';
   const why = {
     INCOMPLETE: joinNotes(incompleteReasons),
-    COUNTED: scope === 'COMPARED' || incompleteReasons.length > 0 ? undefined : 'no snapshot to compare with',
+    COUNTED: scope === 'COMPARED' || incompleteReasons.length > 0 ? undefined : uncompared,
     PARTIAL: youngFiles + days > 0 ? `not compared yet: ${parts.filter(Boolean).join(', ')}` : undefined,
   };
   const gap = (['INCOMPLETE', 'COUNTED', 'PARTIAL'] as const).find((each) => why[each] !== undefined);

@@ -4,21 +4,16 @@ import { EXIT_STATUS } from '../../shared/fatal.js';
 import { ONGOING_DAMAGE } from '../../shared/ongoing-damage.js';
 import { printable } from '../../shared/text.js';
 import { isDamage } from '../../shared/verdict.js';
-import type { OutputFormat } from '../client-command.js';
 import type { CliIo } from '../io.js';
-import { isYes } from '../streams/many-streams.js';
 import { counted } from '../terminal/format.js';
 import { jsonLine } from '../terminal/print.js';
+import { consent, type WriteFlags } from './consent.js';
 import { checkedName } from './render.js';
 
 /** Returns an exit status, unless that of the check stands. */
 export async function acknowledgeStreams(
   io: CliIo,
-  {
-    output,
-    yes,
-    validateOnly,
-  }: { readonly output: OutputFormat; readonly yes: boolean; readonly validateOnly: boolean },
+  flags: WriteFlags,
   client: SextonClient,
   checked: readonly StreamCheck[],
 ): Promise<number | undefined> {
@@ -30,26 +25,18 @@ export async function acknowledgeStreams(
     );
   const streams = checked.filter(({ findings }) => findings.some((one) => isDamage(one) && !isOngoing(one)));
   const what = `the damage in ${counted(streams.length, 'stream')}`;
-  if (streams.length === 0 || validateOnly || (!yes && io.ask === undefined)) {
-    const why =
-      streams.length === 0
-        ? 'There is no new damage to acknowledge.'
-        : `Use --yes${validateOnly ? ' without --dry-run' : ''} to acknowledge ${what}.`;
-    io.stderr(`\nNothing was changed. ${why}\n`);
+  if (streams.length === 0) {
+    io.stderr('\nNothing was changed. There is no new damage to acknowledge.\n');
     return undefined;
   }
-  if (
-    !yes &&
-    !isYes((await io.ask?.(`\nAcknowledge ${what}? It raises no alarm until it grows. [y/N] `)) ?? '')
-  ) {
-    io.stderr('Nothing was changed.\n');
-    return EXIT_STATUS.INTERRUPTED;
-  }
+  const question = `Acknowledge ${what}? It raises no alarm until it grows.`;
+  const answer = await consent(io, flags, `acknowledge ${what}`, question);
+  if (answer !== 'given') return answer;
   for (const stream of streams) {
     const { tenant, name, incarnation } = stream;
     await client.storage.acknowledgeDamage(stream);
     io.stdout(
-      output === 'json'
+      flags.output === 'json'
         ? jsonLine({ kind: 'acknowledged', tenant, name, incarnation })
         : `\nAcknowledged the damage in ${printable(checkedName(stream))}.\n`,
     );

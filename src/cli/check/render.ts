@@ -10,7 +10,7 @@ import type {
   StreamCheck,
 } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
-import { isDamage, judge } from '../../shared/verdict.js';
+import { judge } from '../../shared/verdict.js';
 import { formatDuration } from '../duration.js';
 import { amountText, bytes, count, counted, qualifiedName } from '../terminal/format.js';
 import { plain } from '../terminal/style.js';
@@ -31,6 +31,7 @@ export const REPAIR_COLUMNS: readonly Column[] = [
   { title: 'RESULT' },
 ];
 
+const PURGED = { verdict: 'PURGED', leftOut: '' };
 const LABEL_WIDTH = '  remedy  '.length;
 /** A smaller part gives no useful estimate. */
 const PART_MIN = 0.02;
@@ -42,10 +43,11 @@ export function checkHeaderText({ description, streamCount }: CheckHeader): stri
 export function checkRow(result: StreamCheck | PurgedStreamCheck): string[] {
   const stored = result.kind === 'stream' ? result.stored : undefined;
   const kinds = result.findings.map(titleOf).join(', ');
-  const { verdict, leftOut } = verdictOf(result);
+  const { verdict, leftOut } = result.kind === 'stream' ? judge(result, result.findings) : PURGED;
+  const isPurging = result.kind === 'stream' && result.scope === 'GONE' && verdict !== 'DAMAGE';
   return [
     checkedName(result),
-    verdict,
+    isPurging ? 'PURGING' : verdict,
     stored === undefined ? '-' : count(stored.objectCount),
     stored === undefined ? '-' : bytes(stored.byteCount),
     [kinds, leftOut].filter((part) => part !== '').join('; '),
@@ -60,15 +62,6 @@ export function checkedName(result: StreamCheck | PurgedStreamCheck): string {
 
 function titleOf({ kind, acknowledged }: CheckFinding): string {
   return acknowledged ? `${kind} (acknowledged)` : kind;
-}
-
-function verdictOf(result: StreamCheck | PurgedStreamCheck): {
-  readonly verdict: string;
-  readonly leftOut: string;
-} {
-  if (result.kind === 'purgedStream') return { verdict: 'PURGED', leftOut: '' };
-  const isGone = result.scope === 'GONE' && !result.findings.some(isDamage);
-  return isGone ? { verdict: 'PURGING', leftOut: '' } : judge(result, result.findings);
 }
 
 /** A paragraph that begins with an empty line. Keys are never cut, so that they can be copied. */

@@ -2,12 +2,11 @@
 import type { RepairAnswer, RepairInput, SextonClient, StreamName } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
-import type { OutputFormat } from '../client-command.js';
 import type { CliIo } from '../io.js';
-import { isYes } from '../streams/many-streams.js';
 import { counted, qualifiedName } from '../terminal/format.js';
 import { jsonLine } from '../terminal/print.js';
 import { renderTable } from '../terminal/table.js';
+import { consent, type WriteFlags } from './consent.js';
 import { REPAIR_COLUMNS, repairRow } from './render.js';
 
 type Repair = Required<StreamName> & RepairAnswer;
@@ -15,15 +14,11 @@ type Repair = Required<StreamName> & RepairAnswer;
 /** Returns an exit status if the repair was declined, or has failed. */
 export async function repairStreams(
   io: CliIo,
-  {
-    output,
-    yes,
-    validateOnly,
-  }: { readonly output: OutputFormat; readonly yes: boolean; readonly validateOnly: boolean },
+  flags: WriteFlags,
   client: SextonClient,
   streams: readonly StreamName[],
 ): Promise<number | undefined> {
-  const previews = await repairEach(io, output, client, streams);
+  const previews = await repairEach(io, flags, client, streams);
   const planned = previews
     .map(({ tenant, name, steps }) => {
       const days = steps.filter(({ outcome }) => outcome === 'PLANNED').map(({ day }) => day);
@@ -38,17 +33,11 @@ export async function repairStreams(
     return undefined;
   }
   const objects = counted(planned.flatMap(({ days }) => days).length, 'object');
-  if (validateOnly || (!yes && io.ask === undefined)) {
-    io.stderr(
-      `\nNothing was changed. Use --yes${validateOnly ? ' without --dry-run' : ''} to write ${objects}.\n${nextSteps(previews)}`,
-    );
-    return undefined;
-  }
-  if (!yes && !isYes((await io.ask?.(`\nWrite ${objects}? Nothing is deleted or rewritten. [y/N] `)) ?? '')) {
-    io.stderr('Nothing was changed.\n');
-    return EXIT_STATUS.INTERRUPTED;
-  }
-  const repairs = await repairEach(io, output, client, planned);
+  const question = `Write ${objects}? Nothing is deleted or rewritten.`;
+  const answer = await consent(io, flags, `write ${objects}`, question);
+  if (answer === undefined) io.stderr(nextSteps(previews));
+  if (answer !== 'given') return answer;
+  const repairs = await repairEach(io, flags, client, planned);
   io.stderr(`\n${nextSteps([...previews, ...repairs])}`);
   const hasFailed = repairs.some(({ steps }) => steps.some(({ outcome }) => outcome === 'FAILED'));
   return hasFailed ? EXIT_STATUS.ERROR : undefined;
@@ -57,7 +46,7 @@ export async function repairStreams(
 /** Prints the answers, also those before a failure. */
 async function repairEach(
   io: CliIo,
-  output: OutputFormat,
+  { output }: WriteFlags,
   client: SextonClient,
   inputs: readonly RepairInput[],
 ): Promise<readonly Repair[]> {

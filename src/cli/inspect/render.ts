@@ -38,12 +38,8 @@ export const CSV_COLUMNS: Readonly<Record<string, (row: InspectedPrefix) => CsvC
   left_out: (row) => row.leftOut,
 };
 
-export function progressText({
-  streamsDone,
-  streamCount,
-  objectsListed,
-  bytesListed,
-}: InspectionProgress): string {
+export function progressText(progress: InspectionProgress): string {
+  const { streamsDone, streamCount, objectsListed, bytesListed } = progress;
   const listed = amountText({ objectCount: objectsListed, byteCount: bytesListed });
   return `${count(streamsDone)} of ${counted(streamCount, 'stream')}; listed ${listed}`;
 }
@@ -108,11 +104,11 @@ function cellsOf(row: InspectedPrefix): string[] {
 }
 
 function verdictText({ verdict, prefixes, totals, incompleteReasons }: Inspection): string {
-  const rowsOf = (kind: InspectedPrefix['kind']): number =>
-    prefixes.filter((row) => row.kind === kind).length;
-  const [residue, unclear] = [rowsOf('RESIDUE'), rowsOf('UNCLEAR')];
-  const unchecked = prefixes.filter(({ kind, checked }) => kind === 'LIVE' && !checked).length;
-  const partly = prefixes.filter(({ checked, leftOut }) => checked && leftOut !== '').length;
+  const rows = (matches: (row: InspectedPrefix) => boolean): number => prefixes.filter(matches).length;
+  const residue = rows(({ kind }) => kind === 'RESIDUE');
+  const unclear = rows(({ kind }) => kind === 'UNCLEAR');
+  const unchecked = rows(({ kind, checked }) => kind === 'LIVE' && !checked);
+  const partly = rows(({ checked, leftOut }) => checked && leftOut !== '');
   const parts = [
     totals.damagedStreams > 0 ? counted(totals.damagedStreams, 'damaged stream') : 'no damage found',
     unchecked > 0 && `${counted(unchecked, 'live stream')} not checked`,
@@ -139,13 +135,8 @@ export function nextSteps(inspection: Inspection, { url, envFile, minimumAgeMs }
   const has = (kind: InspectedPrefix['kind']): boolean => prefixes.some((row) => row.kind === kind);
   const line = (...words: (string | false | undefined)[]): string => words.filter(Boolean).join(' ');
   const file = envFile && `--parseable-env ${quoted(envFile)}`;
-  if (verdict === 'INCOMPLETE')
-    return [
-      {
-        command: line('sexton inspect', url && quoted(url), file),
-        purpose: 'again, when the cause is corrected',
-      },
-    ];
+  const again = line('sexton inspect', url && quoted(url), file);
+  if (verdict === 'INCOMPLETE') return [{ command: again, purpose: 'again, when the cause is corrected' }];
   const later = (command: string, purpose: string): NextStep => ({
     command,
     purpose: `needs ${clusterId === undefined ? 'a running Sexton' : 'the cluster'}: ${purpose}`,

@@ -5,46 +5,18 @@ import type {
   CheckLeftOut,
   CheckProgress,
   HiddenFiles,
-  StoredAmount,
-  StreamState,
+  StreamCheck,
 } from '../../generated/plain-types.js';
 import type { CheckStreamsResponse__Output } from '../../generated/sexton/v1/CheckStreamsResponse.js';
-import type { StreamCheck__Output } from '../../generated/sexton/v1/StreamCheck.js';
 import {
   toCheckFinding,
   toCheckHeader,
   toCheckLeftOut,
   toCheckProgress,
-  toCheckScope,
   toHiddenFiles,
-  toStreamState,
+  toStreamCheck,
 } from '../../generated/to-plain.js';
 import { orEmpty } from '../../rpc/plain-values.js';
-import type { CHECK_SCOPES } from '../../shared/enum-names.js';
-
-/** The result for one stream. */
-export interface StreamCheck {
-  readonly kind: 'stream';
-  readonly tenant: string;
-  readonly name: string;
-  readonly incarnation: number;
-  readonly prefix: string;
-  /** When the check began. A node of an older version sends UNKNOWN. */
-  readonly state?: StreamState;
-  /** USAGE_ONLY: it has no snapshots, and was only counted. GONE: its purge has begun. RETENTION_ONLY: as requested. */
-  readonly scope: (typeof CHECK_SCOPES)[number] | 'UNKNOWN';
-  /** At most one of each kind, damage first. */
-  readonly findings: readonly CheckFinding[];
-  /** Opaque: the present damage, for `acknowledgeDamage`. */
-  readonly damageIds?: readonly string[];
-  /** Undefined: the stream was not listed. */
-  readonly stored: StoredAmount | undefined;
-  readonly leftOut: CheckLeftOut;
-  /** False: the findings are true, but there may be more. */
-  readonly complete: boolean;
-  readonly incompleteReasons: readonly string[];
-  readonly manifestsRead: number;
-}
 
 /** A purged stream whose values the writer still keeps outside its prefix. */
 export interface PurgedStreamCheck {
@@ -93,16 +65,4 @@ export function toCheckItem(message: CheckStreamsResponse__Output): CheckItem | 
   const { progress: lastProgress, leftOut, ...verdict } = summary;
   const { kind: _progress, ...counts } = toCheckProgress(orEmpty(lastProgress));
   return { kind: 'summary', ...verdict, leftOut: toCheckLeftOut(orEmpty(leftOut)), ...counts };
-}
-
-function toStreamCheck(wire: StreamCheck__Output): StreamCheck {
-  return {
-    kind: 'stream',
-    ...wire,
-    state: toStreamState(wire.state),
-    scope: toCheckScope(wire.scope),
-    findings: wire.findings.map(toCheckFinding),
-    stored: wire.stored ?? undefined,
-    leftOut: toCheckLeftOut(orEmpty(wire.leftOut)),
-  };
 }

@@ -4,11 +4,17 @@ import { SextonError } from '../../shared/errors.js';
 import type { CallOptions } from '../calls/call-runner.js';
 import { pagesOf } from '../calls/paging.js';
 import { UnaryCaller, type UnaryCallerDeps } from '../calls/unary-caller.js';
-import type { RepairAnswer, StreamUsage, UsagePage, UsageTotals } from '../../generated/plain-types.js';
+import type {
+  RepairAnswer,
+  StreamUsage,
+  UsagePage,
+  UsageTotals,
+  StreamCheck,
+} from '../../generated/plain-types.js';
 import { toRepairAnswer, toUsagePage } from '../../generated/to-plain.js';
 import { wireDuration } from '../../rpc/plain-values.js';
 import { pageRequest, TEN_YEARS_MS, type StreamName } from '../calls/requests.js';
-import { toCheckItem, type CheckItem, type StreamCheck } from './check-items.js';
+import { toCheckItem, type CheckItem } from './check-items.js';
 import { within } from '../options.js';
 import { fromOneNode } from '../streaming/from-one-node.js';
 

@@ -1,5 +1,6 @@
 /** Checks and repairs: validates their requests, and converts the results of `check/` to messages. */
 import { nameViolations, tenantViolations } from '../../catalog/names.js';
+import type { CheckRequest } from '../../check/check.js';
 import {
   type CheckFinding,
   type CheckItem,
@@ -10,6 +11,7 @@ import {
   type RepairResult,
   type StreamCheck,
 } from '../../check/findings.js';
+import type { RepairRequest } from '../../check/repair.js';
 import type { AcknowledgeDamageRequest__Output } from '../../generated/sexton/v1/AcknowledgeDamageRequest.js';
 import type { CheckFinding__Output } from '../../generated/sexton/v1/CheckFinding.js';
 import type { CheckProgress__Output } from '../../generated/sexton/v1/CheckProgress.js';
@@ -33,12 +35,7 @@ const STREAMS_MAX = 1_000;
 const DAYS_MAX = 4_000;
 const SETTLE_TIME: DurationBounds = { minMs: 0, maxMs: 7 * DAY_MS, text: '0 to 7 days' };
 
-export function fromCheckStreams(request: CheckStreamsRequest__Output): {
-  readonly streams: readonly StreamName[];
-  readonly listFiles: boolean;
-  readonly retentionOnly: boolean;
-  readonly settleMs: number | undefined;
-} {
+export function fromCheckStreams(request: CheckStreamsRequest__Output): Omit<CheckRequest, 'mayRead'> {
   const violations = new Violations();
   const { streams, listHiddenFiles, retentionOnly } = request;
   if (streams.length > STREAMS_MAX) violations.add('streams', `must have at most ${STREAMS_MAX} entries`);
@@ -49,9 +46,7 @@ export function fromCheckStreams(request: CheckStreamsRequest__Output): {
   return { streams: [...distinct.values()], listFiles: listHiddenFiles, retentionOnly, settleMs };
 }
 
-export function fromRepairStream(
-  request: RepairStreamRequest__Output,
-): StreamName & { readonly days: readonly string[] | undefined; readonly preview: boolean } {
+export function fromRepairStream(request: RepairStreamRequest__Output): RepairRequest {
   const violations = new Violations();
   const { tenant, name, days, execute } = request;
   validateName(request, '', violations);

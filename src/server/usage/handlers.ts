@@ -69,6 +69,8 @@ export async function listUsage(
   const listed = views.sorted(list.order).filter((stream) => isVisible(stream) && list.matches(stream));
   const kept = (...verdicts: Verdict[]): ScannedStream[] => scans.keptStreams(...verdicts).filter(isVisible);
   const damaged = new Set(kept('DAMAGE'));
+  const findings = kept(...VERDICTS).map((stream) => stream.findings);
+  const isOversized = ({ kind }: { readonly kind: string }): boolean => kind === 'OVERSIZED_METADATA';
   // The report's order also counts the damage of streams that were deleted.
   if (list.order === 'DAMAGE') listed.sort((a, b) => Number(damaged.has(b)) - Number(damaged.has(a)));
   const afterAt = listed.findIndex(({ incarnation }) => incarnation === position?.incarnation);
@@ -86,8 +88,8 @@ export async function listUsage(
             limits === undefined ? freedBy(view.summary) : undefined,
             {
               damagedStreams: damaged.size,
-              acknowledgedStreams: kept(...VERDICTS).filter(hasAcknowledged).length,
-              oversizedStreams: kept(...VERDICTS).filter(isOversized).length,
+              acknowledgedStreams: findings.filter((all) => all.some((one) => one.isAcknowledged)).length,
+              oversizedStreams: findings.filter((all) => all.some(isOversized)).length,
               uncheckedStreams: kept('INCOMPLETE').length,
               partlyCheckedStreams: kept('COUNTED', 'PARTIAL').length,
             },
@@ -96,14 +98,6 @@ export async function listUsage(
     streams: rest.slice(0, pageSize).map((stream) => toStreamUsage(stream, scans.stateOf(stream), list)),
     nextPageToken: last ? list.nextToken({ scanNumber: report.number, incarnation: last.incarnation }) : '',
   };
-}
-
-function hasAcknowledged({ findings }: ScannedStream): boolean {
-  return findings.some(({ isAcknowledged }) => isAcknowledged);
-}
-
-function isOversized({ findings }: ScannedStream): boolean {
-  return findings.some(({ kind }) => kind === 'OVERSIZED_METADATA');
 }
 
 function scansOf({ scans }: Pick<UsageDeps, 'scans'>): Scans | undefined {

@@ -1,5 +1,5 @@
 /** Metrics of the regular scan. Only the leader has its results; on other nodes and before the first scan they are NaN. */
-import { SEVERITIES } from '../../check/findings.js';
+import { SEVERITIES } from '../../bucket-layout/live-format.js';
 import type { MetricSet } from '../../metrics/metric-set.js';
 import type { ScanMetrics } from '../../scan/options.js';
 import type { Scanner } from '../../scan/scanner.js';

@@ -6,7 +6,8 @@ import type { StreamLimits } from '../../access/roles.js';
 import { internalPrefixNote } from '../../bucket-layout/layouts.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
 import { growthOf, sumOf, sumOfHistories } from '../../scan/history.js';
-import type { ScannedStream, ScanReport, Usage } from '../../scan/report.js';
+import type { ScannedStream, ScanReport } from '../../scan/report.js';
+import { noResults, withStream } from '../../scan/tally.js';
 import { includesKeys } from '../admission/principal-limits.js';
 import { type UsageOrder, WEEK_DAYS } from './messages.js';
 
@@ -78,26 +79,12 @@ function partOf(report: ScanReport, limits: StreamLimits): Part {
   const residue = prefixes.filter(({ isResidue }) => isResidue);
   return {
     totals: {
-      live: usageOf(streams.filter(({ purged }) => purged === undefined)),
-      deleted: usageOf(streams.filter(({ purged }) => purged !== undefined)),
+      ...streams.reduce(withStream, noResults(0, 0).totals),
       unknown: sumOf(unowned.filter(({ prefix }) => internalPrefixNote(prefix) === undefined)),
       internal: sumOf(unowned.filter(({ prefix }) => internalPrefixNote(prefix) !== undefined)),
       residue: sumOf(residue),
-      streams: streams.length,
-      damagedStreams: streams.filter(({ isDamaged }) => isDamaged).length,
       residuePrefixes: residue.length,
     },
     history: sumOfHistories(streams.map(({ history }) => history)),
-  };
-}
-
-function usageOf(streams: readonly ScannedStream[]): Usage {
-  const old = sumOf(
-    streams.map(({ usage }) => ({ objects: usage.oldVersions, bytes: usage.oldVersionBytes })),
-  );
-  return {
-    ...sumOf(streams.map(({ usage }) => usage)),
-    oldVersions: old.objects,
-    oldVersionBytes: old.bytes,
   };
 }

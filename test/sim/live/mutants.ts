@@ -1,6 +1,6 @@
 /** Bugs in the check that the simulated writer must expose: one for each finding, and one for each rule against false alarms. */
 import { pathToFileURL } from 'node:url';
-import { SEVERITIES } from '../../../src/check/findings.js';
+import { SEVERITIES } from '../../../src/bucket-layout/live-format.js';
 import { buildSimulator } from '../build.js';
 import { ACTIVE_MUTANT, type Edit, type Mutant } from '../mutants/mutant.js';
 import { switchesFor } from '../mutants/switches.js';
@@ -36,7 +36,7 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'young-file-judged',
     'A file is hidden until its upload is recorded.',
-    edit('compare-day', "if (isYoung) return 'young';", ''),
+    edit('compare-day', "if (isYoung(facts, object, part)) return 'young';", ''),
   ),
   mutant(
     'age-from-now',
@@ -50,7 +50,7 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'expired-file-hidden',
     'Retention removes the entries before the files.',
-    edit('compare-day', 'stuckNodeId === undefined && facts.mayBeExpired(day)', 'false'),
+    edit('compare-day', '!isStuck(facts, part) && facts.mayBeExpired(day)', 'false'),
   ),
   mutant(
     'expired-file-missing',
@@ -120,7 +120,7 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'failed-listing-ignored',
     'A failed listing makes the check incomplete.',
-    edit('check-stream', 'report.incomplete.add(error.message);', ''),
+    edit('report', 'this.incomplete.add(error.message);', ''),
   ),
   mutant(
     'purge-ignored',
@@ -179,7 +179,7 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'excuse-without-policy',
     'Only retention excuses a day that loses files.',
-    edit('days', 'policies?.some((days) => mayBeExpired(this.#context, day, days)) === true', 'true'),
+    edit('days', 'mayBeExpired(this.#context, day, policies ?? [])', 'true'),
   ),
   mutant(
     'excuse-without-end',
@@ -204,12 +204,20 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'expired-day-lost',
     'Retention deletes days that an earlier check saw.',
-    edit('inventory', 'day === replaced) && !this.#isCovered(day, policies)', 'day === replaced)'),
+    edit(
+      'inventory',
+      'day === replaced) && !mayBeExpired(this.#context, day, policies)',
+      'day === replaced)',
+    ),
   ),
   mutant(
     'expired-day-remembered',
     'The policy that has deleted a day may be gone at a later check.',
-    edit('inventory', 'this.#isInRange(day) && !this.#isCovered(day, policies)', 'this.#isInRange(day)'),
+    edit(
+      'inventory',
+      'this.#isInRange(day) && !mayBeExpired(this.#context, day, policies)',
+      'this.#isInRange(day)',
+    ),
   ),
   mutant(
     'any-folder-inside',

@@ -41,7 +41,7 @@ export const SCAN_MUTANTS: readonly ScanMutant[] = [
     4,
     'forgets damage in a stream that it could not read',
     'scan/stream-results.ts',
-    'isDamage(finding) && stillStands(finding, check)',
+    'isDamage(one) && stillStands(one, check)',
     'false',
   ),
   mutant(

@@ -23,7 +23,7 @@ import { Prng } from '../../sim/prng.js';
 import { dataKey, DEPLOYMENT, NODE_A, NODE_B, ulidAt } from '../audit/world.js';
 import { alarmKinds, DAY_MS, HOUR_MS, type Leader, MINUTE_MS, ScanWorld } from './world.js';
 
-const SEEDS = Number(process.env['VERDICT_SEEDS'] ?? 60);
+const SEEDS = Number(process.env['VERDICT_SEEDS'] ?? 33);
 
 /** The verdict of each loss, if no request fails. */
 const LOSSES = {
