@@ -1,81 +1,142 @@
 /**
- * What the gateway in front of Parseable adds to a small POST. The same request goes through the gateway, through the
- * proxy library alone, and directly to the node. Node and proxies are processes of their own.
+ * What an event costs in the gateway, beside the least that a proxy on `node:http` must do, and beside nginx with one worker.
+ * The gateway is the built program, with a cluster of one member. The client and the server behind the proxies are written in
+ * Go, so that the proxy is the slowest part. The CPU time for each request depends less on the machine's load than the rate.
  */
-import http from 'node:http';
-import type { Bench, Measure } from '../suite/bench.js';
-import { startHelper } from '../suite/helper-process.js';
-import { quantile } from '../suite/statistics.js';
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { freePorts, LocalCluster } from '../../../src/demo/local-cluster.js';
+import { hasNginx, startNginx } from '../../support/nginx.js';
+import { buildGoProgram } from '../load/go-load.js';
+import type { Bench, Contestant, Context, Measure } from '../suite/bench.js';
+import { cpuSecondsDuring, peakMiBDuring } from '../suite/processes.js';
 
-const BODY = JSON.stringify([{ level: 'info', message: 'x'.repeat(200) }]);
-const DEAD_STREAMS = 100_000;
-const CLIENTS = [1, 32] as const;
-const WARM_UP_MS = 500;
+const HOST = '127.0.0.1';
+const PROGRAM = join(import.meta.dirname, '../../../dist/cli/main.js');
+const BODIES = [
+  { name: '1 KiB', bytes: 1_024 },
+  { name: '64 KiB', bytes: 65_536 },
+  { name: '1 MiB', bytes: 1_048_576 },
+] as const;
+const CONNECTIONS = 32;
+/** V8 has optimised the code by then. */
+const WARM_UP_REQUESTS = 20_000;
+const START_WITHIN_MS = 60_000;
+const run = promisify(execFile);
 
-const PROCESS = new URL('gateway-process.ts', import.meta.url);
-
-/** Returns the latencies of all requests that `clients` send at once, each on its own connection. */
-async function load(port: number, clients: number, durationMs: number): Promise<number[]> {
-  const agent = new http.Agent({ keepAlive: true, maxSockets: clients });
-  const headers = {
-    'x-p-stream': 'web',
-    'content-type': 'application/json',
-    'content-length': Buffer.byteLength(BODY),
-  };
-  const options = { port, host: '127.0.0.1', method: 'POST', path: '/api/v1/ingest', headers, agent };
-  const post = (): Promise<void> =>
-    new Promise((resolve, reject) => {
-      const sent = http.request(options, (response) => {
-        if (response.statusCode !== 200) reject(new Error(`status ${response.statusCode}`));
-        response.resume();
-        response.on('end', resolve);
-      });
-      sent.on('error', reject);
-      sent.end(BODY);
-    });
-  const latenciesMs: number[] = [];
-  const endMs = performance.now() + durationMs;
-  const client = async (): Promise<void> => {
-    for (let startedMs = performance.now(); startedMs < endMs; startedMs = performance.now()) {
-      await post();
-      latenciesMs.push(performance.now() - startedMs);
-    }
-  };
-  await Promise.all(Array.from({ length: clients }, client));
-  agent.destroy();
-  return latenciesMs;
+interface Proxy {
+  readonly name: string;
+  readonly port: number;
+  readonly process: ChildProcess;
 }
 
 export const gatewayBench: Bench = {
   name: 'gateway',
-  summary: `a POST of ${Buffer.byteLength(BODY)} bytes with ${DEAD_STREAMS.toLocaleString('en-US')} deleted streams (x --scale)`,
-  measures: CLIENTS.flatMap((clients): Measure[] => [
-    { key: `p50-${clients}`, label: `${clients} at once: median, ms`, better: 'lower' },
-    { key: `p99-${clients}`, label: `${clients} at once: p99, ms`, better: 'lower' },
-    { key: `rate-${clients}`, label: `${clients} at once: requests per second`, better: 'higher' },
-  ]),
+  summary: `events over ${CONNECTIONS} connections, beside a bare node:http proxy and nginx`,
+  measures: [
+    ...BODIES.flatMap(({ name }): Measure[] => [
+      { key: `cpu ${name}`, label: `${name}: CPU for a request, µs`, better: 'lower' },
+      { key: `rate ${name}`, label: `${name}: requests per second`, better: 'higher' },
+    ]),
+    { key: 'memory', label: 'peak memory, MiB', better: 'lower', quantile: 1 },
+  ],
   rounds: 5,
   usesEtcd: false,
   open: async (context) => {
-    const { node = 0 } = (await startHelper(context, PROCESS, 'node')).ports;
-    const dead = String(context.scaled(DEAD_STREAMS));
-    const { library = 0, gateway = 0 } = (await startHelper(context, PROCESS, 'proxies', String(node), dead))
-      .ports;
-    const contestant = (name: string, port: number) => ({
-      name,
-      round: async () => {
-        const figures: Record<string, number> = {};
-        for (const clients of CLIENTS) {
-          await load(port, clients, WARM_UP_MS);
-          const startedMs = performance.now();
-          const latenciesMs = await load(port, clients, (context.seconds * 1_000) / CLIENTS.length);
-          figures[`p50-${clients}`] = quantile(latenciesMs, 0.5);
-          figures[`p99-${clients}`] = quantile(latenciesMs, 0.99);
-          figures[`rate-${clients}`] = (1_000 * latenciesMs.length) / (performance.now() - startedMs);
-        }
-        return figures;
-      },
-    });
-    return [contestant('gateway', gateway), contestant('library alone', library), contestant('node', node)];
+    const load = await buildGoProgram(context, 'httpload');
+    const server = spawn(load, ['-serve'], { stdio: ['pipe', 'pipe', 'inherit'] });
+    context.cleanup.add(() => server.kill());
+    const serverPort = Number(String((await once(server.stdout, 'data'))[0]));
+    const contestants: Contestant[] = [];
+    for (const proxy of await startProxies(context, serverPort)) {
+      await untilServing(proxy);
+      for (let sent = 0; sent < context.scaled(WARM_UP_REQUESTS);)
+        sent += (await send(load, proxy, BODIES[0].bytes, 1)).requests;
+      contestants.push({ name: proxy.name, round: () => round(load, proxy, context.seconds) });
+    }
+    return contestants;
   },
 };
+
+async function startProxies({ directory, cleanup, say }: Context, serverPort: number): Promise<Proxy[]> {
+  const bucket = join(directory, 'bucket');
+  await mkdir(bucket);
+  const cluster = await LocalCluster.create({
+    clusterId: 'gateway-bench',
+    directory,
+    members: 1,
+    basePort: 0,
+    objectStore: bucket,
+    serveArguments: [],
+    program: PROGRAM,
+    env: process.env,
+  });
+  cleanup.add(() => cluster.stop());
+  cluster.start();
+  const proxies: Proxy[] = [];
+  const add = async (name: string, start: (port: number) => ChildProcess): Promise<void> => {
+    const [port = 0] = await freePorts(HOST, 1);
+    const child = start(port);
+    cleanup.add(() => child.kill('SIGKILL'));
+    proxies.push({ name, port, process: child });
+  };
+  const node = (...args: readonly string[]): ChildProcess =>
+    spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'inherit'] });
+  const flags = [`--endpoints=${cluster.endpoints.join()}`, `--node=${HOST}:${serverPort}`];
+  await add('gateway', (port) => node(PROGRAM, 'parseable', 'gateway', `--listen=${HOST}:${port}`, ...flags));
+  await add('bare proxy', (port) =>
+    node(join(import.meta.dirname, 'bare-proxy.js'), `${port}`, `${serverPort}`),
+  );
+  if (hasNginx()) await add('nginx', (port) => startNginx(directory, port, [serverPort]));
+  else say("gateway: 'nginx' is not on PATH, and is left out");
+  return proxies;
+}
+
+/** The gateway answers this page itself, with more words while it has no session. The other proxies get an empty answer. */
+async function untilServing({ name, port, process: child }: Proxy): Promise<void> {
+  const endMs = performance.now() + START_WITHIN_MS;
+  let seen = '';
+  while (performance.now() < endMs && child.exitCode === null) {
+    seen = await fetch(`http://${HOST}:${port}/sexton/readyz`).then((answer) => answer.text(), String);
+    if (seen === '' || seen === 'ok\n') return;
+    await sleep(100);
+  }
+  throw new Error(`the ${name} has not started: ${seen}`);
+}
+
+async function round(
+  load: string,
+  proxy: Proxy,
+  seconds: number,
+): Promise<Record<string, number | undefined>> {
+  const pids = [proxy.process.pid ?? 0];
+  const figures: Record<string, number | undefined> = {};
+  figures['memory'] = await peakMiBDuring(pids, async () => {
+    for (const { name, bytes } of BODIES) {
+      const { result, cpuSeconds } = await cpuSecondsDuring(pids, () =>
+        send(load, proxy, bytes, seconds / BODIES.length),
+      );
+      figures[`cpu ${name}`] = cpuSeconds === undefined ? undefined : (cpuSeconds * 1e6) / result.requests;
+      figures[`rate ${name}`] = result.requests / result.seconds;
+    }
+  });
+  return figures;
+}
+
+interface Sent {
+  readonly requests: number;
+  readonly seconds: number;
+}
+
+async function send(load: string, { port }: Proxy, bytes: number, seconds: number): Promise<Sent> {
+  const flags = { url: `http://${HOST}:${port}/api/v1/ingest`, bytes, seconds, connections: CONNECTIONS };
+  const { stdout } = await run(
+    load,
+    Object.entries(flags).map(([name, value]) => `-${name}=${value}`),
+  );
+  return JSON.parse(stdout) as Sent;
+}

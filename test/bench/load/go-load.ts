@@ -14,7 +14,7 @@ export type GoLoad = (flags: Readonly<Record<string, string | number>>) => Promi
 
 /** Throws {@link Skipped} if Go is not installed. */
 export async function buildGoLoad(context: Context): Promise<GoLoad> {
-  const program = await build(context);
+  const program = await buildGoProgram(context, '.');
   const ended = new AbortController();
   context.cleanup.add(() => ended.abort());
   return async (flags) => {
@@ -34,17 +34,18 @@ export async function holdGoSessions(
   count: number,
 ): Promise<ChildProcess> {
   const args = [`-endpoint=${endpoints.join(',')}`, `-sessions=${count}`];
-  const child = spawn(await build(context), args, { stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn(await buildGoProgram(context, '.'), args, { stdio: ['pipe', 'pipe', 'inherit'] });
   context.cleanup.add(() => child.kill());
   await Promise.race([once(child.stdout, 'data'), once(child, 'exit')]);
   if (child.exitCode !== null) throw new Error('the sessions could not be opened');
   return child;
 }
 
-async function build({ directory }: Context): Promise<string> {
+/** `folder`: below `go-load/`. Resolves to the path of the program. Throws {@link Skipped} if Go is not installed. */
+export async function buildGoProgram({ directory }: Context, folder: string): Promise<string> {
   const program = join(directory, 'go-load');
   try {
-    await run('go', ['build', '-o', program, '.'], { cwd: SOURCE });
+    await run('go', ['build', '-o', program, '.'], { cwd: join(SOURCE, folder) });
     return program;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;

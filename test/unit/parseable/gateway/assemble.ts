@@ -1,4 +1,4 @@
-/** A gateway with a catalog and sessions in memory, independent of a test framework: for tests and the benchmark. */
+/** A gateway with a catalog and sessions in memory. */
 import type { CatalogClient } from '../../../../src/parseable/gateway/catalog-calls.js';
 import { Caller } from '../../../../src/parseable/gateway/caller.js';
 import { CatalogLink } from '../../../../src/parseable/gateway/catalog-link.js';
