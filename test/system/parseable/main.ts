@@ -13,6 +13,10 @@
  *   SEXTON_TEST_PARSEABLE_START_INGEST_RENAMED        starts that ingest node with another host name (unshare --uts)
  *   SEXTON_TEST_PARSEABLE_START_INGEST_EARLIER        starts it with a clock five days behind (faketime); the store must
  *                                                     accept its requests nevertheless
+ *   SEXTON_TEST_PARSEABLE_CONTROL                     a shell command that gets a verb and a node's URL: `start` (with the
+ *                                                     P_PASSWORD that it is given), `stop` (SIGTERM; returns when the node is
+ *                                                     gone, or was not running), `freeze` (SIGSTOP) and `thaw`
+ *   SEXTON_TEST_PARSEABLE_SPARE_INGEST=http://ingest-3:8000   a further ingest node for that command, not running yet
  *   SEXTON_TEST_PARSEABLE_UPLOAD_DEADLINE=2m          of the helper (default: its own)
  *   SEXTON_TEST_PARSEABLE_SWEEP_AFTER=3m,6m           of the nodes (default)
  *   SEXTON_TEST_PARSEABLE_OBJECTS=10000               of `leader-killed` (default)
@@ -20,6 +24,7 @@
  *
  * Needs a deployment that is there to be tested: it makes streams, adopts all that it finds, and removes its own.
  */
+import { hasNginx } from '../../support/nginx.js';
 import { clientsNeverStop, discardNewWrites } from './scenarios/clients-never-stop.js';
 import {
   createdAgain,
@@ -37,6 +42,7 @@ import { ingestDown, ingestKilled, queryKilled } from './scenarios/node-outage.j
 import { helperKilled, leaderKilled } from './scenarios/process-deaths.js';
 import { recreated } from './scenarios/reborn.js';
 import { residue, staleNode } from './scenarios/residue.js';
+import { routineWork } from './scenarios/routine-work/routine-work.js';
 import { standalone, standaloneHelperAway } from './scenarios/standalone.js';
 import { undelete, undeleteTooLate } from './scenarios/undelete.js';
 import { readSettings, type Deployment, type Settings } from './settings.js';
@@ -73,6 +79,7 @@ const SCENARIOS: readonly Scenario[] = [
   helperKilled,
   leaderKilled,
   ...guardScenarios('distributed'),
+  routineWork,
   standalone,
   standaloneHelperAway,
   ...guardScenarios('standalone'),
@@ -94,14 +101,16 @@ function skipped(scenario: Scenario, why: string): Outcome {
 
 /** Undefined: the world has all that the scenario needs. */
 function lacking({ needs = [] }: Scenario, { deployment }: World): string | undefined {
-  const { switches, oddStarts } = deployment;
+  const { switches, oddStarts, control } = deployment;
   const given = {
     'ingest switch': [switches.ingest, 'STOP_INGEST and SEXTON_TEST_PARSEABLE_START_INGEST'],
     'query switch': [switches.query, 'STOP_QUERY and SEXTON_TEST_PARSEABLE_START_QUERY'],
     'renamed start': [oddStarts?.renamed, 'START_INGEST_RENAMED'],
     'earlier start': [oddStarts?.earlier, 'START_INGEST_EARLIER'],
+    'node control': [control, 'CONTROL and SEXTON_TEST_PARSEABLE_SPARE_INGEST'],
   } as const;
-  const lacked = needs.find((need) => given[need][0] === undefined);
+  const lacked = needs.find((need) => (need === 'nginx' ? !hasNginx() : given[need][0] === undefined));
+  if (lacked === 'nginx') return "put 'nginx' on PATH";
   return lacked && `set SEXTON_TEST_PARSEABLE_${given[lacked][1]}`;
 }
 

@@ -28,8 +28,24 @@ export class ParseableNode {
 
   /** As clients send: Parseable makes a stream of a name that it does not know. The answer's status. */
   async ingest(stream: string, events: readonly object[]): Promise<number> {
-    const { status } = await this.#call('POST', '/api/v1/ingest', events, { 'x-p-stream': stream });
-    return status;
+    return (await this.ingestWithin(stream, events, CALL_TIMEOUT_MS)).status;
+  }
+
+  /** The same with the whole answer. Rejects after the time limit. */
+  ingestWithin(stream: string, events: readonly object[], timeoutMs: number): Promise<Answer> {
+    return this.#call('POST', '/api/v1/ingest', events, { 'x-p-stream': stream }, timeoutMs);
+  }
+
+  /** Creates a user and a role of that name, which may send events to any stream. */
+  async createShipper(name: string): Promise<Credentials> {
+    await this.#succeed('PUT', `/api/v1/role/${name}`, [{ privilege: 'ingestor' }]);
+    return { username: name, password: await this.#succeed('POST', `/api/v1/user/${name}`, [name]) };
+  }
+
+  /** The field `number` of every event that SQL sees. */
+  async numbers(stream: string): Promise<readonly number[]> {
+    const text = await this.#succeed('POST', '/api/v1/query', queryOf(`select "number" from "${stream}"`));
+    return (JSON.parse(text) as readonly { readonly number: number }[]).map(({ number }) => number);
   }
 
   /** To a stream that the node knows; any name fits into a path, ASCII alone into a header. The answer's status. */
@@ -39,12 +55,8 @@ export class ParseableNode {
 
   /** How many events SQL sees. A stream none of whose events has been uploaded has no columns yet: 0. */
   async count(stream: string): Promise<SqlCount> {
-    const nowMs = Date.now();
-    const { status, text } = await this.#call('POST', '/api/v1/query', {
-      query: `select count(*) as n from "${stream}"`,
-      startTime: new Date(nowMs - LOOK_BACK_MS).toISOString(),
-      endTime: new Date(nowMs + LOOK_AHEAD_MS).toISOString(),
-    });
+    const query = queryOf(`select count(*) as n from "${stream}"`);
+    const { status, text } = await this.#call('POST', '/api/v1/query', query);
     if (status !== 200) return { events: text.includes('No field named') ? 0 : undefined, text };
     const [row] = JSON.parse(text) as readonly { readonly n: number }[];
     return { events: row?.n ?? 0, text };
@@ -135,16 +147,24 @@ export class ParseableNode {
     }
   }
 
+  /** The text of the answer. Throws unless its status is 200. */
+  async #succeed(method: string, path: string, body: unknown): Promise<string> {
+    const { status, text } = await this.#call(method, path, body);
+    if (status !== 200) throw new Error(`${this.url} answers ${status} at ${path}: ${text.slice(0, 200)}`);
+    return text;
+  }
+
   async #call(
     method: string,
     path: string,
     body?: unknown,
     headers: Readonly<Record<string, string>> = {},
+    timeoutMs = CALL_TIMEOUT_MS,
   ): Promise<Answer> {
     const response = await fetch(`${this.url}${path}`, {
       method,
       redirect: 'error',
-      signal: AbortSignal.timeout(CALL_TIMEOUT_MS),
+      signal: AbortSignal.timeout(timeoutMs),
       headers: {
         authorization: this.#authorization,
         ...(body === undefined ? {} : { 'content-type': 'application/json' }),
@@ -154,6 +174,15 @@ export class ParseableNode {
     });
     return { status: response.status, text: await response.text() };
   }
+}
+
+function queryOf(sql: string): object {
+  const nowMs = Date.now();
+  return {
+    query: sql,
+    startTime: new Date(nowMs - LOOK_BACK_MS).toISOString(),
+    endTime: new Date(nowMs + LOOK_AHEAD_MS).toISOString(),
+  };
 }
 
 function pathOf(stream: string): string {

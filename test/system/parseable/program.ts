@@ -15,8 +15,8 @@ export function runProgram(args: readonly string[], env: NodeJS.ProcessEnv): Pro
 }
 
 /** Throws what the command printed unless it ends with 0. */
-export async function runShell(command: string): Promise<void> {
-  const { code, stdout, stderr } = await runProcess('/bin/sh', ['-c', command], RUN_TIMEOUT_MS);
+export async function runShell(command: string, env = process.env): Promise<void> {
+  const { code, stdout, stderr } = await runProcess('/bin/sh', ['-c', command], RUN_TIMEOUT_MS, env);
   if (code !== 0) throw new Error(`'${command}' ended with ${code}: ${stdout}${stderr}`);
 }
 

@@ -22,6 +22,14 @@ export interface NodeSwitch {
 /** `renamed`: with another host name. `earlier`: with a clock that is at least four days behind. */
 export type OddStart = 'renamed' | 'earlier';
 
+/** What `routine-work` needs. */
+export interface NodeControl {
+  /** A shell command that gets a verb and the URL of a node. `main.ts` describes the verbs. */
+  readonly command: string;
+  /** An ingest node that the command can start, and that is not running. */
+  readonly spareIngestUrl: string;
+}
+
 /** One bucket and the Parseable nodes that write to it. */
 export interface Deployment {
   readonly kind: 'distributed' | 'standalone';
@@ -35,6 +43,7 @@ export interface Deployment {
   readonly switches: Readonly<Record<SwitchedNode, NodeSwitch | undefined>>;
   /** Further commands that start the last ingest node. */
   readonly oddStarts?: Readonly<Record<OddStart, string | undefined>>;
+  readonly control?: NodeControl | undefined;
 }
 
 export interface Settings {
@@ -90,6 +99,7 @@ export function readSettings(env: Environment, scenarioNames: readonly string[])
             credentials,
             store: resolveS3Config({}, env),
             switches: { ingest: nodeSwitch(env, 'INGEST'), query: nodeSwitch(env, 'QUERY') },
+            control: nodeControl(env),
             oddStarts: {
               renamed: value(`${PREFIX}_START_INGEST_RENAMED`),
               earlier: value(`${PREFIX}_START_INGEST_EARLIER`),
@@ -129,6 +139,11 @@ function nodeSwitch(env: Environment, node: Uppercase<SwitchedNode>): NodeSwitch
   if (stop !== undefined && start !== undefined) return { stop, start };
   const [set, unset] = stop === undefined ? ['START', 'STOP'] : ['STOP', 'START'];
   throw new Error(`${PREFIX}_${set}_${node} is set and ${PREFIX}_${unset}_${node} is not; set both`);
+}
+
+function nodeControl(env: Environment): NodeControl | undefined {
+  const [command, spare] = [env[`${PREFIX}_CONTROL`], env[`${PREFIX}_SPARE_INGEST`]];
+  return command && spare ? { command, spareIngestUrl: nodeUrl(`${PREFIX}_SPARE_INGEST`, spare) } : undefined;
 }
 
 /** In the spelling that the helper uses for node ids. */

@@ -16,7 +16,7 @@ export interface Scenario {
   /** `first` and `alone` have the deployment to themselves: they change what others would see. */
   readonly turn: 'first' | 'beside others' | 'alone';
   /** What it needs beyond the deployment. */
-  readonly needs?: readonly (`${SwitchedNode} switch` | `${OddStart} start`)[];
+  readonly needs?: readonly (`${SwitchedNode} switch` | `${OddStart} start` | 'node control' | 'nginx')[];
   /** Throws what is wrong. */
   readonly run: (stage: Stage) => Promise<void>;
 }

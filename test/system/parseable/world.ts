@@ -219,7 +219,7 @@ function mustSucceed(command: string, { code, stderr }: Ran): void {
 }
 
 /** By the gateway's own page. Without the catalog it answers 200 too, but with another text. */
-async function isReady(gatewayUrl: string): Promise<boolean> {
+export async function isReady(gatewayUrl: string): Promise<boolean> {
   try {
     return (await (await fetch(`${gatewayUrl}/sexton/readyz`)).text()) === 'ok\n';
   } catch {
@@ -237,7 +237,7 @@ function storeUrl({ store }: Deployment): string {
   return `s3://${store.bucket}?${parameters.toString()}`;
 }
 
-function helperOf(
+export function helperOf(
   { uploadDeadline }: Settings,
   { kind, queryUrl, ingestUrls, credentials }: Deployment,
   endpoints: string,
@@ -259,21 +259,32 @@ function helperOf(
 }
 
 async function gatewayOf(
-  { kind, queryUrl, ingestUrls, credentials }: Deployment,
+  deployment: Deployment,
   endpoints: string,
   directory: string,
 ): Promise<World['gateway']> {
-  if (kind === 'standalone') return undefined;
-  const [port] = await freePorts(HOST, 1);
-  const background = new Background(
+  if (deployment.kind === 'standalone') return undefined;
+  const [port = 0] = await freePorts(HOST, 1);
+  return {
+    process: gatewayProcess(deployment, endpoints, port, join(directory, 'gateway.log')),
+    node: new ParseableNode(`http://${HOST}:${port}`, deployment.credentials),
+  };
+}
+
+export function gatewayProcess(
+  { queryUrl, ingestUrls, credentials }: Deployment,
+  endpoints: string,
+  port: number,
+  logFile: string,
+): Background {
+  return new Background(
     [
       ...['parseable', 'gateway', `--endpoints=${endpoints}`, `--listen=${HOST}:${port}`],
       ...[`--ingest=${ingestUrls.join()}`, `--query=${queryUrl}`, `--grace-period=${GATEWAY_GRACE}`],
     ],
     withCredentials(credentials),
-    join(directory, 'gateway.log'),
+    logFile,
   );
-  return { process: background, node: new ParseableNode(`http://${HOST}:${port}`, credentials) };
 }
 
 function withCredentials({ username, password }: Deployment['credentials']): NodeJS.ProcessEnv {

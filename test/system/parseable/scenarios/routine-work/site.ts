@@ -1,0 +1,120 @@
+/**
+ * A deployment as an operator runs it: two gateways behind nginx, and the helper. It takes the place of the world's own gateway
+ * and helper, because their flags and the password change. `close` puts everything back.
+ */
+import type { ChildProcess } from 'node:child_process';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { freePorts } from '../../../../../src/demo/local-cluster.js';
+import { startNginx } from '../../../../support/nginx.js';
+import { ParseableNode } from '../../parseable-node.js';
+import { runShell, type Background } from '../../program.js';
+import type { Deployment, NodeControl } from '../../settings.js';
+import { untilTrue } from '../../waiting.js';
+import { gatewayProcess, helperOf, isReady, type World } from '../../world.js';
+
+const HOST = '127.0.0.1';
+const READY_WITHIN_MS = 120_000;
+/** nginx and the gateways notice within a second that a server is back. An operator waits as well before the next restart. */
+const NOTICED_MS = 3_000;
+
+export class Site {
+  readonly balancerUrl: string;
+  readonly gatewayUrls: readonly string[];
+  readonly spareUrl: string;
+  /** What a program or node gets at its next start. */
+  deployment: Deployment;
+  readonly #world: World;
+  readonly #control: NodeControl;
+  readonly #directory: string;
+  readonly #ports: readonly number[];
+  readonly #gateways: Background[] = [];
+  #helper: Background;
+  #nginx: ChildProcess | undefined;
+
+  private constructor(world: World, control: NodeControl, ports: readonly number[]) {
+    [this.balancerUrl = '', ...this.gatewayUrls] = ports.map((port) => `http://${HOST}:${port}`);
+    this.spareUrl = control.spareIngestUrl;
+    this.deployment = world.deployment;
+    this.#world = world;
+    this.#control = control;
+    this.#directory = dirname(world.helper.logFile);
+    this.#ports = ports;
+    this.#helper = world.helper;
+  }
+
+  /** Nothing is started yet. */
+  static async create(world: World): Promise<Site> {
+    const { control } = world.deployment;
+    if (control === undefined) throw new Error('the scenario needs a command that controls the nodes');
+    return new Site(world, control, await freePorts(HOST, 3));
+  }
+
+  async open(): Promise<void> {
+    await this.#world.gateway?.process.stop();
+    await Promise.all(this.gatewayUrls.map((_url, at) => this.restartGateway(at)));
+    const [port = 0, ...gatewayPorts] = this.#ports;
+    this.#nginx = startNginx(this.#directory, port, gatewayPorts);
+    await untilTrue('nginx listens', READY_WITHIN_MS, () => isReady(this.balancerUrl));
+  }
+
+  /** As a supervisor does it: SIGTERM, and the new process starts when the old one has exited. */
+  async restartGateway(at: number): Promise<void> {
+    await this.#gateways[at]?.stop();
+    const logFile = join(this.#directory, `gateway-${at + 1}.log`);
+    const gateway = gatewayProcess(this.deployment, this.#endpoints, this.#ports[at + 1] ?? 0, logFile);
+    this.#gateways[at] = gateway;
+    gateway.start();
+    await untilTrue(`gateway ${at + 1} is ready`, READY_WITHIN_MS, () => isReady(this.gatewayUrls[at] ?? ''));
+    await sleep(NOTICED_MS);
+  }
+
+  async restartHelper(): Promise<void> {
+    await this.#helper.stop();
+    this.#helper = helperOf(this.#world.settings, this.deployment, this.#endpoints, this.#directory);
+    this.#helper.start();
+  }
+
+  control(verb: 'start' | 'stop' | 'freeze' | 'thaw', url: string): Promise<void> {
+    const env = { ...process.env, P_PASSWORD: this.deployment.credentials.password };
+    return runShell(`${this.#control.command} ${verb} ${url}`, env);
+  }
+
+  async startNode(url: string): Promise<void> {
+    await this.control('start', url);
+    const node = new ParseableNode(url, this.deployment.credentials);
+    await untilTrue(`${url} is ready`, READY_WITHIN_MS, () => node.isReady());
+    await sleep(NOTICED_MS);
+  }
+
+  async restartNode(url: string): Promise<void> {
+    await this.control('stop', url);
+    await this.startNode(url);
+  }
+
+  /** Parseable does not start an ingest node while the bucket has the record of one with another password. */
+  async forgetOldPassword(): Promise<void> {
+    await this.#world.bucket.empty('.parseable/ingestor');
+  }
+
+  /** Also stops every node in order, which makes it upload all its events. */
+  async close(): Promise<void> {
+    const world = this.#world;
+    this.#nginx?.kill();
+    await Promise.all([...this.#gateways, this.#helper].map((each) => each.stop()));
+    const usedSpare = this.deployment.ingestUrls.includes(this.spareUrl);
+    this.deployment = world.deployment;
+    const { queryUrl, ingestUrls } = world.deployment;
+    await Promise.all([queryUrl, ...ingestUrls, this.spareUrl].map((url) => this.control('stop', url)));
+    await this.forgetOldPassword();
+    await this.startNode(queryUrl);
+    await Promise.all(ingestUrls.map((url) => this.startNode(url)));
+    if (usedSpare) await world.program('parseable', 'release', this.spareUrl);
+    world.helper.start();
+    world.gateway?.process.start();
+  }
+
+  get #endpoints(): string {
+    return this.#world.cluster.endpoints.join();
+  }
+}
