@@ -148,7 +148,7 @@ export function nextSteps(inspection: Inspection, { url, envFile, minimumAgeMs }
   // A store that was named by hand may be a copy, and `run` would reach the original Parseable at its default address.
   const isComplete = file !== undefined && url === undefined && !distributed;
   const run = {
-    command: `sexton parseable run ${isComplete ? file : '--help'}`,
+    command: line('sexton parseable run', isComplete ? file : '--help'),
     purpose: `${isComplete ? 'starts' : 'how to start'} Sexton on Parseable's own store, never on a copy${distributed ? '; it needs --query and --ingest' : ''}`,
   };
   const age = minimumAgeMs !== DAY_MS && `--minimum-age ${formatDuration(minimumAgeMs).replace(' ', '')}`;
