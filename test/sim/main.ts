@@ -9,6 +9,7 @@
  *   npm run sim -- --seeds 1000 --parseable     each with an unpatched Parseable in it
  *   npm run sim -- --seeds 1000 --guarded       each with hostile principals, guards and restores
  *   npm run sim -- --seeds 1000 --gateway       each with Parseable's gateway and its callers
+ *   npm run sim -- --seeds 1000 --scenes        each a short story about the last look before a purge
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { MUTANTS } from './mutants/index.js';
@@ -29,6 +30,7 @@ interface Flags {
   readonly parseable?: boolean;
   readonly guarded?: boolean;
   readonly gateway?: boolean;
+  readonly scenes?: boolean;
 }
 
 const program = new Command('sim')
@@ -48,6 +50,7 @@ const program = new Command('sim')
   .option('--no-parseable', 'add no Parseable to any world')
   .option('--guarded', 'run only worlds with hostile principals, guards and restores')
   .option('--gateway', "run only worlds with Parseable's gateway and its callers")
+  .option('--scenes', 'run only short stories about the last look before a purge')
   .option('--keep-going', 'do not stop at the first failure');
 
 function positive(text: string): number {
@@ -89,6 +92,7 @@ async function main(): Promise<number> {
     ...(flags.parseable === undefined ? {} : { parseable: flags.parseable }),
     ...(flags.guarded === undefined ? {} : { guarded: flags.guarded }),
     ...(flags.gateway === undefined ? {} : { gateway: flags.gateway }),
+    ...(flags.scenes === undefined ? {} : { scenes: flags.scenes }),
     ended: (answer) => {
       totals.add(answer);
       for (const line of answer.result.trace) console.log(line);

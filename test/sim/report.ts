@@ -8,16 +8,18 @@ export function failureText(
     parseable,
     guarded,
     gateway,
+    scenes,
   }: {
     readonly mutant?: string;
     readonly parseable?: boolean;
     readonly guarded?: boolean;
     readonly gateway?: boolean;
+    readonly scenes?: boolean;
   } = {},
 ): string {
   const world = parseable === undefined ? '' : parseable ? ' --parseable' : ' --no-parseable';
-  const special = gateway === true ? ' --gateway' : guarded === true ? ' --guarded' : undefined;
-  const flags = `${special ?? world}${mutant === undefined ? '' : ` --mutant ${mutant}`}`;
+  const special = Object.entries({ scenes, gateway, guarded }).find(([, isChosen]) => isChosen === true);
+  const flags = `${special === undefined ? world : ` --${special[0]}`}${mutant === undefined ? '' : ` --mutant ${mutant}`}`;
   return [
     `FAILED  ${violation?.invariant ?? ''}`,
     `seed    ${seed}, after ${(result.virtualMs / 1_000).toFixed(1)} s and ${result.events} events`,

@@ -22,6 +22,8 @@ export interface RunOptions {
   readonly guarded?: boolean;
   /** Whether all worlds have Parseable's gateway (`gateway/world.ts`). Default: none has. */
   readonly gateway?: boolean;
+  /** Whether all worlds are scenes (`scenes/world.ts`). Default: none is. */
+  readonly scenes?: boolean;
   /** The name of the mutant to switch on, in a build with switches. */
   readonly switchedOn?: string;
   /** Called when a seed has ended. If it returns false, no more seeds are started. Running ones are still reported. */
@@ -54,6 +56,7 @@ export class Simulator {
       parseable,
       guarded,
       gateway,
+      scenes,
       switchedOn,
       ended,
     }: RunOptions,
@@ -63,7 +66,9 @@ export class Simulator {
     const next = (): WorkerRequest | undefined => {
       if (isOver) return undefined;
       const { done, value } = left.next();
-      return done === true ? undefined : { seed: value, trace, parseable, guarded, gateway, switchedOn };
+      return done === true
+        ? undefined
+        : { seed: value, trace, parseable, guarded, gateway, scenes, switchedOn };
     };
     const work = async (): Promise<void> => {
       for (let request = next(); request !== undefined; request = next()) {

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { failuresIn } from './failures.js';
 import { seedsFrom, Simulator } from './runner.js';
+import { STORIES } from './scenes/stories.js';
 
 describe('the simulator', () => {
   let simulator: Simulator;
@@ -19,5 +20,10 @@ describe('the simulator', () => {
     ["Parseable's gateway", { gateway: true }],
   ])('finds nothing in two worlds with %s', async (_, world) => {
     expect(await failuresIn(simulator, seedsFrom(1, 2), world)).toBe('');
+  });
+
+  it('finds nothing in one scene of each story', async () => {
+    const seeds = seedsFrom(1, Object.keys(STORIES).length);
+    expect(await failuresIn(simulator, seeds, { scenes: true })).toBe('');
   });
 });

@@ -7,6 +7,7 @@ import { guardedPlanOf, isGuardedSeed } from './guards/plan.js';
 import { GuardedWorld } from './guards/world.js';
 import { ACTIVE_MUTANT } from './mutants/mutant.js';
 import { planOf } from './plan.js';
+import { playScene } from './scenes/world.js';
 import { simulate, type RunResult } from './world.js';
 
 export interface WorkerAnswer {
@@ -26,6 +27,8 @@ export interface WorkerRequest {
   readonly guarded: boolean | undefined;
   /** Whether it is a world with Parseable's gateway. */
   readonly gateway?: boolean | undefined;
+  /** Whether it is a scene. */
+  readonly scenes?: boolean | undefined;
   readonly switchedOn: string | undefined;
 }
 
@@ -53,7 +56,8 @@ const NO_RESULT: RunResult = {
   faults: {},
 };
 
-function runWorld({ seed, trace, parseable, guarded, gateway }: WorkerRequest): Promise<RunResult> {
+function runWorld({ seed, trace, parseable, guarded, gateway, scenes }: WorkerRequest): Promise<RunResult> {
+  if (scenes === true) return playScene(seed, { trace });
   if (gateway === true) return new GatewayWorld(gatewayPlanOf(seed), { trace }).run();
   if (guarded ?? (parseable === undefined && isGuardedSeed(seed)))
     return new GuardedWorld(guardedPlanOf(seed), { trace }).run();

@@ -5,7 +5,7 @@
 import type { HttpAnswer, HttpPort, HttpRequest } from '../../../src/parseable/http-call.js';
 import { delay, type Clock } from '../../../src/shared/clock.js';
 import type { SimulatedBucket } from '../object-store.js';
-import { encodeParquet, encodeStreamJson, parquetKey, streamJsonKey } from '../parseable/layout.js';
+import { DAY, encodeParquet, encodeStreamJson, parquetKey, streamJsonKey } from '../parseable/layout.js';
 import {
   about,
   DEPLOYMENT_ID,
@@ -93,7 +93,7 @@ export class GuardedParseable {
     if (this.presentSinceMs(folder) < Infinity) return;
     const createdAt = new Date(bucket.wallMs()).toISOString();
     this.#put(streamJsonKey(folder, undefined), encodeStreamJson({ createdAt, manifests: [] }));
-    this.#put(parquetKey(folder, '1.parquet'), encodeParquet([]));
+    this.#put(parquetKey(folder, `date=${DAY}/hour=00/minute=00/1.parquet`), encodeParquet([]));
     for (const since of [this.#memory, this.#stored]) since.set(folder, clock.monotonicMs());
   }
 

@@ -25,15 +25,22 @@ export async function undeleteAfter<Backup>(backUp: () => Backup, call: Call, ra
   return backup;
 }
 
-/** An admin decides about the DELETED streams that are shown as BLOCKED. */
-export async function decideBlocked(admin: Actor, random: Prng): Promise<void> {
+type Target = Pick<StreamRecord, 'tenant' | 'name' | 'incarnation'>;
+
+/** The DELETED streams that the last look holds back. Only the leader knows them, and shows them as BLOCKED. */
+export async function listHeldBack(admin: Actor): Promise<readonly Target[]> {
   const listed = await admin.call('ListPurges', { allTenants: true, phases: ['PURGE_PHASE_BLOCKED'] });
-  type Listed = { readonly purges: readonly { readonly stream: Record<string, unknown> }[] } | undefined;
-  for (const { stream } of (listed as Listed)?.purges ?? []) {
-    const { tenant, name, incarnation, state } = stream;
-    if (state !== 'STREAM_STATE_DELETED') continue;
-    if (random.chance(0.5)) await admin.call('UndeleteStream', { tenant, name, incarnation });
-    else await admin.call('RetryPurge', { tenant, name, incarnation, discardNewWrites: true });
+  type Listed = { readonly purges: readonly { readonly stream: Target & { state: string } }[] } | undefined;
+  return ((listed as Listed)?.purges ?? [])
+    .filter(({ stream }) => stream.state === 'STREAM_STATE_DELETED')
+    .map(({ stream: { tenant, name, incarnation } }) => ({ tenant, name, incarnation }));
+}
+
+/** An admin undeletes each of those streams, or purges it anyway. */
+export async function decideHeldBack(admin: Actor, random: Prng): Promise<void> {
+  for (const target of await listHeldBack(admin)) {
+    if (random.chance(0.5)) await admin.call('UndeleteStream', target);
+    else await admin.call('RetryPurge', { ...target, discardNewWrites: true });
   }
 }
 

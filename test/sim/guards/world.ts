@@ -24,7 +24,7 @@ import { judgeRemoval, obstacleAtSender, ORACLE, type Origin } from './oracle.js
 import type { GuardedPlan } from './plan.js';
 import { ACME_INGEST, PRINCIPALS, ROOT, SECOND_ADMIN } from './principals.js';
 import { cleanUpAfterProbe } from './probe.js';
-import { decideBlocked, Replica, undeleteAfter } from './recovery.js';
+import { decideHeldBack, listHeldBack, Replica, undeleteAfter } from './recovery.js';
 import { surroundingsOf } from './surroundings.js';
 
 const BODY = Uint8Array.of(1, 2, 3);
@@ -166,6 +166,7 @@ export class GuardedWorld {
     await this.#deps.loop.done(calling(), ANSWER_WITHIN_MS, 'the calls about numbered folders');
     await this.#liftGuards(
       ({ prefix, purge }) => prefix.startsWith(NUMBERED_FOLDERS) && purge.phase !== 'BLOCKED',
+      'leave',
     );
   }
 
@@ -270,14 +271,25 @@ export class GuardedWorld {
     await loop.done(running, ANSWER_WITHIN_MS, 'the end of all calls');
   }
 
-  /** Admins release, approve and resume until no stream that `concerns` is left to purge. Late calls may set guards again. */
-  async #liftGuards(concerns: (stream: StreamRecord) => boolean): Promise<void> {
+  /**
+   * Admins release, approve and resume until no stream that `concerns` is left to purge. Late calls may set guards again.
+   * `heldBack`: what they do about streams that the last look holds back. They decide only after a restore. Without one, these
+   * worlds give that look no reason to object.
+   */
+  async #liftGuards(
+    concerns: (stream: StreamRecord) => boolean,
+    heldBack: 'decide' | 'leave' = 'decide',
+  ): Promise<void> {
     const { loop, random } = this.#deps;
     const decisions = random.fork('decisions');
     const [root, second] = [this.#actor(ROOT), this.#actor(SECOND_ADMIN)];
+    const leftAlone = new Set<number>();
     const pending = (): readonly StreamRecord[] =>
       this.#streams.filter(
-        (stream) => (stream.state === 'DELETED' || stream.state === 'PURGING') && concerns(stream),
+        (stream) =>
+          (stream.state === 'DELETED' || stream.state === 'PURGING') &&
+          concerns(stream) &&
+          !leftAlone.has(stream.incarnation),
       );
     const isPaused = (): boolean => readMeta(this.#cluster.committed).purgesPaused;
     let isDone = false;
@@ -290,7 +302,9 @@ export class GuardedWorld {
           if (awaitsApproval) await (deletedBy === ROOT.name ? second : root).call('ApprovePurge', target);
           if (purge.paused) await root.call('ResumePurges', { target });
         }
-        if (this.#clusters.length > 1) await decideBlocked(root, decisions);
+        if (heldBack === 'leave')
+          for (const { incarnation } of await listHeldBack(root)) leftAlone.add(incarnation);
+        else if (this.#clusters.length > 1) await decideHeldBack(root, decisions);
         await delay(this.#clock, 500);
       }
       isDone = true;

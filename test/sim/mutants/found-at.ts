@@ -150,4 +150,12 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'number-taken-for-a-proof': 11,
   'older-folder-purged-with-a-new-stream': 11,
   'resumed-purge-names-a-pause': 2,
+  'stream-in-use-purged': 1,
+  'use-noticed-only-after-a-restore': 3,
+  'later-incarnation-noticed-too-late': 5,
+  'standalone-node-empties-data-of-others': 4,
+  'stray-folder-purged-with-a-stream': 13,
+  'grace-period-by-one-clock': 7,
+  'late-upload-taken-for-use': 8,
+  'new-events-swept': 6,
 };

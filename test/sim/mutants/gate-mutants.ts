@@ -46,7 +46,11 @@ export const GATE_MUTANTS: readonly Mutant[] = [
     'older-folder-purged-with-a-new-stream',
     'A stream gets the number of a folder of another program, and its purge deletes that folder.',
     100,
-    { file: 'src/purge/pass/occupants.ts', find: 'this.#sawOlder(key);', replace: 'return;' },
+    {
+      file: 'src/purge/pass/occupants.ts',
+      find: 'isOlder && this.#mayBeAnothers(relative)',
+      replace: 'false',
+    },
   ),
   mutant(
     'backup-of-another-cluster-pruned',

@@ -112,11 +112,12 @@ async function cheapestCatch(
 
 const worldsOf = (
   mutant: Mutant,
-): SimulatorOptions & Pick<RunOptions, 'parseable' | 'guarded' | 'gateway'> => ({
+): SimulatorOptions & Pick<RunOptions, 'parseable' | 'guarded' | 'gateway' | 'scenes'> => ({
   mutant,
   parseable: mutant.inParseableWorlds ?? false,
   guarded: mutant.inGuardedWorlds ?? false,
   gateway: mutant.inGatewayWorlds ?? false,
+  scenes: mutant.inScenes ?? false,
 });
 
 const catchOf = ({ seed, result, violation }: WorkerAnswer): Catch | undefined =>

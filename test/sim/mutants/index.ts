@@ -4,6 +4,7 @@ import { CLIENT_MUTANTS } from './client-mutants.js';
 import { GATE_MUTANTS } from './gate-mutants.js';
 import { GATEWAY_MUTANTS } from './gateway-mutants.js';
 import { GUARD_MUTANTS } from './guard-mutants.js';
+import { LAST_LOOK_MUTANTS } from './last-look-mutants.js';
 import type { Mutant } from './mutant.js';
 import { NODE_MUTANTS } from './node-mutants.js';
 import { PARSEABLE_MUTANTS } from './parseable-mutants.js';
@@ -21,6 +22,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...GUARD_MUTANTS,
   ...GATE_MUTANTS,
   ...RECOVERY_MUTANTS,
+  ...LAST_LOOK_MUTANTS,
   ...PURGE_MUTANTS,
   ...SESSION_MUTANTS,
   ...CLIENT_MUTANTS,

@@ -16,6 +16,8 @@ export interface Mutant {
   readonly inGuardedWorlds?: true;
   /** All worlds of the search have Parseable's gateway (`gateway/world.ts`). Absent: none of them has. */
   readonly inGatewayWorlds?: true;
+  /** All worlds of the search are scenes (`scenes/world.ts`). Absent: none of them is. */
+  readonly inScenes?: true;
 }
 
 export interface Edit {

@@ -2,8 +2,8 @@
 import { mutant } from './guard-mutants.js';
 import type { Mutant } from './mutant.js';
 
-const UNDELETE_CHECK = 'src/purge/streams/undelete-detector.ts';
-const RECOVERED_STREAM = 'src/purge/sweep/recovered-stream.ts';
+const LAST_LOOK = 'src/purge/streams/last-look.ts';
+const LATE_OBJECTS = 'src/purge/sweep/late-objects.ts';
 
 export const RECOVERY_MUTANTS: readonly Mutant[] = [
   mutant(
@@ -21,25 +21,25 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
     'After a restore, a stream that was revived and lost within its grace period is purged (P10).',
     300,
     {
-      file: UNDELETE_CHECK,
-      find: 'tombstoneOf(stream).deleteTimeMs',
-      replace: 'tombstoneOf(stream).purgeAfterMs',
+      file: LAST_LOOK,
+      find: 'isRestored && writtenMs > deleteTimeMs',
+      replace: 'isRestored && writtenMs > tombstoneOf(stream).purgeAfterMs',
     },
   ),
   mutant(
     'lost-undelete-with-only-uploads',
     'After a restore, an unfinished upload is no sign of a revived stream (P10).',
     500,
-    { file: UNDELETE_CHECK, find: 'initiatedMs > afterMs', replace: 'initiatedMs < 0' },
+    { file: LAST_LOOK, find: '!isAgeUnknown && initiatedMs', replace: 'false && initiatedMs' },
   ),
   mutant(
     'recovered-metadata-swept',
     'A sweep deletes a small stream that was copied back with its metadata (P8).',
     100,
     {
-      file: RECOVERED_STREAM,
-      find: 'metadataKey !== undefined && hasDataFile',
-      replace: 'metadataKey === null && hasDataFile',
+      file: LATE_OBJECTS,
+      find: 'metadataKey !== undefined && hasData',
+      replace: 'metadataKey === null && hasData',
     },
   ),
   mutant(
@@ -47,9 +47,9 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
     'A sweep deletes a stream without metadata that was copied back (P8).',
     300,
     {
-      file: RECOVERED_STREAM,
-      find: 'if (count < least)',
-      replace: 'if (count < least || count > 0)',
+      file: LATE_OBJECTS,
+      find: 'count > LATE_OBJECTS_MAX',
+      replace: 'false',
     },
   ),
 ];

@@ -1,6 +1,7 @@
 /**
- * An operator who handles everything that waits for one: purges that found a new incarnation or unclear metadata, and sweeps that
- * found metadata of an unknown owner. The operator discards data that was written after a tombstone, removes metadata of
+ * An operator who handles everything that waits for one: deleted streams that the last look holds back, purges that found a new
+ * incarnation or unclear metadata, and sweeps that found something other than late uploads.
+ * The operator discards data that was written after a tombstone, removes metadata of
  * deleted incarnations, and adopts living streams. Real operators know which streams are in use. The simulated one asks the oracle.
  */
 import { incarnationOfMetadata, SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
@@ -32,6 +33,8 @@ export interface CaretakerDeps {
   readonly isHealed: () => boolean;
   /** Called before an adoption is requested. */
   readonly adopting: (name: string) => void;
+  /** Called when a stream needs the operator, with the reason. */
+  readonly stepsIn: (stream: StreamRecord, step: string) => void;
   readonly bucket: SimulatedBucket;
   readonly scheduler: Scheduler;
   readonly trace: Trace;
@@ -39,16 +42,14 @@ export interface CaretakerDeps {
 
 export const CARETAKER = 'caretaker';
 const FOR_OPERATORS: ReadonlySet<string> = new Set(['STREAM_REBORN', 'METADATA_UNCLEAR']);
+/** The operator asks about a stream that is still DELETED this long after its grace period. */
+const OVERDUE_MS = 3_000;
 
 export class Caretaker {
   readonly #deps: CaretakerDeps;
   readonly #clock: SimulatedClock;
   readonly #scope = new ProcessScope(CARETAKER);
-  readonly #done = {
-    'operator: new writes discarded': 0,
-    'operator: life adopted': 0,
-    'operator: metadata removed': 0,
-  };
+  readonly #reasons = new Set<string>();
   #everyMs = 0;
 
   constructor(deps: CaretakerDeps) {
@@ -56,8 +57,11 @@ export class Caretaker {
     this.#clock = new SimulatedClock(deps.scheduler, this.#scope);
   }
 
+  /** Each reason counts once, so that the totals of many runs are numbers of worlds. */
   get counts(): Readonly<Record<string, number>> {
-    return this.#done;
+    const names = [...this.#reasons].map((reason) => `worlds with an operator: ${reason}`);
+    if (names.length > 0) names.push('worlds with an operator');
+    return Object.fromEntries(names.map((name) => [name, 1]));
   }
 
   /** Runs until the end of the world. */
@@ -88,13 +92,36 @@ export class Caretaker {
       if (stream.hold !== undefined) await client.guards.release({ name, incarnation });
       if (purge.paused) await client.resumePurges({ name, incarnation });
     }
-    const isStuck = FOR_OPERATORS.has(purge.blockedReason) || this.#stopsHelper(stream);
-    if (state === 'PURGING' && isStuck && !purge.discardNewWrites) {
-      trace.write(CARETAKER, () => `gives up new writes of ${name}#${incarnation}: ${purge.blockedReason}`);
+    const obstacle = purge.discardNewWrites ? undefined : await this.#obstacleOf(stream);
+    if (obstacle !== undefined) {
+      trace.write(CARETAKER, () => `gives up new writes of ${name}#${incarnation}: ${obstacle}`);
+      this.#stepIn(stream, `${state}, ${obstacle}`);
       await client.retryPurge({ name, incarnation, discardNewWrites: true });
-      this.#done['operator: new writes discarded'] += 1;
     }
     if (state === 'PURGED' && this.#isUnclear(stream)) await this.#decide(stream);
+  }
+
+  #stepIn(stream: StreamRecord, step: string): void {
+    this.#reasons.add(step);
+    this.#deps.stepsIn(stream, step);
+  }
+
+  /** Why the purge waits for an operator. Undefined: it does not. */
+  async #obstacleOf(stream: StreamRecord): Promise<string | undefined> {
+    const { state, purge } = stream;
+    if (state === 'DELETED') return this.#heldBackFor(stream);
+    if (state !== 'PURGING') return undefined;
+    if (FOR_OPERATORS.has(purge.blockedReason)) return purge.blockedReason;
+    return this.#stopsHelper(stream) ? 'the helper waits' : undefined;
+  }
+
+  /** Only the leader knows the result of its last look. */
+  async #heldBackFor({ incarnation, purgeAfterMs = Infinity }: StreamRecord): Promise<string | undefined> {
+    if (this.#clock.wallMs() < purgeAfterMs + OVERDUE_MS) return undefined;
+    const { purges } = await this.#deps.client.listPurgesPage({ phases: ['BLOCKED'] });
+    const reason = purges.find(({ stream }) => stream.incarnation === incarnation)?.stream.purge
+      ?.blockedReason;
+    return reason !== undefined && FOR_OPERATORS.has(reason) ? reason : undefined;
   }
 
   /** A node holds a stream that was created so soon after the tombstone that the helper does not decide. */
@@ -124,21 +151,22 @@ export class Caretaker {
     return kind === 'unclear' || (kind === 'dead' && hasData());
   }
 
-  async #decide({ name, prefix }: StreamRecord): Promise<void> {
+  async #decide(stream: StreamRecord): Promise<void> {
+    const { name, prefix } = stream;
     const { client, bucket, trace, metadataBelow, adopting } = this.#deps;
     const { living, dead } = metadataBelow(prefix);
     if (living.length > 0) {
       trace.write(CARETAKER, () => `adopts ${name}`);
       adopting(name);
       await client.adoptStream({ name, prefix, as: 'ACTIVE', execute: true });
-      this.#done['operator: life adopted'] += 1;
+      this.#stepIn(stream, 'PURGED, adopts a living stream');
       return;
     }
     const store = bucket.store(this.#scope, CARETAKER, this.#clock);
     for (const key of dead) {
       trace.write(CARETAKER, () => `removes ${key}, metadata of a dead life of ${nameOf(key)}`);
       await store.deleteObject(key, { signal: new AbortController().signal });
-      this.#done['operator: metadata removed'] += 1;
+      this.#stepIn(stream, 'PURGED, removes dead metadata');
     }
   }
 }

@@ -25,6 +25,7 @@ import { SimulatedHttp } from './http.js';
 import { Incarnations } from './incarnations.js';
 import { createdMsOf } from './ingest-process.js';
 import { ParseableNode, urlOf, type ParseableKind } from './node.js';
+import { judgeOperatorStep } from './operator-oracle.js';
 import { ParseableOracle } from './oracle.js';
 import type { ParseableFault, ParseablePlan } from './plan.js';
 import { QuietNodes } from './quiet-nodes.js';
@@ -133,6 +134,8 @@ export class Deployment {
       heldCreatedMs: (name) => this.#nodes.flatMap((each) => each.entryOf(name) ?? []).map(createdMsOf),
       isHealed: () => !this.#active,
       adopting: deps.adopting,
+      stepsIn: (stream, step) =>
+        judgeOperatorStep({ ...deps, incarnations: this.#incarnations }, stream, step),
       bucket,
       scheduler,
       trace,

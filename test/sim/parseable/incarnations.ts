@@ -80,6 +80,11 @@ export class Incarnations {
     return this.#byCreatedAt.get(`${name} ${createdAt}`);
   }
 
+  /** All incarnations of the name that have ever begun. */
+  of(name: string): readonly BucketIncarnation[] {
+    return [...this.#byCreatedAt.values()].filter((each) => each.name === name);
+  }
+
   /** Called when a node has answered 200 to an event. */
   acknowledge(event: Omit<StagedEvent, 'id'>): StagedEvent {
     const acknowledged = { ...event, id: this.#events.length };

@@ -146,7 +146,7 @@ export class IngestProcess implements NodeProcess {
   }
 
   async #ingest(name: string): Promise<NodeAnswer> {
-    const { incarnations, host, nowMs, staging, note } = this.#deps;
+    const { incarnations, host, nowMs, clock, staging, note } = this.#deps;
     if (this.#deleting.has(name)) return { status: 409, body: 'being deleted' };
     if (!this.#memory.has(name)) await this.#takeUp(name);
     const entry = this.#memory.get(name);
@@ -158,7 +158,7 @@ export class IngestProcess implements NodeProcess {
       acknowledgedMs: nowMs(),
       incarnation: entry.incarnation,
     });
-    staging.add(name, event);
+    staging.add(name, event, clock.wallMs());
     note(() => `takes event ${event.id} for ${name}, life ${entry.incarnation?.createdAt ?? 'none'}`);
     return ok();
   }

@@ -5,7 +5,7 @@
  *   NAME/.stream/.stream.json                        of a query node, or of a single process for everything
  *   NAME/.stream/.ingestor.ID.stream.json            of one ingest node; lists its manifests
  *   NAME/date=D/ingestor.ID.manifest.json            of one ingest node and day; lists parquet files
- *   NAME/date=D/hour=00/minute=00/ID.N.data.parquet  events
+ *   NAME/date=D/hour=H/minute=M/ID.N.data.parquet    the events that the node accepted in that minute
  */
 
 export interface ManifestItem {
@@ -23,7 +23,7 @@ export interface Manifest {
   readonly files: readonly { readonly file_path: string; readonly num_rows: number }[];
 }
 
-/** The date of all events, because a world lasts only minutes. */
+/** The date of all manifests, because a world lasts only minutes. */
 export const DAY = '2026-01-01';
 const METADATA = '.stream/';
 
@@ -53,8 +53,15 @@ export function manifestKey(name: string, id: string | undefined): string {
   return `${name}/date=${DAY}/${id === undefined ? '' : `ingestor.${id}.`}manifest.json`;
 }
 
+/** The folder of the events that a node accepts at this time of its clock. */
+export function minuteFolder(wallMs: number): string {
+  const time = new Date(wallMs).toISOString();
+  return `date=${time.slice(0, 10)}/hour=${time.slice(11, 13)}/minute=${time.slice(14, 16)}/`;
+}
+
+/** `file` includes its {@link minuteFolder}. */
 export function parquetKey(name: string, file: string): string {
-  return `${name}/date=${DAY}/hour=00/minute=00/${file}`;
+  return `${name}/${file}`;
 }
 
 export function isStreamJson(key: string): boolean {

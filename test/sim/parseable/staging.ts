@@ -3,14 +3,17 @@
  * a stream.
  */
 import type { StagedEvent } from './incarnations.js';
+import { minuteFolder } from './layout.js';
 
 export interface ParquetFile {
+  /** The key below the prefix of the stream. */
   readonly name: string;
   readonly events: readonly StagedEvent[];
 }
 
 interface Directory {
-  events: StagedEvent[];
+  /** By the folder of their minute. */
+  readonly events: Map<string, StagedEvent[]>;
   readonly files: Map<string, ParquetFile>;
 }
 
@@ -23,17 +26,22 @@ export class Staging {
     this.#id = id;
   }
 
-  add(stream: string, event: StagedEvent): void {
-    this.#directory(stream).events.push(event);
+  /** `wallMs`: the time of the node's clock. */
+  add(stream: string, event: StagedEvent, wallMs: number): void {
+    const { events } = this.#directory(stream);
+    const folder = minuteFolder(wallMs);
+    events.set(folder, [...(events.get(folder) ?? []), event]);
   }
 
-  /** Writes the staged events to one parquet file. */
+  /** Writes the staged events to one parquet file for each minute. */
   convert(stream: string): void {
     const directory = this.#directories.get(stream);
-    if (directory === undefined || directory.events.length === 0) return;
-    const name = `${this.#id}.${String(++this.#files).padStart(6, '0')}.data.parquet`;
-    directory.files.set(name, { name, events: directory.events });
-    directory.events = [];
+    if (directory === undefined) return;
+    for (const [folder, events] of directory.events) {
+      const name = `${folder}${this.#id}.${String(++this.#files).padStart(6, '0')}.data.parquet`;
+      directory.files.set(name, { name, events });
+    }
+    directory.events.clear();
   }
 
   files(stream: string): readonly ParquetFile[] {
@@ -52,23 +60,24 @@ export class Staging {
   removeAll(stream: string): readonly StagedEvent[] {
     const directory = this.#directories.get(stream);
     this.#directories.delete(stream);
-    if (directory === undefined) return [];
-    return [...directory.events, ...[...directory.files.values()].flatMap(({ events }) => events)];
+    return directory === undefined ? [] : [...eventsIn(directory)];
   }
 
   /** All events that are not listed in the bucket yet. */
   *pending(): Generator<StagedEvent> {
-    for (const { events, files } of this.#directories.values()) {
-      yield* events;
-      for (const file of files.values()) yield* file.events;
-    }
+    for (const directory of this.#directories.values()) yield* eventsIn(directory);
   }
 
   #directory(stream: string): Directory {
     const known = this.#directories.get(stream);
     if (known !== undefined) return known;
-    const directory: Directory = { events: [], files: new Map() };
+    const directory: Directory = { events: new Map(), files: new Map() };
     this.#directories.set(stream, directory);
     return directory;
   }
+}
+
+function* eventsIn({ events, files }: Directory): Generator<StagedEvent> {
+  for (const ofMinute of events.values()) yield* ofMinute;
+  for (const file of files.values()) yield* file.events;
 }

@@ -1,0 +1,60 @@
+/** Bugs in the last look before a purge (P14), and in what a sweep takes for a late upload (P8). `scenes/stories.ts` has their stories. */
+import type { Mutant } from './mutant.js';
+
+const LAST_LOOK = 'src/purge/streams/last-look.ts';
+const LATE_UPLOADS = 'src/bucket-layout/late-uploads.ts';
+
+function mutant(name: string, about: string, ...edits: Mutant['edits']): Mutant {
+  return { name, about, edits, withinSeeds: 100, inScenes: true };
+}
+
+export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
+  mutant(
+    'stream-in-use-purged',
+    'A deleted stream is purged although clients have kept sending events to it.',
+    {
+      file: LAST_LOOK,
+      find: 'if (hasNewEvents(relative, writtenMs, deleteTimeMs))',
+      replace: 'if (false)',
+    },
+  ),
+  mutant(
+    'use-noticed-only-after-a-restore',
+    'The only member is rolled back to before an undelete, and purges the stream of a writer other than Parseable.',
+    { file: LAST_LOOK, find: '++lateObjects > LATE_OBJECTS_MAX', replace: 'isRestored' },
+  ),
+  mutant(
+    'later-incarnation-noticed-too-late',
+    'A stream passes its point of no return although its folder has the metadata of a new stream.',
+    { file: LAST_LOOK, find: 'if (signs.hasNewMetadata)', replace: 'if (false)' },
+  ),
+  mutant(
+    'standalone-node-empties-data-of-others',
+    'A delete without a grace period gets no look, and a standalone node empties a folder with data of others.',
+    { file: LAST_LOOK, find: 'cluster.summary().sessions.OPEN > 0', replace: 'false' },
+  ),
+  mutant(
+    'stray-folder-purged-with-a-stream',
+    "Another program's folder beside the metadata of a stream is taken for a part of the stream.",
+    { file: LAST_LOOK, find: 'signs.hasMetadata && signs.strayKey !== undefined', replace: 'false' },
+  ),
+  mutant('grace-period-by-one-clock', "A jump of the only member's clock ends a week's grace period.", {
+    file: LAST_LOOK,
+    find: 'if (!isDecided) assertGraceOverInStore(env, stream);',
+    replace: '',
+  }),
+  mutant(
+    'late-upload-taken-for-use',
+    'The time of an upload is taken for the time of its events, so a late node needs an operator.',
+    {
+      file: LATE_UPLOADS,
+      find: 'Math.min(eventTimeMs(relative) ?? -Infinity, writtenMs)',
+      replace: 'hasEventTime(relative) && writtenMs',
+    },
+  ),
+  mutant('new-events-swept', 'A sweep deletes events that a node has accepted long after the delete.', {
+    file: 'src/purge/sweep/late-objects.ts',
+    find: 'hasNewEvents(relative, writtenMs, deleteTimeMs)',
+    replace: 'false',
+  }),
+];

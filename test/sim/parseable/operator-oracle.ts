@@ -1,0 +1,36 @@
+/**
+ * A late node alone never needs an operator. Whenever the simulated operator has to step in, clients must have given a reason:
+ * they have created the stream around or after its delete, or have sent events long after it.
+ */
+import { SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
+import type { StreamRecord } from '../../../src/catalog/types.js';
+import { VIRTUAL_EPOCH_MS } from '../../support/clocks.js';
+import { Violation } from '../violation.js';
+import type { Incarnations } from './incarnations.js';
+
+export const NO_OPERATOR = 'a late node never needs an operator';
+/** The product takes events for use of a stream if they come this long after its delete. */
+const USE_AFTER_MS = 60_000;
+
+export interface OperatorOracleDeps {
+  readonly incarnations: Incarnations;
+  readonly clockErrorMs: number;
+  readonly violated: (violation: Violation) => void;
+}
+
+/** `step`: what the operator has to do about the stream. */
+export function judgeOperatorStep(
+  { incarnations, clockErrorMs, violated }: OperatorOracleDeps,
+  { name, incarnation, deleteTimeMs }: StreamRecord,
+  step: string,
+): void {
+  const earliestMs = deleteTimeMs! - VIRTUAL_EPOCH_MS - clockErrorMs;
+  const isCreated = incarnations.of(name).some(({ beganMs }) => beganMs >= earliestMs - SKEW_MS);
+  const isUsed = incarnations.events.some(
+    ({ stream, acknowledgedMs }) => stream === name && acknowledgedMs > earliestMs + USE_AFTER_MS,
+  );
+  if (isCreated || isUsed) return;
+  violated(
+    new Violation(NO_OPERATOR, `nobody has used ${name}#${incarnation} since its delete, but: ${step}`),
+  );
+}
