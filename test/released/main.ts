@@ -5,6 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { SextonClient } from '../../src/client/index.js';
 import { buildRelease } from './build.js';
+import {
+  fillLevels30To33,
+  hasLevels30To33,
+  pauseWithReasons,
+  restoreDueStream,
+  RESTORED_FLAGS,
+} from './levels-30-to-33.js';
 import { command, createCluster, load, startMember, until } from './program.js';
 import { listStreams, pack, recordingOf, show, type Stored } from './recording.js';
 import { type Release, RELEASES } from './releases.js';
@@ -89,20 +96,22 @@ async function recordCluster(release: Release, checkout: string, directory: stri
 
 async function recordMember(release: Release, checkout: string, directory: string): Promise<void> {
   await mkdir(join(directory, 'bucket'), { recursive: true });
-  const member = await startMember(checkout, directory);
+  const isRecent = hasLevels30To33(release);
+  if (isRecent) await restoreDueStream(checkout, directory);
+  const member = await startMember(checkout, directory, 'released', isRecent ? RESTORED_FLAGS : []);
   const client = await clientOf(checkout, [member.endpoint]);
   const endpoints = `--endpoints=${member.endpoint}`;
+  const run = (line: string): Promise<string> => command(checkout, [...line.split(' '), endpoints]);
   const surface = await staticSurface(checkout);
   const hasGuards = surface.includes('command sexton policy');
   let streams: Stored['streams'];
   let shown: Stored['shown'];
   try {
     await levelAgreed(client, release);
+    if (isRecent) await fillLevels30To33(client, run);
     await fill(client, join(directory, 'bucket'));
-    if (hasGuards) {
-      await guard((line) => command(checkout, [...line.split(' '), endpoints]), join(directory, 'bucket'));
-    }
-    await command(checkout, ['purge', 'pause', '--all', endpoints]);
+    if (hasGuards) await guard(run, join(directory, 'bucket'));
+    await (isRecent ? pauseWithReasons(run) : run('purge pause --all'));
     if (surface.includes('command sexton backup save')) {
       await command(checkout, ['backup', 'save', join(directory, 'backup'), endpoints]);
     }

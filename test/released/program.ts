@@ -48,6 +48,7 @@ export async function startMember(
   checkout: string,
   directory: string,
   clusterId = 'released',
+  moreFlags: readonly string[] = [],
 ): Promise<MemberProcess> {
   const host = '127.0.0.1';
   const [grpcPort = 0, httpPort = 0] = await freePorts(host, 2);
@@ -62,7 +63,7 @@ export async function startMember(
   ];
   const member = new MemberProcess(
     { id: 1, host, grpcPort, httpPort, dataDirectory, logFile },
-    [programOf(checkout), 'serve', ...MEMBER_FLAGS, ...flags],
+    [programOf(checkout), 'serve', ...MEMBER_FLAGS, ...flags, ...moreFlags],
     process.env,
   );
   member.start();

@@ -14,4 +14,5 @@ export const RELEASES: readonly Release[] = [
   { name: 'e145d2f', commit: 'e145d2f318d5c26bcee6dfed1405d5d3d36bea84', featureLevel: undefined },
   { name: '3ad03d55', commit: '3ad03d552eedd789e44bd8bc27b03fcb928a2e54', featureLevel: 23 },
   { name: '934fac54', commit: '934fac5468489c9a9e0456b8e76e25c316f9e6ae', featureLevel: 29 },
+  { name: 'a4132352', commit: 'a41323526ee8160abd791c2935e0dcf8932fc6a9', featureLevel: 33 },
 ];

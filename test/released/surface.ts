@@ -140,6 +140,8 @@ const READING_COMMANDS = [
   'usage',
   'usage web',
 ];
+/** A leader that has started with paused purges does not have it. Its field in the protocol is recorded. */
+const FIELD_OF_RUNNING_PURGES = '.oldestPendingAgeMs';
 const ROUTES = ['/', '/livez', '/readyz', '/metrics', '/status/streams', '/status/events'];
 
 /** Whether the version with this surface has the command. The second word is an argument if the first has no subcommands. */
@@ -166,7 +168,9 @@ export async function runningSurface(
       [0, 1, 2],
     );
     lines.push(
-      ...fieldsOf(documentsIn(output), '').map((path) => `json ${args.slice(0, 2).join(' ')} ${path}`),
+      ...fieldsOf(documentsIn(output), '')
+        .filter((path) => !path.endsWith(FIELD_OF_RUNNING_PURGES))
+        .map((path) => `json ${args.slice(0, 2).join(' ')} ${path}`),
     );
   }
   for (const route of ROUTES) {

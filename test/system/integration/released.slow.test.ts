@@ -3,9 +3,16 @@ import { readFileSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { mayBeStaged } from '../../../src/catalog/purges/given-up-nodes.js';
+import { readStreamByIncarnation } from '../../../src/catalog/queries.js';
 import { SextonClient } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
+import { assertDefined } from '../../../src/shared/assert.js';
+import { asIncarnation } from '../../../src/shared/ids.js';
+import { silentLogger } from '../../../src/shared/logger.js';
+import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
 import { REPOSITORY } from '../../released/build.js';
+import { hasLevels30To33 } from '../../released/levels-30-to-33.js';
 import { command, createCluster, MEMBER_FLAGS, startMember } from '../../released/program.js';
 import { listStreams, recordingOf, show, showGuards, unpack } from '../../released/recording.js';
 import { RELEASES } from '../../released/releases.js';
@@ -26,6 +33,47 @@ afterEach(async () => {
 const isType = (line: string) => line.startsWith('type ');
 const surfaceOf = (release: (typeof RELEASES)[number]) =>
   readFileSync(recordingOf(release, 'surface.txt'), 'utf8').trimEnd().split('\n');
+
+/** The comparison with the recording proves nothing about a level that the recording lacks. This ends the member. */
+async function expectLevels30To33(running: MemberProcess, clusterId: string): Promise<void> {
+  const streams = await listStreams(REPOSITORY, running);
+  const named = (name: string) =>
+    assertDefined(
+      streams.find((each) => each.name === name),
+      name,
+    );
+  expect(named('due')).toMatchObject({
+    state: 'DELETED',
+    // A restore takes this decision back.
+    purge: { discardNewWrites: clusterId === 'released', pause: { reason: 'ticket-30' } },
+  });
+  expect(named('hurried')).toMatchObject({
+    state: 'DELETED',
+    purge: { graceEnd: { endTimeMs: expect.any(Number) } },
+  });
+  const { receipts } = await showGuards(REPOSITORY, running);
+  expect(receipts).toContainEqual(
+    expect.objectContaining({
+      name: 'reused',
+      graceEnd: expect.objectContaining({ endTimeMs: expect.any(Number) }),
+      mayRemain: expect.arrayContaining(['LATE_OBJECTS_NOT_CHECKED', 'HOT_TIER']),
+    }),
+  );
+  const purges = await command(REPOSITORY, ['status', '--output=json', `--endpoints=${running.endpoint}`]);
+  expect(purges).toContain('ticket-33');
+
+  // No command shows the nodes that are given up.
+  await running.kill();
+  const storage = await openNodeStorage({
+    directory: join(directory, 'data'),
+    clusterId,
+    memberId: 1,
+    logger: silentLogger,
+  });
+  onTestFinished(() => storage.close());
+  const stream = readStreamByIncarnation(storage.catalog, asIncarnation(named('staged').incarnation));
+  expect(mayBeStaged(storage.catalog, assertDefined(stream, 'staged'))).toBe(true);
+}
 
 describe.each(RELEASES)('release $name', (release) => {
   const recorded = surfaceOf(release);
@@ -53,6 +101,7 @@ describe.each(RELEASES)('release $name', (release) => {
     member = await startMember(REPOSITORY, directory);
     expect(await listStreams(REPOSITORY, member)).toEqual(before);
     expect(before).toHaveLength(streams.length + 1);
+    if (hasLevels30To33(release)) await expectLevels30To33(member, 'released');
   });
 
   it('wrote three directories that open whole at other addresses', async () => {
@@ -97,10 +146,17 @@ it.each(RELEASES.filter((release) => surfaceOf(release).includes('command sexton
       ...MEMBER_FLAGS,
     ]);
     member = await startMember(REPOSITORY, directory, 'restored');
-    expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
+    // A restore takes back each decision to discard new writes.
+    const restored = streams.map((each) =>
+      each.purge?.discardNewWrites === true
+        ? { ...each, purge: { ...each.purge, discardNewWrites: false } }
+        : each,
+    );
+    expect(await listStreams(REPOSITORY, member)).toMatchObject(restored);
     if (shown === undefined) return;
     const { policy, receipts } = shown;
     expect(await showGuards(REPOSITORY, member)).toMatchObject({ policy, receipts });
+    if (hasLevels30To33(release)) await expectLevels30To33(member, 'restored');
   },
 );
 
