@@ -23,6 +23,7 @@ export interface ServicesDeps extends StreamHandlersDeps, Pick<NodeApi, 'purges'
   readonly clock: Clock;
   readonly calls: Calls;
   readonly leader: LeaderRouter;
+  readonly backupTo?: string | undefined;
   /** Absent: this server has no object store, and answers the calls that need one with UNIMPLEMENTED. */
   readonly audits?: AuditRunner | undefined;
   /** Absent: the same for the calls about scans. */

@@ -12,6 +12,7 @@ import type { CliIo } from '../io.js';
 import { printAnswer } from '../terminal/print.js';
 import { type ReportStep, withStepProgress } from '../terminal/steps.js';
 import { paintFor } from '../terminal/style.js';
+import { judgeBackups } from './backups.js';
 import { examineBucket, judgeBucket } from './bucket.js';
 import { judgeDeployment } from './deployment.js';
 import type { TlsPaths } from './examine.js';
@@ -94,6 +95,9 @@ async function examine(
   const look = await examineDeployment(client, endpoints, flags.timeout, tls, report);
   const certificates = await examineCertificates(look, tls, report);
   const findings = [...judgeDeployment(look), ...certificates];
+  findings.push(
+    ...judgeBackups(look.nodes.flatMap(({ status }) => (status instanceof Error ? [] : [status]))),
+  );
   if (tls.usesTls && certificates.length === 0) findings.push(ok('the certificates are valid'));
   if (!(look.leader instanceof Error)) {
     findings.push(await examinePolicy(client));

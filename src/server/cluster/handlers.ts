@@ -17,12 +17,15 @@ export interface ClusterHandlersDeps {
   readonly cluster: ClusterApi;
   readonly leader: LeaderRouter;
   readonly clock: Clock;
+  /** See `GetNodeStatusResponse.backup_to`. */
+  readonly backupTo?: string | undefined;
 }
 
 export function clusterHandlers({
   cluster,
   leader,
   clock,
+  backupTo,
 }: ClusterHandlersDeps): HandlersOf<
   | 'GetLeaderStatus'
   | 'GetNodeStatus'
@@ -38,7 +41,8 @@ export function clusterHandlers({
       const view = await cluster.leaderView();
       return view === undefined ? undefined : toLeaderStatus(view);
     },
-    GetNodeStatus: async () => toNodeStatus(await cluster.nodeView(), cluster.leaderHint()?.address ?? ''),
+    GetNodeStatus: async () =>
+      toNodeStatus(await cluster.nodeView(), cluster.leaderHint()?.address ?? '', backupTo),
     TransferLeadership: async ({ targetMemberId }, call) => {
       if (!leader.isLeader) return undefined;
       const { leaderId, term } = await cluster.transferLeadership(targetMemberId || undefined, call);

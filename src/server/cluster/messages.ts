@@ -196,10 +196,15 @@ function toMemberProgress(peer: PeerView): MemberProgress__Output {
   };
 }
 
-export function toNodeStatus(view: NodeView, leaderAddress: string): GetNodeStatusResponse__Output {
+export function toNodeStatus(
+  view: NodeView,
+  leaderAddress: string,
+  backupTo = '',
+): GetNodeStatusResponse__Output {
   const { core } = view;
   return {
     ...view,
+    backupTo,
     role: roleOf(view),
     term: core.term,
     votedFor: core.votedFor ?? 0,

@@ -61,6 +61,8 @@ export interface GrpcServerOptions {
   readonly audits?: StorageAudits;
   /** Absent: ListUsage and StartScan are UNIMPLEMENTED. */
   readonly scans?: CurrentScans | undefined;
+  /** See `GetNodeStatusResponse.backup_to`. */
+  readonly backupTo?: string | undefined;
   /** The maximum number of open connections, without those of members. Default: no limit. */
   readonly connectionsMax?: number;
   /** Default: plain text, and everybody may do everything. */
@@ -131,6 +133,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   });
   const { audits, scans } = options;
   const services = createServices({
+    backupTo: options.backupTo,
     streams,
     purges,
     sessions,

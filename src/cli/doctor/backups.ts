@@ -1,0 +1,31 @@
+/** Only the leader saves scheduled backups. They continue after an election only if every member has the same place for them. */
+import type { NodeStatus } from '../../client/index.js';
+import { type Finding, notice, ok, warning } from './finding.js';
+
+const CHECK_AGAIN = 'sexton doctor';
+
+/** Nodes of earlier versions do not report their place, and are left out. */
+export function judgeBackups(
+  nodes: readonly Pick<NodeStatus, 'memberId' | 'backupTo'>[],
+): readonly Finding[] {
+  const places = new Map(
+    nodes.flatMap(({ memberId, backupTo }) => (backupTo === '' ? [] : [[memberId, backupTo]])),
+  );
+  const distinct = new Set(places.values());
+  const [place] = distinct;
+  if (place === undefined) return [];
+  const advice = 'set --backup-to (SEXTON_BACKUP_TO) to the same bucket on every member, and restart each';
+  if (distinct.size > 1) {
+    const list = [...places].map(([memberId, each]) => `member ${memberId}: ${each}`).join(', ');
+    const effect = distinct.has('off')
+      ? 'no backups are saved while some members lead'
+      : 'the place of the backups depends on which member leads';
+    return [warning(`${effect} (${list})`, advice, CHECK_AGAIN)];
+  }
+  if (place === 'off') return [notice('no scheduled backups are saved', advice, CHECK_AGAIN)];
+  if (places.size > 1 && !place.includes('://')) {
+    const message = `each member saves backups to its own directory ${place}, and only while it leads`;
+    return [notice(message, `unless that directory is shared, ${advice}`, CHECK_AGAIN)];
+  }
+  return [ok(`backups are saved to ${place}`)];
+}

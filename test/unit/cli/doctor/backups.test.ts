@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import { judgeBackups } from '../../../../src/cli/doctor/backups.js';
+
+it.each([
+  [['s3://b/', 's3://b/', 's3://b/'], 'ok', 'backups are saved to s3://b/'],
+  [['/srv/backups'], 'ok', 'backups are saved to /srv/backups'],
+  [['s3://b/', '', ''], 'ok', 'backups are saved to s3://b/'],
+  [['/srv/backups', 'off', 'off'], 'warning', 'no backups are saved while some members lead'],
+  [['s3://b/', 's3://c/'], 'warning', 'member 2: s3://c/'],
+  [['/srv/backups', '/srv/backups'], 'notice', 'its own directory'],
+  [['off', 'off'], 'notice', 'no scheduled backups'],
+])('members with the places %j get the severity %s', (places, severity, text) => {
+  const findings = judgeBackups(places.map((backupTo, at) => ({ memberId: at + 1, backupTo })));
+  expect(findings).toMatchObject([{ severity, message: expect.stringContaining(text) }]);
+});
+
+it('says nothing about members of an earlier version', () => {
+  expect(judgeBackups([{ memberId: 1, backupTo: '' }])).toEqual([]);
+});
