@@ -8,6 +8,7 @@
  * trailer. Reading and writing need memory for one frame.
  */
 import { crc32c } from '@node-rs/crc32';
+import type { BackupHeader__Output } from '../generated/sexton/v1/BackupHeader.js';
 import type { BackupResponse, BackupResponse__Output } from '../generated/sexton/v1/BackupResponse.js';
 import { clusterServiceDefinition } from '../rpc/proto.js';
 import { BinaryReader, BinaryWriter, DecodeError, NewerVersionError } from '../shared/binary.js';
@@ -61,6 +62,21 @@ export async function* decodeBackup(
     if (error instanceof NewerVersionError)
       throw new NewerVersionError(`${name}: ${error.message}`, { cause: error });
     throw new DecodeError(`${name} is damaged at byte ${frameAt}: ${error.message}`, { cause: error });
+  } finally {
+    await bytes.close();
+  }
+}
+
+/** Reads only the beginning of the file. Throws DecodeError. */
+export async function readBackupHeader(source: AsyncIterable<Buffer>): Promise<BackupHeader__Output> {
+  const bytes = new ByteSource(source);
+  try {
+    checkMagic(await bytes.take(MAGIC.length));
+    const header = (await readFrame(bytes))?.header;
+    if (!header) throw new DecodeError('the backup does not begin with its header');
+    return header;
+  } finally {
+    await bytes.close();
   }
 }
 
@@ -97,6 +113,11 @@ class ByteSource {
 
   get position(): number {
     return this.#position;
+  }
+
+  /** Releases the file or the connection, also before the end of the stream. */
+  async close(): Promise<void> {
+    await this.#chunks.return?.();
   }
 
   /** Undefined: the stream has ended before. Throws DecodeError if it ends within the piece. */

@@ -1,6 +1,8 @@
 /**
  * Verifies the frames of a backup while they pass: their order, every checksum, the order of the records, their number, and the
  * digest of the catalog. Save, verify and restore all use it. A backup is complete only after its trailer.
+ *
+ * The checksums need no knowledge of the records. An older program can therefore save the backup of a newer cluster.
  */
 import { createHash } from 'node:crypto';
 import { crc32c } from '@node-rs/crc32';
@@ -12,10 +14,10 @@ import type { BackupResponse__Output } from '../generated/sexton/v1/BackupRespon
 import type { BackupTrailer__Output } from '../generated/sexton/v1/BackupTrailer.js';
 import { BACKUP_FORMAT } from './backup-frames.js';
 import { assertDefined } from '../shared/assert.js';
-import { checkVersion, DecodeError } from '../shared/binary.js';
+import { checkVersion, DecodeError, NewerVersionError } from '../shared/binary.js';
 import type { LogIndex, Term } from '../shared/ids.js';
 import { isPageKey, PAGE_SLOTS } from '../storage/history/page.js';
-import { type CatalogRecord, decodeChunk } from '../storage/snapshot/chunk.js';
+import { type CatalogRecord, decodeChunk, type SnapshotChunk } from '../storage/snapshot/chunk.js';
 
 export interface BackupSummary {
   readonly clusterId: string;
@@ -28,6 +30,7 @@ export interface BackupSummary {
   readonly byteCount: number;
   /** Of the data in all chunks, as hexadecimal digits. Two backups with the same value have the same content. */
   readonly sha256: string;
+  /** Empty if this program cannot decode the records. */
   readonly streamCounts: Readonly<Record<string, number>>;
 }
 
@@ -51,6 +54,18 @@ export class BackupVerifier {
   #unpackedCount = 0;
   #lastKey: Uint8Array = new Uint8Array(0);
   #hasEnd = false;
+  readonly #mayBeNewer: boolean;
+  #undecodable: string | undefined;
+
+  /** `mayBeNewer`: accept content that this program cannot decode, as long as every checksum matches. */
+  constructor({ mayBeNewer = false }: { readonly mayBeNewer?: boolean } = {}) {
+    this.#mayBeNewer = mayBeNewer;
+  }
+
+  /** Why only the checksums were verified. Undefined: the content was verified too. */
+  get undecodable(): string | undefined {
+    return this.#undecodable;
+  }
 
   /** Returns the records of a chunk, and none for other frames. Throws DecodeError. */
   accept({ header, chunk, trailer }: BackupResponse__Output): readonly CatalogRecord[] {
@@ -73,7 +88,9 @@ export class BackupVerifier {
    * header is not suitable: it is that of the database's files, which are compressed and contain the log.
    */
   get recordsLeft(): number {
-    const { streams, requestsFirst, requestsEnd, revision, eventFloor } = readMeta(this.catalog);
+    const meta = this.#decode(() => readMeta(this.catalog), DecodeError);
+    if (meta === undefined) return 0;
+    const { streams, requestsFirst, requestsEnd, revision, eventFloor } = meta;
     const queued = streams.DELETED + streams.PURGING + streams.PURGED;
     const ofStreams = RECORDS_PER_STREAM * (streams.ACTIVE + queued) + queued;
     const total = ofStreams + 2 * (requestsEnd - requestsFirst) + Math.max(0, revision - eventFloor);
@@ -91,6 +108,18 @@ export class BackupVerifier {
     return assertDefined(this.#summary, 'the backup is not complete');
   }
 
+  /** Undefined: this or an earlier part threw a `tolerated` error, and the backup may be of a newer version. */
+  #decode<T>(read: () => T, tolerated: typeof DecodeError): T | undefined {
+    if (this.#undecodable !== undefined) return undefined;
+    try {
+      return read();
+    } catch (error) {
+      if (!this.#mayBeNewer || !(error instanceof tolerated)) throw error;
+      this.#undecodable = error.message;
+      return undefined;
+    }
+  }
+
   #begin(header: BackupHeader__Output): void {
     if (this.#header !== undefined) throw new DecodeError('the backup has two headers');
     checkVersion(header.formatVersion, BACKUP_FORMAT, 'the backup');
@@ -103,11 +132,12 @@ export class BackupVerifier {
     if (sequence !== this.#chunkCount)
       throw new DecodeError(`${place} is missing: chunk ${sequence} follows`);
     if (crc32c(data) !== checksum) throw new DecodeError(`${place}: its checksum does not match`);
-    const chunk = decodeChunk(data);
-    if (chunk.snapshotIndex !== index || chunk.sequence !== sequence - 1 || this.#hasEnd)
-      throw new DecodeError(`${place} belongs to another backup`);
     this.#sha256.update(data);
     this.#byteCount += data.length;
+    const chunk: SnapshotChunk | undefined = this.#decode(() => decodeChunk(data), NewerVersionError);
+    if (chunk === undefined) return [];
+    if (chunk.snapshotIndex !== index || chunk.sequence !== sequence - 1 || this.#hasEnd)
+      throw new DecodeError(`${place} belongs to another backup`);
     const { content } = chunk;
     if (content.kind === 'end') {
       this.#hasEnd = true;
@@ -127,17 +157,18 @@ export class BackupVerifier {
 
   #end(trailer: BackupTrailer__Output, header: BackupHeader__Output): void {
     const sha256 = this.#sha256.digest();
+    const hasAllRecords = this.#hasEnd && trailer.recordCount === this.#recordCount;
     if (
-      !this.#hasEnd ||
-      trailer.recordCount !== this.#recordCount ||
+      (!hasAllRecords && this.#undecodable === undefined) ||
       trailer.byteCount !== this.#byteCount ||
       !sha256.equals(trailer.sha256)
     )
       throw new DecodeError('the content of the backup does not match its trailer');
-    const { revision, streams } = readSummary(this.catalog);
-    if (readDigest(this.catalog) !== header.digest.toString('hex') || revision !== header.revision)
+    // A newer version may append fields to a record without a new format version.
+    const content = this.#decode(() => readSummary(this.catalog), DecodeError);
+    const { clusterId, index, term, revision, createTime, members, digest } = header;
+    if (content && (readDigest(this.catalog) !== digest.toString('hex') || content.revision !== revision))
       throw new DecodeError('the content of the backup does not match its header');
-    const { clusterId, index, term, createTime, members } = header;
     this.#summary = {
       clusterId,
       index,
@@ -145,10 +176,10 @@ export class BackupVerifier {
       revision,
       createTimeMs: createTime === null ? 0 : createTime.seconds * 1000 + Math.floor(createTime.nanos / 1e6),
       memberAddresses: members.map(({ address }) => address),
-      recordCount: this.#recordCount,
+      recordCount: trailer.recordCount,
       byteCount: this.#byteCount,
       sha256: sha256.toString('hex'),
-      streamCounts: streams,
+      streamCounts: content?.streams ?? {},
     };
   }
 }

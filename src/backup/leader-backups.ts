@@ -1,12 +1,16 @@
 /** Opens the place of scheduled backups for `serve`, and connects their schedule with a node that leads. */
 import type { ClusterApi } from '../node/api/cluster-api.js';
+import { PAUSE_ALL_PURGES } from '../node/monitoring/lost-entries.js';
 import type { Environment } from '../objectstore/settings.js';
-import type { Clock } from '../shared/clock.js';
+import type { PurgeCluster } from '../purge/purge-cluster.js';
+import { type Clock, sleep } from '../shared/clock.js';
+import { errorText } from '../shared/error-text.js';
 import type { Logger } from '../shared/logger.js';
 import { systemRandom } from '../shared/random.js';
 import { encodeBackup } from './backup-file.js';
 import { onlineBackup } from './backup-frames.js';
 import { openBackupPlace } from './backup-place.js';
+import { NewerBackups } from './newer-backups.js';
 import {
   type BackupMetrics,
   type BackupScheduleDeps,
@@ -14,7 +18,7 @@ import {
   runRecentBackups,
 } from './schedule.js';
 
-/** What {@link ServeHooks.whileLeading} may use. */
+/** What {@link ScheduledBackups.whileLeading} may use. */
 export interface LeadingNode {
   readonly cluster: ClusterApi;
   readonly clock: Clock;
@@ -24,8 +28,10 @@ export interface LeadingNode {
 
 /** The leader has a majority already when it begins. */
 const CONFIRM_MS_MAX = 30_000;
+/** Purges must not depend on the place of the backups. If it is slow or down, they begin after this time, and the check continues. */
+const CHECK_MS_MAX = 30_000;
 
-type Schedule = Pick<BackupScheduleDeps, 'place' | 'everyMs' | 'keepCount' | 'random'>;
+type Schedule = Pick<BackupScheduleDeps, 'place' | 'everyMs' | 'keepCount' | 'random' | 'newer'>;
 
 export function backUpWhileLeading(
   node: LeadingNode,
@@ -66,17 +72,55 @@ export interface ScheduledBackupSettings {
   readonly keepCount: number;
 }
 
-/** Returns what to run while a node leads. Throws INVALID_ARGUMENT for a location that cannot be one. Does not access it. */
+export interface ScheduledBackups {
+  /** The place, without credentials. */
+  readonly description: string;
+  /**
+   * Purges wait for `checked`, because a newer backup must pause them before the first one begins. It never rejects. `done` resolves
+   * soon after the signal fires, and its rejection ends the process.
+   */
+  whileLeading(
+    node: LeadingNode,
+    catalog: Pick<PurgeCluster, 'summary' | 'propose'>,
+    leading: AbortSignal,
+  ): { readonly checked: Promise<void>; readonly done: Promise<unknown> };
+}
+
+/** Throws INVALID_ARGUMENT for a location that cannot be one. Does not access it. */
 export async function openScheduledBackups(
   { location, everyMs, keepCount }: ScheduledBackupSettings,
   env: Environment,
-): Promise<(node: LeadingNode, signal: AbortSignal) => Promise<void>> {
+): Promise<ScheduledBackups> {
   const place = await openBackupPlace(location, env, '--backup-to');
-  const schedule = { place, everyMs, keepCount, random: systemRandom };
-  return async (node, leading) => {
-    await Promise.all([
-      backUpWhileLeading(node, schedule, leading),
-      backUpWhileAlone(node, schedule, leading),
-    ]);
+  return {
+    description: place.description,
+    whileLeading(node, catalog, leading) {
+      const { cluster, clock } = node;
+      const logger = node.logger.child({ component: 'backup' });
+      const newer = new NewerBackups({
+        place,
+        clusterId: cluster.clusterId,
+        clusterUid: cluster.clusterUid(),
+        revision: catalog.summary().revision,
+        pausePurges: (reason) => catalog.propose({ ...PAUSE_ALL_PURGES, reason }),
+        logger,
+      });
+      const check = newer.check(leading).catch((error: unknown) => {
+        // The schedule repeats the check, and ends the process if the error calls for that.
+        if (!leading.aborted)
+          logger.warn(
+            { cause: errorText(error) },
+            'could not check yet whether a backup is newer than the catalog',
+          );
+      });
+      const schedule = { place, everyMs, keepCount, newer, random: systemRandom };
+      return {
+        checked: Promise.race([check, sleep(clock, CHECK_MS_MAX, leading)]),
+        done: Promise.all([
+          backUpWhileLeading(node, schedule, leading),
+          backUpWhileAlone(node, schedule, leading),
+        ]),
+      };
+    },
   };
 }

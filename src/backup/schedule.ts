@@ -10,18 +10,17 @@ import { errorText } from '../shared/error-text.js';
 import { isUnrecoverable } from '../shared/fatal.js';
 import type { Random } from '../shared/random.js';
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../shared/time-units.js';
+import { backupName, backupsOf, RECENT_SUFFIX, SUFFIX } from './backup-names.js';
+import type { NewerBackups } from './newer-backups.js';
 import { BackupPruner, type PruneDeps } from './prune.js';
 
 const RETRY = { initialMs: MINUTE_MS, maxMs: HOUR_MS };
 /** Between two leaders. */
 const CLOCK_ERROR_MS = MINUTE_MS;
-/** `20261221T041500Z` */
-const TIME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
 const UID_POLL_MS = 200;
 const UID_POLLS_MAX = 150;
-const SUFFIX = '.backup';
 /** Backups of recent changes are counted separately, so that a burst of changes does not push out the regular ones. */
-const RECENT = { suffix: '.recent.backup', keepCount: 2, pauseMsMin: 30 * SECOND_MS };
+const RECENT = { suffix: RECENT_SUFFIX, keepCount: 2, pauseMsMin: 30 * SECOND_MS };
 /** The pause after such a backup is at least this multiple of its duration, which limits the load for a large catalog. */
 const RECENT_PAUSE_FACTOR = 20;
 
@@ -37,6 +36,7 @@ export interface BackupScheduleDeps extends PruneDeps {
   readonly everyMs: number;
   /** Yields the bytes of a new backup. */
   readonly backup: (signal: AbortSignal) => AsyncIterable<Uint8Array>;
+  readonly newer: Pick<NewerBackups, 'check' | 'keeps'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly metrics: BackupMetrics;
@@ -50,6 +50,7 @@ export async function runBackupSchedule(deps: BackupScheduleDeps, signal: AbortS
   for (let polls = 0; polls < UID_POLLS_MAX && deps.clusterUid() === undefined && !signal.aborted; polls++)
     await sleep(clock, UID_POLL_MS, signal);
   await repeat(deps, signal, async () => {
+    await deps.newer.check(signal);
     const waitMs = await untilDueMs(deps);
     if (waitMs === 0) await makeBackup(deps, SUFFIX, pruner, signal);
     return waitMs;
@@ -76,6 +77,7 @@ export async function runRecentBackups(
     const startMs = clock.monotonicMs();
     const revision = await soleRevision();
     if (revision !== undefined && revision !== savedRevision) {
+      await deps.newer.check(signal);
       await makeBackup(deps, RECENT.suffix, pruner, signal);
       savedRevision = revision;
     }
@@ -132,9 +134,11 @@ async function makeBackup(
   pruner: BackupPruner,
   signal: AbortSignal,
 ): Promise<void> {
-  const { clusterId, place, backup, clock, logger, metrics } = deps;
+  const { clusterId, place, backup, newer, clock, logger, metrics } = deps;
   const atMs = clock.wallMs();
   const name = backupName(clusterId, atMs, suffix);
+  // The clock of a restored virtual machine can repeat a time.
+  if (newer.keeps(name, await place.list())) throw new Error(`${name} exists, and must not be replaced`);
   let sizeBytes = 0;
   async function* counted(): AsyncGenerator<Uint8Array> {
     for await (const bytes of backup(signal)) {
@@ -147,32 +151,10 @@ async function makeBackup(
   metrics.saved(atMs, sizeBytes);
   logger.info({ event: 'backup.saved', place: place.description, name, sizeBytes }, 'scheduled backup saved');
   // Only after a success: a place whose newest backups cannot be written keeps its old ones.
-  const saved = backupsUntil(atMs, clusterId, await place.list(), suffix);
+  const names = await place.list();
+  const saved = backupsUntil(atMs, clusterId, names, suffix).map((each) => each.name);
   await pruner.prune(
-    saved.map((each) => each.name),
+    saved.filter((each) => !newer.keeps(each, names)),
     signal,
   );
-}
-
-/** `CLUSTER-20261221T041500Z.backup`, in UTC. */
-export function backupName(clusterId: string, atMs: number, suffix = SUFFIX): string {
-  const time = new Date(atMs).toISOString().replace(/\.\d+/, '').replaceAll(/[-:]/g, '');
-  return `${clusterId}-${time}${suffix}`;
-}
-
-/** The scheduled backups under this cluster's name, oldest first. Everything else in the place is left alone. */
-export function backupsOf(
-  clusterId: string,
-  names: readonly string[],
-  suffix = SUFFIX,
-): readonly { readonly name: string; readonly atMs: number }[] {
-  const start = `${clusterId}-`;
-  return names
-    .flatMap((name) => {
-      if (!name.startsWith(start) || !name.endsWith(suffix)) return [];
-      const time = TIME.exec(name.slice(start.length, -suffix.length));
-      const atMs = time === null ? NaN : Date.parse(time[0].replace(TIME, '$1-$2-$3T$4:$5:$6Z'));
-      return Number.isNaN(atMs) ? [] : [{ name, atMs }];
-    })
-    .sort((a, b) => a.atMs - b.atMs);
 }

@@ -3,7 +3,7 @@
  * closes it in reverse order, and returns the exit status (`shared/fatal.ts`).
  */
 import { statfs } from 'node:fs/promises';
-import type { LeadingNode } from '../backup/leader-backups.js';
+import type { ScheduledBackups } from '../backup/leader-backups.js';
 import { readFeatureLevel } from '../catalog/cluster/feature-level.js';
 import { levelOf } from '../catalog/features.js';
 import { CheckBudget } from '../check/budget.js';
@@ -92,8 +92,8 @@ export interface ServeHooks {
   /** Fires when the process is asked to stop. */
   readonly stop: AbortSignal;
   readonly env: NodeJS.ProcessEnv;
-  /** Runs beside the purger while this node leads. It must end soon after the signal fires. Its rejection ends the process. */
-  readonly whileLeading?: ((node: LeadingNode, signal: AbortSignal) => Promise<void>) | undefined;
+  /** Undefined: `--backup-to` is not set. */
+  readonly backups?: ScheduledBackups | undefined;
 }
 
 /** After a stop was requested, calls in flight may take this long to finish. */
@@ -120,7 +120,7 @@ export async function runServe(settings: ServeSettings, hooks: ServeHooks): Prom
     fields: { cluster: clusterId, member: memberId },
   });
   const clusterClock = new ClusterClock(systemClock);
-  const running = new RunningNode(settings, logger, clusterClock, hooks.whileLeading);
+  const running = new RunningNode(settings, logger, clusterClock, hooks.backups);
   // The timers of the clock do not keep the process alive. Once the listeners are closed, Node would end the process with status 13
   // while the node still waits for its last calls.
   const alive = setInterval(() => undefined, HOUR_MS);
@@ -146,7 +146,7 @@ class RunningNode {
   readonly #settings: ServeSettings;
   readonly #logger: ProcessLogger;
   readonly #clusterClock: ClusterClock;
-  readonly #whileLeading: ServeHooks['whileLeading'];
+  readonly #backups: ScheduledBackups | undefined;
   #tracing: Tracing | undefined;
   #store: ObjectStore | undefined;
   #storage: NodeStorage | undefined;
@@ -166,12 +166,12 @@ class RunningNode {
     settings: ServeSettings,
     logger: ProcessLogger,
     clusterClock: ClusterClock,
-    whileLeading: ServeHooks['whileLeading'],
+    backups: ScheduledBackups | undefined,
   ) {
     this.#settings = settings;
     this.#logger = logger;
     this.#clusterClock = clusterClock;
-    this.#whileLeading = whileLeading;
+    this.#backups = backups;
   }
 
   /** The mirrored journal is the first feature after the last release. */
@@ -274,29 +274,35 @@ class RunningNode {
       purgeStatus: () => this.#purgeStatus(),
       startService: (cluster, signal) => {
         const { purge: options } = settings;
-        const purger = startPurger({
-          cluster,
-          store,
-          clock: this.#clusterClock,
-          committedAheadMs: () => this.#clusterClock.committedAheadMs,
-          random: systemRandom,
-          logger,
-          options,
-          signal,
-          metrics: metrics.purge,
-          tracer,
-          sweepAfterMs: settings.sweepAfterMs,
-          recreatedPolicy: settings.recreatedPolicy,
-          takeOverBucketFrom: settings.takeOverBucketFrom,
-          bucketReplaces: settings.bucketReplaces,
-        });
-        this.#purger = purger;
-        const other = this.#whileLeading?.(
+        const backups = this.#backups?.whileLeading(
           { cluster: node.cluster, clock: this.#clusterClock, logger, backupMetrics: metrics.backups },
+          cluster,
           signal,
         );
+        const purge = async (): Promise<void> => {
+          this.#purger = undefined;
+          if (backups !== undefined) await backups.checked;
+          if (signal.aborted) return;
+          this.#purger = startPurger({
+            cluster,
+            store,
+            clock: this.#clusterClock,
+            committedAheadMs: () => this.#clusterClock.committedAheadMs,
+            random: systemRandom,
+            logger,
+            options,
+            signal,
+            metrics: metrics.purge,
+            tracer,
+            sweepAfterMs: settings.sweepAfterMs,
+            recreatedPolicy: settings.recreatedPolicy,
+            takeOverBucketFrom: settings.takeOverBucketFrom,
+            bucketReplaces: settings.bucketReplaces,
+          });
+          await this.#purger.done;
+        };
         return {
-          done: Promise.all([purger.done, scans.run(node, cluster, signal), other]).then(() => undefined),
+          done: Promise.all([purge(), scans.run(node, cluster, signal), backups?.done]).then(() => undefined),
         };
       },
       fatal: (error) => {
@@ -319,6 +325,7 @@ class RunningNode {
       metrics: metrics.requests,
       defaultGracePeriodMs: settings.defaultGracePeriodMs,
       connectionsMax: shares.grpc,
+      backupTo: this.#backups?.description ?? 'off',
       audits: { store, budget, random: systemRandom, metrics: metrics.audit },
       scans: () => scans.current,
       extraServices: [{ definition: raftServiceDefinition, implementation: transport.service }],

@@ -48,6 +48,8 @@ export const LOG_EVENTS = {
   'snapshot.failed': 'a follower could not be given a snapshot; it is sent again',
   'backup.saved': 'a scheduled backup is complete',
   'backup.kept': "an old backup is not removed: it is another cluster's, is damaged, or cannot be read",
+  'backup.newer':
+    'a backup of this cluster is newer than its catalog: the backup is kept, and purges are paused',
   'backup.failed': 'a scheduled backup failed and is repeated',
   'scan.begun': 'the leader scans the bucket; `isResumed` says whether it continues an interrupted scan',
   'scan.finished': 'a scan is complete',

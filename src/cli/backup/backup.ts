@@ -160,7 +160,8 @@ async function* interruptible<T>(source: AsyncIterable<T>, interrupt: AbortSigna
 async function save(io: CliIo, file: string, output: OutputFormat, frames: Frames): Promise<void> {
   const { BackupVerifier } = await import('../../backup/backup-verifier.js');
   const { encodeBackup } = await import('../../backup/backup-file.js');
-  const verifier = new BackupVerifier();
+  // A nightly job on a machine that was not upgraded must still save a newer cluster.
+  const verifier = new BackupVerifier({ mayBeNewer: true });
   let note = '';
   await withStepProgress(io, { name: 'saving' }, async (report) => {
     const encoded = reported(encodeBackup(frames, verifier), () =>
@@ -177,6 +178,11 @@ async function save(io: CliIo, file: string, output: OutputFormat, frames: Frame
     });
   });
   if (note !== '') io.stderr(`note: ${printable(note)}\n`);
+  if (verifier.undecodable !== undefined)
+    io.stderr(
+      `note: the backup is complete and its checksums match, but this program cannot read its records (${printable(verifier.undecodable)}). ` +
+        "Use the cluster's version of Sexton to verify or restore it\n",
+    );
   const print = file === STDOUT ? io.stderr : io.stdout;
   print(described(verifier.summary, output));
 }
@@ -218,7 +224,7 @@ function described(summary: BackupSummary, output: OutputFormat): string {
     ['cluster', clusterId],
     ['created', time(createTimeMs)],
     ['revision', String(revision)],
-    ['streams', streams.join(', ')],
+    ['streams', streams.join(', ') || 'unknown'],
     ['content', `${count(recordCount)} records, ${bytes(byteCount)}`],
     ['sha256', sha256],
   ]);

@@ -87,7 +87,8 @@ Revisions continue after ${revision}. Purges are paused.
    Or with flags:
      sexton serve --cluster-id ${clusterId} --member-id ${memberId} --data-dir ${quoted(directory)} --members ${list} --take-over-bucket-from ${old}
 4. Repeat what was done after the backup. Undeletes, holds, pauses and changes of the policy are lost, and so are deletes.
-   The access logs of the old nodes list them. Compare with 'sexton stream list --all' and 'sexton policy get'.
+   The access logs of the old nodes list them; also read the rotated files, such as access.log.1.
+   Compare with 'sexton stream list --all' and 'sexton policy get'.
 5. Add the streams that were created after the backup. 'sexton adopt --all' shows them.
 6. Allow purges again. The command shows what is due at once:
      sexton purge resume --all

@@ -47,8 +47,8 @@ export const serveCommand = localCommand({
     const settings = serveSettings(flags);
     // Loaded here, so that client commands load neither the database nor the object store SDK.
     const { runServe } = await import('../../server/serve.js');
-    const whileLeading = await scheduledBackups(flags, io.env);
-    const status = await runServe(settings, { stop: io.interrupt, env: io.env, whileLeading });
+    const backups = await scheduledBackups(flags, io.env);
+    const status = await runServe(settings, { stop: io.interrupt, env: io.env, backups });
     const next = nextForNode(status, settings.dataDirectory);
     if (next !== undefined) io.stderr(`Next: ${next}\n`);
     return status;
@@ -59,7 +59,7 @@ export const serveCommand = localCommand({
 async function scheduledBackups(
   { backupTo: location, backupEvery: everyMs, backupKeep: keepCount }: ServeFlags,
   env: CliIo['env'],
-): Promise<ServeHooks['whileLeading']> {
+): Promise<ServeHooks['backups']> {
   if (location === undefined) return undefined;
   const { openScheduledBackups } = await import('../../backup/leader-backups.js');
   return openScheduledBackups({ location, everyMs, keepCount }, env);

@@ -4,9 +4,9 @@
  */
 import { encodeBackup } from '../../../src/backup/backup-file.js';
 import { backupFrames } from '../../../src/backup/backup-frames.js';
+import { backupName } from '../../../src/backup/backup-names.js';
 import type { BackupPlace } from '../../../src/backup/backup-place.js';
 import { backUpWhileLeading } from '../../../src/backup/leader-backups.js';
-import { backupName } from '../../../src/backup/schedule.js';
 import { encodeEnvelope } from '../../../src/catalog/codec.js';
 import { readMeta } from '../../../src/catalog/queries.js';
 import { CHAIN_ORIGIN } from '../../../src/storage/log/chain.js';
@@ -61,7 +61,13 @@ export class SimulatedBackups {
     const { random, count } = this.#deps;
     const backupMetrics = { saved: () => count('backups saved'), failed: () => count('backups failed') };
     const place = this.#placeFor(node.caller, owner);
-    return backUpWhileLeading({ ...node, backupMetrics }, { ...this.#schedule, place, random }, leading);
+    // The check for newer backups has unit tests. Without it, the purger's own rules must save a member that was rolled back.
+    const newer = { check: () => Promise.resolve(), keeps: () => false };
+    return backUpWhileLeading(
+      { ...node, backupMetrics },
+      { ...this.#schedule, place, newer, random },
+      leading,
+    );
   }
 
   #placeFor(caller: Caller, owner: CommittedLog): BackupPlace {

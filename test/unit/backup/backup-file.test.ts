@@ -1,12 +1,18 @@
 /** A damaged backup is recognised, whichever byte is wrong, and a failed save leaves nothing behind. */
 import { createReadStream } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { decodeBackup, encodeBackup } from '../../../src/backup/backup-file.js';
+import { backupFrames } from '../../../src/backup/backup-frames.js';
 import { saveFile } from '../../../src/backup/backup-place.js';
 import { BackupVerifier } from '../../../src/backup/backup-verifier.js';
 import { verifyBackup } from '../../../src/backup/restore.js';
+import { META_KEY } from '../../../src/catalog/keys.js';
 import { clusterServiceDefinition } from '../../../src/rpc/proto.js';
+import { CHAIN_ORIGIN } from '../../../src/storage/log/chain.js';
+import { encodeChunk } from '../../../src/storage/snapshot/chunk.js';
 import { create, markDeleted } from '../catalog/support/memory-catalog.js';
 import { backupFixture, type BackupFixture, CREATED_MS, fileAt } from './support.js';
 
@@ -111,6 +117,43 @@ function framesOf(file: Buffer): Buffer[] {
   }
   return frames;
 }
+
+describe('the save of a newer cluster', () => {
+  /** The frames of a catalog whose meta record has format version 99. */
+  function frames() {
+    const records = [[META_KEY, Uint8Array.of(99, 1, 2, 3)]] as const;
+    const chunks = Readable.from([
+      encodeChunk({ snapshotIndex: 1, sequence: 0, content: { kind: 'records', records } }),
+      encodeChunk({ snapshotIndex: 1, sequence: 1, content: { kind: 'end', recordCount: 1 } }),
+    ]);
+    const meta = { index: 1, term: 1, configuration: { voters: [], learners: [] } };
+    const snapshot = {
+      header: { meta, chain: CHAIN_ORIGIN },
+      catalog: new Map<Uint8Array, Uint8Array>(),
+      approximateSizeBytes: 0,
+      chunks,
+    };
+    return backupFrames(snapshot, { clusterId: 'newer', createTimeMs: 0 });
+  }
+
+  it('keeps records that this program cannot decode, which a verification then refuses', async () => {
+    const verifier = new BackupVerifier({ mayBeNewer: true });
+    const saved = await buffer(encodeBackup(frames(), verifier));
+    expect(verifier.summary).toMatchObject({ clusterId: 'newer', recordCount: 1 });
+    expect(verifier.undecodable).toContain('99');
+    expect(verifier.recordsLeft).toBe(0);
+    expect(await verdictOn(saved)).toContain('use a newer version');
+  });
+
+  it('still compares the content with the trailer', async () => {
+    async function* damaged() {
+      for await (const frame of frames())
+        yield frame.trailer ? { trailer: { ...frame.trailer, sha256: Buffer.alloc(32) } } : frame;
+    }
+    const saving = buffer(encodeBackup(damaged(), new BackupVerifier({ mayBeNewer: true })));
+    await expect(saving).rejects.toThrow('does not match its trailer');
+  });
+});
 
 describe('a save that fails', () => {
   it('keeps the earlier file, and leaves no other', async () => {

@@ -1,8 +1,14 @@
 /** The leader makes backups at regular times, and keeps the newest. */
 import { readFile } from 'node:fs/promises';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { backupName, backupsOf } from '../../../src/backup/backup-names.js';
 import type { BackupPlace } from '../../../src/backup/backup-place.js';
-import { backupName, backupsOf, runBackupSchedule, runRecentBackups } from '../../../src/backup/schedule.js';
+import { NewerBackups } from '../../../src/backup/newer-backups.js';
+import {
+  type BackupScheduleDeps,
+  runBackupSchedule,
+  runRecentBackups,
+} from '../../../src/backup/schedule.js';
 import { CAUTIOUS_KEYS } from '../../../src/bucket-layout/default-layout.js';
 import { foreignSignOf } from '../../../src/bucket-layout/foreign-data.js';
 import { silentLogger } from '../../../src/shared/logger.js';
@@ -14,12 +20,25 @@ const HOUR_MS = 3_600_000;
 const UID = 'a'.repeat(32);
 
 /** Real backups. */
-let content: Record<'own' | 'foreign', Buffer>;
+let content: Record<'own' | 'foreign' | 'newer' | 'newerForeign', Buffer>;
 beforeAll(async () => {
   const fixture = await backupFixture();
   const backupOf = async (clusterUid: string) =>
     readFile(await fixture.backup(clusterUid, [{ kind: 'assignClusterUid', clusterUid }]));
-  content = { own: await backupOf(UID), foreign: await backupOf('b'.repeat(32)) };
+  const later = async (clusterUid: string) =>
+    readFile(
+      await fixture.backup(`later-${clusterUid}`, [
+        { kind: 'assignClusterUid', clusterUid },
+        { kind: 'createStream', tenant: '', name: 'web', prefix: undefined, labels: [] },
+      ]),
+    );
+  const other = 'b'.repeat(32);
+  content = {
+    own: await backupOf(UID),
+    foreign: await backupOf(other),
+    newer: await later(UID),
+    newerForeign: await later(other),
+  };
   await fixture.remove();
 });
 
@@ -78,7 +97,9 @@ async function* backup(): AsyncGenerator<Uint8Array> {
   yield await Promise.resolve(Buffer.from('content'));
 }
 
-function lead(run = runBackupSchedule): void {
+const NO_CHECK: BackupScheduleDeps['newer'] = { check: () => Promise.resolve(), keeps: () => false };
+
+function lead(run = runBackupSchedule, newer = NO_CHECK): void {
   const metrics = {
     saved: () => undefined,
     failed: () => {
@@ -89,6 +110,7 @@ function lead(run = runBackupSchedule): void {
     run(
       {
         ...{ clusterId: 'logs', place, everyMs: HOUR_MS, keepCount: 3, backup, clock, metrics },
+        newer,
         random: { next: () => 0 },
         clusterUid: () => clusterUid,
         isPaused: () => Promise.resolve(isPaused),
@@ -236,4 +258,85 @@ it('a name says when the backup began, and others are not taken for backups', ()
   expect(
     backupsOf('logs', [name, `${name}.partial-1`, 'logs-x.backup', 'logs-20261399T041559Z.backup']),
   ).toEqual([{ name, atMs: Date.UTC(2026, 11, 21, 4, 15, 59) }]);
+});
+
+describe('a backup that is newer than the catalog', () => {
+  const OLD = 'logs-20200101T000000Z.backup';
+  let pauses: string[];
+  let isDeposed: boolean;
+  beforeEach(() => {
+    pauses = [];
+    isDeposed = false;
+    names = [OLD];
+    others.set(OLD, content.newer);
+  });
+
+  /** The check of a new leader. The newer backups have revision 2. */
+  const checkAt = (revision: number): NewerBackups =>
+    new NewerBackups({
+      ...{ place, clusterId: 'logs', clusterUid, revision, logger: silentLogger },
+      pausePurges: (reason) =>
+        isDeposed ? Promise.reject(new Error('not the leader')) : Promise.resolve(pauses.push(reason)),
+    });
+  const hours = async (count: number): Promise<void> => {
+    for (let hour = 0; hour < count; hour++) await after(HOUR_MS);
+  };
+
+  it('pauses purges once, and later leaders keep it, also after the catalog has passed its revision', async () => {
+    await checkAt(1).check(leading.signal);
+    expect(pauses).toEqual([
+      expect.stringContaining(`the backup ${OLD} has revision 2, but the catalog had only reached 1`),
+    ]);
+    await checkAt(1).check(leading.signal);
+    lead(runBackupSchedule, checkAt(9));
+    await hours(6);
+    expect(pauses).toHaveLength(1);
+    expect(backupsOf('logs', names)).toHaveLength(4);
+    expect(names).toContain(OLD);
+  });
+
+  it('is also found among the backups of recent changes', async () => {
+    names = ['logs-20200101T000000Z.recent.backup'];
+    others.set(names[0]!, content.newer);
+    await checkAt(1).check(leading.signal);
+    expect(pauses).toHaveLength(1);
+  });
+
+  it.each([
+    ['has the revision of the catalog', 2, () => content.newer],
+    ['belongs to another cluster with this name', 1, () => content.newerForeign],
+    ['is damaged', 1, () => content.newer.subarray(0, -1)],
+  ])('is not assumed if the backup %s', async (_, revision, bytes) => {
+    others.set(OLD, bytes());
+    await checkAt(revision).check(leading.signal);
+    expect({ pauses, names }).toEqual({ pauses: [], names: [OLD] });
+  });
+
+  it('is not marked by a deposed leader, whose successor may have saved it', async () => {
+    isDeposed = true;
+    await expect(checkAt(1).check(leading.signal)).rejects.toThrow('not the leader');
+    expect(names).toEqual([OLD]);
+  });
+
+  it('stays while it cannot be read, does not stop new backups, and is found later', async () => {
+    others.set(OLD, new Error('slow down'));
+    lead(runBackupSchedule, checkAt(1));
+    await hours(5);
+    expect({ pauses, failures, count: names.length }).toEqual({ pauses: [], failures: 0, count: 4 });
+    others.set(OLD, content.newer);
+    await hours(2);
+    expect(pauses).toHaveLength(1);
+    expect(names).toContain(OLD);
+  });
+
+  it('is not replaced when the clock repeats its time', async () => {
+    const name = backupName('logs', clock.wallMs(), '.recent.backup');
+    const later = backupName('logs', clock.wallMs() + 30_000, '.recent.backup');
+    names = [name, later];
+    for (const each of names) others.set(each, content.newer);
+    lead((deps, signal) => runRecentBackups(deps, () => Promise.resolve(1), signal), checkAt(1));
+    await after(30_000);
+    expect(failures).toBe(1);
+    expect(names.filter((each) => each === later)).toHaveLength(1);
+  });
 });

@@ -1,0 +1,36 @@
+/** The names of scheduled backups. */
+
+/** `20261221T041500Z` */
+const TIME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
+export const SUFFIX = '.backup';
+export const RECENT_SUFFIX = '.recent.backup';
+
+/** `CLUSTER-20261221T041500Z.backup`, in UTC. */
+export function backupName(clusterId: string, atMs: number, suffix = SUFFIX): string {
+  const time = new Date(atMs).toISOString().replace(/\.\d+/, '').replaceAll(/[-:]/g, '');
+  return `${clusterId}-${time}${suffix}`;
+}
+
+/** The scheduled backups under this cluster's name, oldest first. Everything else in the place is left alone. */
+export function backupsOf(
+  clusterId: string,
+  names: readonly string[],
+  suffix = SUFFIX,
+): readonly { readonly name: string; readonly atMs: number }[] {
+  const start = `${clusterId}-`;
+  return names
+    .flatMap((name) => {
+      if (!name.startsWith(start) || !name.endsWith(suffix)) return [];
+      const time = TIME.exec(name.slice(start.length, -suffix.length));
+      const atMs = time === null ? NaN : Date.parse(time[0].replace(TIME, '$1-$2-$3T$4:$5:$6Z'));
+      return Number.isNaN(atMs) ? [] : [{ name, atMs }];
+    })
+    .sort((a, b) => a.atMs - b.atMs);
+}
+
+/** The names of both kinds: the regular backups, and those of recent changes. */
+export function scheduledBackupsOf(clusterId: string, names: readonly string[]): readonly string[] {
+  return [SUFFIX, RECENT_SUFFIX].flatMap((suffix) =>
+    backupsOf(clusterId, names, suffix).map(({ name }) => name),
+  );
+}
