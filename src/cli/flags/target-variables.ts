@@ -104,6 +104,8 @@ function problemOf(command: Command, path: string, env: NodeJS.ProcessEnv): stri
   // SEXTON_ALL also belongs to `stream list`, and a resume cannot be undone.
   if (path === 'purge resume' && isInherited('--all'))
     return 'SEXTON_ALL does not resume the purges of the whole cluster: name a stream, or write --all';
+  // A pause destroys nothing, and in an emergency no variable may stand in its way.
+  if (path === 'purge pause') return undefined;
   const [ignored] = [
     ['--tenant', 'SEXTON_TENANT'],
     ['--name-prefix', 'SEXTON_NAME_PREFIX'],

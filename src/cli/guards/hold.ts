@@ -8,6 +8,7 @@ import { flag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { MAY_BE_EMPTIED, mayBeEmptied } from '../purges/standalone.js';
 import { printChange } from '../streams/other-incarnations.js';
+import { releaseHolds } from '../streams/release-holds.js';
 import { selectedStream, incarnationFlag } from '../streams/selection.js';
 import { bytes, counted, qualifiedName } from '../terminal/format.js';
 
@@ -42,9 +43,13 @@ export const holdCommand = clientCommand({
 export const releaseCommand = clientCommand({
   name: 'release <stream>',
   description: 'end the hold of a stream; for admins',
-  flags: [incarnationFlag(), REQUEST_ID, VALIDATE_ONLY],
+  flags: [
+    incarnationFlag('all that are held, if one principal has held them for one reason'),
+    REQUEST_ID,
+    VALIDATE_ONLY,
+  ],
   run: async (io, flags, client, name: string) => {
-    const stream = await client.guards.release(selectedStream(name, flags), writeOptions(flags));
+    const stream = await releaseHolds(client, selectedStream(name, flags), writeOptions(flags));
     await printChange(io, flags, client, stream);
   },
 });

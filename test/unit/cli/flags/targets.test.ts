@@ -119,6 +119,15 @@ describe('a variable', () => {
     for (const tenant of ['', 'acme']) node.apply(create('web', { tenant }));
   });
 
+  it.each(['SEXTON_TENANT', 'SEXTON_NAME_PREFIX'])(
+    '%s does not stop the pause of all purges',
+    async (variable) => {
+      const { status, stdout, stderr } = await sexton('purge pause --all', { [variable]: 'acme' });
+      expect(status).toBe(0);
+      expect(stdout + stderr).toContain('purges of the cluster are paused');
+    },
+  );
+
   it.each([
     ['SEXTON_TENANT=acme', 'stream delete web'],
     ['SEXTON_TENANT=acme', 'stream create api'],
@@ -128,7 +137,7 @@ describe('a variable', () => {
     ['SEXTON_TENANT=acme', 'adopt --all --as deleted --yes'],
     ['SEXTON_TENANT=acme', 'check --repair --yes'],
     ['SEXTON_NAME_PREFIX=test-', 'stream delete web'],
-    ['SEXTON_NAME_PREFIX=test-', 'purge pause --all'],
+    ['SEXTON_NAME_PREFIX=test-', 'purge resume --all'],
     ['SEXTON_DELETED_BY=ci', 'stream undelete web'],
     ['SEXTON_SINCE=2h', 'stream undelete web'],
     ['SEXTON_ALL=true', 'purge approve web'],
