@@ -371,7 +371,8 @@ groups:
           summary: 'Streams of {{ $labels.job }} were deleted with less than the default grace period'
           description: >-
             `sexton status` names who deleted them, and when the next purge begins. If that was not intended, revoke the
-            token and run `sexton stream undelete --deleted-by NAME`. Otherwise `sexton purge approve NAME` ends the alert.
+            token, find the streams with `sexton stream list --state deleted`, and run `sexton stream undelete NAME` for each.
+            Otherwise `sexton purge approve NAME` ends the alert.
 
       - alert: SextonPurgeBlocked
         expr: max by (job, namespace) (sexton_alarms{kind="purge_blocked"}) > 0

@@ -7,8 +7,12 @@ type Advice = readonly [whatToDo: string, next: NextCommand];
 
 const SESSIONS = 'sexton session list';
 
+// By name, because --deleted-by would also bring back everything that the principal has deleted on purpose.
+const UNDELETE = "run 'sexton stream undelete NAME' for each stream that was deleted by mistake";
+const DELETED: NextCommand = 'sexton stream list --state deleted';
+
 /** The most serious alarm comes first. */
-const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string, undelete: string) => Advice>> = {
+const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   COMMITTED_ENTRIES_LOST: (member) => [
     `keep the data directory of ${member}, do not replace it, and leave purges paused`,
     PURGES,
@@ -31,12 +35,12 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string, undelete: string
     `repeat the undeletes, holds, pauses and policy changes from after the backup, then run 'sexton purge resume --all'`,
     'sexton stream list --all',
   ],
-  PURGES_AWAIT_APPROVAL: (_member, undelete) => [
-    `run '${undelete}', or have an admin run 'sexton purge approve --all'`,
+  PURGES_AWAIT_APPROVAL: () => [
+    `${UNDELETE}, and have an admin run 'sexton purge approve NAME' for the others`,
     'sexton stream list --awaits-approval',
   ],
-  GRACE_PERIOD_RAISED: (_member, undelete) => [`if the deletes were not meant, run '${undelete}'`, PURGES],
-  GRACE_PERIOD_SHORT: (_member, undelete) => [`if the deletes were not meant, run '${undelete}'`, PURGES],
+  GRACE_PERIOD_RAISED: () => [UNDELETE, DELETED],
+  GRACE_PERIOD_SHORT: () => [UNDELETE, DELETED],
   PURGE_BLOCKED: () => [
     `remove the cause, then run 'sexton purge retry NAME'`,
     'sexton purge list --phase BLOCKED',
@@ -89,12 +93,8 @@ export function worstFirst(alarms: readonly Alarm[]): readonly Alarm[] {
 
 export function adviceFor({ kind, memberId, message }: Alarm): Advice {
   const member = memberId === 0 ? 'the object store' : `member ${memberId}`;
-  // Without access control there is no name to put in.
-  const undelete = /\(\d+ deleted by unnamed callers\)/.test(message)
-    ? 'sexton stream undelete --deleted-by='
-    : 'sexton stream undelete --deleted-by NAME';
   return Object.hasOwn(ALARM_ADVICE, kind)
-    ? ALARM_ADVICE[kind as AlarmKind](member, undelete)
+    ? ALARM_ADVICE[kind as AlarmKind](member)
     : [`${message}; a newer version of this command has advice for it`, VERSION];
 }
 

@@ -135,6 +135,30 @@ describe('a delete by name prefix', () => {
   });
 });
 
+describe('a release by name', () => {
+  beforeEach(async () => {
+    for (const line of ['delete web', 'create web']) await sexton(`stream ${line}`);
+  });
+
+  it('undoes a hold by name', async () => {
+    await sexton('stream hold web --reason case-7');
+    expect(await sexton('stream release web --dry-run')).toMatchObject({ status: 0 });
+    expect(await listed('--held --all')).toEqual(['web', 'web']);
+    expect(
+      await sexton('stream release web --request-id 6f1c2a34-9b7d-4e15-8a20-3c5d7e9f0b12'),
+    ).toMatchObject({ status: 0 });
+    expect(await listed('--held --all')).toEqual([]);
+  });
+
+  it('releases nothing if the holds have different reasons', async () => {
+    const incarnation = readCurrent(world.node.catalog, '', 'web')?.incarnation;
+    await sexton(`stream hold web --incarnation ${incarnation} --reason case-6`);
+    await sexton('stream hold web --reason case-7');
+    expect(await sexton('stream release web')).toMatchObject({ status: 4 });
+    expect(await listed('--held --all')).toEqual(['web', 'web']);
+  });
+});
+
 it('an undelete of many holds a stream whose name is in use again', async () => {
   await sexton('stream delete --name-prefix test- --yes');
   await sexton('stream create test-a');
@@ -199,14 +223,15 @@ it('status says what is destroyed next, when, and on whose order', async () => {
   expect(await line()).toMatch(/^none; every deleted stream is held/);
 });
 
-it.each([
-  ['', '--deleted-by='],
-  ['bob', '--deleted-by NAME'],
-])('the advice for deletes by %j has %s', (principal, flag) => {
-  const [alarm] = guardAlarms(readGuards(world.node.catalog), [{ principal, streams: 2 }]);
-  const [whatToDo] = adviceFor({ ...alarm!, memberId: 0, raiseTimeMs: 0 });
-  expect(whatToDo).toContain(`'sexton stream undelete ${flag}'`);
-});
+it.each(['', 'bob'])(
+  'the advice for deletes by %j undeletes no stream that the alarm is not about',
+  (principal) => {
+    const [alarm] = guardAlarms(readGuards(world.node.catalog), [{ principal, streams: 2 }]);
+    const [whatToDo, next] = adviceFor({ ...alarm!, memberId: 0, raiseTimeMs: 0 });
+    expect(whatToDo).toContain("'sexton stream undelete NAME'");
+    expect(next).toBe('sexton stream list --state deleted');
+  },
+);
 
 it('purge approve lets the purges begin that wait for it', async () => {
   await sexton('policy set --max-purges-per-hour 0');
