@@ -2,7 +2,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { SextonClient } from '../../../src/client/index.js';
@@ -15,6 +16,13 @@ import { USER } from '../../support/parseable/parseable-model.js';
 import { collect, PROGRAM, runProgram, scratchDirectory } from './processes.js';
 
 const PATIENCE = { timeout: 90_000 };
+
+it('answers a Node that is too old with one sentence', async () => {
+  const NODE_OPTIONS = '--import=data:text/javascript,delete(process.getBuiltinModule)';
+  const { code, stderr } = await runProgram(['parseable', 'run'], { NODE_OPTIONS });
+  expect(code).toBe(EXIT_STATUS.CONFIG);
+  expect(stderr).toMatch(/^error: Sexton needs Node 20\.19 [^\n]*\n$/);
+});
 
 it('sets up once, only for the right login and store, and leaves no process behind', async () => {
   const directory = await scratchDirectory();
@@ -61,7 +69,7 @@ it('sets up once, only for the right login and store, and leaves no process behi
   const refused = await runProgram(args, env);
   expect(refused.code).toBe(EXIT_STATUS.INVALID_INPUT);
   expect(refused.stderr).toContain('names another deployment');
-  expect(existsSync(join(store, '.parseable/.sexton'))).toBe(false);
+  expect(await readdir(join(store, '.parseable'))).toEqual(['.parseable.json']);
 
   await deploy(parseable.deploymentId);
   const first = await start();
@@ -83,7 +91,12 @@ it('sets up once, only for the right login and store, and leaves no process behi
   expect(output).not.toContain(USER.password);
 
   await put('api/.stream/.stream.json', OLD_STREAM_JSON);
-  const second = await start();
+  const occupant = createServer((socket) => socket.destroy()).listen(grpcPort, '127.0.0.1');
+  await once(occupant, 'listening');
+  const second = await start('the member cannot listen');
+  await expect.poll(() => output, PATIENCE).toContain('"kind":"gateway"');
+  occupant.close();
+  await expect.poll(() => output, PATIENCE).toContain('Sexton is running');
   expect(await names()).toEqual(['web']);
   expect((await client.guards.getPolicy()).policy).toBeUndefined();
   second.kill('SIGTERM');

@@ -1,0 +1,25 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { clusterIdOf, memberDirectoryIn, moveAdvice } from '../../../../src/parseable/run/data-directory.js';
+
+it('names another directory only if it has the catalog of this cluster', async () => {
+  const root = mkdtempSync(join(tmpdir(), 'sexton-run-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const make = async (name: string, clusterId: string, hasCatalog: boolean): Promise<string> => {
+    const directory = join(root, name);
+    await clusterIdOf(directory, clusterId);
+    mkdirSync(memberDirectoryIn(directory));
+    if (hasCatalog) writeFileSync(join(memberDirectoryIn(directory), 'identity'), '');
+    return directory;
+  };
+  const wrong = [
+    join(root, 'absent'),
+    await make('foreign', 'other', true),
+    await make('emptied', 'ours', false),
+  ];
+  const right = await make('trial', 'ours', true);
+  expect(await moveAdvice('/new', 'ours', wrong)).toContain('mv OLD/* ');
+  expect(await moveAdvice('/new', 'ours', [...wrong, right])).toContain(`The catalog is in ${right}.`);
+});
