@@ -74,7 +74,7 @@ export const LOG_EVENTS = {
   'request.error': 'an unexpected error in a call; `errorId` is in the answer to the caller',
   'tracing.failed': 'spans cannot be sent',
   'parseable.node_up': 'a Parseable node answers',
-  'parseable.node_down': 'a Parseable node does not answer',
+  'parseable.node_down': 'a Parseable node does not answer, or the helper cannot use it',
   'parseable.version_untested': 'a Parseable node runs a version that Sexton was not tested with',
   'parseable.session_expired':
     'the lease for a Parseable node was not renewed in time; purges did not wait for it',

@@ -1,6 +1,5 @@
 /** `sexton parseable ...`: keeps the nodes of a Parseable deployment in step with the catalog. */
 import type { Session, SextonClient } from '../../client/index.js';
-import { SESSION_TTL_MS_MIN } from '../../catalog/limits.js';
 import { unlessEmpty } from '../../shared/absent.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { holderOf } from '../../shared/session-holders.js';
@@ -50,6 +49,9 @@ Examples:
   sexton parseable sync --standalone-node logs:8000
   sexton parseable sync --discover https://query-1:8000 --ca-file /etc/ssl/logs-ca.pem -o json`;
 
+/** The server's limit. */
+const SESSION_TTL_MS_MIN = 5_000;
+
 const SYNC_FLAGS = [
   ...CLIENT_FLAGS,
   nodesFlag('--ingest-node <urls>', 'ingest nodes, separated by commas; may be repeated'),
@@ -77,7 +79,7 @@ const SYNC_FLAGS = [
     '--session-ttl <duration>',
     'how long purges wait for this helper after it has stopped',
     '1h',
-    5_000,
+    SESSION_TTL_MS_MIN,
     HOUR_MS,
   ),
   durationFlag(

@@ -150,16 +150,14 @@ export class NodeWorker {
   status(): WorkerStatus {
     const { node, clock } = this.#deps;
     this.#plan.advance(clock.monotonicMs());
-    const { pending, settling, takenUp, missed, heldAgain, failing } = this.#plan.counts();
+    const { missed, heldAgain, failing, ...counts } = this.#plan.counts();
     const restMs = this.#restUntilMs - clock.monotonicMs();
     const stuck = failing.length === 0 || this.#state !== 'UP' ? '' : ` (${failing.join(', ')})`;
     return {
       node: node.url,
       kind: node.kind,
       state: this.#state,
-      pending,
-      settling,
-      takenUp,
+      ...counts,
       acknowledgedTotal: this.#acknowledged,
       heldAgainTotal: heldAgain,
       missedTotal: missed,

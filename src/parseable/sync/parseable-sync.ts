@@ -223,7 +223,8 @@ export class ParseableSync {
         if (item.first) this.#beginListing();
         for (const stream of item.streams) this.#onStep(stepOf(stream), item.clusterTimeMs);
         if (!item.last) return;
-        this.#endListing();
+        this.#comparison?.diff.endListing();
+        this.#each(({ worker }) => worker.endListing());
         this.#onRevision(item.revision);
     }
   }
@@ -234,11 +235,6 @@ export class ParseableSync {
       member.isListed = true;
       member.worker.beginListing();
     });
-  }
-
-  #endListing(): void {
-    this.#comparison?.diff.endListing();
-    this.#each(({ worker }) => worker.endListing());
   }
 
   #onRevision(revision: number): void {

@@ -557,6 +557,34 @@ tests:
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonIngestNodeDown", severity="warning", job="logs"}
             value: 1
+  - name: the helper is gone
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="helper_gone", member="0"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 6m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 7m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonHelperOrGatewayGone", severity="warning", job="logs", kind="helper_gone"}
+            value: 1
+  - name: a purge is overdue
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="purge_overdue", member="0"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 16m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 17m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonPurgeOverdue", severity="warning", job="logs"}
+            value: 1
   - name: clients send to a deleted stream
     interval: 1m
     input_series:

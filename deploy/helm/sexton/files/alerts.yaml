@@ -389,7 +389,7 @@ groups:
         expr: >-
           max by (job, namespace) (sexton_purge_oldest_pending_age_seconds) > 7200
           and on (job, namespace) sum by (job, namespace) (increase(sexton_purge_objects_deleted_total[1h])) == 0
-          unless on (job, namespace) sexton_alarms{kind=~"purge_blocked|purges_stopped|ingest_node_down|clients_still_sending|storage_not_ready|foreign_marker|purges_paused_after_restore|time_unknown"} > 0
+          unless on (job, namespace) sexton_alarms{kind=~"purge_blocked|purges_stopped|ingest_node_down|helper_gone|purge_overdue|clients_still_sending|storage_not_ready|foreign_marker|purges_paused_after_restore|time_unknown"} > 0
         for: 15m
         labels:
           severity: warning
@@ -417,10 +417,31 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Purges of {{ $labels.job }} wait for an ingest node that is down'
+          summary: 'The helper of {{ $labels.job }} cannot use a Parseable node'
           description: >-
-            `sexton status` names the node, and the status of the Parseable helper shows its error. Start the node. Give up
-            one that will not return with `sexton parseable release URL`.
+            `sexton status` names the node and the cause: it is down, refuses the login, or uses another store. Give up a
+            node that will not return with `sexton parseable release URL`.
+
+      - alert: SextonHelperOrGatewayGone
+        expr: max by (job, namespace, kind) (sexton_alarms{kind=~"helper_gone|gateway_gone"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A program beside Parseable does not report to {{ $labels.job }}: {{ $labels.kind }}'
+          description: >-
+            `sexton status` says which one. Start it, or see its log. If the helper runs without a node that was removed
+            for good, run `sexton parseable release URL`.
+
+      - alert: SextonPurgeOverdue
+        expr: max by (job, namespace) (sexton_alarms{kind="purge_overdue"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A purge of {{ $labels.job }} takes much longer than it should'
+          description: >-
+            `sexton status` names the stream and the cause. The purge continues by itself when the cause is removed.
 
       - alert: SextonClientsStillSending
         expr: max by (job, namespace) (sexton_alarms{kind="clients_still_sending"}) > 0
