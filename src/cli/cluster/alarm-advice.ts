@@ -42,7 +42,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   GRACE_PERIOD_RAISED: () => [UNDELETE, DELETED],
   GRACE_PERIOD_SHORT: () => [UNDELETE, DELETED],
   PURGE_BLOCKED: () => [
-    `remove the cause, then run 'sexton purge retry NAME'`,
+    `follow the advice in the alarm, or remove the cause and run 'sexton purge retry NAME'`,
     'sexton purge list --phase BLOCKED',
   ],
   PURGES_STOPPED: () => [
@@ -72,7 +72,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   PURGE_OVERDUE: () => ['remove the cause that the alarm names; the purge then continues by itself', PURGES],
   CLIENTS_STILL_SENDING: () => ['stop the clients of deleted streams', 'sexton purge list --phase DRAINING'],
   STREAM_REBORN: () => [
-    'adopt the streams that you want to keep, and stop the clients of the others',
+    'adopt the objects as the alarm says; then keep that stream, or stop its clients and delete it',
     'sexton purge list --phase DONE',
   ],
   SCAN_FAILING: () => [`remove the cause, then run 'sexton usage --scan'`, CHECK_BUCKET],

@@ -33,8 +33,8 @@ const NEVER_FROM_MS = Date.UTC(9999, 0);
 
 const CAUTION = `Once a purge has begun, the stream cannot be undeleted.
 Beside a standalone Parseable the data is gone within seconds, and a hold or a pause comes too late.
-Stop writers without a session first: the purge does not wait for their uploads. A sweep removes what arrives later,
-unless a new stream has the same prefix by then. Such objects become part of that stream.
+Stop writers without a session first: the purge does not wait for their uploads. A sweep removes a few late uploads,
+and reports larger amounts. If a new stream has the same prefix by then, such objects become part of that stream.
 `;
 
 const HELP = `

@@ -165,7 +165,7 @@ export function purgeSummaryText(purges: PurgeSummary): string {
       ? ` (${count(purges.clientsStillSending)} waiting for clients to stop sending)`
       : '') +
     (purges.sweepsRetrying > 0 ? `, ${count(purges.sweepsRetrying)} sweeps retrying` : '') +
-    (purges.rebornStreams > 0 ? `, ${count(purges.rebornStreams)} purged streams created again` : '');
+    (purges.rebornStreams > 0 ? `, ${count(purges.rebornStreams)} purged streams with new objects` : '');
   if (clusterPaused && (stopReason === undefined || stopReason === 'PAUSED' || stopReason === 'RESTORED')) {
     const stored = since(purges.clusterPause);
     if (pauseReason !== 'RESTORED') return `${counts}; ALL PAUSED${stored}`;

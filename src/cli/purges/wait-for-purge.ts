@@ -33,7 +33,10 @@ export async function waitForPurge(
       if (stream.state === 'ACTIVE')
         throw new SextonError('STREAM_NOT_DELETED', `${qualifiedName(stream)} was undeleted in the meantime`);
       // The wait continues, because Sexton retries. The line is also for a log, which has no line of progress.
-      const { phase, blockedReason = 'UNKNOWN', lastError = '' } = stream.purge ?? {};
+      // Only the list of purges shows that a stream has failed its last look.
+      const isDue = stream.state === 'DELETED' && (stream.purgeAfterMs ?? Infinity) < Date.now() - intervalMs;
+      const status = (isDue ? (await livePurge(client, stream))?.stream : stream)?.purge;
+      const { phase, blockedReason = 'UNKNOWN', lastError = '' } = status ?? {};
       if (phase === 'BLOCKED' && blockedReason !== shownCause) {
         progress.clear();
         io.stderr(`the purge of ${qualifiedName(stream)} is BLOCKED: ${printable(lastError)}\n`);
@@ -70,10 +73,14 @@ function tooLate(stream: Stream, limitMs: number): SextonError {
 const graceText = ({ purgeAfterMs }: Stream): string =>
   `waiting for the end of the grace period at ${time(purgeAfterMs)}`;
 
-async function purgeText(client: PurgeReader, { tenant, incarnation }: Stream): Promise<string> {
+async function livePurge(client: PurgeReader, { tenant, incarnation }: Stream): Promise<Purge | undefined> {
   // The leader lists the purge that has been due the longest first. A page always has those that are running.
   const { purges } = await client.listPurgesPage({ tenant, pageSize: 1_000 });
-  const purge = purges.find(({ stream }) => stream.incarnation === incarnation);
+  return purges.find(({ stream }) => stream.incarnation === incarnation);
+}
+
+async function purgeText(client: PurgeReader, stream: Stream): Promise<string> {
+  const purge = await livePurge(client, stream);
   return purge === undefined ? 'waiting for the purge to begin' : progressText(purge);
 }
 

@@ -42,3 +42,16 @@ it('delete --wait writes the cause of a block once, also without a terminal, and
   });
   expect([purged.state, lines]).toEqual(['PURGED', ['the purge of web is BLOCKED: allow it\n']]);
 });
+
+it('delete --wait says why a stream has failed its last look', async () => {
+  const due = { ...stream('DELETED', { phase: 'WAITING' }), purgeAfterMs: 0 };
+  const live = stream('DELETED', { phase: 'BLOCKED', blockedReason: 'STREAM_REBORN', lastError: 'in use' });
+  const lines: string[] = [];
+  const io = { isErrorTerminal: false, stderr: (text: string) => lines.push(text) };
+  const client = {
+    getStream: () => Promise.resolve({ stream: stream('PURGED', {}) }),
+    listPurgesPage: () => Promise.resolve({ purges: [{ stream: live }] }),
+  };
+  await waitForPurge(io as never, client as never, due as never, { limitMs: 60_000, intervalMs: 1 });
+  expect(lines).toEqual(['the purge of web is BLOCKED: in use\n']);
+});

@@ -248,7 +248,7 @@ describe('purge', () => {
     expect(
       purgeSummaryText({ ...NO_PURGES, draining: 1_200, clientsStillSending: 3, rebornStreams: 2 }),
     ).toBe(
-      '0 running, 0 waiting, 0 retrying, 0 blocked, 1,200 draining (3 waiting for clients to stop sending), 2 purged streams created again',
+      '0 running, 0 waiting, 0 retrying, 0 blocked, 1,200 draining (3 waiting for clients to stop sending), 2 purged streams with new objects',
     );
     expect(purgeSummaryText(NO_PURGES)).toBe('0 running, 0 waiting, 0 retrying, 0 blocked');
   });
