@@ -156,6 +156,6 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'standalone-node-empties-data-of-others': 4,
   'stray-folder-purged-with-a-stream': 13,
   'grace-period-by-one-clock': 7,
-  'late-upload-taken-for-use': 8,
+  'late-upload-taken-for-use': 17,
   'new-events-swept': 6,
 };
