@@ -22,6 +22,7 @@ import type { KeepAliveResponse__Output } from '../../src/generated/sexton/v1/Ke
 import type { WatchStreamsRequest } from '../../src/generated/sexton/v1/WatchStreamsRequest.js';
 import type { WatchStreamsResponse__Output } from '../../src/generated/sexton/v1/WatchStreamsResponse.js';
 import {
+  clusterServiceDefinition,
   ingestServiceDefinition,
   storageServiceDefinition,
   streamServiceDefinition,
@@ -72,6 +73,7 @@ const METHODS = {
   MultiplexCalls: multiplexCallsDefinition,
   ...storageServiceDefinition,
   ...ingestServiceDefinition,
+  ...clusterServiceDefinition,
 } as unknown as Readonly<Record<string, WireMethod>>;
 
 type Answer =

@@ -36,7 +36,7 @@ import type { SimulatedDisk } from './disk.js';
 import { LogMirror } from './log-mirror.js';
 import type { Network } from './network.js';
 import type { Caller } from './object-store-wire.js';
-import type { SimulatedBucket } from './object-store.js';
+import { STORE_LOCATION, type SimulatedBucket } from './object-store.js';
 import { ObservedPurge } from './observed-purge.js';
 import { observeStorage } from './observed-storage.js';
 import type { Checks, ObservedMachine } from './observer.js';
@@ -333,7 +333,7 @@ export class Machine implements ObservedMachine {
         return { done: Promise.all([process.purger.done, other]).then(() => undefined) };
       },
       purgeStatus: () => process.purger?.status() ?? IDLE_PURGES,
-      objectStoreDescription: 'simulated',
+      objectStoreDescription: STORE_LOCATION,
       directory: `/${this.host}`,
       fatal: (error) => this.#ended(process, error),
     });

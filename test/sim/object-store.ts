@@ -33,6 +33,9 @@ export type { BucketCounts, BucketFaults } from './object-store-faults.js';
 export type { DeleteRecord, Removed, UploadRecord } from './object-store-records.js';
 export type { Uploader } from './object-store-uploader.js';
 
+/** What members and nodes of Parseable report as their store. */
+export const STORE_LOCATION = 'simulated';
+
 export interface SimulatedBucketOptions {
   readonly scheduler: Scheduler;
   readonly random: Prng;

@@ -4,7 +4,7 @@
  */
 import type { HttpAnswer, HttpPort, HttpRequest } from '../../../src/parseable/http-call.js';
 import { delay, type Clock } from '../../../src/shared/clock.js';
-import type { SimulatedBucket } from '../object-store.js';
+import { STORE_LOCATION, type SimulatedBucket } from '../object-store.js';
 import { DAY, encodeParquet, encodeStreamJson, parquetKey, streamJsonKey } from '../parseable/layout.js';
 import {
   about,
@@ -143,10 +143,10 @@ export class GuardedParseable {
   #answer({ method, url, headers }: HttpRequest): NodeAnswer {
     const request = { method, path: new URL(url).pathname };
     if (!this.#deps.hasTenants && 'x-p-tenant' in headers)
-      return about('', { ...request, namesTenant: true });
+      return about('', STORE_LOCATION, { ...request, namesTenant: true });
     const user = this.userOf(headers);
     if (user === undefined) return { status: 401, body: 'Unauthorized' };
-    if (request.path === '/api/v1/about') return about('Standalone', request);
+    if (request.path === '/api/v1/about') return about('Standalone', STORE_LOCATION, request);
     if (request.path === LIST_PATH) return this.#list(user);
     const { name = '' } = streamCall(request) ?? {};
     const folder = this.folderOf(user, name);

@@ -158,4 +158,5 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'grace-period-by-one-clock': 7,
   'late-upload-taken-for-use': 17,
   'new-events-swept': 6,
+  'purge-on-a-copy': 10,
 };

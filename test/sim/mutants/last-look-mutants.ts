@@ -52,6 +52,15 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
       replace: 'hasEventTime(relative) && writtenMs',
     },
   ),
+  mutant(
+    'purge-on-a-copy',
+    'A purge begins although a session has reported that its node uses another store.',
+    {
+      file: 'src/purge/streams/scheduler.ts',
+      find: 'this.#env.cluster.sessionObjection(stream)',
+      replace: 'undefined',
+    },
+  ),
   mutant('new-events-swept', 'A sweep deletes events that a node has accepted long after the delete.', {
     file: 'src/purge/sweep/late-objects.ts',
     find: 'hasNewEvents(relative, writtenMs, deleteTimeMs)',

@@ -111,6 +111,7 @@ export class IngestProcess implements NodeProcess {
     if (method === 'GET' && path === '/api/v1/about')
       return about(
         standalone ? 'Standalone' : 'Distributed (Ingest)',
+        this.#deps.store,
         request,
         deletesInBackground ? 'v3.0.0' : undefined,
       );

@@ -35,6 +35,8 @@ export interface ProcessDeps {
   readonly id: string;
   readonly scope: ProcessScope;
   readonly bucket: BucketAccess;
+  /** The location that the node reports for its store. */
+  readonly store: string;
   readonly clock: SimulatedClock;
   readonly random: Prng;
   readonly times: ParseableTimes;
@@ -53,9 +55,14 @@ export const DEPLOYMENT_ID = '01SIMULATEDDEPLOYMENT00000';
 export const LIST_PATH = '/api/v1/logstream';
 const STREAM_PATH = /^\/api\/v1\/logstream\/([^/]+)(?:\/(sync|info))?$/;
 
-export function about(mode: string, { namesTenant }: NodeRequest, version = 'v2.9.5'): NodeAnswer {
+export function about(
+  mode: string,
+  store: string,
+  { namesTenant }: NodeRequest,
+  version = 'v2.9.5',
+): NodeAnswer {
   if (namesTenant === true) return { status: 400, body: 'Unexpected header found- x-p-tenant' };
-  return ok(JSON.stringify({ version, mode, deploymentId: DEPLOYMENT_ID }));
+  return ok(JSON.stringify({ version, mode, deploymentId: DEPLOYMENT_ID, store: { path: store } }));
 }
 
 export function ok(body = ''): NodeAnswer {

@@ -1,6 +1,6 @@
 /** One machine with a Parseable node: a disk, a clock with an error, and at most one process, which may crash and restart. */
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
-import type { SimulatedBucket } from '../object-store.js';
+import { STORE_LOCATION, type SimulatedBucket } from '../object-store.js';
 import type { Prng } from '../prng.js';
 import { ProcessScope } from '../process-scope.js';
 import type { Scheduler } from '../scheduler.js';
@@ -25,6 +25,8 @@ export interface ParseableNodeDeps {
   readonly random: Prng;
   readonly trace: Trace;
   readonly bucket: SimulatedBucket;
+  /** The location that the node reports for its store. Default: that of Sexton's store. */
+  readonly store?: string | undefined;
   readonly times: ParseableTimes;
   readonly incarnations: Incarnations;
   readonly clockErrorMs: number;
@@ -101,6 +103,7 @@ export class ParseableNode {
       id: host,
       scope,
       bucket: access,
+      store: this.#deps.store ?? STORE_LOCATION,
       clock,
       nowMs: () => scheduler.nowMs,
       note: (text) => trace.write(host, text),

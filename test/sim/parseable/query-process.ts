@@ -54,7 +54,8 @@ export class QueryProcess implements NodeProcess {
   async handle(request: NodeRequest): Promise<NodeAnswer> {
     const { method, path, stream } = request;
     if (!this.#isServing) return { status: 503, body: 'starting' };
-    if (method === 'GET' && path === '/api/v1/about') return about('Distributed (Query)', request);
+    if (method === 'GET' && path === '/api/v1/about')
+      return about('Distributed (Query)', this.#deps.store, request);
     if (method === 'GET' && path === '/api/v1/cluster/info') return this.#nodes();
     try {
       if (method === 'POST' && stream !== undefined) return await this.#query(stream);

@@ -30,7 +30,8 @@ export class Site {
   readonly #incarnations = new Incarnations();
   readonly #sender = { host: 'events-1', scope: new ProcessScope('events-1') };
 
-  constructor(stage: Stage, kind: 'standalone' | 'distributed') {
+  /** `store`: the location that the nodes report, if it is not that of Sexton's store. */
+  constructor(stage: Stage, kind: 'standalone' | 'distributed', store?: string) {
     const { scheduler, network, random, trace, loop } = stage;
     this.#stage = stage;
     this.#http = new SimulatedHttp({
@@ -42,7 +43,8 @@ export class Site {
     });
     const isAlone = kind === 'standalone';
     const ingestUrls = isAlone ? [] : ['parse-1', 'parse-2'].map(urlOf);
-    const node = (host: string, role: ParseableKind): ParseableNode => this.#node(host, role, ingestUrls);
+    const node = (host: string, role: ParseableKind): ParseableNode =>
+      this.#node(host, role, ingestUrls, store);
     this.writers = isAlone
       ? [node('parse-1', 'standalone')]
       : [node('parse-1', 'ingest'), node('parse-2', 'ingest')];
@@ -95,7 +97,12 @@ export class Site {
     return this.#incarnations.events.every(({ id }) => visible.has(id));
   }
 
-  #node(host: string, kind: ParseableKind, ingestUrls: readonly string[]): ParseableNode {
+  #node(
+    host: string,
+    kind: ParseableKind,
+    ingestUrls: readonly string[],
+    store: string | undefined,
+  ): ParseableNode {
     const { scheduler, random, trace, bucket } = this.#stage;
     return new ParseableNode({
       host,
@@ -105,6 +112,7 @@ export class Site {
       random: random.fork(host),
       trace,
       bucket,
+      store,
       times: TIMES,
       incarnations: this.#incarnations,
       clockErrorMs: CLOCK_ERROR_MAX_MS,

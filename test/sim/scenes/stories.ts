@@ -21,6 +21,7 @@ export const STORIES: Readonly<Record<string, (stage: Stage) => Promise<void>>> 
   'the clock of the only member jumps ahead': clockAhead,
   'a node uploads its old events during the grace period': (stage) => lateNode(stage, 'grace period'),
   'a node uploads its old events after the purge': (stage) => lateNode(stage, 'purge'),
+  'Sexton runs on a copy of the store': onCopy,
 };
 
 /** Clients keep sending to a deleted stream. In half of the runs Sexton and the helper are stopped meanwhile. */
@@ -121,6 +122,14 @@ async function newEventsAfterPurge(stage: Stage): Promise<void> {
   await stage.wait(SWEEP_AFTER_MS + 20_000);
 }
 
+/** One bucket stands for the original and for its copy. Only the location that the nodes report shows the difference. */
+async function onCopy(stage: Stage): Promise<void> {
+  const { oracle } = await withParseable(stage, stage.random.pick(['standalone', 'distributed']), 'original');
+  oracle.protect('Parseable uses another store');
+  await stage.client.deleteStream({ ...STREAM, gracePeriodMs: stage.random.pick([0, 5_000]) });
+  await oracle.demandBlocked();
+}
+
 /** One member has no other clock to compare its own with, except for that of the store. */
 async function clockAhead(stage: Stage): Promise<void> {
   const { oracle } = await withAnotherWriter(stage);
@@ -166,8 +175,9 @@ async function lateNode(stage: Stage, returnsIn: 'grace period' | 'purge'): Prom
 async function withParseable(
   stage: Stage,
   kind: 'standalone' | 'distributed',
+  store?: string,
 ): Promise<{ readonly site: Site; readonly oracle: SceneOracle }> {
-  const site = new Site(stage, kind);
+  const site = new Site(stage, kind, store);
   await stage.client.createStream({ ...STREAM, prefix: PREFIX });
   site.start();
   for (const node of site.writers) await stage.until(() => site.send(node), `${node.host} to take an event`);
