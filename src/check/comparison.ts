@@ -130,7 +130,7 @@ export class Comparison {
     // Without the policy, a loss cannot be distinguished from retention.
     if (this.#isAbandoned || (this.hasSnapshots && this.#withPolicy === undefined)) return;
     if (!isEmpty) await inventory.judgeSnapshots(this.#options.stream.state === 'ACTIVE');
-    if (inventory.hasLostDays(this.#policies)) {
+    if (inventory.lostDays(this.#policies).length > 0) {
       const latest = await latestPolicy(this.#context, this.#withPolicy);
       if (latest === 'unknown') return;
       this.#latestDays = latest;

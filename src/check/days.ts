@@ -7,7 +7,7 @@
  *
  * - A file that a manifest names was uploaded before the listing. If it is missing, it was deleted.
  * - A file from before `settledMs` was recorded before any snapshot or manifest was read.
- * - If retention has deleted anything, the policy shows that the day has expired, and entries of the day are gone.
+ * - If retention has deleted anything, the policy shows that the day has expired.
  */
 import type { Listed } from '../audit/lister.js';
 import type { Day } from '../bucket-layout/live-format.js';
@@ -19,12 +19,20 @@ import type { CheckFindingKind, CheckMemo, FindingFile } from './findings.js';
 import { readMetadata, type CheckContext, type Read } from './metadata-reader.js';
 import type { CheckDeps } from './options.js';
 import type { Fault } from './report.js';
-import { latestPolicy, mayBeExpired, rememberedDays, WRITER_SKEW_MS, type Policies } from './retention.js';
+import {
+  isOverdue,
+  latestPolicy,
+  mayBeExpired,
+  rememberedDays,
+  WRITER_SKEW_MS,
+  type Policies,
+} from './retention.js';
 import { unchangedEntries, type Snapshots } from './snapshots.js';
 
 const FILES_PER_TURN = 5_000;
 /** A node that catches up uploads files with old names. It gets this long to record them. */
 const IN_FLIGHT_MS = MINUTE_MS;
+const HIDDEN_KINDS = new Set<CheckFindingKind>(['FILE_IN_NO_MANIFEST', 'MANIFEST_IN_NO_SNAPSHOT']);
 const HIDDEN_FILES_PER_CALL = 1_000;
 /** Changes when the check looks for more, so that no day counts as sound by the verdict of an earlier version. */
 const RULES_VERSION = '2';
@@ -150,14 +158,15 @@ export class Days {
     const hidden = new Map<CheckFindingKind, FindingFile[]>();
     let expired = 0;
     const isCovered = (day: Day): boolean => mayBeExpired(this.#context, day, policies);
-    const hasRunBegun = isCovered(listing.day) && (await this.#hasLostEntries(listing));
-    const isExpiring = (day: Day): boolean => (day === listing.day ? hasRunBegun : isCovered(day));
+    const isLate = policies.some((days) => days !== undefined && isOverdue(this.#context, listing.day, days));
+    const mayBeRunning = isCovered(listing.day) && (!isLate || (await this.#hasLostEntries(listing)));
+    const isExpiring = (day: Day): boolean => (day === listing.day ? mayBeRunning : isCovered(day));
     for await (const result of this.#compare(listing, read, isExpiring)) {
       if (result === 'young') report.leftOut.youngFiles++;
       else if (result === 'expired') expired++;
       else {
         report.add(result);
-        if (isHidden(result.kind)) addTo(hidden, result.kind, result.file);
+        if (HIDDEN_KINDS.has(result.kind)) addTo(hidden, result.kind, result.file);
       }
     }
     if (expired > 0) report.leftOut.days++;
@@ -167,7 +176,7 @@ export class Days {
     }
   }
 
-  /** Retention removes the entries of a day first. As long as they are all there, no run has begun, however overdue it is. */
+  /** Retention removes the entries of a day first. As long as they are all there, no run has begun on an overdue day. */
   async #hasLostEntries({ day, manifests }: DayListing): Promise<boolean> {
     const entries = await unchangedEntries(this.#context, this.#snapshots.entriesOf(day));
     const entered = new Set(entries.map(({ id }) => id));
@@ -249,10 +258,6 @@ export class Days {
   #markUnread(day: Day): void {
     for (const offsetMs of [-DAY_MS, 0, DAY_MS]) this.unread.add(dayAt(Date.parse(day) + offsetMs));
   }
-}
-
-function isHidden(kind: CheckFindingKind): boolean {
-  return kind === 'FILE_IN_NO_MANIFEST' || kind === 'MANIFEST_IN_NO_SNAPSHOT';
 }
 
 function addTo<K, V>(lists: Map<K, V[]>, key: K, value: V): void {

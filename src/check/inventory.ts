@@ -63,16 +63,11 @@ export class Inventory {
     else if (day === this.#newest.day && id > this.#newest.last) this.#newest.last = id;
   }
 
-  /** Whether a day of the earlier checks is gone, and none of these policies explains it. */
-  hasLostDays(policies: Policies): boolean {
-    return this.#lostDays(policies).length > 0;
-  }
-
   /** Call it after a complete listing. `policies` must include one that was read after it. */
   judgeDays(policies: Policies): void {
     const { report, prefix, format } = this.#context;
     this.#isJudged = true;
-    for (const day of this.#lostDays(policies)) {
+    for (const day of this.lostDays(policies)) {
       const file = { key: prefix + format.folderOf(day), sizeBytes: 0 };
       const note = 'it has only other files now';
       report.add({ kind: 'MISSING_DATA', day, file: this.#days.has(day) ? { ...file, note } : file });
@@ -109,7 +104,8 @@ export class Inventory {
     return { days, ...(newest && { newest }) };
   }
 
-  #lostDays(policies: Policies): Day[] {
+  /** The days of the earlier checks that are gone, and that none of these policies explains. */
+  lostDays(policies: Policies): Day[] {
     // A stream that is deleted and created again has the current day again, with files of later minutes.
     const replaced = this.#hasMetNewestBefore ? undefined : this.#before?.newest?.day;
     return this.#daysBefore.filter(

@@ -35,13 +35,13 @@ export async function judgePolicy(
   return { days, sinceMs: Math.min(await writtenMs(context, file.key), context.storeNowMs()) };
 }
 
-/** Reports a day that has been expired for longer than the time between two runs. Throws ListingFailed. */
+/** Reports an overdue day. Throws ListingFailed. */
 export async function judgeAge(context: CheckContext, listing: DayListing, policy: Policy): Promise<void> {
   if (policy?.sinceMs === undefined) return;
   const { format, prefix, report, settledMs } = context;
   const { day, objects, bytes, newestMs } = listing;
   const lastRunMs = settledMs - format.retentionPeriodMs;
-  if (format.expiryMs(day, policy.days) > lastRunMs) return;
+  if (!isOverdue(context, day, policy.days)) return;
   const hasSurvivedRun = policy.sinceMs < lastRunMs && newestMs < lastRunMs;
   const awaitsRepair = listing.data.size + listing.manifests.size === 0;
   if (!hasSurvivedRun && awaitsRepair) return;
@@ -49,6 +49,11 @@ export async function judgeAge(context: CheckContext, listing: DayListing, polic
   if (!(await hasObjects(context, day))) return;
   const file = { key: prefix + format.folderOf(day), sizeBytes: bytes };
   report.add({ kind: hasSurvivedRun ? 'RETENTION_STALLED' : 'PAST_RETENTION', day, file, objects });
+}
+
+/** Whether the day has been expired for longer than the time between two runs. */
+export function isOverdue({ format, settledMs }: CheckContext, day: Day, retentionDays: number): boolean {
+  return format.expiryMs(day, retentionDays) <= settledMs - format.retentionPeriodMs;
 }
 
 /** Whether a run under one of these policies may have begun to delete the day by now. */

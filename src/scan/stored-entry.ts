@@ -3,7 +3,7 @@
  * the other has written. Pure.
  */
 import { dayAt, encodeDays } from '../check/day-set.js';
-import type { CheckFinding, CheckFindingKind, CheckMemo } from '../check/findings.js';
+import type { CheckFindingKind, CheckMemo } from '../check/findings.js';
 import { CHECK_LIMITS } from '../check/options.js';
 import { isCheckFinding } from '../check/stored.js';
 import { CHECK_FINDING_KINDS } from '../shared/enum-names.js';
@@ -19,7 +19,7 @@ export interface StoredEntry extends ScannedStream {
 }
 
 export function toStoredEntry(entry: ScannedStream): StoredEntry {
-  const findings = entry.findings.filter(isReadByAll);
+  const findings = entry.findings.filter((one) => FIRST_KINDS.has(one.kind) && one.isAcknowledged !== true);
   return findings.length === entry.findings.length
     ? entry
     : { ...entry, findings, allFindings: entry.findings };
@@ -31,10 +31,6 @@ export function fromStoredEntry({ allFindings, ...entry }: StoredEntry): Scanned
     ...(Array.isArray(allFindings) && { findings: allFindings.filter(isCheckFinding) }),
     ...(entry.memo && { memo: withSeen(entry.memo, entry) }),
   };
-}
-
-function isReadByAll({ kind, isAcknowledged }: CheckFinding): boolean {
-  return FIRST_KINDS.has(kind) && isAcknowledged !== true;
 }
 
 /** A release that does not look for losses stores neither `seen` nor `completeMs`. Its sound days and its count show what it saw. */

@@ -130,7 +130,7 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'overdue-at-once',
     'Retention runs only once a day, at local midnight.',
-    edit('retention', 'lastRunMs = settledMs - format.retentionPeriodMs', 'lastRunMs = settledMs'),
+    edit('retention', '<= settledMs - format.retentionPeriodMs', '<= settledMs'),
   ),
   mutant(
     'deleted-day-overdue',

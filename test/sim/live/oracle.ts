@@ -188,10 +188,16 @@ export class Oracle {
     const { state, writer, wiping } = this.#scene;
     const uploading = writer.nodes.flatMap((node) => (node.isUploading ? (node.staged?.files ?? []) : []));
     const isUploading = (key: string): boolean => uploading.some((file) => file.key === key);
+    const entered = [...state.snapshots.values()].flat().map(({ manifest }) => manifest);
+    // A run cannot remove the entries of a node that is down, so queries do fail on its files. An overdue day has no excuse for that.
+    const expiring = writer.expiring.filter((day) => {
+      const manifests = [...state.manifests.keys()].filter((key) => dayOfKey(key) === day);
+      const isOverdue = this.#isCovered(day, this.#scene.shortestRetentionDays() + 1);
+      return !(isOverdue && manifests.length > 0 && manifests.every((key) => entered.includes(key)));
+    });
     // A file that a crash has left hidden is not on its way until the node has uploaded it again.
     const isMoving = (key: string): boolean =>
-      writer.expiring.includes(dayOfKey(key)) || (isUploading(key) && !this.#isSettled(key));
-    const entered = [...state.snapshots.values()].flat().map(({ manifest }) => manifest);
+      expiring.includes(dayOfKey(key)) || (isUploading(key) && !this.#isSettled(key));
     const oldestDay = entered.map(dayOfKey).sort()[0] ?? '9';
     if (oldestDay < this.#oldestDayEver) this.#oldestDayEver = oldestDay;
     const visible = new Map<string, DataFile[]>();
@@ -239,7 +245,7 @@ export class Oracle {
       if (!this.#everEntered.has(manifest)) continue;
       const isMisleading = state.misleading.has(manifest);
       if (isMisleading) facts.set(fact('PATH_OUTSIDE_STREAM', manifest), isEntered);
-      if (isMisleading || writer.expiring.includes(dayOfKey(manifest))) continue;
+      if (isMisleading || expiring.includes(dayOfKey(manifest))) continue;
       for (const { key, rows } of files)
         if (!state.data.has(key) && !wiping().includes(key))
           facts.set(fact('MISSING_FILE', key, rows), isEntered);

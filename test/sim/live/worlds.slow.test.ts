@@ -32,7 +32,7 @@ const FOUND_AT: Readonly<Record<string, number>> = {
 };
 
 /** Worlds in which the check has had a false finding. */
-const ONCE_WRONG = [263, 1206];
+const ONCE_WRONG = [263, 1206, 1263, 1944, 2113];
 
 describe('the check of a stream that is being written', () => {
   let hunter: Hunter;
