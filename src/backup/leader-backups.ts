@@ -1,8 +1,8 @@
 /** Opens the place of scheduled backups for `serve`, and connects their schedule with a node that leads. */
+import type { CatalogSummary, Command } from '../catalog/types.js';
 import type { ClusterApi } from '../node/api/cluster-api.js';
 import { PAUSE_ALL_PURGES } from '../node/monitoring/lost-entries.js';
 import type { Environment } from '../objectstore/settings.js';
-import type { PurgeCluster } from '../purge/purge-cluster.js';
 import { type Clock, sleep } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
 import type { Logger } from '../shared/logger.js';
@@ -24,6 +24,12 @@ export interface LeadingNode {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly backupMetrics: BackupMetrics;
+}
+
+/** The catalog, bound to the term of one leader. A proposal is rejected once that term is over. */
+interface LeaderCatalog {
+  summary(): CatalogSummary;
+  propose(command: Command): Promise<unknown>;
 }
 
 /** The leader has a majority already when it begins. */
@@ -81,7 +87,7 @@ export interface ScheduledBackups {
    */
   whileLeading(
     node: LeadingNode,
-    catalog: Pick<PurgeCluster, 'summary' | 'propose'>,
+    catalog: LeaderCatalog,
     leading: AbortSignal,
   ): { readonly checked: Promise<void>; readonly done: Promise<unknown> };
 }
