@@ -17,7 +17,7 @@ export interface ClusterHandlersDeps {
   readonly cluster: ClusterApi;
   readonly leader: LeaderRouter;
   readonly clock: Clock;
-  /** See `GetNodeStatusResponse.backup_to`. */
+  /** Where this node saves scheduled backups, or "off". Only for its status. */
   readonly backupTo?: string | undefined;
 }
 

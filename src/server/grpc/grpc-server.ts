@@ -61,7 +61,7 @@ export interface GrpcServerOptions {
   readonly audits?: StorageAudits;
   /** Absent: ListUsage and StartScan are UNIMPLEMENTED. */
   readonly scans?: CurrentScans | undefined;
-  /** See `GetNodeStatusResponse.backup_to`. */
+  /** Where this node saves scheduled backups, or "off". Only for its status. */
   readonly backupTo?: string | undefined;
   /** The maximum number of open connections, without those of members. Default: no limit. */
   readonly connectionsMax?: number;

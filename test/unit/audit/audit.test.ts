@@ -146,7 +146,7 @@ describe('objects without an owner', () => {
       adoptable: false,
       leftover: false,
       note: expect.stringContaining(
-        '; the purge that it waits for removes them; the catalog has it',
+        '; its purge removes late uploads, and stops if the stream is still in use; the catalog has it',
       ) as string,
     });
   });
