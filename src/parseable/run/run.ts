@@ -62,8 +62,8 @@ export interface RunHooks extends Voice {
   readonly stop: AbortSignal;
 }
 
-/** No program can listen on port 0. A gateway with this endpoint runs without a catalog. */
-const NO_ENDPOINT = '127.0.0.1:0';
+/** No Sexton listens on this reserved port, so a gateway with this endpoint runs without a catalog. */
+const NO_ENDPOINT = '127.0.0.1:1';
 const POLL_MS = 200;
 const READY_WAIT_MS = 30 * SECOND_MS;
 
@@ -148,6 +148,8 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
       }
       begin(keepMember(clusterId));
       if (occupant !== undefined) begin(keep('gateway', clusterId));
+      // On a small machine, loading the helper would delay the first events. The caller reports a gateway that is not ready.
+      await awaitGateway(listeners['--gateway-listen'], signal);
       await keep('helper', clusterId);
     };
     begin(startOthers());
