@@ -6,6 +6,7 @@ import http, { type ClientRequest, type IncomingMessage, type ServerResponse } f
 import type { Socket } from 'node:net';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
+import { freeing } from './free-chunk.js';
 import { bodyBytesOf, headersForClient, headersForNode } from './headers.js';
 import type { Refusal } from './refusal.js';
 import type { Upstream } from './upstreams.js';
@@ -134,8 +135,8 @@ export class Attempt {
       if (this.#phase === 'over' || to.writableEnded) return;
       this.#lastByteMs = this.#settings.clock.monotonicMs();
       leftBytes -= chunk.length;
-      if (leftBytes === 0) to.end(chunk);
-      else if (!to.write(chunk)) {
+      if (leftBytes === 0) to.end(chunk, freeing(chunk));
+      else if (!to.write(chunk, freeing(chunk))) {
         from.pause();
         to.once('drain', () => from.resume());
       }

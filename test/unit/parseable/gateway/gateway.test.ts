@@ -105,6 +105,15 @@ describe('forwarding', () => {
     expect(received.join('')).toBe('got first;got second;end');
   });
 
+  it('passes large bodies unchanged in both directions, although it frees each chunk early', async () => {
+    const node = await fakeNode();
+    node.handler = (request, response) => request.pipe(response) === response;
+    const world = await gateway({ node: node.url });
+    const body = Array.from({ length: 500_000 }, (_, at) => at).join();
+    const answer = await call(world.port, 'POST', '/api/v1/query', { body });
+    expect(answer.body === body).toBe(true);
+  });
+
   it('applies back-pressure of a slow node to the client', async () => {
     const node = await fakeNode();
     let taken = 0;

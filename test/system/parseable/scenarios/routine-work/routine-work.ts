@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ParseableNode } from '../../parseable-node.js';
 import { seconds, type Scenario, type Stage } from '../../stage.js';
 import type { TestStream } from '../../test-stream.js';
-import { untilTrue } from '../../waiting.js';
+import { untilTrue, Wrong } from '../../waiting.js';
 import { Site } from './site.js';
 import { stepsOf, type Step } from './steps.js';
 import { balanceOf, Trickle, withOutcome, type SentEvent } from './trickle.js';
@@ -150,7 +150,10 @@ async function watchPurge(stage: Stage, { name, causes }: Step, doomed: TestStre
       alarmKinds.add(alarm.slice(0, alarm.indexOf(':')));
       explainedAtMs = Date.now();
     }
-    stage.must(Date.now() - explainedAtMs < silentMsMax, `the purge in '${name}' waits without an alarm`);
+    if (Date.now() - explainedAtMs > silentMsMax)
+      throw new Wrong(
+        `the purge in '${name}' waits without an alarm: ${JSON.stringify(await doomed.purge())}`,
+      );
     return (await doomed.inCatalog())?.state === 'PURGED';
   });
   return { waitedMs: Date.now() - startMs, alarmKinds };

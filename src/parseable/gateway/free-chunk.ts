@@ -1,0 +1,22 @@
+/**
+ * Frees a chunk of a body as soon as it is written. Node allocates each chunk outside the heap, and V8 lets many megabytes of them
+ * gather before it collects them. For large bodies, that costs a third of the gateway's memory and CPU time.
+ */
+
+/** Smaller chunks are not worth the call. */
+const CHUNK_BYTES_MIN = 16_384;
+
+/** Node 20 does not have `transfer` yet. There the chunk is left to the garbage collector. */
+type Transferable = ArrayBufferLike & { transfer?: (bytes: number) => ArrayBuffer };
+
+/** The callback for the write of `chunk`. Nothing else may use the chunk: it is empty afterwards. */
+export function freeing(chunk: Buffer): (() => void) | undefined {
+  if (chunk.length < CHUNK_BYTES_MIN) return undefined;
+  const memory: Transferable = chunk.buffer;
+  // Another chunk may share the memory.
+  if (memory.byteLength !== chunk.length) return undefined;
+  return (error?: Error | null) => {
+    // After an error, the socket may still refer to the memory.
+    if (!error) memory.transfer?.(0);
+  };
+}
