@@ -50,6 +50,8 @@ export interface CatalogLinkDeps {
     sessionId: string,
     options: { readonly settled: boolean; readonly timeoutMs?: number },
   ) => Promise<unknown>;
+  /** See hand-over.ts. Without it, a session with broken writes is closed as unsettled. */
+  readonly handOver?: (streams: readonly StreamKey[]) => Promise<boolean>;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -227,12 +229,13 @@ export class CatalogLink {
   /** Call it after {@link run}. */
   async close(): Promise<void> {
     this.#settling?.cancel();
-    const limit = this.unknownBecause() === undefined ? {} : { timeoutMs: LAST_TRY_MS };
+    const isKnown = this.unknownBecause() === undefined;
+    const limit = isKnown ? {} : { timeoutMs: LAST_TRY_MS };
     const held = this.#held;
     this.#held = undefined;
     if (held === undefined) return;
     const { clock, logger } = this.#deps;
-    const settled = this.#writes.isSettled(clock.monotonicMs());
+    const settled = this.#writes.isSettled(clock.monotonicMs()) || (isKnown && (await this.#handOver()));
     try {
       await this.#deps.closeSession(held.sessionId, { settled, ...limit });
       logger.info({ sessionId: held.sessionId, settled }, 'session closed');
@@ -241,6 +244,25 @@ export class CatalogLink {
         { sessionId: held.sessionId, err: errorText(error) },
         'cannot close the session: it will expire',
       );
+    }
+  }
+
+  async #handOver(): Promise<boolean> {
+    const { handOver, clock, logger } = this.#deps;
+    const keys = this.#writes.brokenKeys(clock.monotonicMs());
+    if (keys === undefined || handOver === undefined) return false;
+    const streams = keys.map((key) => {
+      const [tenant = '', ...name] = key.split('/');
+      return { tenant, name: name.join('/') };
+    });
+    try {
+      return await handOver(streams);
+    } catch (error) {
+      logger.warn(
+        { err: errorText(error) },
+        'cannot shorten the time for which purges wait for broken writes',
+      );
+      return false;
     }
   }
 

@@ -10,6 +10,7 @@ import { CatalogLink, gatewaySessions } from './catalog-link.js';
 import { notReadyBecause } from './decide.js';
 import { GatewayMetrics } from './gateway-metrics.js';
 import { GatewayServer } from './gateway-server.js';
+import { handOver } from './hand-over.js';
 import { checkNodes } from './node-checks.js';
 import {
   ADOPT_TIMEOUT_MS,
@@ -83,6 +84,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
     {
       client,
       ...gatewaySessions(client, sessionTimesOf(settings)),
+      handOver: (streams) => handOver(client, { nodeId, brokenWriteMs }, streams),
       clock,
       random: systemRandom,
       logger,

@@ -109,6 +109,13 @@ export class WritesInFlight {
     return this.#spells.size === 0 && [...this.#ended].every((spell) => isSettled(spell, nowMs));
   }
 
+  /** The names with a broken write that still counts. Undefined: a write is in flight, or a tombstone waits for one. */
+  brokenKeys(nowMs: number): readonly string[] | undefined {
+    this.#prune(nowMs);
+    const isOnlyBroken = this.#count === 0 && [...this.#ended].every((spell) => isSettled(spell, nowMs));
+    return isOnlyBroken ? [...this.#spells.keys()] : undefined;
+  }
+
   #spellOf(key: string): Spell {
     let spell = this.#spells.get(key);
     if (spell === undefined) {

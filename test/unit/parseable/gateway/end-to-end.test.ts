@@ -254,6 +254,29 @@ describe('sexton parseable gateway', () => {
     expect(store.keys('web/')).toEqual([]);
   });
 
+  it.each([
+    ['only --broken-write if its stream lives', false, [60_000]],
+    ['the whole deadline if its stream is already deleted', true, [120_000]],
+  ])('lets purges wait after a stop with a broken write: %s', async (_what, isDeleted, deadlinesMs) => {
+    const { port, stop } = await start();
+    fill();
+    await change(port, 'PUT');
+    node.handler = ({ method, socket }) => method === 'POST' && socket.destroy().destroyed;
+    expect(await post(port)).toMatchObject({ status: 502 });
+    if (isDeleted) await change(port, 'DELETE');
+    await stop();
+    const left: number[] = [];
+    for await (const { uploadDeadlineMs } of client.sessions.list()) left.push(uploadDeadlineMs);
+    expect(left).toEqual(deadlinesMs);
+    if (!isDeleted) await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
+    await cluster.until(async () => {
+      for await (const purge of client.listPurges())
+        if (purge.stream.purge?.waitingSessions === 1) return true;
+      return undefined;
+    });
+    expect(store.keys('web/')).toHaveLength(2);
+  });
+
   it('leaves no session behind', async () => {
     const { stop } = await start();
     const sessions = async (): Promise<readonly string[]> => {
