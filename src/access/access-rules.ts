@@ -33,11 +33,11 @@ export interface Issuer {
 }
 
 export interface AccessRules {
-  /** By the id of the token. */
+  /** The hash and the principal of each token, by the id of the token. */
   readonly tokens: ReadonlyMap<string, { readonly hash: TokenHash; readonly principal: NamedPrincipal }>;
-  /** By a name in the certificate, in lower case. */
+  /** The principals that use certificates, by a name in the certificate (in lower case). */
   readonly certificates: ReadonlyMap<string, NamedPrincipal>;
-  /** By {@link subjectKey}. */
+  /** The principals that use JWTs, by {@link subjectKey}. */
   readonly subjects: ReadonlyMap<string, NamedPrincipal>;
   readonly issuers: readonly Issuer[];
 }
@@ -127,7 +127,7 @@ function readIssuer(entry: Fields): Issuer {
   if (jwksUrl !== undefined && !/^https:\/\/|^http:\/\/(?:127\.0\.0\.1|localhost|\[::1\])[:/]/.test(jwksUrl))
     throw entry.wrong(
       'jwksUrl',
-      'must begin with https://, because whoever changes the keys on the way can be anybody',
+      'must begin with https://, because an attacker who replaces the keys in transit could act as any user',
     );
   entry.end();
   return { issuer, audience, jwksFile, jwksUrl };

@@ -135,7 +135,7 @@ export function unprovenNote(
   isParseable: boolean,
 ): string | undefined {
   if (owner !== undefined || hasLogData(contents, isParseable)) return undefined;
-  return `only its number suggests a stream, and it may be a folder of another program. If it is a stream, run: ${adoptCommand(contents.prefix)}`;
+  return `this numbered folder has no sign of log data, and may belong to another program. If it is a stream, run: ${adoptCommand(contents.prefix)}`;
 }
 
 /**
@@ -165,7 +165,7 @@ export function ownershipObstacle(
   if (isLive(view.above)) return `it lies inside the prefix of '${view.above.name}'`;
   if (view.ownedBelow > 0) return 'live streams own prefixes below it';
   if (view.fencedUntilMs !== undefined && view.fencedUntilMs > nowMs)
-    return `no stream can own it before ${new Date(view.fencedUntilMs).toISOString()}`;
+    return `after a purge, this prefix cannot be used again before ${new Date(view.fencedUntilMs).toISOString()}`;
   if (current?.state === 'ACTIVE')
     return `the name has an ACTIVE stream, incarnation ${current.incarnation}; adopt it under another name`;
   return undefined;
@@ -189,7 +189,7 @@ export function foreignNote({ foreign, dotFolderKey, hasStreamJson, prefix }: Co
   return `it contains ${JSON.stringify(dotFolderKey)}, which must never be touched`;
 }
 
-/** For a complete stream below the prefix of a purged one, unless its metadata shows that it is a new incarnation. */
+/** The note for a complete stream below the prefix of a purged one. It applies unless its metadata shows that it is a new incarnation. */
 export function returnedNote(stream: StreamRecord): string {
   const command = adoptCommand(stream.prefix, stream);
   return (

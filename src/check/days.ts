@@ -45,14 +45,14 @@ interface Suspect {
 
 interface DayManifests {
   readonly references: Map<string, Reference[]>;
-  /** To files in the folders of other days. */
+  /** References to files in the folders of other days. */
   readonly strays: Reference[];
   /** What is wrong with the manifests themselves. */
   readonly faults: Fault[];
 }
 
 export class Days {
-  /** Of the days in which nothing is wrong. */
+  /** The fingerprints of the days in which nothing is wrong. */
   readonly fingerprints = new Map<Day, string>();
   /** The days whose manifests are not all known, and their neighbours, whose files those manifests may name. */
   readonly unread = new Set<Day>();
@@ -205,7 +205,7 @@ export class Days {
     let files = 0;
     for (const result of results) {
       if (result === 'young' && listing.newestMs > latestMs)
-        context.report.incomplete.add(`${listing.day} has a file whose time of writing lies in the future`);
+        context.report.incomplete.add(`${listing.day} has a file whose modification time is in the future`);
       if (result !== 'right') yield result;
       if (++files % FILES_PER_TURN === 0) await context.takeTurn();
     }

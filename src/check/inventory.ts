@@ -27,7 +27,7 @@ export class Inventory {
   /** The days that a memo may have. */
   readonly #firstDay: Day;
   readonly #lastDay: Day;
-  /** Those with a data file. */
+  /** The days that have a data file. */
   readonly #days = new Set<Day>();
   #newest: { readonly day: Day; first: string; last: string } | undefined;
   #hasMetNewestBefore = false;
@@ -69,7 +69,7 @@ export class Inventory {
     this.#isJudged = true;
     for (const day of this.lostDays(policies)) {
       const file = { key: prefix + format.folderOf(day), sizeBytes: 0 };
-      const note = 'it has only other files now';
+      const note = 'all its earlier files are gone, and it now contains only other files';
       report.add({ kind: 'MISSING_DATA', day, file: this.#days.has(day) ? { ...file, note } : file });
     }
   }

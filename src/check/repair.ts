@@ -29,7 +29,7 @@ const CONTENT = new TextEncoder().encode(
 const EDITED_ENTRIES_MAX = 500;
 
 export interface RepairRequest extends StreamName {
-  /** Only these days, for example those of a preview. Undefined: all. */
+  /** The days to repair, for example those that a preview showed. If this is undefined, all days are repaired. */
   readonly days: readonly Day[] | undefined;
   /** Writes nothing. */
   readonly preview: boolean;
@@ -79,7 +79,7 @@ export async function repair(
 function refusalsFor(ofGoneNodes: readonly DanglingEntry[]): RepairStep[] {
   return grouped(ofGoneNodes, ({ snapshot }) => snapshot.key).flatMap(([key, ofNode]) =>
     grouped(ofNode, ({ day }) => day).map(([day, { length: entries }]) => {
-      const reason = `the node of ${key} is no longer registered, so only an edit of that snapshot helps`;
+      const reason = `the node of ${key} is no longer registered, so you must edit that snapshot by hand`;
       return { day, entries, key, outcome: 'REFUSED', reason };
     }),
   );
@@ -91,7 +91,7 @@ function editsFor({ format }: CheckContext, ofGoneNodes: readonly DanglingEntry[
   );
 }
 
-/** In the order of the keys. */
+/** Groups the items by key, and returns the groups in the order of their keys. */
 function grouped<T>(items: readonly T[], keyOf: (item: T) => string): [string, T[]][] {
   const groups = new Map<string, T[]>(items.map((item) => [keyOf(item), []]));
   for (const item of items) groups.get(keyOf(item))?.push(item);

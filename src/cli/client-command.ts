@@ -40,11 +40,11 @@ export const CLIENT_FLAGS = [
     1,
     10 * MINUTE_MS,
   ),
-  flag('--tls', 'use TLS; a node must show a certificate of an authority that the system trusts'),
-  flag('--tls-ca-file <path>', 'use TLS; authorities (PEM) of the nodes'),
+  flag('--tls', 'use TLS, and trust the CA certificates of the system'),
+  flag('--tls-ca-file <path>', "use TLS; CA certificates (PEM) that sign the nodes' certificates"),
   flag('--tls-cert-file <path>', "use TLS; the caller's certificate (PEM)"),
   flag('--tls-key-file <path>', 'private key (PEM) of the certificate'),
-  flag('--token-file <path>', 'file with a bearer token: one of Sexton, or a JWT'),
+  flag('--token-file <path>', 'file with a bearer token: either a token that Sexton created, or a JWT'),
 ];
 
 const OUTPUT_WITH_CSV = flag(OUTPUT.flags, OUTPUT.description, {
@@ -52,7 +52,7 @@ const OUTPUT_WITH_CSV = flag(OUTPUT.flags, OUTPUT.description, {
   default: 'table',
 });
 
-/** For a `localCommand` that also prints CSV, and calls `withClient` itself. */
+/** The common flags for a `localCommand` that also prints CSV and calls `withClient` itself. */
 export const CLIENT_FLAGS_WITH_CSV = CLIENT_FLAGS.map((row) =>
   row.flags === OUTPUT.flags ? OUTPUT_WITH_CSV : row,
 );
@@ -62,7 +62,9 @@ export type ClientFlags<Table extends readonly Flag[] = []> = FlagValues<typeof 
   FlagValues<Table>;
 
 interface ClientCommand<Table extends readonly Flag[], Arg> extends CommandSyntax<Table> {
-  /** Runs before there is a client. It refuses invalid input with `command.error`. */
+  /** Replaces the usual table of exit statuses in the help, if this command gives the statuses other meanings. */
+  readonly exitStatusHelp?: string;
+  /** This function runs before the client is created. It refuses invalid input with `command.error`. */
   readonly validate?: (command: Command, flags: ClientFlags<Table>, argument: Arg) => void;
   readonly run: (
     io: CliIo,
@@ -77,13 +79,14 @@ interface ClientCommand<Table extends readonly Flag[], Arg> extends CommandSynta
 export function clientCommand<Table extends readonly Flag[] = [], Arg = undefined>({
   validate,
   run,
+  exitStatusHelp,
   ...syntax
 }: ClientCommand<Table, Arg>): AddCommand {
   const own: readonly Flag[] = syntax.flags ?? [];
   return localCommand({
     ...syntax,
     flags: own.includes(OUTPUT) ? own : [...CLIENT_FLAGS, ...own],
-    help: clientHelp(syntax.help),
+    help: clientHelp(syntax.help, exitStatusHelp),
     run: (io, values, argument: Arg, command) => {
       const flags = values as ClientFlags<Table>;
       validate?.(command, flags, argument);
@@ -93,8 +96,8 @@ export function clientCommand<Table extends readonly Flag[] = [], Arg = undefine
 }
 
 /** The help of a command with the common flags begins with the exit statuses. */
-export function clientHelp(help: string | undefined): string {
-  return help === undefined ? EXIT_STATUS_HELP : `${EXIT_STATUS_HELP}\n${help}`;
+export function clientHelp(help: string | undefined, exitStatusHelp: string = EXIT_STATUS_HELP): string {
+  return help === undefined ? exitStatusHelp : `${exitStatusHelp}\n${help}`;
 }
 
 /** The options of the client that the flags set. */

@@ -134,7 +134,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'not-active',
     rule: 8,
-    title: 'uploads only to lives that it has seen as ACTIVE',
+    title: 'uploads only to incarnations that it has seen as ACTIVE',
     run: async (stage) => {
       await stage.uploadTo('web');
       stage.cluster.create('late');

@@ -197,13 +197,13 @@ function unknownsOf(
 ): string[] {
   return [
     clusterId !== undefined &&
-      'which streams are deleted, held or being purged, and which damage is acknowledged: the catalog has that',
+      'which streams are deleted, held or being purged, and which damage is acknowledged: only the catalog records that',
     rows.some(({ kind }) => kind === 'RESIDUE') &&
       'whether residue was deleted on purpose: a stream that lost its metadata looks the same',
     'whether whole days or streams are missing: that needs an earlier scan',
     isVersioned &&
       rows.some(({ kind }) => kind === 'RESIDUE' || kind === 'UNCLEAR') &&
-      'how much of what is residue or unclear is old versions: they are counted there, not as old versions',
+      'how much space old versions take in residue and in unclear folders: the sizes of these folders include their old versions',
     findings.some(({ kind, tooYoung }) => kind === 'UNFINISHED_UPLOAD' && tooYoung) &&
       'whether the uploads that are younger than the minimum age will finish: they are not counted',
   ].filter((text) => text !== false);

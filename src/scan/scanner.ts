@@ -32,7 +32,7 @@ import { scanBucket } from './scan-bucket.js';
 import { allFailures, NO_STATE, type ScanState } from './state.js';
 import { noResults, storedIn } from './tally.js';
 
-/** For reads and writes of the state that fail for a temporary reason. */
+/** How often to try a read or write of the state that fails for a temporary reason. */
 const STORE_TRIES_MAX = 4;
 const STORE_BACKOFF = { initialMs: 500, maxMs: 5_000 };
 /** Without the stored state, a leader does not know the alarms. It tries again this often. */
@@ -240,7 +240,8 @@ export class Scanner implements Scans {
       damagedStreams,
       residuePrefixes,
     };
-    if (cause === undefined) logger.info({ event: 'scan.finished', ...counts }, 'the bucket is scanned');
+    if (cause === undefined)
+      logger.info({ event: 'scan.finished', ...counts }, 'the scan of the bucket has finished');
     else logger.warn({ event: 'scan.failed', ...counts, cause }, 'a scan of the bucket is incomplete');
   }
 
@@ -280,7 +281,7 @@ export class Scanner implements Scans {
     return (await this.#useStore(problem, () => this.#archive.save(state).then(() => true))) ?? false;
   }
 
-  /** Undefined: it failed, and the status and the log say so. */
+  /** Returns undefined if the work failed. The status and the log then report the failure. */
   async #useStore<T>(problem: string, work: () => Promise<T>): Promise<T | undefined> {
     const { clock, random, logger, signal } = this.#deps;
     for (let tries = 1; ; tries++) {

@@ -130,7 +130,7 @@ function processMetrics(metrics: MetricSet, options: MetricsOptions): void {
   const expiries = metrics.sampled(() => certificateExpiries?.() ?? {});
   expiries.gaugeBy(
     'sexton_certificate_expiry_timestamp_seconds',
-    'When the TLS certificate in use expires, the first authority in its chain, and the first other trusted authority; NaN = none.',
+    'Expiry time, by kind: of the TLS certificate in use, of the CA in its chain that expires first, and of the other trusted CA that expires first; NaN = none.',
     'kind',
     (endsMs) => CERTIFICATE_KINDS.map((kind) => [kind, (endsMs[kind] ?? NaN) / 1000]),
   );

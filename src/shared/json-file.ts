@@ -62,7 +62,7 @@ class Parser {
     this.#each('}', () => {
       if (this.#next() !== '"') throw this.#expected('the name of a field in double quotes');
       const name = this.#string();
-      if (lines.has(name)) throw this.#problem(`the field of line ${lines.get(name)} is there again`);
+      if (lines.has(name)) throw this.#problem(`this field repeats the field in line ${lines.get(name)}`);
       lines.set(name, this.#line);
       if (this.#next() !== ':') throw this.#expected('a colon');
       this.#at++;

@@ -151,7 +151,7 @@ export function requireUnicode(text: string, firstLine = 1): void {
 export interface Line {
   /** The first line is 1. */
   readonly number: number;
-  /** Without the white space around it. */
+  /** The text of the line, without the white space around it. */
   readonly text: string;
 }
 
@@ -172,6 +172,6 @@ export function parseTokenFile(bytes: Buffer): string {
   const token = first.text.replace(/^(["'])(.+)\1$/, '$2').replace(/^Bearer +/i, '');
   const at = token.search(/[^!-~]/);
   if (at < 0) return token;
-  const found = /\s/.test(token.charAt(at)) ? 'a space' : 'a character that no token has';
+  const found = /\s/.test(token.charAt(at)) ? 'a space' : 'a character that is not allowed in a token';
   throw new FileProblem(`has ${found} in line ${first.number}; ${advice}`);
 }

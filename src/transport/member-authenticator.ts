@@ -27,7 +27,7 @@ import { PEER_PROTOCOL_VERSION } from './wire/raft-wire.js';
 
 export interface MemberAuthenticatorOptions {
   readonly clock: Clock;
-  /** Absent: plain text. */
+  /** Without a certificate, connections use plain text. */
   readonly certificate?: CertificateFiles | undefined;
   /** Names that count as members' in client certificates, in lower case; `*.` stands for one label. Absent: none are checked. */
   readonly memberNames?: (() => readonly string[]) | undefined;
@@ -46,7 +46,7 @@ const CONNECTIONS_MAX = 100_000;
 
 export class MemberAuthenticator {
   readonly #options: MemberAuthenticatorOptions;
-  /** By address and port of the other end, until the connection closes. */
+  /** The names in each caller's certificate, by the caller's address and port. They are kept until the connection closes. */
   readonly #certificateNames = new Map<string, readonly string[]>();
   readonly #proven = new Set<string>();
 
@@ -54,7 +54,7 @@ export class MemberAuthenticator {
     this.#options = options;
   }
 
-  /** False: every connection counts as a member's. */
+  /** Whether callers must authenticate as members. If not, every connection counts as a member's. */
   get isClosed(): boolean {
     return this.#options.memberNames !== undefined || this.#options.secrets !== undefined;
   }
@@ -103,7 +103,7 @@ export class MemberAuthenticator {
   forMembersOnly(service: RaftServiceHandlers): TolerantRaftServiceHandlers {
     const refusal = plainStatus(
       grpcStatus.UNAUTHENTICATED,
-      'this method is for members of the cluster: show a certificate with the name of a member, or prove the cluster secret',
+      'this method is for members of the cluster: present a certificate with the name of a member, or authenticate with the cluster secret',
     );
     const { Handshake, Connect, OfferSnapshot, InstallSnapshot } = service;
     return {

@@ -15,13 +15,20 @@ export const permissionsCommand = localCommand({
   description: "print the IAM policy that the nodes or 'inspect' need in an S3 bucket",
   effect: 'reads',
   flags: [
-    flag('--object-store <url>', 'the bucket, as --object-store of the nodes names it'),
-    flag('--backup-to <location>', 'also allow backups, as --backup-to of the nodes names their place', {
-      conflicts: 'readOnly',
-    }),
+    flag('--object-store <url>', 'URL of the bucket; use the same value as for --object-store of the nodes'),
+    flag(
+      '--backup-to <location>',
+      'also allow backups to this location; use the same value as on the nodes',
+      {
+        conflicts: 'readOnly',
+      },
+    ),
     flag('--no-versioning', 'the bucket never had versions: do not allow deleting them'),
-    switchFlag('--metadata-only', 'do not allow reading log data; deletes then have no condition'),
-    switchFlag('--repair', 'also allow the object that the repair of a stream writes'),
+    switchFlag(
+      '--metadata-only',
+      'do not allow reading log data; Sexton then cannot use conditional deletes',
+    ),
+    switchFlag('--repair', "also allow the writes that 'sexton check --repair' needs"),
     flag('--read-only', "the policy for 'sexton inspect' instead: it lists, and reads only metadata", {
       default: false,
       conflicts: 'repair',

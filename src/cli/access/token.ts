@@ -35,8 +35,10 @@ Examples:
 const ROLES = ['reader', 'ingest', 'operator', 'admin'] satisfies Role[];
 
 const CREATE_FLAGS = [
-  flag('--name <name>', 'who will use it', { isRequired: true }),
-  flag('--role <role>', 'what it allows; required without --rotate', { choices: ROLES }),
+  flag('--name <name>', 'name of the person or program that will use the token', { isRequired: true }),
+  flag('--role <role>', 'role that decides what the token allows; required without --rotate', {
+    choices: ROLES,
+  }),
   flag('--rotate', 'give a principal in --entry-to one more token; its old ones stay valid'),
   flag('--token-to <file>', 'write the token to a new file, and do not show it'),
   flag('--entry-to <file>', 'add the entry to this access file; create the file if it is missing'),
@@ -69,7 +71,7 @@ async function create(io: CliIo, flags: CreateFlags): Promise<void> {
   const { tokenTo, entryTo } = flags;
   const { createToken } = await import('../../access/tokens.js');
   const { token, hash } = createToken();
-  // Before the token is written: a refused entry must leave nothing behind.
+  // The entry is checked before the token is written, because a refused entry must leave nothing behind.
   const { text, output } = await (flags.rotate === true ? rotated(flags, hash) : added(flags, hash));
   if (tokenTo !== undefined) await write('--token-to', tokenTo, `${token}\n`, { flag: 'wx', mode: 0o600 });
   try {
@@ -83,7 +85,7 @@ async function create(io: CliIo, flags: CreateFlags): Promise<void> {
 }
 
 interface Change {
-  /** Of the access file. */
+  /** The text of the access file. */
   readonly text: string;
   readonly output: string;
 }
@@ -132,7 +134,7 @@ function read(field: string, path: string): string {
   return readUserFile({ field, path, bytesMax: ACCESS_FILE_BYTES_MAX }, decodeText);
 }
 
-/** In place, because a container that has mounted the file would not see another one that is renamed to its name. */
+/** Writes the file in place, because a container that has mounted the file would not see another one that is renamed to its name. */
 async function write(flag: string, file: string, text: string, options: object = {}): Promise<void> {
   try {
     await writeFile(file, text, options);

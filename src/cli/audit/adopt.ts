@@ -25,7 +25,7 @@ import { adoptionColumns, adoptionRow } from './render.js';
 const ADOPT_FLAGS = [
   switchFlag(
     '--all',
-    'everything that an audit finds: complete streams with --as active, residue with --as deleted',
+    'adopt everything that an audit finds: complete streams with --as active, residue with --as deleted',
   ),
   flag('--as <state>', 'state of the adopted stream; a deleted one is purged after the grace period', {
     choices: ['active', 'deleted'] as const,

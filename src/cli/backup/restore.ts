@@ -27,7 +27,7 @@ const RESTORE_FLAGS = [
   ...MEMBER_FLAGS,
   numberFlag(
     '--after-revision <number>',
-    'only if this backup was restored before: the last revision of that cluster; the same for each member',
+    'if you have restored this backup before: the last revision of the cluster that you restored then; give every member the same value',
     0,
     0,
     9e15,

@@ -41,7 +41,7 @@ export async function acknowledgeStreams(
         : `\nAcknowledged the damage in ${printable(checkedName(stream))}.\n`,
     );
   }
-  io.stderr("The alarm follows with the next scan. 'sexton usage --scan' starts one now.\n");
+  io.stderr("The next scan updates the alarm. 'sexton usage --scan' starts one now.\n");
   if (ongoing.size > 0) return undefined;
   return checked.every(({ complete }) => complete) ? EXIT_STATUS.OK : EXIT_STATUS.ERROR;
 }

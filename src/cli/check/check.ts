@@ -28,11 +28,14 @@ Examples:
 const CHECK_FLAGS = [
   flag(
     '--settle-time <duration>',
-    'younger files may still be on their way into a manifest, and are left out; default: 15m',
+    'skip files younger than this, because Parseable may not have added them to a manifest yet; default: 15m',
     { parse: duration(0, 7 * DAY_MS) },
   ),
   switchFlag('--files', 'print the key of every hidden file; the tables then go to stderr'),
-  switchFlag('--repair', 'heal dangling entries, after a preview; deletes and rewrites nothing'),
+  switchFlag(
+    '--repair',
+    'repair dangling entries (snapshot entries whose manifest is missing); shows a preview first, and deletes and rewrites nothing',
+  ),
   flag(
     '--acknowledge',
     'record the damage of the named streams as known; it is then a notice until it grows',

@@ -7,7 +7,7 @@ type Advice = readonly [whatToDo: string, next: NextCommand];
 
 const SESSIONS = 'sexton session list';
 
-// By name, because --deleted-by would also bring back everything that the principal has deleted on purpose.
+// The advice is to undelete by name, because --deleted-by would also bring back everything that the principal has deleted on purpose.
 const UNDELETE = "run 'sexton stream undelete NAME' for each stream that was deleted by mistake";
 const DELETED: NextCommand = 'sexton stream list --state deleted';
 
@@ -22,7 +22,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
     MEMBERS,
   ],
   TIME_UNKNOWN: () => ['correct the wrong clock, or start another member', CHECK_CLOCK],
-  NO_FAULT_TOLERANCE: () => ['start the members that are away', MEMBERS],
+  NO_FAULT_TOLERANCE: () => ['start the members that are down', MEMBERS],
   MEMBER_UNREACHABLE: (member) => [`start the node of ${member}, or repair its network`, MEMBERS],
   MEMBERS_DISCONNECTED: () => ['check the network between the two members', MEMBERS],
   DISK_NEARLY_FULL: (member) => [`free space on the disk of ${member}, or it will stop`, 'df -h DATA_DIR'],
@@ -62,11 +62,11 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   ],
   GATEWAY_GONE: () => ['start the gateway, or see its log', SESSIONS],
   INGEST_NODE_DOWN: () => [
-    `correct what the alarm says about the node, or give up a removed node with 'sexton parseable release URL'`,
+    `correct what the alarm says about the node; if the node was removed for good, run 'sexton parseable release URL'`,
     SESSIONS,
   ],
   HELPER_GONE: () => [
-    `start the helper with all nodes, or give up a removed node with 'sexton parseable release URL'`,
+    `start the helper with all nodes; if a node was removed for good, run 'sexton parseable release URL'`,
     SESSIONS,
   ],
   PURGE_OVERDUE: () => ['remove the cause that the alarm names; the purge then continues by itself', PURGES],

@@ -65,7 +65,7 @@ const addCommand = clientCommand({
     flag('--directory-id <id>', 'accept only this data directory as the member', {
       parse: parseDirectoryId,
       default: '',
-      defaultText: 'the first one that answers at the address',
+      defaultText: 'the directory of the first node that answers at the address',
     }),
     ...CLIENT_FLAGS,
   ],

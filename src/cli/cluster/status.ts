@@ -32,7 +32,7 @@ const NODE_ALARMS_WAIT_MS = 500;
 const STATUS_FLAGS = [
   switchFlag(
     '-w, --watch',
-    'update until interrupted: in place on a terminal, otherwise one line when the first line changes',
+    'keep updating until interrupted; without a terminal, print the summary line each time it changes',
   ),
   INTERVAL,
 ];

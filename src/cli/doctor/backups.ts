@@ -18,7 +18,7 @@ export function judgeBackups(
   if (distinct.size > 1) {
     const list = [...places].map(([memberId, each]) => `member ${memberId}: ${each}`).join(', ');
     const effect = distinct.has('off')
-      ? 'no backups are saved while some members lead'
+      ? 'no backups are saved while a member without --backup-to is the leader'
       : 'the place of the backups depends on which member leads';
     return [warning(`${effect} (${list})`, advice, CHECK_AGAIN)];
   }

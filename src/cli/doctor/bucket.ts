@@ -109,7 +109,9 @@ function judgeCopies({ copies, commandToShow }: BucketInspection, again: NextCom
   const { replicatedPrefixes, softDelete } = copies;
   const found: Finding[] = [];
   if (replicatedPrefixes === undefined)
-    found.push(ok('the store does not show whether the bucket is replicated; receipts say so'));
+    found.push(
+      ok('the store does not show whether the bucket is replicated; purge receipts record this as unknown'),
+    );
   else if (replicatedPrefixes.length > 0)
     found.push(
       warning(
@@ -119,7 +121,8 @@ function judgeCopies({ copies, commandToShow }: BucketInspection, again: NextCom
       ),
     );
   if (softDelete === 'unknown') {
-    const message = 'the store does not show whether soft delete keeps purged objects; receipts say so';
+    const message =
+      'the store does not show whether soft delete keeps purged objects; purge receipts record this as unknown';
     const show = commandToShow('softDelete');
     found.push(show === undefined ? ok(message) : notice(message, 'check it if a purge must be final', show));
   }

@@ -24,7 +24,7 @@ export type CertificateLook =
     }
   | { readonly kind: 'none' | 'unreachable'; readonly problem: string };
 
-/** `ca`: authorities (PEM). Undefined: those of the system. */
+/** `ca` contains the CA certificates (PEM) to trust. If it is undefined, the system's CA certificates are used. */
 export function lookAtCertificate(endpoint: string, ca: Buffer | undefined): Promise<CertificateLook> {
   const colon = endpoint.lastIndexOf(':');
   const host = endpoint.slice(0, colon).replace(/^\[|\]$/g, '');
@@ -107,12 +107,14 @@ export function judgeCertificate(endpoint: string, look: CertificateLook, nowMs:
     ];
   const expiry = judgeExpiry(endpoint, look.expiresMs, nowMs, show);
   if (look.authorityExpiresMs !== undefined)
-    expiry.push(...judgeExpiry(`an authority of ${endpoint}`, look.authorityExpiresMs, nowMs, handshake));
+    expiry.push(
+      ...judgeExpiry(`a certificate authority of ${endpoint}`, look.authorityExpiresMs, nowMs, handshake),
+    );
   if (look.wrongName !== undefined)
     expiry.push(
       error(
         `the certificate of ${endpoint} is for another name: ${look.wrongName}`,
-        'use an address that it names, or a certificate that names this address',
+        'connect with an address that is in the certificate, or give the node a certificate for this address',
         show,
       ),
     );
@@ -120,7 +122,7 @@ export function judgeCertificate(endpoint: string, look: CertificateLook, nowMs:
     expiry.push(
       error(
         `the certificate of ${endpoint} is not trusted: ${look.distrust}`,
-        'name the authority that signed it with --tls-ca-file',
+        'pass the CA certificate that signed it with --tls-ca-file',
         show,
       ),
     );

@@ -10,7 +10,7 @@ import { error, type Finding, ok, warning } from './finding.js';
 
 export interface NodeLook {
   readonly endpoint: string;
-  /** False: only other nodes name it. */
+  /** This is false if the endpoint is known only from other nodes. */
   readonly isNamed: boolean;
   readonly status: NodeStatus | SextonError;
   /** The node did not answer, and shows a certificate: it speaks TLS, and the caller does not. */
@@ -114,7 +114,7 @@ function judgeReachability(nodes: readonly NodeLook[], answered: readonly Answer
       return [
         error(
           `${endpoint} speaks TLS, but this command does not`,
-          'name the authority of its certificate, or use --tls for those of the system',
+          'pass the CA certificate of the node with --tls-ca-file, or use --tls if the system already trusts that CA',
           onNode(`${DOCTOR} --tls-ca-file FILE`, endpoint),
         ),
       ];
@@ -122,7 +122,7 @@ function judgeReachability(nodes: readonly NodeLook[], answered: readonly Answer
       return [
         error(
           `${endpoint} answers, but refuses this caller: ${status.message}`,
-          'name a token with --token-file, or a certificate with --tls-cert-file; the access file of the node must have it',
+          'pass a token with --token-file, or a certificate with --tls-cert-file; it must be listed in the access file of the node',
           onNode(`${DOCTOR} --token-file FILE`, endpoint),
         ),
       ];

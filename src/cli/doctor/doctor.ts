@@ -27,19 +27,26 @@ const STATUS_OF: Readonly<Record<Severity, number>> = {
   error: EXIT_STATUS.UNAVAILABLE,
 };
 
+const EXIT_STATUSES = `
+Exit status:
+  0  nothing is wrong; there may be notices
+  1  the worst finding is a warning, or the command itself failed
+  2  at least one finding is an error
+  3  invalid input: the message names the flag
+  5  interrupted`;
+
 const HELP = `
-The exit status is that of the worst finding: 0 = nothing is wrong, 1 = a warning, 2 = an error.
-A notice does not count. In JSON it has the severity "ok", with advice.
+A notice does not change the exit status. In JSON, a notice has the severity "ok" and comes with advice.
 
 --object-store also checks the bucket: it runs the probe of the nodes, which writes and deletes a few objects below
-.sexton/probe/. It uses the credentials in this environment; give it those of the nodes.
+.sexton/probe/. The probe uses the credentials in this environment, so set the same credentials as on the nodes.
 
 Examples:
   sexton doctor --endpoints sexton-1:7401,sexton-2:7401,sexton-3:7401
   sexton doctor --object-store s3://logs -o json`;
 
 const DOCTOR_FLAGS = [
-  flag('--object-store <url>', 'also check this bucket, as --object-store of the nodes names it'),
+  flag('--object-store <url>', 'also check this bucket; use the same URL as for --object-store of the nodes'),
 ];
 type DoctorFlags = ClientFlags<typeof DOCTOR_FLAGS>;
 
@@ -49,6 +56,7 @@ export const doctorCommand = clientCommand({
   effect: 'reads',
   flags: DOCTOR_FLAGS,
   help: HELP,
+  exitStatusHelp: EXIT_STATUSES,
   run: doctor,
 });
 
@@ -103,7 +111,8 @@ async function examine(
     findings.push(await examinePolicy(client));
     if (look.leader.openSessions > 0) findings.push(...(await examineOldPrograms(client)));
     const retrying = retryingText(look.leader.purges);
-    if (retrying !== undefined) findings.push(warning(retrying, 'remove the cause if it lasts', PURGES));
+    if (retrying !== undefined)
+      findings.push(warning(retrying, 'if the failures continue, correct their cause', PURGES));
   }
   if (objectStore !== undefined) {
     const bucket = await examineBucket(objectStore, io.env, io.interrupt, (remaining) =>

@@ -17,7 +17,7 @@ export async function examinePolicy(client: SextonClient): Promise<Finding> {
     // For example, the leader runs a version without policies.
     return notice(
       `the policy was not checked: ${error.message}`,
-      'read it when the cause is gone',
+      'correct the cause, and then check the policy',
       'sexton policy get',
     );
   }

@@ -14,10 +14,10 @@ import { isSwitchedOff, variableOf, variablesOf } from './environment.js';
  */
 export type Effect = 'reads' | 'changes' | 'serves';
 
-/** Their arguments are names of streams. Without any, they concern many streams. */
+/** Commands that take stream names as arguments. Without a name, such a command applies to many streams. */
 const ABOUT_STREAMS = /^(stream .*|purge .*|adopt|check)$/;
 
-/** They say how to reach the cluster and how to print. `policy set` does not read a node's default grace period. */
+/** These flags say how to reach the cluster and how to print. `policy set` does not read a node's default grace period. */
 const NOT_NAMED =
   /^--(endpoints|output|timeout|tls.*|token-file|ca-file|credentials-file|default-grace-period)$/;
 
@@ -44,7 +44,7 @@ export function validateTargetVariables(command: Command, effect: Effect, io: Cl
   const tenant = io.env['SEXTON_TENANT'];
   if (hasNames && tenant && names.some((name) => !name.startsWith(`${tenant}/`)))
     io.stderr(
-      `note: SEXTON_TENANT=${printable(tenant)} does not apply to a name that has a tenant of its own\n`,
+      `note: SEXTON_TENANT=${printable(tenant)} does not apply to a name that already includes a tenant\n`,
     );
   for (const option of command.options.filter((each) => isFromVariable(command, each))) {
     const flag = option.long ?? '';

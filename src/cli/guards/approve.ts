@@ -40,7 +40,7 @@ type ApproveFlags = ClientFlags<typeof APPROVE_FLAGS>;
 
 export const approveCommand = clientCommand({
   name: 'approve [stream]',
-  description: "let purges beyond the policy's budget begin; for admins",
+  description: "approve purges that exceed the policy's hourly budget; for admins",
   flags: APPROVE_FLAGS,
   help: HELP,
   validate: (command, _flags, name: string | undefined) =>

@@ -25,7 +25,7 @@ export const holdCommand = clientCommand({
   description: 'keep a stream and its data until an admin releases it',
   flags: [
     flag('--reason <text>', 'why it is held; required'),
-    incarnationFlag('all that still have data'),
+    incarnationFlag('every incarnation that still has data'),
     REQUEST_ID,
     VALIDATE_ONLY,
   ],

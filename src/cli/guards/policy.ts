@@ -36,18 +36,22 @@ const getCommand = clientCommand({
 });
 
 const SET_FLAGS = [
-  flag('--default-grace-period <duration>', "for a delete that names none; 'off': that of the node", {
-    parse: orOff(duration(0, TEN_YEARS_MS)),
-  }),
-  flag('--min-grace-period <duration>', 'a shorter grace period is raised to this one', {
+  flag(
+    '--default-grace-period <duration>',
+    "grace period of a delete that does not set one; 'off': use the node's default",
+    {
+      parse: orOff(duration(0, TEN_YEARS_MS)),
+    },
+  ),
+  flag('--min-grace-period <duration>', 'minimum grace period; a delete that asks for less gets this one', {
     parse: duration(0, TEN_YEARS_MS),
   }),
   flag(
     '--max-purges-per-hour <number>',
-    "further purges wait for an admin's approval; 0: all do; 'off': none do",
+    "purges above this number wait for an admin's approval; 0: every purge needs approval; 'off': no limit",
     { parse: orOff(wholeNumber(0, PURGES_PER_HOUR_MAX)) },
   ),
-  flag('--receipt-retention <duration>', 'how long receipts are kept; at first 400d', {
+  flag('--receipt-retention <duration>', 'how long receipts are kept; 400d until you change it', {
     parse: duration(DAY_MS, TEN_YEARS_MS),
   }),
   switchFlag('--if-unset', 'change nothing if the cluster has a policy; for scripts that run at every start'),
@@ -143,7 +147,7 @@ function ruleFields({
   return [
     [
       'default grace period',
-      period(defaultGracePeriodMs, defaultGracePeriodMs === 0 ? 'none' : 'that of the node'),
+      period(defaultGracePeriodMs, defaultGracePeriodMs === 0 ? 'none' : "the node's default"),
     ],
     ['minimum grace period', period(minGracePeriodMs, 'none')],
     [

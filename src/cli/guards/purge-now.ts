@@ -32,14 +32,14 @@ const BEGIN_POLL_MS = 100;
 const NEVER_FROM_MS = Date.UTC(9999, 0);
 
 const CAUTION = `Once a purge has begun, the stream cannot be undeleted.
-Beside a standalone Parseable the data is gone within seconds, and a hold or a pause comes too late.
+With a standalone Parseable, the data is gone within seconds, and a hold or a pause comes too late.
 Stop writers without a session first: the purge does not wait for their uploads. A sweep removes a few late uploads,
 and reports larger amounts. If a new stream has the same prefix by then, such objects become part of that stream.
 `;
 
 const HELP = `
-It works under any minimum grace period, but never under a hold. With access control, another admin than the one who deleted
-must run it, and the receipt names both. The budget, pauses and sessions still delay the purge.
+The command overrides the policy's minimum grace period, but it refuses a held stream. With access control, the admin who runs it
+must not be the one who deleted the stream, and the receipt records both. The budget, pauses and sessions still delay the purge.
 
 ${CAUTION}
 Examples:
@@ -66,7 +66,7 @@ type NowFlags = ClientFlags<typeof NOW_FLAGS>;
 export const nowCommand = clientCommand({
   name: 'now',
   argument: new Argument('<stream...>', `deleted streams, at most ${NAMES_MAX}`),
-  description: 'end the grace period of a deleted stream, after a question; for admins',
+  description: 'end the grace period of a deleted stream now; needs a confirmation or --yes; for admins',
   flags: NOW_FLAGS,
   help: HELP,
   validate: (command, { incarnation, etag, requestId }, names: string[]) => {
@@ -120,7 +120,7 @@ async function purgeNow(io: CliIo, flags: NowFlags, client: SextonClient, names:
 interface Plan {
   readonly before: Stream;
   readonly after: Stream;
-  /** False: the grace period is over already. */
+  /** Whether the command ends the grace period. This is false if the grace period is already over. */
   readonly endsGrace: boolean;
 }
 
@@ -173,7 +173,7 @@ async function progressOf(
 ): Promise<{ readonly stream: Stream; readonly waitsFor: readonly string[] }> {
   for (let waitedMs = 0; ; waitedMs += BEGIN_POLL_MS) {
     const page = await client.listPurgesPage({ tenant: target.tenant, pageSize: PAGE_SIZE });
-    // Only the list has what the leader has not committed.
+    // Only the list of purges shows the state that the leader has not committed yet.
     const live = page.purges.find(({ stream }) => stream.incarnation === target.incarnation);
     const stream = live?.stream ?? (await reread(client, target));
     if (stream.state === 'ACTIVE')
@@ -215,7 +215,7 @@ function answerText(stream: Stream, waitsFor: readonly string[]): string {
 function nameText({ prefix, incarnation, reusableAfterMs }: Stream): string {
   if (prefix.endsWith(`/${incarnation}/`)) return 'now: a new stream gets another prefix';
   if (reusableAfterMs === undefined)
-    return "with this prefix, not before the purge has ended, and on some stores never; 'sexton stream get NAME' then shows when";
+    return "with this prefix, not before the purge has ended, and on some stores never; after the purge, 'sexton stream get NAME' shows the time";
   return reusableAfterMs < NEVER_FROM_MS
     ? `with this prefix, at ${time(reusableAfterMs)}`
     : 'only with another prefix: this store cannot stop late deletes';

@@ -47,7 +47,7 @@ const INSPECT_FLAGS = [
   ),
   durationFlag(
     '--settle-time <duration>',
-    'younger files may still be on their way into a manifest, and are left out',
+    'skip files younger than this, because Parseable may not have added them to a manifest yet',
     '15m',
     0,
     7 * DAY_MS,
@@ -122,7 +122,8 @@ async function print(
   if (flags.output === 'json') io.stdout(jsonDocument({ ...inspection, nextSteps: steps }));
   else if (flags.output === 'table') io.stdout(inspectionText(inspection, steps, tableLook(io)));
   else {
-    // As bytes, because `stdout` would escape the byte order mark. Not awaited: the status must be set before a reader closes the pipe.
+    // The CSV is written as bytes, because `stdout` would escape the byte order mark.
+    // The write is not awaited, because the exit status must be set before a reader closes the pipe.
     void io.stdoutBytes(csvFile(CSV_COLUMNS, inspection.prefixes));
     for (const reason of incompleteReasons)
       io.stderr(`warning: the inspection is not complete: ${printable(reason)}\n`);

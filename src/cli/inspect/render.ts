@@ -136,7 +136,8 @@ export function nextSteps(inspection: Inspection, { url, envFile, minimumAgeMs }
   const line = (...words: (string | false | undefined)[]): string => words.filter(Boolean).join(' ');
   const file = envFile && `--parseable-env ${quoted(envFile)}`;
   const again = line('sexton inspect', url && quoted(url), file);
-  if (verdict === 'INCOMPLETE') return [{ command: again, purpose: 'again, when the cause is corrected' }];
+  if (verdict === 'INCOMPLETE')
+    return [{ command: again, purpose: 'run it again after you have corrected the cause' }];
   const later = (command: string, purpose: string): NextStep => ({
     command,
     purpose: `needs ${clusterId === undefined ? 'a running Sexton' : 'the cluster'}: ${purpose}`,

@@ -36,7 +36,7 @@ const GATEWAY_FLAGS = [
   }),
   durationFlag(
     '--grace-period <duration>',
-    "how long a stream can be undeleted; without this flag, a default of the cluster's policy comes first",
+    "how long a stream can be undeleted; without this flag, the default grace period of the cluster's policy applies, if it has one",
     '24h',
     0,
     TEN_YEARS_MS,

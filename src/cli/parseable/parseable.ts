@@ -84,7 +84,7 @@ const SYNC_FLAGS = [
   ),
   durationFlag(
     '--upload-deadline <duration>',
-    'longest time from an event to the last upload try on a node that has forgotten the stream',
+    'longest time after an event in which a node that has forgotten the stream may still try to upload it',
     '5m',
     1_000,
     HOUR_MS,
@@ -126,7 +126,7 @@ const syncCommand = localCommand({
 
 const releaseCommand = clientCommand({
   name: 'release <nodes...>',
-  description: 'give up nodes that will never come back, so that no purge waits for them',
+  description: 'release nodes that were removed for good, so that purges no longer wait for them',
   help: `
 Run this after you have stopped a node for good, for example to scale down or to replace it under a new name. Purges then wait
 for one more --upload-deadline, because the last uploads of the node may still arrive. A running helper detects the release, and

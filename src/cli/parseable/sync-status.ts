@@ -43,7 +43,7 @@ export function syncTable(status: SyncStatus, nowMs: number, look: TableLook = {
   if (missed > 0)
     fields.push([
       'missed',
-      `${count(missed)} streams: a query node was not asked in time; the helper looks for stale entries`,
+      `${count(missed)} streams: a query node was not told in time to forget them; the helper checks whether it still lists them`,
     ]);
   if (status.comparison !== undefined) fields.push(...comparisonFields(status.comparison));
   return `${renderFields(fields)}\n${renderTable(

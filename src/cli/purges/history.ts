@@ -25,7 +25,7 @@ const HISTORY_FLAGS = [
   ...CLIENT_FLAGS_WITH_CSV,
   TENANT,
   NAME_PREFIX,
-  flag('--principal <name>', 'only purges that this principal ordered, approved or brought forward'),
+  flag('--principal <name>', 'only purges that this principal ordered, approved or started early'),
   timeFlag('--since', 'only purges that finished since then'),
   timeFlag('--until', 'only purges that finished before then'),
   flag('--limit <number>', 'show at most this many; default: all', { parse: wholeNumber(1, 1_000_000) }),
@@ -116,7 +116,7 @@ function adminsText({ approval, graceEnd }: PurgeReceipt): string {
 const date = (timeMs: number | undefined): Date | undefined =>
   timeMs === undefined ? undefined : new Date(timeMs);
 
-/** By the title of each column. New columns go to the end. */
+/** The cells of the CSV output, by column title. Add new columns at the end. */
 const RECEIPT_CSV: Readonly<Record<string, (receipt: PurgeReceipt) => CsvCell>> = {
   tenant: ({ tenant }) => tenant,
   name: ({ name }) => name,

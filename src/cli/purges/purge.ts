@@ -62,7 +62,7 @@ type ListFlags = ClientFlags<typeof LIST_FLAGS>;
 const listCommand = clientCommand({
   name: 'list [stream]',
   description:
-    'list streams that are being purged or wait for it, longest due first; with a name, say why that purge waits',
+    'list running and waiting purges, the most overdue first; with a stream name, show why its purge waits',
   effect: 'reads',
   flags: LIST_FLAGS,
   help: LIST_HELP,
@@ -126,7 +126,10 @@ const resumeCommand = clientCommand({
   name: 'resume [stream]',
   description: 'resume purging one stream, or all streams with --all',
   flags: [
-    switchFlag('-y, --yes', 'with --all: do not ask about the purges that are due at once'),
+    switchFlag(
+      '-y, --yes',
+      'with --all: do not ask for confirmation if purges are already due; without a terminal, the command never asks',
+    ),
     ...CLIENT_FLAGS,
     ...targetFlags('resume'),
   ],
@@ -147,7 +150,7 @@ const resumeCommand = clientCommand({
 
 export const purgeCommands = commandGroup(
   'purge',
-  'list, retry, pause, resume, approve and bring forward purges, and show their receipts',
+  'list, retry, pause, resume and approve purges, start them early, and show their receipts',
   [listCommand, retryCommand, approveCommand, nowCommand, historyCommand, pauseCommand, resumeCommand],
 );
 
@@ -213,7 +216,7 @@ function warnOfLostReason(io: CliIo, reason: string, { stream, summary }: PauseA
   if (pause?.reason === reason) return;
   const cause =
     pause === undefined
-      ? "only a new pause stores one, from feature level 33 on; 'sexton status' shows the level"
+      ? "a reason is stored only with a new pause, and only from feature level 33 on; 'sexton status' shows the level"
       : `the earlier pause stays, of ${pauseText(pause)}`;
   io.stderr(`warning: the reason was not kept: ${printable(cause)}\n`);
 }

@@ -68,7 +68,7 @@ const peerName = text(
 );
 const sweepDuration = duration(1_000, 365 * DAY_MS);
 
-/** They identify a member, also in `sexton restore`. */
+/** The flags that identify a member. `sexton restore` uses them too. */
 export const MEMBER_FLAGS = [
   rowWithoutDefault(
     '--cluster-id <name>',
@@ -163,13 +163,13 @@ export const SERVE_FLAGS = [
   ),
   row(
     '--clock-offset-alarm <duration>',
-    'raise an alarm if the clock of a member or of the store is certainly off by more; a leader with such a clock hands over',
+    'raise an alarm if the clock of a member or of the store is certainly off by more than this; a leader with such a clock transfers leadership',
     '500ms',
     duration(1, HOUR_MS),
   ),
   row(
     '--rollback-window <duration>',
-    'time after a start in which this node can go back to the version before; new features wait until it has passed on all nodes',
+    'how long after its start this node can still be downgraded to the previous version; new features stay off until this time has passed on all nodes',
     '1h',
     duration(0, TEN_YEARS_MS),
   ),
@@ -233,7 +233,7 @@ export const SERVE_FLAGS = [
   offRow('--tls-key-file <path>', 'private key (PEM) of the certificate', path),
   offRow(
     '--tls-client-ca-file <path>',
-    "authorities (PEM) of clients and members; a member's certificate must name the host of a member's address",
+    "CA certificates (PEM) that sign the certificates of clients and members; a member's certificate must contain the host of a member's address",
     path,
   ),
   offRow(
@@ -243,13 +243,13 @@ export const SERVE_FLAGS = [
   ),
   row(
     '--certificate-expiry-alarm <duration>',
-    'raise an alarm this long before the certificate or an authority in its chain expires; shorten it for short-lived certificates',
+    'raise an alarm this long before the certificate or a CA certificate in its chain expires; shorten it for short-lived certificates',
     '21d',
     duration(0, TEN_YEARS_MS),
   ),
   offRow(
     '--cluster-secret-file <path>',
-    'secret that members prove to each other, at least 32 characters; for private links without TLS',
+    'shared secret with which members authenticate each other, at least 32 characters; for private links without TLS',
     path,
   ),
   offRow(
@@ -264,7 +264,7 @@ export const SERVE_FLAGS = [
   ),
   row(
     '--insecure',
-    'listen on other addresses than loopback without TLS, an access file or a proof of members',
+    'allow listening on addresses other than loopback without TLS, an access file or authentication of members',
     'false',
     (value) => value === 'true',
   ),

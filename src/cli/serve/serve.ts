@@ -15,10 +15,11 @@ Example:
 
 On the first start every initial member must be reachable once. To add a member to a running cluster, first run
 'sexton member add --address HOST:PORT', then start its node with --join. The flag may stay set afterwards.
-SIGTERM, SIGINT and SIGHUP stop the node in order: a leader first hands over. A second SIGTERM or SIGINT ends the process at once.
+SIGTERM, SIGINT and SIGHUP stop the node gracefully: a leader first transfers leadership.
+A second SIGTERM or SIGINT ends the process at once.
 
 Exit status:
-   0  stopped in order
+   0  stopped gracefully
    3  invalid settings: the message names the flag
   70  a bug: please report it
   78  the settings do not match those of the other members
@@ -32,8 +33,8 @@ Exit status:
   87  the object store cannot be used at the first start
   88  the state of this member differs from the majority's: rejoin as a new member
   89  this member was removed from the cluster
-  90  another member's disk was set back: keep this directory, it holds acknowledged entries
-  91  this member's own disk was set back: rejoin as a new member
+  90  another member's disk was restored from an older copy: keep this directory, it holds acknowledged entries
+  91  this member's own disk was restored from an older copy: rejoin as a new member
   92  the cluster uses a newer version: start the version that the message names`;
 
 export const serveCommand = localCommand({
@@ -55,7 +56,7 @@ export const serveCommand = localCommand({
   },
 });
 
-/** Undefined: `--backup-to` is not set. */
+/** Returns undefined if `--backup-to` is not set. */
 async function scheduledBackups(
   { backupTo: location, backupEvery: everyMs, backupKeep: keepCount }: ServeFlags,
   env: CliIo['env'],

@@ -1,4 +1,4 @@
-/** `sexton stream delete`: shows what it will delete, and asks before it does. */
+/** `sexton stream delete`: on a terminal, shows what it will delete and asks for confirmation. */
 import type { DeleteStreamInput, SextonClient, Stream } from '../../client/index.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
@@ -23,10 +23,13 @@ const DELETE_FLAGS = [
   incarnationFlag('the current one'),
   gracePeriodFlag(),
   ETAG,
-  flag('--name-prefix <text>', 'instead of one stream: all whose names start with this text'),
-  flag('--tenant <tenant>', 'with --name-prefix: of this tenant; default: streams without a tenant'),
+  flag('--name-prefix <text>', 'delete all streams whose names start with this text'),
+  flag(
+    '--tenant <tenant>',
+    'with --name-prefix: delete streams of this tenant; default: streams without a tenant',
+  ),
   switchFlag('--allow-missing', 'succeed if the stream does not exist'),
-  switchFlag('-y, --yes', 'do not ask; without a terminal only --name-prefix needs it'),
+  switchFlag('-y, --yes', 'do not ask for confirmation; required for --name-prefix if there is no terminal'),
   flag(
     '--wait [duration]',
     `wait until the objects are removed; at most ${WAIT_DEFAULT} if no duration is given`,
@@ -39,10 +42,11 @@ type DeleteFlags = ClientFlags<typeof DELETE_FLAGS>;
 
 export const deleteCommand = clientCommand({
   name: 'delete [stream]',
-  description:
-    'mark a stream or many as deleted, on a terminal after a question; objects are removed after the grace period',
+  description: 'mark one or more streams as deleted; their objects are removed after the grace period',
   flags: DELETE_FLAGS,
   help:
+    '\nOn a terminal, the command shows what it will delete and asks for confirmation.' +
+    '\nWithout a terminal, as in a script, it deletes a named stream without asking.\n' +
     '\nExamples:\n  sexton stream delete web --grace-period 7d\n  sexton stream delete web --grace-period 0s --yes --wait' +
     '\n  sexton stream delete --name-prefix test-',
   validate: (command, _flags, name: string | undefined) =>

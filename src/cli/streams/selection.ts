@@ -10,7 +10,10 @@ export const incarnationFlag = (byDefault = 'the only one that the command can a
     parse: wholeNumber(1, Number.MAX_SAFE_INTEGER),
   });
 
-export const ETAG = flag('--etag <etag>', 'only if the stream still has this etag, that is, has not changed');
+export const ETAG = flag(
+  '--etag <etag>',
+  'act only if the stream still has this etag, which means that it has not changed',
+);
 export const TENANT = flag(
   '--tenant <tenant>',
   "only this tenant; '' = streams without a tenant; default: all",

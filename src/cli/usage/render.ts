@@ -148,7 +148,7 @@ export function streamUsageText(
     [
       'damage',
       stream.damaged
-        ? `found; 'sexton check ${name}' has the present state`
+        ? `found; 'sexton check ${name}' shows the current state`
         : noDamageText(Number(findings.some((one) => one.acknowledged))),
     ],
     ...optional(leftOut !== '', verdict === 'INCOMPLETE' ? 'NOT CHECKED' : 'left out', leftOut),

@@ -53,7 +53,7 @@ const USAGE_FLAGS = [
     parse: parseGrouping,
     conflicts: 'limit',
   }),
-  flag('--sort <order>', 'order of the streams; growth is that of 7 days', {
+  flag('--sort <order>', 'sort order of the streams; growth means the growth in the last 7 days', {
     choices: USAGE_ORDERS.map((order) => order.toLowerCase()),
     default: 'size',
   }),

@@ -74,7 +74,7 @@ export interface SessionLeaseOptions {
    * report. The cluster raises an alarm while purges wait for such a node. Default: false.
    */
   readonly isNodeDown?: () => boolean;
-  /** For a holder that reports for another process: what is wrong there. Called before each report. Default: nothing. */
+  /** Returns the problems of the process that the holder reports for. It is called before each report. Default: no problems. */
   readonly problems?: () => NodeProblems;
   /** Called when the cluster has accepted a report. */
   readonly onConfirmed?: (confirmed: ConfirmedReport) => void;
@@ -287,7 +287,7 @@ export class SessionLease {
       this.#countsDeletesUpTo = awaited.revision;
       this.#deps.logger.warn(
         { nodeId: this.#options.nodeId, revision: awaited.revision },
-        'the holder of a session has not reported a drain; its report of the delete now lets the purge begin: set countsDeletes',
+        'the program has not reported a deleted stream as drained in time, so its report of the delete now lets the purge begin; set countsDeletes to choose the behaviour',
       );
       this.nudge();
     }

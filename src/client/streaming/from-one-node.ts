@@ -8,10 +8,10 @@ import type { Route } from '../calls/leader-routing.js';
 import { nodeMessages } from '../transport/node-messages.js';
 
 export interface OneNodeCall<Message> {
-  /** For messages, for example 'backup'. */
+  /** The name of the operation in messages, for example 'backup'. */
   readonly what: string;
   readonly route: Route;
-  /** Undefined: the transport does not have this call. */
+  /** Starts the call. This is undefined if the transport does not support the call. */
   readonly open: ((endpoint: string, signal: AbortSignal) => AsyncIterable<Message>) | undefined;
   /** The longest wait for the first message. Default: the time limit of one try. */
   readonly firstMessageMs?: number;
@@ -68,7 +68,11 @@ export function fromOneNode<Message>(
 function brokenOff(error: unknown, what: string): unknown {
   const failure = failureOf(error);
   if (failure.kind === 'refused') return failure.error;
-  return new SextonError('UNREACHABLE', `the ${what} broke off, start it again: ${failure.error.message}`, {
-    cause: failure.error,
-  });
+  return new SextonError(
+    'UNREACHABLE',
+    `the ${what} was interrupted, start it again: ${failure.error.message}`,
+    {
+      cause: failure.error,
+    },
+  );
 }

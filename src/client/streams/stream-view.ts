@@ -235,8 +235,9 @@ export class StreamView {
   }
 
   /**
-   * Finds out again and again up to when the view is complete. A watch with a filter may need a whole progress interval to reach
-   * the answer. The pause therefore counts from the question, so that two rounds take at most two thirds of `staleAfterMs`.
+   * Polls for the latest time at which the view is known to be complete. A watch with a filter may need a whole progress interval
+   * to reach the revision that a poll returned. The pause is therefore measured from the start of the poll, so that two rounds
+   * take at most two thirds of `staleAfterMs`.
    */
   async #confirm(signal: AbortSignal): Promise<void> {
     const { clock, logger, latestRevision } = this.#deps;

@@ -38,8 +38,8 @@ export function openCredentials(
 ): OpenCredentials {
   const { tls = false, tokenFile, token } = options;
   if (tokenFile !== undefined && token !== undefined)
-    throw invalidArgument('token', 'and tokenFile exclude each other; set one of them');
-  // Before the certificate files are opened, because an error would leave them watched.
+    throw invalidArgument('token', 'and tokenFile cannot both be set; set one of them');
+  // The token is checked before the certificate files are opened, because an error would leave those files watched.
   const tokenOf = tokenFile === undefined ? checkedToken(token) : new TokenFile(tokenFile, clock, logger);
   const files =
     tls === false ? undefined : new CertificateFiles(tls === true ? {} : tls, FIELDS, { clock, logger });
@@ -67,7 +67,7 @@ function checkedToken(token: string | undefined): string | undefined {
   if (/^[ -~]*$/.test(trimmed ?? '')) return trimmed;
   throw invalidArgument(
     'token',
-    'has a line break or another character that no token has; it must be one token and nothing else',
+    'has a line break or another character that is not allowed in a token; it must be one token and nothing else',
   );
 }
 

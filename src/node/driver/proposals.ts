@@ -44,11 +44,11 @@ export interface ProposalsDeps {
   readonly send: (to: MemberId, item: PeerItem) => void;
   /** `host:port` of a member, if it is known. */
   readonly addressOf: (member: MemberId) => string | undefined;
-  /** For {@link noLeader}. */
+  /** Gives the cause that {@link noLeader} adds to its message. */
   readonly whyNoLeader?: () => string | undefined;
   /** Asks the driver for a turn, in which `appendBatch` proposes everything that has gathered. */
   readonly wake: () => void;
-  /** Undefined: tracing is off. */
+  /** The traces of entries, or undefined if tracing is off. */
   readonly traces?: EntryTraces | undefined;
 }
 
@@ -59,7 +59,7 @@ export interface ProposalOutcome {
 
 export interface SubmitOptions {
   readonly timeoutMs: number;
-  /** Only as this node, leading in that term. */
+  /** If this is set, the command is appended only while this node is the leader in that term. */
   readonly onlyTerm?: Term;
   /** The proposal ends it. Undefined: it is not traced. */
   readonly span?: Span | undefined;
@@ -403,7 +403,7 @@ export class Proposals {
 function timeUnknown(): SextonError {
   return new SextonError(
     'NO_LEADER',
-    'the leader does not know the time: too few clocks of members are measured, or two differ and no third one decides',
+    'the leader does not know the time: it has measured the clocks of too few members, or two clocks differ and no third clock shows which one is right',
   );
 }
 
@@ -416,7 +416,7 @@ function unknownOutcome(why: string): SextonError {
 
 /** What a forwarded proposal carries: the caller's request id and its encoded command. */
 export interface ProposedCommand {
-  /** Undefined: none. */
+  /** The id of the request, if it has one. */
   readonly requestId: string | undefined;
   /** `encodeCommand` of the catalog. */
   readonly commandBytes: Uint8Array;

@@ -15,7 +15,7 @@ export interface ReadsDeps {
   readonly roundTimeoutMs: number;
   readonly appliedIndex: () => LogIndex;
   readonly hasLeader: () => boolean;
-  /** For {@link noLeader}. */
+  /** Gives the cause that {@link noLeader} adds to its message. */
   readonly whyNoLeader?: () => string | undefined;
   readonly wake: () => void;
 }
@@ -165,5 +165,5 @@ export class Reads {
 }
 
 function slow(): SextonError {
-  return new SextonError('NO_LEADER', 'the leader could not confirm its lead with a majority in time');
+  return new SextonError('NO_LEADER', 'the leader could not confirm its leadership with a majority in time');
 }

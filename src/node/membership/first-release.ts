@@ -23,7 +23,7 @@ type PeerProgram = 'old' | 'new' | 'silent' | 'refusing';
 /** Returns when the directory may be converted. */
 export async function awaitUpgradedMajority(deps: UpgradeDeps): Promise<void> {
   const { storage, clock, logger, signal } = deps;
-  // It has acknowledged nothing, and its first start refuses old members.
+  // A node that is not initialised has acknowledged nothing, and its first start refuses old members.
   if (!storage.membership.initialized) return;
   const stored = Membership.recover(storage.log, storage.snapshotMeta.configuration, LOG_READ_BYTES).current;
   const { voters, learners } = atCurrentAddresses(stored, deps.members);
@@ -44,7 +44,7 @@ export async function awaitUpgradedMajority(deps: UpgradeDeps): Promise<void> {
       logger.warn(
         { event: 'upgrade.waiting', oldMembers: having('old'), silentMembers: having('silent') },
         'this directory is from the first release, which cannot run beside this program: stop the other members, and start them ' +
-          'with this program. Until then this node takes no part, and the old program can still use its directory',
+          'with this program. Until then this node does not take part in the cluster, and the old program can still use its directory',
       );
     }
     await delay(clock, ASK_AGAIN_MS, signal);

@@ -53,7 +53,7 @@ export interface LostEntriesDeps {
   readonly logger: Logger;
   readonly leadership: () => Leadership;
   readonly isMember: (id: MemberId) => boolean;
-  /** As applied on this node. */
+  /** Whether purges are paused in the state that this node has applied. */
   readonly purgesPaused: () => boolean;
   /** Commits the pause of all purges. Rejects when the commit is not confirmed. */
   readonly pausePurges: () => Promise<unknown>;
@@ -99,8 +99,8 @@ export class LostEntries {
     const { leadership, isMember, clock, logger, doubtChanged } = this.#deps;
     if (!leadership().isLeader || !isMember(member) || this.#alarms.has(member)) return;
     const message =
-      `member ${member} holds acknowledged entries that the others have lost: disks of other members were set back to ` +
-      `an earlier state. Keep the directory of member ${member}; all purges are paused until an operator ` +
+      `member ${member} holds acknowledged entries that the others have lost: disks of other members were restored from ` +
+      `older copies. Keep the directory of member ${member}; all purges are paused until an operator ` +
       `runs 'sexton purge resume --all'; ` +
       `see ${RUNBOOK}`;
     logger.error({ event: 'entries.lost', member }, message);

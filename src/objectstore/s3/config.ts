@@ -40,7 +40,7 @@ export interface StaticCredentials {
 export interface S3Config {
   readonly kind: 's3';
   readonly bucket: string;
-  /** Undefined: AWS, selected by region. */
+  /** The URL of the store. If it is undefined, the region selects an endpoint of AWS. */
   readonly endpoint: string | undefined;
   readonly region: string;
   readonly pathStyle: boolean;
@@ -48,7 +48,7 @@ export interface S3Config {
   readonly checksum: DeleteChecksum;
   /** 1 to 1,000. The probe may find a lower limit. */
   readonly deleteBatchMax: number;
-  /** Undefined: the SDK's default chain (profiles, web identity, container and instance roles). */
+  /** Without static credentials, the SDK's default chain is used (profiles, web identity, container and instance roles). */
   readonly credentials: StaticCredentials | undefined;
   /** How Sexton's own objects are encrypted. Undefined: as the bucket decides. */
   readonly sse?: Encryption | undefined;
@@ -59,7 +59,7 @@ export interface S3Config {
   readonly softDelete?: boolean | undefined;
   /** The URL of an HTTP proxy. It may contain a password. */
   readonly proxy?: string | undefined;
-  /** In PEM. Undefined: the certificate authorities that Node trusts. */
+  /** The CA certificates to trust, in PEM. Default: those that Node trusts. */
   readonly caBundle?: string | undefined;
   /** These two select one of the endpoints of AWS. They have no effect beside `endpoint`. */
   readonly usesFips?: boolean | undefined;
@@ -135,7 +135,7 @@ function readEncryption(
     throw configError(name, 'is not set, but sse=customer needs it');
   if (kmsKeyId === undefined) return { sse, customerKey };
   if (sse?.startsWith('aws:kms') === false)
-    throw configError('sse-kms-key-id', `does not go with sse=${sse}`);
+    throw configError('sse-kms-key-id', `cannot be used with sse=${sse}`);
   if (!/^[!-~]+$/.test(kmsKeyId))
     throw configError('sse-kms-key-id', 'must be the id, the alias or the ARN of a key');
   return { sse: sse ?? 'aws:kms', kmsKeyId, customerKey };
@@ -286,7 +286,7 @@ function batchSize(value: string, field: string): number {
   throw configError(field, `${JSON.stringify(value)} must be a whole number from 1 to 1000`);
 }
 
-/** For display. It never contains a credential. */
+/** Describes the bucket for messages. The description never contains a credential. */
 export function describe({ bucket, endpoint, region }: S3Config): string {
   return `s3://${bucket} at ${endpoint ?? `AWS ${region}`}`;
 }

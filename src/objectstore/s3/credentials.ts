@@ -76,7 +76,7 @@ export class S3Credentials {
         throw new ObjectStoreError('BAD_CREDENTIALS', undefined, `${said}; ${MISSING_ADVICE}`, {
           cause: error,
         });
-      const message = `${said}; if this is no outage of STS or of the metadata service, ${MISSING_ADVICE}`;
+      const message = `${said}; unless STS or the metadata service has an outage, ${MISSING_ADVICE}`;
       throw new ObjectStoreError('TRANSIENT', 'CredentialsUnavailable', message, { cause: error });
     }
     const identity = JSON.stringify([found.accessKeyId, found.secretAccessKey, found.sessionToken]);

@@ -103,7 +103,7 @@ const REMEDY_BY_TEXT: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /stored using a form of Server Side Encryption|must provide the correct secret key/i,
-    'the object is encrypted with a key of the customer: set P_S3_SSEC_ENCRYPTION_KEY as for Parseable',
+    'the object is encrypted with a customer-provided key (SSE-C): set P_S3_SSEC_ENCRYPTION_KEY to the value that Parseable uses',
   ],
 ];
 

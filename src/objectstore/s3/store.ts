@@ -50,7 +50,7 @@ const LOCKED_BUCKET =
 export interface S3StoreDeps {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** For each request. Default 60,000. */
+  /** The time limit for each request. Default 60,000. */
   readonly deadlineMs?: number;
   /** Between two writes of the probe to one key. Tests use a shorter one. */
   readonly sameKeyWaitMs?: number;
@@ -126,7 +126,7 @@ export class S3Store implements ObjectStore {
       throw new ObjectStoreError(
         'TRANSIENT',
         undefined,
-        `${transport.where} accepts presigned requests only at times`,
+        `${transport.where} accepted presigned requests in one probe, but refused them in another`,
       );
     this.#isSigningDecided = true;
     Object.assign(this.#dialect, options.dialect);

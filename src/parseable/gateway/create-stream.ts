@@ -46,7 +46,7 @@ export async function createStream(
     const created = await client.createStream({ ...stream, prefix: prefixOf(stream) }, { signal });
     return { kind: 'ready', stream: created };
   } catch (error) {
-    return refused(catalogRefusal(error, stream, `stream ${nameOf(stream)} is not created`));
+    return refused(catalogRefusal(error, stream, `stream ${nameOf(stream)} was not created`));
   }
 }
 

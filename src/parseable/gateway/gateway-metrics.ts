@@ -13,7 +13,7 @@ export interface GatewayGauges {
   readonly isStateKnown: boolean;
 }
 
-/** From a refusal (below 1 ms) to a query that takes minutes. */
+/** The histogram buckets range from a refusal (below 1 ms) to a query that takes minutes. */
 const SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 60];
 
 export class GatewayMetrics {
@@ -25,7 +25,7 @@ export class GatewayMetrics {
   );
   readonly #seconds = this.#set.histogram(
     'sexton_gateway_request_seconds',
-    'From the head of a request to the end of its answer.',
+    'Time from the arrival of the request headers to the end of the response.',
     SECONDS,
     ['route'],
   );
@@ -41,7 +41,7 @@ export class GatewayMetrics {
   );
   readonly #uncheckedRequests = this.#set.counter(
     'sexton_gateway_unchecked_requests_total',
-    'Requests with events that were forwarded while the state of names was unknown.',
+    'Requests with events that were forwarded while the gateway did not know which streams are deleted.',
   );
   #refused = 0;
   #unchecked = 0;

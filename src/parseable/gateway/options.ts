@@ -35,9 +35,9 @@ export interface GatewaySettings {
   readonly writeTimeoutMs: number;
   /** How long a node may continue a write after its connection broke. 1 s to 10 minutes. */
   readonly brokenWriteMs: number;
-  /** To connect to a node, and for its liveness check. 100 ms to 1 minute. */
+  /** The time limit to connect to a node, and for its liveness check: 100 ms to 1 minute. */
   readonly connectTimeoutMs: number;
-  /** Without a byte in either direction. 1 s to 1 h. */
+  /** How long a connection may stay open without a byte in either direction: 1 s to 1 h. */
   readonly idleTimeoutMs: number;
   /** Requests and WebSockets at once. 1 to 100,000. */
   readonly requestsMax: number;
@@ -86,7 +86,10 @@ export function poolsOf({ node, ingest, query, ca }: GatewaySettings, logger: Lo
   const options = { ca, logger };
   if (node !== undefined) {
     if (ingest.length > 0 || query !== undefined)
-      throw invalidArgument('--node', 'is a complete Parseable; use either --node, or --ingest and --query');
+      throw invalidArgument(
+        '--node',
+        'is for a standalone Parseable; use either --node, or --ingest and --query',
+      );
     const both = new UpstreamPool([node], '--node', options);
     return { ingest: both, query: both };
   }

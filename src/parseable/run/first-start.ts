@@ -20,11 +20,11 @@ const BUCKET_TRIES_MAX = 5;
 const CALL_TIMEOUT_MS = 10 * SECOND_MS;
 
 export interface Store {
-  /** As for `--object-store`. */
+  /** The location of the store, in the syntax of `--object-store`. */
   readonly location: string;
-  /** Without credentials. */
+  /** A description of the store that contains no credentials. */
   readonly description: string;
-  /** Undefined: a bucket. */
+  /** The directory of a local store, or undefined for a bucket. */
   readonly directory: string | undefined;
   /** Why `location` may be wrong, with the remedy. */
   readonly doubt?: string | undefined;
@@ -69,7 +69,9 @@ export async function awaitParseable(
     const listed = ingest.length === 0 ? [] : await node.listNodes(signal);
     const listedIngest = listed.filter(({ type }) => type === 'ingestor').map(({ address }) => address);
     if (listedIngest.length > ingest.length)
-      warn(`--ingest lacks a node, for which no purge will wait; Parseable lists ${listedIngest.join(', ')}`);
+      warn(
+        `a node is missing from --ingest, and purges will not wait for that node; Parseable lists ${listedIngest.join(', ')}`,
+      );
   } finally {
     node.close();
   }

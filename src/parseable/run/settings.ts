@@ -12,7 +12,7 @@ export type Variables = Readonly<Record<string, string | undefined>>;
 export interface Deployment {
   /** The URL of the standalone node, or of the query node. */
   readonly url: string;
-  /** Empty: Parseable is standalone. */
+  /** The ingest nodes. The list is empty if Parseable is standalone. */
   readonly ingest: readonly string[];
   readonly credentials: Credentials;
 }
@@ -28,7 +28,10 @@ export function deploymentOf({ node, query, ingest }: NodeFlags, env: Variables)
   const credentials = { username: env['P_USERNAME'] || 'admin', password: env['P_PASSWORD'] || 'admin' };
   if (node !== undefined) {
     if (ingest.length > 0 || query !== undefined)
-      throw invalidArgument('--node', 'is a complete Parseable; use either --node, or --ingest and --query');
+      throw invalidArgument(
+        '--node',
+        'is for a standalone Parseable; use either --node, or --ingest and --query',
+      );
     return { url: parseNodeUrl(node, '--node'), ingest, credentials };
   }
   const mode = env['P_MODE'] || 'all';
@@ -64,13 +67,13 @@ const STORE_VARIABLES = ['P_S3_BUCKET', 'P_AZR_CONTAINER', 'P_GCS_BUCKET', 'P_FS
 const PARSEABLE_WORKING_DIRECTORY = '/usr/local';
 
 export interface FoundStore {
-  /** As for `--object-store`. */
+  /** The location of the store, in the syntax of `--object-store`. */
   readonly location: string;
   /** Why the location may be wrong, with the remedy. */
   readonly doubt?: string;
 }
 
-/** For a command that cannot wait until Parseable creates its directory. Throws INVALID_ARGUMENT. */
+/** Returns Parseable's store, for a command that cannot wait until Parseable creates its directory. Throws INVALID_ARGUMENT. */
 export function objectStoreOf(env: Variables, field = '--object-store'): string {
   const { location, doubt } = findObjectStore(env, field);
   if (doubt !== undefined && !existsSync(location.slice('local:'.length)))
@@ -125,7 +128,7 @@ export function oidcWarning(env: Variables, { url }: Deployment, gateway: string
     portOf(origin) !== '' && portOf(origin) === portOf(url) && portOf(origin) !== portOf(gateway);
   if (origin !== '' && !isOfNode) return undefined;
   return (
-    `Parseable uses OIDC, and P_ORIGIN_URI ${isOfNode ? "has Parseable's own port" : 'is not set'}. A login therefore leads past the gateway, where a delete cannot be undone. ` +
+    `Parseable uses OIDC, and P_ORIGIN_URI ${isOfNode ? "has Parseable's own port" : 'is not set'}. After a login, the browser therefore bypasses the gateway, and its deletes cannot be undone. ` +
     `Set P_ORIGIN_URI to the URL at which browsers reach the gateway (on this machine, ${gateway}), ` +
     'allow that URL with the path /api/v1/o/code as a redirect URI at your provider, and restart Parseable'
   );

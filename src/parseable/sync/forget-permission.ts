@@ -159,7 +159,7 @@ export class ForgetPermission {
     const lister = node.kind === 'ingest' ? queryNode() : node;
     if (lister === undefined)
       throw new StreamProblem(
-        'no query node answers, and only a query node can check whether the stream lives again',
+        'no query node answers, and only a query node can check whether the stream was created again',
       );
     try {
       return (await lister.listStreams(tenant, signal)).includes(name);
@@ -202,8 +202,8 @@ const WAITS = {
   held: 'the stream is held, and no node may forget it',
   paused: 'the purge is paused, and no node may forget the stream',
   occupied:
-    "the node's time of creation does not show whether it holds the deleted stream or a later one; if this lasts, " +
-    "'sexton purge retry NAME --discard-new-writes' gives up whatever it holds",
+    'the creation time that the node reports does not show whether it holds the deleted stream or a later one; if this continues, ' +
+    "'sexton purge retry NAME --discard-new-writes' discards whatever the node holds",
 } as const;
 
 /** The request would be the first step that removes anything. The purge therefore counts as beginning now. */
@@ -225,13 +225,13 @@ function occupantOf({ hasMetadata, createdMs }: StreamEntry, facts: CatalogFacts
 const CLUSTER_TIME_MARGIN_MS = 5_000;
 
 export interface QueryWindow {
-  /** On the monotonic clock. */
+  /** The current time on the monotonic clock. */
   readonly nowMs: number;
-  /** As a node of the cluster reported it. Undefined: it did not know the time. */
+  /** The cluster's time as a node reported it, or undefined if that node did not know the time. */
   readonly clusterTimeMs: number | undefined;
-  /** At most so much time has passed since that report. */
+  /** An upper bound on the time that has passed since that report. */
   readonly reportAgeMs: number;
-  /** In the cluster's time. */
+  /** When the prefix can be used again, in the cluster's time. */
   readonly reusableAfterMs: number;
   readonly callTimeoutMs: number;
 }

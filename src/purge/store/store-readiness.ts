@@ -75,7 +75,7 @@ export class StoreReadiness {
     return assertDefined(this.#capabilities, 'the store was used before it was probed');
   }
 
-  /** Undefined: the store reports no time. */
+  /** The time on the store's clock, or undefined if the store reports no time. */
   get storeNowMs(): number | undefined {
     const { clockOffsetMs } = this.capabilities;
     if (clockOffsetMs === undefined) return undefined;
@@ -145,7 +145,7 @@ export class StoreReadiness {
     const { obstacle } = ownership;
     if (obstacle === before) return;
     if (obstacle === undefined)
-      logger.info({ store: store.description }, 'the bucket bears the marker of this cluster');
+      logger.info({ store: store.description }, 'the bucket has the ownership marker of this cluster');
     else logger.error({ event: 'store.foreign', store: store.description }, `purges stopped: ${obstacle}`);
   }
 }

@@ -126,7 +126,7 @@ function isDataOnly({ stream, verifier }: PrefixDeletion): boolean {
   return stream.prefixReusable && !verifier.sawMetadata;
 }
 
-/** False: the prefix no longer belongs to this stream. */
+/** Returns false if the prefix no longer belongs to this stream. */
 async function sweep(deletion: PrefixDeletion): Promise<boolean> {
   if (!isOwn(deletion)) return false;
   try {
@@ -189,7 +189,7 @@ async function record(
     };
     env.logger.warn(
       { event: 'sweep.found', ...facts, ...found },
-      'a sweep found and deleted objects below a purged prefix: a node that no barrier covered wrote them',
+      'a sweep found and deleted objects below a purged prefix: they came from a writer that the purge did not wait for',
     );
   } else {
     env.logger.debug(facts, 'swept, the purged prefix is still empty');

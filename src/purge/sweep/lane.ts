@@ -37,7 +37,7 @@ interface DeferredSweep {
   readonly untilMs: number;
   readonly failures: number;
   readonly findings: SweepFindings;
-  /** Undefined: the sweep did not fail, it was only stopped. */
+  /** The last failure, or undefined if the sweep was only stopped. */
   readonly failure: Omit<RetryingSweep, 'incarnation'> | undefined;
 }
 
@@ -143,7 +143,7 @@ export class SweepLane {
     return Math.max(0, Math.min(againMs, this.#nextDueMs - clock.wallMs()));
   }
 
-  /** False: the stream is due again soon. */
+  /** Resolves to false if the stream is due again soon. */
   #work(stream: StreamRecord): Promise<boolean> {
     return stream.sweep.nextTimeMs === undefined ? this.#forget(stream) : this.#sweep(stream);
   }
@@ -268,7 +268,9 @@ export class SweepLane {
     const waitMs = backoffMs(BACKOFF, failures, random);
     logger.warn(
       { event: 'sweep.failed', incarnation, err: message, failures, waitMs },
-      isKept ? 'a sweep has kept what it found, and will look again' : 'sweep failed, will retry',
+      isKept
+        ? 'a sweep did not delete the objects that it found, and will check them again'
+        : 'sweep failed, will retry',
     );
     const failedTimeMs = Math.ceil(clock.wallMs());
     const nextTryTimeMs = Math.ceil(failedTimeMs + waitMs);

@@ -43,7 +43,7 @@ export interface SecurityDeps {
 export interface Security {
   readonly certificate: CertificateFiles | undefined;
   readonly memberAuthenticator: MemberAuthenticator;
-  /** Undefined: everybody may do everything. */
+  /** Without an authenticator, everybody may do everything. */
   readonly authenticator: Authenticator | undefined;
   readonly alarms: () => readonly ProcessAlarm[];
   readonly certificateExpiries: () => CertificateExpiries;
@@ -122,7 +122,7 @@ function checkExposure(settings: SecuritySettings, { listeners, logger }: Securi
   if (!settings.insecure) {
     throw invalid(
       '--insecure',
-      `is required to start like this: ${insecurity}. Set --tls-cert-file, --tls-key-file, --tls-client-ca-file and ` +
+      `is required to start with these settings: ${insecurity}. Set --tls-cert-file, --tls-key-file, --tls-client-ca-file and ` +
         '--access-file, or listen on 127.0.0.1 only',
     );
   }

@@ -31,7 +31,10 @@ export function withVisibleAlarms<
   const alarms = status.alarms?.map((alarm) =>
     NAMELESS_ALARMS.has(String(alarm.kind).replace('ALARM_KIND_', ''))
       ? alarm
-      : { ...alarm, message: 'only a principal without limits sees the details of this alarm' },
+      : {
+          ...alarm,
+          message: 'the details of this alarm are hidden, because your access is limited to some streams',
+        },
   );
   return { ...status, alarms };
 }

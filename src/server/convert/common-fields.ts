@@ -37,13 +37,13 @@ export function consistencyOf(consistency: WireConsistency, violations: Violatio
   return 'linearizable';
 }
 
-/** Undefined: every tenant. */
+/** Returns the tenant that the request selects, or undefined for all tenants. */
 export function tenantFilterOf(
   request: { readonly tenant: string; readonly allTenants: boolean },
   violations: Violations,
 ): string | undefined {
   if (request.allTenants) {
-    if (request.tenant !== '') violations.add('tenant', 'must be empty together with all_tenants');
+    if (request.tenant !== '') violations.add('tenant', 'must be empty if all_tenants is set');
     return undefined;
   }
   violations.addAll(tenantViolations(request.tenant));

@@ -85,7 +85,10 @@ export function fromEndGracePeriod(request: EndGracePeriodRequest__Output): Writ
   const violations = new Violations();
   // A call that arrives late must not end the grace period of a later delete.
   if (request.etag === '' && !request.validateOnly)
-    violations.add('etag', 'is required, unless validate_only is set: it names the delete that is meant');
+    violations.add(
+      'etag',
+      'is required, unless validate_only is set: it identifies the delete that the request applies to',
+    );
   const ifRevision = fromEtag(request.etag, violations);
   return toWrite({ kind: 'endGracePeriod', ...targetOf(request), ifRevision }, request, violations);
 }
@@ -120,7 +123,7 @@ export function fromSetPolicy(request: SetPolicyRequest__Output): WriteRequest<S
   const violations = new Violations();
   // A request that has lost its policy must not remove every guard.
   if (policy === null && !remove) violations.add('policy', 'is required, unless remove is set');
-  if (policy !== null && remove) violations.add('policy', 'must be absent together with remove');
+  if (policy !== null && remove) violations.add('policy', 'must be absent if remove is set');
   const command: SetPolicy = {
     kind: 'setPolicy',
     policy: policy === null ? undefined : policyOf(policy, violations),

@@ -40,13 +40,13 @@ export interface HttpServerOptions {
   readonly metrics: Metrics;
   readonly logger: Logger;
   readonly clock?: Clock;
-  /** Absent: the page shows no sizes while this node leads. */
+  /** Without the scans, the page shows no sizes while this node leads. */
   readonly scans?: CurrentScans | undefined;
   /** Default 2 s. */
   readonly readProbeTimeoutMs?: number;
   /** The maximum number of open connections. Default: no limit. */
   readonly connectionsMax?: number;
-  /** Default: plain text, and everybody may read the metrics. Probes are open to everybody, because a kubelet shows nothing. */
+  /** Default: plain text, and everybody may read the metrics. Probes are open to everybody, because the kubelet sends no credentials. */
   readonly security?: Pick<Security, 'certificate' | 'memberAuthenticator' | 'authenticator'>;
   /** Records refused callers. Default: none. */
   readonly accessLog?: AccessLog | undefined;
@@ -107,7 +107,7 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
     }
   };
 
-  /** Undefined: the answer continues until the other end closes it. */
+  /** Returns undefined if the answer continues until the other end closes it. */
   const answer = async (
     { pathname: path, searchParams }: Pick<URL, 'pathname' | 'searchParams'>,
     request: IncomingMessage,

@@ -57,9 +57,12 @@ export class StatusFeed {
   add(response: ServerResponse, access: ViewerAccess): void {
     if (this.#isStopped) throw new SextonError('NODE_STOPPING', 'this node is stopping; use another node');
     if (this.#viewers.size >= VIEWERS_MAX) {
-      throw new SextonError('TOO_MANY_REQUESTS', `${VIEWERS_MAX} viewers watch this node: use another one`);
+      throw new SextonError(
+        'TOO_MANY_REQUESTS',
+        `${VIEWERS_MAX} status pages are already open on this node: use another node`,
+      );
     }
-    // It left while its access was checked, and will not close again.
+    // The viewer left while its access was checked, so the response will not emit another close event.
     if (response.destroyed) return;
     response.writeHead(200, {
       'content-type': 'text/event-stream',

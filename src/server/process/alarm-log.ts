@@ -37,7 +37,7 @@ export class AlarmLog {
     try {
       found = await alarms();
     } catch (err) {
-      logger.debug({ err }, 'the alarms are not known; looking again');
+      logger.debug({ err }, 'could not read the alarms; will retry');
       return;
     }
     if (this.#isClosed) return;

@@ -55,7 +55,7 @@ async function probe(
     }
     logger.error(
       { event: 'store.failed', store: store.description, cause: errorText(error) },
-      'the object store does not answer as it should; nothing is purged until it does',
+      'the object store failed its probe; nothing is purged until a probe succeeds',
     );
   }
 }

@@ -18,7 +18,7 @@ const STOP_LABELS: Readonly<Record<PurgeStopKind, string>> = {
   starting: 'starting',
 };
 
-/** In a sample, `purge` undefined: this node does not purge. `summary` undefined: it does not belong to a cluster yet. */
+/** In a sample, `purge` is undefined if this node does not purge, and `summary` if the node does not belong to a cluster yet. */
 export function purgeGauges(now: SampledGauges<NodeGauges>): void {
   now.gaugeBy('sexton_purges', 'PURGING streams by committed phase.', 'phase', ({ summary }) =>
     PURGING_PHASES.map((phase) => [phase.toLowerCase(), summary?.purges[phase]]),
@@ -52,7 +52,7 @@ export function purgeGauges(now: SampledGauges<NodeGauges>): void {
   );
   now.gauge(
     'sexton_late_objects_deleted',
-    'Objects that sweeps found after PURGED, as committed; they were written without any barrier.',
+    'Objects that sweeps found after PURGED, as committed; they came from writers that the purge did not wait for.',
     ({ summary }) => summary?.objectsSweptTotal,
   );
   now.gauge(

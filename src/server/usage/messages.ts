@@ -47,7 +47,7 @@ export interface UsagePosition {
 }
 
 export interface ListUsageCall {
-  /** Undefined: all tenants. */
+  /** The selected tenant, or undefined for all tenants. */
   readonly tenant: string | undefined;
   readonly matches: (stream: ScannedStream) => boolean;
   readonly order: UsageOrder;
@@ -107,7 +107,9 @@ export function toScanState(
   const { running } = status;
   const count = (value = 0): number => (isLimited ? 0 : value);
   const text = (problem = ''): string =>
-    isLimited && problem !== '' ? 'only a principal without limits sees the reason' : problem;
+    isLimited && problem !== ''
+      ? 'the reason is hidden, because your access is limited to some streams'
+      : problem;
   return {
     interval: toOptionalDuration(status.everyMs),
     loading: status.isLoading,

@@ -54,7 +54,7 @@ export class UsageReader {
     return { scan, usage: streams[0] === undefined ? null : toDetails(streams[0]) };
   }
 
-  /** By incarnation. */
+  /** Returns the sizes of streams, by incarnation. */
   async sizes(incarnations: number[]): Promise<ReadonlyMap<number, RowUsage>> {
     const streams = incarnations.length === 0 ? [] : (await this.#read({ incarnations })).streams;
     return new Map(streams.map((stream) => [stream.incarnation, toRowUsage(stream)]));
@@ -79,7 +79,10 @@ export class UsageReader {
       return { ...answer, scan: toScanPart(answer) };
     } catch (error) {
       if (!(error instanceof SextonError)) throw error;
-      const why = error.reason === 'UNIMPLEMENTED' ? 'its version has no scans' : error.rawMessage;
+      const why =
+        error.reason === 'UNIMPLEMENTED'
+          ? 'it runs an older version that cannot scan the bucket'
+          : error.rawMessage;
       const scan = {
         endTimeMs: 0,
         isRunning: false,

@@ -40,13 +40,13 @@ interface StoredIdentity {
   readonly directory_id: string;
   readonly initialized: boolean;
   readonly known_directories: readonly (readonly [member: number, directoryId: string])[];
-  /** Absent: the directory began empty. */
+  /** This field is absent if the directory began empty. */
   readonly restored_from?: string;
-  /** Absent: not condemned. */
+  /** This field is absent unless the directory is condemned. */
   readonly condemned?: string;
-  /** Absent: CATALOG_DIVERGED, which was the only value in earlier versions. */
+  /** If this field is absent, it means CATALOG_DIVERGED, which was the only value in earlier versions. */
   readonly condemned_as?: CondemnedAs;
-  /** Both absent in the format without a level. */
+  /** Both fields are absent in the format without a level. */
   readonly feature_level?: number;
   readonly program_version?: string;
 }
@@ -128,8 +128,8 @@ export function checkNotCondemned({ condemned }: IdentityRecord, owner: Director
 export function condemnedError(what: string, owner: DirectoryOwner): FatalError {
   return new FatalError(
     'CATALOG_DIVERGED',
-    `${owner.directory}: ${what}\nFirst make a copy of ${owner.directory} and keep it: if disks of other members were set back to ` +
-      `an earlier state, it has the data that they lost (docs/troubleshooting.md, "A restored disk").\n${rejoinAdvice(owner)}`,
+    `${owner.directory}: ${what}\nFirst make a copy of ${owner.directory} and keep it: if disks of other members were restored from ` +
+      `older copies, this directory has the data that they lost (docs/troubleshooting.md, "A restored disk").\n${rejoinAdvice(owner)}`,
   );
 }
 
@@ -139,7 +139,7 @@ export function lostEntriesError(what: string, owner: DirectoryOwner): FatalErro
     'COMMITTED_ENTRIES_LOST',
     [
       `${owner.directory}: ${what}.`,
-      'The disk of at least one other member was set back to an earlier state. Keep this directory: it has acknowledged',
+      'The disk of at least one other member was restored from an older copy. Keep this directory: it has acknowledged',
       'entries that the others have lost. Make a copy of it now, delete nothing, and start no node on it.',
       'For the next steps see docs/troubleshooting.md, "A restored disk".',
     ].join('\n'),
@@ -150,7 +150,7 @@ export function lostEntriesError(what: string, owner: DirectoryOwner): FatalErro
 export function setBackError(what: string, owner: DirectoryOwner): FatalError {
   return new FatalError(
     'DISK_SET_BACK',
-    `${owner.directory}: ${what}.\nIts disk was set back to an earlier state, for example by restoring a snapshot.\n${rejoinAdvice(owner)}`,
+    `${owner.directory}: ${what}.\nIts disk was restored from an older copy, for example from a snapshot.\n${rejoinAdvice(owner)}`,
   );
 }
 

@@ -24,7 +24,7 @@ export interface StoredCatalog extends CatalogReader {
   scan(options: IterateOptions): AsyncIterable<CatalogRecord>;
 }
 
-/** In numbers. The next scan follows when half of them are deleted. */
+/** How many records to read ahead. The next read starts when half have been deleted. */
 const READ_AHEAD = 64 * PAGE_SLOTS;
 
 /** Pages are identified by their first number. */
@@ -75,7 +75,7 @@ export class PagedRecords {
     this.#newest = Math.max(this.#newest, pageStart(number));
   }
 
-  /** False: no page has the record. */
+  /** Returns false if no page contains the record. */
   delete(number: number): boolean {
     this.#oldest = pageStart(number);
     if (this.get(number) === undefined) return false;

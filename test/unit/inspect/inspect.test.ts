@@ -182,7 +182,9 @@ describe('S3', () => {
       'Enabled',
     );
     bucket.uploads.set('1', { uploadId: '1', key: `web/${FILE}`, initiatedMs: Date.now(), parts: new Map() });
-    expect((await inspect()).unknowns.join()).toMatch(/not as old versions.*younger than the minimum age/);
+    expect((await inspect()).unknowns.join()).toMatch(
+      /include their old versions.*younger than the minimum age/,
+    );
   });
 
   it('lists the days of one stream in parallel, reads each manifest once, and finds damage', async () => {

@@ -65,7 +65,7 @@ describe('sweeps after PURGED (P8)', () => {
     });
     expect(world.store.leftBelow('app/')).toEqual([]);
     expect(
-      world.logged.some(({ level, message }) => level === 'warn' && message.includes('no barrier covered')),
+      world.logged.some(({ level, message }) => level === 'warn' && message.includes('did not wait for')),
     ).toBe(true);
     expect(world.catalog.summary()).toMatchObject({
       objectsSweptTotal: 3,

@@ -82,7 +82,7 @@ describe('a token file', () => {
     [' \n', 'is empty'],
     ['secret\n\nsecret\n', 'has more text in line 3'],
     ['\nsecret secret', 'has a space in line 2'],
-    ['secret\u200b', 'has a character that no token has in line 1'],
+    ['secret\u200b', 'has a character that is not allowed in a token in line 1'],
   ])('must not be %j', (text, cause) => {
     expect(() => parseTokenFile(Buffer.from(text))).toThrow(
       new FileProblem(`${cause}; it must have one token and nothing else`),
@@ -122,7 +122,7 @@ describe('JSON', () => {
       '{"a": "C:\\keys"}',
       'a text has a control character, or a backslash that must be doubled (line 1, column 7)',
     ],
-    ['{"a": 1,\n"a": 2}', 'the field of line 1 is there again (line 2, column 4)'],
+    ['{"a": 1,\n"a": 2}', 'this field repeats the field in line 1 (line 2, column 4)'],
     ['{"a": [', 'the file ends before a value (line 1, column 8)'],
     ['sexton_secret', 'expected a value (line 1, column 1)'],
     ['['.repeat(100), 'it is nested more than 64 levels deep (line 1, column 66)'],

@@ -4,7 +4,7 @@ import { h, prose, section, streamLink, table } from './elements.js';
 
 /** @import { GuardsPart, ReceiptRow, StatusDocument } from '../status-document.js' */
 
-/** Absent while nothing waits. @param {StatusDocument} status */
+/** The section is absent while no purge waits for approval. @param {StatusDocument} status */
 export function approvalSection({ guards, timeMs }) {
   if (guards === null || guards.awaitingApproval === 0) return null;
   const { awaitingApproval, unapproved } = guards;
@@ -30,7 +30,7 @@ export function approvalSection({ guards, timeMs }) {
   );
 }
 
-/** Absent while nothing is held. @param {StatusDocument} status */
+/** The section is absent while no stream is held. @param {StatusDocument} status */
 export function holdSection({ guards, timeMs }) {
   if (guards === null || guards.heldStreams === 0) return null;
   const { heldStreams, holds } = guards;
@@ -66,7 +66,7 @@ export function receiptSection({ guards, timeMs }) {
   return section(
     'receipts',
     'Receipts',
-    prose("These are the latest, and 'sexton purge history' has all"),
+    prose("These are the latest. 'sexton purge history' lists all of them"),
     receiptTable(guards.receipts, timeMs),
   );
 }

@@ -147,11 +147,7 @@ function tokenForm() {
     'main',
     { key: 'token', id: 'main', class: 'token', tabindex: '-1' },
     h('h2', {}, 'Sign in'),
-    h(
-      'p',
-      {},
-      'This node shows its status to those who may read. Enter a token of any role. It stays in this tab.',
-    ),
+    h('p', {}, 'This page needs a token. Enter a token of any role. The browser keeps it only in this tab.'),
     h(
       'form',
       {

@@ -118,7 +118,7 @@ export function pauseText(subject, { reason, pausedBy, pauseTimeMs }, nowMs) {
   ];
 }
 
-/** Undefined while nobody knows how much is left. @param {PurgeRow} row */
+/** The progress of a purge, or undefined if it is not known how much is left. @param {PurgeRow} row */
 function shareOf({ phase, left, objectsDeleted }) {
   if (phase === 'VERIFYING') return 1;
   if (left === null || left.basis === 'atLeast') return phase === 'RUNNING' ? undefined : 0;
@@ -157,7 +157,7 @@ function reasonOf(row, nowMs) {
   if (phase === 'HELD') return 'Waits until purges can run again';
   if (phase === 'QUEUED') return 'Waits for its turn';
   if (phase === 'PAUSED') return 'Waits until all purges are resumed';
-  if (phase === 'VERIFYING') return 'Looks once more whether anything is left';
+  if (phase === 'VERIFYING') return 'Checks that no object is left';
   if (phase !== 'BLOCKED' && phase !== 'RETRYING') return '';
   const cause = [row.blockedReason === '' ? '' : sentence(row.blockedReason), row.lastError].filter(
     (text) => text !== '',

@@ -42,7 +42,7 @@ export function streamView(named, { value, problem }, nowMs) {
           'receipts',
           'Receipts',
           value.hasOlderReceipts
-            ? prose("These are the latest, and 'sexton purge history' has all")
+            ? prose("These are the latest. 'sexton purge history' lists all of them")
             : 'of all streams with this name',
           receiptTable(value.receipts, nowMs),
         ),
@@ -71,7 +71,7 @@ function incarnationSection({ otherIncarnations, hasMoreIncarnations }, nowMs) {
     'incarnations',
     'Other incarnations',
     hasMoreIncarnations
-      ? prose("These are the oldest, and 'sexton stream list --all' has all")
+      ? prose("These are the oldest. 'sexton stream list --all' lists all of them")
       : 'they have this name, and still have data',
     table(
       'Other incarnations',
@@ -119,11 +119,11 @@ function findingSection({ usage, stream }) {
   if (usage === null || (stream?.state !== 'ACTIVE' && !usage.isDamaged)) return null;
   const none = usage.isDamaged
     ? 'The stream is damaged, but the scan has not kept the details.'
-    : 'The last scan has none.';
+    : 'The last scan has no findings for this stream.';
   return section(
     'findings',
     'Findings',
-    prose("'sexton check' has the present state"),
+    prose("'sexton check' shows the current state"),
     usage.leftOut !== '' && h('p', { class: 'hint' }, `Left out: ${usage.leftOut}`),
     usage.findings.length === 0 ? h('p', { class: 'empty' }, none) : usage.findings.map(findingCard),
   );
@@ -187,7 +187,7 @@ function recordSections(stream, nowMs) {
       'Labels',
       '',
       labels.length === 0
-        ? h('p', { class: 'empty' }, 'It has none.')
+        ? h('p', { class: 'empty' }, 'This stream has no labels.')
         : facts(labels.map(([key, value]) => [key, h('bdi', {}, value)])),
     ),
   ];

@@ -70,7 +70,7 @@ export class StreamBrowser {
     return section(
       'streams',
       'Streams',
-      this.#sort === 'name' ? '' : 'only those that the last scan has a size for',
+      this.#sort === 'name' ? '' : 'only streams that the last scan measured',
       h(
         'div',
         { class: 'filters' },

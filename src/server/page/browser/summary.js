@@ -123,7 +123,8 @@ function nextFigure({ leader, leaderProblem, isLimited, timeMs }, isLive) {
       sentences: [...sentences, more > 0 && `${count(more)} more ${more === 1 ? 'is' : 'are'} pending.`],
     };
   }
-  if (!isLimited) return notKnown('The leader has not named it. The list of purges is below.');
+  if (!isLimited)
+    return notKnown('The leader has not reported which purge is next. The list of purges is below.');
   // The cluster's next purge is hidden from this viewer. The rows are its own, in the order of their deadlines.
   const own = rows.find(({ phase, awaitsApproval }) => phase !== 'PAUSED' && !awaitsApproval);
   if (own !== undefined) {

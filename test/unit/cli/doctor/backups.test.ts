@@ -5,7 +5,11 @@ it.each([
   [['s3://b/', 's3://b/', 's3://b/'], 'ok', 'backups are saved to s3://b/'],
   [['/srv/backups'], 'ok', 'backups are saved to /srv/backups'],
   [['s3://b/', '', ''], 'ok', 'backups are saved to s3://b/'],
-  [['/srv/backups', 'off', 'off'], 'warning', 'no backups are saved while some members lead'],
+  [
+    ['/srv/backups', 'off', 'off'],
+    'warning',
+    'no backups are saved while a member without --backup-to is the leader',
+  ],
   [['s3://b/', 's3://c/'], 'warning', 'member 2: s3://c/'],
   [['/srv/backups', '/srv/backups'], 'notice', 'its own directory'],
   [['off', 'off'], 'notice', 'no scheduled backups'],

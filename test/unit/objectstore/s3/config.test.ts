@@ -211,7 +211,7 @@ describe('the address and the connection', () => {
       /P_S3_SSEC_ENCRYPTION_KEY: must be SSE-C:AES256: and a key of 32 bytes/,
     ],
     ['?sse=customer', {}, /P_S3_SSEC_ENCRYPTION_KEY: is not set/],
-    ['?sse=AES256&sse-kms-key-id=a', {}, /does not go with sse=AES256/],
+    ['?sse=AES256&sse-kms-key-id=a', {}, /cannot be used with sse=AES256/],
     ['?sse=kms', {}, /must be AES256, aws:kms, aws:kms:dsse or customer/],
     ['?proxy=http://me:hunter2@proxy', {}, /set S3_PROXY_URL instead/],
     ['', { S3_PROXY_URL: 'me:hunter2@proxy:3128' }, /S3_PROXY_URL: must be the URL of a proxy/],

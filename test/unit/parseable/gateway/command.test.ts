@@ -22,7 +22,7 @@ describe('sexton parseable gateway', () => {
     [
       'two kinds of deployment',
       ['--node', '127.0.0.1:1', '--query', '127.0.0.1:2'],
-      /--node: is a complete Parseable/,
+      /--node: is for a standalone Parseable/,
     ],
     ['a node with an invalid URL', ['--node', 'http://'], /--node: is not the URL of a node/],
     [
