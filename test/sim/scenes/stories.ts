@@ -15,13 +15,16 @@ export const STORIES: Readonly<Record<string, (stage: Stage) => Promise<void>>> 
   'a deleted stream stays in use': staysInUse,
   'the only member is rolled back, beside Parseable': rolledBackBesideParseable,
   'the only member is rolled back, beside another writer': rolledBackBesideAnotherWriter,
-  'a standalone node has data of others in its folder': dataOfOthers,
+  'a standalone node has a backup, a stream or a dot folder in its folder': (stage) =>
+    dataOfOthers(stage, ['saved/prod-20250101T000000Z.backup', 'other/.stream/.stream.json', '.git/config']),
   'the folder gets a new stream during the grace period': createdAgain,
   'a node accepts new events after the purge': newEventsAfterPurge,
   'the clock of the only member jumps ahead': clockAhead,
   'a node uploads its old events during the grace period': (stage) => lateNode(stage, 'grace period'),
   'a node uploads its old events after the purge': (stage) => lateNode(stage, 'purge'),
   'Sexton runs on a copy of the store': onCopy,
+  "a standalone node has another program's files in its folder": (stage) =>
+    dataOfOthers(stage, ['reports/2025.pdf', 'notes.txt']),
 };
 
 /** Clients keep sending to a deleted stream. In half of the runs Sexton and the helper are stopped meanwhile. */
@@ -68,18 +71,11 @@ async function rolledBackBesideAnotherWriter(stage: Stage): Promise<void> {
 }
 
 /** A standalone node empties the whole folder when the helper asks it to forget the stream. */
-async function dataOfOthers(stage: Stage): Promise<void> {
+async function dataOfOthers(stage: Stage, keys: readonly string[]): Promise<void> {
   const { bucket, random, client } = stage;
   const { oracle } = await withParseable(stage, 'standalone');
   const metadata = encodeStreamJson({ createdAt: '2025-01-01T00:00:00+00:00', manifests: [] });
-  const key =
-    PREFIX +
-    random.pick([
-      'reports/2025.pdf',
-      'saved/prod-20250101T000000Z.backup',
-      'other/.stream/.stream.json',
-      '.git/config',
-    ]);
+  const key = PREFIX + random.pick(keys);
   bucket.contents.put({ key, body: metadata, lastModifiedMs: bucket.wallMs() - DAY_MS });
   oracle.protect(`${key} belongs to somebody else`);
   await client.deleteStream({ ...STREAM, gracePeriodMs: random.pick([0, 0, 5_000]) });
