@@ -13,7 +13,8 @@ import './support/suite/late-optimizer.js';
  * All projects share the workers, and start in the order below. There are more workers than a small machine has cores, because many
  * tests wait for timers. With still more, nodes that share two cores would measure the machine, not the code.
  *
- * Files with `slow` in their names run only with `--mode slow`, and the others only without it. `.ci/run` runs both.
+ * Files with `slow` in their names run only with `--mode slow`, and the others only without it. `.ci/run` runs both, and
+ * `npm test` ends with a list of what it has left out.
  */
 
 const WORLDS = [
@@ -25,6 +26,7 @@ const SLOW = 'test/**/*.slow.test.ts';
 const QUICK = 'test/**/!(*.slow).test.ts';
 const ISOLATED = ['test/unit/**/*.isolated.test.ts'];
 const SUITE = join(import.meta.dirname, 'support', 'suite');
+const LEFT_OUT = join(SUITE, 'left-out.ts');
 const PROPERTY_SEED = join(SUITE, 'property-seed.ts');
 const LATE_OPTIMIZER = pathToFileURL(join(SUITE, 'late-optimizer.js')).href;
 
@@ -50,6 +52,7 @@ export default defineConfig(({ mode }) => configWithout(mode === 'slow' ? QUICK 
 function configWithout(excluded: string): ViteUserConfig {
   return {
     test: {
+      globalSetup: [LEFT_OUT],
       sequence: { sequencer: FileOrder },
       projects: [
         {

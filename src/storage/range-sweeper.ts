@@ -2,7 +2,7 @@
  * Deletes ranges of keys that nothing refers to any more (compacted entries, the old catalog after a
  * snapshot, an unfinished install), in small unsynced batches beside the node's real work.
  *
- * A crash loses nothing but the work done: recovery finds the residue and sweeps again.
+ * A crash loses only the progress of a sweep: recovery finds the keys that remain, and sweeps them again.
  */
 import type { KeyRange, KeyValueStore, Operation } from './key-value-store.js';
 import { Serial } from './serial.js';
@@ -21,12 +21,12 @@ export class RangeSweeper {
     this.#batchKeys = batchKeys;
   }
 
-  /** Resolves when the range is empty, or the sweeper was stopped. A failure shuts the latch (S5). */
+  /** Resolves when the range is empty, or the sweeper was stopped. After a failure, the latch refuses all writes (S5). */
   sweep(range: KeyRange): Promise<void> {
     return this.#serial.run(() => this.#latch.run('deleting old records', () => this.#sweep(range)));
   }
 
-  /** As {@link sweep}, for when nobody waits: a failure shows in the next write through the latch. */
+  /** Like {@link sweep}, for callers that do not wait. If the sweep fails, the latch reports that failure at the next write. */
   sweepInBackground(range: KeyRange): void {
     this.sweep(range).catch(() => undefined);
   }

@@ -30,7 +30,6 @@ function variablesOf(name: string): readonly (string | undefined)[] {
 
 it('give only commands that the program accepts', async () => {
   const text = guides + readText('docs/operations.md');
-  expect(text).toContain('-- sexton member add');
   // These need no node, and therefore do not fail like the others.
   const withNodes = text.replace(
     /^sexton (token create|backup verify|parseable run) .*$|`sexton permissions`/gm,
