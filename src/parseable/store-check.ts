@@ -47,8 +47,8 @@ export class StoreCheck {
     if (this.#sameStores.includes(pair) || (await isSameStore(reported, location, isBucket)))
       return undefined;
     return (
-      `stores its data in ${reported}, but Sexton purges ${description}. Correct Sexton's --object-store. If these are two ` +
-      `names of one store, as with a container, start the helper with --same-store ${quoted(pair)}`
+      `stores its data in ${reported}, but Sexton purges ${description}. Correct Sexton's --object-store. Only if these are two ` +
+      `names of one store, as with a container, and neither is a copy, start the helper with --same-store ${quoted(pair)}`
     );
   }
 
