@@ -46,6 +46,7 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
       '      ...context,\n',
       '      ...context,\nsettledMs: context.storeNowMs() - context.limits.settleMs,\n',
     ),
+    edit('days', 'inFlightMs: context.settledMs +', 'inFlightMs: Infinity +'),
   ),
   mutant(
     'expired-file-hidden',

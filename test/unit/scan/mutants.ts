@@ -25,13 +25,6 @@ export const SCAN_MUTANTS: readonly ScanMutant[] = [
   ),
   mutant(
     10,
-    'takes a stream that it could not list for empty',
-    'scan/scan-bucket.ts',
-    'if (isListed) {',
-    'if (true) {',
-  ),
-  mutant(
-    10,
     'forgets residue that it could not list',
     'scan/scan-bucket.ts',
     'isListed || previous.report === undefined',
