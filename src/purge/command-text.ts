@@ -1,7 +1,7 @@
 /** The commands that the purger's messages suggest. Each one runs as it is printed, and selects only the stream that it is about. */
 import type { StreamRecord } from '../catalog/types.js';
 import { quoted } from '../shared/text.js';
-import { cutText } from './failure.js';
+import { cutText, LAST_ERROR_MAX_BYTES } from './failure.js';
 
 /** A long key must not push the advice out of a message. */
 const SHOWN_KEY_BYTES_MAX = 256;
@@ -22,9 +22,10 @@ export const retryCommand = (stream: StreamRecord): string => `sexton purge retr
 export const discardCommand = (stream: StreamRecord): string =>
   `${retryCommand(stream)} --discard-new-writes`;
 
-/** The two answers for a DELETED stream that does not pass its last look. */
-export function keepOrPurge(stream: StreamRecord): string {
-  return `Keep the stream with \`${undeleteCommand(stream)}\`, or purge all of it anyway with \`${discardCommand(stream)}\``;
+/** Adds the two answers to the doubts about a DELETED stream. */
+export function withAnswers(doubts: string, stream: StreamRecord): string {
+  const answers = `Keep the stream with \`${undeleteCommand(stream)}\`, or purge everything below its prefix anyway with \`${discardCommand(stream)}\``;
+  return `${cutText(doubts, Math.max(SHOWN_KEY_BYTES_MAX, LAST_ERROR_MAX_BYTES - Buffer.byteLength(answers) - 2))}. ${answers}`;
 }
 
 /** The command that adds the objects below the prefix of a purged stream to the catalog again. */

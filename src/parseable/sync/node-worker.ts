@@ -142,9 +142,14 @@ export class NodeWorker {
     return `${url} has not answered the helper yet, so it is not known which store it uses`;
   }
 
-  /** Whether the node has answered since `sinceMs` (monotonic). */
+  /** The node answers, and only its store keeps the helper from using it. */
+  get usesOtherStore(): boolean {
+    return this.#state === 'DOWN' && this.#lastError === this.#otherStore;
+  }
+
+  /** Whether the node has answered since `sinceMs` (monotonic). A node with another store counts, or a release would end its objection. */
   hasAnsweredSince(sinceMs: number): boolean {
-    return this.#state === 'UP' && this.#identifiedMs > sinceMs;
+    return this.usesOtherStore || (this.#state === 'UP' && this.#identifiedMs > sinceMs);
   }
 
   status(): WorkerStatus {

@@ -190,7 +190,7 @@ export class ParseableSync {
             report: (reported) =>
               member.viewRevision === 0 ? undefined : worker.report(member.viewRevision, reported),
             hasAnsweredSince: (sinceMs) => worker.hasAnsweredSince(sinceMs),
-            isNodeDown: () => worker.state === 'DOWN',
+            isNodeDown: () => worker.state === 'DOWN' && !worker.usesOtherStore,
             problems: () => this.#problemsOf(worker),
           });
     const member: Member = { kind, isListed: false, viewRevision: 0, worker, keeper };

@@ -27,7 +27,7 @@ import { ObjectStoreError, type ObjectInfo } from '../../objectstore/object-stor
 import { abortable } from '../../shared/abort.js';
 import { forEachParallel } from '../../shared/parallel.js';
 import { SharedRound } from '../../shared/shared-round.js';
-import { discardCommand, keepOrPurge } from '../command-text.js';
+import { discardCommand, withAnswers } from '../command-text.js';
 import type { PurgeEnvironment } from '../environment.js';
 import { failureOf, PurgeFailure, type StoreAction, StreamRecreated } from '../failure.js';
 
@@ -168,7 +168,7 @@ export class IncarnationVerifier {
 function unclearText(stream: StreamRecord, why: string): string {
   if (stream.state === 'PURGED') return why;
   if (stream.state === 'DELETED')
-    return `the metadata may belong to a new stream: ${why}. ${keepOrPurge(stream)}`;
+    return withAnswers(`the metadata may belong to a new stream: ${why}`, stream);
   return (
     `nothing more is deleted below ${JSON.stringify(stream.prefix)}: ${why}. If that object belongs to the deleted stream, ` +
     `remove it. To discard everything written since, run \`${discardCommand(stream)}\``

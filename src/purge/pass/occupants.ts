@@ -39,6 +39,8 @@ export class Occupants {
   readonly #inheritedBeforeMs: number;
   readonly #olderBeforeMs: number;
   #found: PurgeFailure | PossibleSuccessor | undefined;
+  /** Describes {@link found} if an operator may discard it. */
+  doubt: string | undefined;
 
   constructor(
     env: PurgeEnvironment,
@@ -113,6 +115,7 @@ export class Occupants {
 
   #refusal(seen: string, mayDiscard = false): PurgeFailure {
     const stream = this.#stream;
+    if (mayDiscard) this.doubt = seen;
     if (stream.state === 'PURGED') return new PurgeFailure('METADATA_UNCLEAR', seen);
     const advice = [
       `nothing ${stream.state === 'DELETED' ? '' : 'more '}is deleted below ${JSON.stringify(stream.prefix)}: ${seen}`,

@@ -1,6 +1,6 @@
 /**
  * Reports already during the grace period that a deleted stream of Parseable still gets events. In key order the newest events come
- * last, so one request for each stream is enough. The report only warns early: `last-look.ts` decides.
+ * last, so one request for each stream is enough. If it finds some, the whole look is taken early, and shows every doubt.
  */
 import { hasNewEvents, newEventsStartAfter } from '../../bucket-layout/late-uploads.js';
 import { layoutOf, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
@@ -10,9 +10,11 @@ import { delay, sleep } from '../../shared/clock.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
+import { PurgeFailure } from '../failure.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
 import type { HeldBackStreams } from './held-back-streams.js';
-import { inUse, newEventsText } from './last-look.js';
+import { lastLook } from './last-look.js';
+import { PurgeAttempt } from './purge-attempt.js';
 
 const ROUND_PAUSE_MS = 5 * MINUTE_MS;
 /** Bounds the cost of many deleted streams. */
@@ -31,9 +33,8 @@ export async function watchGracePeriods(
     try {
       for await (const stream of cluster.pendingPurges()) {
         if (readiness.notReadyReason !== undefined || !isWatched(stream, clock.wallMs())) continue;
-        const key = await firstNewEvents(env, stream);
-        if (key === undefined) heldBack.forget(stream.incarnation);
-        else heldBack.note(stream, inUse(stream, newEventsText(key)));
+        if (!(await hasEventsAfterDelete(env, stream))) heldBack.forget(stream.incarnation);
+        else if (!heldBack.all.has(stream.incarnation)) await lookEarly(env, stream, heldBack);
         await delay(clock, REQUEST_PAUSE_MS, leading);
       }
     } catch (error) {
@@ -48,14 +49,30 @@ function isWatched(stream: StreamRecord, nowMs: number): boolean {
   return nowMs < tombstoneOf(stream).purgeAfterMs && layoutOf(stream) === WRITER_LAYOUT;
 }
 
-async function firstNewEvents(env: PurgeEnvironment, stream: StreamRecord): Promise<string | undefined> {
+async function lookEarly(
+  env: PurgeEnvironment,
+  stream: StreamRecord,
+  heldBack: HeldBackStreams,
+): Promise<void> {
+  const attempt = new PurgeAttempt(env, stream, false, () => 1);
+  try {
+    await lastLook(attempt.deletion);
+  } catch (error) {
+    if (!(error instanceof PurgeFailure) || error.outcome !== 'blocked') throw error;
+    heldBack.note(stream, error);
+  } finally {
+    attempt.dispose();
+  }
+}
+
+async function hasEventsAfterDelete(env: PurgeEnvironment, stream: StreamRecord): Promise<boolean> {
   const { prefix } = stream;
   const { deleteTimeMs } = tombstoneOf(stream);
   const options = { prefix, startAfter: prefix + newEventsStartAfter(deleteTimeMs) };
   const page = await env.requests.run('list', env.leading, () =>
     env.store.listObjects(options, { signal: env.leading }),
   );
-  return page.items.find(({ key, lastModifiedMs }) =>
+  return page.items.some(({ key, lastModifiedMs }) =>
     hasNewEvents(key.slice(prefix.length), lastModifiedMs - storeOffsetMs(env), deleteTimeMs),
-  )?.key;
+  );
 }

@@ -23,8 +23,9 @@ import { internalPrefixNote, layoutOf, WRITER_LAYOUT } from '../../bucket-layout
 import { mayHaveLostUndelete } from '../../catalog/cluster/after-restore.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
+import { joinNotes } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
-import { keepOrPurge, shownKey, undeleteCommand } from '../command-text.js';
+import { shownKey, undeleteCommand, withAnswers } from '../command-text.js';
 import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { PurgeFailure, StreamRecreated } from '../failure.js';
 import { assertNotHidden } from '../pass/hidden-prefix.js';
@@ -58,37 +59,39 @@ export async function lastLook(deletion: PrefixDeletion): Promise<void> {
   const internal = await internalStreamNote(deletion);
   if (internal !== undefined)
     throw new PurgeFailure('METADATA_UNCLEAR', `${internal}. Run \`${undeleteCommand(stream)}\``);
-  const isDecided = stream.purge.discardNewWrites;
-  if (!isDecided) assertGraceOverInStore(env, stream);
   await assertNotHidden(deletion);
   await findStreamAbove(deletion);
   const signs = await listSigns(deletion);
-  if (occupants.found instanceof PurgeFailure) throw occupants.found;
-  if (isDecided) return;
-  if (signs.use !== undefined) throw inUse(stream, signs.use);
-  if (signs.hasNewMetadata) await assertSameIncarnation(deletion);
-  if (signs.hasMetadata && signs.strayKey !== undefined) {
-    const seen = `${shownKey(signs.strayKey)} was not written by Parseable. Move it away if another program needs it`;
-    throw new PurgeFailure('METADATA_UNCLEAR', `${seen}. ${keepOrPurge(stream)}`);
-  }
+  if (occupants.found instanceof PurgeFailure && occupants.doubt === undefined) throw occupants.found;
+  if (stream.purge.discardNewWrites) return;
+  // One answer overrides all of these, so the operator must see all of them.
+  const use = signs.use ?? (signs.hasNewMetadata ? await otherIncarnation(deletion) : undefined);
+  const doubts = joinNotes([
+    use && `it seems to be in use, because ${use}`,
+    occupants.doubt,
+    signs.hasMetadata && signs.strayKey !== undefined
+      ? `${shownKey(signs.strayKey)} was not written by Parseable, so move it away if another program needs it`
+      : undefined,
+    storeClockText(env, stream),
+  ]);
+  if (doubts === undefined) return;
+  throw new PurgeFailure(
+    use === undefined ? 'METADATA_UNCLEAR' : 'STREAM_REBORN',
+    withAnswers(doubts, stream),
+  );
 }
-
-export function inUse(stream: StreamRecord, seen: string): PurgeFailure {
-  return new PurgeFailure('STREAM_REBORN', `the stream seems to be in use: ${seen}. ${keepOrPurge(stream)}`);
-}
-
-export const newEventsText = (key: string): string => `${shownKey(key)} has events from after the delete`;
 
 /** An admin who has ended the grace period, or chosen none, does not rely on any clock. */
-function assertGraceOverInStore(env: PurgeEnvironment, stream: StreamRecord): void {
+function storeClockText(env: PurgeEnvironment, stream: StreamRecord): string | undefined {
   const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
   const storeNowMs = env.storeNowMs();
-  if (storeNowMs === undefined || purgeAfterMs === deleteTimeMs || stream.graceEnd !== undefined) return;
-  if (storeNowMs + env.committedAheadMs() + STORE_CLOCK_LAG_MS_MAX >= purgeAfterMs) return;
-  throw new PurgeFailure(
-    'METADATA_UNCLEAR',
+  if (storeNowMs === undefined || purgeAfterMs === deleteTimeMs || stream.graceEnd !== undefined)
+    return undefined;
+  const isOverInStore = storeNowMs + env.committedAheadMs() + STORE_CLOCK_LAG_MS_MAX >= purgeAfterMs;
+  if (isOverInStore || env.clock.wallMs() < purgeAfterMs) return undefined;
+  return (
     `the grace period ends at ${new Date(purgeAfterMs).toISOString()}, but the object store's clock shows only ` +
-      `${new Date(storeNowMs).toISOString()}. Correct the wrong clock, and the purge begins on time. ${keepOrPurge(stream)}`,
+    `${new Date(storeNowMs).toISOString()}, so correct the clock that is wrong`
   );
 }
 
@@ -128,14 +131,13 @@ async function listSigns(deletion: PrefixDeletion): Promise<Signs> {
       if (layoutOf(stream) === WRITER_LAYOUT && !isInWritersPlace(keyRules, relative) && !key.endsWith('/'))
         signs.strayKey ??= key;
       if (isRestored && writtenMs > deleteTimeMs + SKEW_MS) signs.use ??= restoredText(key);
-      if (hasNewEvents(relative, writtenMs, deleteTimeMs)) signs.use ??= newEventsText(key);
+      if (hasNewEvents(relative, writtenMs, deleteTimeMs))
+        signs.use ??= `${shownKey(key)} has events from after the delete`;
       // A node rewrites its metadata and manifests at every start.
       if (hasEventTime(relative) || keyRules.recurs(relative) || key.endsWith('/')) continue;
       if (writtenMs > deleteTimeMs + UPLOAD_MARGIN_MS && ++lateObjects > LATE_OBJECTS_MAX)
         signs.use ??= `at least ${lateObjects} objects, such as ${shownKey(key)}, were written over an hour after the delete`;
     }
-    if (occupants.found !== undefined || (signs.use !== undefined && !stream.purge.discardNewWrites))
-      return signs;
   }
   if (!isRestored || !env.capabilities().multipartUploads) return signs;
   for await (const uploads of listUploads(deletion)) {
@@ -145,13 +147,16 @@ async function listSigns(deletion: PrefixDeletion): Promise<Signs> {
   return signs;
 }
 
-async function assertSameIncarnation(deletion: PrefixDeletion): Promise<void> {
+/** What shows that the metadata belongs to a later incarnation. Throws PurgeFailure if that is unclear. */
+async function otherIncarnation(deletion: PrefixDeletion): Promise<string | undefined> {
   const { env, stream, verifier } = deletion;
   // So soon after the delete the times prove nothing. The purge reads the metadata again before each request (P12).
-  if (env.clock.wallMs() < tombstoneOf(stream).deleteTimeMs + 2 * SKEW_MS) return;
+  if (env.clock.wallMs() < tombstoneOf(stream).deleteTimeMs + 2 * SKEW_MS) return undefined;
   try {
     await retried(deletion, 'listMetadata', stream.prefix, () => verifier.assertNoNewIncarnation());
+    return undefined;
   } catch (error) {
-    throw error instanceof StreamRecreated ? inUse(stream, error.message) : error;
+    if (error instanceof StreamRecreated) return error.message;
+    throw error;
   }
 }

@@ -26,7 +26,7 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
   mutant(
     'later-incarnation-noticed-too-late',
     'A stream passes its point of no return although its folder has the metadata of a new stream.',
-    { file: LAST_LOOK, find: 'if (signs.hasNewMetadata)', replace: 'if (false)' },
+    { file: LAST_LOOK, find: 'signs.hasNewMetadata ? await', replace: 'false ? await' },
   ),
   mutant(
     'standalone-node-empties-data-of-others',
@@ -40,8 +40,8 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
   ),
   mutant('grace-period-by-one-clock', "A jump of the only member's clock ends a week's grace period.", {
     file: LAST_LOOK,
-    find: 'if (!isDecided) assertGraceOverInStore(env, stream);',
-    replace: '',
+    find: 'const storeNowMs = env.storeNowMs();',
+    replace: 'const storeNowMs = undefined as number | undefined;',
   }),
   mutant(
     'late-upload-taken-for-use',

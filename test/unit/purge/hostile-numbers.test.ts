@@ -6,13 +6,10 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
 import { unlessZero } from '../../../src/shared/absent.js';
-import { PurgeWorld, streamJson } from './purge-world.js';
+import { PurgeWorld } from './purge-world.js';
 
 const HOUR_MS = 3_600_000;
-/** The time in their names is after the delete. Otherwise a sweep would take them for a stream that was copied back. */
-const LATE = [1, 2].map(
-  (nth) => `app/date=2026-01-01/hour=00/minute=00/host.data.0ZZZZZZZZZABCDEFGHJKMNPQRS-${nth}.parquet`,
-);
+const LATE = [1, 2].map((nth) => `app/date=2026-01-01/hour=00/minute=00/host${nth}.data.parquet`);
 
 const writtenMs = fc.oneof(
   fc.double(),
@@ -23,6 +20,7 @@ const writtenMs = fc.oneof(
     -0.5,
     0,
     1_796_063_410_643.784,
+    4_102_444_800_000.5,
     TIME_MS_MAX + 1,
     8.64e15,
     2 ** 60,
@@ -40,7 +38,7 @@ it('purges and sweeps succeed and are counted, whatever numbers the store report
     fc.asyncProperty(numbers, numbers, versioning, async (first, second, kept) => {
       const world = new PurgeWorld({ versioning: kept });
       let isMended = false;
-      world.store.numbersOf = (key) => (isMended ? {} : key.endsWith('1.parquet') ? first : second);
+      world.store.numbersOf = (key) => (isMended ? {} : /1(\.data)?\.parquet$/.test(key) ? first : second);
       const dead = world.stream('app', 3, 'app/');
       world.store.putUpload('app/part-1.parquet');
       world.catalog.markDeleted('app');
@@ -56,18 +54,19 @@ it('purges and sweeps succeed and are counted, whatever numbers the store report
       isMended = false;
       const { purgeTimeMs = 0 } = world.catalog.stream(dead.incarnation) ?? {};
       for (const key of LATE) world.store.put(key);
-      world.store.put('app/.stream/late.stream.json', streamJson(dead.createTimeMs - HOUR_MS));
       await world.clock.advance(HOUR_MS + 60_000);
       const sweep = world.catalog.stream(dead.incarnation)?.sweep;
-      expect(sweep?.done).toBe(isNumber ? 1 : 0);
-      if (isNumber) {
-        expect(sweep?.objectsFound).toBe(3);
+      // A sweep keeps objects from long before the delete.
+      const isSwept = isNumber && Math.min(first.writtenMs, second.writtenMs) >= dead.createTimeMs - HOUR_MS;
+      expect(sweep?.done).toBe(isSwept ? 1 : 0);
+      if (isSwept) {
+        expect(sweep?.objectsFound).toBe(2);
         const latestMs = Math.max(first.writtenMs, second.writtenMs, 0);
         expect(sweep?.newestWriteMs).toBe(unlessZero(Math.floor(Math.min(latestMs, TIME_MS_MAX))));
       }
       isMended = true;
       await world.clock.advance(HOUR_MS);
-      expect(world.catalog.stream(dead.incarnation)?.sweep).toMatchObject({ done: 1, objectsFound: 3 });
+      expect(world.catalog.stream(dead.incarnation)?.sweep).toMatchObject({ done: 1, objectsFound: 2 });
       expect(world.store.leftBelow('app/')).toEqual([]);
       expect(purgeTimeMs).toBeGreaterThan(0);
       expect(purger.status().active).toEqual([]);

@@ -77,6 +77,15 @@ describe('the last look', () => {
     await scene.world.until(scene.stream, 'PURGED', MINUTE_MS);
   });
 
+  it('shows every doubt that one answer would override, also during the grace period', async () => {
+    const { world, put, untilBlocked } = deleted('web/', { pageKeys: 5 });
+    world.lead();
+    await world.clock.advance(3 * MINUTE_MS);
+    put(file(world.clock.wallMs()));
+    put('exports/a.csv');
+    expect(await untilBlocked()).toMatch(/events from after the delete.*exports\/a\.csv/);
+  });
+
   it('takes events that were dated ahead for as old as their upload', async () => {
     const { world, stream, put, deletedMs } = deleted('web/');
     put(file(deletedMs + HOUR_MS));

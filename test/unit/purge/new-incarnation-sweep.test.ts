@@ -248,16 +248,14 @@ describe('a sweep whose writer uploads faster than it deletes', () => {
     await world.assertClean();
   });
 
-  it('is retried but not recorded while metadata of the deleted incarnation remains: no node may be asked to forget then', async () => {
+  it('keeps everything if metadata lies beside the data, and lets no node be asked to forget the stream', async () => {
     const scene = await purged();
     const { world } = scene;
     busyWriter(scene, ['.stream/.stream.json']);
     await world.clock.advance(HOUR_MS);
     expect(recordOf(scene).sweep.done).toBe(0);
-    world.onRequest = () => undefined;
-    await world.clock.advance(HOUR_MS);
-    expect(recordOf(scene).sweep.done).toBe(1);
-    expect(world.store.keys('app/')).toEqual([]);
+    expect(world.catalog.events.filter(({ kind }) => kind === 'RESIDUE_SWEPT')).toEqual([]);
+    expect(recreatedOf(scene)?.[0]?.obstacle).toContain('there is data beside');
     await world.assertClean();
   });
 });

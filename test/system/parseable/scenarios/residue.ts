@@ -1,6 +1,6 @@
 /**
- * What appears below a purged prefix and belongs to no incarnation is swept: data without metadata, data beside the metadata of
- * the dead incarnation, and what a node writes again and again since it still holds the stream in memory.
+ * What appears below a purged prefix is swept if it is plainly a late upload: old data without metadata. Data beside metadata, and
+ * new events of a node that still holds the stream, are kept until an operator has adopted and deleted them.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Scenario, Stage } from '../stage.js';
@@ -9,18 +9,14 @@ import { untilTrue } from '../waiting.js';
 
 const ON_EACH = 20;
 const PLANTED = 3;
-/** Without its last digit. Its time is after the delete: an older file beside metadata counts as a stream that was copied back. */
-const LATER_ULID = '01ZZZZZZZZ000000000000000';
 const DEAD_FOR_MS = 24 * 3_600_000;
-/** A node uploads what failed again each five minutes. */
-const UPLOADED_AGAIN_MS = 330_000;
-const FORGOTTEN_WITHIN_MS = 60_000;
+const SWEEP_SLACK_MS = 60_000;
 const STALE_UPLOAD_WITHIN_MS = 150_000;
 
 async function plant(stage: Stage, { prefix }: TestStream, withMetadata: boolean): Promise<void> {
   for (let at = 0; at < PLANTED; at++)
     await stage.world.bucket.put(
-      `${prefix}date=2026-01-01/hour=00/minute=00/gone.data.${withMetadata ? LATER_ULID + String(at) : at}.parquet`,
+      `${prefix}date=2026-01-01/hour=00/minute=00/gone.data.${at}.parquet`,
       'late',
     );
   if (!withMetadata) return;
@@ -33,6 +29,26 @@ async function plant(stage: Stage, { prefix }: TestStream, withMetadata: boolean
   await stage.world.bucket.put(`${prefix}.stream/.ingestor.gone.stream.json`, metadata);
 }
 
+/** Follows the advice of the sweep's alarm. */
+async function mustKeepUntilAdopted(stage: Stage, stream: TestStream): Promise<void> {
+  const { world } = stage;
+  const command = `sexton adopt '${stream.catalogName}' --prefix '${stream.prefix}' --wait --yes`;
+  await untilTrue('status advises to adopt the objects', SWEEP_SLACK_MS, async () =>
+    (await world.program('status')).stdout.includes(command),
+  );
+  stage.must((await stream.dataKeys()).length > 0, `the sweep must keep the objects of ${stream.name}`);
+  const adopted = await world.program(
+    'adopt',
+    stream.catalogName,
+    '--prefix',
+    stream.prefix,
+    '--wait',
+    '--yes',
+  );
+  stage.must(adopted.code === 0, `${command} ended with ${adopted.code}: ${adopted.stderr.trim()}`);
+  await stage.deleteAndPurge(stream);
+}
+
 async function planted(stage: Stage): Promise<void> {
   await Promise.all(
     [false, true].map(async (withMetadata) => {
@@ -40,6 +56,10 @@ async function planted(stage: Stage): Promise<void> {
       const purged = await stage.deleteAndPurge(stream);
       await plant(stage, stream, withMetadata);
       await sleep(Math.max(0, stream.sweptByMs(purged, 1) - Date.now()));
+      if (withMetadata) {
+        await mustKeepUntilAdopted(stage, stream);
+        return;
+      }
       await stream.mustBeGone('after the first sweep');
       // The catalog forgets the incarnation, and with it the number, after the last sweep.
       const late = (await stream.inCatalog())?.purge?.lateObjectsDeleted ?? 0;
@@ -47,14 +67,14 @@ async function planted(stage: Stage): Promise<void> {
         late >= PLANTED,
         `the sweeps of ${stream.name} must count ${PLANTED} objects; they count ${late}`,
       );
-      stage.note(`${late} planted objects swept${withMetadata ? ', beside metadata of the dead life' : ''}`);
+      stage.note(`${late} planted objects swept`);
     }),
   );
 }
 
 export const residue: Scenario = {
   name: 'residue',
-  about: 'data without metadata of a life below a purged prefix is swept',
+  about: 'late data below a purged prefix is swept, but kept if it has metadata',
   kind: 'distributed',
   turn: 'beside others',
   run: planted,
@@ -76,19 +96,13 @@ async function stale(stage: Stage): Promise<void> {
   const uploaded = (await stream.keys()).length;
   stage.say(`${node.url} wrote ${uploaded} objects that no node lists`);
   await sleep(Math.max(0, stream.sweptByMs(purged, 1) - Date.now()));
-  await untilTrue(`${node.url} is made to forget after the sweep`, FORGOTTEN_WITHIN_MS, async () => {
-    const holders = await stream.holders();
-    return holders.length === 0;
-  });
-  const untilMs = Math.max(stream.sweptByMs(purged), Date.now() + UPLOADED_AGAIN_MS);
-  await sleep(Math.max(0, untilMs - Date.now()));
-  await stream.mustBeGone('after the time in which a node uploads again');
-  stage.note(`${uploaded} objects of a node with a stale entry swept, the node forgot it, none came back`);
+  await mustKeepUntilAdopted(stage, stream);
+  stage.note(`${uploaded} objects of a node with a stale entry were kept, then adopted and purged`);
 }
 
 export const staleNode: Scenario = {
   name: 'stale-node',
-  about: 'after a sweep that found residue the node that wrote it is made to forget once more',
+  about: 'new events of a node with a stale entry are kept, and the node forgets them when they are deleted',
   kind: 'distributed',
   turn: 'beside others',
   run: stale,

@@ -263,6 +263,7 @@ export class ModelCatalog {
         if (this.#current(stream.tenant, stream.name)?.state === 'ACTIVE') return 'STREAM_EXISTS';
         stream.activation = ++this.#activations;
         stream.paused = false;
+        stream.discards = false;
         if (stream.approval === 'not needed' && stream.tombstone > this.#policyIndex)
           this.#ordered.delete(stream.tombstone);
         return moveTo('ACTIVE');

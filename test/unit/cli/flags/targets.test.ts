@@ -59,15 +59,12 @@ describe('a name that was created again after a wrong delete', () => {
     expect((await sexton('stream get web')).stdout).toMatch(/incarnation +2\nstate +DELETED/);
   });
 
-  it('hold shows both holds, and release asks which one', async () => {
+  it('hold shows both holds, and release ends both', async () => {
     expect((await sexton('stream hold web --reason case-7')).stdout).toMatch(
       /held .*case-7[^]* 2 +DELETED +held/,
     );
-    const { status, stderr } = await sexton('stream release web');
-    expect([status, stderr]).toEqual([
-      4,
-      expect.stringMatching(/--incarnation.* 2 \(DELETED, held.* 4 \(ACTIVE, held/),
-    ]);
+    expect((await sexton('stream release web')).status).toBe(0);
+    expect((await sexton('stream list --held')).stdout).not.toContain('web');
   });
 
   it('hold says that the purge of the deleted incarnation had begun', async () => {

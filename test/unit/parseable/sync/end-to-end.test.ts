@@ -191,15 +191,20 @@ const untilHeld = (fakes: readonly FakeParseable[]): Promise<true> =>
     return held.every(([session]) => session?.state === 'OPEN') ? true : undefined;
   });
 
+/** No stream passes its point of no return before the helper knows the store of every node. */
+const untilIdentified = (sync: ParseableSync): Promise<true> =>
+  until(() => (sync.status().nodes.every(({ state }) => state === 'UP') ? true : undefined));
+
 const untilPurged = (name = 'web'): Promise<true> =>
   until(async () => ((await client.getStream({ name })).stream.state === 'PURGED' ? true : undefined));
 
 describe('sexton parseable sync', () => {
   it('delays the purge until every ingest node has forgotten the stream, through a failover', async () => {
     const [up, down, query] = [await node(), await node(), await node('Distributed (Query)')];
-    await down.stop();
     const { sync } = help([up, down], [query]);
     await untilHeld([up, down]);
+    await untilIdentified(sync);
+    await down.stop();
     await createWeb();
     await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
     await until(() => (up.streams.size === 0 ? true : undefined));
@@ -212,7 +217,10 @@ describe('sexton parseable sync', () => {
     const { stream } = await client.getStream({ name: 'web' });
     const drainRevision = stream.drainRevision ?? Infinity;
     await until(() => (settled(up.url) >= drainRevision ? true : undefined));
-    expect(settled(down.url)).toBeLessThan(drainRevision);
+    await until(async () => {
+      const [purge] = (await client.listPurgesPage()).purges;
+      return purge?.waitingNodeIds.join() === down.url ? true : undefined;
+    });
     expect((await client.getStream({ name: 'web' })).stream.purge).toMatchObject({ beginTimeMs: undefined });
     expect(store.keys('web/')).toHaveLength(OBJECTS + 1);
     expect(query.deletes).toEqual([]);
@@ -246,9 +254,10 @@ describe('sexton parseable sync', () => {
 
   it('resumes the session of an earlier run, and asks the nodes again', async () => {
     const [ingest, down] = [await node(), await node()];
-    await down.stop();
     const first = help([ingest, down]);
     await untilHeld([ingest, down]);
+    await untilIdentified(first.sync);
+    await down.stop();
     await createWeb();
     await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
     await until(() => (ingest.streams.size === 0 ? true : undefined));

@@ -119,6 +119,17 @@ describe('a node with another store', () => {
     expect(sessions.holdsUp(fake.url, revision)).toBe(true);
   });
 
+  it('is not reported as down, and gets a new session at once if an operator releases it', async () => {
+    const fake = await node();
+    fake.store = OTHER;
+    help(fake);
+    await clock.advance(MINUTE_MS);
+    expect(sessions.holders.get(fake.url)?.isNodeDown()).toBe(false);
+    sessions.end(fake.url);
+    await clock.advance(5_000);
+    expect(problemsOf(fake)?.objection).toContain(OTHER);
+  });
+
   it('keeps streams DELETED until every node is known to use the right one', async () => {
     const [ingest, query] = [await node(), await node('Distributed (Query)')];
     [ingest.store, query.store] = [OURS, OTHER];

@@ -28,6 +28,8 @@ class Scene {
     setMaxListeners(0, this.leading.signal);
     this.bucket = new MemoryObjectStore({ clock: this.clock, ...rest });
     this.record = {
+      tenant: '',
+      name: 'app',
       incarnation: 7,
       state: 'PURGING',
       prefix: PREFIX,
@@ -177,7 +179,7 @@ describe('a look at the metadata', () => {
     expect(failure).toMatchObject({ blockedReason: 'METADATA_UNCLEAR', storeWide: false });
     expect(failure.message).toContain(`"${OWN}"`);
     expect(failure.message).toMatch(
-      /remove that object\. .*run `sexton purge retry NAME --discard-new-writes`/,
+      /remove it\. .*run `sexton purge retry 'app' --incarnation 7 --discard-new-writes`/,
     );
   });
 

@@ -126,7 +126,7 @@ describe('a node', () => {
     await Promise.all(open);
     const refused = await fetch(`${url}status/events`);
     expect(refused.status).toBe(503);
-    expect(await refused.text()).toContain('32 viewers');
+    expect(await refused.text()).toContain('32 status pages');
   });
 
   it('lists streams by state and by a part of the name, page by page', async () => {
