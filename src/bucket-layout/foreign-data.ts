@@ -23,7 +23,13 @@ export function isInDotFolder(keys: KeyRules, relative: string): boolean {
   return !relative.startsWith(keys.metadataFolder) && /(?:^|\/)\.[^/]*\//.test(relative);
 }
 
-/** Whether the key, `relative` to the prefix, lies where the writer puts its objects. Dot files, such as `.DS_Store`, count too. */
+/** The files of a day. Their exact names differ between Parseable's versions. The last one is written by `sexton check --repair`. */
+const DAY_FILE = /(?:\.parquet|manifest\.json|\/sexton-repair\.txt)$/;
+/** Such as `.DS_Store`. */
+const DOT_FILE = /\/\.(?!stream\.json$)[^/]*$/;
+
+/** Whether Parseable can have written the key, which is `relative` to the prefix. */
 export function isInWritersPlace(keys: KeyRules, relative: string): boolean {
-  return relative.startsWith(keys.dataFolderStart) || keys.partOf(relative).kind !== 'other';
+  if (!relative.startsWith(keys.dataFolderStart)) return keys.partOf(relative).kind !== 'other';
+  return DAY_FILE.test(relative) || DOT_FILE.test(relative);
 }

@@ -2,6 +2,7 @@
  * The state that all purges of one leadership term share, and the two calls that they make to the cluster: propose and
  * confirm leadership. `purger.ts` builds it once; it is discarded when leadership ends.
  */
+import { tombstoneOf } from '../catalog/streams/milestones.js';
 import type { Command, CommandResult, StreamRecord } from '../catalog/types.js';
 import type { Capabilities, ObjectStore } from '../objectstore/object-store.js';
 import { abortable } from '../shared/abort.js';
@@ -70,6 +71,17 @@ export interface PurgeEnvironment {
  */
 export function storeOffsetMs(env: PurgeEnvironment): number {
   return (env.capabilities().clockOffsetMs ?? 0) + env.committedAheadMs();
+}
+
+/**
+ * The time of a delete, to be compared with the times of objects. A tombstone lies in the future if it was stamped while committed
+ * time was ahead. Committed time has run at half speed since then, which gives the earliest possible real time.
+ */
+export function realDeleteTimeMs(env: PurgeEnvironment, stream: StreamRecord): number {
+  const { deleteTimeMs } = tombstoneOf(stream);
+  const committedMs = env.clock.wallMs();
+  const realMs = committedMs - env.committedAheadMs();
+  return deleteTimeMs <= realMs ? deleteTimeMs : realMs - 2 * Math.max(0, committedMs - deleteTimeMs);
 }
 
 /** Attempts at a proposal that is refused for lack of capacity. After the last one the purge attempt fails. */

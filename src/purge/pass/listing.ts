@@ -2,7 +2,6 @@
  * The listing requests of a purge, and the complete listings that prove that nothing is left (P4). `pass-listing.ts` lists what
  * a pass deletes.
  */
-import { compareKeys } from '../../objectstore/key-order.js';
 import {
   firstItems,
   listPages,
@@ -117,26 +116,6 @@ export async function* listObjects(
   prefix: string,
 ): AsyncGenerator<readonly ObjectInfo[]> {
   for await (const { items } of objectPages(deletion, { prefix })) yield items;
-}
-
-/**
- * The objects below the prefix. Once a page in key order has ended with a key that `maySkip`, the listing continues after `skipTo`.
- * Directory buckets list in another order, and are listed completely.
- */
-export async function* listObjectsSkipping(
-  deletion: PrefixDeletion,
-  skipTo: string | undefined,
-  maySkip: (key: string) => boolean,
-): AsyncGenerator<readonly ObjectInfo[]> {
-  const { prefix } = deletion.stream;
-  for await (const { items, isLast } of objectPages(deletion, { prefix })) {
-    yield items;
-    const keys = items.map(({ key }) => key);
-    if (isLast || skipTo === undefined || keys.length < 2 || !maySkip(keys.at(-1) ?? '')) continue;
-    if (!keys.every((key, at) => compareKeys(key, keys[at + 1] ?? skipTo) < 0)) continue;
-    for await (const rest of objectPages(deletion, { prefix, startAfter: skipTo })) yield rest.items;
-    return;
-  }
 }
 
 /** A key that still exists, or undefined after a complete listing without one (P4). */

@@ -9,7 +9,7 @@ import type { StreamRecord } from '../../catalog/types.js';
 import { delay, sleep } from '../../shared/clock.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
-import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
+import { realDeleteTimeMs, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { PurgeFailure } from '../failure.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
 import type { HeldBackStreams } from './held-back-streams.js';
@@ -67,7 +67,7 @@ async function lookEarly(
 
 async function hasEventsAfterDelete(env: PurgeEnvironment, stream: StreamRecord): Promise<boolean> {
   const { prefix } = stream;
-  const { deleteTimeMs } = tombstoneOf(stream);
+  const deleteTimeMs = realDeleteTimeMs(env, stream);
   const options = { prefix, startAfter: prefix + newEventsStartAfter(deleteTimeMs) };
   const page = await env.requests.run('list', env.leading, () =>
     env.store.listObjects(options, { signal: env.leading }),

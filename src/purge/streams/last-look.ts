@@ -16,7 +16,6 @@ import {
   hasEventTime,
   hasNewEvents,
   LATE_OBJECTS_MAX,
-  newEventsStartAfter,
   UPLOAD_MARGIN_MS,
 } from '../../bucket-layout/late-uploads.js';
 import { internalPrefixNote, layoutOf, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
@@ -26,11 +25,11 @@ import type { StreamRecord } from '../../catalog/types.js';
 import { joinNotes } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { shownKey, undeleteCommand, withAnswers } from '../command-text.js';
-import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
+import { realDeleteTimeMs, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { PurgeFailure, StreamRecreated } from '../failure.js';
 import { assertNotHidden } from '../pass/hidden-prefix.js';
 import { internalStreamNote } from '../pass/internal-stream.js';
-import { listObjectsSkipping, listUploads } from '../pass/listing.js';
+import { listObjects, listUploads } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 import { retried } from '../pass/request-retry.js';
 import { findStreamAbove } from '../pass/survey.js';
@@ -101,14 +100,14 @@ interface Signs {
   hasMetadata?: true;
   /** Only metadata that was written since the delete can belong to a later incarnation. */
   hasNewMetadata?: true;
-  /** An object outside Parseable's own folders. */
+  /** An object that Parseable cannot have written. */
   strayKey?: string;
 }
 
 /** Lists the prefix once, and shows each object to `deletion.occupants` too. */
 async function listSigns(deletion: PrefixDeletion): Promise<Signs> {
   const { env, stream, keyRules, occupants } = deletion;
-  const { deleteTimeMs } = tombstoneOf(stream);
+  const deleteTimeMs = realDeleteTimeMs(env, stream);
   const offsetMs = storeOffsetMs(env);
   // P10: a restore may have lost an undelete, and then any newer object is a sign of use.
   const isRestored = mayHaveLostUndelete(stream, env.cluster.lostRevisions());
@@ -116,9 +115,7 @@ async function listSigns(deletion: PrefixDeletion): Promise<Signs> {
     `${shownKey(key)} was written after the delete, and the restore of this cluster may have lost an undelete`;
   const signs: Signs = {};
   let lateObjects = 0;
-  const skipTo = isRestored ? undefined : stream.prefix + newEventsStartAfter(deleteTimeMs);
-  const isOldData = (key: string): boolean => hasEventTime(key.slice(stream.prefix.length));
-  for await (const objects of listObjectsSkipping(deletion, skipTo, isOldData)) {
+  for await (const objects of listObjects(deletion, stream.prefix)) {
     for (const { key, lastModifiedMs, isLink } of objects) {
       const relative = key.slice(stream.prefix.length);
       const writtenMs = lastModifiedMs - offsetMs;

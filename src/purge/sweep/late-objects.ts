@@ -9,16 +9,15 @@ import {
   LATE_OBJECTS_MAX,
   UPLOAD_MARGIN_MS,
 } from '../../bucket-layout/late-uploads.js';
-import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import { shownKey } from '../command-text.js';
-import { storeOffsetMs } from '../environment.js';
+import { realDeleteTimeMs, storeOffsetMs } from '../environment.js';
 import { listObjects } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 
 /** What shows that the objects below the prefix may not be late uploads. Undefined: they are. Throws PurgeFailure, PurgeStopped. */
 export async function doubtAboutObjects(deletion: PrefixDeletion): Promise<string | undefined> {
   const { env, stream, keyRules } = deletion;
-  const { deleteTimeMs } = tombstoneOf(stream);
+  const deleteTimeMs = realDeleteTimeMs(env, stream);
   let metadataKey: string | undefined;
   let hasData = false;
   // A node that has missed the delete uploads its staged files, but cannot write a manifest. A copy has manifests.

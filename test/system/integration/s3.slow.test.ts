@@ -102,7 +102,7 @@ describe('a purge on S3', () => {
     await client.createStream({ name: 'web' });
     const { objectStore } = await client.leaderStatus();
     expect(objectStore.ready).toBe(false);
-    await expect.poll(() => running?.log(1), { timeout: 60_000 }).toMatch(/does not answer/);
+    await expect.poll(() => running?.log(1), { timeout: 60_000 }).toMatch(/failed its probe/);
     endpoint = await S3Endpoint.start({ port });
     endpoint.createBucket('logs');
     await client.deleteStream({ name: 'web', gracePeriodMs: 0 });

@@ -38,6 +38,11 @@ describe('the last look', () => {
     ['unreadable new metadata', 'web/', ({ put }) => put('.stream/.stream.json', '{')],
     ['many new objects of another writer', undefined, ({ put }) => range(10).map((at) => put(`${at}.log`))],
     ["another program's folder", 'web/', ({ put }) => put('exports/a.csv')],
+    [
+      "another program's file in an old day",
+      'web/',
+      ({ put, deletedMs }) => put(`${folderOfMinute(deletedMs - HOUR_MS)}/z.csv`),
+    ],
   ])('keeps a stream with %s, until it is purged anyway', async (_, prefix, write) => {
     const scene = deleted(prefix, { pageKeys: 5 });
     const { world, stream } = scene;
@@ -105,16 +110,19 @@ describe('the last look', () => {
     await world.until(stream, 'PURGED', MINUTE_MS);
   });
 
-  it('skips the days before the delete', async () => {
-    const { world, put, deletedMs, untilBlocked } = deleted('web/', { pageKeys: 5 });
-    await world.clock.advance(GRACE_MS);
-    put(file(deletedMs + HOUR_MS));
-    let listings = 0;
-    world.onRequest = (request) =>
-      void (listings += Number(request.kind === 'listObjects' && request.prefix === 'web/'));
-    world.lead();
-    await untilBlocked();
-    expect(listings).toBe(2);
+  it('sees new events although the delete was stamped while committed time was ahead', async () => {
+    const { world, untilBlocked } = deleted('web/', {}, 5 * MINUTE_MS);
+    for (const key of world.store.keys('web/date=')) world.store.remove(key);
+    await world.clock.advance(5 * MINUTE_MS);
+    const realMs = world.clock.wallMs() - HOUR_MS;
+    world.store.put(`web/${file(realMs)}`, 1, realMs);
+    const store = world.store.as('leader-1');
+    const probe: typeof store.probe = async (call) => ({
+      ...(await store.probe(call)),
+      clockOffsetMs: -HOUR_MS,
+    });
+    world.lead({}, { committedAheadMs: () => HOUR_MS, store: { ...store, probe } });
+    expect(await untilBlocked()).toContain(file(realMs));
   });
 
   it('reports new events during the grace period, and stops after an undelete', async () => {
