@@ -62,7 +62,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   ],
   GATEWAY_GONE: () => ['start the gateway, or see its log', SESSIONS],
   INGEST_NODE_DOWN: () => [
-    `correct what the alarm says about the node; if the node was removed for good, run 'sexton parseable release URL'`,
+    'correct what the alarm says about the node; the alarm then ends by itself',
     SESSIONS,
   ],
   HELPER_GONE: () => [

@@ -52,6 +52,8 @@ export interface CatalogLinkDeps {
   ) => Promise<unknown>;
   /** See hand-over.ts. Without it, a session with broken writes is closed as unsettled. */
   readonly handOver?: (streams: readonly StreamKey[]) => Promise<boolean>;
+  /** Why no ingest node can be used. The session reports it for an alarm, and no purge depends on it. */
+  readonly ingestOutage?: () => string | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -69,6 +71,7 @@ export function gatewaySessions(
       countsDeletes: true,
       reportEveryMs: REPORT_EVERY_MS,
       drainedRevision: (reportedRevision) => holder.drainedRevision(reportedRevision),
+      problems: () => holder.problems(),
       onConfirmed: (confirmed) => holder.onConfirmed(confirmed),
       signal,
     });
@@ -129,6 +132,11 @@ export class CatalogLink {
         drainedRevision: this.#writes.drainedRevision(this.states.revision, clock.monotonicMs()),
         takenUp: [],
       }),
+      problems: () => {
+        const outage = deps.ingestOutage?.();
+        if (outage === undefined) return {};
+        return { nodeProblem: `${nodeId} reaches no ingest node, so its clients' events fail (${outage})` };
+      },
       // A released gateway is still running, and needs a new session at once.
       hasAnsweredSince: () => true,
     });

@@ -71,6 +71,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
   // A check must not wait behind slow questions about callers.
   const checkHttp = new HttpCaller({ clock, ca: settings.ca });
   const { staleAfterMs, brokenWriteMs, unknownStreams, gracePeriodMs } = settings;
+  const ingestOutage = (): string | undefined => pools.ingest.outage(clock.monotonicMs());
   const link = new CatalogLink(
     {
       nodeId,
@@ -85,13 +86,15 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
       client,
       ...gatewaySessions(client, sessionTimesOf(settings)),
       handOver: (streams) => handOver(client, { nodeId, brokenWriteMs }, streams),
+      ingestOutage,
       clock,
       random: systemRandom,
       logger,
     },
   );
   const caller = new Caller({ http, pool: pools.query, clock, logger, timeoutMs: settings.idleTimeoutMs });
-  const isReady = (): boolean => notReadyBecause(link.knowledge(), settings) === undefined;
+  const isReady = (): boolean =>
+    (notReadyBecause(link.knowledge(), settings) ?? ingestOutage()) === undefined;
   const metrics: GatewayMetrics = new GatewayMetrics(() => ({
     requestsInFlight: server.requestsInFlight,
     writesInFlight: link.writesInFlight,

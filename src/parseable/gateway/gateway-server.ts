@@ -36,7 +36,7 @@ import {
   type GatewaySettings,
   type Pools,
 } from './options.js';
-import type { Refusal, RefusalReason } from './refusal.js';
+import { NO_INGEST_NODE, type Refusal, type RefusalReason } from './refusal.js';
 import { maySetRetention } from './retention.js';
 import { routeOf, type Route } from './route.js';
 
@@ -168,12 +168,15 @@ export class GatewayServer {
 
   async #execute(exchange: Exchange): Promise<void> {
     const { route } = exchange;
-    const { link, settings, metrics } = this.#deps;
+    const { link, settings, metrics, pools, clock } = this.#deps;
     const knowledge = link.knowledge();
     const decision = decide(route, knowledge, settings);
     // The gateway must report its own state under overload, too.
     if (decision.kind === 'own') {
-      const notReady = this.#isStopping ? 'the gateway is stopping' : notReadyBecause(knowledge, settings);
+      const outage = pools.ingest.outage(clock.monotonicMs()) === undefined ? undefined : NO_INGEST_NODE;
+      const notReady = this.#isStopping
+        ? 'the gateway is stopping'
+        : (notReadyBecause(knowledge, settings) ?? outage);
       await this.#answers.ownPage(exchange.res, decision.path, notReady, knowledge.unknownBecause);
       return;
     }

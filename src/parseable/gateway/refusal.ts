@@ -55,3 +55,6 @@ export function refusalHeaders({ retryAfterMs }: Refusal): Readonly<Record<strin
 function retryAfterSeconds(waitMs: number): number {
   return Math.max(1, Math.ceil(waitMs / 1_000));
 }
+
+/** A reason on the page /sexton/readyz. Clients can read it, so it contains no addresses. */
+export const NO_INGEST_NODE = 'no Parseable node that takes events answers';

@@ -15,6 +15,8 @@ import { parseNodeUrl } from '../node-address.js';
 import { closeIdleConnections, nodeAgent, type NodeAddress } from './node-connections.js';
 
 const REST = { initialMs: 1_000, maxMs: 30_000 };
+/** One failed request marks a node as down until the next check. That alone is no outage. */
+const OUTAGE_AFTER_MS = 3_000;
 
 export interface UpstreamOptions {
   /** PEM certificates to trust beside Node's own, for https. */
@@ -33,6 +35,7 @@ export class Upstream {
   inFlight = 0;
   readonly #logger: Logger | undefined;
   #isDown = false;
+  #outage = { sinceMs: Infinity, problem: '' };
   #failedAtMs = -Infinity;
   #rests = 0;
   #restsUntilMs = -Infinity;
@@ -53,6 +56,12 @@ export class Upstream {
 
   get isDown(): boolean {
     return this.#isDown;
+  }
+
+  /** Why the node has been down for several checks in a row. Undefined: it has not. */
+  outage(nowMs: number): string | undefined {
+    const { sinceMs, problem } = this.#outage;
+    return this.#isDown && nowMs - sinceMs >= OUTAGE_AFTER_MS ? `${this.url}: ${problem}` : undefined;
   }
 
   /** 0: healthy, 1: resting, 2: down. */
@@ -87,6 +96,7 @@ export class Upstream {
     this.#failedAtMs = nowMs;
     if (this.#isDown) return;
     this.#isDown = true;
+    this.#outage = { sinceMs: nowMs, problem };
     closeIdleConnections(this.agent);
     this.#logger?.warn({ event: 'parseable.node_down', node: this.url, problem }, 'node is down');
   }
@@ -116,6 +126,12 @@ export class UpstreamPool {
       this.#turn = at + 1;
     }
     return best;
+  }
+
+  /** Why no node can be used, with their addresses. Undefined: a node works, or has not been tried yet. */
+  outage(nowMs: number): string | undefined {
+    const outages = this.upstreams.map((upstream) => upstream.outage(nowMs));
+    return outages.includes(undefined) ? undefined : outages.join(', ');
   }
 
   close(): void {

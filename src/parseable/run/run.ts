@@ -10,6 +10,7 @@ import { invalidArgument } from '../../shared/errors.js';
 import { EXIT_STATUS, FatalError } from '../../shared/fatal.js';
 import { systemRandom } from '../../shared/random.js';
 import { SECOND_MS } from '../../shared/time-units.js';
+import { NO_INGEST_NODE } from '../gateway/refusal.js';
 import { HttpCaller, HttpFailure } from '../http-call.js';
 import {
   clusterIdOf,
@@ -180,7 +181,8 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     const clusterId = owner ?? (await clusterIdOf(directory, settings.clusterId));
     await (setsUp ? setUp(clusterId) : resume(clusterId, !beginsEmpty));
     const problem = await awaitGateway(listeners['--gateway-listen'], signal);
-    if (problem !== undefined) warn(`deletes are not possible yet; the gateway: ${problem}`);
+    if (problem?.endsWith(NO_INGEST_NODE) === true) warn(`events cannot pass yet; the gateway: ${problem}`);
+    else if (problem !== undefined) warn(`deletes are not possible yet; the gateway: ${problem}`);
     hooks.onStarted(problem === undefined);
   }
 
@@ -272,7 +274,8 @@ async function awaitGateway(listener: string, signal: AbortSignal): Promise<stri
         },
       );
       if (answer === 'ok') return undefined;
-      if (systemClock.monotonicMs() >= untilMs) return answer;
+      // Parseable may be down for long, and the helper must start meanwhile.
+      if (answer.endsWith(NO_INGEST_NODE) || systemClock.monotonicMs() >= untilMs) return answer;
     }
   } finally {
     caller.close();

@@ -56,6 +56,20 @@ describe('the choice of a node', () => {
   });
 });
 
+describe('an outage', () => {
+  it('begins when all nodes have been down for three seconds, and ends when one answers', () => {
+    const { pool, a, b } = poolOf('a:1', 'b:1');
+    a.checkFailed('refused', 0);
+    expect(pool.outage(5_000)).toBeUndefined();
+    b.checkFailed('frozen', 5_000);
+    b.checkFailed('frozen', 7_000);
+    expect(pool.outage(7_999)).toBeUndefined();
+    expect(pool.outage(8_000)).toBe('http://a:1: refused, http://b:1: frozen');
+    b.checkPassed(8_001);
+    expect(pool.outage(8_002)).toBeUndefined();
+  });
+});
+
 describe('the liveness checks', () => {
   it.each<Fault>([{ kind: 'status', status: 503 }, { kind: 'hang' }, { kind: 'reset-after-effect' }])(
     'notice a node with the fault $kind, and its return, without any request of a client',
