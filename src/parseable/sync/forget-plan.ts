@@ -6,6 +6,8 @@
  *   upload that was in flight when the node forgot the stream may still arrive. The node is asked repeatedly during
  *   that time, because it takes a stream up again for any event that names it. Each such event restarts the deadline. A
  *   request with a lost answer may have hidden such an event: the deadline then restarts with the next answer.
+ * - A node loads its streams when it starts. If it holds a stream at its first answer after a failure, the deadline
+ *   restarts too, but the stream does not count as taken up: no client need have sent anything.
  * - The reported revision lies below the drain of every stream that is not drained, and never above what the catalog
  *   has shown. Streams that fail, or that the node has taken up again, are named separately instead. This may never end,
  *   and must not delay the purges of other streams (P5).
@@ -74,6 +76,8 @@ interface Task extends DrainingStream {
   /** Since when the node has not been seen to hold the stream. Undefined: it must acknowledge first. */
   quietSinceMs: number | undefined;
   takenUpTimeMs: number | undefined;
+  /** How often the node had failed when it last answered about this stream. */
+  nodeFailures: number;
   problem: string | undefined;
   attempts: number;
   /** The one request in flight. An answer to another one changes nothing. */
@@ -120,6 +124,7 @@ export class ForgetPlan {
   #missed = 0;
   #closedWindows: Tombstone[] = [];
   #heldAgain = 0;
+  #nodeFailures = 0;
 
   constructor(options: ForgetPlanOptions, random: Random) {
     this.#options = options;
@@ -153,6 +158,7 @@ export class ForgetPlan {
       isAccepted: false,
       quietSinceMs: undefined,
       takenUpTimeMs: undefined,
+      nodeFailures: this.#nodeFailures,
       problem: undefined,
       attempts: 0,
       request: undefined,
@@ -269,6 +275,7 @@ export class ForgetPlan {
         this.#drained.set(request.tombstone.prefix, request.tombstone.incarnation);
       return;
     }
+    task.nodeFailures = this.#nodeFailures;
     const againMs = Math.min(ASK_AGAIN_MS, uploadDeadlineMs / 4);
     const lastMs = Math.max(answeredMs, task.quietSinceMs + uploadDeadlineMs);
     this.#putAt(task, Math.min(answeredMs + againMs, lastMs));
@@ -277,7 +284,14 @@ export class ForgetPlan {
   /** The node deletes the stream in the background. That is not an acknowledgement: call {@link failed} next. */
   accepted(request: ForgetRequest): void {
     const task = this.#taskOf(request);
-    if (task !== undefined) task.isAccepted = true;
+    if (task === undefined) return;
+    task.isAccepted = true;
+    task.nodeFailures = this.#nodeFailures;
+  }
+
+  /** The whole node has failed, and may restart before its next answer. */
+  nodeFailed(): void {
+    this.#nodeFailures += 1;
   }
 
   /**
@@ -350,6 +364,7 @@ export class ForgetPlan {
   }
 
   #takeUp(task: Task, wallMs: number): void {
+    if (task.nodeFailures !== this.#nodeFailures) return;
     task.takenUpTimeMs = wallMs;
     this.#heldAgain += 1;
     this.#draining.changed();

@@ -296,6 +296,7 @@ export class NodeWorker {
     const { clock, node, logger, random } = this.#deps;
     if (request !== undefined) this.#plan.withdrawn(request, clock.monotonicMs(), error.message);
     this.#plan.advance(clock.monotonicMs());
+    this.#plan.nodeFailed();
     this.#failures += 1;
     this.#failedMs = clock.monotonicMs();
     this.#identifiedMs = -Infinity; // The next process that answers must identify itself first.

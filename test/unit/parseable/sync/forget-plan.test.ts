@@ -67,6 +67,17 @@ describe('a stream that drains', () => {
     expect(plan.nextTimeMs()).toBe(Infinity);
   });
 
+  it('needs a new deadline but is not taken up when the node holds it right after a failure', () => {
+    const plan = planWith(['web/', 50]);
+    answer(plan, 0, true);
+    plan.nodeFailed();
+    answer(plan, AGAIN_MS, true);
+    stayQuiet(plan, AGAIN_MS + DEADLINE_MS - 1);
+    expect([drained(plan), plan.counts().takenUp, plan.counts().heldAgain]).toEqual([49, 0, 0]);
+    answer(plan, AGAIN_MS + DEADLINE_MS, true);
+    expect(plan.counts()).toMatchObject({ takenUp: 1, heldAgain: 1 });
+  });
+
   it('is asked about every half minute, or every quarter of a short deadline', () => {
     const plan = planWith(['web/', 50]);
     answer(plan, 0, false);
