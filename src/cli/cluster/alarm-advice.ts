@@ -69,7 +69,10 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
     `start the helper with all nodes; if a node was removed for good, run 'sexton parseable release URL'`,
     SESSIONS,
   ],
-  PURGE_OVERDUE: () => ['remove the cause that the alarm names; the purge then continues by itself', PURGES],
+  PURGE_OVERDUE: () => [
+    'remove the cause that the alarm names, unless it says that the wait ends by itself',
+    PURGES,
+  ],
   CLIENTS_STILL_SENDING: () => ['stop the clients of deleted streams', 'sexton purge list --phase DRAINING'],
   STREAM_REBORN: () => [
     'adopt the objects as the alarm says; then keep that stream, or stop its clients and delete it',

@@ -113,6 +113,8 @@ export interface OverduePurge {
   readonly waitedMs: number;
   /** Undefined: the holder of the session gives no cause. */
   readonly problem: string | undefined;
+  /** Present if nobody holds the session any more: the time until the wait ends by itself. */
+  readonly endsInMs?: number;
 }
 
 /** The facts for the alarms about sessions. */

@@ -69,8 +69,24 @@ export class SessionHealth {
   /** For how long an open session has been able to drain. 0: its node is down, or its helper is silent. */
   workingForMs(id: SessionId, nowMs: number): number {
     const health = this.#open.get(id);
-    if (health === undefined || health.report?.nodeDown === true || isSilent(health, nowMs)) return 0;
+    if (health === undefined || this.isStalled(id, nowMs)) return 0;
     return nowMs - health.recoveredMs;
+  }
+
+  /** An open session cannot drain, because its node is down or its helper is silent. */
+  isStalled(id: SessionId, nowMs: number): boolean {
+    const health = this.#open.get(id);
+    return health !== undefined && (health.report?.nodeDown === true || isSilent(health, nowMs));
+  }
+
+  /** A gateway never resumes a session, so the session of a crashed one stays open until its lease ends. */
+  isSilentGateway(id: SessionId, nowMs: number): boolean {
+    const health = this.#open.get(id);
+    return (
+      health !== undefined &&
+      holderOf(health.record) === 'gateway' &&
+      nowMs - health.heardMs >= SILENT_AFTER_MS
+    );
   }
 
   /** `isAwaited`: whether a purge waits for the session. */

@@ -70,6 +70,15 @@ export class SessionLeases {
     return Math.max(0, (this.#leases.get(id)?.endMs ?? 0) - nowMs);
   }
 
+  /** How long purges still wait for a session if nobody renews it. */
+  goneInMs(id: SessionId, nowMs: number): number {
+    const lease = this.#leases.get(id);
+    if (lease === undefined) return 0;
+    const { state, uploadDeadlineMs } = lease.record;
+    const afterLeaseMs = state === 'OPEN' ? uploadDeadlineMs * (1 + CLOCK_RATE_SLACK) : 0;
+    return Math.max(0, dueMs(lease) - nowMs) + afterLeaseMs;
+  }
+
   /** Sessions whose next step is due, at most `max`. */
   takeDue(nowMs: number, wallMs: number, max: number): readonly SessionId[] {
     const due: SessionId[] = [];

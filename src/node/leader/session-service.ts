@@ -13,6 +13,7 @@
 import { sessionRange } from '../../catalog/keys.js';
 import { decodeSession, readSession, readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
 import { refuseForeign } from '../../catalog/sessions/commands.js';
+import { SESSION_TTL_MS_MIN } from '../../catalog/limits.js';
 import { isWithinScope } from '../../catalog/sessions/scope.js';
 import type {
   Command,
@@ -26,6 +27,7 @@ import { delay, type Clock } from '../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import type { LogIndex } from '../../shared/ids.js';
 import type { Logger } from '../../shared/logger.js';
+import { holderOf } from '../../shared/session-holders.js';
 import { SharedRound } from '../../shared/shared-round.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import {
@@ -55,6 +57,8 @@ export const GATHER_MS = 50;
 const EXPIRED_AT_ONCE_MAX = 64;
 /** A drain takes one upload deadline. It is overdue after two deadlines and this much more. */
 const OVERDUE_SLACK_MS = 60_000;
+/** A wait for a session that nobody holds any more is shown after this time. */
+const ABANDONED_SHOWN_AFTER_MS = 60_000;
 /** Limit of waiting purges that are examined for the status. */
 const OVERDUE_MAX = 100;
 
@@ -246,6 +250,8 @@ export class SessionService implements LeaderSessions {
 
   troubles(): SessionTroubles {
     const nowMs = this.#nowMs();
+    const troubles = this.#health.troubles(nowMs, (id) => this.#barrier.waitingOn(id) > 0);
+    const isHelperGone = troubles.helperSilentMs !== undefined;
     const overdue: OverduePurge[] = [];
     for (const { purge, sinceMs, sessions } of this.#barrier.longestWaits(OVERDUE_MAX)) {
       const waitedMs = nowMs - sinceMs;
@@ -256,14 +262,38 @@ export class SessionService implements LeaderSessions {
         const lateMs = problem === undefined ? Math.min(waitedMs, workingMs) : waitedMs;
         return workingMs > 0 && lateMs > 2 * deadlineMs + OVERDUE_SLACK_MS;
       });
-      if (late === undefined) continue;
       const { tenant, name } = purge;
-      overdue.push({ tenant, name, waitedMs, nodeId: late.nodeId, problem: late.problem });
+      if (late !== undefined)
+        overdue.push({ tenant, name, waitedMs, nodeId: late.nodeId, problem: late.problem });
+      else if (waitedMs >= ABANDONED_SHOWN_AFTER_MS) {
+        const abandoned = this.#lastAbandoned(sessions, isHelperGone, nowMs);
+        if (abandoned !== undefined)
+          overdue.push({ tenant, name, waitedMs, problem: undefined, ...abandoned });
+      }
     }
-    return { ...this.#health.troubles(nowMs, (id) => this.#barrier.waitingOn(id) > 0), overdue };
+    return { ...troubles, overdue };
   }
 
   // ------------------------------------------------------------------------------------- private
+
+  /** The session without a holder that ends last. Undefined: there is none, or another alarm explains the wait. */
+  #lastAbandoned(
+    sessions: readonly { readonly id: SessionId }[],
+    isHelperGone: boolean,
+    nowMs: number,
+  ): { readonly nodeId: string; readonly endsInMs: number } | undefined {
+    const records = sessions.flatMap(({ id }) => this.#leases.get(id) ?? []);
+    const isExplained = (record: SessionRecord): boolean =>
+      this.#health.isStalled(record.id, nowMs) || (isHelperGone && holderOf(record) === 'helper');
+    if (records.some(isExplained)) return undefined;
+    // A release and a gateway's orderly stop leave an expired session with the shortest TTL behind on purpose.
+    const isAbandoned = ({ id, state, ttlMs }: SessionRecord): boolean =>
+      state === 'OPEN' ? this.#health.isSilentGateway(id, nowMs) : ttlMs > SESSION_TTL_MS_MIN;
+    return records
+      .filter(isAbandoned)
+      .map(({ id, nodeId }) => ({ nodeId, endsInMs: this.#leases.goneInMs(id, nowMs) }))
+      .sort((a, b) => b.endsInMs - a.endsInMs)[0];
+  }
 
   /**
    * A refusal, like a lease, is reliable only after a majority has confirmed that this node leads. To a leader that was

@@ -60,9 +60,18 @@ function gatewayText({ gatewaySilentMs }: SessionTroubles): string | undefined {
 }
 
 function overdueText(purge: OverduePurge): string {
-  const { nodeId, waitedMs, problem } = purge;
-  const cause = problem ?? 'its session has not reported the stream as drained; see the log of its program';
+  const { nodeId, waitedMs, problem, endsInMs } = purge;
+  const unreported = 'its session has not reported the stream as drained; see the log of its program';
+  const cause = endsInMs === undefined ? (problem ?? unreported) : abandonedText(endsInMs);
   return `the purge of ${nameOf(purge)} has waited ${durationText(waitedMs)} for ${nodeId}: ${cause}`;
+}
+
+function abandonedText(endsInMs: number): string {
+  const minutes = Math.max(1, Math.ceil(endsInMs / MINUTE_MS));
+  return (
+    'an earlier run of that program ended or was cut off without closing its session, and its last writes may still arrive. ' +
+    `This wait ends by itself in about ${minutes} min`
+  );
 }
 
 function failingText(stream: StreamRecord): string {

@@ -111,6 +111,26 @@ describe('alarms', () => {
     expect(world.freed).toEqual(['web']);
   });
 
+  it('explain the wait for a crashed gateway, before and after its session expires', async () => {
+    world.open({ ttlMs: 120_000, uploadDeadlineMs: 300_000 }, 'gateway a');
+    expect(world.service.readyToBegin(world.draining('web'))).toBe(false);
+    const overdue = () => alarms().filter((alarm) => alarm.startsWith('PURGE_OVERDUE'));
+    await world.clock.advance(59_000);
+    expect(overdue()).toEqual([]);
+    await world.clock.advance(1_000);
+    expect(overdue()).toEqual([expect.stringMatching(/1 min for gateway a: an earlier run .* about 7 min$/)]);
+    await world.clock.advance(120_000);
+    expect(overdue()).toEqual([expect.stringMatching(/3 min for gateway a: .* about 5 min$/)]);
+  });
+
+  it('are silent about the upload deadline after a release', async () => {
+    const sessionId = world.open({ ...HELPER, ttlMs: 5_000, uploadDeadlineMs: 300_000 }, NODE);
+    world.apply({ kind: 'closeSession', sessionId, settled: false });
+    expect(world.service.readyToBegin(world.draining('web'))).toBe(false);
+    await world.clock.advance(120_000);
+    expect(alarms()).toEqual([]);
+  });
+
   it('name a purge whose attempts keep failing', () => {
     const web = world.draining('web');
     const failing = { ...web, purge: { ...web.purge, attempts: 10, lastError: 'timeout' } };
