@@ -19,6 +19,7 @@
  * - Credentials are sent only to the configured node. No text made here contains them.
  */
 import { assert } from '../shared/assert.js';
+import { REFUSES_LOGIN } from '../shared/session-holders.js';
 import type { Clearance } from '../shared/destruction-gate.js';
 import { HttpFailure, type HttpAnswer, type HttpHeaders, type HttpPort } from './http-call.js';
 import {
@@ -275,7 +276,7 @@ export class ParseableNode {
     }
     if (status === 401 || status === 403)
       throw new NodeProblem(
-        `refuses the credentials (${status}); give the helper Parseable's current P_USERNAME and P_PASSWORD`,
+        `${REFUSES_LOGIN} (${status}); give the helper Parseable's current P_USERNAME and P_PASSWORD, and restart the helper or 'sexton parseable run'`,
       );
     if (status === 429 || status === 503)
       throw new NodeProblem(`is not serving: answered ${this.#said(answer)}`);

@@ -10,6 +10,7 @@
 import { stat } from 'node:fs/promises';
 import type { SextonClient } from '../client/index.js';
 import type { Clock } from '../shared/clock.js';
+import { USES_OTHER_STORE } from '../shared/session-holders.js';
 import { quoted } from '../shared/text.js';
 
 /** The nodes share one answer of the leader for this long. */
@@ -47,7 +48,8 @@ export class StoreCheck {
     if (this.#sameStores.includes(pair) || (await isSameStore(reported, location, isBucket)))
       return undefined;
     return (
-      `stores its data in ${reported}, but Sexton purges ${description}. Correct Sexton's --object-store. Only if these are two ` +
+      `${USES_OTHER_STORE} ${reported}, but Sexton purges ${description}. Correct Sexton's --object-store, but first undelete any ` +
+      `streams that you deleted as a trial, because their purges then begin at once. Only if these are two ` +
       `names of one store, as with a container, and neither is a copy, start the helper with --same-store ${quoted(pair)}`
     );
   }

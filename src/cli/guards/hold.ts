@@ -59,7 +59,7 @@ function warnOfBegunPurge(io: CliIo, stream: Stream): void {
   if (hold === undefined) return;
   if (mayBeEmptied(stream))
     io.stderr(
-      `warning: ${printable(qualifiedName(stream))} had passed the point of no return, and ${MAY_BE_EMPTIED}\n`,
+      `warning: ${printable(qualifiedName(stream))} had passed the point of no return; ${MAY_BE_EMPTIED}\n`,
     );
   if (purge?.beginTimeMs === undefined) return;
   const gone = `${counted(purge.objectsDeleted, 'object')}, ${bytes(purge.bytesDeleted)}`;

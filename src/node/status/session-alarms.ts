@@ -1,5 +1,6 @@
 /** Alarms about the programs that hold sessions, and about purges that take too long. Pure. */
 import type { StreamRecord } from '../../catalog/types.js';
+import { mayBeRemoved } from '../../shared/session-holders.js';
 import { quoted } from '../../shared/text.js';
 import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import type { AlarmKind, AlarmView } from '../api/alarm.js';
@@ -27,11 +28,16 @@ export function sessionAlarms(troubles: SessionTroubles, failing?: StreamRecord)
 function unusableText({ unusableNodes }: SessionTroubles): string | undefined {
   if (unusableNodes.length === 0) return undefined;
   const problems = some(unusableNodes.map(({ problem }) => problem));
-  const nodeIds = unusableNodes.flatMap(({ nodeId }) => nodeId ?? []);
-  if (nodeIds.length === 0) return problems;
+  const awaited = unusableNodes.filter(({ nodeId }) => nodeId !== undefined);
+  if (awaited.length === 0) return problems;
+  const text = `${problems}. Purges cannot finish until this is corrected`;
+  const nodeIds = awaited
+    .filter(({ problem }) => mayBeRemoved(problem))
+    .flatMap(({ nodeId }) => nodeId ?? []);
+  if (nodeIds.length === 0) return text;
   // The command is not filled in for several nodes: the operator must decide about each one.
   const command = releaseCommand(nodeIds.length === 1 ? nodeIds : ['URL']);
-  return `${problems}. Purges cannot finish until this is corrected. If a node was removed for good, run ${command}`;
+  return `${text}. If an ingest node was removed for good, run ${command}`;
 }
 
 function helperText({ unreportedNodeIds, helperSilentMs }: SessionTroubles): string | undefined {

@@ -59,6 +59,7 @@ describe('alarms', () => {
     const id = world.open(HELPER, NODE);
     await world.keepAlive(id, 0, { nodeDown: true, nodeProblem: `${NODE}: refuses the credentials` });
     expect(alarms()).toEqual([expect.stringMatching(/^INGEST_NODE_DOWN: \S+ refuses the credentials\./)]);
+    expect(alarms().join()).not.toContain('release');
     await world.keepAlive(id, 0);
     expect(alarms()).toEqual([]);
   });
