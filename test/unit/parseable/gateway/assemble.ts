@@ -5,7 +5,7 @@ import { CatalogLink } from '../../../../src/parseable/gateway/catalog-link.js';
 import { notReadyBecause } from '../../../../src/parseable/gateway/decide.js';
 import { GatewayMetrics } from '../../../../src/parseable/gateway/gateway-metrics.js';
 import { GatewayServer } from '../../../../src/parseable/gateway/gateway-server.js';
-import { poolsOf, type GatewaySettings } from '../../../../src/parseable/gateway/options.js';
+import { poolsOf, type GatewaySettings, type Pools } from '../../../../src/parseable/gateway/options.js';
 import { HttpCaller } from '../../../../src/parseable/http-call.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger, type LogFields } from '../../../../src/shared/logger.js';
@@ -22,6 +22,7 @@ export interface World {
   readonly port: number;
   stop(): Promise<void>;
   /** The options with which sessions were closed. */
+  readonly pools: Pools;
   readonly closings: readonly object[];
   /** What the gateway has logged about nodes. */
   readonly warnings: readonly LogFields[];
@@ -87,6 +88,7 @@ export async function assembleGateway(
       client: catalog.client,
       sessions,
       closeSession: async (_sessionId, options) => closings.push(options),
+      ingestOutage: () => pools.ingest.outage(systemClock.monotonicMs()),
       clock: systemClock,
       random: systemRandom,
       logger: silentLogger,
@@ -129,5 +131,5 @@ export async function assembleGateway(
     pools.ingest.close();
     pools.query.close();
   };
-  return { catalog, sessions, link, server, port, calls, closings, warnings, stop };
+  return { catalog, sessions, link, pools, server, port, calls, closings, warnings, stop };
 }

@@ -456,6 +456,26 @@ describe('refusals', () => {
     expect((await call(world.port, 'GET', '/sexton/readyz')).status).toBe(200);
   });
 
+  it('is not ready while no ingest node answers, and reports that without delaying purges', async () => {
+    const world = await gateway({ node: (await fakeNode()).url });
+    await untilReady(world);
+    const [upstream] = world.pools.ingest.upstreams;
+    const [holder] = world.sessions.holders.values();
+    const seen = async () => [
+      (await call(world.port, 'GET', '/sexton/readyz')).status,
+      holder?.problems(),
+      holder?.isNodeDown(),
+    ];
+    upstream?.checkFailed('refused', -10_000);
+    expect(await seen()).toEqual([
+      503,
+      { nodeProblem: expect.stringContaining('reaches no ingest node') as string },
+      false,
+    ]);
+    upstream?.checkPassed(0);
+    expect(await seen()).toEqual([200, {}, false]);
+  });
+
   it('is ready as soon as it has a session, although nothing changes in the catalog', async () => {
     const world = await gateway({ node: 'http://127.0.0.1:9' }, (catalog, sessions) => {
       const open = sessions.open.bind(sessions);
