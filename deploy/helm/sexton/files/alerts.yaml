@@ -642,7 +642,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'The gateway {{ $labels.instance }} refuses all events, because it cannot follow the catalog'
+          summary: 'The gateway {{ $labels.instance }} refuses all events, because it cannot follow the catalog or reaches no ingest node'
           description: >-
-            Its status on stdout shows the reason, and `sexton status` shows the cluster. To let events pass without the catalog,
+            Its page /sexton/readyz shows the reason, and `sexton status` shows the cluster. To let events pass without the catalog,
             start the gateway without `--stale-after` and without `--unknown-streams refuse`.
