@@ -64,7 +64,7 @@ export async function checkStream(
     damageIds: isGone ? [] : damageIds,
     usage,
     leftOut: report.leftOut,
-    unreadDays: report.incomplete.failure === undefined ? comparison?.unreadDays : undefined,
+    unreadDays: report.incomplete.failure === undefined && !isGone ? comparison?.unreadDays : undefined,
     manifestsRead: comparison?.days?.manifestsRead ?? 0,
     memo: {
       incarnation,

@@ -36,8 +36,8 @@ export interface DayFacts {
   readonly mayBeExpired: (day: Day) => boolean;
 }
 
-/** `young` and `expired`: the file may be on its way in or out, and is not judged. */
-export type FileResult = Fault | 'right' | 'young' | 'expired';
+/** The last three are not judged: the file may be on its way in or out. `inFlight`: an old file has just been uploaded. */
+export type FileResult = Fault | 'right' | 'young' | 'inFlight' | 'expired';
 
 /** One result for each file that is listed or named. */
 export function* compareDay(facts: DayFacts): Generator<FileResult> {
@@ -62,16 +62,17 @@ function isStuck({ nodeIds }: DayFacts, part: KeyPart): part is KeyPart & { read
 }
 
 /** A stuck node uploads the same files every few minutes. The age of a file therefore comes from its name, if that has a time. */
-function isYoung(facts: DayFacts, { lastModifiedMs }: Listed, part: KeyPart): boolean {
-  const isInFlight = !isStuck(facts, part) && lastModifiedMs >= facts.inFlightMs;
-  return isInFlight || madeMs(part, lastModifiedMs) >= facts.settledMs;
+function excuseByAge(facts: DayFacts, { lastModifiedMs }: Listed, part: KeyPart): FileResult | undefined {
+  if (madeMs(part, lastModifiedMs) >= facts.settledMs) return 'young';
+  return !isStuck(facts, part) && lastModifiedMs >= facts.inFlightMs ? 'inFlight' : undefined;
 }
 
 function judgeHidden(facts: DayFacts, object: Listed, reference: Reference | undefined): FileResult {
   const { day, manifests } = facts.listing;
   const { key, sizeBytes } = object;
   const part = WRITER_LAYOUT.keys.partOf(key.slice(facts.prefix.length));
-  if (isYoung(facts, object, part)) return 'young';
+  const excuse = excuseByAge(facts, object, part);
+  if (excuse !== undefined) return excuse;
   if (!isStuck(facts, part) && facts.mayBeExpired(day)) return 'expired';
   if (reference !== undefined) {
     const file = { key, sizeBytes, rows: reference.rows, note: `listed in ${reference.manifest.object.key}` };
@@ -90,7 +91,8 @@ function judgeVisible(facts: DayFacts, object: Listed, references: readonly Refe
   const { key, sizeBytes } = object;
   const other = references.find((reference) => reference.sizeBytes !== sizeBytes);
   if (other === undefined && references.length === 1) return 'right';
-  if (isYoung(facts, object, WRITER_LAYOUT.keys.partOf(key.slice(facts.prefix.length)))) return 'young';
+  const excuse = excuseByAge(facts, object, WRITER_LAYOUT.keys.partOf(key.slice(facts.prefix.length)));
+  if (excuse !== undefined) return excuse;
   const rows = references[0]?.rows ?? 0;
   if (other !== undefined) {
     const note = `the manifest says ${other.sizeBytes} bytes`;

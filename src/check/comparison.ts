@@ -67,7 +67,9 @@ export class Comparison {
 
   /** Undefined: no day was compared to the end. */
   get unreadDays(): readonly Day[] | undefined {
-    return this.#isFinished ? [...(this.days?.unread ?? [])] : undefined;
+    return this.#isFinished
+      ? [...(this.days?.unread ?? []), ...this.#context.report.inFlightDays]
+      : undefined;
   }
 
   /** The newest ones. After a failure, those of the previous check stay. */

@@ -188,7 +188,7 @@ export class Days {
     listing: DayListing,
     { references }: DayManifests,
     isExpiring: (day: Day) => boolean,
-  ): AsyncGenerator<Exclude<FileResult, 'right'>> {
+  ): AsyncGenerator<Exclude<FileResult, 'right' | 'inFlight'>> {
     const context = this.#context;
     const { oldestDay, nodeIds } = this.#snapshots;
     const results = compareDay({
@@ -203,7 +203,9 @@ export class Days {
     // Such a file would stay young, and would never be judged.
     const latestMs = context.storeNowMs() + WRITER_SKEW_MS;
     let files = 0;
-    for (const result of results) {
+    for (const judged of results) {
+      if (judged === 'inFlight') context.report.inFlightDays.add(listing.day);
+      const result = judged === 'inFlight' ? 'young' : judged;
       if (result === 'young' && listing.newestMs > latestMs)
         context.report.incomplete.add(`${listing.day} has a file whose modification time is in the future`);
       if (result !== 'right') yield result;

@@ -90,7 +90,7 @@ export interface StreamCheck extends Coverage {
   readonly complete: boolean;
   /** The first reason that another check may not meet. Undefined: there are only limits and corrupt files, which are findings. */
   readonly failure: string | undefined;
-  /** Set if only limits or corrupt files make the check incomplete, and only for these days. */
+  /** Set if no request has failed: the days in which the check cannot tell whether earlier damage has healed. */
   readonly unreadDays?: readonly Day[] | undefined;
   readonly manifestsRead: number;
   /** Also valid after an incomplete check. */

@@ -110,6 +110,8 @@ export class Reasons {
 export class Report {
   readonly incomplete = new Reasons();
   readonly leftOut = { youngFiles: 0, days: 0 };
+  /** An old file of these days has just been uploaded. It may be one that an earlier check has reported. */
+  readonly inFlightDays = new Set<Day>();
   readonly #sampleMax: number;
   readonly #previous: CheckMemo | undefined;
   readonly #damagedAfterMs: Partial<Record<CheckFindingKind, number>> = {};
@@ -164,7 +166,7 @@ export class Report {
 
   /** For the memo. Only a complete check shows that damage has healed. */
   times(nowMs: number): Pick<CheckMemo, 'completeMs' | 'damagedAfterMs'> {
-    if (this.incomplete.first.length === 0)
+    if (this.incomplete.first.length === 0 && this.inFlightDays.size === 0)
       return { completeMs: nowMs, damagedAfterMs: this.#damagedAfterMs };
     const { completeMs = 0, damagedAfterMs } = this.#previous ?? {};
     return { completeMs, damagedAfterMs: { ...damagedAfterMs, ...this.#damagedAfterMs } };

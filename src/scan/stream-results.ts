@@ -127,11 +127,10 @@ export class StreamResults implements StreamHook {
 /** Earlier damage stays until a check has looked at the same place again. */
 function stillStands({ kind, days, dayCount, files }: CheckFinding, check: StreamCheck): boolean {
   const again = check.findings.find((finding) => finding.kind === kind);
-  if (check.complete || (again !== undefined && (isDamage(again) || check.failure === undefined)))
-    return false;
+  if (again !== undefined && (isDamage(again) || check.failure === undefined)) return false;
   // A finding names only its oldest days, and a corrupt file has its day only in its key.
   const mayInclude = (day: string): boolean =>
     [...days, ...files.map(({ key }) => key)].some((text) => text.includes(day)) ||
     (dayCount > days.length && day > (days.at(-1) ?? ''));
-  return check.unreadDays?.some(mayInclude) ?? true;
+  return check.unreadDays?.some(mayInclude) ?? !check.complete;
 }

@@ -8,7 +8,7 @@ const EDIT_SNAPSHOT = 'stop the node that owns the snapshot and remove';
 const setPolicy = ({ name }: FindingFacts): string =>
   `PUT /api/v1/logstream/${encodeURIComponent(name)}/retention`;
 const recoverFiles = (facts: FindingFacts): string =>
-  `Restart the node that wrote the files, and check again: a node records the files that it still has in its staging directory. Do not send their rows again before that, or they will count twice. Files that stay hidden usually hold real events. List them with ${checkCommand(facts, '--files')}, send their rows to Parseable again, and then move the files out of the stream.`;
+  `Restart the node that wrote the files, and check again: a node records the files that it still has in its staging directory. If the node has missed a delete, those files can include rows of the deleted stream. Do not send their rows again before that, or they will count twice. Files that stay hidden usually hold real events. List them with ${checkCommand(facts, '--files')}, send their rows to Parseable again, and then move the files out of the stream.`;
 const count = (number: number, noun: string): string =>
   `${number.toLocaleString('en-US')} ${noun}${number === 1 ? '' : 's'}`;
 const repeated = ({ rows, surplusRows }: FindingFacts): string =>
@@ -46,8 +46,11 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
     remedy: `If the bucket has an earlier version of the snapshot, stop the node and copy the lost entries from it. ${recoverFiles(facts)}`,
   }),
   DANGLING_ENTRY: (facts) => ({
-    effect: `POST /api/v1/counts answers 400 for every range that includes ${facts.dayCount === 1 ? 'this day' : 'one of these days'}, and the statistics are too high. SQL does not fail.`,
-    cause: 'An ingest node was down or removed when retention ran, or somebody deleted a manifest.',
+    effect: `SQL returns no rows for these entries, and does not fail. POST /api/v1/counts answers 400 for every range that includes ${facts.dayCount === 1 ? 'this day' : 'one of these days'}, and the statistics are too high.`,
+    cause:
+      facts.retentionDays === undefined
+        ? 'The stream has no retention policy now. Unless an earlier policy deleted the data, a person or a lifecycle rule of the bucket has deleted a manifest or the whole day.'
+        : 'An ingest node was down or removed when retention ran, or somebody deleted a manifest or the whole day.',
     remedy: danglingRemedy(facts),
   }),
   DUPLICATE_ENTRY: (facts) => ({
@@ -147,12 +150,14 @@ function danglingRemedy(facts: FindingFacts): string {
   const repair = checkCommand(facts, '--repair');
   const share = (entries: number): string => `${entries} of ${facts.objects} entries`;
   return [
+    waiting < facts.objects &&
+      'If retention has not deleted the day, restore its objects from old versions or from a backup, and keep the entries.',
     waiting > 0 &&
       `A repair is waiting for ${share(waiting)}: the next retention run removes them, at local midnight or when the query or standalone node starts. Every ingest node must be up then.`,
     goneNode > 0 &&
       `No retention run removes ${share(goneNode)}, because their node is no longer registered. ${repair} prints the edit that does.`,
     waiting + goneNode < facts.objects &&
-      `Run ${repair}. For a day that retention does not cover, restore the manifest, or ${EDIT_SNAPSHOT} the entry.`,
+      `If retention has deleted the day, run ${repair}. If its data is lost for good, ${EDIT_SNAPSHOT} the entry.`,
   ]
     .filter((sentence) => sentence !== false)
     .join(' ');

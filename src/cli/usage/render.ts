@@ -66,14 +66,16 @@ export function usageTable(
     stream.stored.oldVersionCount === 0 ? '-' : bytes(stream.stored.oldVersionBytes),
     growthCell(stream.growthWeek, 7),
     growthCell(stream.growthMonth, 30),
-    `${stream.state === 'ACTIVE' ? noteOf(stream) : stream.state}${held.has(stream.incarnation) ? ' (held)' : ''}`.trim(),
+    noteOf(stream, held.has(stream.incarnation)),
   ]);
   return renderTable(USAGE_COLUMNS, rows, look);
 }
 
-/** A leader of an older version sends no verdict. */
-function noteOf({ damaged, verdict = '' }: StreamUsage): string {
-  return damaged ? 'DAMAGE' : verdict === 'OK' ? '' : verdict;
+/** Every verdict that the totals count is in a row. A leader of an older version sends no verdict. */
+function noteOf({ state, damaged, verdict = '' }: StreamUsage, isHeld: boolean): string {
+  if (state !== 'ACTIVE' && !isHeld) return state;
+  const notes = [state === 'ACTIVE' ? '' : state, damaged ? 'DAMAGE' : verdict === 'OK' ? '' : verdict];
+  return `${notes.filter(Boolean).join(', ')}${isHeld ? ' (held)' : ''}`.trim();
 }
 
 /** `growing`: the streams that grow fastest, in that order. */

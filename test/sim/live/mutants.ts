@@ -36,7 +36,7 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'young-file-judged',
     'A file is hidden until its upload is recorded.',
-    edit('compare-day', "if (isYoung(facts, object, part)) return 'young';", ''),
+    edit('compare-day', 'const excuse = excuseByAge(facts, object, part);', 'const excuse = undefined;'),
   ),
   mutant(
     'age-from-now',

@@ -6,7 +6,7 @@ import { check } from '../../../src/check/check.js';
 import { IN_PROCESS_PARSER, type MetadataParser } from '../../../src/check/parse-file.js';
 import { checkRow } from '../../../src/cli/check/render.js';
 import { inspectionText } from '../../../src/cli/inspect/render.js';
-import { streamUsageText, totalsText } from '../../../src/cli/usage/render.js';
+import { streamUsageText, totalsText, usageTable } from '../../../src/cli/usage/render.js';
 import { toCheckItem } from '../../../src/client/storage/check-items.js';
 import { toUsagePage } from '../../../src/generated/to-plain.js';
 import { inspect } from '../../../src/inspect/inspect.js';
@@ -204,6 +204,10 @@ async function runSeed(seed: number): Promise<void> {
     return;
   }
   expect([views.web?.verdict, views.web?.leftOut !== ''], about).toEqual([scanVerdict, hasLeftOut]);
+  if (scanVerdict !== 'OK')
+    expect(usageTable([views.web!], new Set([web.incarnation]), {}), about).toContain(
+      `${isDeleted ? 'DELETED, ' : ''}${scanVerdict} (held)`,
+    );
   expect(views.details, about).toContain(views.web?.leftOut);
   expect(views.page.usage?.leftOut, about).toBe(views.web?.leftOut);
   const counts = (wanted: string): number => Number(scanVerdict === wanted && !isDeleted);
@@ -237,6 +241,23 @@ it('ends earlier damage when its day is sound again, also while a limit hides an
     [],
     [{ name: web.name }],
   ]);
+});
+
+it('keeps earlier damage, and its id, while the hidden file is being uploaded again', async () => {
+  const world = new ScanWorld();
+  await plant(world, new Prng(1), 'hidden file');
+  const leader = world.elect();
+  const scanWeb = async () => (await world.scan(leader)).streams.find(({ name }) => name === 'web')!;
+  const hidden = world.bucket.keys('web/').find((key) => key.endsWith('-9.parquet'))!;
+  const first = await scanWeb();
+  world.bucket.put(hidden, 100);
+  expect(await scanWeb()).toMatchObject({
+    isDamaged: true,
+    coverage: { leftOut: { youngFiles: 1 } },
+    memo: { damagedAfterMs: { FILE_IN_NO_MANIFEST: first.memo!.damagedAfterMs!.FILE_IN_NO_MANIFEST } },
+  });
+  world.bucket.remove(hidden);
+  expect(await scanWeb()).toMatchObject({ isDamaged: false });
 });
 
 it('calls the files of an ingest node damage if their ACTIVE stream has no snapshot at all', async () => {
