@@ -46,11 +46,11 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
     remedy: `If the bucket has an earlier version of the snapshot, stop the node and copy the lost entries from it. ${recoverFiles(facts)}`,
   }),
   DANGLING_ENTRY: (facts) => ({
-    effect: `SQL returns no rows for these entries, and does not fail. POST /api/v1/counts answers 400 for every range that includes ${facts.dayCount === 1 ? 'this day' : 'one of these days'}, and the statistics are too high.`,
+    effect: `Manifests of ${count(facts.dayCount, 'day')} are gone, so queries omit their rows. SQL does not fail. POST /api/v1/counts answers 400 for every range that includes ${facts.dayCount === 1 ? 'this day' : 'one of these days'}, and the statistics are too high.`,
     cause:
       facts.retentionDays === undefined
         ? 'The stream has no retention policy now. Unless an earlier policy deleted the data, a person or a lifecycle rule of the bucket has deleted a manifest or the whole day.'
-        : 'An ingest node was down or removed when retention ran, or somebody deleted a manifest or the whole day.',
+        : `If the day is older than the retention of ${count(facts.retentionDays, 'day')}, an ingest node was probably down or removed when retention ran. Otherwise a person or a lifecycle rule of the bucket has deleted a manifest or the whole day.`,
     remedy: danglingRemedy(facts),
   }),
   DUPLICATE_ENTRY: (facts) => ({
@@ -140,6 +140,7 @@ export function explainFinding(kind: FormatFindingKind, facts: FindingFacts): Ex
 export function explainEdit(snapshotKey: string, paths: readonly string[]): string {
   const list = JSON.stringify(paths).replaceAll("'", '\\u0027');
   return [
+    'This edit removes the last record of these days. If their data should still exist, restore it instead.',
     `Make sure that the node of ${JSON.stringify(snapshotKey)} is stopped for good. Download that object as old.json, keep this copy, and replace the object with new.json:`,
     `  jq -c --argjson gone '${list}' '.snapshot.manifest_list |= map(select(.manifest_path | IN($gone[]) | not))' old.json > new.json`,
   ].join('\n');
