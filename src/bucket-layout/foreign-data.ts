@@ -9,7 +9,7 @@ const BACKUP_NAME = /-\d{8}T\d{6}Z(?:\.recent)?\.backup$/;
 
 /** What the key, `relative` to the prefix, is a sign of. Undefined: it may be the stream's own. */
 export function foreignSignOf(keys: KeyRules, relative: string): string | undefined {
-  if (relative.startsWith(keys.dataFolderStart)) return undefined;
+  if (relative.endsWith('.parquet')) return undefined;
   if (relative === keys.tenantMarker || relative.endsWith(`/${keys.tenantMarker}`))
     return 'the marker of a Parseable tenant';
   const at = relative.indexOf(`/${keys.metadataKeysPrefix}`);

@@ -12,6 +12,8 @@ import type { BucketConfig, ObjectStoreConfig } from './object-store-url.js';
 
 export interface ObjectStoreDeps {
   readonly clock: Clock;
+  /** The clock that dates the files of a local directory, if it can differ from `clock`. */
+  readonly machineClock?: Clock;
   readonly logger: Logger;
   /** The name of this node in the server's access log. Default `sexton`. */
   readonly userAgent?: string;

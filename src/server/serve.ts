@@ -127,6 +127,7 @@ export async function runServe(settings: ServeSettings, hooks: ServeHooks): Prom
   try {
     const store = await openObjectStore(config, {
       clock: clusterClock,
+      machineClock: systemClock,
       logger,
       areWritesWaiting: () => running.areWritesWaiting,
       isUpgradeFinal: () => running.isUpgradeFinal,

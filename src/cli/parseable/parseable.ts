@@ -2,7 +2,7 @@
 import type { Session, SextonClient } from '../../client/index.js';
 import { unlessEmpty } from '../../shared/absent.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { holderOf } from '../../shared/session-holders.js';
+import { holderOf, USES_OTHER_STORE } from '../../shared/session-holders.js';
 import { printable } from '../../shared/text.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 import {
@@ -229,7 +229,16 @@ async function release(
 ): Promise<number> {
   const { parseNodeUrl } = await import('../../parseable/node-address.js');
   let status: number = EXIT_STATUS.OK;
+  const { alarms } = await client.leaderStatus();
   for (const nodeId of nodes.map((node) => parseNodeUrl(node, 'node'))) {
+    // Only the session of such a node keeps deleted streams from their point of no return.
+    if (alarms.some(({ message }) => message.includes(`${nodeId}: ${USES_OTHER_STORE}`))) {
+      status = EXIT_STATUS.REFUSED;
+      io.stderr(
+        `error: ${printable(nodeId)} is not gone: it answers, and uses another store than Sexton; 'sexton status' says what to do\n`,
+      );
+      continue;
+    }
     const open: Session[] = [];
     for await (const session of client.sessions.list({ nodeId })) {
       if (session.nodeId === nodeId && session.state === 'OPEN') open.push(session);

@@ -54,6 +54,8 @@ export interface LocalStoreOptions {
   /** Created if it is missing. */
   readonly directory: string;
   readonly clock: Clock;
+  /** The clock that dates the files, if it can differ from `clock`. */
+  readonly machineClock?: Clock;
   /** Sync every write and delete to disk. Default true. The demo sets false, because its objects are not real data. */
   readonly durable?: boolean;
   /** Whether no older version will use the directory again (`home.ts`). Default: one may. */
@@ -69,6 +71,7 @@ export class LocalStore implements ObjectStore {
   readonly description: string;
   readonly #root: LocalRoot;
   readonly #clock: Clock;
+  readonly #machineClock: Clock | undefined;
   readonly #mountTable: () => Promise<readonly string[]>;
   /** For each directory that the path has shown: by prefix, delimiter and page token; oldest first. */
   readonly #walks = new WeakMap<LocalFiles, Map<string, LocalWalk>>();
@@ -78,6 +81,7 @@ export class LocalStore implements ObjectStore {
     const directory = resolve(options.directory);
     this.#root = new LocalRoot(directory, { durable, mayMove: isUpgradeFinal }, clock);
     this.#clock = clock;
+    this.#machineClock = options.machineClock;
     this.#mountTable = options.mountTable ?? readMountTable;
     this.description = `local directory ${directory}`;
   }
@@ -103,7 +107,8 @@ export class LocalStore implements ObjectStore {
         requestExpiry: false,
         deleteBatchMax: PAGE_KEYS_MAX,
         multipartUploads: false,
-        clockOffsetMs: 0,
+        clockOffsetMs:
+          this.#machineClock === undefined ? 0 : this.#machineClock.wallMs() - this.#clock.wallMs(),
         limits,
       };
     });

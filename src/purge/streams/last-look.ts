@@ -36,6 +36,7 @@ import { findStreamAbove } from '../pass/survey.js';
 
 /** A store's clock may be so far behind without delaying a purge. */
 const STORE_CLOCK_LAG_MS_MAX = MINUTE_MS;
+const STRAY_EXAMPLES_MAX = 3;
 
 /**
  * A look can find nothing new right after a delete without a grace period. The purge then checks each page for data of others, unless
@@ -68,9 +69,7 @@ export async function lastLook(deletion: PrefixDeletion): Promise<void> {
   const doubts = joinNotes([
     use && `it seems to be in use, because ${use}`,
     occupants.doubt,
-    signs.hasMetadata && signs.strayKey !== undefined
-      ? `${shownKey(signs.strayKey)} was not written by Parseable, so move it away if another program needs it`
-      : undefined,
+    signs.hasMetadata && strayText(signs),
     storeClockText(env, stream),
   ]);
   if (doubts === undefined) return;
@@ -78,6 +77,14 @@ export async function lastLook(deletion: PrefixDeletion): Promise<void> {
     use === undefined ? 'METADATA_UNCLEAR' : 'STREAM_REBORN',
     withAnswers(doubts, stream),
   );
+}
+
+function strayText({ strayKeys, strayCount }: Signs): string | undefined {
+  if (strayCount === 0) return undefined;
+  const keys = [...strayKeys.values()].map(shownKey).join(', ');
+  return strayCount === 1
+    ? `${keys} was not written by Parseable, so move it away if another program needs it`
+    : `${strayCount} objects, such as ${keys}, were not written by Parseable, so move them away if another program needs them`;
 }
 
 /** An admin who has ended the grace period, or chosen none, does not rely on any clock. */
@@ -100,8 +107,9 @@ interface Signs {
   hasMetadata?: true;
   /** Only metadata that was written since the delete can belong to a later incarnation. */
   hasNewMetadata?: true;
-  /** An object that Parseable cannot have written. */
-  strayKey?: string;
+  /** Objects that Parseable cannot have written, and an example from each of the first folders that have any. */
+  strayCount: number;
+  readonly strayKeys: Map<string, string>;
 }
 
 /** Lists the prefix once, and shows each object to `deletion.occupants` too. */
@@ -113,7 +121,7 @@ async function listSigns(deletion: PrefixDeletion): Promise<Signs> {
   const isRestored = mayHaveLostUndelete(stream, env.cluster.lostRevisions());
   const restoredText = (key: string): string =>
     `${shownKey(key)} was written after the delete, and the restore of this cluster may have lost an undelete`;
-  const signs: Signs = {};
+  const signs: Signs = { strayCount: 0, strayKeys: new Map() };
   let lateObjects = 0;
   for await (const objects of listObjects(deletion, stream.prefix)) {
     for (const { key, lastModifiedMs, isLink } of objects) {
@@ -125,8 +133,12 @@ async function listSigns(deletion: PrefixDeletion): Promise<Signs> {
         signs.hasMetadata = true;
         if (writtenMs > deleteTimeMs - SKEW_MS) signs.hasNewMetadata = true;
       }
-      if (layoutOf(stream) === WRITER_LAYOUT && !isInWritersPlace(keyRules, relative) && !key.endsWith('/'))
-        signs.strayKey ??= key;
+      if (layoutOf(stream) === WRITER_LAYOUT && !isInWritersPlace(keyRules, relative) && !key.endsWith('/')) {
+        const folder = relative.slice(0, relative.indexOf('/') + 1);
+        signs.strayCount++;
+        if (signs.strayKeys.size < STRAY_EXAMPLES_MAX && !signs.strayKeys.has(folder))
+          signs.strayKeys.set(folder, key);
+      }
       if (isRestored && writtenMs > deleteTimeMs + SKEW_MS) signs.use ??= restoredText(key);
       if (hasNewEvents(relative, writtenMs, deleteTimeMs))
         signs.use ??= `${shownKey(key)} has events from after the delete`;

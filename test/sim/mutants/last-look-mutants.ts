@@ -36,7 +36,7 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
   mutant(
     'stray-folder-purged-with-a-stream',
     "Another program's folder beside the metadata of a stream is taken for a part of the stream.",
-    { file: LAST_LOOK, find: 'signs.hasMetadata && signs.strayKey !== undefined', replace: 'false' },
+    { file: LAST_LOOK, find: 'signs.hasMetadata && strayText(signs)', replace: 'undefined' },
   ),
   mutant('grace-period-by-one-clock', "A jump of the only member's clock ends a week's grace period.", {
     file: LAST_LOOK,

@@ -87,8 +87,20 @@ describe('the last look', () => {
     world.lead();
     await world.clock.advance(3 * MINUTE_MS);
     put(file(world.clock.wallMs()));
-    put('exports/a.csv');
-    expect(await untilBlocked()).toMatch(/events from after the delete.*exports\/a\.csv/);
+    for (const key of ['exports/a.csv', 'exports/b.csv', 'zz/c.csv']) put(key);
+    expect(await untilBlocked()).toMatch(
+      /events from after the delete.*3 objects.*exports\/a\.csv.*zz\/c\.csv/,
+    );
+  });
+
+  it('offers no override for another stream that lies in the folder of a day', async () => {
+    const { world, put, untilBlocked } = deleted('web/');
+    await world.clock.advance(GRACE_MS);
+    put('date=2026-01-01/api/.stream/.stream.json', streamJson(world.clock.wallMs()));
+    world.lead();
+    const text = await untilBlocked();
+    expect(text).toContain('another complete stream');
+    expect(text).not.toContain('--discard-new-writes');
   });
 
   it('takes events that were dated ahead for as old as their upload', async () => {

@@ -22,6 +22,15 @@ import { mapParallel } from '../../../../src/shared/parallel.js';
 import { SkewedClock } from '../../../support/clocks.js';
 import { objectStoreContract, ODD_KEYS, PATH_LIKE_KEYS } from '../contract.js';
 
+it('reports how far the clock that dates its files is from the committed time', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'sexton-store-'));
+  const at = (wallMs: number) => Object.assign(new SkewedClock(), { wallMs: () => wallMs });
+  const store = new LocalStore({ directory, clock: at(900_000), machineClock: at(300_000), durable: false });
+  const { clockOffsetMs } = await store.probe({ signal: new AbortController().signal });
+  await rm(directory, { recursive: true });
+  expect(clockOffsetMs).toBe(-600_000);
+});
+
 objectStoreContract('local directory', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'sexton-store-'));
   const clock = new SkewedClock();
