@@ -368,6 +368,23 @@ describe('sexton parseable sync', () => {
     await until(() => (logs.streams.size === 0 ? true : undefined));
   });
 
+  it('does not release a node that answers and uses another store', async () => {
+    const other = await node();
+    other.store = 'http://minio:9000/original';
+    help([other]);
+    await untilHeld([other]);
+    await until(async () =>
+      (await client.leaderStatus()).alarms.find(({ kind }) => kind === 'INGEST_NODE_DOWN'),
+    );
+    const leader = servers.get(`host-${(await cluster.leader()).memberId}:7401`)?.address ?? '';
+    const refused = await runCommand(['parseable', 'release', other.url, '--endpoints', leader]);
+    expect(refused).toMatchObject({
+      status: 4,
+      stdout: '',
+      stderr: expect.stringContaining('another store'),
+    });
+  });
+
   it('no longer waits for a node that an operator has released', async () => {
     const gone = await node();
     await gone.stop();
