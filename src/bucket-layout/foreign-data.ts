@@ -9,7 +9,9 @@ const BACKUP_NAME = /-\d{8}T\d{6}Z(?:\.recent)?\.backup$/;
 
 /** What the key, `relative` to the prefix, is a sign of. Undefined: it may be the stream's own. */
 export function foreignSignOf(keys: KeyRules, relative: string): string | undefined {
-  if (relative.endsWith('.parquet')) return undefined;
+  // The values of custom partitions can give the folders of a day almost any name.
+  if (relative.startsWith(keys.dataFolderStart) && !relative.includes(`/${keys.metadataFolder}`))
+    return undefined;
   if (relative === keys.tenantMarker || relative.endsWith(`/${keys.tenantMarker}`))
     return 'the marker of a Parseable tenant';
   const at = relative.indexOf(`/${keys.metadataKeysPrefix}`);

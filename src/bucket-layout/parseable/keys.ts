@@ -42,6 +42,8 @@ const HIDDEN: KeyPart = { kind: 'hidden' };
 const DATE_FOLDER = /^date=\d{4}-\d{2}-\d{2}\/$/;
 const DATA = /^date=\d{4}-\d{2}-\d{2}\/(.+)$/s;
 const MINUTE_FOLDER = /^date=([\d-]+)\/hour=(\d{2})\/minute=(\d{2})/;
+/** Depending on the version of Parseable, `.data` is followed by a ULID, by random letters and digits, or by nothing. */
+const DATA_FILE_END = /\.data(?:\.[\w-]+)?\.parquet$/;
 const MANIFEST = /^(?:(?:ingestor\.)?(?:[^/]*\.)?([^./]+)\.)?manifest\.json$/;
 const PARQUET =
   /^hour=\d{2}\/minute=\d{2}(?:-\d{2})?\/(?:[^/=]+=[^/]*\/)*([^/]*)\.data(?:\.([0-9A-HJKMNP-TV-Z]{26})(?:-\d+)?)?\.parquet$/;
@@ -87,7 +89,7 @@ function timeOfUlid(ulid: string): number | undefined {
 /** The start of the minute in which a node accepted the events of a data file. Undefined: the key is not a data file. */
 export function eventTimeMs(relative: string): number | undefined {
   const match = MINUTE_FOLDER.exec(relative);
-  if (match === null || !relative.endsWith('.parquet') || partOf(relative).kind !== 'data') return undefined;
+  if (match === null || !DATA_FILE_END.test(relative)) return undefined;
   const timeMs = Date.parse(`${match[1]}T${match[2]}:${match[3]}Z`);
   return Number.isNaN(timeMs) ? undefined : timeMs;
 }

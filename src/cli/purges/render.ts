@@ -110,8 +110,8 @@ function obstacles(
 /** What the purge has deleted. Before it begins: what it will delete by the last scan, marked with `~`. */
 function sizeCells({ stream: { state, purge }, willFree }: Purge): readonly [objects: string, bytes: string] {
   const { objectsDeleted = 0, bytesDeleted = 0 } = purge ?? {};
-  if (objectsDeleted > 0 || state === 'PURGED' || willFree === undefined)
-    return [count(objectsDeleted), bytes(bytesDeleted)];
+  if (objectsDeleted > 0 || state === 'PURGED') return [count(objectsDeleted), bytes(bytesDeleted)];
+  if (willFree === undefined) return ['-', '-'];
   return [`~${count(willFree.objectCount)}`, `~${bytes(willFree.byteCount)}`];
 }
 

@@ -35,6 +35,11 @@ describe('the last look', () => {
       'web/',
       ({ put, world }) => put('.stream/.stream.json', streamJson(world.clock.wallMs())),
     ],
+    [
+      'new events of an older Parseable',
+      'web/',
+      ({ put, world }) => put(`${folderOfMinute(world.clock.wallMs())}/host.data.Ab3dEf7hIj1lM10.parquet`),
+    ],
     ['unreadable new metadata', 'web/', ({ put }) => put('.stream/.stream.json', '{')],
     ['many new objects of another writer', undefined, ({ put }) => range(10).map((at) => put(`${at}.log`))],
     ["another program's folder", 'web/', ({ put }) => put('exports/a.csv')],
