@@ -90,7 +90,7 @@ async function storm(seed: number): Promise<void> {
           ),
       );
       if (chance(0.4) && state !== 'PURGED' && !proving)
-        world.store.put(`${prefix}date=2026-01-01/late-${term}-${act}`);
+        world.store.put(`${prefix}date=2026-01-01/late-${term}-${act}.parquet`);
     }
     leader.depose(randomBelow(random, 2) * randomBelow(random, 5_000));
   }
