@@ -152,10 +152,10 @@ describe('purge', () => {
     expect(`\n${stdout}`).toMatchInlineSnapshot(`
       "
       STREAM  INCARNATION  PHASE    OBJECTS  BYTES   RATE             LEFT  TRIES  NEXT TRY  REASON
-      a                 7  RUNNING        0    0 B  100/s           >1,500      0  -
-      b                 7  RUNNING        0    0 B  100/s  ~6,520 in 1m 6s      0  -
-      c                 7  RUNNING        0    0 B  100/s                0      0  -
-      d                 7  STOPPED        0    0 B  100/s                -      0  -
+      a                 7  RUNNING        -      -  100/s           >1,500      0  -
+      b                 7  RUNNING        -      -  100/s  ~6,520 in 1m 6s      0  -
+      c                 7  RUNNING        -      -  100/s                0      0  -
+      d                 7  STOPPED        -      -  100/s                -      0  -
       "
     `);
   });
