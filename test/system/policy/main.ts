@@ -111,7 +111,11 @@ async function check(name: string, flags: readonly string[]): Promise<void> {
   const readOnly = await run(['permissions', '--object-store', url(name), '--read-only']);
   const reader = await identityWith(endpoint, JSON.parse(readOnly.stdout) as Policy);
   const inspected = await run(['inspect', url(name)], reader);
-  assert.match(inspected.stdout, /^web +LIVE +2 [^]*^verdict +OK/m, inspected.stdout + inspected.stderr);
+  assert.match(
+    inspected.stdout,
+    /^web +LIVE +2 .*: 1 young file$[^]*^verdict +PARTIAL: no damage found/m,
+    inspected.stdout + inspected.stderr,
+  );
   assert.doesNotMatch(inspected.stdout, /^(old versions|unfinished uploads) +not counted/m);
 
   const serve = [
