@@ -61,8 +61,6 @@ export interface PurgeEnvironment {
   readonly readyToBegin: (stream: StreamRecord) => boolean;
   /** The result of the last probe. Nothing starts before the first probe has succeeded. */
   capabilities(): Capabilities;
-  /** The store's time, whatever has happened to our wall clock since the probe. Undefined: the store reports none. */
-  storeNowMs(): number | undefined;
 }
 
 /**

@@ -142,7 +142,6 @@ export function startPurger(deps: PurgerDeps): Purger {
     recreated: new RecreatedStreams(clock),
     readyToBegin: (stream) => cluster.sessionsDrained(stream),
     capabilities: () => readiness.capabilities,
-    storeNowMs: () => readiness.storeNowMs,
   };
 
   let bug: { readonly error: unknown } | undefined;

@@ -58,6 +58,7 @@ import {
   type LogLevel,
   type ProcessLogger,
 } from './process/process-logger.js';
+import { withinStopLimit } from './process/stop-limit.js';
 import { startTracing, type Tracing } from './process/tracing.js';
 import { LeaderScans } from './usage/leader-scans.js';
 
@@ -124,22 +125,25 @@ export async function runServe(settings: ServeSettings, hooks: ServeHooks): Prom
   // The timers of the clock do not keep the process alive. Once the listeners are closed, Node would end the process with status 13
   // while the node still waits for its last calls.
   const alive = setInterval(() => undefined, HOUR_MS);
-  try {
-    const store = await openObjectStore(config, {
-      clock: clusterClock,
-      machineClock: systemClock,
-      logger,
-      areWritesWaiting: () => running.areWritesWaiting,
-      isUpgradeFinal: () => running.isUpgradeFinal,
-    });
-    return await running.run(store, hooks);
-  } catch (error) {
-    // A wrong setting. Who called this reports it.
-    if (error instanceof SextonError && error.reason === 'INVALID_ARGUMENT') throw error;
-    return exitStatusOf(error, logger);
-  } finally {
-    await running.close().finally(() => clearInterval(alive));
-  }
+  const serve = async (): Promise<number> => {
+    try {
+      const store = await openObjectStore(config, {
+        clock: clusterClock,
+        machineClock: systemClock,
+        logger,
+        areWritesWaiting: () => running.areWritesWaiting,
+        isUpgradeFinal: () => running.isUpgradeFinal,
+      });
+      return await running.run(store, hooks);
+    } catch (error) {
+      // A wrong setting. Who called this reports it.
+      if (error instanceof SextonError && error.reason === 'INVALID_ARGUMENT') throw error;
+      return exitStatusOf(error, logger);
+    } finally {
+      await running.close();
+    }
+  };
+  return withinStopLimit(serve(), hooks.stop, systemClock, logger).finally(() => clearInterval(alive));
 }
 
 /** Everything that is open, so that it is closed in reverse order whichever step fails. */

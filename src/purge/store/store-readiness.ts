@@ -19,7 +19,7 @@ import { abortable } from '../../shared/abort.js';
 
 /** The longest time that two clusters may share a bucket before one of them notices. */
 const OWNERSHIP_INTERVAL_MS = MINUTE_MS;
-/** If our wall clock has been set by more than this, the measured offset of the store's clock is outdated. */
+/** A greater jump of our wall clock is checked by a probe, because the monotonic clock stands still while a machine sleeps. */
 const CLOCK_JUMP_MS = 30_000;
 
 export interface StoreReadinessDeps {
@@ -67,19 +67,25 @@ export class StoreReadiness {
 
   /** The last successful probe, for status. Undefined before the first. */
   get found(): { readonly capabilities: Capabilities; readonly probedMs: number } | undefined {
-    return this.#capabilities && { capabilities: this.#capabilities, probedMs: this.#probedMs };
+    return this.#capabilities && { capabilities: this.capabilities, probedMs: this.#probedMs };
   }
 
-  /** The result of the last successful probe. Nothing starts before the first, so there is always one. */
+  /**
+   * The result of the last successful probe. Nothing starts before the first, so there is always one. The offset of the store's
+   * clock is that of now: our wall clock may have been set since the probe, and runs at half speed while committed time is ahead.
+   */
   get capabilities(): Capabilities {
-    return assertDefined(this.#capabilities, 'the store was used before it was probed');
+    const probed = assertDefined(this.#capabilities, 'the store was used before it was probed');
+    const { clockOffsetMs } = probed;
+    return clockOffsetMs === undefined
+      ? probed
+      : { ...probed, clockOffsetMs: clockOffsetMs - this.#gainedMs };
   }
 
-  /** The time on the store's clock, or undefined if the store reports no time. */
-  get storeNowMs(): number | undefined {
-    const { clockOffsetMs } = this.capabilities;
-    if (clockOffsetMs === undefined) return undefined;
-    return this.#deps.clock.monotonicMs() + this.#probedAheadMs + clockOffsetMs;
+  /** What our wall clock has gained on the monotonic one since the last successful probe. */
+  get #gainedMs(): number {
+    const { clock } = this.#deps;
+    return Math.trunc(clock.wallMs() - clock.monotonicMs() - this.#probedAheadMs);
   }
 
   get msToNextProbe(): number {
@@ -95,8 +101,7 @@ export class StoreReadiness {
   /** Probes, or checks the marker, if it is due. Throws only bugs; after `leading` has aborted it may throw any error. */
   async probeIfDue(leading: AbortSignal): Promise<void> {
     const { clock, logger, metrics, store } = this.#deps;
-    const jumpMs = Math.abs(clock.wallMs() - clock.monotonicMs() - this.#probedAheadMs);
-    if (jumpMs > CLOCK_JUMP_MS && this.#failures === 0) this.#nextProbeMs = 0;
+    if (Math.abs(this.#gainedMs) > CLOCK_JUMP_MS && this.#failures === 0) this.#nextProbeMs = 0;
     if (this.msToNextProbe > 0) return;
     const startedMs = clock.monotonicMs();
     try {

@@ -90,9 +90,10 @@ function strayText({ strayKeys, strayCount }: Signs): string | undefined {
 /** An admin who has ended the grace period, or chosen none, does not rely on any clock. */
 function storeClockText(env: PurgeEnvironment, stream: StreamRecord): string | undefined {
   const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
-  const storeNowMs = env.storeNowMs();
-  if (storeNowMs === undefined || purgeAfterMs === deleteTimeMs || stream.graceEnd !== undefined)
+  const { clockOffsetMs } = env.capabilities();
+  if (clockOffsetMs === undefined || purgeAfterMs === deleteTimeMs || stream.graceEnd !== undefined)
     return undefined;
+  const storeNowMs = env.clock.wallMs() + clockOffsetMs;
   const isOverInStore = storeNowMs + env.committedAheadMs() + STORE_CLOCK_LAG_MS_MAX >= purgeAfterMs;
   if (isOverInStore || env.clock.wallMs() < purgeAfterMs) return undefined;
   return (

@@ -40,8 +40,8 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
   ),
   mutant('grace-period-by-one-clock', "A jump of the only member's clock ends a week's grace period.", {
     file: LAST_LOOK,
-    find: 'const storeNowMs = env.storeNowMs();',
-    replace: 'const storeNowMs = undefined as number | undefined;',
+    find: 'const { clockOffsetMs } = env.capabilities();',
+    replace: 'const clockOffsetMs = undefined as number | undefined;',
   }),
   mutant(
     'late-upload-taken-for-use',

@@ -1,6 +1,7 @@
 /** P14: what keeps a stream DELETED when its grace period is over, and what does not. */
 import { describe, expect, it } from 'vitest';
 import { folderOfMinute } from '../../../src/bucket-layout/parseable/keys.js';
+import { SkewedClock } from '../../support/clocks.js';
 import { HOUR_MS, MINUTE_MS } from './new-incarnation-scene.js';
 import { PurgeWorld, streamJson, type WorldOptions } from './purge-world.js';
 
@@ -182,5 +183,19 @@ describe('the last look', () => {
     await world.clock.advance(50 * MINUTE_MS);
     expect(world.state(stream)).toBe('DELETED');
     await world.until(stream, 'PURGED', 25 * MINUTE_MS);
+  });
+
+  it("keeps the offset of the store's clock true while ours is set between two probes", async () => {
+    const world = new PurgeWorld();
+    const clock = new SkewedClock(0, world.clock);
+    const store = world.store.as('leader-1');
+    const probe: typeof store.probe = async (call) => ({
+      ...(await store.probe(call)),
+      clockOffsetMs: -9_000,
+    });
+    const { purger } = world.lead({}, { clock, store: { ...store, probe } });
+    await world.clock.runUntil(() => purger.status().running, MINUTE_MS);
+    clock.shiftMs = -9_000;
+    expect(purger.status().store?.capabilities.clockOffsetMs).toBe(0);
   });
 });

@@ -150,6 +150,7 @@ export class PurgeWorld {
         | 'takeOverBucketFrom'
         | 'bucketReplaces'
         | 'store'
+        | 'clock'
         | 'committedAheadMs'
         | 'tracer'
       >
