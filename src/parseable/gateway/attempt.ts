@@ -2,12 +2,13 @@
  * One try of one request at one node: streams both bodies with back-pressure, enforces the time limits, and reports to the
  * node's health what it has seen. Every event passes through this file. Measure a change with `npm run bench -- gateway`.
  */
-import http, { type ClientRequest, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { Readable } from 'node:stream';
+import { errors, type Dispatcher } from 'undici';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
-import { freeing } from './free-chunk.js';
-import { bodyBytesOf, headersForClient, headersForNode } from './headers.js';
+import { bodyBytesOf, headersForClient, headersForNode, type HeaderValues } from './headers.js';
+import type { NodeConnection } from './node-connections.js';
 import type { Refusal } from './refusal.js';
 import type { Upstream } from './upstreams.js';
 
@@ -35,7 +36,7 @@ export interface AttemptOptions {
 export interface WholeAnswer {
   readonly kind: 'whole';
   readonly status: number;
-  readonly headers: IncomingMessage['headers'];
+  readonly headers: HeaderValues;
   readonly body: Buffer;
 }
 
@@ -48,7 +49,10 @@ export type Forwarded =
   /** The client is gone. */
   | { readonly kind: 'aborted' };
 
-export class Attempt {
+type Controller = Dispatcher.DispatchController;
+
+/** The public methods are called by undici. */
+export class Attempt implements Dispatcher.DispatchHandler {
   /** `unreachable`: the node has received nothing, and the body is still unread. */
   readonly result: Promise<Forwarded | 'unreachable'>;
   #resolve: (result: Forwarded | 'unreachable') => void = () => undefined;
@@ -57,12 +61,17 @@ export class Attempt {
   readonly #upstream: Upstream;
   readonly #options: AttemptOptions;
   readonly #settings: AttemptSettings;
-  readonly #toNode: ClientRequest;
+  readonly #connection: NodeConnection;
+  /** undici destroys the body of a request that fails. The client's own stream must outlive that. */
+  readonly #body: Readable | null;
   readonly #sentAtMs: number;
   readonly #answerDueMs: number;
   #phase: 'connecting' | 'sending' | 'answered' | 'over' = 'connecting';
   #lastByteMs: number;
   #timer: Timer | undefined;
+  #answerLeftBytes = Infinity;
+  /** The answer so far, if it is not streamed to the client. */
+  #whole: { status: number; headers: HeaderValues; chunks: Buffer[]; bytes: number } | undefined;
 
   /** `startMs`: when the first attempt of this request began. */
   constructor(
@@ -81,120 +90,113 @@ export class Attempt {
     this.#settings = settings;
     this.#sentAtMs = this.#lastByteMs = settings.clock.monotonicMs();
     this.#answerDueMs = startMs + (options.totalTimeoutMs ?? Infinity);
-    const { agent, address } = upstream;
-    // The agent makes the connection, with TLS if the protocol asks for it.
-    this.#toNode = http.request({
-      agent,
-      protocol: address.protocol,
-      host: address.hostname,
-      port: address.port,
-      method: req.method,
-      path: `${address.pathname}${req.url ?? ''}`,
-      headers: headersForNode(req, upstream.url),
-    });
+    const bodyBytes = bodyBytesOf(req.headers) ?? 0;
+    this.#body =
+      bodyBytes === 0 ? null : new Readable({ read: () => this.#phase !== 'connecting' && req.resume() });
+    const request = {
+      method: req.method ?? '',
+      path: `${upstream.address.pathname}${req.url ?? ''}`,
+      headers: headersForNode(req),
+      body: this.#body,
+      // Against request smuggling: if the node reads the chunks differently, no other request follows on that connection.
+      ...(bodyBytes === Infinity ? { reset: true } : {}),
+      // Without a constant name, undici opens a new TLS connection whenever the Host header changes.
+      servername: upstream.address.hostname,
+    };
     upstream.inFlight += 1;
-    this.#toNode
-      .on('socket', (socket) => this.#onSocket(socket))
-      .on('response', (answer) => this.#onAnswer(answer))
-      .on('error', (error) => this.#onBroken(errorText(error)))
-      // Node reports no error if it rejects an answer that switches the protocol.
-      .on('close', () => this.#onBroken('the connection was closed'));
     res.on('close', this.#onClientDone);
+    this.#connection = upstream.connections.take();
+    this.#watchTime();
+    this.#connection.send(request, this);
   }
 
   // -------------------------------------------------------------------------------------- the request
 
-  #onSocket(socket: Socket): void {
-    if (this.#phase !== 'connecting') return;
-    if (this.#toNode.reusedSocket) {
-      this.#send();
+  /** The connection is established. */
+  onRequestStart(controller: Controller): void {
+    if (this.#phase !== 'connecting') {
+      controller.abort(new Error('a request is never sent twice'));
       return;
     }
-    this.#watchTime();
-    socket.once(this.#upstream.address.protocol === 'https:' ? 'secureConnect' : 'connect', () =>
-      this.#send(),
-    );
-  }
-
-  #send(): void {
-    if (this.#phase !== 'connecting') return;
     this.#phase = 'sending';
-    this.#watchTime();
+    if (this.#settings.idleTimeoutMs < this.#settings.connectTimeoutMs) this.#watchTime();
     if (this.#options.expectsContinue) this.#res.writeContinue();
-    this.#copy(this.#req, this.#toNode, bodyBytesOf(this.#req.headers) ?? 0);
-  }
-
-  /**
-   * Unlike `pipe`, this ends the message together with its last chunk if the length is known. A small message therefore
-   * leaves in a single write, including its head. Once the attempt is over, further chunks are discarded.
-   */
-  #copy(from: IncomingMessage, to: ClientRequest | ServerResponse, bytes: number): void {
-    let leftBytes = bytes;
-    if (leftBytes === 0) to.end();
-    from.on('data', (chunk: Buffer) => {
-      if (this.#phase === 'over' || to.writableEnded) return;
-      this.#lastByteMs = this.#settings.clock.monotonicMs();
-      leftBytes -= chunk.length;
-      if (leftBytes === 0) to.end(chunk, freeing(chunk));
-      else if (!to.write(chunk, freeing(chunk))) {
-        from.pause();
-        to.once('drain', () => from.resume());
-      }
-    });
-    from.on('end', () => {
-      if (this.#phase !== 'over' && !to.writableEnded) to.end();
-    });
+    const body = this.#body;
+    if (body === null) return;
+    // Once the attempt is over, further chunks are discarded.
+    this.#req
+      .on('data', (chunk: Buffer) => {
+        if (this.#phase === 'over') return;
+        this.#lastByteMs = this.#settings.clock.monotonicMs();
+        if (!body.push(chunk)) this.#req.pause();
+      })
+      .on('end', () => body.push(null));
   }
 
   // --------------------------------------------------------------------------------------- the answer
 
-  #onAnswer(answer: IncomingMessage): void {
-    const { statusCode: status = 0 } = answer;
-    const { answerBytesMax } = this.#options;
+  onResponseStart(_controller: Controller, status: number, headers: HeaderValues): void {
+    if (status < 200 || this.#phase !== 'sending') return;
     this.#leave('answered');
     this.#options.onSettled?.('answered');
     this.#lastByteMs = this.#settings.clock.monotonicMs();
     // Parseable answers 503 while it shuts down, and while it is short of memory or CPU.
     if (status === 503) this.#upstream.requestFailed('it answered with status 503', this.#lastByteMs);
     else this.#upstream.requestPassed(this.#sentAtMs);
-    answer.on('close', () => {
-      if (answer.complete) this.#end();
-      else this.#failAnswer('is incomplete');
-    });
-    if (answerBytesMax === undefined) this.#passOn(answer, status);
-    else this.#takeWhole(answer, status, answerBytesMax);
+    if (this.#options.answerBytesMax === undefined) this.#passOn(status, headers);
+    else this.#whole = { status, headers: headersForClient(headers), chunks: [], bytes: 0 };
   }
 
-  #passOn(answer: IncomingMessage, status: number): void {
-    const bytes = bodyBytesOf(answer.headers) ?? Infinity;
+  #passOn(status: number, headers: HeaderValues): void {
+    this.#answerLeftBytes = bodyBytesOf(headers) ?? Infinity;
     try {
-      this.#res.writeHead(status, headersForClient(answer));
+      this.#res.writeHead(status, headersForClient(headers));
     } catch (error) {
       this.#failAnswer(`cannot be passed on: ${errorText(error)}`);
       return;
     }
-    this.#copy(answer, this.#res, bytes);
-    const isEndless = answer.headers['content-type']?.startsWith('text/event-stream') === true;
+    const isEndless = String(headers['content-type']).startsWith('text/event-stream');
     this.#resolve({ kind: 'passed', isEndless });
   }
 
-  #takeWhole(answer: IncomingMessage, status: number, bytesMax: number): void {
-    const chunks: Buffer[] = [];
-    let bytes = 0;
-    answer.on('data', (chunk: Buffer) => {
-      this.#lastByteMs = this.#settings.clock.monotonicMs();
-      bytes += chunk.length;
-      if (bytes <= bytesMax) chunks.push(chunk);
-      else this.#failAnswer(`is larger than ${bytesMax} bytes`);
-    });
-    answer.on('end', () =>
-      this.#resolve({
-        kind: 'whole',
-        status,
-        headers: headersForClient(answer),
-        body: Buffer.concat(chunks),
-      }),
-    );
+  onResponseData(controller: Controller, chunk: Buffer): void {
+    // After a pause, undici delivers an empty chunk.
+    if (this.#phase === 'over' || chunk.length === 0) return;
+    this.#lastByteMs = this.#settings.clock.monotonicMs();
+    const { answerBytesMax = Infinity } = this.#options;
+    if (this.#whole !== undefined) {
+      this.#whole.chunks.push(chunk);
+      this.#whole.bytes += chunk.length;
+      if (this.#whole.bytes > answerBytesMax) this.#failAnswer(`is larger than ${answerBytesMax} bytes`);
+      return;
+    }
+    this.#answerLeftBytes -= chunk.length;
+    // A small answer leaves in a single write, including its head.
+    if (this.#answerLeftBytes === 0) this.#res.end(chunk);
+    else if (!this.#res.write(chunk) && !controller.paused) {
+      controller.pause();
+      this.#res.once('drain', () => controller.resume());
+    }
+  }
+
+  onResponseEnd(): void {
+    if (this.#phase === 'over') return;
+    if (this.#whole !== undefined) {
+      const { status, headers, chunks } = this.#whole;
+      this.#resolve({ kind: 'whole', status, headers, body: Buffer.concat(chunks) });
+    } else if (!this.#res.writableEnded) this.#res.end();
+    this.#end('complete');
+  }
+
+  onResponseError(_controller: Controller, error: Error): void {
+    if (this.#phase === 'answered') this.#failAnswer('is incomplete');
+    else if (error instanceof errors.InvalidArgumentError)
+      this.#fail({
+        status: 400,
+        reason: 'AMBIGUOUS_PATH',
+        error: `the request cannot be forwarded: ${error.message}`,
+      });
+    else this.#onBroken(errorText(error));
   }
 
   // ----------------------------------------------------------------------------------------- failures
@@ -217,7 +219,7 @@ export class Attempt {
 
   #timeOut(what: string): void {
     const waitsForClient =
-      this.#res.writableNeedDrain || (!this.#req.complete && !this.#toNode.writableNeedDrain);
+      this.#res.writableNeedDrain || (!this.#req.complete && this.#body?.isPaused() !== true);
     if (!waitsForClient) this.#blameNode(`sent ${what}`);
     const error = waitsForClient
       ? `the body of the request did not arrive in time: there was ${what}`
@@ -230,7 +232,7 @@ export class Attempt {
       this.#upstream.requestFailed(`it cannot be reached: ${problem}`, this.#settings.clock.monotonicMs());
       this.#res.off('close', this.#onClientDone);
       this.#leave('over');
-      this.#toNode.destroy();
+      this.#upstream.connections.release(this.#connection, false);
       this.#resolve('unreachable');
     } else if (this.#phase === 'sending') {
       this.#blameNode(`closed the connection before it answered: ${problem}`);
@@ -255,7 +257,7 @@ export class Attempt {
     // Only a broken connection tells the client that an answer is incomplete.
     if (this.#res.headersSent) this.#res.destroy();
     this.#resolve({ kind: 'failed', refusal });
-    this.#cut();
+    this.#end('cut');
   }
 
   // ------------------------------------------------------------------------------------------ the end
@@ -264,24 +266,20 @@ export class Attempt {
     // After a complete answer, the end of the node's message follows by itself.
     if (this.#phase === 'over' || this.#res.writableFinished) return;
     this.#resolve({ kind: 'aborted' });
-    this.#cut();
+    this.#end('cut');
   };
 
-  #cut(): void {
-    this.#end();
-    this.#toNode.destroy();
-  }
-
-  #end(): void {
+  #end(how: 'complete' | 'cut'): void {
     const phase = this.#phase;
     if (phase === 'over') return;
     this.#leave('over');
     if (phase !== 'answered') this.#options.onSettled?.(phase === 'sending' ? 'broken' : 'answered');
-    if (this.#toNode.writableFinished) return;
-    // The node has not got the whole body, and would take the next request on this connection for the rest.
-    this.#toNode.destroy();
+    // A node that has not got the whole body would take the next request on this connection for the rest.
+    const isSent = this.#body?.readableEnded ?? true;
+    const { connections, isDown } = this.#upstream;
+    connections.release(this.#connection, how === 'complete' && isSent && !isDown);
     // Some clients read the answer only after they have sent everything.
-    this.#req.resume();
+    if (!isSent) this.#req.resume();
   }
 
   #leave(next: 'answered' | 'over'): void {

@@ -9,14 +9,10 @@ const CHUNK_BYTES_MIN = 16_384;
 /** Node 20 does not have `transfer` yet. There the chunk is left to the garbage collector. */
 type Transferable = ArrayBufferLike & { transfer?: (bytes: number) => ArrayBuffer };
 
-/** The callback for the write of `chunk`. Nothing else may use the chunk: it is empty afterwards. */
-export function freeing(chunk: Buffer): (() => void) | undefined {
-  if (chunk.length < CHUNK_BYTES_MIN) return undefined;
+/** Nothing else may use the chunk: it is empty afterwards. */
+export function freeChunk(chunk: unknown): void {
+  if (!Buffer.isBuffer(chunk) || chunk.length < CHUNK_BYTES_MIN) return;
   const memory: Transferable = chunk.buffer;
   // Another chunk may share the memory.
-  if (memory.byteLength !== chunk.length) return undefined;
-  return (error?: Error | null) => {
-    // After an error, the socket may still refer to the memory.
-    if (!error) memory.transfer?.(0);
-  };
+  if (memory.byteLength === chunk.length) memory.transfer?.(0);
 }

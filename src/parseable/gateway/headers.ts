@@ -3,7 +3,10 @@
  * This happens before the gateway reads the headers of a request. The gateway therefore decides on exactly what the node
  * receives.
  */
-import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
+
+/** By name in lower case. A header that is repeated may have a list of values. */
+export type HeaderValues = Record<string, string | string[] | undefined>;
 
 const HOP_BY_HOP = new Set([
   'connection',
@@ -37,8 +40,12 @@ export function addForwarded({ headers, socket: { remoteAddress } }: IncomingMes
 }
 
 /** Changes `headers`. Also removes the headers that `Connection` names. */
-export function removeHopByHop(headers: IncomingHttpHeaders): void {
-  const named = headers.connection?.split(',').map((token) => token.trim().toLowerCase()) ?? [];
+export function removeHopByHop(headers: HeaderValues): void {
+  const named =
+    headers['connection']
+      ?.toString()
+      .split(',')
+      .map((token) => token.trim().toLowerCase()) ?? [];
   for (const name in headers) {
     const isHopByHop = HOP_BY_HOP.has(name) || (named.includes(name) && !FRAMING.has(name));
     if (isHopByHop) Reflect.deleteProperty(headers, name);
@@ -46,32 +53,26 @@ export function removeHopByHop(headers: IncomingHttpHeaders): void {
 }
 
 /** The length of a body. Infinity: it comes in chunks. Undefined: the headers do not say. */
-export function bodyBytesOf(headers: IncomingHttpHeaders): number | undefined {
+export function bodyBytesOf(headers: HeaderValues): number | undefined {
   if (headers['transfer-encoding'] !== undefined) return Infinity;
   const length = headers['content-length'];
   return length === undefined ? undefined : Number(length);
 }
 
-/** Names and values in turn. Node sends such a list as it is, which is much cheaper than an object. */
-export function headersForNode({ method, headers }: IncomingMessage, nodeUrl: string): string[] {
+/** Names and values in turn. undici frames the body anew. */
+export function headersForNode({ headers }: IncomingMessage): string[] {
   const list: string[] = [];
   for (const name in headers) {
+    if (name === 'transfer-encoding') continue;
     const value = headers[name] ?? [];
     if (typeof value === 'string') list.push(name, value);
     else for (const each of value) list.push(name, each);
   }
-  // HTTP/1.0 does not require it.
-  if (headers.host === undefined) list.push('host', new URL(nodeUrl).host);
-  const bytes = bodyBytesOf(headers);
-  // Against request smuggling: if the node reads the chunks differently, no other request follows on that connection.
-  if (bytes === Infinity) list.push('connection', 'close');
-  // Node would otherwise announce chunks.
-  else if (bytes === undefined && method !== 'GET' && method !== 'HEAD') list.push('content-length', '0');
   return list;
 }
 
 /** Changes the headers of the answer. Node frames the body anew, in a way that the client understands. */
-export function headersForClient({ headers }: IncomingMessage): IncomingHttpHeaders {
+export function headersForClient(headers: HeaderValues): HeaderValues {
   removeHopByHop(headers);
   if (headers['transfer-encoding'] === 'chunked') delete headers['transfer-encoding'];
   return headers;

@@ -1,8 +1,10 @@
-/** The connections to one node. They are kept for further requests while the node is healthy. */
-import http from 'node:http';
-import https from 'node:https';
-import { isIP } from 'node:net';
-import type { Duplex } from 'node:stream';
+/**
+ * The connections to one node. They are kept for further requests while the node is healthy. undici costs much less CPU time for each
+ * request than `node:http`. Its own pool is not used, because that can neither close only idle connections nor give up a connection attempt.
+ */
+import type { Socket } from 'node:net';
+import { buildConnector, Client, type Dispatcher } from 'undici';
+import { freeChunk } from './free-chunk.js';
 
 /**
  * Parseable closes a connection that was idle for 5 s (P_ACTIX_KEEP_ALIVE). A request that is sent on it at that moment
@@ -11,59 +13,97 @@ import type { Duplex } from 'node:stream';
 const IDLE_CONNECTION_MS = 4_000;
 const IDLE_CONNECTIONS_MAX = 256;
 
-export interface NodeAddress {
-  readonly protocol: string;
-  readonly hostname: string;
-  readonly port: number;
-  /** Comes before the path of each request. It is empty, or has no slash at its end. */
-  readonly pathname: string;
+/** The declared type lacks the result. */
+type Connector = (...args: Parameters<buildConnector.connector>) => Socket;
+
+export class NodeConnections {
+  readonly #origin: string;
+  readonly #connect: Connector;
+  readonly #busy = new Set<NodeConnection>();
+  readonly #idle: NodeConnection[] = [];
+
+  /** `ca`: all certificates to trust. */
+  constructor(origin: string, ca: string | undefined) {
+    this.#origin = origin;
+    this.#connect = buildConnector({ timeout: 0, ...(ca === undefined ? {} : { ca }) }) as Connector;
+  }
+
+  /** A connection for one request. It must be released. */
+  take(): NodeConnection {
+    const connection = this.#idle.pop() ?? new NodeConnection(this.#origin, this.#connect);
+    this.#busy.add(connection);
+    return connection;
+  }
+
+  release(connection: NodeConnection, mayKeep: boolean): void {
+    this.#busy.delete(connection);
+    if (mayKeep && !connection.isClosedByNode && this.#idle.length < IDLE_CONNECTIONS_MAX)
+      this.#idle.push(connection);
+    else connection.destroy();
+  }
+
+  closeIdle(): void {
+    for (const connection of this.#idle.splice(0)) connection.destroy();
+  }
+
+  close(): void {
+    this.closeIdle();
+    for (const connection of this.#busy) connection.destroy();
+  }
 }
 
-/** `ca`: all certificates to trust. `mayKeep` is asked after each answer. */
-export function nodeAgent(
-  { protocol, hostname }: NodeAddress,
-  ca: string | undefined,
-  mayKeep: () => boolean,
-): http.Agent {
-  const pooled = { keepAlive: true, maxFreeSockets: IDLE_CONNECTIONS_MAX, timeout: IDLE_CONNECTION_MS };
-  // The certificate is checked against the node's own name. Otherwise Node would use the client's Host header.
-  const tls = { servername: isIP(hostname) === 0 ? hostname : '', ...(ca === undefined ? {} : { ca }) };
-  const agent: http.Agent =
-    protocol === 'https:' ? new https.Agent({ ...pooled, ...tls }) : new http.Agent(pooled);
-  const closedByNode = new WeakSet<Duplex>();
-  const connect = agent.createConnection.bind(agent);
-  agent.createConnection = (...args) => {
-    const socket = connect(...args);
-    if (socket) readAfterFailedWrite(socket, () => closedByNode.add(socket));
-    return socket;
-  };
-  // Node closes the connection if this returns false. The declared type lacks the result.
-  const keep = agent.keepSocketAlive.bind(agent) as (socket: Duplex) => boolean;
-  agent.keepSocketAlive = (socket) => mayKeep() && !closedByNode.has(socket) && keep(socket);
-  return agent;
+/** Carries one request at a time. If its socket has been closed, the next request opens a new one before anything is sent. */
+export class NodeConnection {
+  isClosedByNode = false;
+  readonly #client: Client;
+  #socket: Socket | undefined;
+
+  constructor(origin: string, connect: Connector) {
+    this.#client = new Client(origin, {
+      // attempt.ts enforces the time limits.
+      headersTimeout: 0,
+      bodyTimeout: 0,
+      keepAliveTimeout: IDLE_CONNECTION_MS,
+      keepAliveMaxTimeout: IDLE_CONNECTION_MS,
+      // The certificate is checked against the node's own name. undici would take the name from the client's Host header.
+      connect: ({ servername: _ofClient, ...target }, done) => {
+        this.#socket = connect(target, done);
+        watchWrites(this.#socket, () => (this.isClosedByNode = true));
+      },
+    });
+  }
+
+  send(request: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler): void {
+    this.#client.dispatch(request, handler);
+  }
+
+  destroy(): void {
+    // A request that is still under way gets the error.
+    this.#client.destroy(() => undefined);
+    // The client does not know a socket before it is connected.
+    this.#socket?.destroy();
+  }
 }
 
-export function closeIdleConnections(agent: http.Agent): void {
-  for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
-}
-
-type WriteCallback = (error?: Error | null) => void;
+type WriteCallback = (error?: NodeJS.ErrnoException | null) => void;
 
 /**
  * A node may answer and close while the body is still on its way, as Parseable does with 413. The next write then fails,
  * and Node would destroy the socket with the answer unread. Such a failure is therefore left to the reading side, which
- * gets the answer if there is one, and then the end of the connection.
+ * gets the answer if there is one, and then the end of the connection. Also frees the chunks that have been written.
  */
-function readAfterFailedWrite(socket: Duplex, onClosedByNode: () => void): void {
-  const tolerant =
-    (done: WriteCallback): WriteCallback =>
-    (error?: NodeJS.ErrnoException | null) => {
+function watchWrites(socket: Socket, onClosedByNode: () => void): void {
+  const after =
+    (chunks: readonly { readonly chunk: unknown }[], done: WriteCallback): WriteCallback =>
+    (error) => {
+      // After an error, the socket may still refer to the memory.
+      if (!error && !socket.destroyed) for (const { chunk } of chunks) freeChunk(chunk);
       const isClosed = error?.code === 'EPIPE' || error?.code === 'ECONNRESET';
       if (isClosed) onClosedByNode();
       done(isClosed ? null : error);
     };
   const write = socket._write.bind(socket);
   const writev = socket._writev?.bind(socket);
-  socket._write = (chunk, encoding, done) => write(chunk, encoding, tolerant(done));
-  if (writev !== undefined) socket._writev = (chunks, done) => writev(chunks, tolerant(done));
+  socket._write = (chunk: unknown, encoding, done) => write(chunk, encoding, after([{ chunk }], done));
+  if (writev !== undefined) socket._writev = (chunks, done) => writev(chunks, after(chunks, done));
 }

@@ -8,15 +8,22 @@
  * - A request goes to the healthiest node, and among equals to the one with the fewest requests in flight. A node that
  *   freezes therefore stops receiving requests even before a check notices. Remaining ties are broken in turn.
  */
-import type { Agent } from 'node:http';
 import { rootCertificates } from 'node:tls';
 import type { Logger } from '../../shared/logger.js';
 import { parseNodeUrl } from '../node-address.js';
-import { closeIdleConnections, nodeAgent, type NodeAddress } from './node-connections.js';
+import { NodeConnections } from './node-connections.js';
 
 const REST = { initialMs: 1_000, maxMs: 30_000 };
 /** One failed request marks a node as down until the next check. That alone is no outage. */
 const OUTAGE_AFTER_MS = 3_000;
+
+export interface NodeAddress {
+  readonly protocol: string;
+  readonly hostname: string;
+  readonly port: number;
+  /** Comes before the path of each request. It is empty, or has no slash at its end. */
+  readonly pathname: string;
+}
 
 export interface UpstreamOptions {
   /** PEM certificates to trust beside Node's own, for https. */
@@ -28,7 +35,7 @@ export interface UpstreamOptions {
 export class Upstream {
   readonly url: string;
   readonly address: NodeAddress;
-  readonly agent: Agent;
+  readonly connections: NodeConnections;
   /** PEM certificates to trust; undefined: Node's own. */
   readonly ca: string | undefined;
   /** Requests that wait for this node's answer. */
@@ -41,7 +48,7 @@ export class Upstream {
   #restsUntilMs = -Infinity;
 
   constructor(url: string, { ca, logger }: UpstreamOptions) {
-    const { protocol, hostname, port, pathname } = new URL(url);
+    const { origin, protocol, hostname, port, pathname } = new URL(url);
     this.url = url;
     this.address = {
       protocol,
@@ -50,7 +57,7 @@ export class Upstream {
       pathname: pathname === '/' ? '' : pathname,
     };
     this.ca = ca === undefined ? undefined : [...rootCertificates, ca].join('\n');
-    this.agent = nodeAgent(this.address, this.ca, () => !this.#isDown);
+    this.connections = new NodeConnections(origin, this.ca);
     this.#logger = logger;
   }
 
@@ -97,7 +104,7 @@ export class Upstream {
     if (this.#isDown) return;
     this.#isDown = true;
     this.#outage = { sinceMs: nowMs, problem };
-    closeIdleConnections(this.agent);
+    this.connections.closeIdle();
     this.#logger?.warn({ event: 'parseable.node_down', node: this.url, problem }, 'node is down');
   }
 }
@@ -135,7 +142,7 @@ export class UpstreamPool {
   }
 
   close(): void {
-    for (const { agent } of this.upstreams) agent.destroy();
+    for (const { connections } of this.upstreams) connections.close();
   }
 }
 
