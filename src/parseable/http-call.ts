@@ -11,7 +11,7 @@
  */
 import http from 'node:http';
 import https from 'node:https';
-import { rootCertificates } from 'node:tls';
+import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
 import type { Clock } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
 import { onAbort } from '../shared/abort.js';
@@ -45,6 +45,11 @@ export interface HttpPort {
   close(): void;
 }
 
+/** Options of TLS that trust `ca` beside Node's own certificates. As a list, all of them would be parsed again for each connection. */
+export function trusting(ca: string | undefined): { readonly secureContext?: SecureContext } {
+  return ca === undefined ? {} : { secureContext: createSecureContext({ ca: [...rootCertificates, ca] }) };
+}
+
 export interface HttpCallerOptions {
   readonly clock: Clock;
   /** PEM certificates to trust beside Node's own, for https. */
@@ -70,7 +75,7 @@ export class HttpCaller implements HttpPort {
 
   constructor({ clock, ca, connectionsMax = 2 }: HttpCallerOptions) {
     this.#clock = clock;
-    const trusted = ca === undefined ? {} : { ca: [...rootCertificates, ca] };
+    const trusted = trusting(ca);
     this.#http = agentsOf(connectionsMax, (options) => new http.Agent(options));
     this.#https = agentsOf(connectionsMax, (options) => new https.Agent({ ...options, ...trusted }));
   }

@@ -145,6 +145,8 @@ export class Attempt implements Dispatcher.DispatchHandler {
     else this.#upstream.requestPassed(this.#sentAtMs);
     if (this.#options.answerBytesMax === undefined) this.#passOn(status, headers);
     else this.#whole = { status, headers: headersForClient(headers), chunks: [], bytes: 0 };
+    // These answers never have a body, but undici treats one that states a length as incomplete.
+    if ((status === 204 || status === 304) && (bodyBytesOf(headers) ?? 0) > 0) this.#finishAnswer('cut');
   }
 
   #passOn(status: number, headers: HeaderValues): void {
@@ -156,6 +158,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
       return;
     }
     const isEndless = String(headers['content-type']).startsWith('text/event-stream');
+    if (isEndless) this.#res.flushHeaders();
     this.#resolve({ kind: 'passed', isEndless });
   }
 
@@ -180,12 +183,16 @@ export class Attempt implements Dispatcher.DispatchHandler {
   }
 
   onResponseEnd(): void {
+    this.#finishAnswer('complete');
+  }
+
+  #finishAnswer(how: 'complete' | 'cut'): void {
     if (this.#phase === 'over') return;
     if (this.#whole !== undefined) {
       const { status, headers, chunks } = this.#whole;
       this.#resolve({ kind: 'whole', status, headers, body: Buffer.concat(chunks) });
     } else if (!this.#res.writableEnded) this.#res.end();
-    this.#end('complete');
+    this.#end(how);
   }
 
   onResponseError(_controller: Controller, error: Error): void {

@@ -63,8 +63,9 @@ export function bodyBytesOf(headers: HeaderValues): number | undefined {
 export function headersForNode({ headers }: IncomingMessage): string[] {
   const list: string[] = [];
   for (const name in headers) {
-    if (name === 'transfer-encoding') continue;
     const value = headers[name] ?? [];
+    // undici refuses any other encoding.
+    if (name === 'transfer-encoding' && String(value).toLowerCase() === 'chunked') continue;
     if (typeof value === 'string') list.push(name, value);
     else for (const each of value) list.push(name, each);
   }

@@ -4,6 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { buildConnector, Client, type Dispatcher } from 'undici';
+import { trusting } from '../http-call.js';
 import { freeChunk } from './free-chunk.js';
 
 /**
@@ -22,10 +23,10 @@ export class NodeConnections {
   readonly #busy = new Set<NodeConnection>();
   readonly #idle: NodeConnection[] = [];
 
-  /** `ca`: all certificates to trust. */
+  /** `ca`: PEM certificates to trust beside Node's own. */
   constructor(origin: string, ca: string | undefined) {
     this.#origin = origin;
-    this.#connect = buildConnector({ timeout: 0, ...(ca === undefined ? {} : { ca }) }) as Connector;
+    this.#connect = buildConnector({ timeout: 0, ...trusting(ca) }) as Connector;
   }
 
   /** A connection for one request. It must be released. */

@@ -36,7 +36,7 @@ export class Upstream {
   readonly url: string;
   readonly address: NodeAddress;
   readonly connections: NodeConnections;
-  /** PEM certificates to trust; undefined: Node's own. */
+  /** For WebSockets: all PEM certificates to trust. Undefined: Node's own. */
   readonly ca: string | undefined;
   /** Requests that wait for this node's answer. */
   inFlight = 0;
@@ -57,7 +57,7 @@ export class Upstream {
       pathname: pathname === '/' ? '' : pathname,
     };
     this.ca = ca === undefined ? undefined : [...rootCertificates, ca].join('\n');
-    this.connections = new NodeConnections(origin, this.ca);
+    this.connections = new NodeConnections(origin, ca);
     this.#logger = logger;
   }
 

@@ -218,11 +218,20 @@ describe('forwarding', () => {
       `${start}content-length: 5\r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n`,
     );
     expect(both).toMatch(/^HTTP\/1.1 400/);
+    const zipped = await raw(world.port, `${start}transfer-encoding: gzip, chunked\r\n\r\n0\r\n\r\n`);
+    expect(zipped).toMatch(/^HTTP\/1.1 400/);
     expect(node.requests).toMatchObject([
       { body: '{}', headers: { 'transfer-encoding': 'chunked', connection: 'close' } },
       { body: '{}', headers: { 'content-length': '2', connection: 'keep-alive' } },
       { target: '/below/api/v1/query', headers: { 'content-length': '0', host: new URL(node.url).host } },
     ]);
+  });
+
+  it('passes on a 304 that states the length of the body that it omits', async () => {
+    const node = await fakeNode();
+    node.handler = (_request, response) => Boolean(response.writeHead(304, { 'content-length': 5 }).end());
+    const world = await gateway({ node: node.url });
+    expect(await call(world.port, 'GET', '/logo.svg')).toMatchObject({ status: 304 });
   });
 
   it('checks the certificate of a node against the name of the node, not against the Host header', async () => {
