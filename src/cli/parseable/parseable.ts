@@ -235,7 +235,7 @@ async function release(
     if (alarms.some(({ message }) => message.includes(`${nodeId}: ${USES_OTHER_STORE}`))) {
       status = EXIT_STATUS.REFUSED;
       io.stderr(
-        `error: ${printable(nodeId)} is not gone: it answers, and uses another store than Sexton; 'sexton status' says what to do\n`,
+        `error: ${printable(nodeId)} cannot be released, because it uses another store than Sexton; 'sexton status' says what to do\n`,
       );
       continue;
     }

@@ -129,9 +129,9 @@ export class NodeWorker {
     return this.#state;
   }
 
-  /** Why the node cannot be used. */
+  /** Why the node cannot be used. Another store remains the reason while the node is down, so that nobody is advised to release it. */
   get problem(): string | undefined {
-    return this.#state === 'DOWN' ? `${this.node.url}: ${this.#lastError}` : undefined;
+    return this.#state === 'DOWN' ? `${this.node.url}: ${this.#otherStore ?? this.#lastError}` : undefined;
   }
 
   /** Why deleted streams must not begin to drain. A query node that is down delays no purge. */

@@ -128,6 +128,10 @@ describe('a node with another store', () => {
     sessions.end(fake.url);
     await clock.advance(5_000);
     expect(problemsOf(fake)?.objection).toContain(OTHER);
+    // A node that is merely down may be released.
+    await fake.stop();
+    await clock.advance(MINUTE_MS);
+    expect(problemsOf(fake)?.nodeProblem).toContain(`${fake.url}: stores its data in ${OTHER}`);
   });
 
   it('keeps streams DELETED until every node is known to use the right one', async () => {
