@@ -97,8 +97,8 @@ function storeClockText(env: PurgeEnvironment, stream: StreamRecord): string | u
   const isOverInStore = storeNowMs + env.committedAheadMs() + STORE_CLOCK_LAG_MS_MAX >= purgeAfterMs;
   if (isOverInStore || env.clock.wallMs() < purgeAfterMs) return undefined;
   return (
-    `the grace period ends at ${new Date(purgeAfterMs).toISOString()}, but the object store's clock shows only ` +
-    `${new Date(storeNowMs).toISOString()}, so correct the clock that is wrong`
+    `the grace period ends at ${new Date(purgeAfterMs).toISOString()}, but at the last look the object store's clock showed only ` +
+    `${new Date(storeNowMs).toISOString()}. Once the wrong clock is corrected, a later look ends this alarm`
   );
 }
 

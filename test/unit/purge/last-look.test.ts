@@ -179,7 +179,7 @@ describe('the last look', () => {
       clockOffsetMs: -HOUR_MS,
     });
     world.lead({}, { store: { ...store, probe } });
-    expect(await untilBlocked()).toContain("the object store's clock shows only");
+    expect(await untilBlocked()).toContain("the object store's clock showed only");
     await world.clock.advance(50 * MINUTE_MS);
     expect(world.state(stream)).toBe('DELETED');
     await world.until(stream, 'PURGED', 25 * MINUTE_MS);
