@@ -176,8 +176,11 @@ async function listStream(
     return true;
   });
   if (isListed === undefined) return undefined;
-  await report.attempt(() => comparison?.finish());
-  await report.attempt(() => comparison?.findLosses(isEmpty(usage)));
+  await report.attempt(async () => {
+    await comparison?.finish();
+    // Only if that has worked: a day whose folder cannot be listed, such as a symbolic link, may still be there.
+    await comparison?.findLosses(isEmpty(usage));
+  });
   if (deps.skipUploads !== true) await report.attempt(() => countUploads(context, usage));
   return usage;
 }

@@ -8,7 +8,7 @@ const EDIT_SNAPSHOT = 'stop the node that owns the snapshot and remove';
 const setPolicy = ({ name }: FindingFacts): string =>
   `PUT /api/v1/logstream/${encodeURIComponent(name)}/retention`;
 const recoverFiles = (facts: FindingFacts): string =>
-  `Restart the node that wrote the files, and check again: a node records the files that it still has in its staging directory. If the node has missed a delete, those files can include rows of the deleted stream. Do not send their rows again before that, or they will count twice. Files that stay hidden usually hold real events. List them with ${checkCommand(facts, '--files')}, send their rows to Parseable again, and then move the files out of the stream.`;
+  `Restart the node that wrote the files, and check again: a node records the files that it still has in its staging directory. If the node has missed a delete, those files can include rows of the deleted stream. Do not send their rows again before that, or they will count twice. Files that stay hidden usually hold real events. List them with ${checkCommand(facts, '--files')}, send their rows to Parseable again, and then move the files out of the stream. If that empties a day, acknowledge its MISSING_DATA.`;
 const count = (number: number, noun: string): string =>
   `${number.toLocaleString('en-US')} ${noun}${number === 1 ? '' : 's'}`;
 const repeated = ({ rows, surplusRows }: FindingFacts): string =>

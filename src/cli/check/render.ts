@@ -140,7 +140,7 @@ export function checkSummaryText(
         : `${counted(damageCount, 'finding')} in ${counted(damagedStreams, 'stream')}`,
     ],
     ['notices', count(summary.noticeCount)],
-    ['left out', skipped.join('; ') || 'nothing'],
+    ['left out', skipped.join('; ') || 'nothing in these streams'],
     ...(header === undefined || header.note === '' ? [] : [['note', header.note] as const]),
     ['listed', amountText({ objectCount: summary.objectsListed, byteCount: summary.bytesListed })],
     ['duration', formatDuration(summary.elapsedMs)],

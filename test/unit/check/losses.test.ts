@@ -5,6 +5,7 @@ import { acknowledge } from '../../../src/check/acknowledged.js';
 import { dayAt, decodeDays, encodeDays, isEncodedDays } from '../../../src/check/day-set.js';
 import type { CheckMemo } from '../../../src/check/findings.js';
 import { isCheckMemo } from '../../../src/check/stored.js';
+import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
 import { DAY_MS } from '../../../src/shared/time-units.js';
 import { dataKey, manifestJson, manifestKey, snapshotKey } from '../../sim/live/files.js';
 import { NOW_MS } from '../audit/bucket.js';
@@ -43,6 +44,18 @@ describe('a stream that an earlier check saw', () => {
     for (const { key, body, sizeBytes } of objects)
       streams.bucket.put(key, body.length > 0 ? body : sizeBytes);
     expect((await streams.checkOne(web, {}, memo)).findings).toMatchObject([{ kind: 'OLD_VERSIONS' }]);
+  });
+
+  it('has not lost a day that cannot be listed', async () => {
+    const streams = new Streams();
+    const web = streams.create('web', DAYS);
+    const { memo } = await streams.checkOne(web);
+    streams.removeDay(web, DAYS[0]);
+    streams.bucket.around = (request, serve) => {
+      if (request.includes(DAYS[0])) throw new ObjectStoreError('ACCESS_DENIED', undefined, 'a link');
+      return serve();
+    };
+    expect(await streams.checkOne(web, {}, memo)).toMatchObject({ complete: false, findings: [] });
   });
 
   it.each(['own layout', 'prefix of Parseable'])(
