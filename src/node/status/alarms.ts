@@ -107,8 +107,9 @@ export function timeAlarms(time: TimeView, boundMs: number): AlarmView[] {
   const end = endMs < CALENDAR_END_MS ? new Date(endMs).toISOString() : 'the end of the calendar';
   const message =
     `committed time is ${seconds(committedAheadMs)} ahead of the members' clocks: most of them, or the only one, were wrong ` +
-    `when entries were stamped. Nothing is purged too early. Until ${end} committed time runs at half speed. Grace periods, ` +
-    'expired sessions, sweeps and the reuse of prefixes therefore take up to twice as long. Check time synchronisation';
+    `when entries were stamped. Nothing is purged too early. Until ${end} committed time runs at half speed. Expired sessions, ` +
+    'sweeps and the reuse of prefixes therefore take up to twice as long. A stream that is deleted now waits longer too, ' +
+    'until the time that its delete shows. Check time synchronisation';
   return [{ kind: 'COMMITTED_TIME_AHEAD', memberId: undefined, message, raisedMs: undefined }];
 }
 

@@ -9,9 +9,9 @@
  *                                        wallMs(): the time, or committed time at half speed
  *
  * Committed time is ahead if most clocks, or the only one, were wrong when it was stamped. It cannot be set back, because
- * the log and the order of the queues depend on it. If it stood still until the time catches up, every purge would wait
- * that long, perhaps a year. Therefore committed time continues at half speed until the time has caught up. No promise is
- * shortened, and a grace period takes up to twice as long.
+ * the log and the order of the queues depend on it. If it stood still until the time catches up, even a purge without
+ * a grace period would wait that long, perhaps a year. Therefore committed time continues at half speed until the time has
+ * caught up. No promise is shortened, and a wait takes up to twice as long.
  *
  * A node does not know the time after it has started or its own clock was set. It must not stamp entries then:
  * {@link ClusterClock.stampMs} is undefined for the one round trip that it takes to ask the other members.

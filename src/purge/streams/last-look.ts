@@ -88,13 +88,17 @@ function strayText({ strayKeys, strayCount }: Signs): string | undefined {
 }
 
 /** An admin who has ended the grace period, or chosen none, does not rely on any clock. */
-function storeClockText(env: PurgeEnvironment, stream: StreamRecord): string | undefined {
+export function reliesOnClock(stream: StreamRecord): boolean {
   const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
+  return purgeAfterMs > deleteTimeMs && stream.graceEnd === undefined;
+}
+
+function storeClockText(env: PurgeEnvironment, stream: StreamRecord): string | undefined {
+  const { purgeAfterMs } = tombstoneOf(stream);
   const { clockOffsetMs } = env.capabilities();
-  if (clockOffsetMs === undefined || purgeAfterMs === deleteTimeMs || stream.graceEnd !== undefined)
-    return undefined;
+  if (clockOffsetMs === undefined || !reliesOnClock(stream)) return undefined;
   const storeNowMs = env.clock.wallMs() + clockOffsetMs;
-  const isOverInStore = storeNowMs + env.committedAheadMs() + STORE_CLOCK_LAG_MS_MAX >= purgeAfterMs;
+  const isOverInStore = storeNowMs + STORE_CLOCK_LAG_MS_MAX >= purgeAfterMs;
   if (isOverInStore || env.clock.wallMs() < purgeAfterMs) return undefined;
   return (
     `the grace period ends at ${new Date(purgeAfterMs).toISOString()}, but at the last look the object store's clock showed only ` +

@@ -16,13 +16,13 @@ import { WakeUp } from '../../shared/condition.js';
 import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
-import type { PurgeEnvironment } from '../environment.js';
+import { realDeleteTimeMs, type PurgeEnvironment } from '../environment.js';
 import { PurgeFailure, PurgeStopped } from '../failure.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
 import { dueTimeOf, type DueTime, type Lane } from './due-time.js';
 import { DueWindow } from './due-window.js';
 import { HeldBackStreams } from './held-back-streams.js';
-import { lastLook, needsLook } from './last-look.js';
+import { lastLook, needsLook, reliesOnClock } from './last-look.js';
 import { PurgeAttempt } from './purge-attempt.js';
 import { beginDrain, beginPurge, runPurge, type AttemptOutcome } from './purge-job.js';
 
@@ -168,7 +168,10 @@ export class PurgeScheduler {
       if (deferredUntilMs > nowMs) return { kind: 'at', timeMs: deferredUntilMs };
       this.#deferred.delete(stream.incarnation);
     }
-    const aheadMs = this.#aheadOfTombstoneMs(stream, nowMs);
+    // Committed time may be ahead. A grace period lasts until the members' clocks too show the time that the operator was told.
+    const aheadMs = stream.state === 'DELETED' && reliesOnClock(stream) ? this.#env.committedAheadMs() : 0;
+    // The last look will need it.
+    if (aheadMs > 0) realDeleteTimeMs(this.#env, stream);
     const longestBackoffMs = Math.max(options.blockedBackoffMaxMs, options.transientBackoffMaxMs);
     const due = dueTimeOf(stream, {
       nowMs: nowMs - aheadMs,
@@ -184,15 +187,6 @@ export class PurgeScheduler {
     return waitMs > 0 && waitMs <= longestBackoffMs
       ? { kind: 'at', timeMs: lookAgainMs }
       : { kind: 'now', lane: 'retry' };
-  }
-
-  /**
-   * When committed time has jumped ahead, it has passed deadlines that are not due in real time. A tombstone from before the
-   * jump must wait by real time. One from after the jump carries a time in the future, and waits by committed time.
-   */
-  #aheadOfTombstoneMs({ state, deleteTimeMs }: StreamRecord, nowMs: number): number {
-    const aheadMs = this.#env.committedAheadMs();
-    return state === 'DELETED' && deleteTimeMs !== undefined && deleteTimeMs <= nowMs - aheadMs ? aheadMs : 0;
   }
 
   /** Adds a due stream to its window, or takes its due time into account for the next timer. */

@@ -84,14 +84,15 @@ describe('a purge', () => {
     const after = world.stream('after', 10);
     world.catalog.markDeleted('after', HOUR_MS / 2);
     world.lead({}, { committedAheadMs: () => 2 * HOUR_MS });
-    await world.clock.advance(HOUR_MS / 2 - 1_000);
+    await world.clock.advance(HOUR_MS - 60_000);
     expect(world.catalog.count('beginDrain')).toBe(0);
-    await world.until(after, 'PURGED');
-    await world.clock.advance(HOUR_MS / 2 - 60_000);
-    expect(world.state(before)).toBe('DELETED');
     await world.until(before, 'PURGED');
     expect(world.clock.monotonicMs()).toBeGreaterThanOrEqual(HOUR_MS);
     expect(world.clock.monotonicMs()).toBeLessThan(HOUR_MS + 120_000);
+    // The operator was told a time that lies two and a half hours after the start.
+    await world.clock.advance(2.5 * HOUR_MS - 60_000 - world.clock.monotonicMs());
+    expect(world.state(after)).toBe('DELETED');
+    await world.until(after, 'PURGED');
     await world.assertClean();
   });
 
