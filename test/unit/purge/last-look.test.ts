@@ -43,6 +43,8 @@ describe('the last look', () => {
     ],
     ['unreadable new metadata', 'web/', ({ put }) => put('.stream/.stream.json', '{')],
     ['many new objects of another writer', undefined, ({ put }) => range(10).map((at) => put(`${at}.log`))],
+    ['a copy of a day', 'web/', ({ put }) => put('date=2026-01-01.bak/hour=01/minute=01/host.data.parquet')],
+    ['an export in a day', 'web/', ({ put }) => put('date=2026-01-01/export/all.parquet')],
     ["another program's folder", 'web/', ({ put }) => put('exports/a.csv')],
     [
       "another program's file in an old day",
