@@ -28,7 +28,7 @@ import { abortable } from '../../shared/abort.js';
 import { forEachParallel } from '../../shared/parallel.js';
 import { SharedRound } from '../../shared/shared-round.js';
 import { discardCommand, withAnswers } from '../command-text.js';
-import type { PurgeEnvironment } from '../environment.js';
+import { realDeleteTimeMs, type PurgeEnvironment } from '../environment.js';
 import { failureOf, PurgeFailure, type StoreAction, StreamRecreated } from '../failure.js';
 
 /**
@@ -100,7 +100,11 @@ export class IncarnationVerifier {
     });
     const { state, purge, purgeTimeMs } = this.#stream;
     return incarnationOfMetadata(files, {
-      deletedMs: tombstoneOf(this.#stream).deleteTimeMs,
+      // The real time may be estimated too early. That does no harm only while the stream can be undeleted.
+      deletedMs:
+        state === 'DELETED'
+          ? realDeleteTimeMs(this.#env, this.#stream)
+          : tombstoneOf(this.#stream).deleteTimeMs,
       purgeBeganMs: state === 'DELETED' ? this.#env.clock.wallMs() : purge.beginTimeMs,
       purgedMs: purgeTimeMs,
     });

@@ -130,20 +130,24 @@ describe('the last look', () => {
     await world.until(stream, 'PURGED', MINUTE_MS);
   });
 
-  it('sees new events although the delete was stamped while committed time was ahead', async () => {
-    const { world, untilBlocked } = deleted('web/', {}, 5 * MINUTE_MS);
-    for (const key of world.store.keys('web/date=')) world.store.remove(key);
-    await world.clock.advance(5 * MINUTE_MS);
-    const realMs = world.clock.wallMs() - HOUR_MS;
-    world.store.put(`web/${file(realMs)}`, 1, realMs);
-    const store = world.store.as('leader-1');
-    const probe: typeof store.probe = async (call) => ({
-      ...(await store.probe(call)),
-      clockOffsetMs: -HOUR_MS,
-    });
-    world.lead({}, { committedAheadMs: () => HOUR_MS, store: { ...store, probe } });
-    expect(await untilBlocked()).toContain(file(realMs));
-  });
+  it.each(['events', 'metadata'])(
+    'sees new %s although the delete was stamped while committed time was ahead',
+    async (what) => {
+      const { world, untilBlocked } = deleted('web/', {}, 5 * MINUTE_MS);
+      for (const key of world.store.keys('web/date=')) world.store.remove(key);
+      await world.clock.advance(5 * MINUTE_MS);
+      const realMs = world.clock.wallMs() - HOUR_MS;
+      const key = what === 'events' ? file(realMs) : '.stream/.stream.json';
+      world.store.put(`web/${key}`, streamJson(realMs), realMs);
+      const store = world.store.as('leader-1');
+      const probe: typeof store.probe = async (call) => ({
+        ...(await store.probe(call)),
+        clockOffsetMs: -HOUR_MS,
+      });
+      world.lead({}, { committedAheadMs: () => HOUR_MS, store: { ...store, probe } });
+      expect(await untilBlocked()).toContain(key);
+    },
+  );
 
   it('reports new events during the grace period, and stops after an undelete', async () => {
     const { world, stream, put, result, untilBlocked } = deleted('web/');
