@@ -197,7 +197,7 @@ export const LAYERS = {
   parseable: {
     values: ['client', 'shared', 'bucket-layout', 'metrics'],
     types: [],
-    packages: ['httpxy'],
+    packages: ['httpxy', 'undici'],
     builtins: true,
   },
   demo: { values: ['client', 'shared', 'objectstore'], types: [], packages: [], builtins: true },
