@@ -3,13 +3,14 @@
  * node's health what it has seen. Every event passes through this file. Measure a change with `npm run bench -- gateway`.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import { errors, type Dispatcher } from 'undici';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { bodyBytesOf, headersForClient, headersForNode, type HeaderValues } from './headers.js';
 import type { NodeConnection } from './node-connections.js';
 import type { Refusal } from './refusal.js';
+import { RequestBody } from './request-body.js';
 import type { Upstream } from './upstreams.js';
 
 export interface AttemptSettings {
@@ -62,8 +63,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
   readonly #options: AttemptOptions;
   readonly #settings: AttemptSettings;
   readonly #connection: NodeConnection;
-  /** undici destroys the body of a request that fails. The client's own stream must outlive that. */
-  readonly #body: Readable | null;
+  readonly #body: RequestBody | undefined;
   readonly #sentAtMs: number;
   readonly #answerDueMs: number;
   #phase: 'connecting' | 'sending' | 'answered' | 'over' = 'connecting';
@@ -91,13 +91,13 @@ export class Attempt implements Dispatcher.DispatchHandler {
     this.#sentAtMs = this.#lastByteMs = settings.clock.monotonicMs();
     this.#answerDueMs = startMs + (options.totalTimeoutMs ?? Infinity);
     const bodyBytes = bodyBytesOf(req.headers) ?? 0;
-    this.#body =
-      bodyBytes === 0 ? null : new Readable({ read: () => this.#phase !== 'connecting' && req.resume() });
+    this.#body = bodyBytes === 0 ? undefined : new RequestBody(req);
     const request = {
       method: req.method ?? '',
       path: `${upstream.address.pathname}${req.url ?? ''}`,
       headers: headersForNode(req),
-      body: this.#body,
+      // undici documents iterators as bodies, but its types lack them.
+      body: (this.#body ?? null) as Readable | null,
       // Against request smuggling: if the node reads the chunks differently, no other request follows on that connection.
       ...(bodyBytes === Infinity ? { reset: true } : {}),
       // Without a constant name, undici opens a new TLS connection whenever the Host header changes.
@@ -121,16 +121,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
     this.#phase = 'sending';
     if (this.#settings.idleTimeoutMs < this.#settings.connectTimeoutMs) this.#watchTime();
     if (this.#options.expectsContinue) this.#res.writeContinue();
-    const body = this.#body;
-    if (body === null) return;
-    // Once the attempt is over, further chunks are discarded.
-    this.#req
-      .on('data', (chunk: Buffer) => {
-        if (this.#phase === 'over') return;
-        this.#lastByteMs = this.#settings.clock.monotonicMs();
-        if (!body.push(chunk)) this.#req.pause();
-      })
-      .on('end', () => body.push(null));
+    this.#body?.start(() => (this.#lastByteMs = this.#settings.clock.monotonicMs()));
   }
 
   // --------------------------------------------------------------------------------------- the answer
@@ -226,7 +217,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
 
   #timeOut(what: string): void {
     const waitsForClient =
-      this.#res.writableNeedDrain || (!this.#req.complete && this.#body?.isPaused() !== true);
+      this.#res.writableNeedDrain || (!this.#req.complete && this.#body?.waitsForNode !== true);
     if (!waitsForClient) this.#blameNode(`sent ${what}`);
     const error = waitsForClient
       ? `the body of the request did not arrive in time: there was ${what}`
@@ -282,11 +273,10 @@ export class Attempt implements Dispatcher.DispatchHandler {
     this.#leave('over');
     if (phase !== 'answered') this.#options.onSettled?.(phase === 'sending' ? 'broken' : 'answered');
     // A node that has not got the whole body would take the next request on this connection for the rest.
-    const isSent = this.#body?.readableEnded ?? true;
+    const isSent = this.#body?.isSent ?? true;
     const { connections, isDown } = this.#upstream;
     connections.release(this.#connection, how === 'complete' && isSent && !isDown);
-    // Some clients read the answer only after they have sent everything.
-    if (!isSent) this.#req.resume();
+    if (!isSent) this.#body?.discard();
   }
 
   #leave(next: 'answered' | 'over'): void {

@@ -1,0 +1,69 @@
+/**
+ * The body of a client's request, for undici, with back-pressure. It is an iterator and not a stream for two reasons. undici destroys
+ * the stream of a request that fails, and the client must still get an answer. And with a stream, every request stays in memory until
+ * the next full garbage collection, which doubles the gateway's memory.
+ */
+import type { IncomingMessage } from 'node:http';
+
+type Step = IteratorResult<Buffer, undefined>;
+
+export class RequestBody implements AsyncIterableIterator<Buffer> {
+  /** undici has taken the end of the body. */
+  isSent = false;
+  readonly #req: IncomingMessage;
+  /** At most one chunk and the end, because the request is paused meanwhile. */
+  readonly #steps: Step[] = [];
+  #take: ((step: Step) => void) | undefined;
+  #isDiscarded = false;
+
+  constructor(req: IncomingMessage) {
+    this.#req = req;
+  }
+
+  /** The node does not take the chunks as fast as the client sends them. */
+  get waitsForNode(): boolean {
+    return this.#steps.length > 0;
+  }
+
+  /** Nothing is read before this call. */
+  start(onChunk: () => void): void {
+    this.#req
+      .on('data', (value: Buffer) => {
+        onChunk();
+        this.#offer({ done: false, value });
+      })
+      .on('end', () => this.#offer({ done: true, value: undefined }));
+  }
+
+  /** Some clients read the answer only after they have sent everything. */
+  discard(): void {
+    this.#isDiscarded = true;
+    this.#req.resume();
+  }
+
+  next(): Promise<Step> {
+    return new Promise((resolve) => {
+      this.#take = resolve;
+      const step = this.#steps.shift();
+      if (step === undefined) this.#req.resume();
+      else this.#offer(step);
+    });
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  #offer(step: Step): void {
+    if (this.#isDiscarded) return;
+    const take = this.#take;
+    this.#take = undefined;
+    if (take === undefined) {
+      this.#steps.push(step);
+      this.#req.pause();
+      return;
+    }
+    this.isSent = step.done === true;
+    take(step);
+  }
+}
