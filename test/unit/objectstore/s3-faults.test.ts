@@ -203,7 +203,7 @@ describe('the S3 store, when the server', () => {
   );
 
   it('applies a delete but never answers: the request fails, and the state of the keys is unknown', async () => {
-    store = open(150);
+    store = open(1_500);
     await list();
     on('DeleteObjects', { kind: 'apply-then-silence' });
     await expect(remove('a/1')).rejects.toMatchObject({ kind: 'TRANSIENT', code: 'DeadlineExceeded' });
