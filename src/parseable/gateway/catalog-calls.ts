@@ -54,6 +54,19 @@ export async function adopt(
 }
 
 /**
+ * Runs `step`, which reads a name and then adopts or creates it. The helper or another request may add the stream between the
+ * read and the write. After a conflict the step therefore runs once more, and finds that stream.
+ */
+export async function retryOnConflict<Result>(step: () => Promise<Result>): Promise<Result> {
+  try {
+    return await step();
+  } catch (error) {
+    if (error instanceof SextonError && CONFLICTS.has(error.reason)) return step();
+    throw error;
+  }
+}
+
+/**
  * Converts a failed call to the cluster into an answer for the client. Rethrows errors that are not from the cluster.
  */
 export function catalogRefusal(error: unknown, stream: StreamKey, what: string): Refusal {

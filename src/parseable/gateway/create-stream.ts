@@ -13,7 +13,13 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Stream, StreamAnswer, Timed } from '../../client/index.js';
 import { prefixOf, nameOf, type StreamKey } from '../stream-key.js';
 import { refused, type Caller, type Declined } from './caller.js';
-import { adopt, catalogRefusal, currentIncarnation, type CatalogClient } from './catalog-calls.js';
+import {
+  adopt,
+  catalogRefusal,
+  currentIncarnation,
+  retryOnConflict,
+  type CatalogClient,
+} from './catalog-calls.js';
 import { deadRefusal, fencedRefusal } from './decide.js';
 import type { Refusal } from './refusal.js';
 
@@ -33,21 +39,28 @@ export async function createStream(
   headers: IncomingHttpHeaders,
   signal: AbortSignal,
 ): Promise<CreateOutcome> {
-  const { client, caller, adoptTimeoutMs } = deps;
   try {
-    const allowed = await caller.mayChangeStreams(stream, headers, signal);
+    const allowed = await deps.caller.mayChangeStreams(stream, headers, signal);
     if (allowed.kind !== 'allowed') return allowed;
-    const current = await currentIncarnation(client, stream, signal);
-    if (current?.stream.state === 'ACTIVE') return { kind: 'ready', stream: current.stream };
-    const refusal = current === undefined ? undefined : notReusable(stream, current);
-    if (refusal !== undefined) return refused(refusal);
-    const adopted = await adopt(client, stream, signal, adoptTimeoutMs);
-    if (adopted !== undefined) return { kind: 'ready', stream: adopted };
-    const created = await client.createStream({ ...stream, prefix: prefixOf(stream) }, { signal });
-    return { kind: 'ready', stream: created };
+    return await retryOnConflict(() => ensureActive(deps, stream, signal));
   } catch (error) {
     return refused(catalogRefusal(error, stream, `stream ${nameOf(stream)} was not created`));
   }
+}
+
+async function ensureActive(
+  { client, adoptTimeoutMs }: CreateStreamDeps,
+  stream: StreamKey,
+  signal: AbortSignal,
+): Promise<CreateOutcome> {
+  const current = await currentIncarnation(client, stream, signal);
+  if (current?.stream.state === 'ACTIVE') return { kind: 'ready', stream: current.stream };
+  const refusal = current === undefined ? undefined : notReusable(stream, current);
+  if (refusal !== undefined) return refused(refusal);
+  const adopted = await adopt(client, stream, signal, adoptTimeoutMs);
+  if (adopted !== undefined) return { kind: 'ready', stream: adopted };
+  const created = await client.createStream({ ...stream, prefix: prefixOf(stream) }, { signal });
+  return { kind: 'ready', stream: created };
 }
 
 /** Without the cluster's time nothing is refused here: the catalog refuses what comes too early. */

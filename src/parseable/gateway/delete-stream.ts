@@ -15,7 +15,13 @@ import { SextonError } from '../../shared/errors.js';
 import { clearOrder, orderDelete } from '../catalog-access.js';
 import { prefixOf, nameOf, type StreamKey } from '../stream-key.js';
 import { refused, type Caller, type Declined } from './caller.js';
-import { adopt, catalogRefusal, currentIncarnation, type CatalogClient } from './catalog-calls.js';
+import {
+  adopt,
+  catalogRefusal,
+  currentIncarnation,
+  retryOnConflict,
+  type CatalogClient,
+} from './catalog-calls.js';
 import { heldRefusal } from './decide.js';
 import { GRACE_PERIOD_MS } from './options.js';
 import type { Refusal } from './refusal.js';
@@ -41,7 +47,7 @@ export async function deleteStream(
   const allowed = await deps.caller.mayChangeStreams(stream, headers, signal);
   if (allowed.kind !== 'allowed') return allowed;
   try {
-    const incarnation = await incarnationToDelete(deps, stream, headers, signal);
+    const incarnation = await retryOnConflict(() => incarnationToDelete(deps, stream, headers, signal));
     if ('reason' in incarnation) return refused(incarnation);
     if (incarnation.state === 'DELETED' || incarnation.state === 'PURGING')
       return { kind: 'deleted', stream: incarnation, isNew: false };

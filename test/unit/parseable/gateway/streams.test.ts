@@ -237,6 +237,30 @@ describe('DELETE /api/v1/logstream/NAME', () => {
   });
 });
 
+it.each([
+  ['DELETE', 'STREAM_EXISTS', ACTIVE, 200, 1],
+  ['DELETE', 'PURGE_PENDING', DELETED, 200, 0],
+  // The 400 is Parseable's own answer to the create of a stream that it has.
+  ['PUT', 'STREAM_EXISTS', ACTIVE, 400, 0],
+] as const)(
+  'a %s reads the stream again if its adoption loses a race with %s',
+  async (method, reason, winner, status, deleteCount) => {
+    const { node, world: at } = await world();
+    node.create('web');
+    const asked: DeleteStreamInput[] = [];
+    Object.assign(at.calls, {
+      getStream: notFound,
+      adoptStream: () => {
+        Object.assign(at.calls, { getStream: () => answerOf(winner) });
+        return refuses(reason)();
+      },
+      deleteStream: async (input: DeleteStreamInput) => void asked.push(input),
+    });
+    expect((await change(at, method)).status).toBe(status);
+    expect(asked).toHaveLength(deleteCount);
+  },
+);
+
 describe('PUT /api/v1/logstream/NAME', () => {
   it('creates the stream in the catalog at the prefix that Parseable uses, and then in Parseable', async () => {
     const { node, world: at } = await world();
