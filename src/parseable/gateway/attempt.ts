@@ -191,7 +191,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
     else if (error instanceof errors.InvalidArgumentError)
       this.#fail({
         status: 400,
-        reason: 'AMBIGUOUS_PATH',
+        reason: 'INVALID_ARGUMENT',
         error: `the request cannot be forwarded: ${error.message}`,
       });
     else this.#onBroken(errorText(error));

@@ -219,7 +219,7 @@ describe('forwarding', () => {
     );
     expect(both).toMatch(/^HTTP\/1.1 400/);
     const zipped = await raw(world.port, `${start}transfer-encoding: gzip, chunked\r\n\r\n0\r\n\r\n`);
-    expect(zipped).toMatch(/^HTTP\/1.1 400/);
+    expect(zipped).toMatch(/^HTTP\/1.1 400.*"reason":"INVALID_ARGUMENT"/s);
     expect(node.requests).toMatchObject([
       { body: '{}', headers: { 'transfer-encoding': 'chunked', connection: 'close' } },
       { body: '{}', headers: { 'content-length': '2', connection: 'keep-alive' } },
