@@ -43,6 +43,7 @@ import {
   isProtected,
   type Listeners,
   onLoopback,
+  portMismatch,
   recordExemption,
 } from './admission/exposure.js';
 import { openSecurity, type Security, type SecuritySettings } from './admission/security.js';
@@ -414,6 +415,8 @@ class RunningNode {
       insecure || isProtected(settings.security)
         ? settings
         : onLoopback(settings, settings.defaultListeners, node.address, initial);
+    const mismatch = portMismatch(listen, settings.defaultListeners, node.address);
+    if (mismatch !== undefined) this.#logger.warn({ listen, address: node.address }, mismatch);
     const security = openSecurity(
       { ...settings.security, insecure },
       {

@@ -72,6 +72,24 @@ export function onLoopback(
   };
 }
 
+/**
+ * Returns a warning if the node listens on the default port, but its address `own` has another port. This is not an error, because
+ * a container or a proxy may map one port to the other.
+ */
+export function portMismatch(
+  listen: string,
+  defaults: readonly (keyof Listeners)[],
+  own: string,
+): string | undefined {
+  const port = Number(own.slice(own.lastIndexOf(':') + 1));
+  if (!defaults.includes('listen') || listen.endsWith(`:${port}`)) return undefined;
+  const wanted = `${listen.slice(0, listen.lastIndexOf(':'))}:${port}`;
+  return (
+    `this node listens on ${listen}, the default of --listen, but members and clients will call it at ${own}. ` +
+    `Unless that port is forwarded to this node, start it with --listen ${wanted}`
+  );
+}
+
 export function isNewDirectory(directory: string): boolean {
   return !existsSync(join(directory, IDENTITY_FILE));
 }

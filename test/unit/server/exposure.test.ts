@@ -3,7 +3,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { isExempt, onLoopback, recordExemption } from '../../../src/server/admission/exposure.js';
+import {
+  isExempt,
+  onLoopback,
+  portMismatch,
+  recordExemption,
+} from '../../../src/server/admission/exposure.js';
 import { clientTls } from '../../support/tls/files.js';
 
 const DEFAULTS = { listen: '0.0.0.0:7401', httpListen: '0.0.0.0:7411' };
@@ -23,6 +28,12 @@ it.each([
 
 it('never moves a listener that a flag has set', () => {
   expect(onLoopback(DEFAULTS, ['httpListen'], '127.0.0.1:7401', []).listen).toBe('0.0.0.0:7401');
+});
+
+it('warns if the default port differs from the port in the address of the node', () => {
+  expect(portMismatch('127.0.0.1:7401', ['listen'], '127.0.0.1:25101')).toMatch(/--listen 127.0.0.1:25101$/);
+  expect(portMismatch('0.0.0.0:7401', ['listen'], 'one.example:7401')).toBeUndefined();
+  expect(portMismatch('0.0.0.0:7401', ['httpListen'], 'one.example:25101')).toBeUndefined();
 });
 
 it('exempts a directory from before access control, also after its upgrade, until it starts with protection', async () => {
