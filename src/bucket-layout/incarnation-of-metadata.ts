@@ -76,6 +76,6 @@ function judge({ key, metadata }: MetadataFile, tombstone: Tombstone): Incarnati
     return { kind: 'dead' };
   const created = new Date(createdMs).toISOString();
   const deleted = new Date(deletedMs).toISOString();
-  const why = `${named} was created at ${created}, and the stream was deleted at ${deleted}: the clocks may differ by that much`;
+  const why = `${named} was created at ${created}, and the stream was deleted at ${deleted}: the order is uncertain, because the clocks may differ by up to ${SKEW_MS / 1_000} s`;
   return { kind: 'unclear', why };
 }

@@ -70,7 +70,7 @@ describe('incarnationOfMetadata', () => {
     });
     const close = incarnationOfMetadata([file(DELETED_MS + 1)], WAITING);
     expect(close.kind === 'unclear' ? close.why : '').toMatch(
-      /"k" was created at 1970-01-01T00:16:40.001Z, and the stream was deleted at 1970-01-01T00:16:40.000Z/,
+      /"k" was created at 1970-01-01T00:16:40.001Z, and the stream was deleted at 1970-01-01T00:16:40.000Z: .* by up to 5 s$/,
     );
   });
 
