@@ -49,8 +49,12 @@ export const releaseCommand = clientCommand({
     VALIDATE_ONLY,
   ],
   run: async (io, flags, client, name: string) => {
-    const stream = await releaseHolds(client, selectedStream(name, flags), writeOptions(flags));
-    await printChange(io, flags, client, stream);
+    const { newest, older } = await releaseHolds(client, selectedStream(name, flags), writeOptions(flags));
+    await printChange(io, flags, client, newest);
+    if (older.length === 0) return;
+    const numbers = [...older, newest].map(({ incarnation }) => incarnation).join(', ');
+    const verb = flags.validateOnly ? 'would be' : 'were';
+    io.stderr(`incarnations ${numbers} of ${printable(qualifiedName(newest))} ${verb} released\n`);
   },
 });
 

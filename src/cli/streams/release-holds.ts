@@ -6,16 +6,16 @@ import { othersWithData } from './other-incarnations.js';
 type Target = Pick<Stream, 'tenant' | 'name'> & { readonly incarnation?: number };
 
 /**
- * Returns the newest incarnation that was released. Several incarnations are released together only if one principal has held them
+ * Returns the incarnations that were released. Several incarnations are released together only if one principal has held them
  * for one reason. Holds of different cases must be released one by one.
  */
 export async function releaseHolds(
   client: SextonClient,
   target: Target,
   options: NonNullable<Parameters<SextonClient['guards']['release']>[1]>,
-): Promise<Stream> {
+): Promise<{ readonly newest: Stream; readonly older: readonly Stream[] }> {
   try {
-    return await client.guards.release(target, options);
+    return { newest: await client.guards.release(target, options), older: [] };
   } catch (error) {
     if (!(error instanceof SextonError) || error.metadata['candidates'] === undefined) throw error;
     const held = (await othersWithData(client, target)).filter(({ hold }) => hold !== undefined);
@@ -27,6 +27,6 @@ export async function releaseHolds(
     const release = ({ incarnation }: Stream): Promise<Stream> =>
       client.guards.release({ ...target, incarnation }, { validateOnly: options.validateOnly === true });
     for (const stream of held) await release(stream);
-    return release(newest);
+    return { newest: await release(newest), older: held };
   }
 }

@@ -142,7 +142,10 @@ describe('a release by name', () => {
 
   it('undoes a hold by name', async () => {
     await sexton('stream hold web --reason case-7');
-    expect(await sexton('stream release web --dry-run')).toMatchObject({ status: 0 });
+    expect(await sexton('stream release web --dry-run')).toMatchObject({
+      status: 0,
+      stderr: expect.stringMatching(/^incarnations \d+, \d+ of web would be released\n$/),
+    });
     expect(await listed('--held --all')).toEqual(['web', 'web']);
     expect(
       await sexton('stream release web --request-id 6f1c2a34-9b7d-4e15-8a20-3c5d7e9f0b12'),
