@@ -11,8 +11,10 @@ export const NAMED_MAX = 1_000;
 
 export interface DrainingStream {
   readonly tombstone: Tombstone;
-  /** When the node was last seen to hold the stream after it had acknowledged to have forgotten it; undefined: never. */
-  readonly takenUpTimeMs: number | undefined;
+  /** The node has held the stream again after it had forgotten it. */
+  readonly isTakenUp: boolean;
+  /** When that last happened because of a client, and not of a restart; undefined: never. */
+  readonly clientSeenTimeMs: number | undefined;
   /** Why the last request about the stream failed; undefined: it did not fail. */
   readonly problem: string | undefined;
 }
@@ -61,13 +63,13 @@ export class DrainReport {
     let drainedRevision = viewRevision;
     const takenUp: NamedStream[] = [];
     // The streams that must be named have the earliest drains. The others are named while there is room.
-    for (const { tombstone, takenUpTimeMs, problem } of this.#streams) {
+    for (const { tombstone, isTakenUp, clientSeenTimeMs, problem } of this.#streams) {
       const { incarnation, drainRevision } = tombstone;
       const mustBeNamed = drainRevision <= reportedRevision;
       const hasRoom = takenUp.length < NAMED_MAX;
       if (mustBeNamed && !hasRoom) return undefined;
-      if (hasRoom && (mustBeNamed || (takenUpTimeMs ?? problem) !== undefined)) {
-        takenUp.push({ incarnation, lastSeenTimeMs: takenUpTimeMs, problem });
+      if (hasRoom && (mustBeNamed || isTakenUp || problem !== undefined)) {
+        takenUp.push({ incarnation, lastSeenTimeMs: clientSeenTimeMs, problem });
       } else drainedRevision = Math.min(drainedRevision, drainRevision - 1);
     }
     return { drainedRevision, takenUp };

@@ -6,8 +6,8 @@
  *   upload that was in flight when the node forgot the stream may still arrive. The node is asked repeatedly during
  *   that time, because it takes a stream up again for any event that names it. Each such event restarts the deadline. A
  *   request with a lost answer may have hidden such an event: the deadline then restarts with the next answer.
- * - A node loads its streams when it starts. If it holds a stream at its first answer after a failure, the deadline
- *   restarts too, but the stream does not count as taken up: no client need have sent anything.
+ * - A node also loads its streams when it starts, and a short restart goes unnoticed. The report therefore blames clients
+ *   only when the node has taken a stream up twice without a failure in between.
  * - The reported revision lies below the drain of every stream that is not drained, and never above what the catalog
  *   has shown. Streams that fail, or that the node has taken up again, are named separately instead. This may never end,
  *   and must not delay the purges of other streams (P5).
@@ -75,8 +75,9 @@ interface Task extends DrainingStream {
   isAccepted: boolean;
   /** Since when the node has not been seen to hold the stream. Undefined: it must acknowledge first. */
   quietSinceMs: number | undefined;
-  takenUpTimeMs: number | undefined;
-  /** How often the node had failed when it last answered about this stream. */
+  isTakenUp: boolean;
+  clientSeenTimeMs: number | undefined;
+  /** How often the node had failed when it last took this stream up. */
   nodeFailures: number;
   problem: string | undefined;
   attempts: number;
@@ -157,8 +158,9 @@ export class ForgetPlan {
       hasAcknowledged: false,
       isAccepted: false,
       quietSinceMs: undefined,
-      takenUpTimeMs: undefined,
-      nodeFailures: this.#nodeFailures,
+      isTakenUp: false,
+      clientSeenTimeMs: undefined,
+      nodeFailures: 0,
       problem: undefined,
       attempts: 0,
       request: undefined,
@@ -275,7 +277,6 @@ export class ForgetPlan {
         this.#drained.set(request.tombstone.prefix, request.tombstone.incarnation);
       return;
     }
-    task.nodeFailures = this.#nodeFailures;
     const againMs = Math.min(ASK_AGAIN_MS, uploadDeadlineMs / 4);
     const lastMs = Math.max(answeredMs, task.quietSinceMs + uploadDeadlineMs);
     this.#putAt(task, Math.min(answeredMs + againMs, lastMs));
@@ -284,9 +285,7 @@ export class ForgetPlan {
   /** The node deletes the stream in the background. That is not an acknowledgement: call {@link failed} next. */
   accepted(request: ForgetRequest): void {
     const task = this.#taskOf(request);
-    if (task === undefined) return;
-    task.isAccepted = true;
-    task.nodeFailures = this.#nodeFailures;
+    if (task !== undefined) task.isAccepted = true;
   }
 
   /** The whole node has failed, and may restart before its next answer. */
@@ -338,11 +337,11 @@ export class ForgetPlan {
     let pending = 0;
     let takenUp = 0;
     let settling = 0;
-    for (const { isMissed, quietSinceMs, takenUpTimeMs } of this.#tasks.values()) {
+    for (const { isMissed, quietSinceMs, isTakenUp } of this.#tasks.values()) {
       if (isMissed) continue; // Counted in `missed`.
       if (quietSinceMs === undefined) pending += 1;
       else settling += 1;
-      if (takenUpTimeMs !== undefined) takenUp += 1;
+      if (isTakenUp) takenUp += 1;
     }
     const failing = Array.from(this.#failing, ({ tombstone }) => tombstone.prefix).slice(0, FAILING_MAX);
     return { pending, settling, takenUp, missed: this.#missed, heldAgain: this.#heldAgain, failing };
@@ -364,8 +363,9 @@ export class ForgetPlan {
   }
 
   #takeUp(task: Task, wallMs: number): void {
-    if (task.nodeFailures !== this.#nodeFailures) return;
-    task.takenUpTimeMs = wallMs;
+    if (task.isTakenUp && task.nodeFailures === this.#nodeFailures) task.clientSeenTimeMs = wallMs;
+    task.isTakenUp = true;
+    task.nodeFailures = this.#nodeFailures;
     this.#heldAgain += 1;
     this.#draining.changed();
   }

@@ -5,14 +5,12 @@ import { tombstoneOf } from '../../../support/parseable/fixtures.js';
 
 const VIEW = 1_000_000;
 
-function streamAt(
-  drainRevision: number,
-  takenUpTimeMs?: number,
-): DrainingStream & { takenUpTimeMs: number | undefined } {
+function streamAt(drainRevision: number, clientSeenTimeMs?: number) {
   const incarnation = drainRevision + VIEW;
   return {
     tombstone: tombstoneOf(`s${drainRevision}/`, drainRevision, incarnation),
-    takenUpTimeMs,
+    isTakenUp: clientSeenTimeMs !== undefined,
+    clientSeenTimeMs,
     problem: undefined,
   };
 }
@@ -59,7 +57,8 @@ describe('a report', () => {
     const report = reportOf(stream);
     const before = report.at(90, 0);
     expect(report.at(90, 0)).toBe(before);
-    stream.takenUpTimeMs = 5;
+    stream.isTakenUp = true;
+    stream.clientSeenTimeMs = 5;
     report.changed();
     expect(report.at(90, 0)).toEqual({ drainedRevision: 90, takenUp: [named(50, 5)] });
     expect(report.at(91, 0)?.drainedRevision).toBe(91);

@@ -67,15 +67,17 @@ describe('a stream that drains', () => {
     expect(plan.nextTimeMs()).toBe(Infinity);
   });
 
-  it('needs a new deadline but is not taken up when the node holds it right after a failure', () => {
+  it('is blamed on clients only when the node takes it up twice without a failure in between', () => {
     const plan = planWith(['web/', 50]);
+    const named = () => plan.report(90, 0)?.takenUp;
     answer(plan, 0, true);
-    plan.nodeFailed();
     answer(plan, AGAIN_MS, true);
-    stayQuiet(plan, AGAIN_MS + DEADLINE_MS - 1);
-    expect([drained(plan), plan.counts().takenUp, plan.counts().heldAgain]).toEqual([49, 0, 0]);
-    answer(plan, AGAIN_MS + DEADLINE_MS, true);
-    expect(plan.counts()).toMatchObject({ takenUp: 1, heldAgain: 1 });
+    expect(named()).toEqual([{ incarnation: 7 }]);
+    plan.nodeFailed();
+    answer(plan, 2 * AGAIN_MS, true);
+    expect(named()).toEqual([{ incarnation: 7 }]);
+    answer(plan, 3 * AGAIN_MS, true);
+    expect(named()).toEqual([{ incarnation: 7, lastSeenTimeMs: 1_000_000 + 3 * AGAIN_MS }]);
   });
 
   it('is asked about every half minute, or every quarter of a short deadline', () => {
@@ -101,14 +103,14 @@ describe('a stream that drains', () => {
     expect(drained(plan)).toBe(90);
   });
 
-  it('that the node holds again is named with the time, and its deadline restarts', () => {
+  it('that the node holds again is named, and its deadline restarts', () => {
     const plan = planWith(['web/', 50], ['app/', 60]);
     answer(plan, 0, true);
     answer(plan, 0, true);
     const first = answer(plan, AGAIN_MS, true);
     expect(first.tombstone.prefix).toBe('web/');
     expect(plan.counts()).toMatchObject({ settling: 2, takenUp: 1, heldAgain: 1 });
-    const name = { incarnation: 7, lastSeenTimeMs: 1_000_000 + AGAIN_MS };
+    const name = { incarnation: 7 };
     expect(plan.report(90, 0)).toEqual({ drainedRevision: 59, takenUp: [name] });
     stayQuiet(plan, DEADLINE_MS);
     expect(plan.report(90, 59)).toEqual({ drainedRevision: 90, takenUp: [name] });
