@@ -139,7 +139,7 @@ export class NodeWorker {
     const { url, kind } = this.node;
     if (this.#otherStore !== undefined) return `${url} ${this.#otherStore}`;
     if (this.#identity !== undefined || (kind === 'query' && this.#state === 'DOWN')) return undefined;
-    return `${url} has not answered the helper yet, so it is not known which store it uses`;
+    return `${url} has not answered the helper yet, so it is not known which store it uses. Do not release it while Sexton runs on a copy of its store`;
   }
 
   /** The node answers, and only its store keeps the helper from using it. */
