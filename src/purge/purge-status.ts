@@ -73,6 +73,8 @@ export interface PurgeStatus {
   readonly heldBack: ReadonlyMap<Incarnation, HeldBackStream>;
   /** The number of those that need an operator. The catalog counts them as waiting. */
   readonly blockedChecks: number;
+  /** A grace period lasts this much longer than committed time shows. 0 unless a member's clock was wrong. */
+  readonly committedAheadMs: number;
   /** At most 1,024, the most recently found. Adopted ones are shown for an hour. */
   readonly rebornStreams: readonly RecreatedStream[];
   readonly waiting: number;
@@ -104,6 +106,7 @@ export const IDLE_PURGES: PurgeStatus = {
   retryingSweeps: [],
   heldBack: new Map(),
   blockedChecks: 0,
+  committedAheadMs: 0,
   rebornStreams: [],
   waiting: 0,
   concurrencyLimit: 0,

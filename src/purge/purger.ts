@@ -216,6 +216,7 @@ function describe(
     retryingSweeps: sweeps.retrying,
     heldBack: scheduler.heldBack.all,
     blockedChecks,
+    committedAheadMs: env.committedAheadMs(),
     rebornStreams: env.recreated.list(),
     waiting: scheduler.waiting,
     concurrencyLimit: throttle.limit,

@@ -33,3 +33,9 @@ export function purgeEndOf({ purgeTimeMs, reusableAfterMs }: StreamRecord): {
   assert(purgeTimeMs !== undefined && reusableAfterMs !== undefined, 'the stream is not purged');
   return { purgeTimeMs, reusableAfterMs };
 }
+
+/** An admin who has ended the grace period, or chosen none, does not rely on any clock. */
+export function reliesOnClock(stream: StreamRecord): boolean {
+  const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
+  return purgeAfterMs > deleteTimeMs && stream.graceEnd === undefined;
+}

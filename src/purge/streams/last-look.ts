@@ -20,7 +20,7 @@ import {
 } from '../../bucket-layout/late-uploads.js';
 import { internalPrefixNote, layoutOf, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import { mayHaveLostUndelete } from '../../catalog/cluster/after-restore.js';
-import { tombstoneOf } from '../../catalog/streams/milestones.js';
+import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { joinNotes } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
@@ -85,12 +85,6 @@ function strayText({ strayKeys, strayCount }: Signs): string | undefined {
   return strayCount === 1
     ? `${keys} was not written by Parseable, so move it away if another program needs it`
     : `${strayCount} objects, such as ${keys}, were not written by Parseable, so move them away if another program needs them`;
-}
-
-/** An admin who has ended the grace period, or chosen none, does not rely on any clock. */
-export function reliesOnClock(stream: StreamRecord): boolean {
-  const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
-  return purgeAfterMs > deleteTimeMs && stream.graceEnd === undefined;
 }
 
 function storeClockText(env: PurgeEnvironment, stream: StreamRecord): string | undefined {

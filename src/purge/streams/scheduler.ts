@@ -8,7 +8,7 @@
  */
 import { purgeObstacleOf } from '../../catalog/guards/rules.js';
 import { lifecycleStateOf } from '../../catalog/lifecycle.js';
-import { tombstoneOf } from '../../catalog/streams/milestones.js';
+import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import { abortable } from '../../shared/abort.js';
 import { AssertionError } from '../../shared/assert.js';
@@ -22,7 +22,7 @@ import type { StoreReadiness } from '../store/store-readiness.js';
 import { dueTimeOf, type DueTime, type Lane } from './due-time.js';
 import { DueWindow } from './due-window.js';
 import { HeldBackStreams } from './held-back-streams.js';
-import { lastLook, needsLook, reliesOnClock } from './last-look.js';
+import { lastLook, needsLook } from './last-look.js';
 import { PurgeAttempt } from './purge-attempt.js';
 import { beginDrain, beginPurge, runPurge, type AttemptOutcome } from './purge-job.js';
 

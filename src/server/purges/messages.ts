@@ -5,7 +5,7 @@
 import { decodePurgeQueueKey, decodeStreamListKey } from '../../catalog/keys.js';
 import { nameViolations } from '../../catalog/names.js';
 import { largerTotals, totalsOf } from '../../catalog/purges/totals.js';
-import { tombstoneOf } from '../../catalog/streams/milestones.js';
+import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { CatalogSummary, Pause, RetryPurge, SetPurgePaused, StreamRecord } from '../../catalog/types.js';
 import type { DrainWait__Output } from '../../generated/sexton/v1/DrainWait.js';
 import type { EstimateBasis } from '../../generated/sexton/v1/EstimateBasis.js';
@@ -181,10 +181,11 @@ export function purgePhase(record: StreamRecord, live: LivePurgeView | undefined
   const ready = live?.purges.stopKind === undefined ? 'PURGE_PHASE_QUEUED' : 'PURGE_PHASE_HELD';
   switch (record.purge.phase) {
     case 'NONE':
-    case 'WAITING':
-      return live === undefined || live.nowMs < tombstoneOf(record).purgeAfterMs
-        ? 'PURGE_PHASE_WAITING'
-        : ready;
+    case 'WAITING': {
+      if (live === undefined) return 'PURGE_PHASE_WAITING';
+      const aheadMs = reliesOnClock(record) ? live.purges.committedAheadMs : 0;
+      return live.nowMs - aheadMs < tombstoneOf(record).purgeAfterMs ? 'PURGE_PHASE_WAITING' : ready;
+    }
     case 'DRAINING': {
       if (live === undefined) return 'PURGE_PHASE_DRAINING';
       const { count, takenUp } = live.waitingFor(record);

@@ -305,6 +305,18 @@ describe('ListPurges', () => {
     });
   });
 
+  it('shows a purge as waiting until the corrected clocks have reached the end of its grace period', async () => {
+    create('timed');
+    remove('timed', 1);
+    create('at-once');
+    remove('at-once');
+    const waiting = async () =>
+      (await list({ phases: ['PURGE_PHASE_WAITING'] })).purges.map(({ stream }) => stream?.name);
+    await expect.poll(waiting).toEqual([]);
+    leader.cluster.purges = { ...leader.cluster.purges, committedAheadMs: 86_400_000 };
+    expect(await waiting()).toEqual(['timed']);
+  });
+
   it('pages through both lists and shows each purge once', async () => {
     populate();
     const everything = [
