@@ -4,17 +4,18 @@
  */
 import type { AuditDeps } from '../audit/audit.js';
 import { notReady } from '../audit/bucket-facts.js';
-import type { Lister } from '../audit/lister.js';
+import { ListingFailed, type Lister } from '../audit/lister.js';
 import { parseObject } from '../bucket-layout/json-object.js';
 import { ObjectStoreError } from '../objectstore/object-store.js';
 import { ACKNOWLEDGED_PREFIX } from '../objectstore/reserved-keys.js';
 import { SextonError } from '../shared/errors.js';
+import { DAMAGE_IDS_MAX } from './findings.js';
 import { openCheck, type StreamName } from './open.js';
 import { INTERNAL_INCARNATION, targetsNamed, type CheckedStream } from './targets.js';
 
 export interface AcknowledgeRequest extends StreamName {
   readonly incarnation: number;
-  /** They replace the earlier ones. */
+  /** They are added to the earlier ones. An empty list withdraws those. */
   readonly damageIds: readonly string[];
   /** The principal, for a person who reads the object. */
   readonly by: string | undefined;
@@ -27,18 +28,22 @@ export async function acknowledge(
   signal: AbortSignal,
 ): Promise<void> {
   const { store, catalog, clock } = deps;
-  const { name, incarnation, damageIds, by } = request;
+  const { name, incarnation, by } = request;
   const stream = (await targetsNamed(catalog, request, signal)).find(
     (one) => one.incarnation === incarnation && one.state !== 'PURGED',
   );
   if (stream === undefined)
     throw new SextonError('STREAM_NOT_FOUND', `stream '${name}' has no incarnation ${incarnation} with data`);
-  await openCheck(deps, signal);
-  const content = JSON.stringify({ damageIds, by, time: new Date(clock.wallMs()).toISOString() });
+  const { lister } = await openCheck(deps, signal);
   try {
+    // The check may have left out damage that was acknowledged before.
+    const earlier = request.damageIds.length === 0 ? [] : await readAcknowledged(lister, stream);
+    const damageIds = [...new Set([...request.damageIds, ...earlier])].slice(0, DAMAGE_IDS_MAX);
+    const content = JSON.stringify({ damageIds, by, time: new Date(clock.wallMs()).toISOString() });
     await store.putObject(keyOf(stream), Buffer.from(content), {}, { signal });
   } catch (error) {
-    throw error instanceof ObjectStoreError ? notReady(store.description, error.message, error) : error;
+    const isOfStore = error instanceof ObjectStoreError || error instanceof ListingFailed;
+    throw isOfStore ? notReady(store.description, error.message, error) : error;
   }
 }
 

@@ -55,6 +55,8 @@ export async function checkStream(
     oldestEntryDay: comparison?.snapshots?.oldestDay,
   };
   const findings = report.findings(format, facts, acknowledged);
+  const isLossKnown = findings.some(({ kind, isAcknowledged }) => kind === 'MISSING_DATA' && isAcknowledged);
+  if (isLossKnown && hasObjects && report.incomplete.failure === undefined) comparison?.forgetLosses();
   const seen = comparison?.seen ?? previous?.seen ?? (hasObjects ? {} : undefined);
   return {
     ...emptyResult(stream, isGone ? new Reasons() : report.incomplete),
@@ -178,7 +180,6 @@ async function listStream(
   if (isListed === undefined) return undefined;
   await report.attempt(async () => {
     await comparison?.finish();
-    // Only if that has worked: a day whose folder cannot be listed, such as a symbolic link, may still be there.
     await comparison?.findLosses(isEmpty(usage));
   });
   if (deps.skipUploads !== true) await report.attempt(() => countUploads(context, usage));

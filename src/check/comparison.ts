@@ -137,7 +137,13 @@ export class Comparison {
       if (latest === 'unknown') return;
       this.#latestDays = latest;
     }
-    inventory.judgeDays(this.#policies);
+    await inventory.judgeDays(this.#policies);
+  }
+
+  /** A later loss, also of the same day, then counts as new damage. */
+  forgetLosses(): void {
+    this.#inventory.forgetLosses();
+    this.#context.report.renewIds('MISSING_DATA', this.#context.storeNowMs());
   }
 
   /** Call it after the last page. Throws ListingFailed. */
@@ -219,7 +225,8 @@ export class Comparison {
     for (const [day, all] of [...this.#unmatched].sort(([one], [other]) => (one < other ? -1 : 1))) {
       const entries = all.filter((entry) => snapshots.isInside(entry));
       if (entries.length === 0) continue;
-      const listing = await DayListing.list(context, day);
+      const listing = await context.report.attempt(() => DayListing.list(context, day));
+      if (listing === undefined) continue;
       unmatched.push(withoutManifest(entries, listing));
       if (listing.objects > 0 && this.healingObstacle(day) === undefined) waitingDays.add(day);
     }

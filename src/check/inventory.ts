@@ -2,13 +2,14 @@
  * Finds what a stream has lost as a whole: days, all snapshots, or everything. The metadata cannot show such a loss, because it
  * is gone too. The listing is therefore compared with what the earlier checks saw.
  *
- * A loss stays in the memo until the data is back, or until a retention policy covers it.
+ * A loss stays in the memo until the data is back, a retention policy covers it, or an operator has acknowledged it.
  */
 import { madeMs } from '../audit/contents.js';
 import type { Listed } from '../audit/lister.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { Day, LiveKey } from '../bucket-layout/live-format.js';
 import { DAY_MS } from '../shared/time-units.js';
+import { hasObjects } from './day-listing.js';
 import { dayAt, decodeDays, encodeDays } from './day-set.js';
 import type { Seen } from './findings.js';
 import type { CheckContext } from './metadata-reader.js';
@@ -23,7 +24,7 @@ export function reportEmptied(report: Report, prefix: string): void {
 export class Inventory {
   readonly #context: CheckContext;
   readonly #before: Seen | undefined;
-  readonly #daysBefore: readonly Day[];
+  #daysBefore: readonly Day[];
   /** The days that a memo may have. */
   readonly #firstDay: Day;
   readonly #lastDay: Day;
@@ -64,10 +65,13 @@ export class Inventory {
   }
 
   /** Call it after a complete listing. `policies` must include one that was read after it. */
-  judgeDays(policies: Policies): void {
+  async judgeDays(policies: Policies): Promise<void> {
     const { report, prefix, format } = this.#context;
     this.#isJudged = true;
     for (const day of this.lostDays(policies)) {
+      // A day whose folder cannot be listed, such as a symbolic link, may still be there.
+      const isDoubtful = report.incomplete.failure !== undefined;
+      if (isDoubtful && (await report.attempt(() => hasObjects(this.#context, day))) === undefined) continue;
       const file = { key: prefix + format.folderOf(day), sizeBytes: 0 };
       const note = 'all its earlier files are gone, and it now contains only other files';
       report.add({ kind: 'MISSING_DATA', day, file: this.#days.has(day) ? { ...file, note } : file });
@@ -88,6 +92,12 @@ export class Inventory {
       kind: 'MISSING_SNAPSHOT',
       file: { key: prefix + format.snapshots.policyKey, sizeBytes: 0 },
     });
+  }
+
+  /** The next check then expects only the data that the stream has now. */
+  forgetLosses(): void {
+    this.#daysBefore = [];
+    this.#hasMetNewestBefore = true;
   }
 
   /** What the next check must find again. It has no day that one of the policies covers, because they may be gone by then. */

@@ -164,6 +164,11 @@ export class Report {
     this.incomplete.addLasting(reason);
   }
 
+  /** No acknowledgement so far covers what later checks find of this kind. */
+  renewIds(kind: CheckFindingKind, nowMs: number): void {
+    this.#damagedAfterMs[kind] = nowMs;
+  }
+
   /** For the memo. Only a complete check shows that damage has healed. */
   times(nowMs: number): Pick<CheckMemo, 'completeMs' | 'damagedAfterMs'> {
     if (this.incomplete.first.length === 0 && this.inFlightDays.size === 0)

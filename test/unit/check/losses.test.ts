@@ -46,7 +46,7 @@ describe('a stream that an earlier check saw', () => {
     expect((await streams.checkOne(web, {}, memo)).findings).toMatchObject([{ kind: 'OLD_VERSIONS' }]);
   });
 
-  it('has not lost a day that cannot be listed', async () => {
+  it('has not lost a day that cannot be listed, which hides no other loss', async () => {
     const streams = new Streams();
     const web = streams.create('web', DAYS);
     const { memo } = await streams.checkOne(web);
@@ -56,6 +56,11 @@ describe('a stream that an earlier check saw', () => {
       return serve();
     };
     expect(await streams.checkOne(web, {}, memo)).toMatchObject({ complete: false, findings: [] });
+    streams.removeDay(web, DAYS[1]);
+    expect((await streams.checkOne(web, {}, memo)).findings).toMatchObject([
+      { kind: 'MISSING_DATA', days: [DAYS[1]] },
+      { kind: 'DANGLING_ENTRY', days: [DAYS[1]] },
+    ]);
   });
 
   it.each(['own layout', 'prefix of Parseable'])(
@@ -110,6 +115,39 @@ describe('an acknowledgement', () => {
     expect([await scan(), await scan()]).toEqual([['NOTICE'], ['NOTICE']]);
     await fillAndEmpty();
     expect(await scan()).toEqual(['DAMAGE']);
+  });
+
+  it('does not cover a second loss of the same day', async () => {
+    const streams = new Streams();
+    const web = streams.create('web', DAYS);
+    let { memo } = await streams.checkOne(web);
+    const scan = async (): Promise<string | undefined> => {
+      const result = await streams.checkOne(web, { storeNowMs: () => NOW_MS + DAY_MS }, memo);
+      ({ memo } = result);
+      return result.findings.find(({ kind }) => kind === 'MISSING_DATA')?.severity;
+    };
+    const replaceDay = (file: string): void => {
+      streams.removeDay(web, DAYS[1]);
+      streams.put(dataKey('web/', DAYS[1], file), 1);
+    };
+    replaceDay('second');
+    await acknowledge(streams.deps, { ...(await streams.checkOne(web, {}, memo)), by: undefined }, signal);
+    expect(await scan()).toBe('NOTICE');
+    replaceDay('third');
+    expect(await scan()).toBe('DAMAGE');
+  });
+
+  it('is kept by a second one, and withdrawn by an empty one', async () => {
+    const streams = new Streams();
+    const web = streams.create('web', DAYS);
+    streams.removeDay(web, DAYS[0]);
+    const first = { ...(await streams.checkOne(web)), by: undefined };
+    const severities: unknown[] = [];
+    for (const damageIds of [first.damageIds, ['other'], []]) {
+      await acknowledge(streams.deps, { ...first, damageIds }, signal);
+      severities.push((await streams.checkOne(web)).findings[0]?.severity);
+    }
+    expect(severities).toEqual(['NOTICE', 'NOTICE', 'DAMAGE']);
   });
 });
 
