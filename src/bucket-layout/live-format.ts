@@ -28,6 +28,8 @@ export type LiveKey =
   /** `nodeId`: the ingest node that owns the snapshot. Only that node removes its entries. */
   | { readonly kind: 'snapshot'; readonly hasPolicy: boolean; readonly nodeId: string | undefined }
   | ({ readonly kind: 'manifest' | 'data' | 'otherInDay' } & DayPath)
+  /** The columns of the stream, as one node knows them. Queries merge all schemas. */
+  | { readonly kind: 'schema' }
   /** In a folder that makes every retention run of the stream fail. */
   | { readonly kind: 'blocksRetention' }
   | { readonly kind: 'other' };
@@ -44,6 +46,8 @@ export interface Snapshot {
   readonly entries: readonly SnapshotEntry[];
   /** `off`: a user has removed the policy. `absent`: the file says nothing about a policy. */
   readonly retention: { readonly days: number } | 'off' | 'absent';
+  /** It has a format whose writers are known to keep a schema beside it. */
+  readonly needsSchema?: true;
 }
 
 export interface ManifestFile extends NamedPath {
@@ -105,9 +109,9 @@ export type FormatFindingKind = Exclude<
 
 /**
  * What changes the explanation of a finding. `emptied`: the stream has no object left. `waiting`: the next retention run
- * removes the entry. `goneNode`: no retention run removes it.
+ * removes the entry. `goneNode`: no retention run removes it. `schema`: the file is a schema.
  */
-export type Circumstance = 'emptied' | 'waiting' | 'goneNode';
+export type Circumstance = 'emptied' | 'waiting' | 'goneNode' | 'schema';
 
 export interface FindingFacts {
   /** Of the stream. '' = no tenant. */
@@ -157,6 +161,10 @@ export interface LiveFormat {
     /** Also true for the keys of old versions, which the check does not read. */
     makesStream(relative: string): boolean;
   };
+  /** `key`: below the prefix of the stream. `blankBytes`: the size of a schema without columns. */
+  readonly schema: { readonly key: string; readonly blankBytes: number };
+  /** The top-level folders that may lack a snapshot. Undefined: any may, because the deployment does not use a local disk. */
+  foldersWithoutSnapshot(deployment: Uint8Array | undefined): readonly string[] | undefined;
   snapshotParser(): FileParser<Snapshot>;
   manifestParser(): FileParser<readonly ManifestFile[]>;
   /** From this time on, a retention run deletes the day. */

@@ -13,6 +13,7 @@ import { Inventory } from './inventory.js';
 import type { CheckContext } from './metadata-reader.js';
 import type { CheckDeps } from './options.js';
 import { judgeAge, judgePolicy, latestPolicy, WRITER_SKEW_MS, type Policies } from './retention.js';
+import { Schemas } from './schemas.js';
 import { Snapshots, unchangedEntries, type Entry, type SnapshotFile } from './snapshots.js';
 import type { CheckedStream } from './targets.js';
 
@@ -41,6 +42,7 @@ export class Comparison {
   /** Undefined: no such folder was listed. */
   #isRetentionBlocked: boolean | undefined;
   readonly #inventory: Inventory;
+  readonly #schemas: Schemas;
   /** The days of the policy when it was read once more, after the listing. */
   #latestDays: number | undefined;
   readonly #context: CheckContext;
@@ -59,6 +61,7 @@ export class Comparison {
     this.#options = options;
     this.policy = options.previous?.retention;
     this.#inventory = new Inventory(context, options.previous?.seen);
+    this.#schemas = new Schemas(context);
   }
 
   get hasSnapshots(): boolean {
@@ -104,13 +107,15 @@ export class Comparison {
 
   /** Takes the next page of the listing. Throws ListingFailed. */
   async add(page: readonly Listed[]): Promise<void> {
-    const { format, prefix } = this.#context;
+    const { format, prefix, settledMs } = this.#context;
     for (const object of page) {
       if (this.#isAbandoned) return;
       if (!object.current) continue;
       const key = format.classify(object.key.slice(prefix.length));
       this.#inventory.add(key, object);
-      if (key.kind === 'other') continue;
+      this.#schemas.hasSettledData ||= key.kind === 'data' && object.lastModifiedMs < settledMs;
+      if (key.kind === 'schema') this.#schemas.add(object);
+      if (key.kind === 'other' || key.kind === 'schema') continue;
       if (key.kind === 'snapshot') {
         this.#addSnapshot({ ...object, hasPolicy: key.hasPolicy, nodeId: key.nodeId });
         continue;
@@ -132,6 +137,7 @@ export class Comparison {
     // Without the policy, a loss cannot be distinguished from retention.
     if (this.#isAbandoned || (this.hasSnapshots && this.#withPolicy === undefined)) return;
     if (!isEmpty) await inventory.judgeSnapshots(this.#options.stream.state === 'ACTIVE');
+    if (this.hasSnapshots) await this.#schemas.judge(this.snapshots?.needsSchema === true);
     if (inventory.lostDays(this.#policies).length > 0) {
       const latest = await latestPolicy(this.#context, this.#withPolicy);
       if (latest === 'unknown') return;

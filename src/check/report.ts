@@ -103,7 +103,7 @@ export class Reasons {
 
   /** Another check would meet it again. Add a finding too: the scan does not count this as a failure. */
   addLasting(reason: string): void {
-    if (this.first.length < REASONS_MAX) this.first.push(reason);
+    if (this.first.length < REASONS_MAX && !this.first.includes(reason)) this.first.push(reason);
   }
 }
 

@@ -22,6 +22,8 @@ export class Snapshots {
   oldestDay: Day | undefined;
   /** False: one of the files cannot be used, so nothing can be said about any manifest. */
   isWhole = false;
+  /** A snapshot has entries, whose rows cannot be queried without a schema. */
+  needsSchema = false;
   readonly nodeIds = new Set<string | undefined>();
   #isOwnBase: (base: string) => boolean = () => false;
   readonly #byDay = new Map<Day, Entry[]>();
@@ -72,7 +74,8 @@ export class Snapshots {
     return this.#times.get(manifestId) ?? 0;
   }
 
-  #add(file: SnapshotFile, { entries }: Snapshot): void {
+  #add(file: SnapshotFile, { entries, needsSchema }: Snapshot): void {
+    this.needsSchema ||= needsSchema === true && entries.length > 0;
     this.nodeIds.add(file.nodeId);
     for (const entry of entries) {
       const ofDay = this.#byDay.get(entry.day) ?? [];

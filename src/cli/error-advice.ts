@@ -28,7 +28,7 @@ export const DOCTOR = 'sexton doctor';
 export const CHECK_CLOCK = 'timedatectl status';
 export const VERSION = 'sexton --version';
 
-/** The next command after an audit that could not list the whole bucket. */
+/** For an alarm about the store. The status of a cluster does not have the URL. */
 export const CHECK_BUCKET = 'sexton doctor --object-store URL';
 
 /** The last line after an invalid argument. */
@@ -107,7 +107,8 @@ const NEXT_COMMAND: Readonly<Record<Reason, string | undefined>> = {
   PERMISSION_DENIED: 'sexton token create --name NAME --role operator',
   SESSION_EXPIRED: SESSIONS,
   SESSION_NOT_READY: SESSIONS,
-  STORAGE_NOT_READY: 'sexton status',
+  // The message has the cause.
+  STORAGE_NOT_READY: undefined,
   MEMBER_EXISTS: MEMBERS,
   MEMBER_NOT_FOUND: MEMBERS,
   MEMBERSHIP_CHANGE_PENDING: MEMBERS,
@@ -164,6 +165,8 @@ function repeatAdvice(
     return `To find out whether it took effect, repeat the command with --request-id ${requestId}`;
   if (reason === 'TOO_MANY_REQUESTS' && retryAfterMs !== undefined)
     return `Repeat the command in ${Math.max(1, Math.ceil(retryAfterMs / 1000))} s.`;
+  if (reason === 'STORAGE_NOT_READY' && command?.name() !== 'inspect')
+    return 'Correct the cause, and repeat the command.';
   const credentials = '--token-file FILE, or --tls-cert-file FILE and --tls-key-file FILE';
   if (reason === 'UNAUTHENTICATED' || reason === 'CREDENTIALS_EXPIRED')
     return `Repeat the command with valid credentials: ${credentials}.`;
@@ -190,7 +193,7 @@ export function localAdviceLine(io: CliIo, error: unknown, command: string | und
   if (command !== undefined) return `Next: ${forCaller(io, command)}`;
   if (exitStatusOf(error) === EXIT_STATUS.BUG)
     return `Please report this bug with the output of '${VERSION}'.`;
-  return /(?:'|\n\s*)sexton /.test(errorText(error)) ? undefined : seeHelp(io);
+  return /(?:'|\n\s*)sexton |, and repeat /.test(errorText(error)) ? undefined : seeHelp(io);
 }
 
 /** The next command after an error of the file system, or one that quotes such an error. */
@@ -222,15 +225,15 @@ function nextForBucket({ command }: ObjectStoreError, location: string): string 
  * The next command after work on a data directory has ended with this exit status. Undefined: the status is not one of a node, or
  * its message has the commands to rejoin.
  */
-export function nextForNode(status: number, directory: string): string | undefined {
-  const commands: Readonly<Record<number, string>> = {
+export function nextForNode(status: number, directory: string, storeUrl?: string): string | undefined {
+  const commands: Readonly<Record<number, string | undefined>> = {
     [EXIT_STATUS.CONFIG]: DOCTOR,
     [EXIT_STATUS.STORAGE_WRITE_FAILED]: `df -h ${quoted(directory)}`,
     [EXIT_STATUS.WRONG_DATA_DIRECTORY]: `ls -la ${quoted(directory)}`,
     [EXIT_STATUS.DATA_DIRECTORY_UNUSABLE]: `ls -ld ${quoted(dirname(directory))} ${quoted(directory)}`,
     [EXIT_STATUS.DATA_DIRECTORY_LOCKED]: `lsof +D ${quoted(directory)}`,
     [EXIT_STATUS.PORT_IN_USE]: 'lsof -nP -iTCP -sTCP:LISTEN',
-    [EXIT_STATUS.OBJECT_STORE_UNUSABLE]: CHECK_BUCKET,
+    [EXIT_STATUS.OBJECT_STORE_UNUSABLE]: storeUrl && `${DOCTOR} --object-store ${quoted(storeUrl)}`,
     [EXIT_STATUS.MEMBER_REMOVED]: MEMBERS,
     [EXIT_STATUS.COMMITTED_ENTRIES_LOST]: `sexton backup save --from-data-dir ${quoted(directory)} sexton.backup`,
     [EXIT_STATUS.PROGRAM_TOO_OLD]: VERSION,

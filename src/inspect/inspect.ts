@@ -5,6 +5,7 @@ import { openLister } from '../audit/audit.js';
 import { notReady, readBucketFacts } from '../audit/bucket-facts.js';
 import type { Finding } from '../audit/findings.js';
 import { ListingFailed, type Lister } from '../audit/lister.js';
+import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import { CheckBudget } from '../check/budget.js';
 import type { MetadataParser } from '../check/parse-file.js';
 import { ParserPair } from '../check/parser-process.js';
@@ -26,6 +27,7 @@ import { systemRandom, type Random } from '../shared/random.js';
 import type { InspectedPrefix, Inspection, InspectionProgress } from './inspection.js';
 import { isComplete, LiveStreams, STREAMS_MAX } from './live-streams.js';
 import { blankRow, rowsOf, totalsOf } from './rows.js';
+import { findStrayFolders, withStrays } from './stray-folders.js';
 
 /** Findings about prefixes that are not live streams. */
 const FINDINGS_MAX = 100_000;
@@ -41,6 +43,8 @@ export interface InspectRequest {
 
 export interface InspectDeps {
   readonly store: ObjectReader;
+  /** Of a local store. */
+  readonly directory?: string | undefined;
   readonly parser: MetadataParser;
   readonly clock: Clock;
   readonly random: Random;
@@ -54,7 +58,8 @@ export async function inspectLocation(
   const store = await openReadOnlyStore(config, { clock: systemClock, logger: silentLogger });
   const parser = new ParserPair(systemClock);
   try {
-    return await inspect({ store, parser, clock: systemClock, random: systemRandom }, request);
+    const directory = config.kind === 'local' ? config.directory : undefined;
+    return await inspect({ store, directory, parser, clock: systemClock, random: systemRandom }, request);
   } finally {
     parser.stop();
     await store.close();
@@ -71,7 +76,7 @@ export async function inspect(deps: InspectDeps, request: InspectRequest): Promi
     request.onProgress((progress = { ...progress, ...change }));
   setMaxListeners(0, signal); // One listener for each request that is in flight or waiting.
   const { lister, capabilities } = await openLister({ store, clock, random }, signal);
-  const { catalog, ...bucket } = await begin(deps, lister, (streamCount) => advance({ streamCount }));
+  const { catalog, strays, ...bucket } = await begin(deps, lister, (streamCount) => advance({ streamCount }));
   const { clusterId } = bucket;
 
   const findings: Finding[] = [];
@@ -117,7 +122,10 @@ export async function inspect(deps: InspectDeps, request: InspectRequest): Promi
     ...catalog.all.map((stream) => blankRow(stream, 'LIVE', NOT_LISTED)),
     ...report.streams.map((stream, at) => blankRow(stream, 'LIVE', doubts[at])),
   ];
-  const prefixes = rowsOf(blanks, streams, findings, clusterId !== undefined, capabilities);
+  const prefixes = withStrays(
+    rowsOf(blanks, streams, findings, clusterId !== undefined, capabilities),
+    strays,
+  );
   const first = prefixes.find(({ verdict }) => verdict === 'INCOMPLETE');
   const unchecked = first && `${first.prefix}: ${first.leftOut}`;
   const incompleteReasons = [
@@ -128,7 +136,7 @@ export async function inspect(deps: InspectDeps, request: InspectRequest): Promi
     findingCount > FINDINGS_MAX ? `only ${FINDINGS_MAX} other prefixes are counted` : undefined,
   ].filter((reason) => reason !== undefined);
   return {
-    verdict: verdictOf(prefixes, incompleteReasons),
+    verdict: verdictOf(prefixes, incompleteReasons, strays.length > 0),
     description: store.description,
     ...bucket,
     incompleteReasons,
@@ -144,10 +152,12 @@ export async function inspect(deps: InspectDeps, request: InspectRequest): Promi
 }
 
 async function begin(
-  { store, clock }: InspectDeps,
+  { store, directory, clock }: InspectDeps,
   lister: Lister,
   onFound: (count: number) => void,
-): Promise<Pick<Inspection, 'clusterId' | 'distributed'> & { readonly catalog: LiveStreams }> {
+): Promise<
+  Pick<Inspection, 'clusterId' | 'distributed'> & { readonly catalog: LiveStreams; readonly strays: string[] }
+> {
   try {
     const marker = await lister.get(OWNERSHIP_MARKER_KEY);
     const clusterId = marker && (parseOwnerMarker(marker)?.clusterId ?? '');
@@ -160,7 +170,11 @@ async function begin(
       throw notReady(store.description, `${facts.note}. ${advice}`);
     }
     const catalog = await LiveStreams.find(lister, facts, clock.wallMs(), onFound);
-    return { clusterId, catalog, distributed: facts.registeredNodes !== undefined };
+    const strays =
+      directory === undefined
+        ? []
+        : await findStrayFolders(directory, await lister.get(WRITER_LAYOUT.deployment.key));
+    return { clusterId, catalog, strays, distributed: facts.registeredNodes !== undefined };
   } catch (error) {
     if (error instanceof ListingFailed) throw notReady(store.description, error.message, error);
     throw error;
@@ -182,11 +196,12 @@ async function doubtAbout(lister: Lister, { prefix, isDamaged }: ScannedStream):
 function verdictOf(
   rows: readonly InspectedPrefix[],
   incompleteReasons: readonly string[],
+  hasStrays: boolean,
 ): Inspection['verdict'] {
   if (rows.some(({ damaged }) => damaged)) return 'DAMAGE';
   if (incompleteReasons.length > 0) return 'INCOMPLETE';
   const unowned = (['RESIDUE', 'UNCLEAR'] as const).find((kind) => rows.some((row) => row.kind === kind));
-  return unowned ?? (rows.some(({ leftOut }) => leftOut !== '') ? 'PARTIAL' : 'OK');
+  return unowned ?? (hasStrays ? 'UNCLEAR' : rows.some(({ leftOut }) => leftOut !== '') ? 'PARTIAL' : 'OK');
 }
 
 function unknownsOf(

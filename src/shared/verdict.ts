@@ -48,3 +48,6 @@ export function judge(
 export function isKept({ state, hold }: { readonly state: string; readonly hold?: unknown }): boolean {
   return state === 'ACTIVE' || (hold !== undefined && state !== 'PURGED');
 }
+
+/** The end of the note of a top-level folder without metadata, in the directory of a `local-store`. */
+export const STRAY_NOTE = 'Parseable cannot start or list its streams while this folder is here';

@@ -57,6 +57,11 @@ const PARSEABLE_LIVE_FORMAT: LiveFormat = {
   baseOf: idOf,
   mayBeOnDisk: (deployment) => ((deployment && parseObject(deployment)?.['mode']) ?? 'drive') === 'drive',
   snapshots: { keysPrefix: METADATA_KEYS_PREFIX, policyKey: POLICY_FILE, makesStream: isStreamJson },
+  schema: { key: '.stream/.schema', blankBytes: '{"fields":[],"metadata":{}}'.length },
+  foldersWithoutSnapshot: (deployment) =>
+    (deployment && parseObject(deployment)?.['mode']) === 'drive'
+      ? ['.parseable', '.users', '.alerts', '.settings', '.tombstones', 'lost+found', NO_TENANT]
+      : undefined,
   snapshotParser,
   manifestParser,
   // A run keeps the current day in UTC, and as many days before it as the policy says.

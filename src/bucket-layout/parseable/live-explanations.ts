@@ -11,6 +11,7 @@ const recoverFiles = (facts: FindingFacts): string =>
   `Restart the node that wrote the files, and check again: a node records the files that it still has in its staging directory. If the node has missed a delete, those files can include rows of the deleted stream. Do not send their rows again before that, or they will count twice. Files that stay hidden usually hold real events. List them with ${checkCommand(facts, '--files')}, send their rows to Parseable again, and then move the files out of the stream. If that empties a day, acknowledge its MISSING_DATA.`;
 const count = (number: number, noun: string): string =>
   `${number.toLocaleString('en-US')} ${noun}${number === 1 ? '' : 's'}`;
+const sentences = (...all: (string | false)[]): string => all.filter((one) => one !== false).join(' ');
 const repeated = ({ rows, surplusRows }: FindingFacts): string =>
   `Queries return ${count(rows, 'row')} more than once: ${count(surplusRows, 'row')} too many. No query fails.`;
 const unlessListed = ({ isBeforeEntries }: FindingFacts): string =>
@@ -75,11 +76,19 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
     cause: 'The files were overwritten or cut short, for example by an interrupted copy of the bucket.',
     remedy: 'Restore the files from old versions or from a backup, or remove them from their manifests.',
   }),
-  CORRUPT_METADATA: () => ({
-    effect:
-      'Queries over the day of a corrupt manifest fail. Queries omit the rows of a corrupt snapshot, or fail. The node cannot record uploads in such a file.',
-    cause: 'A write was interrupted on a local disk, or another program has changed the file.',
-    remedy: 'Restore the file from an old version or from a backup.',
+  CORRUPT_METADATA: ({ objects, circumstances: { schema = 0 } }) => ({
+    effect: sentences(
+      schema < objects &&
+        'Queries over the day of a corrupt manifest fail. Queries omit the rows of a corrupt snapshot, or fail. The node cannot record uploads in such a file.',
+      schema > 0 &&
+        'Without its schema, queries that name a column of the stream fail. An empty schema file also crashes Parseable at its next start.',
+    ),
+    cause: 'A write was interrupted on a local disk, or another program has changed or deleted the file.',
+    remedy: sentences(
+      'Restore the file from an old version or from a backup.',
+      schema > 0 &&
+        'Then restart the nodes. If you have no copy of a schema, delete the file if it is empty, restart the nodes, and send one event that has every column of the stream with its usual type.',
+    ),
   }),
   OVERSIZED_METADATA: () => ({
     effect:
@@ -150,7 +159,7 @@ function danglingRemedy(facts: FindingFacts): string {
   const { waiting = 0, goneNode = 0 } = facts.circumstances;
   const repair = checkCommand(facts, '--repair');
   const share = (entries: number): string => `${entries} of ${facts.objects} entries`;
-  return [
+  return sentences(
     waiting < facts.objects &&
       'If retention has not deleted the day, restore its objects from old versions or from a backup, and keep the entries.',
     waiting > 0 &&
@@ -159,7 +168,5 @@ function danglingRemedy(facts: FindingFacts): string {
       `No retention run removes ${share(goneNode)}, because their node is no longer registered. ${repair} prints the edit that does.`,
     waiting + goneNode < facts.objects &&
       `If retention has deleted the day, run ${repair}. If its data is lost for good, ${EDIT_SNAPSHOT} the entry.`,
-  ]
-    .filter((sentence) => sentence !== false)
-    .join(' ');
+  );
 }

@@ -10,10 +10,14 @@ export function snapshotParser(): FileParser<Snapshot> {
     push: (piece) => json.push(piece),
     end() {
       // Versions without manifests wrote no snapshot.
-      const { snapshot = { manifest_list: [] }, retention } = json.end();
+      const { snapshot = { manifest_list: [] }, retention, schema_version: schemaVersion } = json.end();
       const entries = isObject(snapshot) ? json.itemsOf(snapshot['manifest_list']) : undefined;
       if (!entries?.every((entry) => entry !== undefined)) throw corrupt('has no valid list of manifests');
-      return { entries, retention: retentionOf(retention) };
+      return {
+        entries,
+        retention: retentionOf(retention),
+        ...(schemaVersion !== undefined && { needsSchema: true }),
+      };
     },
   };
 }

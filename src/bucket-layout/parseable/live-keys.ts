@@ -3,6 +3,7 @@
  *
  *   .stream/.stream.json                     the snapshot of the query or standalone node, with the retention policy
  *   .stream/.ingestor.<node>.stream.json     the snapshot of an ingest node
+ *   .stream/[.ingestor.<node>].schema        written before the snapshot of its node, at first without columns
  *   date=D/<writer>.manifest.json
  *   date=D/hour=H/minute=M/[key=value/]<file>.parquet
  */
@@ -12,6 +13,7 @@ import { decodeParseableSegment } from './prefix.js';
 import { isStreamJson, METADATA_FOLDER } from './stream-metadata.js';
 
 export const POLICY_FILE = `${METADATA_FOLDER}.stream.json`;
+const SCHEMA = /^\.stream\/[^/]*\.schema$/;
 const IN_DAY = /^date=(\d{4}-\d\d-\d\d)\//;
 /** On a local disk, paths begin with the directory of the store. */
 const PATH_IN_DAY = /^(|.*?\/)(date=(\d{4}-\d\d-\d\d)\/(?:hour=.*|[^/]*))$/s;
@@ -34,6 +36,7 @@ export function classifyLiveKey(relative: string): LiveKey {
     const nodeId = 'nodeId' in part ? part.nodeId : undefined;
     return { kind: 'snapshot', hasPolicy: relative === POLICY_FILE, nodeId };
   }
+  if (SCHEMA.test(relative)) return { kind: 'schema' };
   if (!relative.startsWith('date') || !relative.includes('/')) return { kind: 'other' };
   const date = READ_AS_DATE.exec(relative)?.slice(1).join('-');
   return { kind: date !== undefined && isDay(date) ? 'other' : 'blocksRetention' };

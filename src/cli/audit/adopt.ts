@@ -8,7 +8,6 @@ import { printable } from '../../shared/text.js';
 import { DAY_MS, HOUR_MS } from '../../shared/time-units.js';
 import { type ClientFlags, reportError, clientCommand } from '../client-command.js';
 import { formatDuration } from '../duration.js';
-import { CHECK_BUCKET } from '../error-advice.js';
 import { dryRunFlag, gracePeriodFlag, LABEL, TEN_YEARS_MS, warnOfJoinedLabels } from '../flags/common.js';
 import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
@@ -124,7 +123,7 @@ async function adoptStreams(
     if (item.kind === 'summary' && !item.complete)
       adoption.failed(
         new Error(
-          `the audit is not complete: ${item.incompleteReason}. There may be more streams: repeat the command`,
+          `the audit is not complete: ${item.incompleteReason}. There may be more streams. Correct the cause, and repeat the command`,
         ),
       );
   }
@@ -221,7 +220,7 @@ class Adoption {
   failed(error: Error, stream?: string): void {
     this.flush();
     if (stream !== undefined) this.#io.stderr(`${printable(stream)}: `);
-    const status = reportError(this.#io, error, this.#flags.output, CHECK_BUCKET);
+    const status = reportError(this.#io, error, this.#flags.output);
     if (this.#status === EXIT_STATUS.OK) this.#status = status;
   }
 

@@ -5,7 +5,6 @@ import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
 import { HOUR_MS } from '../../shared/time-units.js';
 import { clientCommand, type ClientFlags, reportError } from '../client-command.js';
-import { CHECK_BUCKET } from '../error-advice.js';
 import { TEN_YEARS_MS } from '../flags/common.js';
 import { durationFlag, flag, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
@@ -70,7 +69,7 @@ async function run(io: CliIo, flags: AuditFlags, client: SextonClient): Promise<
         const problem = new Error(
           `the audit is not complete: ${item.incompleteReason}. Correct the cause, and repeat the audit`,
         );
-        status = item.complete ? EXIT_STATUS.OK : reportError(io, problem, flags.output, CHECK_BUCKET);
+        status = item.complete ? EXIT_STATUS.OK : reportError(io, problem, flags.output);
       }
       await io.drained();
     }

@@ -4,7 +4,6 @@ import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { DAY_MS } from '../../shared/time-units.js';
 import { clientCommand, type ClientFlags, reportError } from '../client-command.js';
-import { CHECK_BUCKET } from '../error-advice.js';
 import { dryRunFlag } from '../flags/common.js';
 import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
@@ -76,6 +75,7 @@ async function run(
   const reportIo =
     files && output === 'table' ? { ...io, stdout: io.stderr, isTerminal: io.isErrorTerminal } : io;
   const printer = new CheckPrinter(reportIo, output, io.stdout);
+  printer.hasNames = names.length > 0;
   if (io.isErrorTerminal) printer.expectedObjects = await scannedObjects(client, streams);
   const items = client.storage.check({
     streams,
@@ -85,17 +85,15 @@ async function run(
   const dangling = new Map<string, StreamName>();
   const checked: StreamCheck[] = [];
   let status: number = EXIT_STATUS.OK;
-  let hasUnreadable = false;
   try {
     for await (const item of items) {
       printer.print(item);
       if (item.kind === 'stream' && flags.acknowledge) checked.push(item);
       if (item.kind === 'stream' && item.findings.some(({ kind }) => kind === 'DANGLING_ENTRY'))
         dangling.set(qualifiedName(item), { tenant: item.tenant, name: item.name });
-      if (item.kind === 'stream') hasUnreadable ||= item.findings.some(isUnreadable);
       if (item.kind === 'summary' && !item.complete) {
         const text = `the check is not complete: ${item.incompleteReasons.join('; ')}. Correct the cause, and repeat the check`;
-        status = reportError(io, new Error(text), output, hasUnreadable ? undefined : CHECK_BUCKET);
+        status = reportError(io, new Error(text), output);
       }
       if (item.kind === 'summary' && item.damageCount > 0) status = EXIT_STATUS.DAMAGE_FOUND;
       await io.drained();
@@ -110,11 +108,6 @@ async function run(
     (flags.repair ? await repairStreams(reportIo, flags, client, [...dangling.values()]) : undefined) ??
     status
   );
-}
-
-/** Such a finding has its own remedy. The store is not at fault. */
-function isUnreadable({ kind }: StreamCheck['findings'][number]): boolean {
-  return kind === 'CORRUPT_METADATA' || kind === 'OVERSIZED_METADATA';
 }
 
 /** What the last scan counted in these streams, for the estimate. Undefined: not known. */

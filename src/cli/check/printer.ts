@@ -29,6 +29,8 @@ const EXPLAINED_MAX = { damage: 1_000, notices: 20 };
 export class CheckPrinter {
   /** What the streams had at the last scan. It makes the estimate more exact. */
   expectedObjects: number | undefined;
+  /** The caller has named the streams. */
+  hasNames = false;
   readonly #io: CliIo;
   readonly #output: OutputFormat;
   readonly #writeKeys: (text: string) => void;
@@ -68,7 +70,7 @@ export class CheckPrinter {
         this.#write(
           "No stream is ACTIVE or DELETED. 'sexton adopt --all' finds the streams in the bucket.\n",
         );
-      this.#write(checkSummaryText(item, this.#header, this.#counts));
+      this.#write(checkSummaryText(item, this.#header, this.#counts, this.hasNames));
     } else {
       this.#add(item);
     }

@@ -122,6 +122,7 @@ export function checkSummaryText(
   summary: CheckSummary,
   header: CheckHeader | undefined,
   { onlyCounted, acknowledged, damaged }: StreamCounts,
+  hasNames: boolean,
 ): string {
   const { damageCount, damagedStreams, leftOut } = summary;
   const young = `${counted(leftOut.youngFiles, 'file')} younger than ${formatDuration(header?.settleTimeMs ?? 0)}`;
@@ -130,6 +131,7 @@ export function checkSummaryText(
     leftOut.days > 0 ? `${counted(leftOut.days, 'day')} that retention may be deleting` : '',
     onlyCounted > 0 ? `${counted(onlyCounted, 'stream')} without a snapshot to compare with` : '',
     damaged > damagedStreams ? `the damage in ${counted(damaged - damagedStreams, 'deleted stream')}` : '',
+    hasNames ? '' : "any stream that is not in the catalog yet; see 'sexton adopt --all'",
   ].filter((part) => part !== '');
   return `\n${renderFields([
     ['complete', summary.complete ? 'yes' : `NO: ${summary.incompleteReasons.join('; ')}`],

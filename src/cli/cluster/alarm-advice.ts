@@ -78,7 +78,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
     'adopt the objects as the alarm says; then keep that stream, or stop its clients and delete it',
     'sexton purge list --phase DONE',
   ],
-  SCAN_FAILING: () => [`remove the cause, then run 'sexton usage --scan'`, CHECK_BUCKET],
+  SCAN_FAILING: () => ['remove the cause, and scan again', 'sexton usage --scan'],
   RESIDUE_FOUND: () => [`have the residue purged, then run 'sexton usage --scan'`, 'sexton audit'],
   INSECURE: (member) => [
     `start ${member} with TLS and an access file, and without --insecure`,

@@ -2,6 +2,7 @@
 import type { InspectedPrefix, Inspection, InspectionProgress } from '../../inspect/inspection.js';
 import { printable, quoted } from '../../shared/text.js';
 import { DAY_MS } from '../../shared/time-units.js';
+import { STRAY_NOTE } from '../../shared/verdict.js';
 import { findingText } from '../check/render.js';
 import { formatDuration } from '../duration.js';
 import type { CsvCell } from '../terminal/csv.js';
@@ -109,7 +110,9 @@ function verdictText({ verdict, prefixes, totals, incompleteReasons }: Inspectio
   const unclear = rows(({ kind }) => kind === 'UNCLEAR');
   const unchecked = rows(({ kind, checked }) => kind === 'LIVE' && !checked);
   const partly = rows(({ checked, leftOut }) => checked && leftOut !== '');
+  const strays = rows(({ note }) => note.endsWith(STRAY_NOTE));
   const parts = [
+    strays > 0 && `Parseable cannot start until you move out ${counted(strays, 'folder')} without metadata`,
     totals.damagedStreams > 0 ? counted(totals.damagedStreams, 'damaged stream') : 'no damage found',
     unchecked > 0 && `${counted(unchecked, 'live stream')} not checked`,
     partly > 0 && `${counted(partly, 'stream')} not fully compared`,
@@ -149,7 +152,10 @@ export function nextSteps(inspection: Inspection, { url, envFile, minimumAgeMs }
   // A store that was named by hand may be a copy, and `run` would reach the original Parseable at its default address.
   const isComplete = file !== undefined && url === undefined && !distributed;
   const run = {
-    command: line('sexton parseable run', isComplete ? file : '--help'),
+    command: line(
+      'sexton parseable run',
+      isComplete ? `${file} --data-dir /var/lib/sexton-parseable` : '--help',
+    ),
     purpose: `${isComplete ? 'starts' : 'how to start'} Sexton on Parseable's own store, never on a copy${distributed ? '; it needs --query and --ingest' : ''}`,
   };
   const age = minimumAgeMs !== DAY_MS && `--minimum-age ${formatDuration(minimumAgeMs).replace(' ', '')}`;

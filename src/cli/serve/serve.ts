@@ -50,7 +50,7 @@ export const serveCommand = localCommand({
     const { runServe } = await import('../../server/serve.js');
     const backups = await scheduledBackups(flags, io.env);
     const status = await runServe(settings, { stop: io.interrupt, env: io.env, backups });
-    const next = nextForNode(status, settings.dataDirectory);
+    const next = nextForNode(status, settings.dataDirectory, flags.objectStore);
     if (next !== undefined) io.stderr(`Next: ${next}\n`);
     return status;
   },

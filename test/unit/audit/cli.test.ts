@@ -85,7 +85,7 @@ describe('sexton audit', () => {
     const first = await sexton(['audit', '--resume', file]);
     expect(first.status).toBe(1);
     expect(first.stderr).toContain(
-      'error: the audit is not complete: listing "b/date=2026-05-02/": AccessDenied: injected. Correct the cause, and repeat the audit\nNext: sexton doctor --object-store URL --endpoints ',
+      'error: the audit is not complete: listing "b/date=2026-05-02/": AccessDenied: injected. Correct the cause, and repeat the audit\n',
     );
     expect(first.stdout).toContain('NO: listing "b/');
     expect(JSON.parse(await readFile(file, 'utf8'))).toMatchObject({ version: 1, prefix: '' });

@@ -165,6 +165,31 @@ describe('manifests without a snapshot', () => {
   });
 });
 
+describe('the schemas of a stream', () => {
+  const BLANK = 27;
+  it.each([
+    [{ '.schema': BLANK, '.ingestor.a.schema': 300 }, DAYS, undefined],
+    [{ '.ingestor.a.schema': 300 }, DAYS, undefined],
+    [{ '.schema': BLANK }, [], undefined],
+    [{}, DAYS, 'is missing'],
+    [{ '.schema': BLANK }, DAYS, 'has no columns'],
+    [{ '.schema': 300, '.ingestor.a.schema': 0 }, DAYS, 'is empty'],
+  ])('with the sizes %j and the days %j have the fault: %s', async (sizes, days, note) => {
+    const streams = new Streams();
+    const web = streams.create('web', days);
+    const key = snapshotKey('web/', 'a');
+    const entries = days.map((day) => ({ manifest_path: manifestKey('web/', day, 'pod', 'a') }));
+    streams.put(
+      key,
+      Buffer.from(JSON.stringify({ schema_version: 'v1', snapshot: { manifest_list: entries } })),
+    );
+    for (const [name, sizeBytes] of Object.entries(sizes)) streams.put(`web/.stream/${name}`, sizeBytes);
+    expect((await streams.checkOne(web)).findings).toMatchObject(
+      note === undefined ? [] : [{ kind: 'CORRUPT_METADATA', files: [{ note }] }],
+    );
+  });
+});
+
 describe('a file', () => {
   it('with a time in the future makes the check incomplete, because it would stay young', async () => {
     const streams = new Streams();

@@ -125,7 +125,9 @@ describe('sexton check', () => {
     await sexton('stream delete web --grace-period 1h --yes');
     expect(await sexton('check')).toMatchObject({
       status: 0,
-      stdout: expect.stringMatching(/^web .* DAMAGE .*^left out +the damage in 1 deleted stream$/ms),
+      stdout: expect.stringMatching(
+        /^web .* DAMAGE .*^left out +the damage in 1 deleted stream; any stream that is not in the catalog/ms,
+      ),
     });
     expect((await sexton('check web')).status).toBe(6);
     await sexton('stream hold web --reason case');

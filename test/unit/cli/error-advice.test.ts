@@ -26,6 +26,7 @@ const WITHOUT_COMMAND = [
   'UNAUTHENTICATED',
   'CREDENTIALS_EXPIRED',
   'PERMISSION_DENIED',
+  'STORAGE_NOT_READY',
 ];
 
 it.each(REASONS.filter((reason) => !WITHOUT_COMMAND.includes(reason)))(
@@ -90,6 +91,7 @@ it.each([
     new SextonError('PERMISSION_DENIED', 'another admin must approve'),
     /^Repeat the command as a principal that may/,
   ],
+  [new SextonError('STORAGE_NOT_READY', 'the store is down'), /^Correct the cause/],
   [new SextonError('TOO_MANY_REQUESTS', 'slow down', { retryAfterMs: 1_200 }), /^Repeat the command in 2 s/],
 ])('says how to repeat the command after %s', async (error, advice) => {
   expect((await adviceAfter('stream delete web', error))[0]).toMatch(advice);

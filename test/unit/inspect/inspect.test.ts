@@ -278,12 +278,28 @@ describe('the command', () => {
     const file = join(directoryWith({ env: `P_FS_DIR=${root}` }), 'env');
     const next = async (...args: string[]) =>
       /^Next:\n +(.*?) +#/m.exec((await run(['inspect', ...args])).stdout)?.[1];
-    expect(await next('--parseable-env', file)).toBe(`sexton parseable run --parseable-env '${file}'`);
+    expect(await next('--parseable-env', file)).toBe(
+      `sexton parseable run --parseable-env '${file}' --data-dir /var/lib/sexton-parseable`,
+    );
     expect(await next(directoryWith(DEPLOYMENT), '--parseable-env', file)).toBe(
       'sexton parseable run --help',
     );
     writeFileSync(join(root, '.parseable/ingestor.0a1b2c3d4e5f6a7.json'), '{}');
     expect(await next('--parseable-env', file)).toBe('sexton parseable run --help');
+  });
+
+  it.each([
+    ['drive', 'UNCLEAR: Parseable cannot start until you move out 2 folders without metadata;'],
+    ['s3', 'OK: no damage found'],
+  ])('judges folders without metadata in a deployment with the mode %s', async (mode, verdict) => {
+    const root = directoryWith({
+      '.parseable/.parseable.json': JSON.stringify({ deployment_id: '01ABC', server_mode: 'All', mode }),
+      ...stream('web/'),
+      '.users/a.json': '{}',
+      'photos/cat.jpg': 'cat',
+    });
+    mkdirSync(join(root, 'empty'));
+    expect((await run(['inspect', root])).stdout).toContain(verdict);
   });
 
   it('names what it has not checked', async () => {
