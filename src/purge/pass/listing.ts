@@ -124,25 +124,27 @@ export async function firstObjectLeft(deletion: PrefixDeletion): Promise<string 
 }
 
 /**
- * The key of something written before `beforeMs`, by the store's clock: an object, an older version or an unfinished
+ * Names something that was written before `beforeMs`, by the store's clock: an object, an older version or an unfinished
  * upload. Undefined after complete listings without one.
  */
 export async function olderLeft(deletion: PrefixDeletion, beforeMs: number): Promise<string | undefined> {
   const object = await olderObjectLeft(deletion, beforeMs);
-  if (object !== undefined) return object;
+  if (object !== undefined) return JSON.stringify(object);
   const { multipartUploads, versioning } = deletion.env.capabilities();
   if (multipartUploads) {
     for await (const uploads of listUploads(deletion)) {
       const older = uploads.find(
         ({ initiatedMs, isAgeUnknown = false }) => isAgeUnknown || initiatedMs < beforeMs,
       );
-      if (older !== undefined) return older.key;
+      if (older !== undefined) return `an unfinished upload of ${JSON.stringify(older.key)}`;
     }
   }
   if (versioning === 'never') return undefined;
   for await (const { items: versions } of versionPages(deletion, { prefix: deletion.stream.prefix })) {
     const older = versions.find(({ lastModifiedMs }) => lastModifiedMs < beforeMs);
-    if (older !== undefined) return older.key;
+    // The current version of that key may belong to the new stream.
+    if (older !== undefined)
+      return `the old version ${older.versionId} of ${JSON.stringify(older.key)}, not its current one,`;
   }
   return undefined;
 }

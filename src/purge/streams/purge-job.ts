@@ -121,7 +121,7 @@ async function deleteAllButNewIncarnation(deletion: PrefixDeletion): Promise<Str
     throw new PurgeFailure(
       'STREAM_REBORN',
       `nothing more is deleted below ${JSON.stringify(deletion.stream.prefix)}: ${error.message}, and ` +
-        `${JSON.stringify(older)} is older. To keep the new stream, remove the objects from before that time: Sexton then adopts it. ` +
+        `${older} is older. To keep the new stream, remove only what was written before that time: Sexton then adopts it. ` +
         `To purge both, stop the clients and run \`${discardCommand(deletion.stream)}\``,
       { cause: error },
     );

@@ -107,6 +107,18 @@ describe('a purge that finds a new incarnation', () => {
     await world.assertClean();
   });
 
+  it('names the version if only old versions are older', async () => {
+    const scene = await deleted({ versioning: 'enabled' });
+    const { world, dead } = scene;
+    for (const key of world.store.keys('app/')) world.store.remove(key);
+    world.recreate('app/');
+    world.lead();
+    await world.untilPhase(dead, 'BLOCKED');
+    expect(recordOf(scene).purge.lastError).toMatch(
+      /the old version \S+ of "app\/.*", not its current one, is older/,
+    );
+  });
+
   it('continues when an operator discards the new writes, and deletes them too', async () => {
     const { world, dead } = await deleted();
     world.recreate('app/');
