@@ -106,6 +106,11 @@ const ANSWER_BYTES_MAX = 64 * 1024;
 const LIST_BYTES_MAX = 4 * 1024 * 1024;
 const EXCERPT_CHARS_MAX = 160;
 
+/** A standalone node keeps a stream in memory as long as its own delete fails, and loads only streams with metadata when it starts. */
+const CANNOT_DELETE_ADVICE =
+  'Parseable cannot delete a stream whose folder is gone, or that has a locked object or a snapshot. ' +
+  'Restart Parseable: it then forgets a stream that has lost its metadata, and the purge continues';
+
 export class ParseableNode {
   readonly url: string;
   readonly kind: NodeKind;
@@ -195,7 +200,8 @@ export class ParseableNode {
     }
     if (answer.status >= 200 && answer.status < 300) return true;
     if (isStreamNotFound(answer, name)) return false;
-    throw new StreamProblem(`answered ${this.#said(answer)}`);
+    const advice = this.kind === 'standalone' && answer.status === 500 ? `. ${CANNOT_DELETE_ADVICE}` : '';
+    throw new StreamProblem(`answered ${this.#said(answer)}${advice}`);
   }
 
   /**

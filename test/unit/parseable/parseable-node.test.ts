@@ -74,6 +74,14 @@ describe('forgetting', () => {
     expect(fake.deletes).toEqual(['/api/v1/logstream/gr%C3%B6%C3%9Fe_1']);
   });
 
+  it('that fails on a standalone node advises a restart', async () => {
+    const fake = await start('Standalone');
+    fake.poisoned.add('web');
+    await expect(nodeOf(fake, 'standalone').forget(...cleared('web'), never)).rejects.toThrow(
+      /^answered 500: cannot remove web\. .* Restart Parseable/,
+    );
+  });
+
   it('of one stream may fail without a failure of the whole node', async () => {
     const fake = await start();
     fake.poisoned.add('web');
