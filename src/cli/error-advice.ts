@@ -138,6 +138,14 @@ function nextForCase({ command }: CliIo, { reason, rawMessage, metadata }: Sexto
     (reason === 'STREAM_EXISTS' || reason === 'STREAM_HELD' || reason === 'ETAG_MISMATCH')
   )
     return `sexton stream get ${shellWord(stream)}`;
+  // The purge may not have deleted anything yet.
+  if (
+    stream !== undefined &&
+    command?.name() === 'undelete' &&
+    reason === 'PURGE_STARTED' &&
+    !rawMessage.includes('PURGED')
+  )
+    return `sexton stream hold ${shellWord(stream)} --reason 'deleted by mistake'`;
   if (reason === 'OUTCOME_UNKNOWN' && command?.name() === 'adopt') return STREAMS;
   if (reason === 'STORAGE_NOT_READY' && command?.name() === 'inspect') return 'sexton inspect --help';
   // A caller with limits may audit only its own folders.

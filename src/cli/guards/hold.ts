@@ -35,6 +35,7 @@ export const holdCommand = clientCommand({
     if (reason === undefined) throw invalidArgument('--reason', 'is required');
     const held = await client.guards.hold({ ...selectedStream(name, flags), reason }, writeOptions(flags));
     const others = await printChange(io, flags, client, held);
+    for (const each of [held, ...others]) warnOfEarlierHold(io, each, reason);
     if (!flags.validateOnly) for (const each of [held, ...others]) warnOfBegunPurge(io, each);
     await warnOfRetention(io, client, held);
   },
@@ -57,6 +58,16 @@ export const releaseCommand = clientCommand({
     io.stderr(`incarnations ${numbers} of ${printable(qualifiedName(newest))} ${verb} released\n`);
   },
 });
+
+/** Whoever releases the earlier hold would not know that somebody else still needs the stream. */
+function warnOfEarlierHold(io: CliIo, stream: Stream, reason: string): void {
+  const { hold, incarnation } = stream;
+  if (hold === undefined || hold.reason === reason) return;
+  const text =
+    `${qualifiedName(stream)}, incarnation ${incarnation}, was already held for another reason (${hold.reason}), and your reason was not recorded. ` +
+    'A stream has only one hold, and one release ends it, so tell whoever may release it that you need the stream too';
+  io.stderr(`warning: ${printable(text)}\n`);
+}
 
 function warnOfBegunPurge(io: CliIo, stream: Stream): void {
   const { hold, purge, incarnation } = stream;

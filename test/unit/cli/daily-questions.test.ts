@@ -107,6 +107,13 @@ it('purge list NAME says everything that the purge waits for', async () => {
   expect(await sexton('purge list wbe')).toMatchObject({ status: 4 });
 });
 
+it('a hold for a second case warns that one release ends both', async () => {
+  expect((await sexton('stream hold kept --reason case-7')).stderr).not.toContain('already held');
+  expect((await sexton('stream hold kept --reason case-8')).stderr).toMatch(
+    /already held for another reason \(case-7\).* one release ends it/,
+  );
+});
+
 it.each(['old', '--all'])(
   'the first reason of purge pause %s stays, and the second caller gets a warning',
   async (target) => {

@@ -64,6 +64,12 @@ it.each([
   ['stream delete web', new SextonError('STREAM_HELD', "stream 'acme/web' is held"), 'stream get acme/web'],
   ['policy remove', new SextonError('ETAG_MISMATCH', 'the policy has changed'), 'policy get'],
   ['policy remove', unknown, 'policy get'],
+  [
+    'stream undelete web',
+    new SextonError('PURGE_STARTED', "stream 'web' is being purged"),
+    "stream hold web --reason 'deleted by mistake'",
+  ],
+  ['stream undelete web', new SextonError('PURGE_STARTED', "stream 'web' is PURGED"), 'purge list'],
   ['adopt web --as deleted', unknown, 'stream list --all'],
   [
     'adopt web --as deleted',
