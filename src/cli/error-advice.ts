@@ -28,9 +28,6 @@ export const DOCTOR = 'sexton doctor';
 export const CHECK_CLOCK = 'timedatectl status';
 export const VERSION = 'sexton --version';
 
-/** For an alarm about the store. The status of a cluster does not have the URL. */
-export const CHECK_BUCKET = 'sexton doctor --object-store URL';
-
 /** The last line after an invalid argument. */
 export function seeHelp({ command }: Pick<CliIo, 'command'>): string {
   return `Next: ${command === undefined ? 'sexton' : nameOf(command)} --help`;

@@ -1,7 +1,7 @@
 /** What an operator does about each alarm, in a few words and with the command to begin with. The alarm's own message has the details. */
 import type { Alarm, LeaderStatus, NodeStatus } from '../../client/index.js';
 import type { AlarmKind } from '../../node/api/alarm.js';
-import { CHECK_BUCKET, CHECK_CLOCK, MEMBERS, type NextCommand, PURGES, VERSION } from '../error-advice.js';
+import { CHECK_CLOCK, MEMBERS, type NextCommand, PURGES, VERSION } from '../error-advice.js';
 
 type Advice = readonly [whatToDo: string, next: NextCommand];
 
@@ -29,8 +29,11 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   CERTIFICATE_INVALID: (member) => [`replace the certificate files of ${member}`, 'sexton doctor'],
   FILE_REFUSED: (member) => [`correct the file that ${member} has refused`, 'sexton doctor'],
   ACCESS_LOG_FAILED: (member) => [`let ${member} write the file in its --access-log`, 'sexton doctor'],
-  STORAGE_NOT_READY: () => ['check the object store and its credentials', CHECK_BUCKET],
-  FOREIGN_MARKER: () => ['check that --object-store names the right bucket', CHECK_BUCKET],
+  STORAGE_NOT_READY: () => [
+    "check the object store and its credentials; 'sexton doctor' tests a store if you give it the members' --object-store",
+    'sexton status',
+  ],
+  FOREIGN_MARKER: () => ['check that --object-store names the right bucket', 'sexton status'],
   PURGES_PAUSED_AFTER_RESTORE: () => [
     `repeat the undeletes, holds, pauses and policy changes from after the backup, then run 'sexton purge resume --all'`,
     'sexton stream list --all',
