@@ -64,6 +64,10 @@ const ADOPTIONS_MAX = 100;
 const ASKS_MAX = 10;
 const FOLLOWS_MAX = 10;
 
+const NOT_LISTED_EFFECT =
+  'The node runs, but new streams are not adopted. On a local disk, the usual cause is a folder without metadata, such as residue, ' +
+  "which also keeps Parseable from starting; 'sexton inspect' names such folders";
+
 export class CatalogComparison {
   readonly #settings: ComparisonSettings;
   readonly #deps: CatalogComparisonDeps;
@@ -73,6 +77,9 @@ export class CatalogComparison {
   #followed = 0;
   #clusterProblem: string | undefined;
   #loggedProblem: string | undefined;
+  /** How the listing failed in the last comparison and in the one before it. */
+  #listFailure: string | undefined;
+  #listFailureBefore: string | undefined;
 
   constructor(settings: ComparisonSettings, deps: CatalogComparisonDeps) {
     this.#settings = settings;
@@ -83,6 +90,11 @@ export class CatalogComparison {
   /** Receives the changes of the catalog. Callers use it for nothing else. */
   get diff(): CatalogDiff {
     return this.#diff;
+  }
+
+  /** A node that answers has twice in a row failed to list its streams. One failure may be a passing one. */
+  get nodeProblem(): string | undefined {
+    return this.#listFailureBefore && this.#listFailure;
   }
 
   status(): ComparisonStatus {
@@ -116,7 +128,8 @@ export class CatalogComparison {
   async #compare(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     this.#clusterProblem = undefined;
-    await this.#list(signal);
+    const listFailure = await this.#list(signal);
+    [this.#listFailureBefore, this.#listFailure] = [this.#listFailure, listFailure];
     try {
       await this.#ask(signal);
       await this.#adopt(signal);
@@ -129,22 +142,24 @@ export class CatalogComparison {
     this.#logProblem();
   }
 
-  async #list(signal: AbortSignal): Promise<void> {
+  /** Returns how a node that has identified itself failed to list its streams, if it did. */
+  async #list(signal: AbortSignal): Promise<string | undefined> {
     const diff = this.#diff;
     const tenants = diff.beginComparison();
     const problem = this.#cannotCompare();
     const lister = this.#lister();
     if (problem !== undefined || lister === undefined) {
       diff.failed(problem);
-      return;
+      return undefined;
     }
     try {
       await lister.identify(signal);
     } catch (error) {
       if (!(error instanceof NodeProblem)) throw error;
       diff.failed(`the streams cannot be listed: ${lister.url} ${error.message}`);
-      return;
+      return undefined;
     }
+    let failure: string | undefined;
     for (const tenant of tenants) {
       // The default tenant is always on the list, also for a helper whose credentials belong to another one.
       if (tenant === '' && !lister.servesTenant('') && tenants.some((each) => lister.servesTenant(each)))
@@ -155,9 +170,11 @@ export class CatalogComparison {
         if (!(error instanceof NodeProblem)) throw error;
         const whose = tenant === '' ? '' : ` of the tenant ${tenant}`;
         diff.notListed(tenant, `the streams${whose} cannot be listed: ${lister.url} ${error.message}`);
+        if (lister.servesTenant(tenant)) failure = `${lister.url}: ${error.message}. ${NOT_LISTED_EFFECT}`;
       }
     }
     diff.endComparison();
+    return failure;
   }
 
   #cannotCompare(): string | undefined {

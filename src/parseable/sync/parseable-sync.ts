@@ -206,7 +206,7 @@ export class ParseableSync {
       ? this.#queryWorkers[0]
       : objecting;
     return {
-      nodeProblem: worker.problem ?? failing?.problem,
+      nodeProblem: worker.problem ?? failing?.problem ?? this.#comparison?.nodeProblem,
       objection: worker.objection ?? objecting?.objection,
     };
   }

@@ -31,6 +31,8 @@ export class FakeParseable extends ParseableModel {
   /** For deletes; {@link aboutFault} for the rest. */
   fault: Fault = NONE;
   aboutFault: Fault = NONE;
+  /** Only for the list of streams. */
+  listFault: Fault | undefined;
   /** Sees each request on the port before its body is read. True: it has taken over the request. */
   handler: (request: http.IncomingMessage, response: http.ServerResponse) => boolean = () => false;
   onUpgrade: (socket: Socket, head: Buffer) => void = (socket) => socket.destroy();
@@ -155,7 +157,8 @@ export class FakeParseable extends ParseableModel {
   #take(received: Omit<NodeRequest, 'path'>): { readonly answer: NodeAnswer; readonly fault: Fault } {
     const request = { ...received, path: new URL(received.target, this.url).pathname };
     this.requests.push(request);
-    const fault = request.method === 'DELETE' ? this.fault : this.aboutFault;
+    const listFault = request.path === '/api/v1/logstream' ? this.listFault : undefined;
+    const fault = listFault ?? (request.method === 'DELETE' ? this.fault : this.aboutFault);
     if (fault.kind === 'status')
       return { answer: { status: fault.status, body: fault.body ?? 'as ordered' }, fault };
     return { answer: fault.kind === 'hang' ? { status: 0, body: '' } : this.execute(request), fault };

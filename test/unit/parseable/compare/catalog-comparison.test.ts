@@ -9,7 +9,7 @@ import type { ParseableSync } from '../../../../src/parseable/sync/parseable-syn
 import { deferred } from '../../../../src/shared/deferred.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import type { FakeParseable } from '../../../support/parseable/fake-parseable.js';
-import { catalog, clock, MINUTE_MS, node, run, useSyncWorld } from '../sync/sync-world.js';
+import { catalog, clock, MINUTE_MS, node, run, sessions, useSyncWorld } from '../sync/sync-world.js';
 import { findingOf, streamOf } from '../../../support/parseable/fixtures.js';
 
 useSyncWorld();
@@ -84,6 +84,20 @@ describe('a stream that Parseable has created itself', () => {
     await clock.advance(10 * MINUTE_MS);
     expect(catalog.adoptions.map(({ prefix }) => prefix)).toEqual(['acme/app/']);
     expect(comparison(sync).problem).toContain('the streams of the tenant globex cannot be listed');
+  });
+
+  it('cannot be found while a node fails to list its streams, and the sessions report that', async () => {
+    const { query, ingest, start } = await deployment('web');
+    const reported = () => sessions.holders.get(ingest.url)?.problems().nodeProblem;
+    query.listFault = { kind: 'status', status: 500, body: 'stray folder' };
+    start();
+    await clock.advance(MINUTE_MS + 1_000);
+    expect(reported()).toBeUndefined();
+    await clock.advance(MINUTE_MS);
+    expect(reported()).toContain(`${query.url}: answered 500: stray folder`);
+    query.listFault = undefined;
+    await clock.advance(MINUTE_MS);
+    expect(reported()).toBeUndefined();
   });
 
   it('is shown and not adopted when the option is off', async () => {
