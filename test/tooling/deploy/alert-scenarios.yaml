@@ -809,6 +809,24 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 15m
         exp_samples: []
+  - name: an audit finds residue, and a later scan replaces its result
+    interval: 1m
+    input_series:
+      - series: sexton_audit_found_objects{job="logs", instance="a", kind="residue"}
+        values: 12x10
+      - series: sexton_audit_last_complete_timestamp_seconds{job="logs", instance="a"}
+        values: 60x10
+      - series: sexton_scan_last_complete_timestamp_seconds{job="logs", instance="b"}
+        values: 30x3 240x6
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonResidueFound", severity="info", job="logs", kind="residue"}
+            value: 1
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 6m
+        exp_samples: []
   - name: a certificate cannot be used
     interval: 1m
     input_series:

@@ -570,13 +570,17 @@ groups:
           (sexton_audit_found_objects{kind=~"residue|purged_prefix|unfinished_upload"}
           and on (job, namespace, instance) (sexton_audit_last_complete_timestamp_seconds
           == on (job, namespace) group_left max by (job, namespace) (sexton_audit_last_complete_timestamp_seconds))) > 0
+          unless on (job, namespace)
+          max by (job, namespace) (max_over_time(sexton_scan_last_complete_timestamp_seconds[5m]))
+          > max by (job, namespace) (sexton_audit_last_complete_timestamp_seconds)
         labels:
           severity: info
         annotations:
           summary: 'The last audit of {{ $labels.job }} found {{ $value }} objects that no stream owns: {{ $labels.kind }}'
           description: >-
             `sexton audit` lists them. `sexton adopt --all --as deleted --grace-period 7d` shows what can be purged; with
-            `--yes` it is purged after a week. The alert ends with the next complete audit that finds nothing.
+            `--yes` it is purged after a week. The alert ends with the next complete audit that finds nothing, or with the next
+            complete scan, which raises SextonScanFoundResidue if the residue is still there.
 
   # The scan's alarms are absent for a moment when the leader changes. `max_over_time` keeps the alert firing.
   - name: sexton-scan
