@@ -24,7 +24,7 @@ import {
 import type { Scope } from '../calls/lifetime.js';
 import { within } from '../options.js';
 import { Reconnector } from '../streaming/reconnector.js';
-import { nodeMessages } from '../transport/node-messages.js';
+import { nodeMessages, STORE_HINT } from '../transport/node-messages.js';
 import { TransportError, type ClientTransport } from '../transport/transport.js';
 import type { AdoptStreamInput, AuditFinding, AuditInput, AuditItem, AuditOptions } from './types.js';
 
@@ -126,7 +126,7 @@ function connect(
   };
   const messages = (signal: AbortSignal): AsyncIterable<Received<AuditStorageResponse__Output>> =>
     open(endpoint, request, signal);
-  return nodeMessages(deps, endpoint, scope.signal, messages, () => SILENCE_MS_MAX);
+  return nodeMessages(deps, endpoint, scope.signal, messages, () => SILENCE_MS_MAX, STORE_HINT);
 }
 
 /** The state of an audit over all connections: its token, its totals, and the findings that were already yielded. */

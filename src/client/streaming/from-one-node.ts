@@ -5,7 +5,7 @@
 import { SextonError } from '../../shared/errors.js';
 import { CallRunner, failureOf, type CallRunnerDeps } from '../calls/call-runner.js';
 import type { Route } from '../calls/leader-routing.js';
-import { nodeMessages } from '../transport/node-messages.js';
+import { nodeMessages, STORE_HINT } from '../transport/node-messages.js';
 
 export interface OneNodeCall<Message> {
   /** The name of the operation in messages, for example 'backup'. */
@@ -45,6 +45,7 @@ export function fromOneNode<Message>(
             scope.signal,
             (until) => open(endpoint, until),
             () => patienceMs,
+            what === 'check' ? STORE_HINT : '',
           );
           const first = await messages.next();
           patienceMs = SILENCE_MS_MAX;

@@ -12,9 +12,12 @@ export interface NodeMessagesDeps {
   readonly clock: Clock;
 }
 
+/** A node that reads its store is silent while that store hangs. */
+export const STORE_HINT = '; the node or its object store does not answer';
+
 /**
  * Ends when the node ends the connection. Throws TransportError `timeout` if no message arrives within `patienceMs`,
- * which is called before each message.
+ * which is called before each message. `hint` is appended to that error.
  */
 export async function* nodeMessages<T>(
   { lifetime, clock }: NodeMessagesDeps,
@@ -22,13 +25,14 @@ export async function* nodeMessages<T>(
   signal: AbortSignal,
   open: (signal: AbortSignal) => AsyncIterable<T>,
   patienceMs: () => number,
+  hint = '',
 ): AsyncGenerator<T, void, undefined> {
   const attempt = lifetime.begin(signal);
   let messages: AsyncIterator<T> | undefined;
   try {
     messages = open(attempt.signal)[Symbol.asyncIterator]();
     while (true) {
-      const next = await withPatience(messages, patienceMs(), endpoint, attempt, clock);
+      const next = await withPatience(messages, patienceMs(), endpoint, attempt, clock, hint);
       if (next.done === true) return;
       yield next.value;
     }
@@ -45,6 +49,7 @@ async function withPatience<T>(
   endpoint: string,
   attempt: Scope,
   clock: Clock,
+  hint: string,
 ): Promise<IteratorResult<T>> {
   let silent = false;
   const timer = clock.setTimer(patienceMs, () => {
@@ -55,7 +60,7 @@ async function withPatience<T>(
     return await messages.next();
   } catch (error) {
     if (!silent) throw error;
-    throw new TransportError('timeout', endpoint, `no message for ${Math.round(patienceMs)} ms`, {
+    throw new TransportError('timeout', endpoint, `no message for ${Math.round(patienceMs)} ms${hint}`, {
       cause: error,
     });
   } finally {
