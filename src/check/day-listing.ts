@@ -1,6 +1,6 @@
 /** The current objects in the folder of one day. Beyond `dayFilesMax` they are only counted. */
 import { createHash } from 'node:crypto';
-import type { Listed } from '../audit/lister.js';
+import { ListingFailed, type Listed } from '../audit/lister.js';
 import type { Day, LiveKey } from '../bucket-layout/live-format.js';
 import { addCounts } from '../objectstore/store-numbers.js';
 import type { CheckContext } from './metadata-reader.js';
@@ -24,12 +24,13 @@ export class DayListing {
     this.day = day;
   }
 
-  /** Lists one day. Throws ListingFailed. */
+  /** Lists one day. Throws ListingFailed, also for a symbolic link, because the files behind it are unknown. */
   static async list(context: CheckContext, day: Day): Promise<DayListing> {
     const { lister, format, prefix } = context;
     const listing = new DayListing(context, day);
     for await (const page of lister.objects(prefix + format.folderOf(day))) {
       for (const object of page) {
+        if (object.isLink) throw new ListingFailed(object.key, 'the check does not follow a symbolic link');
         const key = format.classify(object.key.slice(prefix.length));
         if (object.current && 'day' in key) listing.add(key, object);
       }

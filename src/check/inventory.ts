@@ -9,7 +9,7 @@ import type { Listed } from '../audit/lister.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { Day, LiveKey } from '../bucket-layout/live-format.js';
 import { DAY_MS } from '../shared/time-units.js';
-import { hasObjects } from './day-listing.js';
+import { DayListing } from './day-listing.js';
 import { dayAt, decodeDays, encodeDays } from './day-set.js';
 import type { Seen } from './findings.js';
 import type { CheckContext } from './metadata-reader.js';
@@ -69,9 +69,9 @@ export class Inventory {
     const { report, prefix, format } = this.#context;
     this.#isJudged = true;
     for (const day of this.lostDays(policies)) {
-      // A day whose folder cannot be listed, such as a symbolic link, may still be there.
+      // A day that cannot be listed, for example because of a symbolic link, may still be there.
       const isDoubtful = report.incomplete.failure !== undefined;
-      if (isDoubtful && (await report.attempt(() => hasObjects(this.#context, day))) === undefined) continue;
+      if (isDoubtful && !(await report.attempt(() => DayListing.list(this.#context, day)))) continue;
       const file = { key: prefix + format.folderOf(day), sizeBytes: 0 };
       const note = 'all its earlier files are gone, and it now contains only other files';
       report.add({ kind: 'MISSING_DATA', day, file: this.#days.has(day) ? { ...file, note } : file });

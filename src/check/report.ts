@@ -47,7 +47,7 @@ const UNFINISHED_UPLOADS: Explanation = {
 function explainMissingData(facts: FindingFacts): Explanation {
   const { dayCount, circumstances } = facts;
   const days = counted(dayCount, 'day');
-  const remedy = `Stop the writer (all nodes of Parseable), restore the objects from old versions, a replica or a backup, and start it again: a running Parseable overwrites restored metadata. Do not delete the stream before that: its purge removes old versions too. If the loss is intended or final, run ${checkCommand(facts, '--acknowledge')}.`;
+  const remedy = `Stop the writer (all nodes of Parseable), restore the missing objects from old versions, a replica or a backup, and start it again: a running Parseable overwrites restored metadata. Do not overwrite an object that exists: older metadata would hide the rows that were sent since the loss. Then check again, because restored files may still be hidden. Do not delete the stream before the restore: its purge removes old versions too. If the loss is intended or final, run ${checkCommand(facts, '--acknowledge')}.`;
   if (circumstances.emptied !== undefined)
     return {
       effect: `The stream is empty. An earlier scan saw ${dayCount === 0 ? 'objects' : `data of ${days}`} in it.`,

@@ -41,7 +41,10 @@ export class Schemas {
     for (const { key, lastModifiedMs } of now.#empty) {
       // On a local disk a reader can see a file that is half written.
       if (lastModifiedMs < settledMs) fault(key, 'is empty');
-      else report.incomplete.add(`${JSON.stringify(key)} is empty, and may be changing`);
+      else
+        report.incomplete.add(
+          `${JSON.stringify(key)} is empty, and may be changing; if it stays empty, restore or delete it, or it crashes Parseable at its next start`,
+        );
     }
     if (hasSnapshot && now.#empty.length === 0 && isLost(now))
       fault(prefix + format.schema.key, now.#largestBytes < 0 ? 'is missing' : 'has no columns');

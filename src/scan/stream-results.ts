@@ -125,9 +125,12 @@ export class StreamResults implements StreamHook {
 }
 
 /** Earlier damage stays until a check has looked at the same place again. */
-function stillStands({ kind, days, dayCount, files }: CheckFinding, check: StreamCheck): boolean {
+function stillStands({ kind, days, dayCount, objects, files }: CheckFinding, check: StreamCheck): boolean {
   const again = check.findings.find((finding) => finding.kind === kind);
   if (again !== undefined && (isDamage(again) || check.failure === undefined)) return false;
+  // The check has failed elsewhere, but has found all of this damage again, and it is acknowledged.
+  if (again !== undefined && again.objects >= objects && days.every((day) => again.days.includes(day)))
+    return false;
   // A finding names only its oldest days, and a corrupt file has its day only in its key.
   const mayInclude = (day: string): boolean =>
     [...days, ...files.map(({ key }) => key)].some((text) => text.includes(day)) ||

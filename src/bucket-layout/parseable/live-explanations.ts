@@ -26,7 +26,7 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
     cause:
       'Something has deleted the folder .stream/: a lifecycle rule of the bucket, or a delete in Parseable that was interrupted or that an ingest node missed.',
     remedy:
-      'Do not delete the stream: its purge would destroy the files. Check the lifecycle rules. Restore .stream/ from old versions or from a backup, and restart the nodes.',
+      'Do not delete the stream: its purge would destroy the files. Check the lifecycle rules. Restore .stream/ from old versions or from a backup, and restart the nodes. Then check again, because an older snapshot does not list the newest days.',
   }),
   PATH_OUTSIDE_STREAM: ({ dayCount }) => ({
     effect: `Parseable looks for the files of ${count(dayCount, 'day')} in another folder. Queries return none of their rows, or the rows of another stream.`,
@@ -86,8 +86,9 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
     cause: 'A write was interrupted on a local disk, or another program has changed or deleted the file.',
     remedy: sentences(
       'Restore the file from an old version or from a backup.',
+      schema < objects && 'Then check again, because an older copy does not list the newest files.',
       schema > 0 &&
-        'Then restart the nodes. If you have no copy of a schema, delete the file if it is empty, restart the nodes, and send one event that has every column of the stream with its usual type.',
+        'Then restart the nodes. If you have no copy of a schema, delete the file if it is empty, restart the nodes, and send one event that has every column of the stream with its usual type. Do that even if this finding ends: any event brings back its own columns, and the check cannot see that others are missing. A stream with a static schema refuses the event: create a temporary stream with the same definition, copy its .stream/.schema, and restart the nodes.',
     ),
   }),
   OVERSIZED_METADATA: () => ({

@@ -63,6 +63,25 @@ describe('a stream that an earlier check saw', () => {
     ]);
   });
 
+  it('has not lost the files behind a symbolic link in a day', async () => {
+    const streams = new Streams();
+    const web = streams.create('web', DAYS);
+    const { memo } = await streams.checkOne(web);
+    const link = `web/date=${DAYS[1]}/hour=00`;
+    streams.bucket.remove(dataKey('web/', DAYS[1], 'first'));
+    streams.put(link, 1);
+    streams.bucket.around = (_, serve) => {
+      const answer = serve();
+      for (const item of (answer as { items?: { key: string }[] } | undefined)?.items ?? [])
+        if (item.key === link) Object.assign(item, { isLink: true });
+      return answer;
+    };
+    expect(await streams.checkOne(web, {}, memo)).toMatchObject({
+      findings: [],
+      incompleteReasons: [expect.stringContaining('symbolic link')],
+    });
+  });
+
   it.each(['own layout', 'prefix of Parseable'])(
     'of another writer with its %s may lose days, but not everything',
     async (layout) => {

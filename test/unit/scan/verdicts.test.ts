@@ -1,6 +1,7 @@
 /** Generated buckets with one planted loss and one failing request: every view must give the verdict that follows from them. */
 import { expect, it } from 'vitest';
 import { ANYONE } from '../../../src/access/roles.js';
+import { acknowledge } from '../../../src/check/acknowledged.js';
 import { CheckBudget } from '../../../src/check/budget.js';
 import { check } from '../../../src/check/check.js';
 import { IN_PROCESS_PARSER, type MetadataParser } from '../../../src/check/parse-file.js';
@@ -240,6 +241,36 @@ it('ends earlier damage when its day is sound again, also while a limit hides an
   expect([alarmKinds(leader), leader.scanner.keptStreams('INCOMPLETE')]).toMatchObject([
     [],
     [{ name: web.name }],
+  ]);
+});
+
+it('ends acknowledged damage, also while another day cannot be read', async () => {
+  const world = new ScanWorld();
+  const { web } = await plant(world, new Prng(1), 'hidden file');
+  const { bucket, clock, node } = world;
+  const leader = world.elect();
+  await world.scan(leader);
+  const { signal } = new AbortController();
+  const deps = {
+    store: bucket.as('operator'),
+    clock,
+    random: new Prng(1),
+    catalog: nodeCatalog(node, clock),
+    clusterId: node.cluster.clusterId,
+    budget: world.budget,
+  };
+  const request = { streams: [web], mayRead: () => true, listFiles: false, settleMs: HOUR_MS };
+  const acknowledgeAll = async () => {
+    for await (const item of check(deps, request, signal))
+      if (item.kind === 'stream') await acknowledge(deps, { ...item.result, by: undefined }, signal);
+  };
+  await clock.run(acknowledgeAll());
+  // A fresh manifest that cannot be parsed makes the check fail.
+  bucket.put(manifestKey('web/', dayAt(clock.wallMs()), 'pod', NODE_A), '{');
+  await world.scan(leader);
+  expect([alarmKinds(leader), leader.scanner.keptStreams('INCOMPLETE')]).toMatchObject([
+    [],
+    [{ name: 'web' }],
   ]);
 });
 
