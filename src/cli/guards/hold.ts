@@ -76,6 +76,10 @@ function warnOfBegunPurge(io: CliIo, stream: Stream): void {
     io.stderr(
       `warning: ${printable(qualifiedName(stream))} had passed the point of no return; ${MAY_BE_EMPTIED}\n`,
     );
+  if (stream.state === 'PURGING')
+    io.stderr(
+      'the stream cannot be undeleted, and a release resumes its purge: first copy what you need to another place\n',
+    );
   if (purge?.beginTimeMs === undefined) return;
   const gone = `${counted(purge.objectsDeleted, 'object')}, ${bytes(purge.bytesDeleted)}`;
   const get = printable(`sexton stream get ${qualifiedName(stream)} --incarnation ${incarnation}`);

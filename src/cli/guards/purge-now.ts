@@ -32,7 +32,7 @@ const BEGIN_POLL_MS = 100;
 const NEVER_FROM_MS = Date.UTC(9999, 0);
 
 const CAUTION = `Once a purge has begun, the stream cannot be undeleted.
-A standalone Parseable empties the folder of a stream that it knows within seconds, so a hold or a pause comes too late.
+A standalone Parseable empties the folder of a stream that it knows within seconds. A hold then saves only old versions, if the bucket keeps any.
 Other data, such as residue, stays until Sexton's own purge removes it, which can take minutes. --wait waits for that.
 Stop writers without a session first: the purge does not wait for their uploads. A sweep removes a few late uploads,
 and reports larger amounts. If a new stream has the same prefix by then, such objects become part of that stream.
