@@ -37,7 +37,7 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
   FILE_IN_NO_MANIFEST: (facts) => ({
     effect: `Queries omit the rows of ${count(facts.objects, 'file')}, without an error.${unlessListed(facts)}`,
     cause:
-      'An ingest node has missed a delete of the stream, and cannot record its uploads. Or a node has overwritten its manifest, usually after its hostname changed during the day. Or a node stopped in the middle of an upload.',
+      'An ingest node has missed a delete of the stream, and cannot record its uploads. Or a node has overwritten its manifest, usually after its hostname changed during the day. Or a node stopped in the middle of an upload, or the files were restored without their manifest.',
     remedy: `${recoverFiles(facts)} If the hostname has changed: ${FIX_HOSTNAME}`,
   }),
   MANIFEST_IN_NO_SNAPSHOT: (facts) => ({
