@@ -21,7 +21,7 @@ export class Contents {
   readonly layout = new Tally();
   /** Objects that no Parseable node writes. */
   readonly other = new Tally();
-  /** Written after `lateAfterMs`. */
+  /** Written after `lateAfterMs`. A delete marker is not a write. */
   readonly late = new Tally();
   /** Old versions and delete markers. */
   readonly old = new Tally();
@@ -58,7 +58,8 @@ export class Contents {
     this.everything.add(object, nodeId, contentMs);
     if (object.isLink) this.linkKey ??= object.key;
     if (!object.current) this.old.add(object);
-    if (object.lastModifiedMs > this.#lateAfterMs) this.late.add(object, nodeId, contentMs);
+    if (object.lastModifiedMs > this.#lateAfterMs && !object.isDeleteMarker)
+      this.late.add(object, nodeId, contentMs);
     if (part.kind === 'other' || part.kind === 'hidden') {
       this.other.add(object);
       if (part.kind === 'hidden' && this.hiddenKey === undefined) this.hiddenKey = object.key;

@@ -43,6 +43,7 @@ export interface Listed {
   readonly etag?: string | undefined;
   /** False for older versions and delete markers, which a plain listing does not contain. */
   readonly current: boolean;
+  readonly isDeleteMarker?: true;
   readonly isLink?: true;
 }
 
@@ -221,5 +222,6 @@ function listedOf(item: ObjectInfo | VersionInfo): Listed {
     lastModifiedMs,
     etag,
     current: isLatest && !isDeleteMarker,
+    ...(isDeleteMarker && { isDeleteMarker }),
   };
 }

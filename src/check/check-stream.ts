@@ -42,8 +42,10 @@ export async function checkStream(
     readAhead?.forget(stream.prefix),
   );
   const hasObjects = usage !== undefined && !isEmpty(usage);
-  if (usage !== undefined && !hasObjects && previous?.seen !== undefined)
-    reportEmptied(report, stream.prefix);
+  // An older marker belongs to an earlier stream with this prefix.
+  const hadObjects =
+    previous?.seen !== undefined || (comparison?.snapshotDeletedMs ?? 0) > stream.createTimeMs;
+  if (usage !== undefined && !hasObjects && hadObjects) reportEmptied(report, stream.prefix);
   const { damageIds } = report;
   const acknowledged =
     damageIds.length === 0 ? undefined : await report.attempt(() => readAcknowledged(lister, stream));

@@ -37,6 +37,8 @@ export class Comparison {
   policy: CheckMemo['retention'];
   days: Days | undefined;
   dangling: readonly DanglingEntry[] = [];
+  /** The time of the newest delete marker of a snapshot. 0: there is no such marker. */
+  snapshotDeletedMs = 0;
   /** Also set if another file than that of the policy is unusable. */
   #withPolicy: Snapshots | undefined;
   /** Undefined: no such folder was listed. */
@@ -110,8 +112,13 @@ export class Comparison {
     const { format, prefix, settledMs } = this.#context;
     for (const object of page) {
       if (this.#isAbandoned) return;
-      if (!object.current) continue;
+      if (!object.current && !object.isDeleteMarker) continue;
       const key = format.classify(object.key.slice(prefix.length));
+      if (object.isDeleteMarker) {
+        if (key.kind === 'snapshot')
+          this.snapshotDeletedMs = Math.max(this.snapshotDeletedMs, object.lastModifiedMs);
+        continue;
+      }
       this.#inventory.add(key, object);
       this.#schemas.hasSettledData ||= key.kind === 'data' && object.lastModifiedMs < settledMs;
       if (key.kind === 'schema') this.#schemas.add(object);

@@ -362,6 +362,15 @@ describe('objects of other programs', () => {
 });
 
 describe('versions', () => {
+  it('does not take a delete marker for a late object', async () => {
+    const world = new World(new Bucket({ versioning: 'enabled' }));
+    world.create('web', 'web/');
+    world.bucket.put(dataKey('web'), 50);
+    const { deleteTimeMs } = world.remove('web');
+    world.bucket.contents.delete({ key: dataKey('web') }, deleteTimeMs! + 60_000);
+    expect((await world.audit()).said).toEqual([]);
+  });
+
   it('counts every version and marker, and ignores an old version of stream.json', async () => {
     const world = new World(new Bucket({ versioning: 'enabled' }));
     for (const key of ['gone/.stream/.stream.json', dataKey('gone')]) {

@@ -97,6 +97,18 @@ describe('a stream that an earlier check saw', () => {
   );
 });
 
+describe('an emptied stream that no check saw', () => {
+  it('is damaged if a delete marker of its snapshot is newer than the stream', async () => {
+    const streams = new Streams('enabled');
+    const web = streams.create('web', DAYS);
+    removeAll(streams, 'web/');
+    const kinds = async (createTimeMs: number): Promise<string[]> =>
+      (await streams.checkOne({ ...web, createTimeMs })).findings.map(({ kind }) => kind);
+    expect(await kinds(NOW_MS - DAY_MS)).toEqual(['MISSING_DATA', 'OLD_VERSIONS']);
+    expect(await kinds(NOW_MS + 1)).toEqual(['OLD_VERSIONS']);
+  });
+});
+
 describe("a snapshot that is beyond the check's limits", () => {
   it('hides neither a lost day nor the retention of a held stream', async () => {
     const streams = new Streams();
