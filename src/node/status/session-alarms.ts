@@ -75,7 +75,7 @@ function overdueText(purge: OverduePurge): string {
 function abandonedText(endsInMs: number): string {
   const minutes = Math.max(1, Math.ceil(endsInMs / MINUTE_MS));
   return (
-    'an earlier run of that program ended or was cut off without closing its session, and its last writes may still arrive. ' +
+    'that program has left a session open, after a crash or a lost connection, and its last writes may still arrive. ' +
     `This wait ends by itself in about ${minutes} min`
   );
 }

@@ -251,7 +251,7 @@ function alarms(facts: AlarmFacts): AlarmView[] {
       undefined,
       `${clientsStillSending} purges wait because clients still send to deleted streams: stop the clients ` +
         `('sexton purge list' names the nodes), or discard what they send with 'sexton purge retry NAME --discard-new-writes'. ` +
-        'This alarm ends one upload deadline after the last event',
+        'This alarm ends one upload deadline after the last event. Several quick restarts of an ingest node can raise it too',
     );
   }
   for (const recreated of purge.rebornStreams) add('STREAM_REBORN', undefined, recreatedText(recreated));
