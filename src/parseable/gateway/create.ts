@@ -17,8 +17,8 @@ import {
   DEAD_NAMES_MAX,
   FIRST_CONTACT_MS,
   NAMES_WITH_WRITES_MAX,
+  checkListen,
   nodeIdOf,
-  parseListen,
   poolsOf,
   PROBES_AT_ONCE,
   sessionTimesOf,
@@ -65,7 +65,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
   const pools = poolsOf(settings, logger);
   const nodeId = nodeIdOf(settings);
   // An address that is not valid is refused now, and not after the wait for the catalog.
-  parseListen(settings.listen);
+  checkListen(settings);
   const clock = systemClock;
   const http = new HttpCaller({ clock, connectionsMax: PROBES_AT_ONCE, ca: settings.ca });
   // A check must not wait behind slow questions about callers.

@@ -4,6 +4,7 @@ import { invalidArgument } from '../../shared/errors.js';
 import { isHostPort } from '../../shared/host-port.js';
 import type { Logger } from '../../shared/logger.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
+import { parseNodeUrl } from '../node-address.js';
 import { UpstreamPool } from './upstreams.js';
 import type { SessionTimes } from '../session-keeper.js';
 
@@ -116,6 +117,25 @@ export function parseListen(listen: string): { readonly host: string; readonly p
     throw invalidArgument('--listen', 'is not host:port, for example 127.0.0.1:8080 or [::]:8080');
   const at = listen.lastIndexOf(':');
   return { host: listen.slice(0, at).replace(/^\[(.*)\]$/, '$1'), port: Number(listen.slice(at + 1)) };
+}
+
+/** Throws INVALID_ARGUMENT if the address is not valid, or if the gateway would forward requests to itself there. */
+export function checkListen({ listen, node, ingest, query }: GatewaySettings): void {
+  const { host, port } = parseListen(listen);
+  const loopback = ['127.0.0.1', 'localhost'];
+  const ownHosts = ['0.0.0.0', '::', ...loopback].includes(host) ? [host, ...loopback] : [host];
+  for (const text of [node, query, ...ingest].filter((each) => each !== undefined)) {
+    const url = new URL(parseNodeUrl(text, '--node'));
+    if (
+      Number(url.port || (url.protocol === 'https:' ? 443 : 80)) === port &&
+      ownHosts.includes(url.hostname.replace(/^\[(.*)\]$/, '$1'))
+    )
+      throw invalidArgument(
+        '--listen',
+        `is the address of the Parseable node ${url.origin}, so the gateway would forward requests to itself. ` +
+          "If Parseable has moved to another port, correct the node's address (P_ADDR for 'sexton parseable run')",
+      );
+  }
 }
 
 /** Two gateways must not share a session, and a gateway that restarts does not resume its old one. */

@@ -30,6 +30,11 @@ describe('sexton parseable gateway', () => {
       ['--node', '127.0.0.1:1', '--listen', 'here'],
       /--listen: is not host:port/,
     ],
+    [
+      'the address of a node',
+      ['--node', 'localhost:1', '--listen', '127.0.0.1:1'],
+      /--listen: .* would forward requests to itself/,
+    ],
     ['a limit that is not valid', ['--node', '127.0.0.1:1', '--max-requests', 'many'], /from 1 to 100000/],
     [
       'a rule that is not valid',
