@@ -102,6 +102,11 @@ export class Lister {
     return this.#lastKey;
   }
 
+  /** Undefined: the store is not a local directory. */
+  get directory(): string | undefined {
+    return this.#deps.store.directory;
+  }
+
   get versioned(): boolean {
     return mayHaveVersions(this.#deps.capabilities);
   }

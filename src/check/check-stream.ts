@@ -11,6 +11,7 @@ import type { CheckMemo, StreamCheck, StreamUsage } from './findings.js';
 import { reportEmptied } from './inventory.js';
 import type { CheckContext } from './metadata-reader.js';
 import { CHECK_LIMITS, type CheckDeps } from './options.js';
+import { otherDirectoryNotice } from './other-directory.js';
 import { IN_PROCESS_PARSER } from './parse-file.js';
 import { Reasons, Report } from './report.js';
 import { judgePolicy } from './retention.js';
@@ -57,6 +58,11 @@ export async function checkStream(
     oldestEntryDay: comparison?.snapshots?.oldestDay,
   };
   const findings = report.findings(format, facts, acknowledged);
+  // A stream has one finding of each kind, and only a complete check may replace earlier damage with this notice.
+  const mayNotice =
+    report.incomplete.first.length === 0 && !findings.some(({ kind }) => kind === 'PATH_OUTSIDE_STREAM');
+  if (mayNotice && format && comparison?.snapshots)
+    findings.push(...otherDirectoryNotice({ ...context, format }, comparison.snapshots));
   const isLossKnown = findings.some(({ kind, isAcknowledged }) => kind === 'MISSING_DATA' && isAcknowledged);
   if (isLossKnown && hasObjects && report.incomplete.failure === undefined) comparison?.forgetLosses();
   const seen = comparison?.seen ?? previous?.seen ?? (hasObjects ? {} : undefined);

@@ -1,4 +1,6 @@
 /** The snapshots of one stream: all their entries by day, and the retention policy. */
+import { posix } from 'node:path';
+import { unescape } from 'node:querystring';
 import type { Listed, Lister } from '../audit/lister.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { Day, NamedPath, Snapshot, SnapshotEntry } from '../bucket-layout/live-format.js';
@@ -55,6 +57,22 @@ export class Snapshots {
   /** Whether a path in a snapshot or a manifest leads into the stream. */
   isInside({ base }: NamedPath): boolean {
     return this.#isOwnBase(base);
+  }
+
+  /** For each snapshot whose paths begin with another directory than this one, the first such directory. */
+  otherDirectories(
+    directory: string,
+    { format, prefix }: Pick<CheckContext, 'format' | 'prefix'>,
+  ): Map<SnapshotFile, string> {
+    const own = format.baseOf(prefix);
+    const here = format.baseOf(posix.join(directory, prefix));
+    const others = new Map<SnapshotFile, string>();
+    for (const entry of [...this.#byDay.values()].flat()) {
+      const base = posix.join('/', entry.base);
+      if (entry.base !== own && base !== here && this.isInside(entry) && !others.has(entry.snapshot))
+        others.set(entry.snapshot, unescape(base.slice(0, -own.length - 1)));
+    }
+    return others;
   }
 
   get days(): Iterable<Day> {

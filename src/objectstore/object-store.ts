@@ -162,6 +162,8 @@ export interface RetainedCopies {
 export interface ObjectStore {
   /** For display: kind, bucket or path, endpoint. Never contains a credential. */
   readonly description: string;
+  /** The absolute path of a local store. Symbolic links in it are not resolved. */
+  readonly directory?: string | undefined;
   /**
    * Finds out what the store supports, with scratch keys below `.sexton/probe/`, which it removes again.
    * Throws ObjectStoreError that names the problem: unreachable, no such bucket, access denied.
@@ -221,7 +223,14 @@ export type ReadCapabilities = Pick<
 /** The part of the port that audits, checks and scans use. Every store has it; `openReadOnlyStore` returns nothing more. */
 export interface ObjectReader extends Pick<
   ObjectStore,
-  'description' | 'listObjects' | 'listVersions' | 'listUploads' | 'getObject' | 'isHiddenByObject' | 'close'
+  | 'description'
+  | 'directory'
+  | 'listObjects'
+  | 'listVersions'
+  | 'listUploads'
+  | 'getObject'
+  | 'isHiddenByObject'
+  | 'close'
 > {
   probe(call: CallOptions): Promise<ReadCapabilities>;
 }

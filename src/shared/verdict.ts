@@ -51,3 +51,14 @@ export function isKept({ state, hold }: { readonly state: string; readonly hold?
 
 /** The end of the note of a top-level folder without metadata, in the directory of a `local-store`. */
 export const STRAY_NOTE = 'Parseable cannot start or list its streams while this folder is here';
+
+/** The notice that the paths of a stream on a local disk name another directory than the one that Sexton reads. */
+export function isOtherDirectory({
+  kind,
+  severity,
+}: {
+  readonly kind: string;
+  readonly severity: string;
+}): boolean {
+  return kind === 'PATH_OUTSIDE_STREAM' && severity === 'NOTICE';
+}

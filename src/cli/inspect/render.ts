@@ -2,7 +2,7 @@
 import type { InspectedPrefix, Inspection, InspectionProgress } from '../../inspect/inspection.js';
 import { printable, quoted } from '../../shared/text.js';
 import { DAY_MS } from '../../shared/time-units.js';
-import { STRAY_NOTE } from '../../shared/verdict.js';
+import { isOtherDirectory, STRAY_NOTE } from '../../shared/verdict.js';
 import { findingText } from '../check/render.js';
 import { formatDuration } from '../duration.js';
 import type { CsvCell } from '../terminal/csv.js';
@@ -111,11 +111,14 @@ function verdictText({ verdict, prefixes, totals, incompleteReasons }: Inspectio
   const unchecked = rows(({ kind, checked }) => kind === 'LIVE' && !checked);
   const partly = rows(({ checked, leftOut }) => checked && leftOut !== '');
   const strays = rows(({ note }) => note.endsWith(STRAY_NOTE));
+  const elsewhere = rows(({ findings }) => findings.some(isOtherDirectory));
   const parts = [
     strays > 0 && `Parseable cannot start until you move out ${counted(strays, 'folder')} without metadata`,
     totals.damagedStreams > 0 ? counted(totals.damagedStreams, 'damaged stream') : 'no damage found',
     unchecked > 0 && `${counted(unchecked, 'live stream')} not checked`,
     partly > 0 && `${counted(partly, 'stream')} not fully compared`,
+    elsewhere > 0 &&
+      `the paths of ${counted(elsewhere, 'stream')} name another directory, so queries may omit rows`,
     residue > 0 &&
       `${bytes(totals.residue.byteCount)} in ${counted(residue, 'stream')} without metadata, probably deleted`,
     unclear > 0 && `${counted(unclear, 'prefix', 'prefixes')} that may be residue or still in use`,

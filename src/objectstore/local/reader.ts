@@ -35,12 +35,12 @@ type ReadOnlyFiles = Pick<LocalFiles, 'root' | 'read' | 'checkDirectory' | 'chec
 
 export class LocalReader implements ObjectReader {
   readonly description: string;
-  readonly #directory: string;
+  readonly directory: string;
   #files: ReadOnlyFiles | undefined;
 
   constructor(directory: string) {
-    this.#directory = resolve(directory);
-    this.description = `local directory ${this.#directory}`;
+    this.directory = resolve(directory);
+    this.description = `local directory ${this.directory}`;
   }
 
   async probe(call: CallOptions): Promise<ReadCapabilities> {
@@ -87,7 +87,7 @@ export class LocalReader implements ObjectReader {
 
   async #open(): Promise<ReadOnlyFiles> {
     try {
-      return await LocalFiles.at(this.#directory, { durable: false, mayMove: () => false });
+      return await LocalFiles.at(this.directory, { durable: false, mayMove: () => false });
     } catch (error) {
       if (!isAbsent(error)) throw error;
       throw new ObjectStoreError('NO_SUCH_BUCKET', undefined, 'the directory does not exist', {

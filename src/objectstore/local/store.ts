@@ -69,6 +69,7 @@ const KEPT_WALKS = 4;
 
 export class LocalStore implements ObjectStore {
   readonly description: string;
+  readonly directory: string;
   readonly #root: LocalRoot;
   readonly #clock: Clock;
   readonly #machineClock: Clock | undefined;
@@ -83,6 +84,7 @@ export class LocalStore implements ObjectStore {
     this.#clock = clock;
     this.#machineClock = options.machineClock;
     this.#mountTable = options.mountTable ?? readMountTable;
+    this.directory = directory;
     this.description = `local directory ${directory}`;
   }
 

@@ -1,5 +1,6 @@
 /** Metrics of the regular scan. Only the leader has its results; on other nodes and before the first scan they are NaN. */
 import { SEVERITIES } from '../../bucket-layout/live-format.js';
+import { isOtherDirectory } from '../../shared/verdict.js';
 import type { MetricSet } from '../../metrics/metric-set.js';
 import type { ScanMetrics } from '../../scan/options.js';
 import type { Scanner } from '../../scan/scanner.js';
@@ -46,7 +47,9 @@ export function scanMetrics(metrics: MetricSet, current: () => Scanner | undefin
     ({ damaged }) =>
       DAMAGE_KINDS.map((kind) => [
         kind.toLowerCase(),
-        damaged?.filter(({ findings }) => findings.some((each) => each.kind === kind)).length,
+        damaged?.filter(({ findings }) =>
+          findings.some((each) => each.kind === kind && !isOtherDirectory(each)),
+        ).length,
       ]),
   );
   now.gaugeBy(

@@ -302,6 +302,20 @@ describe('the command', () => {
     expect((await run(['inspect', root])).stdout).toContain(verdict);
   });
 
+  it('gives a notice if the paths name another directory, even if a link leads from there', async () => {
+    const root = directoryWith({ ...DEPLOYMENT, ...stream('web/') });
+    const old = join(directoryWith({}), 'früher');
+    symlinkSync(root, old);
+    for (const [key, body] of Object.entries(stream('web/')))
+      writeFileSync(join(root, key), body.replaceAll('"web/', `"${old.slice(1)}/web/`));
+    const { status, stdout } = await run(['inspect', root]);
+    expect(status).toBe(0);
+    expect(stdout).toContain('NOTICE in web: PATH_OUTSIDE_STREAM');
+    expect(stdout).toContain(`Sexton reads ${root},`);
+    expect(stdout).toContain(`(names ${old})`);
+    expect((await inspectAt(old)).prefixes).toMatchObject([{ name: 'web', verdict: 'OK' }]);
+  });
+
   it('names what it has not checked', async () => {
     const { stdout } = await run([
       'inspect',
