@@ -143,14 +143,14 @@ function since(pause: Pause | undefined): string {
 function delayOf({ stream: { purge }, waitingNodeIds, silentNodeIds, takenUp }: Purge): string {
   if (purge === undefined) return '';
   if (purge.awaitsApproval === true) return "waits for an admin's approval";
-  if (purge.waitingSessions > 0) {
-    const silent = new Set(silentNodeIds);
-    return `waits for ${waitingNodeIds.map((id) => (silent.has(id) ? `${id} (silent)` : id)).join(', ')}`;
-  }
-  if (takenUp.length > 0) {
-    const nodes = takenUp.map(({ nodeId, lastSeenTimeMs }) => `${nodeId} at ${time(lastSeenTimeMs)}`);
-    return `clients still send, last seen on ${nodes.join(', ')}`;
-  }
+  const silent = new Set(silentNodeIds);
+  const awaited = waitingNodeIds.map((id) => (silent.has(id) ? `${id} (silent)` : id));
+  const sentTo = takenUp.map(({ nodeId, lastSeenTimeMs }) => `${nodeId} at ${time(lastSeenTimeMs)}`);
+  const waits = [
+    purge.waitingSessions > 0 && `waits for ${awaited.join(', ')}`,
+    sentTo.length > 0 && `clients still send, last seen on ${sentTo.join(', ')}`,
+  ].filter((part) => part !== false);
+  if (waits.length > 0) return waits.join('; ');
   return [purge.blockedReason ?? '', purge.lastError].filter((part) => part !== '').join(': ');
 }
 

@@ -163,14 +163,11 @@ export class SessionBarrier {
     return this.#waiting.size;
   }
 
-  /** The number of {@link waitingPurges} that wait only because nodes have loaded the stream again. */
+  /** The number of {@link waitingPurges} whose streams still get events, whatever else they wait for. */
   get stillSentTo(): number {
     let count = 0;
-    for (const [incarnation, waiting] of this.#waiting) {
-      const naming = this.#naming(incarnation, waiting);
-      const isSentTo = naming.length > 0 && naming.every(({ isUndrained }) => isUndrained !== true);
-      if (isSentTo && this.#isDrained(waiting)) count += 1;
-    }
+    for (const [incarnation, waiting] of this.#waiting)
+      if (this.#naming(incarnation, waiting).some(({ isUndrained }) => isUndrained !== true)) count += 1;
     return count;
   }
 

@@ -145,14 +145,14 @@ function reasonOf(row, nowMs) {
   if (row.pause !== null) return pauseText('Paused', row.pause, nowMs);
   if (row.awaitsApproval) return 'Waits for the approval of an admin';
   if (phase === 'WAITING') return ['begins ', next];
+  if (takenUp.length > 0) {
+    const seen = takenUp.map(({ id, lastSeenTimeMs }) => `${id} at ${clockTime(lastSeenTimeMs)}`).join(', ');
+    return `Clients still send to it, last seen on ${seen}`;
+  }
   if (waitingSessions > 0) {
     const names = nodes.map(({ id, isSilent }) => (isSilent ? `${id} (silent)` : id)).join(', ');
     const more = waitingSessions > nodes.length ? ` and ${count(waitingSessions - nodes.length)} more` : '';
     return `Waits until these nodes have no upload in flight: ${names}${more}`;
-  }
-  if (takenUp.length > 0) {
-    const seen = takenUp.map(({ id, lastSeenTimeMs }) => `${id} at ${clockTime(lastSeenTimeMs)}`).join(', ');
-    return `Clients still send to it, last seen on ${seen}`;
   }
   if (phase === 'HELD') return 'Waits until purges can run again';
   if (phase === 'QUEUED') return 'Waits for its turn';

@@ -83,7 +83,7 @@ describe('purge', () => {
     }));
     const { stdout } = await ask([node], ['purge', 'list', '--phase=draining']);
     expect(node.requests('ListPurges')[0]).toMatchObject({ phases: ['PURGE_PHASE_DRAINING'] });
-    expect(stdout).toMatch(/^a .* waits for ingest-1, ingest-3 \(silent\)$/m);
+    expect(stdout).toMatch(/^a .* waits for ingest-1, ingest-3 \(silent\); clients still send, /m);
     expect(stdout).toMatch(
       /^b .* clients still send, last seen on ingest-1 at 2026-01-01T00:01:00Z, ingest-2 at 2026-01-01T00:00:00Z$/m,
     );

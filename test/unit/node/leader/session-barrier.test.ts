@@ -184,13 +184,13 @@ describe('a stream that a node has taken up again', () => {
     expect(barrier.readyToBegin(stream(1, 50))).toBe(false);
   });
 
-  it('counts as still sent to when nothing else holds it up', () => {
+  it('counts as still sent to whatever else holds it up', () => {
     const barrier = covered();
     barrier.set(session(10, 'a'), 40, [named(1), named(2)]);
     barrier.readyToBegin(stream(1, 30));
     barrier.readyToBegin(stream(2, 50));
     barrier.readyToBegin(stream(3, 60));
-    expect([barrier.waitingPurges, barrier.stillSentTo]).toEqual([3, 1]);
+    expect([barrier.waitingPurges, barrier.stillSentTo]).toEqual([3, 2]);
     barrier.set(session(10, 'a'), 55, [named(1), named(2)]);
     expect(barrier.stillSentTo).toBe(2);
     barrier.streamChanged(stream(1, 30, true));
