@@ -142,7 +142,7 @@ function nextForCase({ command }: CliIo, { reason, rawMessage, metadata }: Sexto
     reason === 'PURGE_STARTED' &&
     !rawMessage.includes('PURGED')
   )
-    return `sexton stream hold ${shellWord(stream)} --reason 'deleted by mistake'`;
+    return `sexton stream hold ${shellWord(stream)} --reason recovery`;
   if (reason === 'OUTCOME_UNKNOWN' && command?.name() === 'adopt') return STREAMS;
   if (reason === 'STORAGE_NOT_READY' && command?.name() === 'inspect') return 'sexton inspect --help';
   // A caller with limits may audit only its own folders.

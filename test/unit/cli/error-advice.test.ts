@@ -67,7 +67,7 @@ it.each([
   [
     'stream undelete web',
     new SextonError('PURGE_STARTED', "stream 'web' is being purged"),
-    "stream hold web --reason 'deleted by mistake'",
+    'stream hold web --reason recovery',
   ],
   ['stream undelete web', new SextonError('PURGE_STARTED', "stream 'web' is PURGED"), 'purge list'],
   ['adopt web --as deleted', unknown, 'stream list --all'],

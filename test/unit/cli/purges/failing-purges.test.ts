@@ -22,7 +22,7 @@ it.each([
 });
 
 it('a purge that is held with all others shows why', () => {
-  const purge = { stream: stream('DELETED', { phase: 'HELD' }), takenUp: [] };
+  const purge = { stream: stream('DELETED', { phase: 'HELD' }), waitingNodeIds: [], takenUp: [] };
   expect(purgeRow(purge as never, 0, 'storage: InternalError').at(-1)).toBe('storage: InternalError');
 });
 

@@ -90,6 +90,7 @@ it('--wait shows the progress of the purge, and ends with it, with an undelete o
   const purge = {
     stream: { ...stream, purge: { phase: 'RUNNING', objectsDeleted: 1_200 } },
     estimate,
+    waitingNodeIds: [],
     takenUp: [],
   };
   const wait = async (states: Stream['state'][], limitMs = 60_000): Promise<string> => {
