@@ -21,7 +21,7 @@ export class Contents {
   readonly layout = new Tally();
   /** Objects that no Parseable node writes. */
   readonly other = new Tally();
-  /** Written after `lateAfterMs`. A delete marker is not a write. */
+  /** Written after `lateAfterMs`. Delete markers do not count, nor does metadata, which a node rewrites at every start. */
   readonly late = new Tally();
   /** Old versions and delete markers. */
   readonly old = new Tally();
@@ -58,7 +58,8 @@ export class Contents {
     this.everything.add(object, nodeId, contentMs);
     if (object.isLink) this.linkKey ??= object.key;
     if (!object.current) this.old.add(object);
-    if (object.lastModifiedMs > this.#lateAfterMs && !object.isDeleteMarker)
+    const isMetadata = part.kind === 'metadata' || part.kind === 'streamJson';
+    if (object.lastModifiedMs > this.#lateAfterMs && !object.isDeleteMarker && !isMetadata)
       this.late.add(object, nodeId, contentMs);
     if (part.kind === 'other' || part.kind === 'hidden') {
       this.other.add(object);

@@ -46,8 +46,11 @@ async function run(io: CliIo, flags: AuditFlags, client: SextonClient): Promise<
   const state = flags.resume === undefined ? undefined : new AuditState(flags.resume, settings);
   const resumeToken = await state?.load();
   const printer = new Printer(io, flags, new AuditProgressLine(io, client, flags.prefix));
-  const onDisconnect = (error: Error, endpoint: string): void =>
-    printer.remark(`${endpoint}: ${error.message}; continuing with another node`);
+  let hasBegun = false;
+  // Like other commands, the audit says nothing about endpoints that it tries in vain before one answers.
+  const onDisconnect = (error: Error, endpoint: string): void => {
+    if (hasBegun) printer.remark(`${endpoint}: ${error.message}; continuing with another node`);
+  };
   if (resumeToken !== undefined) printer.remark(`resuming the audit from ${String(flags.resume)}`);
   let reached = '';
   let status: number = EXIT_STATUS.ERROR;
@@ -56,6 +59,7 @@ async function run(io: CliIo, flags: AuditFlags, client: SextonClient): Promise<
       { ...settings, resumeToken: resumeToken ?? '' },
       { onDisconnect },
     )) {
+      hasBegun = true;
       if (item.kind !== 'progress') printer.json(item);
       if (item.kind === 'header') printer.text(headerText(item));
       if (item.kind === 'finding') printer.finding(item);

@@ -216,7 +216,7 @@ function answerText(stream: Stream, waitsFor: readonly string[]): string {
 function nameText({ prefix, incarnation, reusableAfterMs }: Stream): string {
   if (prefix.endsWith(`/${incarnation}/`)) return 'now: a new stream gets another prefix';
   if (reusableAfterMs === undefined)
-    return "with this prefix, not before the purge has ended, and on some stores never; after the purge, 'sexton stream get NAME' shows the time";
+    return "with this prefix, not before the purge has ended; 'sexton stream get NAME' then shows whether and when";
   return reusableAfterMs < NEVER_FROM_MS
     ? `with this prefix, at ${time(reusableAfterMs)}`
     : 'only with another prefix: this store cannot stop late deletes';

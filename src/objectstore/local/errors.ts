@@ -62,5 +62,7 @@ function remedyFor(error: unknown, kind: StoreErrorKind): string | undefined {
   if (errnoOf(error) === 'EROFS') return volumeAdvice(error);
   if (errnoOf(error) === 'EXDEV')
     return 'the folder is on another file system or subvolume than the store: remove its files yourself';
-  return kind === 'ACCESS_DENIED' ? "allow Sexton's user to read and write the directory" : undefined;
+  return kind === 'ACCESS_DENIED'
+    ? "run Sexton as the owner of the directory, or allow Sexton's user to read and write it"
+    : undefined;
 }

@@ -179,7 +179,7 @@ export class BucketOwnership {
   #obstacleOf(marker: Marker): string | undefined {
     const { clusterId } = this.#deps;
     const remedy =
-      `If that cluster no longer exists, start every node of this one with --take-over-bucket-from NAME; ` +
+      `If that cluster no longer exists, start every node of this one with --take-over-bucket-from NAME (for 'parseable run': SEXTON_TAKE_OVER_BUCKET_FROM=NAME); ` +
       `otherwise give this cluster its own bucket`;
     switch (marker.kind) {
       case 'owned':
@@ -214,7 +214,7 @@ export class BucketOwnership {
     return (
       `${store.description} ${found}, but the bucket that this cluster has marked has the id ${JSON.stringify(expected)}: ` +
       'nothing is purged. Check that its volume is mounted, and that --object-store names the right bucket and endpoint. ' +
-      `If that bucket no longer exists, or its marker was deleted, start every node with --bucket-replaces ${expected}`
+      `If that bucket no longer exists, or its marker was deleted, start every node with --bucket-replaces ${expected} (for 'parseable run': SEXTON_BUCKET_REPLACES=${expected})`
     );
   }
 }
