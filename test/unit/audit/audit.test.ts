@@ -371,6 +371,16 @@ describe('versions', () => {
     expect((await world.audit()).said).toEqual([]);
   });
 
+  it('does not take metadata that a restart has rewritten for a late object', async () => {
+    const world = new World(new Bucket({ versioning: 'enabled' }));
+    world.create('web', 'web/');
+    const lateMs = world.remove('web').deleteTimeMs! + 60_000;
+    world.bucket.put('web/.stream/.schema', 50, lateMs);
+    expect((await world.audit()).said).toEqual([]);
+    world.bucket.put(dataKey('web'), 50, lateMs);
+    expect((await world.audit()).findings).toMatchObject([{ kind: 'LATE_OBJECTS', objects: 1 }]);
+  });
+
   it('counts every version and marker, and ignores an old version of stream.json', async () => {
     const world = new World(new Bucket({ versioning: 'enabled' }));
     for (const key of ['gone/.stream/.stream.json', dataKey('gone')]) {
