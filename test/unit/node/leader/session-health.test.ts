@@ -119,7 +119,9 @@ describe('alarms', () => {
     await world.clock.advance(59_000);
     expect(overdue()).toEqual([]);
     await world.clock.advance(1_000);
-    expect(overdue()).toEqual([expect.stringMatching(/1 min for gateway a: that program has left .* about 7 min$/)]);
+    expect(overdue()).toEqual([
+      expect.stringMatching(/1 min for gateway a: that program has left .* about 7 min$/),
+    ]);
     await world.clock.advance(120_000);
     expect(overdue()).toEqual([expect.stringMatching(/3 min for gateway a: .* about 5 min$/)]);
   });
