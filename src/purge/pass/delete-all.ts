@@ -8,7 +8,7 @@
 import { ObjectStoreError } from '../../objectstore/object-store.js';
 import { allInOrder } from '../../shared/all-in-order.js';
 import { abortUploads } from './abort-uploads.js';
-import { deletePart } from './delete-part.js';
+import { deletePart, type DeletePartOptions } from './delete-part.js';
 import { PurgeFailure } from '../failure.js';
 import { assertNotHidden } from './hidden-prefix.js';
 import { firstObjectLeft, firstVersionLeft, type ListingKind } from './listing.js';
@@ -36,10 +36,9 @@ export async function deleteAll(deletion: PrefixDeletion): Promise<void> {
     let { kept } = ofData;
     if (kept === undefined) {
       deletion.step = 'metadata'; // Metadata goes last (P7): a listing has just shown no data.
-      const metadata: ListingPlan = { part: 'metadata', ...kind, inRanges: false };
       // After a proof has found something, responses are not trusted any more: the listing may have been cut short.
       const options = isFirst ? { trustAnswers: true, listed: ofData.others } : { trustAnswers: false };
-      ({ kept } = await deletePart(deletion, metadata, options));
+      kept = await deleteMetadata(deletion, kind, options);
     }
     if (kept !== undefined && kind.asNullVersions === true) kept = unlistedFailure(kept);
     await abortBeside(kept, deletion);
@@ -58,6 +57,22 @@ export async function deleteAll(deletion: PrefixDeletion): Promise<void> {
       );
     }
   }
+}
+
+/**
+ * Returns why keys remain, if any do. Delete markers go after the versions that they hide. If one of those is locked, Parseable would
+ * otherwise find the stream again at its next start, and write new locked versions.
+ */
+async function deleteMetadata(
+  deletion: PrefixDeletion,
+  kind: ListingKind,
+  options: DeletePartOptions,
+): Promise<PurgeFailure | undefined> {
+  const plan: ListingPlan = { part: 'metadata', ...kind, inRanges: false };
+  const mayHaveMarkers = options.listed?.some(({ isDeleteMarker }) => isDeleteMarker) ?? kind.versions;
+  if (!mayHaveMarkers) return (await deletePart(deletion, plan, options)).kept;
+  const { kept } = await deletePart(deletion, { ...plan, keepsDeleteMarkers: true }, { trustAnswers: false });
+  return kept ?? (await deletePart(deletion, plan, { trustAnswers: options.trustAnswers })).kept;
 }
 
 function unlistedFailure(kept: PurgeFailure): PurgeFailure {

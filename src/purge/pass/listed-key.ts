@@ -13,6 +13,7 @@ export interface ListedKey {
    * gets a new identity.
    */
   readonly identity: number;
+  readonly isDeleteMarker?: true;
 }
 
 /** `metadata`: the objects that show Parseable that the stream exists, and the folder markers above them. Deleted last (P7). */

@@ -73,7 +73,8 @@ function listedObject(
 function listedVersion(version: VersionInfo): ListedKey {
   const { key, versionId, isDeleteMarker, sizeBytes, lastModifiedMs: writtenMs } = version;
   const identity = hashOf(`${key}\n${writtenMs}\n${versionId}`);
-  return { target: { key, versionId }, sizeBytes: isDeleteMarker ? 0 : sizeBytes, writtenMs, identity };
+  const listed = { target: { key, versionId }, sizeBytes, writtenMs, identity };
+  return isDeleteMarker ? { ...listed, sizeBytes: 0, isDeleteMarker } : listed;
 }
 
 /**

@@ -22,6 +22,7 @@ import type { PrefixDeletion } from './prefix-deletion.js';
 
 export interface ListingPlan extends ListingKind {
   readonly part: Part;
+  readonly keepsDeleteMarkers?: true;
   /** Lists ranges in parallel, and skips the metadata folder if it is long. A listing of the whole prefix must follow. */
   readonly inRanges: boolean;
 }
@@ -162,8 +163,10 @@ export class PassListing {
   }
 
   #keep(found: readonly ListedKey[]): void {
-    const { part } = this.#plan;
-    const wanted = found.filter((listed) => this.#partOf(listed) === part);
+    const { part, keepsDeleteMarkers } = this.#plan;
+    const wanted = found.filter(
+      (listed) => this.#partOf(listed) === part && !(keepsDeleteMarkers && listed.isDeleteMarker),
+    );
     if (wanted.length > 0) this.#ready.push(wanted);
     if (wanted.length === found.length || this.#others.length > PAGE_KEYS_MAX) return;
     this.#others.push(...found.filter((listed) => this.#partOf(listed) !== part));

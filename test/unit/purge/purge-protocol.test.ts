@@ -380,6 +380,24 @@ describe('P7: data first', () => {
     await world.assertClean();
   });
 
+  it('keeps the delete markers of metadata as long as the versions behind them are locked', async () => {
+    const world = new PurgeWorld({ versioning: 'enabled' });
+    const stream = world.stream('app', 3);
+    world.catalog.markDeleted('app');
+    const call = { signal: new AbortController().signal };
+    const { items } = await world.store.listVersions({ prefix: `${stream.prefix}.stream/` }, call);
+    const locked = new Set(items.map(({ versionId }) => versionId));
+    for (const key of world.store.keys(stream.prefix)) world.store.remove(key);
+    world.store.onKey = ({ versionId }) =>
+      locked.has(versionId!) ? { kind: 'failed', error: storeError('OBJECT_LOCKED') } : undefined;
+    world.lead();
+    await world.untilPhase(stream, 'BLOCKED');
+    expect(world.store.keys(stream.prefix)).toEqual([]);
+    world.store.onKey = () => undefined;
+    await world.until(stream, 'PURGED');
+    await world.assertClean();
+  });
+
   it('blocks on a listing that shows keys of other streams, and deletes none of them', async () => {
     const world = new PurgeWorld();
     const stream = world.stream('app', 10);
