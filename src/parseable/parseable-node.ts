@@ -109,7 +109,8 @@ const EXCERPT_CHARS_MAX = 160;
 /** A standalone node keeps a stream in memory as long as its own delete fails, and loads only streams with metadata when it starts. */
 const CANNOT_DELETE_ADVICE =
   'Parseable cannot delete a stream whose folder is gone, or that has a locked object or a snapshot. ' +
-  'Restart Parseable: it then forgets a stream that has lost its metadata, and the purge continues';
+  'Restart Parseable: it then forgets a stream that has lost its metadata, and the purge continues. ' +
+  "If the error remains, the metadata itself is protected: remove the snapshots and locks in the stream's folder .stream/";
 
 export class ParseableNode {
   readonly url: string;
