@@ -25,6 +25,7 @@ import { Journal } from '../journal/journal.js';
 import { scanJournal, type ScannedJournal } from '../journal/scan.js';
 import type { KeyValueStore, Operation } from '../key-value-store.js';
 import { ACTIVE_GENERATION_KEY, appliedKey, DIRECTORY_KEY, HARD_STATE_KEY, JOURNAL_KEY } from '../keys.js';
+import { lockDirectory } from '../level-store.js';
 import { CHAIN_ORIGIN } from '../log/chain.js';
 import {
   encodeApplied,
@@ -41,6 +42,7 @@ import { MARK_FILE, readMark } from './mark-file.js';
 import { DATABASE, recover, type RecoveryInput } from './recovery.js';
 import type { NodeStorageOptions, OpenedDatabase, StorageEnvironment } from './storage-environment.js';
 
+const CREATION_LOCK = 'creating.lock';
 const BEFORE_THE_LOG: LogIndex = 0;
 /** System calls that write, as Node names them in an error. */
 const WRITING_SYSCALLS: ReadonlySet<string> = new Set([
@@ -59,7 +61,20 @@ const WRITING_SYSCALLS: ReadonlySet<string> = new Set([
  * DISK_SET_BACK, PROGRAM_TOO_OLD.
  */
 export async function openNodeStorage(options: NodeStorageOptions): Promise<DurableNodeStorage> {
-  return openNodeStorageIn(await localEnvironment(options), options);
+  const environment = await localEnvironment(options);
+  try {
+    if ((await readIdentity(environment.files, options))?.state === 'ready')
+      return await open(environment, options);
+    // Until the database exists, its lock cannot keep out a second process, which would replace the files of the first.
+    const unlock = await lockDirectory(options.directory, CREATION_LOCK);
+    try {
+      return await open(environment, options);
+    } finally {
+      await unlock();
+    }
+  } catch (error) {
+    throw asFatal(error, options);
+  }
 }
 
 /** Converts an error of the file system or of LevelDB into a FatalError. */

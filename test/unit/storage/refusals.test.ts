@@ -57,6 +57,17 @@ describe('a directory that cannot be used', () => {
     await append(storage, commands(11, 10, 1));
   });
 
+  test('is being created by another node', async () => {
+    const results = await Promise.allSettled([node.open(), node.open()]);
+    expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([
+      { reason: { kind: 'DATA_DIRECTORY_LOCKED' } },
+    ]);
+    const [storage] = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+    await append(storage!, commands(1, 10, 1));
+    await storage!.close();
+    await append(await node.open(), commands(11, 10, 1));
+  });
+
   test('is in use by another node, and looks damaged because of it', async () => {
     const storage = await node.open();
     await append(storage, commands(1, 10, 1));
