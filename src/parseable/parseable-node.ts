@@ -104,7 +104,7 @@ const KIND_OF_MODE: ReadonlyMap<string, NodeKind> = new Map([
 /** Answers to /about and to deletes are short. A list of nodes has a few hundred bytes per node. */
 const ANSWER_BYTES_MAX = 64 * 1024;
 const LIST_BYTES_MAX = 4 * 1024 * 1024;
-const EXCERPT_CHARS_MAX = 160;
+const EXCERPT_CHARS_MAX = 500;
 
 /** A standalone node keeps a stream in memory as long as its own delete fails, and loads only streams with metadata when it starts. */
 const CANNOT_DELETE_ADVICE =

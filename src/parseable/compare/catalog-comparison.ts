@@ -170,7 +170,8 @@ export class CatalogComparison {
         if (!(error instanceof NodeProblem)) throw error;
         const whose = tenant === '' ? '' : ` of the tenant ${tenant}`;
         diff.notListed(tenant, `the streams${whose} cannot be listed: ${lister.url} ${error.message}`);
-        if (lister.servesTenant(tenant)) failure = `${lister.url}: ${error.message}. ${NOT_LISTED_EFFECT}`;
+        if (lister.servesTenant(tenant))
+          failure = `${lister.url}, the ${lister.kind} node: ${error.message}. ${NOT_LISTED_EFFECT}`;
       }
     }
     diff.endComparison();

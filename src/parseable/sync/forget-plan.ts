@@ -174,15 +174,14 @@ export class ForgetPlan {
 
   /**
    * The node need not forget the prefix any more: it has a living owner. With `incarnation`: only that incarnation is
-   * released. With `kind`: only a request for that reason is released.
+   * released.
    */
-  release(prefix: string, incarnation?: number, kind?: Requirement['kind']): void {
+  release(prefix: string, incarnation?: number): void {
     const isMeant = (each: number): boolean => incarnation === undefined || each === incarnation;
     const drained = this.#drained.get(prefix);
     if (drained !== undefined && isMeant(drained)) this.#drained.delete(prefix);
     const task = this.#tasks.get(prefix);
-    if (task === undefined || !isMeant(task.tombstone.incarnation)) return;
-    if (kind === undefined || task.kind === kind) this.#remove(task);
+    if (task !== undefined && isMeant(task.tombstone.incarnation)) this.#remove(task);
   }
 
   /** A complete listing begins. Streams that it does not contain are removed when it ends. */
@@ -350,6 +349,15 @@ export class ForgetPlan {
   /** The streams whose window was missed since the last call. */
   takeMissed(): readonly Tombstone[] {
     return this.#closedWindows.splice(0);
+  }
+
+  /** Why the node cannot be made to forget a PURGED stream. No purge waits for it, so the report does not name it. */
+  get staleProblem(): string | undefined {
+    const task = [...this.#failing].find(({ kind }) => kind === 'stale');
+    return (
+      task &&
+      `still has the purged stream ${task.tombstone.name} in memory, and cannot store its events properly: ${task.problem}`
+    );
   }
 
   /** At least one stream has failed since its last answer. */

@@ -92,8 +92,8 @@ export class NodeWorker {
   }
 
   /** See {@link ForgetPlan.release}. */
-  release(prefix: string, incarnation?: number, kind?: Requirement['kind']): void {
-    this.#plan.release(prefix, incarnation, kind);
+  release(prefix: string, incarnation?: number): void {
+    this.#plan.release(prefix, incarnation);
     this.#wake.notify();
   }
 
@@ -131,7 +131,10 @@ export class NodeWorker {
 
   /** Why the node cannot be used. Another store remains the reason while the node is down, so that nobody is advised to release it. */
   get problem(): string | undefined {
-    return this.#state === 'DOWN' ? `${this.node.url}: ${this.#otherStore ?? this.#lastError}` : undefined;
+    const { url, kind } = this.node;
+    if (this.#state === 'DOWN') return `${url}: ${this.#otherStore ?? this.#lastError}`;
+    const stale = kind === 'standalone' ? this.#plan.staleProblem : undefined;
+    return stale && `${url}: ${stale}`;
   }
 
   /** Why deleted streams must not begin to drain. A query node that is down delays no purge. */

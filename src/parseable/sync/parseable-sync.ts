@@ -264,10 +264,14 @@ export class ParseableSync {
         else worker.require(step.tombstone, { kind: 'drain' });
         return;
       case 'purged':
-        // An ingest node is asked again, because a restart after its drain loads the stream from the bucket. The drain of a
-        // standalone node has left nothing to load.
-        if (kind === 'standalone') worker.release(step.tombstone.prefix, step.tombstone.incarnation, 'drain');
-        else worker.require(step.tombstone, this.#requirementUntil(step.reusableAfterMs, clusterTimeMs));
+        // An ingest node loads the stream again if it restarts after its drain. Any node may have missed the drain while the helper
+        // was away. The delete of a standalone node empties the folder, so it always needs the checks for a stale entry.
+        worker.require(
+          step.tombstone,
+          kind === 'standalone'
+            ? { kind: 'stale' }
+            : this.#requirementUntil(step.reusableAfterMs, clusterTimeMs),
+        );
         return;
       case 'stale':
         worker.require(step.tombstone, { kind: 'stale' });

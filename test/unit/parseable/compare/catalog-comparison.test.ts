@@ -94,7 +94,7 @@ describe('a stream that Parseable has created itself', () => {
     await clock.advance(MINUTE_MS + 1_000);
     expect(reported()).toBeUndefined();
     await clock.advance(MINUTE_MS);
-    expect(reported()).toContain(`${query.url}: answered 500: stray folder`);
+    expect(reported()).toContain(`${query.url}, the query node: answered 500: stray folder`);
     query.listFault = undefined;
     await clock.advance(MINUTE_MS);
     expect(reported()).toBeUndefined();

@@ -181,7 +181,7 @@ class World {
         this.purging.delete(prefix);
         this.purged.set(prefix, fact);
         this.revision += 1;
-        this.plan.release(prefix, fact.incarnation, 'drain');
+        this.plan.release(prefix, fact.incarnation);
         return;
       }
       case 'swept': {

@@ -199,8 +199,6 @@ describe('a tombstone', () => {
     const plan = planWith(['web/', 50]);
     plan.release('web/', 6);
     expect(plan.counts().pending).toBe(1);
-    plan.release('web/', 7, 'stale');
-    expect(plan.counts().pending).toBe(1);
     plan.release('web/', 7);
     expect(plan.counts().pending).toBe(0);
     expect(plan.nextTimeMs()).toBe(Infinity);

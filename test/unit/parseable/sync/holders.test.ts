@@ -1,7 +1,7 @@
 /** Stale entries of ingest nodes, and standalone nodes. */
 import { describe, expect, it } from 'vitest';
 import { SextonError } from '../../../../src/shared/errors.js';
-import { streamOf } from '../../../support/parseable/fixtures.js';
+import { findingOf, streamOf } from '../../../support/parseable/fixtures.js';
 import {
   bucket,
   catalog,
@@ -170,6 +170,21 @@ describe('a standalone node', () => {
     expect(sessions.holdsUp(logs.url, revision)).toBe(true);
     await clock.advance(DEADLINE_MS + MINUTE_MS);
     expect(sessions.holdsUp(logs.url, revision)).toBe(false);
+  });
+
+  it('forgets a stream that was purged while the helper was away, unless its folder has files again', async () => {
+    const logs = await node('Standalone');
+    logs.streams.add('web').add('app');
+    for (const name of ['web', 'app']) catalog.purged(name, clock.wallMs());
+    catalog.findings.set('app/', findingOf('PURGED_PREFIX', 'app'));
+    run({ standaloneNodes: [logs.url] });
+    await clock.advance(MINUTE_MS);
+    const reported = () => sessions.holders.get(logs.url)?.problems().nodeProblem;
+    expect(logs.deletes).toEqual(['/api/v1/logstream/web']);
+    expect(reported()).toMatch(/still has the purged stream app .* move the folder app\//);
+    logs.streams.clear();
+    await clock.advance(2 * MINUTE_MS);
+    expect(reported()).toBeUndefined();
   });
 
   it('is itself asked whether a purged stream that it holds lives again', async () => {
