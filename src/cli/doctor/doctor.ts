@@ -40,6 +40,7 @@ A notice does not change the exit status. In JSON, a notice has the severity "ok
 
 --object-store also checks the bucket: it runs the probe of the nodes, which writes and deletes a few objects below
 .sexton/probe/. The probe uses the credentials in this environment, so set the same credentials as on the nodes.
+Without that flag, doctor knows only whether the leader can use the store, and nothing about the followers.
 
 Examples:
   sexton doctor --endpoints sexton-1:7401,sexton-2:7401,sexton-3:7401

@@ -384,9 +384,8 @@ describe('P7: data first', () => {
     const world = new PurgeWorld({ versioning: 'enabled' });
     const stream = world.stream('app', 3);
     world.catalog.markDeleted('app');
-    const call = { signal: new AbortController().signal };
-    const { items } = await world.store.listVersions({ prefix: `${stream.prefix}.stream/` }, call);
-    const locked = new Set(items.map(({ versionId }) => versionId));
+    const metadata = [...world.store.contents.versionsUnder(`${stream.prefix}.stream/`)];
+    const locked = new Set(metadata.map(({ versionId }) => versionId));
     for (const key of world.store.keys(stream.prefix)) world.store.remove(key);
     world.store.onKey = ({ versionId }) =>
       locked.has(versionId!) ? { kind: 'failed', error: storeError('OBJECT_LOCKED') } : undefined;
