@@ -3,11 +3,13 @@
  * stream becomes PURGED, and nothing of it is left. No object of a living stream is missing. The members agree. All answers to
  * clients are linearizable. Watches leave a member that is cut off.
  */
+import { hasFeature } from '../../src/catalog/cluster/feature-level.js';
 import { TIME_MS_MAX } from '../../src/catalog/limits.js';
 import { readSummary } from '../../src/catalog/queries.js';
 import type { StreamRecord } from '../../src/catalog/types.js';
 import { delay, type Clock } from '../../src/shared/clock.js';
 import { SextonError } from '../../src/shared/errors.js';
+import { HOUR_MS } from '../../src/shared/time-units.js';
 import { checkStreamHistory, type StreamCall } from '../support/linearizability/index.js';
 import type { CommittedLog } from './committed-log.js';
 import type { CommitWatch } from './commit-watch.js';
@@ -55,6 +57,8 @@ export class Demands {
   /** Number of histories for which the search reached its limit. */
   undecided = 0;
   #isWatched = false;
+  /** The operator has removed members so that the feature level can rise. */
+  #awaitsLevel = false;
 
   constructor(deps: DemandsDeps) {
     this.#deps = deps;
@@ -121,11 +125,21 @@ export class Demands {
     }
   }
 
-  /** An earlier call to pause, whose caller has given up, may still be executed. Therefore this checks again. */
+  /**
+   * An earlier call to pause, whose caller has given up, may still be executed. Therefore this checks again. A member that was lost
+   * early holds the feature level back, and below `lastLook` nobody can answer a failed look. The operator then removes that member.
+   */
   async #stayResumed(): Promise<void> {
+    const { clock, committed, operator } = this.#deps;
+    const healedMs = clock.monotonicMs();
     for (;;) {
-      await delay(this.#deps.clock, 5_000);
-      if (readSummary(this.#deps.committed).purgesPaused) await this.#resumePurges();
+      await delay(clock, 5_000);
+      if (readSummary(committed).purgesPaused) await this.#resumePurges();
+      const isLate = clock.monotonicMs() - healedMs > PURGED_WITHIN_MS / 2;
+      if (!isLate || hasFeature(committed, 'lastLook') || operator.lostVoters.length === 0) continue;
+      if (!this.#streams.some(({ state }) => state === 'DELETED')) continue;
+      this.#awaitsLevel = true;
+      await operator.removeLost();
     }
   }
 
@@ -136,11 +150,11 @@ export class Demands {
   async #untilPurged(concerns: (stream: StreamRecord) => boolean): Promise<void> {
     const pending = (): StreamRecord[] =>
       this.#streams.filter((stream) => isPending(stream) && concerns(stream));
-    await this.#deps.loop.until(
-      () => pending().length === 0,
-      PURGED_WITHIN_MS,
-      () => `every tombstoned stream PURGED, not ${pending().map(describe).join(', ')}`,
-    );
+    const what = (): string => `every tombstoned stream PURGED, not ${pending().map(describe).join(', ')}`;
+    const { loop } = this.#deps;
+    await loop.until(() => pending().length === 0 || this.#awaitsLevel, PURGED_WITHIN_MS, what);
+    // Members that have restarted accept the level only after their rollback window.
+    if (this.#awaitsLevel) await loop.until(() => pending().length === 0, HOUR_MS + PURGED_WITHIN_MS, what);
   }
 
   /** P8: waits until all sweeps are done and all streams are forgotten, except for those with a permanent fence. */

@@ -153,6 +153,15 @@ export class Operator {
     }
   }
 
+  /** Also after {@link stop}. */
+  async removeLost(): Promise<void> {
+    for (const { member } of this.lostVoters) {
+      const leader = this.#leader()?.node;
+      if (leader !== undefined)
+        await this.#tolerate(`remove ${member}`, leader.cluster.removeMember(member, CALL));
+    }
+  }
+
   async #bringIn(machine: Machine): Promise<boolean> {
     const { member, host } = machine;
     this.#used.add(machine);
