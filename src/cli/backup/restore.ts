@@ -79,7 +79,8 @@ async function restore(
 Revisions continue after ${revision}. Purges are paused.
 
 1. Run the same command with the same backup for each other member in --members.
-2. Give each directory to the user of its node, if that is not you. In the production guide:
+2. Give each directory to the user of its node, if that is not you. In the production guide, that user is sexton;
+   the service of 'sexton parseable run' uses parseable-user instead, and the file /etc/sexton/run.env.
      chown -R sexton: ${quoted(directory)}
 3. Start all members with the new cluster id, and with the other settings as before. In /etc/sexton/sexton.env:
      SEXTON_CLUSTER_ID=${clusterId}

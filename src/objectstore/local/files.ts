@@ -183,7 +183,20 @@ export class LocalFiles {
   /** Throws unless files can be written and deleted. It always uses one name, so that failures leave at most one file. */
   async checkAccess(): Promise<void> {
     const path = join(await this.home(), TEMPORARY_NAME, 'access');
-    await writeFile(path, '');
+    await writeFile(path, '').catch((error: unknown) => {
+      if (!isAbsent(error)) throw error;
+      // The folder is not created again, because Parseable does not start in a new directory that has it.
+      throw new ObjectStoreError(
+        'NO_SUCH_BUCKET',
+        undefined,
+        `Sexton's own folders in ${this.root} are gone`,
+        {
+          cause: error,
+          remedy:
+            "if the directory was emptied on purpose, restart Sexton, and follow what 'sexton status' then says",
+        },
+      );
+    });
     await unlink(path).catch(ignoreAbsent);
   }
 

@@ -65,7 +65,7 @@ const ASKS_MAX = 10;
 const FOLLOWS_MAX = 10;
 
 const NOT_LISTED_EFFECT =
-  'The node runs, but new streams are not adopted. On a local disk, the usual cause is a folder without metadata, such as residue, ' +
+  'The node runs, but new streams are not adopted. Check that the node can reach its store. On a local disk, the usual cause is a folder without metadata, such as residue, ' +
   "which also keeps Parseable from starting; 'sexton inspect' names such folders";
 
 export class CatalogComparison {

@@ -27,6 +27,12 @@ export function isSetUp(directory: string): boolean {
   return existsSync(join(directory, SET_UP_FILE));
 }
 
+/** A first start writes the cluster's id before the member starts. A catalog without that file was therefore restored into a new directory. */
+export function isRestored(directory: string): boolean {
+  const isNew = !isSetUp(directory) && !existsSync(join(directory, CLUSTER_ID_FILE));
+  return isNew && existsSync(memberDirectoryIn(directory)) && !lacksCatalog(directory);
+}
+
 /** Throws INVALID_ARGUMENT. */
 export function markSetUp(directory: string): Promise<void> {
   return using(() => writeFile(join(directory, SET_UP_FILE), '', { flush: true }));
@@ -89,6 +95,7 @@ export function restoreAdvice({ id, address }: MemberAddress, directory: string,
   return `No other member has a copy of the catalog. Only if it is lost, restore the newest backup under a new name (docs/backup.md):
   1. Move ${member} away, if it exists.
   2. Run: sexton restore BACKUP --cluster-id NEW --member-id ${id} --members ${id}=${address} --data-dir ${quoted(member)}
+     Run it as the user of this command. If you run it as root, give the files to that user afterwards: chown -R USER: ${quoted(directory)}
   3. Restart this command, from now on with SEXTON_CLUSTER_ID=NEW and SEXTON_TAKE_OVER_BUCKET_FROM=${clusterId}
 Without a backup, do only step 3, with an empty --data-dir. That loses the holds and deletes, and adopts every complete stream again.`;
 }

@@ -15,6 +15,7 @@ import { HttpCaller, HttpFailure } from '../http-call.js';
 import {
   clusterIdOf,
   createDataDirectory,
+  isRestored,
   isSetUp,
   lacksCatalog,
   markSetUp,
@@ -78,6 +79,8 @@ const COMMANDS: Readonly<Record<PartName, readonly string[]>> = {
 export async function runBesideParseable(settings: RunSettings, hooks: RunHooks): Promise<number> {
   const { directory, deployment, store, listeners, member, otherMembers } = settings;
   const { client, say, warn } = hooks;
+  // Clients already depend on the gateway, so a failing member must not end the command.
+  if (isRestored(directory)) await markSetUp(directory);
   const isFirstStart = !isSetUp(directory);
   const supervisor = new Supervisor({ clock: systemClock, random: systemRandom, warn, isFirstStart });
   const { signal } = supervisor;

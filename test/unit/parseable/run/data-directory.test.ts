@@ -2,7 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { clusterIdOf, memberDirectoryIn, moveAdvice } from '../../../../src/parseable/run/data-directory.js';
+import {
+  clusterIdOf,
+  isRestored,
+  memberDirectoryIn,
+  moveAdvice,
+} from '../../../../src/parseable/run/data-directory.js';
 
 it('names another directory only if it has the catalog of this cluster', async () => {
   const root = mkdtempSync(join(tmpdir(), 'sexton-run-'));
@@ -22,4 +27,15 @@ it('names another directory only if it has the catalog of this cluster', async (
   const right = await make('trial', 'ours', true);
   expect(await moveAdvice('/new', 'ours', wrong)).toContain('mv OLD/* ');
   expect(await moveAdvice('/new', 'ours', [...wrong, right])).toContain(`The catalog is in ${right}.`);
+});
+
+it('tells a restored catalog from that of an interrupted first start', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'sexton-run-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  mkdirSync(memberDirectoryIn(directory));
+  expect(isRestored(directory)).toBe(false);
+  writeFileSync(join(memberDirectoryIn(directory), 'identity'), '');
+  expect(isRestored(directory)).toBe(true);
+  await clusterIdOf(directory, undefined);
+  expect(isRestored(directory)).toBe(false);
 });
