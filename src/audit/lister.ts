@@ -44,6 +44,8 @@ export interface Listed {
   /** False for older versions and delete markers, which a plain listing does not contain. */
   readonly current: boolean;
   readonly isDeleteMarker?: true;
+  /** A delete marker that is the latest version of its key. */
+  readonly isDeleted?: true;
   readonly isLink?: true;
 }
 
@@ -228,5 +230,6 @@ function listedOf(item: ObjectInfo | VersionInfo): Listed {
     etag,
     current: isLatest && !isDeleteMarker,
     ...(isDeleteMarker && { isDeleteMarker }),
+    ...(isDeleteMarker && isLatest && { isDeleted: true }),
   };
 }

@@ -5,6 +5,7 @@
 import type { Listed, Lister } from '../audit/lister.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { Day } from '../bucket-layout/live-format.js';
+import { HOUR_MS } from '../shared/time-units.js';
 import { leadsOutside } from './compare-day.js';
 import { DayListing } from './day-listing.js';
 import { Days } from './days.js';
@@ -17,11 +18,13 @@ import { Schemas } from './schemas.js';
 import { Snapshots, unchangedEntries, type Entry, type SnapshotFile } from './snapshots.js';
 import type { CheckedStream } from './targets.js';
 
+/** The delete of a stream removes its snapshots and its data files within this time of each other. */
+const STREAM_DELETE_MS = HOUR_MS;
 const DANGLING_REMARKS = { goneNode: '; its node is gone', waiting: '; a repair is waiting' };
 
 export interface ComparisonOptions extends Pick<CheckDeps, 'onHiddenFiles'> {
   readonly previous: CheckMemo | undefined;
-  readonly stream: Pick<CheckedStream, 'tenant' | 'state' | 'hold'>;
+  readonly stream: Pick<CheckedStream, 'tenant' | 'state' | 'hold' | 'createTimeMs'>;
   /** Reads no manifest, and looks only at the entries and at retention. */
   readonly entriesOnly?: boolean;
 }
@@ -86,7 +89,14 @@ export class Comparison {
   }
 
   get seen(): Seen | undefined {
-    return this.#inventory.seen(this.#policies);
+    return this.#inventory.seen(this.#excuses, this.#options.stream.hold === undefined ? this.#policies : []);
+  }
+
+  /** The policies that explain a lost day. No policy explains the loss of a day that a check saw during the present hold. */
+  get #excuses(): Policies {
+    const { previous, stream } = this.#options;
+    const wasHeld = stream.hold !== undefined && (previous?.completeMs ?? 0) > stream.hold.timeMs;
+    return wasHeld ? [] : this.#policies;
   }
 
   get #policies(): Policies {
@@ -117,6 +127,7 @@ export class Comparison {
       if (object.isDeleteMarker) {
         if (key.kind === 'snapshot')
           this.snapshotDeletedMs = Math.max(this.snapshotDeletedMs, object.lastModifiedMs);
+        if (key.kind === 'data' && this.#wasDeletedWithStream(object)) this.#inventory.addWiped(key.day);
         continue;
       }
       this.#inventory.add(key, object);
@@ -145,12 +156,12 @@ export class Comparison {
     if (this.#isAbandoned || (this.hasSnapshots && this.#withPolicy === undefined)) return;
     if (!isEmpty) await inventory.judgeSnapshots(this.#options.stream.state === 'ACTIVE');
     if (this.hasSnapshots) await this.#schemas.judge(this.snapshots?.needsSchema === true);
-    if (inventory.lostDays(this.#policies).length > 0) {
+    if (inventory.lostDays(this.#excuses).length > 0) {
       const latest = await latestPolicy(this.#context, this.#withPolicy);
       if (latest === 'unknown') return;
       this.#latestDays = latest;
     }
-    await inventory.judgeDays(this.#policies);
+    await inventory.judgeDays(this.#excuses);
   }
 
   /** A later loss, also of the same day, then counts as new damage. */
@@ -170,6 +181,18 @@ export class Comparison {
       if (!this.#listedDays.has(day)) this.#unmatched.set(day, snapshots.entriesOf(day));
     await this.days?.secondRound();
     await this.#confirmDangling(snapshots);
+  }
+
+  /** Delete markers show a loss that no scan has seen, also after a client has created the stream again. */
+  #wasDeletedWithStream({ isDeleted, lastModifiedMs }: Listed): boolean {
+    const { previous, stream } = this.#options;
+    // An older delete belongs to an earlier stream with this prefix, or has been restored or acknowledged.
+    const soundMs = previous?.damagedAfterMs?.MISSING_DATA ?? previous?.completeMs ?? 0;
+    return (
+      isDeleted === true &&
+      this.snapshotDeletedMs > Math.max(stream.createTimeMs, soundMs) &&
+      Math.abs(lastModifiedMs - this.snapshotDeletedMs) < STREAM_DELETE_MS
+    );
   }
 
   #addSnapshot(file: SnapshotFile): void {

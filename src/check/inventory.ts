@@ -30,6 +30,8 @@ export class Inventory {
   readonly #lastDay: Day;
   /** The days that have a data file. */
   readonly #days = new Set<Day>();
+  /** The days with a data file that was deleted together with a snapshot, and has not been restored. */
+  readonly #wipedDays = new Set<Day>();
   #newest: { readonly day: Day; first: string; last: string } | undefined;
   #hasMetNewestBefore = false;
   #hasSnapshot = false;
@@ -64,6 +66,10 @@ export class Inventory {
     else if (day === this.#newest.day && id > this.#newest.last) this.#newest.last = id;
   }
 
+  addWiped(day: Day): void {
+    if (this.#isInRange(day)) this.#wipedDays.add(day);
+  }
+
   /** Call it after a complete listing. `policies` must include one that was read after it. */
   async judgeDays(policies: Policies): Promise<void> {
     const { report, prefix, format } = this.#context;
@@ -73,7 +79,7 @@ export class Inventory {
       const isDoubtful = report.incomplete.failure !== undefined;
       if (isDoubtful && !(await report.attempt(() => DayListing.list(this.#context, day)))) continue;
       const file = { key: prefix + format.folderOf(day), sizeBytes: 0 };
-      const note = 'all its earlier files are gone, and it now contains only other files';
+      const note = 'earlier files are gone, although the day now contains other files';
       report.add({ kind: 'MISSING_DATA', day, file: this.#days.has(day) ? { ...file, note } : file });
     }
   }
@@ -100,12 +106,16 @@ export class Inventory {
     this.#hasMetNewestBefore = true;
   }
 
-  /** What the next check must find again. It has no day that one of the policies covers, because they may be gone by then. */
-  seen(policies: Policies): Seen | undefined {
+  /**
+   * What the next check must find again. It has no day that one of the policies covers, because they may be gone by then.
+   * `excuses` apply to the days that are gone, and `policies` to the others.
+   */
+  seen(excuses: Policies, policies: Policies): Seen | undefined {
     const before = this.#before;
     // The days of another writer may come and go by rules that Sexton does not know.
     if (!this.#hasSnapshot && before?.days === undefined) return before;
-    const isKept = (day: Day): boolean => this.#isInRange(day) && !mayBeExpired(this.#context, day, policies);
+    const isKept = (day: Day): boolean =>
+      this.#isInRange(day) && !mayBeExpired(this.#context, day, this.#days.has(day) ? policies : excuses);
     const days = encodeDays([...this.#daysBefore, ...this.#days].filter(isKept));
     const isPending = before?.newest !== undefined && !(this.#isJudged && this.#hasMetNewestBefore);
     const newest = [isPending ? before.newest : undefined, this.#newest].find(
@@ -118,8 +128,9 @@ export class Inventory {
   lostDays(policies: Policies): Day[] {
     // A stream that is deleted and created again has the current day again, with files of later minutes.
     const replaced = this.#hasMetNewestBefore ? undefined : this.#before?.newest?.day;
-    return this.#daysBefore.filter(
-      (day) => (!this.#days.has(day) || day === replaced) && !mayBeExpired(this.#context, day, policies),
+    const gone = this.#daysBefore.filter((day) => !this.#days.has(day) || day === replaced);
+    return [...new Set([...gone, ...this.#wipedDays])].filter(
+      (day) => !mayBeExpired(this.#context, day, policies),
     );
   }
 

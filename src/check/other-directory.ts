@@ -23,11 +23,11 @@ export function otherDirectoryNotice(context: CheckContext, snapshots: Snapshots
       files: others
         .slice(0, context.limits.sampleMax)
         .map(([{ key, sizeBytes }, other]) => ({ key, sizeBytes, note: `names ${other}` })),
-      effect: `Sexton reads ${directory}, but the snapshots below name another directory. Queries find these rows only if Parseable sees the data under that other path, and has that path as its P_FS_DIR.`,
+      effect: `Sexton reads ${directory}, but the snapshots below name another directory. Queries may omit these rows unless Parseable sees the data under that other path, and has that path as its P_FS_DIR.`,
       cause:
         'Parseable sees the directory under another name, for example in a container, or this is a copy. Both are harmless. Or the directory was moved, and queries omit these rows without an error.',
       remedy:
-        'If the directory was moved, put a symbolic link to it at the old place, set P_FS_DIR to the old path again, and restart Parseable. The link alone is not enough. This notice ends when Sexton is given the old path too.',
+        'If the directory was moved and Parseable has stored no event since, put a symbolic link to it at the old place, set P_FS_DIR to the old path again, and restart Parseable. The link alone is not enough. This notice ends when Sexton is given the old path too. If Parseable has stored events under both paths, do not switch again before you have read "A data directory that was moved" in docs/check.md: a switch can make queries return those events twice.',
     },
   ];
 }

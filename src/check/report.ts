@@ -50,15 +50,15 @@ function explainMissingData(facts: FindingFacts): Explanation {
   const remedy = `Stop the writer (all nodes of Parseable), restore the missing objects from old versions, a replica or a backup, and start it again: a running Parseable overwrites restored metadata. Do not overwrite an object that exists: older metadata would hide the rows that were sent since the loss. Then check again, because restored files may still be hidden. Do not delete the stream before the restore: its purge removes old versions too. If the loss is intended or final, run ${checkCommand(facts, '--acknowledge')}.`;
   if (circumstances.emptied !== undefined)
     return {
-      effect: `The stream is empty. ${dayCount === 0 ? 'It had objects before' : `An earlier scan saw data of ${days} in it`}.`,
+      effect: `The stream is empty. ${dayCount === 0 ? 'It had objects before' : `It had data of ${days} before`}.`,
       cause:
         "Sexton did not delete it. Somebody deleted the stream outside Sexton, for example in Parseable's console, or a lifecycle rule of the bucket did.",
       remedy,
     };
   return {
-    effect: `The data of ${days} is gone. An earlier scan saw it.`,
+    effect: `Data of ${days} is gone. An earlier scan saw it, or the bucket has its delete markers.`,
     cause:
-      'Neither Sexton nor a retention policy that a scan saw has deleted it. The stream was deleted outside Sexton and created again, or a person or a lifecycle rule deleted the days, or a shorter policy was in force between two scans.',
+      'Sexton did not delete it. The stream was deleted outside Sexton and created again, or a person or a lifecycle rule deleted the days, or a shorter policy was in force between two scans, or retention ran although the stream is held.',
     remedy,
   };
 }

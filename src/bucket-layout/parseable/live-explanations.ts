@@ -57,7 +57,7 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
   DUPLICATE_ENTRY: (facts) => ({
     effect: repeated(facts),
     cause:
-      'The hostname of a node changed during the day. Or a node uploaded into a day that retention had deleted while the node was down.',
+      'The hostname of a node changed during the day. Or a node uploaded into a day that retention had deleted while the node was down. Or a local data directory was moved during the day: in that case, the rows repeat only while both paths lead to the data.',
     remedy: `${FIX_HOSTNAME} Wait until retention deletes the day, or ${EDIT_SNAPSHOT} the repeated entries after that day has ended.`,
   }),
   DUPLICATE_FILE: (facts) => ({

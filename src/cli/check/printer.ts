@@ -68,7 +68,9 @@ export class CheckPrinter {
       this.flush();
       if (item.streamCount === 0)
         this.#write(
-          "No stream is ACTIVE or DELETED. 'sexton adopt --all' finds the streams in the bucket.\n",
+          this.hasNames
+            ? 'None of the named streams has data to check.\n'
+            : "No stream is ACTIVE or DELETED. 'sexton adopt --all' finds the streams in the bucket.\n",
         );
       this.#write(checkSummaryText(item, this.#header, this.#counts, this.hasNames));
     } else {

@@ -6,6 +6,7 @@ import { dayAt, decodeDays, encodeDays, isEncodedDays } from '../../../src/check
 import type { CheckMemo } from '../../../src/check/findings.js';
 import { isCheckMemo } from '../../../src/check/stored.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { ACKNOWLEDGED_PREFIX } from '../../../src/objectstore/reserved-keys.js';
 import { DAY_MS } from '../../../src/shared/time-units.js';
 import { dataKey, manifestJson, manifestKey, snapshotKey } from '../../sim/live/files.js';
 import { NOW_MS } from '../audit/bucket.js';
@@ -30,7 +31,7 @@ describe('a stream that an earlier check saw', () => {
         {
           kind: 'MISSING_DATA',
           days: DAYS,
-          effect: 'The stream is empty. An earlier scan saw data of 2 days in it.',
+          effect: 'The stream is empty. It had data of 2 days before.',
         },
         { kind: 'OLD_VERSIONS', remedy: expect.stringContaining('First restore') as string },
       ]);
@@ -106,6 +107,58 @@ describe('an emptied stream that no check saw', () => {
       (await streams.checkOne({ ...web, createTimeMs })).findings.map(({ kind }) => kind);
     expect(await kinds(NOW_MS - DAY_MS)).toEqual(['MISSING_DATA', 'OLD_VERSIONS']);
     expect(await kinds(NOW_MS + 1)).toEqual(['OLD_VERSIONS']);
+  });
+
+  it.each(['restored', 'acknowledged'])(
+    'stays damaged after it is created again, until it is %s',
+    async (end) => {
+      const streams = new Streams('enabled');
+      const web = { ...streams.create('web', DAYS), createTimeMs: 1 };
+      const objects = [...streams.bucket.contents.objectsUnder('web/')];
+      removeAll(streams, 'web/');
+      let memo: CheckMemo | undefined;
+      const check = () => streams.checkOne(web, { storeNowMs: () => NOW_MS + DAY_MS }, memo);
+      const scan = async (): Promise<string | undefined> => {
+        const result = await check();
+        ({ memo } = result);
+        return result.findings.find(({ kind }) => kind === 'MISSING_DATA')?.severity;
+      };
+      expect(await scan()).toBe('DAMAGE');
+      streams.put(snapshotKey('web/'), Buffer.from('{"snapshot":{"manifest_list":[]}}'));
+      streams.put(dataKey('web/', DAYS[1], 'new'), 1);
+      expect([await scan(), await scan()]).toEqual(['DAMAGE', 'DAMAGE']);
+      if (end === 'restored')
+        for (const { key, body, sizeBytes } of objects)
+          streams.bucket.put(key, body.length > 0 ? body : sizeBytes);
+      else {
+        const { damageIds } = await check();
+        streams.put(
+          `${ACKNOWLEDGED_PREFIX}${web.incarnation}-1.json`,
+          Buffer.from(JSON.stringify({ damageIds })),
+        );
+        expect(await scan()).toBe('NOTICE');
+      }
+      expect([await scan(), await scan()]).toEqual([undefined, undefined]);
+    },
+  );
+});
+
+describe('a day that retention deletes', () => {
+  it.each([
+    ['during', NOW_MS - DAY_MS, true],
+    ['before', NOW_MS + DAY_MS, false],
+  ])('is lost only if a check saw it during the hold: the check ran %s it', async (_, timeMs, isLost) => {
+    const streams = new Streams();
+    const days = [dayAt(NOW_MS - 9 * DAY_MS), dayAt(NOW_MS - DAY_MS)] as const;
+    const web = streams.create('web', days, 5);
+    const held = { ...web, hold: { timeMs } } as typeof web;
+    let { memo } = await streams.checkOne(held);
+    streams.removeDay(web, days[0]);
+    for (let checks = 0; checks < 2; checks++) {
+      const result = await streams.checkOne(held, {}, memo);
+      expect(result.findings.some(({ kind }) => kind === 'MISSING_DATA')).toBe(isLost);
+      ({ memo } = result);
+    }
   });
 });
 

@@ -105,7 +105,8 @@ export function policyText(policy) {
 function orderText({ deletedBy, approvedBy, graceEndedBy }) {
   /** @param {string} act @param {string | null} by */
   const signed = (act, by) => by !== null && (by === '' ? act : `${act} by ${by}`);
-  const parts = [deletedBy, signed('approved', approvedBy), signed('grace period ended', graceEndedBy)];
+  const graceEnded = signed('grace period ended', graceEndedBy === '' ? 'hand' : graceEndedBy);
+  const parts = [deletedBy, signed('approved', approvedBy), graceEnded];
   return parts.filter(Boolean).join(', ') || '-';
 }
 
