@@ -39,6 +39,8 @@ export class Losses {
       !this.#explained.has(key) &&
       !(typeof policy === 'number' && policy <= (expired.get(key) ?? 0));
     const due = new Map<string, boolean>();
+    if (this.#state.hasLostSnapshot)
+      for (const key of this.#state.deletedData) if (isLost(key)) due.set(dayOfKey(key), false);
     for (const sight of this.#earlier) {
       for (const day of new Set([...sight.ever].filter(isLost).map(dayOfKey))) {
         const always = sight.always.filter((key) => dayOfKey(key) === day);

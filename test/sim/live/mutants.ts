@@ -205,18 +205,14 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'expired-day-lost',
     'Retention deletes days that an earlier check saw.',
-    edit(
-      'inventory',
-      'day === replaced) && !mayBeExpired(this.#context, day, policies)',
-      'day === replaced)',
-    ),
+    edit('inventory', '(day) => !mayBeExpired(this.#context, day, policies)', '() => true'),
   ),
   mutant(
     'expired-day-remembered',
     'The policy that has deleted a day may be gone at a later check.',
     edit(
       'inventory',
-      'this.#isInRange(day) && !mayBeExpired(this.#context, day, policies)',
+      'this.#isInRange(day) && !mayBeExpired(this.#context, day, this.#days.has(day) ? policies : excuses)',
       'this.#isInRange(day)',
     ),
   ),

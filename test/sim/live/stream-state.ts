@@ -22,6 +22,9 @@ export class StreamState {
   readonly replaced: string[] = [];
   /** Data files that retention has deleted, with the days of its policy. */
   readonly expired = new Map<string, number>();
+  /** Data files that were deleted at some time. A bucket with versions shows that, even if no check saw them. */
+  readonly deletedData = new Set<string>();
+  hasLostSnapshot = false;
   /** Snapshots and manifests whose paths lead to another folder. */
   readonly misleading = new Set<string>();
   /** What the paths in metadata have before the key. A local disk has its directory there. */
@@ -105,6 +108,8 @@ export class StreamState {
   remove(key: string): void {
     if (!this.writtenMs.has(key)) return;
     this.#bucket.remove(key);
+    if (this.data.has(key)) this.deletedData.add(key);
+    this.hasLostSnapshot ||= this.snapshots.has(key);
     for (const kept of [
       this.writtenMs,
       this.data,
