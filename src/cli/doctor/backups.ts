@@ -27,5 +27,9 @@ export function judgeBackups(
     const message = `each member saves backups to its own directory ${place}, and only while it leads`;
     return [notice(message, `unless that directory is shared, ${advice}`, CHECK_AGAIN)];
   }
-  return [ok(`backups are saved to ${place}`)];
+  return [
+    ok(
+      `the place for backups is ${place}; whether they succeed is not checked, so look there for a recent file`,
+    ),
+  ];
 }

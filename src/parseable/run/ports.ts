@@ -30,7 +30,7 @@ export async function requireFree(flag: string, address: string): Promise<void> 
   if (error.code !== 'EADDRINUSE') throw invalidArgument(flag, `cannot be used: ${errorText(error)}`);
   throw new FatalError(
     'PORT_IN_USE',
-    `another program uses ${address}. Stop it (it may be another Sexton), or choose another address with ${flag}`,
+    `another program uses ${address}. It may be Parseable or another Sexton. Stop it, or choose another address with ${flag}`,
   );
 }
 

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { judgeBackups } from '../../../../src/cli/doctor/backups.js';
 
 it.each([
-  [['s3://b/', 's3://b/', 's3://b/'], 'ok', 'backups are saved to s3://b/'],
-  [['/srv/backups'], 'ok', 'backups are saved to /srv/backups'],
-  [['s3://b/', '', ''], 'ok', 'backups are saved to s3://b/'],
+  [['s3://b/', 's3://b/', 's3://b/'], 'ok', 'the place for backups is s3://b/'],
+  [['/srv/backups'], 'ok', 'the place for backups is /srv/backups'],
+  [['s3://b/', '', ''], 'ok', 'the place for backups is s3://b/'],
   [
     ['/srv/backups', 'off', 'off'],
     'warning',
