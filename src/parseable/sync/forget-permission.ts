@@ -13,7 +13,7 @@
  *   the rules for that time.
  */
 import { incarnationOfMetadata } from '../../bucket-layout/incarnation-of-metadata.js';
-import type { AuditFinding, SextonClient, Stream, StreamAnswer, Timed } from '../../client/index.js';
+import type { SextonClient, Stream, StreamAnswer, Timed } from '../../client/index.js';
 import type { Clock } from '../../shared/clock.js';
 import { clearStream, type Clearance, type Occupant } from '../../shared/destruction-gate.js';
 import { SextonError } from '../../shared/errors.js';
@@ -115,15 +115,17 @@ export class ForgetPermission {
   ): Promise<Permission> {
     const { clock, callTimeoutMs } = this.#deps;
     if (kind === 'stale' && (await this.#hasNewOwner(tombstone, signal))) return 'over';
+    if (this.#deps.node.kind === 'standalone' && tombstone.isSwept !== true) {
+      if (await this.#isFoundByAudit(tombstone, signal)) return 'over';
+      // The node has missed the drain. Its delete would destroy the events that it has accepted since the purge.
+      throw new StreamProblem(
+        `stop Parseable, move the folder ${tombstone.prefix} out of the store if it exists, and start Parseable again`,
+      );
+    }
     const incarnations = isListable(tombstone.name)
       ? this.#isListed(tombstone, signal)
-      : this.#isFoundByAudit(tombstone, signal, ({ leftover }) => !leftover);
+      : this.#isFoundByAudit(tombstone, signal);
     if (await incarnations) return 'over';
-    // A standalone node that has missed the drain may have uploaded new events since, and its delete would remove them.
-    if (this.#deps.node.kind === 'standalone' && (await this.#isFoundByAudit(tombstone, signal, () => true)))
-      throw new StreamProblem(
-        `its folder has files without metadata. Stop Parseable, move the folder ${tombstone.prefix} out of the store, and start Parseable again`,
-      );
     const [readMs, readWallMs] = [clock.monotonicMs(), clock.wallMs()];
     const facts = await this.#readCatalog(tombstone, signal);
     const permission = this.#passGate(tombstone, facts, 'none');
@@ -175,14 +177,10 @@ export class ForgetPermission {
     }
   }
 
-  /** Whether the prefix has a finding that `counts`. */
-  async #isFoundByAudit(
-    { prefix }: Tombstone,
-    signal: AbortSignal,
-    counts: (finding: AuditFinding) => boolean,
-  ): Promise<boolean> {
+  /** Whether the prefix contains anything but residue of the purged stream. */
+  async #isFoundByAudit({ prefix }: Tombstone, signal: AbortSignal): Promise<boolean> {
     for await (const item of this.#deps.client.auditStorage({ prefix }, { signal })) {
-      if (item.kind === 'finding' && counts(item)) return true;
+      if (item.kind === 'finding' && !item.leftover) return true;
       if (item.kind === 'summary' && !item.complete)
         throw new StreamProblem(`the audit of the prefix is not complete: ${item.incompleteReason}`);
     }

@@ -265,7 +265,7 @@ export class ParseableSync {
         return;
       case 'purged':
         // An ingest node loads the stream again if it restarts after its drain. Any node may have missed the drain while the helper
-        // was away. The delete of a standalone node empties the folder, so it always needs the checks for a stale entry.
+        // was away. A standalone node is only checked, because its delete destroys data.
         worker.require(
           step.tombstone,
           kind === 'standalone'
@@ -274,7 +274,8 @@ export class ParseableSync {
         );
         return;
       case 'stale':
-        worker.require(step.tombstone, { kind: 'stale' });
+        if (kind === 'standalone') worker.release(step.tombstone.prefix, step.tombstone.incarnation);
+        worker.require({ ...step.tombstone, isSwept: true }, { kind: 'stale' });
         return;
       case 'gone':
         worker.release(step.prefix, step.incarnation);

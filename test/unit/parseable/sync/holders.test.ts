@@ -172,15 +172,15 @@ describe('a standalone node', () => {
     expect(sessions.holdsUp(logs.url, revision)).toBe(false);
   });
 
-  it('forgets a stream that was purged while the helper was away, unless its folder has files again', async () => {
+  it('gets no delete for a stream that was purged while the helper was away, but an alarm', async () => {
     const logs = await node('Standalone');
     logs.streams.add('web').add('app');
     for (const name of ['web', 'app']) catalog.purged(name, clock.wallMs());
-    catalog.findings.set('app/', findingOf('PURGED_PREFIX', 'app'));
+    catalog.findings.set('web/', findingOf('UNKNOWN_STREAM', 'web', { leftover: false }));
     run({ standaloneNodes: [logs.url] });
     await clock.advance(MINUTE_MS);
     const reported = () => sessions.holders.get(logs.url)?.problems().nodeProblem;
-    expect(logs.deletes).toEqual(['/api/v1/logstream/web']);
+    expect(logs.deletes).toEqual([]);
     expect(reported()).toMatch(/still has the purged stream app .* move the folder app\//);
     logs.streams.clear();
     await clock.advance(2 * MINUTE_MS);
