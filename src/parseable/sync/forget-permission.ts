@@ -118,9 +118,7 @@ export class ForgetPermission {
     if (this.#deps.node.kind === 'standalone' && tombstone.isSwept !== true) {
       if (await this.#isFoundByAudit(tombstone, signal)) return 'over';
       // The node has missed the drain. Its delete would destroy the events that it has accepted since the purge.
-      throw new StreamProblem(
-        `stop Parseable, move the folder ${tombstone.prefix} out of the store if it exists, and start Parseable again`,
-      );
+      throw new StreamProblem("the node forgets a purged stream only when it restarts; see 'sexton status'");
     }
     const incarnations = isListable(tombstone.name)
       ? this.#isListed(tombstone, signal)

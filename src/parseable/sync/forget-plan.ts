@@ -351,13 +351,9 @@ export class ForgetPlan {
     return this.#closedWindows.splice(0);
   }
 
-  /** Why the node cannot be made to forget a PURGED stream. No purge waits for it, so the report does not name it. */
-  get staleProblem(): string | undefined {
-    const task = [...this.#failing].find(({ kind }) => kind === 'stale');
-    return (
-      task &&
-      `still has the purged stream ${task.tombstone.name} in memory, and cannot store its events properly: ${task.problem}`
-    );
+  /** The prefixes of PURGED streams that the node has not forgotten. No purge waits for them, so the report does not name them. */
+  get stalePrefixes(): readonly string[] {
+    return [...this.#failing].filter(({ kind }) => kind === 'stale').map(({ tombstone }) => tombstone.prefix);
   }
 
   /** At least one stream has failed since its last answer. */

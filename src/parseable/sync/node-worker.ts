@@ -133,8 +133,12 @@ export class NodeWorker {
   get problem(): string | undefined {
     const { url, kind } = this.node;
     if (this.#state === 'DOWN') return `${url}: ${this.#otherStore ?? this.#lastError}`;
-    const stale = kind === 'standalone' ? this.#plan.staleProblem : undefined;
-    return stale && `${url}: ${stale}`;
+    const stale = kind === 'standalone' ? this.#plan.stalePrefixes : [];
+    if (stale.length === 0) return undefined;
+    return (
+      `${url}: still has purged streams in memory, and cannot store their events properly. Stop Parseable, move all of the ` +
+      `following folders out of the store if they exist, and start Parseable again (${stale.length} in all): ${stale.join(', ')}`
+    );
   }
 
   /** Why deleted streams must not begin to drain. A query node that is down delays no purge. */

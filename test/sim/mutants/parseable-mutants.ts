@@ -162,8 +162,8 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/parseable/sync/parseable-sync.ts',
-        find: "if (kind === 'standalone')",
-        replace: "if (kind !== 'query')",
+        find: 'worker.require(\n          step.tombstone,',
+        replace: "if (kind !== 'ingest') worker.require(step.tombstone,",
       },
     ],
     withinSeeds: 200,

@@ -174,14 +174,14 @@ describe('a standalone node', () => {
 
   it('gets no delete for a stream that was purged while the helper was away, but an alarm', async () => {
     const logs = await node('Standalone');
-    logs.streams.add('web').add('app');
-    for (const name of ['web', 'app']) catalog.purged(name, clock.wallMs());
+    logs.streams.add('web').add('app').add('api');
+    for (const name of ['web', 'app', 'api']) catalog.purged(name, clock.wallMs());
     catalog.findings.set('web/', findingOf('UNKNOWN_STREAM', 'web', { leftover: false }));
     run({ standaloneNodes: [logs.url] });
     await clock.advance(MINUTE_MS);
     const reported = () => sessions.holders.get(logs.url)?.problems().nodeProblem;
     expect(logs.deletes).toEqual([]);
-    expect(reported()).toMatch(/still has the purged stream app .* move the folder app\//);
+    expect(reported()).toMatch(/still has purged streams .* \(2 in all\): ap[pi]\/, ap[pi]\/$/);
     logs.streams.clear();
     await clock.advance(2 * MINUTE_MS);
     expect(reported()).toBeUndefined();
