@@ -48,7 +48,7 @@ export async function openBackupPlace(
   field: string,
 ): Promise<BackupPlace> {
   const bucket = parseBucketPath(location, env, field);
-  if (bucket === undefined) return new BackupDirectory(resolve(location));
+  if (bucket === undefined) return new BackupDirectory(localPath(location));
   const { path } = bucket;
   return openPrefix(bucket, path === '' || path.endsWith('/') ? path : `${path}/`);
 }
@@ -60,7 +60,7 @@ export async function withBackupFile<T>(
   use: (file: BackupFile) => Promise<T>,
 ): Promise<T> {
   const bucket = parseBucketPath(location, env, 'file');
-  const path = bucket?.path ?? resolve(location);
+  const path = bucket?.path ?? localPath(location);
   const name = path.slice(path.lastIndexOf('/') + 1);
   if (name === '')
     throw invalidArgument('file', `must name an object, like ${bucket?.bucket ?? ''}/backups/sexton.backup`);
@@ -73,6 +73,11 @@ export async function withBackupFile<T>(
   } finally {
     place.close();
   }
+}
+
+/** `local:` is optional, as in `--object-store`. */
+function localPath(location: string): string {
+  return resolve(location.replace(/^local:/, ''));
 }
 
 async function openPrefix({ bucket, config }: BucketPath, prefix: string): Promise<BackupPlace> {

@@ -14,8 +14,6 @@ export interface Tombstone extends StreamKey {
   readonly incarnation: number;
   /** The drain began at this revision or at a later one. */
   readonly drainRevision: number;
-  /** A sweep has just found only late uploads below the prefix, and removed them. */
-  readonly isSwept?: true;
 }
 
 export type CatalogStep =

@@ -10,7 +10,7 @@
  *   the deleted incarnation or a later one, which must be spared (P12). Only an operator who discards new writes gives
  *   that one up too.
  * - After PURGED a node's memory may be stale, and only the bucket shows a later incarnation. {@link queryWindowEndMs} has
- *   the rules for that time.
+ *   the rules for that time. A standalone node receives no delete then.
  */
 import { incarnationOfMetadata } from '../../bucket-layout/incarnation-of-metadata.js';
 import type { SextonClient, Stream, StreamAnswer, Timed } from '../../client/index.js';
@@ -47,6 +47,9 @@ interface CatalogFacts {
   readonly clusterTimeMs: number | undefined;
   readonly isClusterPaused: boolean;
 }
+
+/** The problem of a standalone node that is known to hold a purged stream, and no later incarnation. */
+export const NEEDS_RESTART = "the node forgets a purged stream only when it restarts; see 'sexton status'";
 
 const OWNING = ['ACTIVE', 'DELETED', 'PURGING'] as const;
 
@@ -115,10 +118,10 @@ export class ForgetPermission {
   ): Promise<Permission> {
     const { clock, callTimeoutMs } = this.#deps;
     if (kind === 'stale' && (await this.#hasNewOwner(tombstone, signal))) return 'over';
-    if (this.#deps.node.kind === 'standalone' && tombstone.isSwept !== true) {
+    if (this.#deps.node.kind === 'standalone') {
       if (await this.#isFoundByAudit(tombstone, signal)) return 'over';
       // The node has missed the drain. Its delete would destroy the events that it has accepted since the purge.
-      throw new StreamProblem("the node forgets a purged stream only when it restarts; see 'sexton status'");
+      throw new StreamProblem(NEEDS_RESTART);
     }
     const incarnations = isListable(tombstone.name)
       ? this.#isListed(tombstone, signal)

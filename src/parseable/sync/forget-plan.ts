@@ -351,9 +351,9 @@ export class ForgetPlan {
     return this.#closedWindows.splice(0);
   }
 
-  /** The prefixes of PURGED streams that the node has not forgotten. No purge waits for them, so the report does not name them. */
-  get stalePrefixes(): readonly string[] {
-    return [...this.#failing].filter(({ kind }) => kind === 'stale').map(({ tombstone }) => tombstone.prefix);
+  /** The prefixes of the streams whose last request failed with this problem. */
+  prefixesWith(problem: string): readonly string[] {
+    return [...this.#failing].filter((task) => task.problem === problem).map(({ tombstone }) => tombstone.prefix);
   }
 
   /** At least one stream has failed since its last answer. */

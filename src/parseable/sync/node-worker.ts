@@ -25,7 +25,7 @@ import {
 } from '../parseable-node.js';
 import type { Report } from '../session-keeper.js';
 import type { StoreCheck } from '../store-check.js';
-import type { Permission } from './forget-permission.js';
+import { NEEDS_RESTART, type Permission } from './forget-permission.js';
 import { ForgetPlan, type ForgetRequest, type Requirement } from './forget-plan.js';
 import type { NodeStatus } from './status.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
@@ -131,9 +131,9 @@ export class NodeWorker {
 
   /** Why the node cannot be used. Another store remains the reason while the node is down, so that nobody is advised to release it. */
   get problem(): string | undefined {
-    const { url, kind } = this.node;
+    const { url } = this.node;
     if (this.#state === 'DOWN') return `${url}: ${this.#otherStore ?? this.#lastError}`;
-    const stale = kind === 'standalone' ? this.#plan.stalePrefixes : [];
+    const stale = this.#plan.prefixesWith(NEEDS_RESTART);
     if (stale.length === 0) return undefined;
     return (
       `${url}: still has purged streams in memory, and cannot store their events properly. Stop Parseable, move all of the ` +
@@ -164,6 +164,7 @@ export class NodeWorker {
     this.#plan.advance(clock.monotonicMs());
     const { missed, heldAgain, failing, ...counts } = this.#plan.counts();
     const restMs = this.#restUntilMs - clock.monotonicMs();
+    const lastError = this.#state === 'UP' && !this.#plan.hasFailing ? undefined : this.#lastError;
     const stuck = failing.length === 0 || this.#state !== 'UP' ? '' : ` (${failing.join(', ')})`;
     return {
       node: node.url,
@@ -174,7 +175,7 @@ export class NodeWorker {
       heldAgainTotal: heldAgain,
       missedTotal: missed,
       lastAcknowledgedTimeMs: this.#lastAcknowledgedTimeMs,
-      lastError: this.#lastError === undefined ? '' : `${this.#lastError}${stuck}`,
+      lastError: lastError === undefined ? '' : `${lastError}${stuck}`,
       nextTryTimeMs: restMs > 0 ? Math.round(clock.wallMs() + restMs) : undefined,
       version: this.#identity?.version ?? '',
       versionWarning: this.#identity === undefined ? '' : versionWarning(this.#identity.version),
@@ -262,7 +263,6 @@ export class NodeWorker {
     });
     this.#acknowledged += 1;
     this.#lastAcknowledgedTimeMs = clock.wallMs();
-    if (!this.#plan.hasFailing) this.#lastError = undefined;
     logger.debug({ node: node.url, prefix, incarnation, held }, 'stream forgotten');
   }
 

@@ -274,8 +274,7 @@ export class ParseableSync {
         );
         return;
       case 'stale':
-        if (kind === 'standalone') worker.release(step.tombstone.prefix, step.tombstone.incarnation);
-        worker.require({ ...step.tombstone, isSwept: true }, { kind: 'stale' });
+        worker.require(step.tombstone, { kind: 'stale' });
         return;
       case 'gone':
         worker.release(step.prefix, step.incarnation);

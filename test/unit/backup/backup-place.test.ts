@@ -133,3 +133,10 @@ it.each([
   const env = { ...server.environment, P_S3_BUCKET: 'logs', P_S3_URL: server.url };
   await expect(withBackupFile(location, env, () => Promise.resolve())).rejects.toThrow(message);
 });
+
+it('takes local:DIRECTORY, as --object-store does', async () => {
+  place = await openBackupPlace(`local:${temporary.path}`, {}, '--backup-to');
+  await place.save('one.backup', parts('whole'));
+  for (const location of [join(temporary.path, 'one.backup'), `local:${temporary.path}/one.backup`])
+    expect(await withBackupFile(location, {}, (file) => textOf(file.place.read(file.name)))).toBe('whole');
+});

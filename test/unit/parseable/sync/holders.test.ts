@@ -187,17 +187,18 @@ describe('a standalone node', () => {
     expect(reported()).toBeUndefined();
   });
 
-  it('is itself asked whether a purged stream that it holds lives again', async () => {
+  it('gets no delete after a sweep either, because it may have staged new events', async () => {
     const logs = await node('Standalone');
-    logs.streams.add('web').add('app');
-    bucket.set('app/.stream/.stream.json', '1');
-    for (const name of ['web', 'app']) catalog.purged(name, clock.wallMs());
     const sync = run({ standaloneNodes: [logs.url] });
-    await clock.runUntil(() => sync.status().revision !== undefined);
-    for (const name of ['web', 'app']) catalog.swept(name);
-    await clock.runUntil(() => !logs.streams.has('web'));
-    await clock.runUntil(() => statusOf(sync, logs).pending === 0);
-    expect(logs.deletes).toEqual(['/api/v1/logstream/web']);
-    expect([...logs.streams]).toEqual(['app']);
+    catalog.purged('web', clock.wallMs());
+    await clock.advance(MINUTE_MS);
+    logs.streams.add('web');
+    catalog.swept('web');
+    await clock.advance(MINUTE_MS);
+    expect(logs.deletes).toEqual([]);
+    expect(sessions.holders.get(logs.url)?.problems().nodeProblem).toMatch(/\(1 in all\): web\/$/);
+    logs.streams.clear();
+    await clock.advance(2 * MINUTE_MS);
+    expect(statusOf(sync, logs).lastError).toBe('');
   });
 });
