@@ -4,18 +4,14 @@
  */
 export type OnClosedPipe = 'finish' | 'end' | 'fail';
 
-/** The output of these is only a log. Events must keep flowing when the volume of that log is full. */
-const ONLY_LOG = ['parseable gateway', 'parseable run', 'parseable sync'];
+/** The output of these is only a log. A service must keep running when that log is full or has lost its reader. */
+const ONLY_LOG = ['parseable gateway', 'parseable run', 'parseable sync', 'serve'];
 
 /** These only list, or never end by themselves. */
 const MAY_END = [
   'dev',
-  'parseable gateway',
-  'parseable run',
-  'parseable sync',
   'purge history',
   'purge list',
-  'serve',
   'session list',
   'status',
   'stream list',

@@ -17,7 +17,7 @@ export interface ProcessOutput {
   readonly stdoutBytes: (bytes: Uint8Array) => Promise<void>;
 }
 
-/** `isOnlyLog`: the command continues if its output goes to a file that cannot be written. */
+/** `isOnlyLog`: the command continues if its output cannot be written. */
 export function processOutput(onClosedPipe: OnClosedPipe = 'end', isOnlyLog = false): ProcessOutput {
   let isReaderGone = false;
   const stderr = (text: string): void => void process.stderr.write(text);
@@ -30,20 +30,21 @@ export function processOutput(onClosedPipe: OnClosedPipe = 'end', isOnlyLog = fa
     );
     process.exit(EXIT_STATUS.ERROR);
   };
-  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (onClosedPipe !== 'finish' || error.code !== 'EPIPE') onError(error);
-    isReaderGone = true;
-    // Releases whoever waits in `drained`.
-    process.stdout.emit('drain');
-  });
-  // An error of stderr cannot be reported anywhere. Without a listener it would end a node.
-  process.stderr.on('error', () => undefined);
   let hasLostLines = false;
   const onLogError = (error: NodeJS.ErrnoException): void => {
     if (!hasLostLines)
       stderr(`warning: cannot write the output, so lines are missing: ${errorText(error)}\n`);
     hasLostLines = true;
   };
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (isOnlyLog) onLogError(error);
+    else if (onClosedPipe !== 'finish' || error.code !== 'EPIPE') onError(error);
+    isReaderGone = true;
+    // Releases whoever waits in `drained`.
+    process.stdout.emit('drain');
+  });
+  // An error of stderr cannot be reported anywhere. Without a listener it would end a node.
+  process.stderr.on('error', () => undefined);
   const write: (bytes: string | Uint8Array) => void = isStream()
     ? (bytes) => {
         if (!isReaderGone) process.stdout.write(bytes);

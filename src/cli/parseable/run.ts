@@ -156,42 +156,37 @@ async function run(io: CliIo, flags: RunFlags, isDirectoryDefault: boolean): Pro
     ]) +
     `\nNext: point Parseable's clients at ${gateway}. Only a delete through that address can be undone.\n` +
     `  ${sexton('stream list')}\n  ${sexton('audit')}\n`;
-  const client = new SextonClient(clientOptionsOf(endpoints, env));
   const lines = (text: string): string => `${text.split('\n').map(printable).join('\n')}\n`;
   const warn = (text: string): void => io.stderr(lines(`warning: ${text}`));
   const aboutOidc = oidcWarning(env, deployment, gateway);
   if (aboutOidc !== undefined) warn(aboutOidc);
-  try {
-    return await runBesideParseable(
-      {
-        deployment,
-        store,
-        directory,
-        isDirectoryDefault,
-        clusterId: flags.clusterId,
-        member: { id: memberId, address: own },
-        otherMembers: members.filter(({ id }) => id !== memberId),
-        listeners: {
-          '--listen': flags.listen ?? own,
-          '--http-listen': flags.httpListen,
-          '--gateway-listen': flags.gatewayListen,
-        },
-        ca: flags.caFile === undefined ? undefined : readCertificates(flags.caFile),
-        env,
-        hasLogFiles: io.isTerminal,
+  return runBesideParseable(
+    {
+      deployment,
+      store,
+      directory,
+      isDirectoryDefault,
+      clusterId: flags.clusterId,
+      member: { id: memberId, address: own },
+      otherMembers: members.filter(({ id }) => id !== memberId),
+      listeners: {
+        '--listen': flags.listen ?? own,
+        '--http-listen': flags.httpListen,
+        '--gateway-listen': flags.gatewayListen,
       },
-      {
-        client,
-        say: (text) => io.stdout(lines(text)),
-        warn,
-        onStarted: (isReady) =>
-          io.stdout(`\nSexton ${isReady ? 'is running' : 'is not ready: see the warnings'}.\n${summary}`),
-        stop: io.interrupt,
-      },
-    );
-  } finally {
-    client.close();
-  }
+      ca: flags.caFile === undefined ? undefined : readCertificates(flags.caFile),
+      env,
+      hasLogFiles: io.isTerminal,
+    },
+    {
+      openClient: () => new SextonClient(clientOptionsOf(endpoints, env)),
+      say: (text) => io.stdout(lines(text)),
+      warn,
+      onStarted: (isReady) =>
+        io.stdout(`\nSexton ${isReady ? 'is running' : 'is not ready: see the warnings'}.\n${summary}`),
+      stop: io.interrupt,
+    },
+  );
 }
 
 /** Validates the settings of the store, without a request. */

@@ -6,7 +6,7 @@ import type { SextonClient } from '../../client/index.js';
 import { aborted, onAbort } from '../../shared/abort.js';
 import { ChildProgram, PROGRAM } from '../../shared/child-program.js';
 import { delay, systemClock } from '../../shared/clock.js';
-import { invalidArgument } from '../../shared/errors.js';
+import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS, FatalError } from '../../shared/fatal.js';
 import { systemRandom } from '../../shared/random.js';
 import { SECOND_MS } from '../../shared/time-units.js';
@@ -59,13 +59,22 @@ export interface RunSettings {
 }
 
 export interface RunHooks extends Voice {
-  readonly client: SextonClient;
+  /** Throws if a TLS file or the token file cannot be used. */
+  readonly openClient: () => SextonClient;
   readonly onStarted: (isReady: boolean) => void;
   readonly stop: AbortSignal;
 }
 
 /** No Sexton listens on this reserved port, so a gateway with this endpoint runs without a catalog. */
 const NO_ENDPOINT = '127.0.0.1:1';
+/** Such a gateway calls no member, and needs no credentials. */
+const WITHOUT_CATALOG: Variables = {
+  SEXTON_ENDPOINTS: NO_ENDPOINT,
+  SEXTON_TLS_CA_FILE: '',
+  SEXTON_TLS_CERT_FILE: '',
+  SEXTON_TLS_KEY_FILE: '',
+  SEXTON_TOKEN_FILE: '',
+};
 const POLL_MS = 200;
 const READY_WAIT_MS = 30 * SECOND_MS;
 
@@ -78,10 +87,11 @@ const COMMANDS: Readonly<Record<PartName, readonly string[]>> = {
 /** Resolves to the exit status. */
 export async function runBesideParseable(settings: RunSettings, hooks: RunHooks): Promise<number> {
   const { directory, deployment, store, listeners, member, otherMembers } = settings;
-  const { client, say, warn } = hooks;
+  const { say, warn } = hooks;
   // Clients already depend on the gateway, so a failing member must not end the command.
   if (isRestored(directory)) await markSetUp(directory);
   const isFirstStart = !isSetUp(directory);
+  const client = clientOrProblem(hooks, isFirstStart);
   const supervisor = new Supervisor({ clock: systemClock, random: systemRandom, warn, isFirstStart });
   const { signal } = supervisor;
   const forget = onAbort(hooks.stop, () => supervisor.end());
@@ -106,7 +116,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   }
 
   /** The first start. The gateway opens before the adoption, which can take long. */
-  async function setUp(clusterId: string): Promise<void> {
+  async function setUp(client: SextonClient, clusterId: string): Promise<void> {
     begin(keepMember(clusterId));
     const leader = await client.leaderStatus({ signal });
     if (leader.clusterId !== clusterId)
@@ -123,7 +133,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   }
 
   /** Every later start. Clients depend on the gateway now, so it starts first, whatever keeps the member down. */
-  async function resume(clusterId: string, hasCatalog: boolean): Promise<void> {
+  async function resume(client: SextonClient, clusterId: string, hasCatalog: boolean): Promise<void> {
     const listener = listeners['--listen'];
     const obstacle = await listenError(listener);
     const occupant = obstacle && (await clusterAt(client, member.address, signal));
@@ -182,7 +192,12 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
       if (setsUp || flag === '--gateway-listen') await requireFree(flag, address);
     if (owner !== undefined && settings.hasLogFiles) await createDataDirectory(directory);
     const clusterId = owner ?? (await clusterIdOf(directory, settings.clusterId));
-    await (setsUp ? setUp(clusterId) : resume(clusterId, !beginsEmpty));
+    if (client instanceof SextonError) {
+      warn(
+        `${client.message}\nThe member stays down until you correct that and start this command again. The gateway forwards all events, also those for deleted streams.`,
+      );
+      begin(keep('gateway', clusterId, WITHOUT_CATALOG));
+    } else await (setsUp ? setUp(client, clusterId) : resume(client, clusterId, !beginsEmpty));
     const problem = await awaitGateway(listeners['--gateway-listen'], signal);
     if (problem?.endsWith(NO_INGEST_NODE) === true) warn(`events cannot pass yet; the gateway: ${problem}`);
     else if (problem !== undefined) warn(`deletes are not possible yet; the gateway: ${problem}`);
@@ -193,8 +208,19 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   await aborted(signal);
   forget();
   await supervisor.stopParts();
+  if (!(client instanceof SextonError)) client.close();
   if (failure !== undefined) throw failure.error;
   return supervisor.status;
+}
+
+/** After the first start, credentials that cannot be used must not stop ingestion: a renewal may have been interrupted. */
+function clientOrProblem({ openClient }: RunHooks, isFirstStart: boolean): SextonClient | SextonError {
+  try {
+    return openClient();
+  } catch (error) {
+    if (isFirstStart || !(error instanceof SextonError)) throw error;
+    return error;
+  }
 }
 
 /**

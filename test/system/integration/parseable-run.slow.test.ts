@@ -59,6 +59,10 @@ it('sets up once, only for the right login and store, and leaves no process behi
     return started;
   };
   const names = async () => (await collect(client.listStreams())).map(({ name }) => name);
+  const gatewayAnswers = () =>
+    expect
+      .poll(async () => (await fetch(`http://127.0.0.1:${gatewayPort}/sexton/readyz`)).ok, PATIENCE)
+      .toBe(true);
 
   await deploy('another');
   await put('web/.stream/.stream.json', OLD_STREAM_JSON);
@@ -102,14 +106,22 @@ it('sets up once, only for the right login and store, and leaves no process behi
   second.kill('SIGTERM');
   expect(await once(second, 'close')).toEqual([EXIT_STATUS.OK, null]);
 
+  // Neither a lost certificate nor a log without a reader stops ingestion.
+  const starting = start('cannot write the output', { SEXTON_TLS_CA_FILE: join(directory, 'lost.crt') });
+  child?.stdout?.destroy();
+  const third = await starting;
+  await gatewayAnswers();
+  expect(output).toMatch(/lost\.crt[^]*The member stays down/);
+  third.kill('SIGTERM');
+  expect(await once(third, 'close')).toEqual([EXIT_STATUS.OK, null]);
+  expect(output).not.toContain('the gateway ended');
+
   const member = join(directory, 'sexton/member');
   await rm(member, { recursive: true });
   const clusterId = (await readFile(join(directory, 'sexton/parseable-cluster-id'), 'utf8')).trim();
   const runsOnlyGateway = async (more = {}) => {
     const started = await start(`SEXTON_TAKE_OVER_BUCKET_FROM=${clusterId}`, more);
-    await expect
-      .poll(async () => (await fetch(`http://127.0.0.1:${gatewayPort}/sexton/readyz`)).ok, PATIENCE)
-      .toBe(true);
+    await gatewayAnswers();
     expect(existsSync(member)).toBe(false);
     started.kill('SIGTERM');
     await once(started, 'close');

@@ -7,6 +7,8 @@ it.each([
   ['adopt --all --yes', 'finish'],
   ['audit', 'finish'],
   ['check', 'finish'],
+  ['parseable gateway', 'finish'],
+  ['parseable run', 'finish'],
   ['stream list', 'end'],
   ['purge list --watch', 'end'],
   ['backup save -', 'fail'],
