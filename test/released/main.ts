@@ -110,6 +110,8 @@ async function recordMember(release: Release, checkout: string, directory: strin
     await levelAgreed(client, release);
     if (isRecent) await fillLevels30To33(client, run);
     await fill(client, join(directory, 'bucket'));
+    // Level 34: the decision to discard new writes, for a stream that no restore has touched.
+    if ((release.featureLevel ?? 0) >= 34) await run('purge retry deleted --discard-new-writes');
     if (hasGuards) await guard(run, join(directory, 'bucket'));
     await (isRecent ? pauseWithReasons(run) : run('purge pause --all'));
     if (surface.includes('command sexton backup save')) {
