@@ -9,6 +9,7 @@ import {
   type Explanation,
   type FindingFacts,
   type LiveFormat,
+  restoreSteps,
 } from '../bucket-layout/live-format.js';
 import { addCounts } from '../objectstore/store-numbers.js';
 import { ONGOING_DAMAGE } from '../shared/ongoing-damage.js';
@@ -47,7 +48,7 @@ const UNFINISHED_UPLOADS: Explanation = {
 function explainMissingData(facts: FindingFacts): Explanation {
   const { dayCount, circumstances } = facts;
   const days = counted(dayCount, 'day');
-  const remedy = `Stop the writer (all nodes of Parseable), restore the missing objects from old versions, a replica or a backup, and start it again: a running Parseable overwrites restored metadata. Do not overwrite an object that exists: older metadata would hide the rows that were sent since the loss. Then check again, because restored files may still be hidden. Do not delete the stream before the restore: its purge removes old versions too. If the loss is intended or final, run ${checkCommand(facts, '--acknowledge')}.`;
+  const remedy = `${restoreSteps('the missing objects')} Do not overwrite an object that exists: older metadata would hide the rows that were sent since the loss. Check again afterwards, because restored files may still be hidden. The check remembers only days, so it does not notice if the copy lacks a part of a day. Do not delete the stream before the restore: its purge removes old versions too. If the loss is intended or final, run ${checkCommand(facts, '--acknowledge')}.`;
   if (circumstances.emptied !== undefined)
     return {
       effect: `The stream is empty. ${dayCount === 0 ? 'It had objects before' : `It had data of ${days} before`}.`,

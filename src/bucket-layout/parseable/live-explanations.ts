@@ -1,5 +1,11 @@
 /** What each finding means for the users of a Parseable stream, how it usually comes about, and what removes it. Pure. */
-import { checkCommand, type Explanation, type FindingFacts, type FormatFindingKind } from '../live-format.js';
+import {
+  checkCommand,
+  restoreSteps,
+  type Explanation,
+  type FindingFacts,
+  type FormatFindingKind,
+} from '../live-format.js';
 
 const FIX_HOSTNAME =
   'Upgrade Parseable to a version after 2.9.5 that has its pull request 1752, or give each node a fixed hostname.';
@@ -8,7 +14,7 @@ const EDIT_SNAPSHOT = 'stop the node that owns the snapshot and remove';
 const setPolicy = ({ name }: FindingFacts): string =>
   `PUT /api/v1/logstream/${encodeURIComponent(name)}/retention`;
 const recoverFiles = (facts: FindingFacts): string =>
-  `Restart the node that wrote the files, and check again: a node records the files that it still has in its staging directory. If the node has missed a delete, those files can include rows of the deleted stream. Do not send their rows again before that, or they will count twice. Files that stay hidden usually hold real events. List them with ${checkCommand(facts, '--files')}, send their rows to Parseable again, and then move the files out of the stream. If that empties a day, acknowledge its MISSING_DATA.`;
+  `Restart the node that wrote the files, and check again: a node records the files that it still has in its staging directory. If the node has missed a delete, those files can include rows of the deleted stream. Do not send their rows again before that, or they will count twice. Files that stay hidden usually hold real events. List them with ${checkCommand(facts, '--files')}, send their rows to Parseable again with the column p_timestamp renamed, and then move the files out of the stream. If that empties a day, acknowledge its MISSING_DATA.`;
 const count = (number: number, noun: string): string =>
   `${number.toLocaleString('en-US')} ${noun}${number === 1 ? '' : 's'}`;
 const sentences = (...all: (string | false)[]): string => all.filter((one) => one !== false).join(' ');
@@ -22,17 +28,16 @@ const overdue = ({ dayCount, retentionDays }: FindingFacts): string =>
 const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => Explanation>> = {
   MISSING_SNAPSHOT: () => ({
     effect:
-      'Parseable no longer knows the stream, or forgets it at its next start. Queries return none of the stored rows. The files are still in the bucket.',
+      'Parseable no longer knows the stream, or forgets it at its next start. On a local disk, it can neither list its streams nor start. Queries return none of the stored rows. The files are still there.',
     cause:
       'Something has deleted the folder .stream/: a lifecycle rule of the bucket, or a delete in Parseable that was interrupted or that an ingest node missed.',
-    remedy:
-      'Do not delete the stream: its purge would destroy the files. Check the lifecycle rules. Restore .stream/ from old versions or from a backup, and restart the nodes. Then check again, because an older snapshot does not list the newest days.',
+    remedy: `Do not delete the stream: its purge would destroy the files. Check the lifecycle rules. ${restoreSteps('.stream/')} Check again afterwards, because an older snapshot does not list the newest days.`,
   }),
   PATH_OUTSIDE_STREAM: ({ dayCount }) => ({
     effect: `Parseable looks for the files of ${count(dayCount, 'day')} in another folder. Queries return none of their rows, or the rows of another stream.`,
     cause: 'The folder of the stream was renamed or copied, or was moved from a local disk to a bucket.',
     remedy:
-      'Move the folder back to the place that the paths name. Or stop the nodes, and correct each manifest_path in the snapshots and each file_path in the manifests.',
+      'Stop all nodes of Parseable, and correct each manifest_path in the snapshots and each file_path in the manifests. Do not move the folder to the place that the paths name: a live stream there would lose rows, and the purge of a deleted one would destroy the files.',
   }),
   FILE_IN_NO_MANIFEST: (facts) => ({
     effect: `Queries omit the rows of ${count(facts.objects, 'file')}, without an error.${unlessListed(facts)}`,
@@ -85,10 +90,10 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
     ),
     cause: 'A write was interrupted on a local disk, or another program has changed or deleted the file.',
     remedy: sentences(
-      'Restore the file from an old version or from a backup.',
-      schema < objects && 'Then check again, because an older copy does not list the newest files.',
+      restoreSteps('the file'),
+      schema < objects && 'Check again afterwards, because an older copy does not list the newest files.',
       schema > 0 &&
-        'Then restart the nodes. If you have no copy of a schema, delete the file if it is empty, restart the nodes, and send one event that has every column of the stream with its usual type. Do that even if this finding ends: any event brings back its own columns, and the check cannot see that others are missing. A stream with a static schema refuses the event: create a temporary stream with the same definition, copy its .stream/.schema, and restart the nodes.',
+        'If you have no copy of a schema, delete the file if it is empty, restart the nodes, and send one event that has every column of the stream with its usual type. Do that even if this finding ends: any event brings back its own columns, and the check cannot see that others are missing. A stream with a static schema refuses the event: create a temporary stream with the same definition, copy its .stream/.schema, and restart the nodes.',
     ),
   }),
   OVERSIZED_METADATA: () => ({
@@ -132,7 +137,7 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
   RETENTION_ON_HOLD: (facts) => ({
     effect: `Parseable deletes events after ${count(facts.retentionDays ?? 0, 'day')}, although the stream is held.`,
     cause: "A hold stops Sexton's purges. It does not stop Parseable's retention.",
-    remedy: `Remove the policy: send ${setPolicy(facts)} with the body [] to Parseable.`,
+    remedy: `Remove the policy: send ${setPolicy(facts)} with the body [] to every query or standalone node.`,
   }),
   STATISTICS_OF_PURGED: ({ objects }) => ({
     effect: `Queries on pstats still return frequent values of this purged stream, from ${count(objects, 'file')}.`,

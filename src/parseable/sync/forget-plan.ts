@@ -353,7 +353,9 @@ export class ForgetPlan {
 
   /** The prefixes of the streams whose last request failed with this problem. */
   prefixesWith(problem: string): readonly string[] {
-    return [...this.#failing].filter((task) => task.problem === problem).map(({ tombstone }) => tombstone.prefix);
+    return [...this.#failing]
+      .filter((task) => task.problem === problem)
+      .map(({ tombstone }) => tombstone.prefix);
   }
 
   /** At least one stream has failed since its last answer. */
