@@ -29,7 +29,7 @@ export interface CliIo {
    * could answer.
    */
   readonly ask: ((question: string) => Promise<string>) | undefined;
-  /** Aborted on SIGINT, SIGTERM and SIGHUP, and when a parent process with an IPC channel to this one ends. */
+  /** Aborted when the process must stop; stop-signal.ts lists the causes. */
   readonly interrupt: AbortSignal;
 }
 

@@ -1,6 +1,7 @@
 /** Runs the command line in this process. */
 import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
+import { isatty } from 'node:tty';
 import { setFlagsFromString } from 'node:v8';
 import { HOUR_MS } from '../shared/time-units.js';
 import { isOutputOnlyLog, onClosedPipe } from './closed-pipe.js';
@@ -13,7 +14,9 @@ process.noDeprecation = true;
 // An inspection makes much garbage, and V8 would let it take hundreds of MiB. Unlike the limits of the heap, these flags work after the start.
 if (process.argv[2] === 'inspect')
   setFlagsFromString('--semi-space-growth-factor=1 --heap-growing-percent=50');
-const interrupt = stopSignal();
+// Ingestion depends on these commands. Without a terminal, as under `nohup`, a hang-up is not meant for them.
+const hasGateway = process.argv[2] === 'parseable' && ['gateway', 'run'].includes(process.argv[3] ?? '');
+const interrupt = stopSignal(hasGateway && ![0, 1, 2].some((descriptor) => isatty(descriptor)));
 // The timers of `systemClock` keep no process alive. Without this one, a command that only waits would end with status 13.
 const keepAlive = setInterval(() => undefined, HOUR_MS);
 const status = await runCli(process.argv.slice(2), {

@@ -3,13 +3,14 @@
  * over:
  *
  * - SIGINT and SIGTERM. A second one of them ends the process at once.
- * - SIGHUP, sent when the terminal closes. A second one is ignored, because both the shell and the kernel send it.
+ * - SIGHUP, sent when the terminal closes. A second one is ignored, because both the shell and the kernel send it. Node resets
+ *   what `nohup` has set, so the caller must say if the process should outlive the terminal.
  * - The end of the parent process, if it started this process with an IPC channel (as `sexton dev` does for its nodes).
  *   No signal reports this event, and a parent that was killed cannot stop its children itself.
  */
 import { EXIT_STATUS } from '../shared/fatal.js';
 
-export function stopSignal(): AbortSignal {
+export function stopSignal(ignoresHangUp: boolean): AbortSignal {
   const stop = new AbortController();
   const requestStop = (reason: string): void => {
     if (!stop.signal.aborted) stop.abort(new Error(reason));
@@ -22,7 +23,9 @@ export function stopSignal(): AbortSignal {
       requestStop(`received ${signal}`);
     });
   }
-  process.on('SIGHUP', () => requestStop('received SIGHUP'));
+  process.on('SIGHUP', () => {
+    if (!ignoresHangUp) requestStop('received SIGHUP');
+  });
   if (process.send !== undefined) {
     const orphaned = (): void => requestStop('the parent process has ended');
     process.on('disconnect', orphaned);
