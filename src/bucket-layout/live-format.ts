@@ -137,9 +137,13 @@ export interface Explanation {
   readonly remedy: string;
 }
 
+/** For an explanation whose remedy makes Parseable load an old `.stream.json`. */
+export const OLD_RETENTION =
+  'A restored or copied .stream/.stream.json brings back its old retention policy, which runs at the next start, even under a hold: correct or remove its field "retention" first.';
+
 /** For an explanation: how to restore `what`. Every remedy that brings back metadata has these steps. */
 export const restoreSteps = (what: string): string =>
-  `Stop all nodes of Parseable, because a running node overwrites restored metadata. Restore ${what} from old versions, a replica or a backup. A restored .stream/.stream.json brings back its old retention policy, which runs at the next start, even under a hold: correct or remove its field "retention" first. Then start the nodes.`;
+  `Stop all nodes of Parseable, because a running node overwrites restored metadata. Restore ${what} from old versions, a replica or a backup. ${OLD_RETENTION} Then start the nodes.`;
 
 /** For an explanation: the check of its stream with one flag. */
 export function checkCommand({ tenant, name }: FindingFacts, flag: string): string {

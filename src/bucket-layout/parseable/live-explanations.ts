@@ -1,6 +1,7 @@
 /** What each finding means for the users of a Parseable stream, how it usually comes about, and what removes it. Pure. */
 import {
   checkCommand,
+  OLD_RETENTION,
   restoreSteps,
   type Explanation,
   type FindingFacts,
@@ -36,8 +37,7 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
   PATH_OUTSIDE_STREAM: ({ dayCount }) => ({
     effect: `Parseable looks for the files of ${count(dayCount, 'day')} in another folder. Queries return none of their rows, or the rows of another stream.`,
     cause: 'The folder of the stream was renamed or copied, or was moved from a local disk to a bucket.',
-    remedy:
-      'Stop all nodes of Parseable, and correct each manifest_path in the snapshots and each file_path in the manifests. Do not move the folder to the place that the paths name: a live stream there would lose rows, and the purge of a deleted one would destroy the files.',
+    remedy: `Stop all nodes of Parseable, and correct each manifest_path in the snapshots and each file_path in the manifests. ${OLD_RETENTION} Do not move the folder to the place that the paths name: a live stream there would lose rows, and the purge of a deleted one would destroy the files.`,
   }),
   FILE_IN_NO_MANIFEST: (facts) => ({
     effect: `Queries omit the rows of ${count(facts.objects, 'file')}, without an error.${unlessListed(facts)}`,

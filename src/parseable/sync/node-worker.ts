@@ -137,7 +137,8 @@ export class NodeWorker {
     if (stale.length === 0) return undefined;
     return (
       `${url}: still has purged streams in memory, and cannot store their events properly. Stop Parseable, move all of the ` +
-      `following folders out of the store if they exist, and start Parseable again (${stale.length} in all): ${stale.join(', ')}`
+      `following folders out of the store if they exist, and start Parseable again. On a local disk, first also move each folder ` +
+      `that 'sexton inspect' shows as RESIDUE, UNCLEAR or FOREIGN, or Parseable does not start. The folders (${stale.length} in all): ${stale.join(', ')}`
     );
   }
 
