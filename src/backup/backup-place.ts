@@ -76,7 +76,7 @@ export async function withBackupFile<T>(
 }
 
 /** `local:` is optional, as in `--object-store`. */
-function localPath(location: string): string {
+export function localPath(location: string): string {
   return resolve(location.replace(/^local:/, ''));
 }
 

@@ -102,11 +102,13 @@ async function run(io: CliIo, flags: RunFlags, isDirectoryDefault: boolean): Pro
     { runBesideParseable },
     { deploymentOf, findObjectStore, oidcWarning, onThisMachine },
     { parseEnvFile },
+    { localPath },
   ] = await Promise.all([
     import('../../client/index.js'),
     import('../../parseable/run/run.js'),
     import('../../parseable/run/settings.js'),
     import('../../parseable/run/env-file.js'),
+    import('../../backup/backup-place.js'),
   ]);
   const { parseableEnv: paths = [], memberId } = flags;
   const members = flags.members ?? [{ id: memberId, address: onThisMachine(flags.listen ?? ENDPOINT) }];
@@ -165,6 +167,7 @@ async function run(io: CliIo, flags: RunFlags, isDirectoryDefault: boolean): Pro
       deployment,
       store,
       directory,
+      backupDirectory: backups === 'off' || backups.includes('://') ? undefined : localPath(backups),
       isDirectoryDefault,
       clusterId: flags.clusterId,
       member: { id: memberId, address: own },

@@ -1,8 +1,8 @@
 /** The `--data-dir` of `sexton parseable run`: its files, and what to do if the catalog is not in it. */
 import { randomUUID } from 'node:crypto';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { quoted } from '../../shared/text.js';
@@ -65,6 +65,15 @@ export async function clusterIdOf(directory: string, given: string | undefined):
   await createDataDirectory(directory);
   await using(() => writeFile(file, `${id}\n`, { flush: true }));
   return id;
+}
+
+/** Whether `path` is the directory of a `local-store`, or lies inside it. Neither needs to exist. */
+export function isInStore(path: string, storeDirectory: string): boolean {
+  return `${withoutLinks(path)}/`.startsWith(`${withoutLinks(storeDirectory)}/`);
+}
+
+function withoutLinks(path: string): string {
+  return existsSync(path) ? realpathSync(path) : join(withoutLinks(dirname(path)), basename(path));
 }
 
 /** The first advice for a missing catalog. Usually nothing is lost, and a restore would discard the latest holds and deletes. */

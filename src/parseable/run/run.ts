@@ -15,6 +15,7 @@ import { HttpCaller, HttpFailure } from '../http-call.js';
 import {
   clusterIdOf,
   createDataDirectory,
+  isInStore,
   isRestored,
   isSetUp,
   lacksCatalog,
@@ -41,6 +42,8 @@ export interface RunSettings {
   readonly store: Store;
   /** An absolute path. */
   readonly directory: string;
+  /** An absolute path. Undefined: backups are off, or go to a bucket. */
+  readonly backupDirectory: string | undefined;
   /** Nobody has named the directory, so it depends on the working directory. */
   readonly isDirectoryDefault: boolean;
   /** Undefined: the one in the directory, or a new one. */
@@ -91,6 +94,9 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   // Clients already depend on the gateway, so a failing member must not end the command.
   if (isRestored(directory)) await markSetUp(directory);
   const isFirstStart = !isSetUp(directory);
+  const misplaced = folderInStore(settings);
+  if (misplaced !== undefined && isFirstStart) throw misplaced;
+  if (misplaced !== undefined) warn(misplaced.message);
   const client = clientOrProblem(hooks, isFirstStart);
   const supervisor = new Supervisor({ clock: systemClock, random: systemRandom, warn, isFirstStart });
   const { signal } = supervisor;
@@ -211,6 +217,18 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   if (!(client instanceof SextonError)) client.close();
   if (failure !== undefined) throw failure.error;
   return supervisor.status;
+}
+
+function folderInStore({ store, directory, backupDirectory }: RunSettings): SextonError | undefined {
+  const folders = { '--data-dir': directory, '--backup-to': backupDirectory };
+  for (const [flag, path] of Object.entries(folders)) {
+    if (path === undefined || store.directory === undefined || !isInStore(path, store.directory)) continue;
+    return invalidArgument(
+      flag,
+      `must not be inside Parseable's store ${store.directory}, because Parseable can neither list its streams nor start beside ${path}. Choose another place, and move that folder there if it exists`,
+    );
+  }
+  return undefined;
 }
 
 /** After the first start, credentials that cannot be used must not stop ingestion: a renewal may have been interrupted. */

@@ -70,6 +70,9 @@ it('sets up once, only for the right login and store, and leaves no process behi
   expect((await runProgram(args, { ...env, P_PASSWORD: 'wrong' })).stderr).toContain(
     'refuses the credentials',
   );
+  expect((await runProgram([...args, '--backup-to', `local:${store}/backups`], env)).stderr).toContain(
+    "--backup-to must not be inside Parseable's store",
+  );
   const refused = await runProgram(args, env);
   expect(refused.code).toBe(EXIT_STATUS.INVALID_INPUT);
   expect(refused.stderr).toContain('names another deployment');
@@ -106,10 +109,11 @@ it('sets up once, only for the right login and store, and leaves no process behi
   second.kill('SIGTERM');
   expect(await once(second, 'close')).toEqual([EXIT_STATUS.OK, null]);
 
-  // Neither a lost certificate nor a log without a reader stops ingestion.
+  // Ingestion outlives a lost certificate, a log without a reader, and a hang-up under nohup.
   const starting = start('cannot write the output', { SEXTON_TLS_CA_FILE: join(directory, 'lost.crt') });
   child?.stdout?.destroy();
   const third = await starting;
+  third.kill('SIGHUP');
   await gatewayAnswers();
   expect(output).toMatch(/lost\.crt[^]*The member stays down/);
   third.kill('SIGTERM');

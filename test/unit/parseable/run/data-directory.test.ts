@@ -1,9 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import {
   clusterIdOf,
+  isInStore,
   isRestored,
   memberDirectoryIn,
   moveAdvice,
@@ -38,4 +39,16 @@ it('tells a restored catalog from that of an interrupted first start', async () 
   expect(isRestored(directory)).toBe(true);
   await clusterIdOf(directory, undefined);
   expect(isRestored(directory)).toBe(false);
+});
+
+it('finds a folder inside the store, also through a link and before it exists', () => {
+  const root = mkdtempSync(join(tmpdir(), 'sexton-run-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  mkdirSync(join(root, 'data'));
+  symlinkSync(join(root, 'data'), join(root, 'link'));
+  const paths = ['data', 'data/new/backups', 'link/backups', 'data-sexton', '.'];
+  for (const store of ['data', 'link']) {
+    const inside = paths.filter((path) => isInStore(join(root, path), join(root, store)));
+    expect(inside).toEqual(['data', 'data/new/backups', 'link/backups']);
+  }
 });
