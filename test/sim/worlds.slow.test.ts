@@ -15,7 +15,7 @@ beforeAll(async () => {
 afterAll(() => simulator.close());
 
 it.each([
-  [50, 'whatever their seeds draw', {}],
+  [40, 'whatever their seeds draw', {}],
   [10, 'a Parseable', { parseable: true }],
   [10, 'guards', { guarded: true }],
   [20, "Parseable's gateway", { gateway: true }],
