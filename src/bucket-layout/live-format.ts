@@ -143,7 +143,7 @@ export const OLD_RETENTION =
 
 /** For an explanation: how to restore `what`. Every remedy that brings back metadata has these steps. */
 export const restoreSteps = (what: string): string =>
-  `Stop all nodes of Parseable, because a running node overwrites restored metadata. Restore ${what} from old versions, a replica or a backup. ${OLD_RETENTION} Then start the nodes.`;
+  `Stop all nodes of Parseable, because a running node overwrites restored metadata. Restore ${what} from old versions, a replica or a backup. ${OLD_RETENTION} Then start the nodes. A restored .schema hides newer columns until you send an event that has them.`;
 
 /** For an explanation: the check of its stream with one flag. */
 export function checkCommand({ tenant, name }: FindingFacts, flag: string): string {

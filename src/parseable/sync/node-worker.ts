@@ -136,7 +136,7 @@ export class NodeWorker {
     const stale = this.#plan.prefixesWith(NEEDS_RESTART);
     if (stale.length === 0) return undefined;
     return (
-      `${url}: still has purged streams in memory, and cannot store their events properly. Stop Parseable, move all of the ` +
+      `${url}: still has purged streams in memory, and cannot store their events properly until it restarts, even if this alarm ends. Stop Parseable, move all of the ` +
       `following folders out of the store if they exist, and start Parseable again. On a local disk, first also move each folder ` +
       `that 'sexton inspect' shows as RESIDUE, UNCLEAR or FOREIGN, or Parseable does not start. The folders (${stale.length} in all): ${stale.join(', ')}`
     );
