@@ -71,7 +71,7 @@ it('sets up once, only for the right login and store, and leaves no process behi
     'refuses the credentials',
   );
   expect((await runProgram([...args, '--backup-to', `local:${store}/backups`], env)).stderr).toContain(
-    "--backup-to must not be inside Parseable's store",
+    "--backup-to: must not be inside Parseable's store",
   );
   const refused = await runProgram(args, env);
   expect(refused.code).toBe(EXIT_STATUS.INVALID_INPUT);
