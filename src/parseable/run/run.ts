@@ -225,7 +225,7 @@ function folderInStore({ store, directory, backupDirectory }: RunSettings): Sext
     if (path === undefined || store.directory === undefined || !isInStore(path, store.directory)) continue;
     return invalidArgument(
       flag,
-      `must not be inside Parseable's store ${store.directory}, because Parseable can neither list its streams nor start beside Sexton's folders. Choose another place, and move what Sexton has written in ${path} there`,
+      `must not be inside Parseable's store ${store.directory}, because Parseable can neither list its streams nor start beside Sexton's folders. Choose another place. If ${path} exists, stop this command and move the folder itself out of the store: even an empty one stops Parseable`,
     );
   }
   return undefined;
