@@ -57,7 +57,7 @@ export class Demands {
   /** Number of histories for which the search reached its limit. */
   undecided = 0;
   #isWatched = false;
-  /** The operator has removed members so that the feature level can rise. */
+  /** A purge may be waiting for the feature level to rise. */
   #awaitsLevel = false;
 
   constructor(deps: DemandsDeps) {
@@ -126,8 +126,9 @@ export class Demands {
   }
 
   /**
-   * An earlier call to pause, whose caller has given up, may still be executed. Therefore this checks again. A member that was lost
-   * early holds the feature level back, and below `lastLook` nobody can answer a failed look. The operator then removes that member.
+   * An earlier call to pause, whose caller has given up, may still be executed. Therefore this checks again. A member that was lost or
+   * restarted early holds the feature level back, and below `lastLook` nobody can answer a failed look. The operator then removes lost
+   * members, and waits for the others.
    */
   async #stayResumed(): Promise<void> {
     const { clock, committed, operator } = this.#deps;
@@ -136,7 +137,7 @@ export class Demands {
       await delay(clock, 5_000);
       if (readSummary(committed).purgesPaused) await this.#resumePurges();
       const isLate = clock.monotonicMs() - healedMs > PURGED_WITHIN_MS / 2;
-      if (!isLate || hasFeature(committed, 'lastLook') || operator.lostVoters.length === 0) continue;
+      if (!isLate || hasFeature(committed, 'lastLook')) continue;
       if (!this.#streams.some(({ state }) => state === 'DELETED')) continue;
       this.#awaitsLevel = true;
       await operator.removeLost();
