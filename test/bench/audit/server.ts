@@ -17,6 +17,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { startProcess } from '../../support/run-process.js';
 import { SextonClient, SextonError, type Mutation } from '../../../src/client/index.js';
 import { LocalCluster } from '../../../src/demo/local-cluster.js';
+import { IMAGE_FLAGS } from '../systems/image-flags.js';
 import { fillStreams, judge, plantResidue, saidOf, type Owners, type Planted } from './planted.js';
 import { ServerBucket } from './server-bucket.js';
 
@@ -84,6 +85,7 @@ class Bench implements Owners {
       objectStore: `s3://${bucket.name}?endpoint=${encodeURIComponent(endpoint)}&region=${REGION}&path-style=true`,
       serveArguments: ['--log-level=warn'],
       program: join(import.meta.dirname, '../../../dist/cli/main.js'),
+      nodeArguments: IMAGE_FLAGS,
       env,
     });
     return new Bench(endpoint, bucket, cluster, env);

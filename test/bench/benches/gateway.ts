@@ -14,6 +14,7 @@ import { hasNginx, startNginx } from '../../support/nginx.js';
 import { buildGoProgram } from '../load/go-load.js';
 import type { Bench, Contestant, Context, Measure } from '../suite/bench.js';
 import { cpuSecondsDuring, peakMiBDuring } from '../suite/processes.js';
+import { IMAGE_FLAGS } from '../systems/image-flags.js';
 
 const HOST = '127.0.0.1';
 const PROGRAM = join(import.meta.dirname, '../../../dist/cli/main.js');
@@ -85,7 +86,7 @@ async function startProxies({ directory, cleanup, say }: Context, serverPort: nu
     proxies.push({ name, port, process: child });
   };
   const node = (...args: readonly string[]): ChildProcess =>
-    spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'inherit'] });
+    spawn(process.execPath, [...IMAGE_FLAGS, ...args], { stdio: ['ignore', 'ignore', 'inherit'] });
   const flags = [`--endpoints=${cluster.endpoints.join()}`, `--node=${HOST}:${serverPort}`];
   await add('gateway', (port) => node(PROGRAM, 'parseable', 'gateway', `--listen=${HOST}:${port}`, ...flags));
   await add('bare proxy', (port) =>

@@ -15,6 +15,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { SextonClient } from '../../../src/client/index.js';
 import { LocalCluster } from '../../../src/demo/local-cluster.js';
 import { say } from '../audit/server.js';
+import { IMAGE_FLAGS } from '../systems/image-flags.js';
 import type { WideBucket } from './bucket/main.js';
 
 const STREAMS = Number(process.env['BENCH_STREAMS'] ?? 24);
@@ -109,11 +110,12 @@ try {
     objectStore: bucket.url,
     serveArguments: [],
     program: join(import.meta.dirname, '../../../dist/cli/main.js'),
+    nodeArguments: IMAGE_FLAGS,
     env: {
       ...process.env,
       ...bucket.environment,
       BENCH_PAUSES_FILE: pausesFile,
-      NODE_OPTIONS: `--max-semi-space-size=16 --import=${new URL('pauses.js', import.meta.url).href}`,
+      NODE_OPTIONS: `--import=${new URL('pauses.js', import.meta.url).href}`,
     },
   });
   cluster.start();

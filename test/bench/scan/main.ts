@@ -17,6 +17,7 @@ import { SextonClient } from '../../../src/client/index.js';
 import { LocalCluster } from '../../../src/demo/local-cluster.js';
 import { peakMiBDuring, say } from '../audit/server.js';
 import { quantile } from '../suite/statistics.js';
+import { IMAGE_FLAGS } from '../systems/image-flags.js';
 import type { BucketAddress } from './bucket/main.js';
 
 const OBJECTS = Number(process.env['BENCH_OBJECTS'] ?? 100_000);
@@ -165,6 +166,7 @@ async function withBench(objects: number, measure: (bench: Bench) => Promise<voi
       objectStore: bucket.url,
       serveArguments: [],
       program: join(import.meta.dirname, '../../../dist/cli/main.js'),
+      nodeArguments: IMAGE_FLAGS,
       env,
     });
     bench = new Bench(bucket, cluster, env);

@@ -4,12 +4,11 @@ import { SextonClient } from '../../../src/client/index.js';
 import { freePorts, LocalCluster, MemberProcess } from '../../../src/demo/local-cluster.js';
 import type { Context } from '../suite/bench.js';
 import type { Target } from './bench-client.js';
+import { IMAGE_FLAGS } from './image-flags.js';
 import type { Member, System } from './system.js';
 import { until } from './waiting.js';
 
 const PROGRAM = join(import.meta.dirname, '../../../dist/cli/main.js');
-/** As in the image. An earlier commit gets them too, so that they cannot hide a loss in the code. */
-const nodeArguments = ['--no-memory-reducer'];
 
 export interface SextonOptions {
   /** Default 3. */
@@ -51,7 +50,7 @@ export class SextonSystem implements System {
       objectStore,
       serveArguments: ['--log-level=warn', ...(options.serveArguments ?? [])],
       program,
-      nodeArguments,
+      nodeArguments: IMAGE_FLAGS,
       ...(options.env === undefined ? {} : { env: options.env }),
     });
     const system = new SextonSystem(cluster, objectStore, name);
@@ -82,7 +81,7 @@ export class SextonSystem implements System {
     const address = `${host}:${grpcPort}`;
     await this.client.addMember({ memberId: id, address });
     const learner = new MemberProcess(
-      { id, host, grpcPort, httpPort, dataDirectory, logFile: `${dataDirectory}.log`, nodeArguments },
+      { id, host, grpcPort, httpPort, dataDirectory, logFile: `${dataDirectory}.log`, nodeArguments: IMAGE_FLAGS },
       [
         PROGRAM,
         'serve',
