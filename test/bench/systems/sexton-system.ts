@@ -81,7 +81,15 @@ export class SextonSystem implements System {
     const address = `${host}:${grpcPort}`;
     await this.client.addMember({ memberId: id, address });
     const learner = new MemberProcess(
-      { id, host, grpcPort, httpPort, dataDirectory, logFile: `${dataDirectory}.log`, nodeArguments: IMAGE_FLAGS },
+      {
+        id,
+        host,
+        grpcPort,
+        httpPort,
+        dataDirectory,
+        logFile: `${dataDirectory}.log`,
+        nodeArguments: IMAGE_FLAGS,
+      },
       [
         PROGRAM,
         'serve',
