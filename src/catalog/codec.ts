@@ -19,10 +19,12 @@ import {
 } from '../shared/binary.js';
 import { COMMAND_TAGS, NEWEST_LEVEL } from './features.js';
 import {
+  ABSENCES_FIELDS,
   AMENDMENT_FIELDS,
   BLOCKED_REASON,
   LABELS,
   MAY_REMAIN,
+  NODE_KIND,
   POLICY_FIELDS,
   principal,
   SCOPE,
@@ -119,6 +121,17 @@ const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
       versionsDeleted: added(3, optional(varint)),
     },
   },
+  markEmptied: {
+    version: 1,
+    fields: {
+      incarnation: varint,
+      objectsDeleted: varint,
+      bytesDeleted: varint,
+      uploadsAborted: varint,
+      versionsDeleted: optional(varint),
+      countsExact: bool,
+    },
+  },
   markPurged: {
     version: 3,
     fields: {
@@ -193,6 +206,7 @@ const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
       coversEarlier: since(2, bool, false),
       by: principal(3),
       scope: added(4, optional(SCOPE)),
+      nodeKind: added(5, NODE_KIND),
     },
   },
   closeSession: {
@@ -200,6 +214,7 @@ const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
     fields: { sessionId: varint, settled: bool, by: principal(2), operator: added(3, optional(text)) },
   },
   expireSession: { version: 1, fields: { sessionId: varint } },
+  recordAbsences: { version: 1, fields: ABSENCES_FIELDS },
 
   bindBucket: { version: 1, fields: { bucketId: text, replaces: textOrNone } },
   assignClusterUid: { version: 1, fields: { clusterUid: text } },

@@ -10,6 +10,7 @@ import {
   beginDrain,
   beginPurge,
   beginPurgeUndrained,
+  markEmptied,
   markPurged,
   pauseCluster,
   pauseStream,
@@ -19,6 +20,7 @@ import {
 import { beginSweep, forgetStream, recordSweep } from './purges/sweeps.js';
 import { readMeta } from './queries.js';
 import { invalidArgumentRefusal } from './refusals.js';
+import { recordAbsences } from './sessions/absences.js';
 import { closeSession, expireSession, openSession } from './sessions/commands.js';
 import { adoptStream, createStream, markDeleted, undelete } from './streams/commands.js';
 import type { CatalogReader, Command, CommandResult } from './types.js';
@@ -41,6 +43,8 @@ export function execute(context: ExecutionContext, command: Command): Outcome {
       return beginPurgeUndrained(context, command);
     case 'recordPurgeProgress':
       return recordPurgeProgress(context, command);
+    case 'markEmptied':
+      return markEmptied(context, command);
     case 'markPurged':
       return markPurged(context, command);
     case 'forgetStream':
@@ -65,6 +69,8 @@ export function execute(context: ExecutionContext, command: Command): Outcome {
       return closeSession(context, command);
     case 'expireSession':
       return expireSession(context, command);
+    case 'recordAbsences':
+      return recordAbsences(command);
     case 'bindBucket':
       return bindBucket(context, command);
     case 'assignClusterUid':

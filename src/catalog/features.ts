@@ -35,6 +35,8 @@ export const COMMAND_TAGS: Readonly<Record<CommandKind, number>> = {
   setPolicy: 28,
   amendReceipt: 31,
   endGracePeriod: 32,
+  markEmptied: 35,
+  recordAbsences: 36,
 };
 
 /**

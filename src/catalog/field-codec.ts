@@ -1,4 +1,5 @@
 /** The layouts of fields that several commands and records share. */
+import { NODE_KINDS } from '../shared/enum-names.js';
 import { unlessZero } from '../shared/absent.js';
 import { DecodeError } from '../shared/binary.js';
 import {
@@ -16,6 +17,7 @@ import {
 } from './layout.js';
 import type { StreamScope } from './sessions/scope.js';
 import {
+  type Absences,
   type Amendment,
   BLOCKED_REASONS,
   type Policy,
@@ -86,4 +88,12 @@ export const POLICY_FIELDS: Fields<Policy> = {
 export const AMENDMENT_FIELDS: Fields<Amendment> = {
   deletedByNode: optional(object({ objects: varint, bytes: varint })),
   mayRemain: MAY_REMAIN,
+};
+
+export const NODE_KIND = optional(choice(NODE_KINDS, 'node kind'));
+
+export const ABSENCES_FIELDS: Fields<Absences> = {
+  gateway: choice(['NONE', 'PRESENT', 'GONE'], 'state of the gateway'),
+  silent: list(varint),
+  troubled: list(varint),
 };

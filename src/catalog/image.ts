@@ -36,6 +36,7 @@ import {
   EMPTY_META,
   type PrefixNode,
 } from './record-codec.js';
+import { ABSENCES } from './sessions/absences.js';
 import { SESSION_COUNT } from './sessions/commands.js';
 import type { Incarnation, SessionId, SessionRecord, StreamEvent, StreamRecord } from './types.js';
 
@@ -151,6 +152,9 @@ function readEntry(image: CatalogImage, key: Uint8Array, value: Uint8Array): voi
       return;
     case KEY_SPACE.REPRESENTED_NODES:
       REPRESENTED_NODES.decode(value);
+      return;
+    case KEY_SPACE.ABSENCES:
+      ABSENCES.decode(value);
       return;
     case KEY_SPACE.GUARDS:
       image.guards = GUARDS.decode(value);

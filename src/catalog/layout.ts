@@ -10,8 +10,8 @@ import { assert } from '../shared/assert.js';
 import { BinaryReader, BinaryWriter, DecodeError, readVersion } from '../shared/binary.js';
 
 export interface Field<T> {
-  readonly write: (writer: BinaryWriter, value: T) => void;
   /** `version`: that of the stored value, for a field that has changed. */
+  readonly write: (writer: BinaryWriter, value: T, version?: number) => void;
   readonly read: (reader: BinaryReader, version?: number) => T;
   /** See {@link omitted}. */
   readonly isOmitted?: true;
@@ -174,7 +174,8 @@ export class Layout<T extends object> {
   }
 
   writeFields(writer: BinaryWriter, value: T, version: number): BinaryWriter {
-    for (const { key, write, addedIn } of this.#rows) if (addedIn <= version) write(writer, value[key]);
+    for (const { key, write, addedIn } of this.#rows)
+      if (addedIn <= version) write(writer, value[key], version);
     return writer;
   }
 

@@ -10,7 +10,7 @@
  *
  * Repeating a transition is a success that changes nothing. Therefore a purger that lost its answer in a failover, or a caller
  * without a request id, can simply ask again. Deleting a deleted stream again is a success too, whatever its purge has done since,
- * and does not restart its grace period.
+ * and does not restart its grace period. Only `markEmptied` changes the record each time: it begins a new round of confirmations.
  */
 import type { Reason } from '../shared/errors.js';
 import type { EventKind, SessionState, StreamCommandKind, StreamRecord, StreamState } from './types.js';
@@ -76,6 +76,7 @@ export const LIFECYCLE: Readonly<Record<LifecycleState, Readonly<Record<StreamCo
     beginPurge: NOT_FOUND,
     beginPurgeUndrained: NOT_FOUND,
     recordPurgeProgress: NOT_FOUND,
+    markEmptied: NOT_FOUND,
     markPurged: NOT_FOUND,
     // Probably forgotten already; an unknown incarnation cannot be distinguished from a forgotten one.
     forgetStream: UNCHANGED,
@@ -99,6 +100,7 @@ export const LIFECYCLE: Readonly<Record<LifecycleState, Readonly<Record<StreamCo
     beginPurge: NOT_DELETED,
     beginPurgeUndrained: NOT_DELETED,
     recordPurgeProgress: NOT_DELETED,
+    markEmptied: NOT_DELETED,
     markPurged: NOT_DELETED,
     forgetStream: NOT_DELETED,
     retryPurge: NOT_DELETED,
@@ -120,6 +122,7 @@ export const LIFECYCLE: Readonly<Record<LifecycleState, Readonly<Record<StreamCo
     beginPurge: NOT_BEGUN,
     beginPurgeUndrained: move('PURGING', 'PURGE_STARTED'),
     recordPurgeProgress: NOT_BEGUN,
+    markEmptied: NOT_BEGUN,
     markPurged: NOT_BEGUN,
     forgetStream: NOT_PURGED,
     retryPurge: UNCHANGED,
@@ -142,6 +145,7 @@ export const LIFECYCLE: Readonly<Record<LifecycleState, Readonly<Record<StreamCo
     // P3: an entry of an older log does not know about the drain and must not end it early.
     beginPurgeUndrained: NOT_DRAINED,
     recordPurgeProgress: NOT_DRAINED,
+    markEmptied: NOT_DRAINED,
     markPurged: NOT_DRAINED,
     forgetStream: NOT_PURGED,
     retryPurge: UPDATE,
@@ -163,6 +167,7 @@ export const LIFECYCLE: Readonly<Record<LifecycleState, Readonly<Record<StreamCo
     beginPurge: UNCHANGED,
     beginPurgeUndrained: UNCHANGED,
     recordPurgeProgress: UPDATE,
+    markEmptied: move('PURGING', 'EMPTIED'),
     markPurged: move('PURGED', 'PURGED'),
     forgetStream: NOT_PURGED,
     retryPurge: UPDATE,
@@ -185,6 +190,7 @@ export const LIFECYCLE: Readonly<Record<LifecycleState, Readonly<Record<StreamCo
     beginPurge: PURGE_OVER,
     beginPurgeUndrained: PURGE_OVER,
     recordPurgeProgress: PURGE_OVER,
+    markEmptied: PURGE_OVER,
     markPurged: UNCHANGED,
     forgetStream: { kind: 'forget' },
     retryPurge: UNCHANGED,

@@ -33,6 +33,8 @@ export const LAST_ERROR_BYTES_MAX = 1024;
 export const SESSIONS_MAX = 10_000;
 /** Limit on the streams that one session report may name as loaded again by their node. A holder with more reports a lower revision. */
 export const TAKEN_UP_MAX = 1_000;
+/** Limit on the emptied streams that one session report may answer for. */
+export const CONFIRMATIONS_MAX = 10_000;
 /** Bytes of UTF-8. */
 export const NODE_ID_BYTES_MAX = 255;
 /** Tenants, and name prefixes, in the scope of a session. */

@@ -144,6 +144,7 @@ function isSameProgress(a: PurgeProgress, b: PurgeProgress): boolean {
     a.lastError === b.lastError &&
     a.nextAttemptTimeMs === b.nextAttemptTimeMs &&
     a.discardNewWrites === b.discardNewWrites &&
+    a.emptied?.revision === b.emptied?.revision &&
     a.paused === b.paused
   );
 }

@@ -14,16 +14,29 @@ import {
   AMENDMENT_FIELDS,
   BLOCKED_REASON,
   LABELS,
+  NODE_KIND,
   principal,
   SCOPE,
   SIGNATURE_FIELDS,
   SWEEP,
 } from './field-codec.js';
-import { added, choice, Layout, object, optional, text, trueOrNone, varint, varintOrNone } from './layout.js';
+import {
+  added,
+  bool,
+  choice,
+  Layout,
+  object,
+  optional,
+  text,
+  trueOrNone,
+  varint,
+  varintOrNone,
+} from './layout.js';
 import { NO_TOTALS } from './purges/totals.js';
 import {
   BLOCKED_REASONS,
   type CatalogSummary,
+  type Emptied,
   EVENT_KINDS,
   type EventKind,
   type Hold,
@@ -42,10 +55,10 @@ import {
 
 /**
  * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. 6: guards.
- * 7: the amendment of its receipt. 8: who ended its grace period. 9: who paused its purge, and why.
+ * 7: the amendment of its receipt. 8: who ended its grace period. 9: who paused its purge, and why. 10: `purge.emptied`.
  * A record gets the lowest version from 4 on that holds its fields: members of all versions must write the same bytes (S7).
  */
-const RECORD_VERSION = 9;
+const RECORD_VERSION = 10;
 const EVENT_VERSION = 1;
 /**
  * 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`.
@@ -68,8 +81,10 @@ const HOLD = optional(object<Hold>({ reason: text, ...SIGNATURE_FIELDS }));
 const PAUSE = object<Pause>({ reason: text, ...SIGNATURE_FIELDS });
 const SIGNATURE = object(SIGNATURE_FIELDS);
 const APPROVAL = optional(SIGNATURE);
+const EMPTIED = optional(object<Emptied>({ revision: varint, countsExact: bool }));
 
 function streamVersionOf(stream: StreamRecord): number {
+  if (stream.purge.emptied !== undefined) return 10;
   if (stream.purge.pause !== undefined) return 9;
   if (stream.graceEnd !== undefined) return 8;
   if (stream.amendment !== undefined) return 7;
@@ -130,7 +145,9 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
   if (stream.amendment !== undefined) AMENDMENT.write(writer, stream.amendment);
   if (version >= 9) writer.bool(stream.graceEnd !== undefined);
   if (stream.graceEnd !== undefined) SIGNATURE.write(writer, stream.graceEnd);
+  if (version >= 10) writer.bool(stream.purge.pause !== undefined);
   if (stream.purge.pause !== undefined) PAUSE.write(writer, stream.purge.pause);
+  if (version >= 10) EMPTIED.write(writer, stream.purge.emptied);
   return writer.finish();
 }
 
@@ -195,7 +212,8 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
   }
   if (version >= 8 ? reader.bool() : version === 7) stream.amendment = AMENDMENT.read(reader);
   if (version >= 9 ? reader.bool() : version === 8) stream.graceEnd = SIGNATURE.read(reader);
-  if (version >= 9) stream.purge.pause = PAUSE.read(reader);
+  if (version >= 10 ? reader.bool() : version === 9) stream.purge.pause = PAUSE.read(reader);
+  if (version >= 10) setIfPresent(stream.purge, 'emptied', EMPTIED.read(reader));
   setIfPresent(stream, 'createdBy', createdBy);
   setIfPresent(stream, 'deletedBy', deletedBy);
   reader.end();
@@ -255,6 +273,8 @@ export function decodeIncarnation(bytes: Uint8Array): Incarnation {
 
 // ----------------------------------------------------------------------------------------- sessions
 
+const OPTIONAL_SCOPE = optional(SCOPE);
+
 const SESSION = new Layout<SessionRecord>('session record', 1, {
   id: varint,
   nodeId: text,
@@ -266,10 +286,13 @@ const SESSION = new Layout<SessionRecord>('session record', 1, {
   settledAfterMs: varintOrNone,
   by: principal(2),
   scope: added(3, {
-    write: (writer, scope) =>
-      SCOPE.write(writer, assertDefined(scope, 'version 3 has no mark for an absent scope')),
-    read: SCOPE.read,
+    write: (writer, scope, version) =>
+      version === 3
+        ? SCOPE.write(writer, assertDefined(scope, 'version 3 has no mark for an absent scope'))
+        : OPTIONAL_SCOPE.write(writer, scope),
+    read: (reader, version) => (version === 3 ? SCOPE : OPTIONAL_SCOPE).read(reader),
   }),
+  nodeKind: added(4, NODE_KIND),
 });
 
 export function encodeSession(session: SessionRecord): Uint8Array {

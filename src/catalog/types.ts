@@ -26,6 +26,8 @@ export type StreamState = (typeof STREAM_STATES)[number];
 export const SESSION_STATES = ['OPEN', 'EXPIRED'] as const satisfies PartOf<typeof api.SESSION_STATES>;
 export type SessionState = (typeof SESSION_STATES)[number];
 
+export type NodeKind = (typeof api.NODE_KINDS)[number];
+
 /** The phase of a purge, in addition to the stream's state. */
 export const PURGE_PHASES = [
   /** ACTIVE: nothing to purge. */
@@ -89,6 +91,15 @@ export interface PurgeProgress extends PurgeTotals {
   readonly pauseTimeMs: number | undefined;
   /** Absent: not paused, or paused below the level of `pauseReason`. */
   readonly pause?: Pause | undefined;
+  /** P15: the prefix was empty, and the purge waits for nodes to confirm. Absent in every other step. */
+  readonly emptied?: Emptied | undefined;
+}
+
+export interface Emptied {
+  /** Index of the mark-emptied entry, to which confirmations refer. */
+  readonly revision: Revision;
+  /** For the receipt. False: the totals are a lower bound. */
+  readonly countsExact: boolean;
 }
 
 /** The sweeps after PURGED. They find what nodes wrote that no session covered. */
@@ -231,6 +242,18 @@ export interface SessionRecord {
   readonly by?: string;
   /** It delays only the purges of these streams. Absent: all. */
   readonly scope?: StreamScope | undefined;
+  /** Absent: an ordinary client, a program of version 0.5.0 or older, or opened below the level of `markEmptied`. */
+  readonly nodeKind?: NodeKind | undefined;
+}
+
+/** The parts beside Parseable that a leader has found missing. Only alarms depend on it. */
+export interface Absences {
+  /** NONE: no gateway has ever reported, or the last one was released. */
+  readonly gateway: 'NONE' | 'PRESENT' | 'GONE';
+  /** Sessions for which the helper does not report. */
+  readonly silent: readonly SessionId[];
+  /** Sessions whose last report had a problem. */
+  readonly troubled: readonly SessionId[];
 }
 
 // ---------------------------------------------------------------------------------------- commands
@@ -304,6 +327,12 @@ export interface PurgeFindings {
   /** Absent or false: the counts are a lower bound. */
   readonly countsExact?: boolean | undefined;
   readonly mayRemain?: readonly Remainder[] | undefined;
+}
+/** P15: a complete listing was empty. Asks the nodes to forget the stream, and voids their earlier confirmations. */
+export interface MarkEmptied extends PurgeTotals {
+  readonly kind: 'markEmptied';
+  readonly incarnation: Incarnation;
+  readonly countsExact: boolean;
 }
 /** P4: only after a complete listing was empty after the last delete. */
 export interface MarkPurged extends PurgeTotals, PurgeFindings {
@@ -459,6 +488,7 @@ export interface OpenSession {
   readonly coversEarlier: boolean;
   /** The limits of the principal. */
   readonly scope?: StreamScope | undefined;
+  readonly nodeKind?: NodeKind | undefined;
   readonly by?: string;
 }
 /** The holder reports that it has finished. */
@@ -472,10 +502,15 @@ export interface CloseSession {
   /** In place of `by`, for a principal that may close all sessions. The request id belongs to it. */
   readonly operator?: string | undefined;
 }
-/** Only by the leader. If the lease of an OPEN session is over: EXPIRED. If the deadline of an EXPIRED one's uploads has passed: gone. */
+/** Only by the leader. OPEN becomes EXPIRED when its lease is over or its node is released. EXPIRED is gone after its upload deadline. */
 export interface ExpireSession {
   readonly kind: 'expireSession';
   readonly sessionId: SessionId;
+}
+
+/** Only by the leader, so that its successor continues its alarms. */
+export interface RecordAbsences extends Absences {
+  readonly kind: 'recordAbsences';
 }
 
 export type Command =
@@ -486,6 +521,7 @@ export type Command =
   | BeginPurge
   | BeginPurgeUndrained
   | RecordPurgeProgress
+  | MarkEmptied
   | MarkPurged
   | ForgetStream
   | RetryPurge
@@ -500,7 +536,7 @@ export type Command =
   | ClusterCommand;
 
 /** Commands about the whole cluster, not about a stream or session. */
-export type ClusterCommand = BindBucket | AssignClusterUid | RaiseFeatureLevel | SetPolicy;
+export type ClusterCommand = BindBucket | AssignClusterUid | RaiseFeatureLevel | SetPolicy | RecordAbsences;
 
 export type GuardCommand = HoldStream | ReleaseHold | ApprovePurge | SetPolicy;
 
@@ -562,6 +598,8 @@ export const EVENT_KINDS = [
   'DRAINED',
   /** P8: a sweep removed data without metadata. A node that still holds the stream wrote it. */
   'RESIDUE_SWEPT',
+  /** P15: the prefix is empty, and the nodes must confirm that they have forgotten the stream. */
+  'EMPTIED',
 ] as const satisfies PartOf<typeof api.STREAM_EVENT_TYPES>;
 export type EventKind = (typeof EVENT_KINDS)[number];
 

@@ -119,6 +119,8 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
           ? []
           : [{ field: 'last_error', description: `is longer than ${LAST_ERROR_BYTES_MAX} bytes of UTF-8` }]),
       ];
+    case 'markEmptied':
+      return [...incarnationViolations(command.incarnation), ...totalsViolations(command)];
     case 'markPurged':
       return [
         ...incarnationViolations(command.incarnation),
@@ -186,6 +188,8 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
               },
             ]),
       ];
+    case 'recordAbsences':
+      return [...command.silent, ...command.troubled].flatMap((id) => countViolations('session_id', id));
     case 'bindBucket':
       return [
         ...bucketIdViolations('bucket_id', command.bucketId),

@@ -14,6 +14,7 @@ export const STREAM_EVENT_TYPES = [
   'PURGE_STARTED',
   'PURGE_PROGRESSED',
   'DRAINED',
+  'EMPTIED',
   'PURGED',
   'RESIDUE_SWEPT',
   'FORGOTTEN',
@@ -130,6 +131,12 @@ export const USAGE_ORDERS = ['SIZE', 'GROWTH', 'NAME', 'DAMAGE'] as const;
 
 /** The values of `SessionState`. */
 export const SESSION_STATES = ['OPEN', 'EXPIRED', 'CLOSED'] as const;
+
+/** The values of `NodeKind`. Nodes store a value by its position: only append. */
+export const NODE_KINDS = ['INGEST', 'STANDALONE', 'QUERY', 'GATEWAY'] as const;
+
+/** The values of `NodeFault`. */
+export const NODE_FAULTS = ['AWAY', 'REFUSES_HELPER', 'OTHER_STORE'] as const;
 
 /** The values of `MemberRole`. */
 export const MEMBER_ROLES = ['VOTER', 'LEARNER'] as const;

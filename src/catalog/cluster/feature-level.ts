@@ -109,6 +109,11 @@ export function forAgreedLevel(command: Command, catalog: CatalogReader): Comman
 
 /** The same, for a caller that knows that the level of the guards is agreed. */
 export function forLevelAboveGuards(command: Command, catalog: CatalogReader): Command {
+  // The kind of a node makes purges wait for its confirmation, and therefore comes with the command that asks for it.
+  if (command.kind === 'openSession' && !hasFeature(catalog, 'markEmptied')) {
+    const { nodeKind: _nodeKind, ...older } = command;
+    return older;
+  }
   if (command.kind !== 'setPurgePaused' || hasFeature(catalog, 'pauseReason')) return command;
   const { reason: _reason, ...older } = command;
   return older;

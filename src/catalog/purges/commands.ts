@@ -28,6 +28,7 @@ import type {
   BeginDrain,
   BeginPurge,
   BeginPurgeUndrained,
+  MarkEmptied,
   MarkPurged,
   PurgeProgress,
   RecordPurgeProgress,
@@ -36,9 +37,16 @@ import type {
   Pause,
   StreamRecord,
 } from '../types.js';
-import { mayBeStaged } from './given-up-nodes.js';
+import { mayBeInHotTier, mayBeStaged } from './given-up-nodes.js';
 import { addReceipt, amendStoredReceipt, mergeAmendments } from './receipts.js';
 import { largerTotals } from './totals.js';
+
+const NO_FAILURE = {
+  blockedReason: 'NONE',
+  lastError: undefined,
+  lastErrorTimeMs: undefined,
+  nextAttemptTimeMs: undefined,
+} as const;
 
 // ------------------------------------------------------------------------------------------- purger
 
@@ -133,7 +141,8 @@ export function recordPurgeProgress(context: ExecutionContext, command: RecordPu
   if (before === undefined || transition.kind !== 'update')
     return settled(transition, before, command.incarnation);
   return updated(before, {
-    ...before.purge,
+    // P15: the purge deletes again, and a node may have loaded what it finds.
+    ...withoutEmptied(before.purge),
     phase: command.phase,
     blockedReason: command.blockedReason,
     ...largerTotals(before.purge, command),
@@ -142,6 +151,26 @@ export function recordPurgeProgress(context: ExecutionContext, command: RecordPu
     lastErrorTimeMs: command.lastError === undefined ? undefined : context.nowMs,
     nextAttemptTimeMs: command.phase === 'RUNNING' ? undefined : command.nextAttemptTimeMs,
   });
+}
+
+export function markEmptied(context: ExecutionContext, command: MarkEmptied): Outcome {
+  const before = readStreamByIncarnation(context.reader, command.incarnation);
+  const transition = transitionOf(before, 'markEmptied');
+  if (before === undefined || transition.kind !== 'move')
+    return settled(transition, before, command.incarnation);
+  return moved(context, before, transition, {
+    purge: {
+      ...before.purge,
+      ...NO_FAILURE,
+      ...largerTotals(before.purge, command),
+      phase: 'RUNNING',
+      emptied: { revision: context.index, countsExact: command.countsExact },
+    },
+  });
+}
+
+function withoutEmptied({ emptied: _emptied, ...purge }: PurgeProgress): PurgeProgress {
+  return purge;
 }
 
 export function markPurged(context: ExecutionContext, command: MarkPurged): Outcome {
@@ -157,16 +186,13 @@ export function markPurged(context: ExecutionContext, command: MarkPurged): Outc
   const { objects = 0, bytes = 0 } = before.amendment?.deletedByNode ?? {};
   // Allowed while paused: the listing is empty, and recording that deletes nothing.
   const purge: PurgeProgress = {
-    ...before.purge,
+    ...withoutEmptied(before.purge),
+    ...NO_FAILURE,
     phase: 'DONE',
-    blockedReason: 'NONE',
     ...totals,
     // Not the sum: the purge counts again what a node has failed to delete, or has left as an old version.
     objectsDeleted: Math.max(totals.objectsDeleted, objects),
     bytesDeleted: Math.max(totals.bytesDeleted, bytes),
-    lastError: undefined,
-    lastErrorTimeMs: undefined,
-    nextAttemptTimeMs: undefined,
   };
   const outcome = moved(
     context,
@@ -182,7 +208,10 @@ export function markPurged(context: ExecutionContext, command: MarkPurged): Outc
   );
   if (!readMeta(reader).hasGuards) return outcome;
   const { change } = outcome;
-  const { receiptNumber, writes } = addReceipt(reader, change.after, command);
+  const amendment = mayBeInHotTier(reader, before)
+    ? mergeAmendments(before.amendment, { deletedByNode: undefined, mayRemain: ['HOT_TIER'] })
+    : before.amendment;
+  const { receiptNumber, writes } = addReceipt(reader, { ...change.after, amendment }, command);
   return changed({
     ...change,
     after: { ...change.after, receiptNumber, ...(before.amendment && { amendment: undefined }) },

@@ -1,10 +1,10 @@
 /**
- * For receipts: the nodes that purges no longer wait for, although they may keep staged events on their disks. The helper opens
- * a session for each Parseable node. A node is given up when its newest session expires or is released, and until it gets a new one.
+ * The nodes that purges no longer wait for, although they may keep data on their disks. The helper opens a session for each Parseable
+ * node. A node is given up when it is released, and until it gets a new session. Receipts and a starting helper need to know them.
  */
 import { hasFeature } from '../cluster/feature-level.js';
 import { REPRESENTED_NODES_KEY } from '../keys.js';
-import { Layout, list, object, text, varint } from '../layout.js';
+import { added, Layout, list, object, optional, text, varint } from '../layout.js';
 import { REPRESENTED_NODES_MAX } from '../limits.js';
 import type {
   CatalogReader,
@@ -23,13 +23,43 @@ interface RepresentedNode {
   readonly givenUpRevision: Revision;
 }
 
-export const REPRESENTED_NODES = new Layout<{ nodes: readonly RepresentedNode[] }>('represented nodes', 1, {
+interface RepresentedNodes {
+  readonly nodes: readonly RepresentedNode[];
+  /** Those of the nodes that accept no events. Absent: none. */
+  readonly queryNodeIds?: readonly string[] | undefined;
+}
+
+export const REPRESENTED_NODES = new Layout<RepresentedNodes>('represented nodes', 1, {
   nodes: list(object({ nodeId: text, newestSessionId: varint, givenUpRevision: varint })),
+  queryNodeIds: added(2, optional(list(text))),
 });
 
+export function givenUpNodeIds(reader: CatalogReader): readonly string[] {
+  return readNodes(reader).nodes.flatMap(({ nodeId, givenUpRevision }) =>
+    givenUpRevision > 0 ? nodeId : [],
+  );
+}
+
+export function mayBeStaged(reader: CatalogReader, stream: StreamRecord): boolean {
+  return isKnownToGivenUp(reader, stream, { isQueryNode: false });
+}
+
+export function mayBeInHotTier(reader: CatalogReader, stream: StreamRecord): boolean {
+  return isKnownToGivenUp(reader, stream, { isQueryNode: true });
+}
+
 /** Whether a node that is given up now has seen the stream alive. Such nodes choose their prefixes. */
-export function mayBeStaged(reader: CatalogReader, { incarnation, prefixReusable }: StreamRecord): boolean {
-  return prefixReusable && readNodes(reader).some(({ givenUpRevision }) => incarnation < givenUpRevision);
+function isKnownToGivenUp(
+  reader: CatalogReader,
+  { incarnation, prefixReusable }: StreamRecord,
+  { isQueryNode }: { readonly isQueryNode: boolean },
+): boolean {
+  if (!prefixReusable) return false;
+  const { nodes, queryNodeIds = [] } = readNodes(reader);
+  return nodes.some(
+    ({ nodeId, givenUpRevision }) =>
+      incarnation < givenUpRevision && queryNodeIds.includes(nodeId) === isQueryNode,
+  );
 }
 
 /** `before` undefined: the session opens. `after` undefined: it is gone. */
@@ -43,17 +73,24 @@ export function representedNodeWrites(
   if (session?.openedRevision !== 0 || before?.state === 'EXPIRED' || !hasFeature(reader, 'amendReceipt'))
     return [];
   const { id, nodeId } = session;
-  const nodes = readNodes(reader);
+  const { nodes, queryNodeIds = [] } = readNodes(reader);
   if (nodes.some((node) => node.nodeId === nodeId && node.newestSessionId > id)) return [];
   const kept = nodes.filter((node) => node.nodeId !== nodeId);
   // A session that is closed as settled leaves nothing behind.
   if (after !== undefined)
     kept.push({ nodeId, newestSessionId: id, givenUpRevision: after.state === 'EXPIRED' ? index : 0 });
-  const value = REPRESENTED_NODES.encode({ nodes: kept.slice(-REPRESENTED_NODES_MAX) });
+  const newest = kept.slice(-REPRESENTED_NODES_MAX);
+  const ofQueries = newest
+    .map((node) => node.nodeId)
+    .filter((each) => (each === nodeId ? session.nodeKind === 'QUERY' : queryNodeIds.includes(each)));
+  const value = REPRESENTED_NODES.encode({
+    nodes: newest,
+    queryNodeIds: ofQueries.length > 0 ? ofQueries : undefined,
+  });
   return [{ key: REPRESENTED_NODES_KEY, value }];
 }
 
-function readNodes(reader: CatalogReader): readonly RepresentedNode[] {
+function readNodes(reader: CatalogReader): RepresentedNodes {
   const bytes = reader.get(REPRESENTED_NODES_KEY);
-  return bytes === undefined ? [] : REPRESENTED_NODES.decode(bytes).nodes;
+  return bytes === undefined ? { nodes: [] } : REPRESENTED_NODES.decode(bytes);
 }

@@ -49,6 +49,7 @@ export function openSession({ reader, index, nowMs }: ExecutionContext, command:
     settledAfterMs: undefined,
     ...(command.by === undefined ? {} : { by: command.by }),
     ...(command.scope === undefined ? {} : { scope: command.scope }),
+    ...(command.nodeKind === undefined ? {} : { nodeKind: command.nodeKind }),
   };
   return { kind: 'sessionChanged', before: undefined, after };
 }

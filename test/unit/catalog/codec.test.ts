@@ -137,7 +137,10 @@ const guardedStreams = fc
       },
       { requiredKeys: [] },
     ),
-    fc.record({ pause: pauses }, { requiredKeys: [] }),
+    fc.record(
+      { pause: pauses, emptied: fc.record({ revision: count, countsExact: fc.boolean() }) },
+      { requiredKeys: [] },
+    ),
   )
   .map(([stream, guards, pause]): StreamRecord => ({
     ...stream,
@@ -149,6 +152,10 @@ const texts = fc.option(fc.array(text, { maxLength: 3 }), { nil: undefined });
 const scopedSessions = fc
   .tuple(sessions, fc.record({ tenants: texts, namePrefixes: texts }))
   .map(([session, scope]): SessionRecord => ({ ...session, scope }));
+
+const helperSessions = fc
+  .oneof(sessions, ownedSessions, scopedSessions)
+  .map((session): SessionRecord => ({ ...session, nodeKind: 'QUERY' }));
 
 const metas: fc.Arbitrary<CatalogMeta> = fc
   .record({
@@ -227,7 +234,11 @@ const FORMATS: Record<string, Format<unknown>> = {
     decodeEnvelope,
   ),
   stream: format(fc.oneof(streams, namedStreams, guardedStreams), encodeStream, decodeStream),
-  session: format(fc.oneof(sessions, ownedSessions, scopedSessions), encodeSession, decodeSession),
+  session: format(
+    fc.oneof(sessions, ownedSessions, scopedSessions, helperSessions),
+    encodeSession,
+    decodeSession,
+  ),
   event: format(
     fc.record({ kind: fc.constantFrom(...EVENT_KINDS), revision: count, timeMs: count, stream: streams }),
     encodeEvent,

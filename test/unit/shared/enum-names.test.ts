@@ -11,6 +11,8 @@ import { DrainWait } from '../../../src/generated/sexton/v1/DrainWait.js';
 import { EstimateBasis } from '../../../src/generated/sexton/v1/EstimateBasis.js';
 import { LinkState } from '../../../src/generated/sexton/v1/LinkState.js';
 import { MemberRole } from '../../../src/generated/sexton/v1/MemberRole.js';
+import { NodeFault } from '../../../src/generated/sexton/v1/NodeFault.js';
+import { NodeKind } from '../../../src/generated/sexton/v1/NodeKind.js';
 import { NodeRole } from '../../../src/generated/sexton/v1/NodeRole.js';
 import { PauseReason } from '../../../src/generated/sexton/v1/PauseReason.js';
 import { PurgePhase } from '../../../src/generated/sexton/v1/PurgePhase.js';
@@ -41,6 +43,8 @@ const PROTO_ENUMS: Readonly<Record<keyof typeof names, readonly [values: object,
   REPAIR_OUTCOMES: [RepairOutcome, 'REPAIR_OUTCOME_'],
   USAGE_ORDERS: [UsageOrder, 'USAGE_ORDER_'],
   SESSION_STATES: [SessionState, 'SESSION_STATE_'],
+  NODE_KINDS: [NodeKind, 'NODE_KIND_'],
+  NODE_FAULTS: [NodeFault, 'NODE_FAULT_'],
   MEMBER_ROLES: [MemberRole, 'MEMBER_ROLE_'],
   REPLICATION_STATES: [ReplicationState, 'REPLICATION_STATE_'],
   LINK_STATES: [LinkState, 'LINK_STATE_'],

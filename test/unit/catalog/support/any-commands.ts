@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { REMAINDERS, BLOCKED_REASONS, type Command } from '../../../../src/catalog/types.js';
 import { unlessEmpty, unlessZero } from '../../../../src/shared/absent.js';
+import { NODE_KINDS } from '../../../../src/shared/enum-names.js';
 
 /** Any values that the types allow, for the codec. */
 export function anyCommands(): fc.Arbitrary<Command> {
@@ -19,7 +20,11 @@ export function anyCommands(): fc.Arbitrary<Command> {
   const optional: Partial<Record<Command['kind'], Record<string, fc.Arbitrary<unknown>>>> = {
     markDeleted: { by, usesDefaultGrace: fc.constant(true) },
     adoptStream: { by, usesDefaultGrace: fc.constant(true) },
-    openSession: { by, scope: fc.record({ tenants: texts, namePrefixes: texts }) },
+    openSession: {
+      by,
+      scope: fc.record({ tenants: texts, namePrefixes: texts }),
+      nodeKind: fc.constantFrom(...NODE_KINDS),
+    },
     recordPurgeProgress: { versionsDeleted: count },
     markPurged: {
       versionsDeleted: count,
@@ -108,6 +113,18 @@ export function anyCommands(): fc.Arbitrary<Command> {
       ...totals,
       reusableAfterMs: count,
       nextSweepTimeMs: count.map(unlessZero),
+    }),
+    fc.record({
+      kind: fc.constant('markEmptied' as const),
+      ...totals,
+      versionsDeleted: maybe(count),
+      countsExact: fc.boolean(),
+    }),
+    fc.record({
+      kind: fc.constant('recordAbsences' as const),
+      gateway: fc.constantFrom('NONE', 'PRESENT', 'GONE'),
+      silent: fc.array(count),
+      troubled: fc.array(count),
     }),
     fc.record({ kind: fc.constant('forgetStream' as const), incarnation: count }),
     fc.record({ kind: fc.constant('retryPurge' as const), ...target, discardNewWrites: fc.boolean() }),

@@ -275,6 +275,7 @@ function aim(command: Command, model: ModelCatalog, pick: number): Command {
   if (command.kind === 'createStream' || command.kind === 'adoptStream' || command.kind === 'openSession')
     return command;
   if (
+    command.kind === 'recordAbsences' ||
     command.kind === 'bindBucket' ||
     command.kind === 'assignClusterUid' ||
     command.kind === 'raiseFeatureLevel' ||

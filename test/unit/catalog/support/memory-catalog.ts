@@ -325,3 +325,14 @@ export function setPolicy(policy: Partial<Policy> | undefined, fields: Fields<'s
 export function uuid(number: number): string {
   return `8a6c1f0e-5d0b-4c9e-9c57-${number.toString(16).padStart(12, '0')}`;
 }
+
+export function markEmptied(incarnation: number): Command {
+  return {
+    kind: 'markEmptied',
+    incarnation,
+    objectsDeleted: 0,
+    bytesDeleted: 0,
+    uploadsAborted: 0,
+    countsExact: true,
+  };
+}

@@ -114,6 +114,7 @@ export class ModelCatalog {
       if (changed) this.#policyIndex = index;
       return { changed, incarnation: undefined };
     }
+    if (command.kind === 'recordAbsences') return { changed: true, incarnation: undefined };
     if (command.kind === 'bindBucket') {
       const changed = command.replaces === this.#bucket && command.bucketId !== this.#bucket;
       if (changed) this.#bucket = command.bucketId;
