@@ -32,7 +32,10 @@ export const PLAIN_FORMS = {
   Stream: { requiredUpTo: 18, fields: { tombstoneRevision: UNLESS_ZERO, drainRevision: UNLESS_ZERO } },
 
   // Purges
-  PurgeStatus: { requiredUpTo: 16, fields: { blockedReason: UNLESS_ZERO, drainWait: UNLESS_ZERO } },
+  PurgeStatus: {
+    requiredUpTo: 16,
+    fields: { blockedReason: UNLESS_ZERO, drainWait: UNLESS_ZERO, emptiedRevision: UNLESS_ZERO },
+  },
   Pause: { requiredUpTo: 3 },
   Purge: { requiredUpTo: 7, fields: { stream: STREAM } },
   NodeTakenUp: { requiredUpTo: 2 },
@@ -58,7 +61,7 @@ export const PLAIN_FORMS = {
   ReceiptPage: { message: 'ListReceiptsResponse', requiredUpTo: 2 },
 
   // Sessions
-  Session: { requiredUpTo: 11, fields: { ttl: ALWAYS, uploadDeadline: ALWAYS } },
+  Session: { requiredUpTo: 11, fields: { ttl: ALWAYS, uploadDeadline: ALWAYS, nodeKind: UNLESS_ZERO } },
   SessionPage: { message: 'ListSessionsResponse', requiredUpTo: 3 },
 
   // Audits

@@ -140,7 +140,7 @@ function nextForCase({ command }: CliIo, { reason, rawMessage, metadata }: Sexto
     stream !== undefined &&
     command?.name() === 'undelete' &&
     reason === 'PURGE_STARTED' &&
-    !rawMessage.includes('PURGED')
+    metadata['state'] !== 'PURGED'
   )
     return `sexton stream hold ${shellWord(stream)} --reason recovery`;
   if (reason === 'OUTCOME_UNKNOWN' && command?.name() === 'adopt') return STREAMS;

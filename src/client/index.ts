@@ -41,6 +41,7 @@ export { UploadNotApplied } from './ingest/upload.js';
 export type { Upload, UploadContext } from './ingest/upload.js';
 export type { MutateOptions, Mutation, MutationResult } from './streams/mutations.js';
 export type {
+  Confirmations,
   ConfirmedReport,
   NodeProblems,
   SessionLease,

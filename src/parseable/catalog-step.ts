@@ -23,10 +23,10 @@ export type CatalogStep =
   | { readonly kind: 'draining'; readonly tombstone: Tombstone }
   /** Every session has drained the stream. Objects are being deleted. */
   | { readonly kind: 'purging'; readonly prefix: string }
-  /** The prefix is proved empty. Another incarnation may own it after `reusableAfterMs`, in the cluster's time. */
-  | { readonly kind: 'purged'; readonly tombstone: Tombstone; readonly reusableAfterMs: number }
-  /** Purged, but a node has written data without metadata below the prefix since. It still holds the stream. */
-  | { readonly kind: 'stale'; readonly tombstone: Tombstone }
+  /** The prefix was empty at this revision. The purge waits for the nodes to confirm (P15). */
+  | { readonly kind: 'emptied'; readonly tombstone: Tombstone; readonly revision: number }
+  /** No node may get a delete any more. `deletedMs`: the time of the tombstone. */
+  | { readonly kind: 'purged'; readonly tombstone: Tombstone; readonly deletedMs: number }
   /** The catalog has removed the record. */
   | { readonly kind: 'gone'; readonly prefix: string; readonly incarnation: number };
 
@@ -52,10 +52,11 @@ export function stepOf(
     case 'DELETED':
       return { kind: 'owned', prefix, stream: { tenant, name, incarnation, state } };
     case 'PURGING':
+      if (purge?.emptiedRevision !== undefined)
+        return { kind: 'emptied', tombstone, revision: purge.emptiedRevision };
       return purge?.beginTimeMs === undefined ? { kind: 'draining', tombstone } : { kind: 'purging', prefix };
     case 'PURGED':
-      if (event?.type === 'RESIDUE_SWEPT') return { kind: 'stale', tombstone };
-      return { kind: 'purged', tombstone, reusableAfterMs: stream.reusableAfterMs ?? 0 };
+      return { kind: 'purged', tombstone, deletedMs: stream.deleteTimeMs ?? 0 };
     case 'UNKNOWN':
       return undefined;
   }

@@ -23,6 +23,13 @@ export function isStreamNotFound({ status, body }: Answer, name: string): boolea
  */
 export const TENANT_PROBE_HEADERS = { 'x-p-tenant': 'sexton-probe' } as const;
 
+/**
+ * Parseable has no call that returns a caller's permissions. The gateway and the helper therefore delete a name that no stream can
+ * have. Parseable's own 404 means that the caller may delete streams, 401 or 403 that it may not. The permission
+ * covers all streams or none, and the roles that have it are the roles that may create streams.
+ */
+export const IMPOSSIBLE_NAME = 'sexton.permission.probe';
+
 /** Earlier versions have no tenants and ignore the header. */
 const FIRST_VERSION_WITH_TENANTS = '2.5.14';
 
@@ -55,6 +62,8 @@ export interface StreamEntry {
   readonly hasMetadata: boolean;
   /** By the clock of the node that created the stream. Undefined: the answer has no readable time. */
   readonly createdMs: number | undefined;
+  /** The node reads it from the folders in the bucket. Absent: there are none. */
+  readonly firstEventMs?: number;
 }
 
 /** `body`: of `GET /api/v1/logstream/NAME/info`. Older versions write the field with a hyphen. */
@@ -62,7 +71,12 @@ export function streamEntryOf(body: string): StreamEntry {
   const info = parseObject(body);
   const created = info?.['createdAt'] ?? info?.['created-at'];
   const createdMs = Date.parse(textOf(created));
-  return { hasMetadata: created !== '', createdMs: Number.isNaN(createdMs) ? undefined : createdMs };
+  const firstEventMs = Date.parse(textOf(info?.['firstEventAt'] ?? info?.['first-event-at']));
+  return {
+    hasMetadata: created !== '',
+    createdMs: Number.isNaN(createdMs) ? undefined : createdMs,
+    ...(Number.isNaN(firstEventMs) ? {} : { firstEventMs }),
+  };
 }
 
 /**

@@ -19,11 +19,12 @@
  * - Credentials are sent only to the configured node. No text made here contains them.
  */
 import { assert } from '../shared/assert.js';
-import { REFUSES_LOGIN } from '../shared/session-holders.js';
+import type { NodeFault } from '../shared/session-holders.js';
 import type { Clearance } from '../shared/destruction-gate.js';
 import { HttpFailure, type HttpAnswer, type HttpHeaders, type HttpPort } from './http-call.js';
 import {
   hasTenants,
+  IMPOSSIBLE_NAME,
   isObject,
   isStreamNotFound,
   isTestedVersion,
@@ -56,6 +57,11 @@ export interface Credentials {
 export interface NodeSettings {
   readonly credentials: Credentials;
   readonly callTimeoutMs: number;
+  /**
+   * For a query node, in all calls but the identification. It lists every folder of the bucket before it answers 404, and waits for
+   * other nodes in a delete and in its list of nodes. Default: {@link callTimeoutMs}.
+   */
+  readonly queryTimeoutMs?: number;
   /** Only nodes of this deployment; undefined: any. */
   readonly deploymentId: string | undefined;
   /** In a deployment with tenants: the tenant of the credentials, '' for the default one. Undefined: not known. */
@@ -65,6 +71,18 @@ export interface NodeSettings {
 /** The whole node is unusable now: it is down, refuses the credentials, or is of another kind or deployment. */
 export class NodeProblem extends Error {
   override readonly name = 'NodeProblem';
+  readonly fault: NodeFault;
+  /** It may end without a change of any setting. */
+  readonly isTemporary: boolean;
+
+  constructor(
+    message: string,
+    options: ErrorOptions & { readonly fault?: NodeFault; readonly isTemporary?: boolean } = {},
+  ) {
+    super(message, options);
+    this.fault = options.fault ?? 'AWAY';
+    this.isTemporary = options.isTemporary ?? false;
+  }
 }
 
 /** The request failed for this stream. Other streams are not affected. */
@@ -86,12 +104,16 @@ export interface NodeIdentity {
   readonly version: string;
   /** Where the node stores its data: see store-check.ts. '' = not reported. */
   readonly store: string;
+  /** It keeps copies of files on its own disk. */
+  readonly hasHotTier: boolean;
 }
 
 export interface ListedNode {
   /** As the deployment lists it: `http://host:port/`. '' = not given. The same holds for `type`. */
   readonly address: string;
   readonly type: string;
+  /** The query node has just reached it. */
+  readonly isReachable: boolean;
 }
 
 /** What a node calls itself. */
@@ -100,6 +122,9 @@ const KIND_OF_MODE: ReadonlyMap<string, NodeKind> = new Map([
   ['Distributed (Query)', 'query'],
   ['Standalone', 'standalone'],
 ]);
+
+const ABOUT_PATH = '/api/v1/about';
+const NODES_PATH = '/api/v1/cluster/info';
 
 /** Answers to /about and to deletes are short. A list of nodes has a few hundred bytes per node. */
 const ANSWER_BYTES_MAX = 64 * 1024;
@@ -136,8 +161,11 @@ export class ParseableNode {
 
   /** Throws {@link NodeProblem} unless the node has this kind and belongs to the deployment. */
   async identify(signal: AbortSignal): Promise<NodeIdentity> {
-    const answer = await this.#call('GET', '/api/v1/about', {}, ANSWER_BYTES_MAX, signal);
-    if (answer.status !== 200) throw new NodeProblem(`answered ${this.#said(answer)} to GET /api/v1/about`);
+    const answer = await this.#call('GET', ABOUT_PATH, {}, ANSWER_BYTES_MAX, signal);
+    if (answer.status !== 200)
+      throw new NodeProblem(`answered ${this.#said(answer)} to GET /api/v1/about`, {
+        isTemporary: answer.status >= 500,
+      });
     const about = parseObject(answer.body);
     const store = about?.['store'];
     const identity: NodeIdentity = {
@@ -146,6 +174,7 @@ export class ParseableNode {
       version: excerpt(textOf(about?.['version'])),
       // The URL of an endpoint may contain a login.
       store: textOf(isObject(store) ? store['path'] : '').replace(/^(\w+:\/\/)[^/]*@/, '$1'),
+      hasHotTier: textOf(about?.['hotTier']).startsWith('Enabled'),
     };
     if (identity.mode === '' || identity.deploymentId === '') {
       throw new NodeProblem('is not a Parseable node: its answer has no mode or no deployment id');
@@ -162,12 +191,32 @@ export class ParseableNode {
     if (deploymentId !== undefined && identity.deploymentId !== deploymentId) {
       throw new NodeProblem(`belongs to deployment ${excerpt(identity.deploymentId)}, not ${deploymentId}`);
     }
-    const probe = await this.#call('GET', '/api/v1/about', TENANT_PROBE_HEADERS, ANSWER_BYTES_MAX, signal);
+    const probe = await this.#call('GET', ABOUT_PATH, TENANT_PROBE_HEADERS, ANSWER_BYTES_MAX, signal);
     const found = hasTenants(probe);
-    if (found === undefined) throw new NodeProblem(`answered ${this.#said(probe)} to the check for tenants`);
+    if (found === undefined)
+      throw new NodeProblem(`answered ${this.#said(probe)} to the check for tenants`, {
+        isTemporary: probe.status >= 500,
+      });
     this.#hasTenants = found;
     this.#isVersionTested = isTestedVersion(identity.version);
     return identity;
+  }
+
+  /** Throws {@link NodeProblem} unless a delete of the helper would reach the node, and be allowed. */
+  async probeDelete(signal: AbortSignal): Promise<void> {
+    // oxlint-disable-next-line sexton/destruction-fence -- no stream can have this name.
+    const answer = await this.#call(
+      'DELETE',
+      this.#deletePath(IMPOSSIBLE_NAME),
+      {},
+      ANSWER_BYTES_MAX,
+      signal,
+    );
+    if (isStreamNotFound(answer, IMPOSSIBLE_NAME)) return;
+    throw new NodeProblem(
+      `answered ${this.#said(answer)} to the check whether the helper may delete streams; give the helper the node's own address, not that of a gateway or proxy`,
+      { fault: 'REFUSES_HELPER' },
+    );
   }
 
   /**
@@ -192,8 +241,7 @@ export class ParseableNode {
   async forget(clearance: Clearance<'forget'>, stream: StreamKey, signal: AbortSignal): Promise<boolean> {
     const { tenant, name } = stream;
     assert(clearance.scope === prefixOf(stream), 'the clearance is for another stream');
-    const suffix = this.kind === 'ingest' ? '/sync' : '';
-    const path = `/api/v1/logstream/${encodeURIComponent(name)}${suffix}`;
+    const path = this.#deletePath(name);
     const answer = await this.#call('DELETE', path, tenantHeaders(tenant), ANSWER_BYTES_MAX, signal);
     if (answer.status === 202) {
       this.#hasDeletedInBackground = true;
@@ -232,15 +280,19 @@ export class ParseableNode {
 
   /** Every node of the deployment that this query node knows. */
   async listNodes(signal: AbortSignal): Promise<readonly ListedNode[]> {
-    const rows = await this.#list('nodes', '/api/v1/cluster/info', {}, signal);
+    const rows = await this.#list('nodes', NODES_PATH, {}, signal);
     return rows.map((row) => {
-      const { domain_name: address, node_type: type } = isObject(row) ? row : {};
-      return { address: textOf(address), type: textOf(type) };
+      const { domain_name: address, node_type: type, reachable } = isObject(row) ? row : {};
+      return { address: textOf(address), type: textOf(type), isReachable: reachable === true };
     });
   }
 
   close(): void {
     this.#http.close();
+  }
+
+  #deletePath(name: string): string {
+    return `/api/v1/logstream/${encodeURIComponent(name)}${this.kind === 'ingest' ? '/sync' : ''}`;
   }
 
   #otherTenant(): string {
@@ -268,25 +320,33 @@ export class ParseableNode {
     signal: AbortSignal,
   ): Promise<HttpAnswer> {
     const headers = { authorization: this.#authorization, accept: 'application/json', ...moreHeaders };
-    const { callTimeoutMs: timeoutMs } = this.#settings;
+    const { callTimeoutMs, queryTimeoutMs = callTimeoutMs } = this.#settings;
+    const timeoutMs = this.kind === 'query' && path !== ABOUT_PATH ? queryTimeoutMs : callTimeoutMs;
     const request = { method, url: `${this.url}${path}`, headers, timeoutMs, bodyBytesMax };
     let answer: HttpAnswer;
     try {
       answer = await this.#http.call(request, signal);
     } catch (error) {
-      if (error instanceof HttpFailure) throw new NodeProblem(error.message, { cause: error });
+      if (error instanceof HttpFailure)
+        throw new NodeProblem(error.message, { cause: error, isTemporary: true });
       throw error;
     }
     const { status, location } = answer;
     if (status >= 300 && status < 400) {
       throw new NodeProblem(`redirects to ${excerpt(location ?? '')}: configure the final address instead`);
     }
-    if (status === 401 || status === 403)
+    if (status === 401 || status === 403) {
+      const role =
+        status === 403
+          ? `, of a user with the privilege ${path === NODES_PATH ? 'admin' : 'admin or editor'}`
+          : '';
       throw new NodeProblem(
-        `${REFUSES_LOGIN} (${status}); give the helper Parseable's current P_USERNAME and P_PASSWORD, and restart the helper or 'sexton parseable run'`,
+        `refuses the credentials (${status}); give the helper Parseable's current P_USERNAME and P_PASSWORD${role}, and restart the helper or 'sexton parseable run'`,
+        { fault: 'REFUSES_HELPER' },
       );
+    }
     if (status === 429 || status === 503)
-      throw new NodeProblem(`is not serving: answered ${this.#said(answer)}`);
+      throw new NodeProblem(`is not serving: answered ${this.#said(answer)}`, { isTemporary: true });
     return answer;
   }
 

@@ -1,25 +1,25 @@
 /**
- * The session of one ingest node. It opens when the helper starts, and is kept alive as long as the helper runs,
- * whether the node is up or down. Purges therefore wait for the node's acknowledgement (P3).
+ * The session of one Parseable node, or of a gateway. It is kept alive as long as the program runs, whether the node is up or down.
+ * Purges therefore wait for the node (P3, P15).
  *
- * - A helper that starts again resumes the session that it left behind, as long as the lease lasts. Purges have
- *   waited meanwhile, and no orphaned session has to expire.
- * - If a session ends while its lease was certainly valid, an operator has ended it. The node is released, and gets
- *   a new session only when it answers again. If the lease had expired, because the helper or the cluster was away too
- *   long, a new session is opened at once. Purges in between did not wait for the node.
- * - A session covers drains that began before it, because the node may hold such streams. A resumed session has
- *   already reported up to some revision, and a revision never goes back. Streams at or below it that are not drained
- *   are named in each report. Nothing is reported before the catalog has been listed.
- * - Older sessions of the same node are closed as settled if they have expired or nobody renews them. The held
- *   session delays everything that they delayed, and it does so by the node's own answers. The check is repeated,
- *   because an opening with an unknown outcome, also one of an earlier run, may commit at any later time.
- * - A newer session is never closed. If nobody renews it, the helper moves to it, and then closes the one that it has
- *   left. Otherwise two helpers could close each other's sessions, and no purge would wait for the node.
+ * - A starting helper opens a new session, and the leader closes the node's older ones before it answers the first report. Only one
+ *   helper at a time therefore works on a node.
+ * - A helper whose session was replaced stands by, and takes over when nobody renews the other session.
+ * - A released node gets a new session only when it answers again, also after a restart of the helper.
+ * - A session that was opened before the cluster could record the kind of its node is replaced when the cluster can.
  */
-import type { ConfirmedReport, NodeProblems, SessionLease, SessionLeaseEnd } from '../client/index.js';
+import { isDeepStrictEqual } from 'node:util';
+import type {
+  Confirmations,
+  ConfirmedReport,
+  NodeProblems,
+  SessionLease,
+  SessionLeaseEnd,
+  SessionLeaseOptions,
+} from '../client/index.js';
 import { onAbort } from '../shared/abort.js';
 import { backoffMs, type BackoffOptions } from '../shared/backoff.js';
-import { type Clock, sleep } from '../shared/clock.js';
+import { type Clock, delay, sleep } from '../shared/clock.js';
 import { WakeUp } from '../shared/condition.js';
 import { SextonError } from '../shared/errors.js';
 import type { Logger } from '../shared/logger.js';
@@ -33,16 +33,13 @@ import { MINUTE_MS } from '../shared/time-units.js';
 export const REPORT_EVERY_MS = 5_000;
 /** A later try would fail in the same way. */
 const FATAL = new Set(['INVALID_ARGUMENT', 'CLUSTER_REPLACED']);
-/** How often the other sessions of the node are checked. Duplicates are rare, and each check costs the leader a quorum round. */
-const CHECK_EVERY_MS = 5 * MINUTE_MS;
-/** The same while the node is known to have another open session. */
-const RECHECK_MS = MINUTE_MS;
+const NO_CONFIRMATIONS: Confirmations = { forgotten: [], occupied: [] };
 
 /**
- * NONE: a query node, which no purge waits for. OPENING: no purge waits for the node yet. OPEN: purges wait.
- * RELEASED: an operator has released the node; purges wait again when it answers.
+ * OPENING: this run has no session for the node yet. OPEN: purges wait. RELEASED: an operator has released the node; purges wait
+ * again when it answers. STANDBY: another helper holds the node's session.
  */
-export type SessionState = 'NONE' | 'OPENING' | 'OPEN' | 'RELEASED';
+export type SessionState = 'OPENING' | 'OPEN' | 'RELEASED' | 'STANDBY';
 
 /** A stream that has not drained, although the reported revision covers it. */
 export interface NamedStream {
@@ -59,6 +56,7 @@ export interface Report {
   readonly drainedRevision: number;
   /** In the order of their drains. */
   readonly takenUp: readonly NamedStream[];
+  readonly confirmations?: Confirmations;
 }
 
 export interface SessionTimes {
@@ -70,10 +68,11 @@ export interface SessionTimes {
 /** A session that renews its lease itself. */
 export type HeldSession = Pick<
   SessionLease,
-  'sessionId' | 'resumed' | 'initialDrainWatermark' | 'ended' | 'leaseRemainingMs' | 'nudge' | 'leave'
+  'sessionId' | 'nodeKind' | 'initialDrainWatermark' | 'ended' | 'leaseRemainingMs' | 'nudge' | 'leave'
 >;
 
 export interface LeaseHolder {
+  readonly nodeKind: SessionLeaseOptions['nodeKind'];
   /**
    * The revision to report. It is called for each report, with the revision that was reported last. Undefined:
    * there is nothing to report now, and only the lease is renewed.
@@ -81,39 +80,51 @@ export interface LeaseHolder {
   drainedRevision(reportedRevision: number): number | undefined;
   /** Streams at or below that revision that are not drained. Called right after `drainedRevision`. */
   takenUp(): readonly NamedStream[];
+  confirmations(): Confirmations;
   isNodeDown(): boolean;
   problems(): NodeProblems;
   onConfirmed(confirmed: Omit<ConfirmedReport, 'leaseRemainingMs'>): void;
 }
 
-/** What became of the sessions that a node has beside the held one. */
-export interface OtherSessions {
-  readonly closed: number;
-  readonly stillOpen: number;
-  /** The newest open session is one of them, and nobody renews it. */
-  readonly isNewestAbandoned: boolean;
+/** The sessions that helpers have for one node. */
+export interface NodeSessions {
+  readonly openIds: readonly string[];
+  /** A running helper holds one of them. */
+  readonly isRenewed: boolean;
+  readonly isReleased: boolean;
 }
 
-/** Opens sessions: client-sessions.ts, or a test. */
+/** Opens sessions: client-sessions.ts, or a test. Both calls reject with SextonError. */
 export interface SessionPort {
-  /** Resumes the newest open session of the node, or opens one. Rejects with SextonError. */
   open(nodeId: string, holder: LeaseHolder, signal: AbortSignal): Promise<HeldSession>;
-  /** Closes the sessions that the held one replaces. Rejects with SextonError. Absent: it replaces none. */
-  settleOlder?(nodeId: string, heldId: string, signal: AbortSignal): Promise<OtherSessions>;
+  /** Linearizable. */
+  list(nodeId: string, signal: AbortSignal): Promise<NodeSessions>;
+}
+
+/** The Parseable node for which a helper holds a session. */
+export interface RepresentedNode {
+  sessions(signal: AbortSignal): Promise<NodeSessions>;
+  /** The first request to the node has ended. */
+  isKnown(): boolean;
+  isDown(): boolean;
+  hasAnsweredSince(sinceMs: number): boolean;
+  /** The session has replaced all others by this revision. */
+  sessionBegan(revision: number): void;
+  sessionEnded(): void;
 }
 
 export interface SessionKeeperDeps {
   readonly nodeId: string;
-  readonly port: SessionPort;
+  readonly nodeKind: SessionLeaseOptions['nodeKind'];
+  readonly port: Pick<SessionPort, 'open'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   readonly backoff: BackoffOptions;
   /** What has drained, according to the catalog and the node. Undefined: unknown. */
   readonly report: (reportedRevision: number) => Report | undefined;
-  readonly hasAnsweredSince: (sinceMs: number) => boolean;
   /** Absent: the session is the holder's own. */
-  readonly isNodeDown?: () => boolean;
+  readonly node?: RepresentedNode;
   readonly problems?: () => NodeProblems;
 }
 
@@ -128,11 +139,13 @@ export class SessionKeeper {
   readonly #holder: LeaseHolder;
   readonly #wakeUp: WakeUp;
   #state: SessionState = 'OPENING';
-  #sessionId: string | undefined;
   /** The next report cannot go below this revision. */
   #reportedRevision = 0;
   #report: Report | undefined;
-  #reportedObjection: string | undefined;
+  #reportedProblems: NodeProblems = {};
+  /** What the last frame contained. */
+  #sentConfirmations = NO_CONFIRMATIONS;
+  #hasBegun = false;
   #confirmedRevision = 0;
   #awaitedRevision = 0;
   #held: HeldSession | undefined;
@@ -141,19 +154,20 @@ export class SessionKeeper {
     this.#deps = deps;
     this.#wakeUp = new WakeUp(deps.clock);
     this.#holder = {
+      nodeKind: deps.nodeKind,
       drainedRevision: (reportedRevision) => {
         this.#report = deps.report(reportedRevision);
         this.#reportedRevision = Math.max(reportedRevision, this.#report?.drainedRevision ?? 0);
         return this.#report?.drainedRevision;
       },
       takenUp: () => this.#report?.takenUp ?? [],
-      isNodeDown: () => deps.isNodeDown?.() ?? false,
-      problems: () => {
-        const problems = deps.problems?.() ?? {};
-        this.#reportedObjection = problems.objection;
-        return problems;
-      },
-      onConfirmed: ({ drainedRevision, awaitedRevision }) => {
+      confirmations: () => (this.#sentConfirmations = this.#report?.confirmations ?? NO_CONFIRMATIONS),
+      isNodeDown: () => deps.node?.isDown() ?? false,
+      problems: () => (this.#reportedProblems = deps.problems?.() ?? {}),
+      onConfirmed: ({ drainedRevision, awaitedRevision, revision = Infinity, knowsNodeKinds }) => {
+        if (!this.#hasBegun) deps.node?.sessionBegan(revision);
+        this.#hasBegun = true;
+        if (deps.node !== undefined && this.lacksKind && knowsNodeKinds === true) this.#held?.leave();
         this.#confirmedRevision = drainedRevision;
         this.#awaitedRevision = awaitedRevision;
         // A change while that report was in flight could not request another one.
@@ -165,9 +179,14 @@ export class SessionKeeper {
   status(): SessionStatus {
     return {
       session: this.#state,
-      sessionId: this.#sessionId,
+      sessionId: this.#held?.sessionId,
       drainedRevision: this.#confirmedRevision,
     };
+  }
+
+  /** The cluster has opened the session without its kind, so no purge would wait for a confirmation. */
+  get lacksKind(): boolean {
+    return this.#held !== undefined && this.#held.nodeKind === undefined;
   }
 
   /** Call this when the node has answered or a stream may have drained. */
@@ -179,32 +198,42 @@ export class SessionKeeper {
   #nudgeIfWorthIt(): void {
     // Only a change that a purge waits for gets a report of its own. Others wait for the next regular report.
     if (this.#held === undefined) return;
-    if (this.#deps.problems?.().objection !== this.#reportedObjection) this.#held.nudge();
+    const { objection, nodeFault } = this.#deps.problems?.() ?? {};
+    if (objection !== this.#reportedProblems.objection || nodeFault !== this.#reportedProblems.nodeFault)
+      this.#held.nudge();
     const report = this.#deps.report(this.#reportedRevision);
     if (report === undefined) return;
     const isAwaited = this.#awaitedRevision > this.#confirmedRevision;
     const hasDrained = isAwaited && report.drainedRevision > this.#confirmedRevision;
     if (hasDrained || !isSame(report.takenUp, this.#report?.takenUp ?? [])) this.#held.nudge();
+    else if (!isDeepStrictEqual(report.confirmations ?? NO_CONFIRMATIONS, this.#sentConfirmations))
+      this.#held.nudge();
   }
 
-  /** Runs until `signal` aborts. The session then stays open for the next run. */
+  /** Runs until `signal` aborts. The session then stays open, and purges wait for the next run. */
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, random, backoff } = this.#deps;
+    const { nodeId, node, port, clock, random, logger, backoff } = this.#deps;
     const forget = onAbort(signal, () => this.#held?.leave());
+    let end: SessionLeaseEnd | undefined;
+    let wasClosed = false;
     try {
       while (!signal.aborted) {
-        const session = await this.#open(signal);
-        if (session === undefined) return;
-        this.#held = session;
-        if (signal.aborted) session.leave();
-        const end = await this.#hold(session);
-        this.#held = undefined;
-        this.#sessionId = undefined;
-        this.#confirmedRevision = 0;
-        this.#awaitedRevision = 0;
-        this.#report = undefined;
-        await this.#afterEnd(end, session.leaseRemainingMs() > 0, signal);
-        if (end.reason === 'REFUSED') await sleep(clock, backoffMs(backoff, 1, random), signal);
+        if (node !== undefined) await this.#awaitTurn(node, end?.reason === 'EXPIRED', wasClosed, signal);
+        this.#state = 'OPENING';
+        const session = await this.#retried(() => port.open(nodeId, this.#holder, signal), signal);
+        end = await this.#hold(session, signal);
+        wasClosed = end.reason === 'EXPIRED' && session.leaseRemainingMs() > 0;
+        if (end.reason === 'LEFT') continue;
+        const facts = { node: nodeId, problem: end.error.message };
+        if (end.reason === 'REFUSED') {
+          logger.warn(facts, 'report refused: opening another session');
+          await sleep(clock, backoffMs(backoff, 1, random), signal);
+        } else if (wasClosed) logger.warn(facts, 'session was closed');
+        else
+          logger.warn(
+            { event: 'parseable.session_expired', ...facts },
+            'session has ended: purges did not wait for it',
+          );
       }
     } catch (error) {
       if (!signal.aborted) throw error;
@@ -213,90 +242,80 @@ export class SessionKeeper {
     }
   }
 
-  async #afterEnd(end: SessionLeaseEnd, wasSure: boolean, signal: AbortSignal): Promise<void> {
-    const { nodeId, clock, logger } = this.#deps;
-    if (end.reason === 'LEFT') return;
-    const problem = end.error.message;
-    if (end.reason === 'REFUSED') {
-      logger.warn({ node: nodeId, problem }, 'report refused: resuming the session');
-    } else if (wasSure) {
-      logger.warn({ node: nodeId, problem }, 'session was closed: the node is released until it answers');
-      this.#state = 'RELEASED';
-      await this.#untilAnswered(clock.monotonicMs(), signal);
-    } else {
-      logger.warn(
-        { event: 'parseable.session_expired', node: nodeId, problem },
-        'session expired: purges did not wait for this node',
-      );
+  /** Resolves when the session has ended. */
+  async #hold(session: HeldSession, signal: AbortSignal): Promise<SessionLeaseEnd> {
+    const { nodeId, node, logger } = this.#deps;
+    const { sessionId, initialDrainWatermark } = session;
+    this.#state = 'OPEN';
+    this.#held = session;
+    logger.info(
+      { node: nodeId, sessionId, initialDrainWatermark },
+      'session open: purges wait for this node',
+    );
+    if (signal.aborted) session.leave();
+    const end = await session.ended;
+    if (signal.aborted) return end;
+    this.#state = 'OPENING';
+    this.#held = undefined;
+    this.#hasBegun = false;
+    this.#reportedRevision = 0;
+    this.#confirmedRevision = 0;
+    this.#awaitedRevision = 0;
+    this.#report = undefined;
+    node?.sessionEnded();
+    return end;
+  }
+
+  /**
+   * Resolves when this helper may open a session. `hasLostOne`: somebody has ended its last session. `wasClosed`: that happened
+   * within the lease, which shows a release even on a cluster that does not list releases.
+   */
+  async #awaitTurn(
+    node: RepresentedNode,
+    hasLostOne: boolean,
+    wasClosed: boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { clock } = this.#deps;
+    let sinceMs = hasLostOne ? clock.monotonicMs() : -Infinity;
+    for (;;) {
+      const { openIds, isRenewed, isReleased } = await this.#retried(() => node.sessions(signal), signal);
+      if (hasLostOne && isRenewed) {
+        this.#enter('STANDBY', 'another helper has taken over the node; this one stands by');
+        await delay(clock, REPORT_EVERY_MS, signal);
+        sinceMs = clock.monotonicMs();
+      } else if (openIds.length > 0 && !node.isKnown()) {
+        // The first report must continue an alarm about the node.
+        await this.#until(() => node.isKnown(), signal);
+      } else if (openIds.length === 0 && (isReleased || wasClosed) && !node.hasAnsweredSince(sinceMs)) {
+        this.#enter('RELEASED', 'the node is released until it answers');
+        await this.#until(() => node.hasAnsweredSince(sinceMs), signal);
+      } else return;
     }
   }
 
-  async #open(signal: AbortSignal): Promise<HeldSession | undefined> {
-    const { nodeId, port, clock, random, logger, backoff } = this.#deps;
-    this.#state = 'OPENING';
-    for (let attempt = 1; !signal.aborted; attempt++) {
+  #enter(state: SessionState, message: string): void {
+    if (this.#state !== state) this.#deps.logger.warn({ node: this.#deps.nodeId }, message);
+    this.#state = state;
+  }
+
+  async #until(holds: () => boolean, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted && !holds()) await this.#wakeUp.wait(MINUTE_MS, signal);
+  }
+
+  /** Rejects when `signal` aborts, and with errors that no retry can cure. */
+  async #retried<T>(call: () => Promise<T>, signal: AbortSignal): Promise<T> {
+    const { nodeId, clock, random, logger, backoff } = this.#deps;
+    for (let attempt = 1; ; attempt++) {
+      signal.throwIfAborted();
       try {
-        const session = await port.open(nodeId, this.#holder, signal);
-        const { sessionId, resumed, initialDrainWatermark } = session;
-        this.#state = 'OPEN';
-        this.#sessionId = sessionId;
-        logger.info(
-          { node: nodeId, sessionId, resumed, initialDrainWatermark },
-          'session open: purges wait for this node',
-        );
-        return session;
+        return await call();
       } catch (error) {
         if (signal.aborted || !(error instanceof SextonError) || FATAL.has(error.reason)) throw error;
         if (attempt === 1) logger.warn({ node: nodeId, err: error.message }, 'session not open yet');
         await sleep(clock, backoffMs(backoff, attempt, random), signal);
       }
     }
-    return undefined;
-  }
-
-  /** Resolves when the session has ended. Other sessions are checked in parallel: reports must not be delayed. */
-  async #hold(session: HeldSession): Promise<SessionLeaseEnd> {
-    const held = new AbortController();
-    const ended = session.ended.finally(() => held.abort());
-    const [end] = await Promise.all([ended, this.#checkOthers(session, held.signal)]);
-    return end;
-  }
-
-  /** Runs until `signal` aborts. */
-  async #checkOthers(session: HeldSession, signal: AbortSignal): Promise<void> {
-    const { nodeId, port, clock, logger } = this.#deps;
-    if (port.settleOlder === undefined) return;
-    let waitMs = CHECK_EVERY_MS;
-    while (!signal.aborted) {
-      try {
-        const { closed, stillOpen, isNewestAbandoned } = await port.settleOlder(
-          nodeId,
-          session.sessionId,
-          signal,
-        );
-        if (closed > 0)
-          logger.info(
-            { node: nodeId, closed },
-            'closed older sessions of the node: this session replaces them',
-          );
-        if (isNewestAbandoned) {
-          logger.info({ node: nodeId }, 'nobody renews the newest session of the node: resuming it');
-          session.leave();
-          return;
-        }
-        waitMs = stillOpen > 0 ? RECHECK_MS : CHECK_EVERY_MS;
-      } catch (error) {
-        if (signal.aborted) return;
-        if (!(error instanceof SextonError)) throw error;
-        logger.warn({ node: nodeId, err: error.message }, 'cannot close older sessions of the node');
-      }
-      await sleep(clock, waitMs, signal);
-    }
-  }
-
-  async #untilAnswered(sinceMs: number, signal: AbortSignal): Promise<void> {
-    const { hasAnsweredSince } = this.#deps;
-    while (!signal.aborted && !hasAnsweredSince(sinceMs)) await this.#wakeUp.wait(MINUTE_MS, signal);
   }
 }
 

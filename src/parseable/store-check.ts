@@ -10,7 +10,6 @@
 import { stat } from 'node:fs/promises';
 import type { SextonClient } from '../client/index.js';
 import type { Clock } from '../shared/clock.js';
-import { USES_OTHER_STORE } from '../shared/session-holders.js';
 import { quoted } from '../shared/text.js';
 
 /** The nodes share one answer of the leader for this long. */
@@ -47,8 +46,9 @@ export class StoreCheck {
     const pair = `${reported}=${location}`;
     if (this.#sameStores.includes(pair) || (await isSameStore(reported, location, isBucket)))
       return undefined;
+    // Members and commands of version 0.5.0 recognise the first words.
     return (
-      `${USES_OTHER_STORE} ${reported}, but Sexton purges ${description}. Correct Sexton's --object-store, but first undelete any ` +
+      `stores its data in ${reported}, but Sexton purges ${description}. Correct Sexton's --object-store, but first undelete any ` +
       `streams that you deleted as a trial, because their purges then begin at once. Only if these are two ` +
       `names of one store, as with a container, and neither is a copy, start the helper with --same-store ${quoted(pair)}`
     );

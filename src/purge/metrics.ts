@@ -23,7 +23,10 @@ export interface PurgeMetrics {
   /** Called after each change: requests in flight, and the limit on them (P6). */
   concurrency(inFlight: number, limit: number): void;
   /** An attempt at one stream has ended. */
-  attemptFinished(outcome: 'purged' | 'retrying' | 'blocked' | 'stopped', durationMs: number): void;
+  attemptFinished(
+    outcome: 'purged' | 'emptied' | 'retrying' | 'blocked' | 'stopped',
+    durationMs: number,
+  ): void;
   /** A sweep has ended (P8). `failed`: the sweep, or forgetting the stream after the last sweep, is retried later. */
   sweepFinished(outcome: 'recorded' | 'failed' | 'stopped' | 'reborn'): void;
 }

@@ -7,6 +7,12 @@ import type { CatalogSummary, Command, CommandResult, Incarnation, StreamRecord 
 import type { Term } from '../shared/ids.js';
 import type { Span } from '../shared/tracing.js';
 
+/**
+ * P15. `awaited`: a node has not answered for the latest `markEmptied`, or there is none yet. `occupied`: all have answered, but one
+ * still has the stream, because it found metadata. `forgotten`: all have forgotten the stream, or no node has to.
+ */
+export type NodesVerdict = 'awaited' | 'occupied' | 'forgotten';
+
 export interface PurgeCluster {
   readonly clusterId: string;
   readonly term: Term;
@@ -22,11 +28,12 @@ export interface PurgeCluster {
    */
   sessionsDrained(stream: StreamRecord): boolean;
   /**
-   * Why an open session asks that this DELETED stream does not begin to drain, as a sentence without a full stop. The helper
-   * objects when a Parseable node uses another store than Sexton, and for as long as that is not known. When an objection ends,
+   * Why an open session asks that this DELETED stream does not begin to drain, as a sentence without a full stop. A session of
+   * the helper objects unless a fresh report says that its node is up and uses Sexton's store. When an objection ends,
    * the listeners of {@link onStreamChanged} are called with undefined.
    */
   sessionObjection(stream: StreamRecord): string | undefined;
+  nodesVerdict(stream: StreamRecord): NodesVerdict;
   /**
    * DELETED and PURGING streams in (purgeAfterMs, incarnation) order. Each record is read when its turn comes. Keys are read
    * in bounded pages: memory use stays constant, and no database iterator is open while a stream is worked on.

@@ -190,9 +190,7 @@ function stopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefi
   if (purgesPaused) return { kind: 'paused', because: 'paused' };
   if (readiness.notReadyReason === undefined) return undefined;
   if (readiness.isStarting) return { kind: 'starting', because: 'the object store has not been probed yet' };
-  const { obstacle } = env.ownership;
-  const kind =
-    obstacle !== undefined && readiness.notReadyReason.endsWith(obstacle) ? 'foreignMarker' : 'storage';
+  const kind = readiness.isUsable ? 'foreignMarker' : 'storage';
   return { kind, because: readiness.notReadyReason };
 }
 

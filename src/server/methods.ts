@@ -63,7 +63,7 @@ const METHODS = {
   OpenSession: { permission: 'upload', limits: inHandler, needsLeader: true },
   // Its handler forwards the whole call to the leader.
   KeepAlive: { permission: 'upload', limits: inHandler },
-  CloseSession: { permission: 'upload', limits: inHandler },
+  CloseSession: { permission: 'upload', limits: inHandler, needsLeader: true },
   ListSessions: { permission: 'read', limits: inHandler, needsLeader: true },
 
   HoldStream: { permission: 'operate', limits: requireStream },

@@ -78,6 +78,7 @@ export interface GatedStream {
         readonly beginTimeMs: number | undefined;
         readonly pauseTimeMs: number | undefined;
         readonly paused?: boolean;
+        readonly emptiedRevision?: number | undefined;
       }
     | undefined;
 }
@@ -100,9 +101,10 @@ const IS_COMMITTED: Readonly<Record<StreamAct, (stream: GatedStream | undefined)
   order: (stream) => stream?.state === 'ACTIVE',
   // The catalog refuses a prefix that is in use, and names its owner.
   adopt: () => true,
-  // Between these two steps the purger deletes, and a node that holds the stream has begun a new incarnation.
+  // Only while the purge waits for the node. A request names no incarnation, and after PURGED it could hit the next one.
   forget: (stream) =>
-    stream?.state === 'PURGED' || (stream?.state === 'PURGING' && stream.purge?.beginTimeMs === undefined),
+    stream?.state === 'PURGING' &&
+    (stream.purge?.beginTimeMs === undefined || stream.purge.emptiedRevision !== undefined),
   purge: (stream) => stream?.state === 'PURGING' && DELETING_PHASES.includes(stream.purge?.phase ?? ''),
   sweep: (stream) => stream?.state === 'PURGED',
 };

@@ -1,21 +1,42 @@
-/** Recognises the sessions of Parseable's helper and gateway. Every released version names its sessions in this way. */
+/**
+ * Who holds a session, and why its node is down. Programs of version 0.5.0 and older send neither fact as a field. All guesses about
+ * them are in this file.
+ */
+import type { NODE_FAULTS } from './enum-names.js';
 
 export type HolderKind = 'helper' | 'gateway';
+export type NodeFault = (typeof NODE_FAULTS)[number];
 
-/** The helper names a session after the URL of its node, and the session covers earlier drains. Undefined: another program. */
+/** Stands for all gateways in a release. */
+export const ALL_GATEWAYS = 'gateway';
+
+/** The first `library_level` of a helper that confirms emptied streams. */
+export const CONFIRMING_LIBRARY_LEVEL = 2;
+
+/** Undefined: another program. */
 export function holderOf(session: {
   readonly nodeId: string;
   readonly openedRevision: number;
+  readonly nodeKind?: string | undefined;
 }): HolderKind | undefined {
+  if (session.nodeKind !== undefined) return session.nodeKind === 'GATEWAY' ? 'gateway' : 'helper';
+  // An older helper names a session after the URL of its node, and the session covers earlier drains.
   if (session.openedRevision === 0 && /^https?:\/\//.test(session.nodeId)) return 'helper';
   return session.nodeId.startsWith('gateway ') ? 'gateway' : undefined;
 }
 
-/** The helper's words for problems of a node that answers. */
-export const REFUSES_LOGIN = 'refuses the credentials';
-export const USES_OTHER_STORE = 'stores its data in';
-
-/** `problem`: as the helper reports it. A node that answers was not removed, and a release would not help. */
-export function mayBeRemoved(problem: string): boolean {
-  return !problem.includes(REFUSES_LOGIN) && !problem.includes(USES_OTHER_STORE);
+/** Undefined: the holder can use its node. */
+export function faultOf(
+  report: {
+    readonly nodeFault?: NodeFault | undefined;
+    readonly nodeDown?: boolean | undefined;
+    readonly nodeProblem?: string | undefined;
+  },
+  nodeId: string,
+): NodeFault | undefined {
+  const { nodeFault, nodeDown, nodeProblem = '' } = report;
+  if (nodeFault !== undefined) return nodeFault;
+  if (nodeProblem.startsWith(`${nodeId}: stores its data in`)) return 'OTHER_STORE';
+  if (nodeDown !== true) return undefined;
+  return nodeProblem.includes('refuses the credentials') ? 'REFUSES_HELPER' : 'AWAY';
 }

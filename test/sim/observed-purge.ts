@@ -75,6 +75,7 @@ export class ObservedPurge {
       inDoubt: () => cluster.inDoubt(),
       sessionsDrained: (stream) => cluster.sessionsDrained(stream),
       sessionObjection: (stream) => cluster.sessionObjection(stream),
+      nodesVerdict: (stream) => cluster.nodesVerdict(stream),
       pendingPurges: () => cluster.pendingPurges(),
       pendingSweeps: () => cluster.pendingSweeps(),
       maySweep: (stream) => cluster.maySweep(stream),

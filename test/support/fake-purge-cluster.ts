@@ -43,6 +43,7 @@ export class FakeCatalog {
   sessionsDrained: (stream: StreamRecord) => boolean = () => true;
   /** Why a session keeps a stream DELETED. */
   sessionObjection: (stream: StreamRecord) => string | undefined = () => undefined;
+  nodesVerdict: PurgeCluster['nodesVerdict'] = () => 'forgotten';
   readonly #state = new Map<string, Uint8Array>();
   readonly reader: CatalogReader = { get: (key) => this.#state.get(textOf(key)) };
 
@@ -207,6 +208,10 @@ export class FakeLeader implements PurgeCluster {
 
   sessionsDrained(stream: StreamRecord): boolean {
     return this.#catalog.sessionsDrained(stream);
+  }
+
+  nodesVerdict(stream: StreamRecord) {
+    return this.#catalog.nodesVerdict(stream);
   }
 
   sessionObjection(stream: StreamRecord): string | undefined {

@@ -1,16 +1,16 @@
 /** Finds helpers and gateways of Parseable that are too old for holds. They delete by themselves, so the cluster cannot stop them. */
 import type { Session, SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
+import { holderOf } from '../../shared/session-holders.js';
 import { DOCTOR } from '../error-advice.js';
 import { type Finding, notice, warning } from './finding.js';
 
 const NAMED_MAX = 5;
 const SESSIONS_MAX = 20_000;
 
-/** Old versions do not say what they are. The helper names a session after its node's URL, and the gateway after itself. */
 const PROGRAMS = [
-  { name: 'helper', command: 'sexton parseable sync', nodeId: /^https?:\/\// },
-  { name: 'gateway', command: 'sexton parseable gateway', nodeId: /^gateway / },
+  { name: 'helper', command: 'sexton parseable sync' },
+  { name: 'gateway', command: 'sexton parseable gateway' },
 ] as const;
 
 export async function examineOldPrograms(client: SextonClient): Promise<Finding[]> {
@@ -29,8 +29,8 @@ export async function examineOldPrograms(client: SextonClient): Promise<Finding[
 
 function judgeOldPrograms(sessions: readonly Session[]): Finding[] {
   const old = sessions.filter(({ state, libraryLevel }) => state === 'OPEN' && libraryLevel === 0);
-  return PROGRAMS.flatMap(({ name, command, nodeId }) => {
-    const ids = [...new Set(old.map((session) => session.nodeId))].filter((id) => nodeId.test(id));
+  return PROGRAMS.flatMap(({ name, command }) => {
+    const ids = [...new Set(old.filter((session) => holderOf(session) === name).map(({ nodeId }) => nodeId))];
     if (ids.length === 0) return [];
     const more = ids.length > NAMED_MAX ? ` and ${ids.length - NAMED_MAX} more` : '';
     return warning(

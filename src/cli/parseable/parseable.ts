@@ -1,8 +1,9 @@
 /** `sexton parseable ...`: keeps the nodes of a Parseable deployment in step with the catalog. */
-import type { Session, SextonClient } from '../../client/index.js';
+import type { SextonClient } from '../../client/index.js';
 import { unlessEmpty } from '../../shared/absent.js';
+import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { holderOf, USES_OTHER_STORE } from '../../shared/session-holders.js';
+import { ALL_GATEWAYS } from '../../shared/session-holders.js';
 import { printable } from '../../shared/text.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 import {
@@ -27,8 +28,9 @@ const HELP = `
 Watches the catalog, and makes every node of a Parseable deployment forget deleted streams, through Parseable's own HTTP
 API. It does nothing during the grace period: an undelete finds all data. After the grace period it makes each ingest node
 forget the stream. An object is deleted only after the node has not held the stream for one --upload-deadline. While
-clients continue to send to the stream, its purge waits ('sexton purge list' shows this). A node that is down delays purges
-until it is back. No node forgets a stream that is held or whose purge is paused.
+clients continue to send to the stream, its purge waits ('sexton purge list' shows this). The stream is PURGED only when
+every ingest and query node has confirmed that it has forgotten it. Purges wait for a node that is down, and for the helper
+itself, for as long as it takes. No node forgets a stream that is held or whose purge is paused.
 After you have removed a node for good, run 'sexton parseable release URL'.
 
 Every node must use the store that Sexton purges. While a node reports another store, it receives no delete, deleted streams
@@ -39,10 +41,10 @@ At every --compare-every interval it compares the catalog with the streams that 
 It adopts streams that were created only in Parseable. Streams that were deleted through Parseable's own API are shown as
 missing. With --follow-deletes they are also deleted in the catalog, and can be undeleted for the server's grace period.
 
-Run one instance, and let a supervisor restart it. Its sessions stay open for --session-ttl, and the next run resumes them.
+Let a supervisor restart it. If two instances run, the one that started last works, and the other stands by.
 
 Credentials: P_USERNAME and P_PASSWORD in the environment, or as lines NAME=value in --credentials-file. The file may be
-replaced while the helper runs.
+replaced while the helper runs. The user needs Parseable's privilege admin; editor is enough without --discover.
 
 Examples:
   sexton parseable sync --ingest-node ingest-1:8000,ingest-2:8000 --query-node query-1:8000
@@ -77,7 +79,7 @@ const SYNC_FLAGS = [
   CA_FILE,
   durationFlag(
     '--session-ttl <duration>',
-    'how long purges wait for this helper after it has stopped',
+    'deprecated: purges wait for a stopped helper until it is back, whatever this value is',
     '1h',
     SESSION_TTL_MS_MIN,
     HOUR_MS,
@@ -129,12 +131,12 @@ const releaseCommand = clientCommand({
   description: 'release nodes that were removed for good, so that purges no longer wait for them',
   help: `
 Run this after you have stopped a node for good, for example to scale down or to replace it under a new name. Purges then wait
-for one more --upload-deadline, because the last uploads of the node may still arrive. A running helper detects the release, and
-opens a new session if the node answers again. A helper that starts with the node in its flags waits for the node again.
+for one more --upload-deadline, because the last uploads of the node may still arrive. The release lasts until the node answers
+the helper again. The name 'gateway' declares that you have removed the last gateway, and ends the alarm about it.
 
-The node keeps the events that it has staged, and receipts name them as STAGED_EVENTS. Before it ever starts again, remove from
-its P_STAGING_DIR the folders of the streams that were purged since it stopped. Otherwise it uploads their events into the next
-stream of the same name. Keep the other folders: they have events of live streams.
+A node that accepts events keeps the events that it has staged, and receipts name them as STAGED_EVENTS. Before it ever starts
+again, remove from its P_STAGING_DIR the folders of the streams that were purged since it stopped. Otherwise it uploads their
+events into the next stream of the same name. Keep the other folders: they have events of live streams.
 
 Example:
   sexton parseable release http://ingest-2:8000`,
@@ -199,28 +201,6 @@ function stagingWarning(nodeId: string): string {
   );
 }
 
-/**
- * A session that is closed as unsettled delays purges for its TTL and one upload deadline, because its holder may upload until
- * its lease ends. A Parseable node knows nothing of the helper's lease, so only the deadline matters. The helper's session is
- * therefore replaced by one with the shortest TTL. At every step at least one of the two delays all purges.
- */
-async function giveUp({ sessions }: SextonClient, session: Session): Promise<void> {
-  const { sessionId, nodeId, uploadDeadlineMs } = session;
-  const isReplaced = holderOf(session) === 'helper';
-  if (isReplaced) {
-    const times = { ttlMs: SESSION_TTL_MS_MIN, uploadDeadlineMs };
-    const short = await sessions.hold({
-      nodeId,
-      ...times,
-      coversEarlier: true,
-      drainedRevision: () => undefined,
-      problems: () => ({ objection: `${nodeId} is being released` }),
-    });
-    await short.close({ settled: false });
-  }
-  await sessions.close(sessionId, { settled: isReplaced });
-}
-
 async function release(
   io: CliIo,
   flags: ClientFlags,
@@ -229,32 +209,35 @@ async function release(
 ): Promise<number> {
   const { parseNodeUrl } = await import('../../parseable/node-address.js');
   let status: number = EXIT_STATUS.OK;
-  const { alarms } = await client.leaderStatus();
-  for (const nodeId of nodes.map((node) => parseNodeUrl(node, 'node'))) {
-    // Only the session of such a node keeps deleted streams from their point of no return.
-    if (alarms.some(({ message }) => message.includes(`${nodeId}: ${USES_OTHER_STORE}`))) {
-      status = EXIT_STATUS.REFUSED;
-      io.stderr(
-        `error: ${printable(nodeId)} cannot be released, because it uses another store than Sexton; 'sexton status' says what to do\n`,
-      );
-      continue;
-    }
-    const open: Session[] = [];
-    for await (const session of client.sessions.list({ nodeId })) {
-      if (session.nodeId === nodeId && session.state === 'OPEN') open.push(session);
-    }
-    for (const session of open) await giveUp(client, session);
-    const sessionIds = open.map(({ sessionId }) => sessionId);
-    if (flags.output === 'json') io.stdout(jsonLine({ nodeId, released: sessionIds }));
-    else if (sessionIds.length > 0) io.stdout(`released ${printable(nodeId)}\n`);
-    if (sessionIds.length > 0) {
-      io.stderr(stagingWarning(nodeId));
-      continue;
-    }
+  for (const nodeId of nodes.map((node) => (node === ALL_GATEWAYS ? node : parseNodeUrl(node, 'node')))) {
+    const { sessions } = await client.sessions.listPage({ nodeId, pageSize: 1_000 });
+    const open = sessions.filter(({ state }) => state === 'OPEN' && nodeId !== ALL_GATEWAYS);
+    const refusal =
+      open.length === 0 && nodeId !== ALL_GATEWAYS
+        ? `there is no open session with node id ${nodeId}; 'sexton session list' shows all node ids`
+        : await tryRelease(client, nodeId);
+    const released = refusal === undefined ? open : [];
+    if (flags.output === 'json')
+      io.stdout(jsonLine({ nodeId, released: released.map(({ sessionId }) => sessionId) }));
+    else if (refusal === undefined) io.stdout(`released ${printable(nodeId)}\n`);
+    if (released.some(({ nodeKind }) => nodeKind !== 'QUERY')) io.stderr(stagingWarning(nodeId));
+    if (refusal === undefined) continue;
     status = EXIT_STATUS.REFUSED;
-    io.stderr(
-      `error: there is no open session with node id ${printable(nodeId)}; 'sexton session list' shows all node ids\n`,
-    );
+    io.stderr(`error: ${printable(refusal)}\n`);
   }
   return status;
+}
+
+/** Returns why the leader refuses. */
+async function tryRelease(client: SextonClient, nodeId: string): Promise<string | undefined> {
+  try {
+    await client.sessions.release(nodeId);
+    return undefined;
+  } catch (error) {
+    const violation = error instanceof SextonError ? error.violations[0] : undefined;
+    if (violation === undefined) throw error;
+    return violation.field === 'session_id'
+      ? 'a member runs version 0.5.0 or older; finish the upgrade, or use the command of that version'
+      : violation.description;
+  }
 }

@@ -43,7 +43,7 @@ export function syncTable(status: SyncStatus, nowMs: number, look: TableLook = {
   if (missed > 0)
     fields.push([
       'missed',
-      `${count(missed)} streams: a query node was not told in time to forget them; the helper checks whether it still lists them`,
+      `${count(missed)} streams: a node still had them after their purge, and needed a restart`,
     ]);
   if (status.comparison !== undefined) fields.push(...comparisonFields(status.comparison));
   return `${renderFields(fields)}\n${renderTable(
@@ -96,11 +96,11 @@ function nodeRow(node: NodeStatus, nowMs: number): string[] {
     node.node,
     node.kind,
     node.state,
-    node.session === 'NONE' ? '-' : node.session,
+    node.session,
     count(node.pending),
     count(node.settling),
     count(node.takenUp),
-    node.session === 'NONE' || node.drainedRevision === 0 ? '-' : String(node.drainedRevision),
+    node.drainedRevision === 0 ? '-' : String(node.drainedRevision),
     time(node.lastAcknowledgedTimeMs),
     nextTryTimeMs === undefined || nextTryTimeMs <= nowMs
       ? '-'

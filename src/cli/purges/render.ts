@@ -147,7 +147,8 @@ function delayOf({ stream: { purge }, waitingNodeIds, silentNodeIds, takenUp }: 
   const awaited = waitingNodeIds.map((id) => (silent.has(id) ? `${id} (silent)` : id));
   const sentTo = takenUp.map(({ nodeId, lastSeenTimeMs }) => `${nodeId} at ${time(lastSeenTimeMs)}`);
   const waits = [
-    purge.waitingSessions > 0 && `waits for ${awaited.join(', ')}`,
+    purge.waitingSessions > 0 &&
+      `waits for ${awaited.join(', ')}${purge.emptiedRevision === undefined ? '' : ' to confirm; the objects are removed'}`,
     sentTo.length > 0 && `clients still send, last seen on ${sentTo.join(', ')}`,
   ].filter((part) => part !== false);
   if (waits.length > 0) return waits.join('; ');

@@ -1,5 +1,6 @@
 /** `sexton session ...`: lists the sessions of ingest nodes, and those that purges wait for. */
 import type { Session } from '../../client/index.js';
+import { holderOf } from '../../shared/session-holders.js';
 import { clientCommand } from '../client-command.js';
 import { commandGroup } from '../command.js';
 import { formatDuration } from '../duration.js';
@@ -48,11 +49,14 @@ const SESSION_COLUMNS: readonly Column[] = [
 
 function sessionRow(session: Session): string[] {
   const { leaseRemainingMs, drainedRevision } = session;
+  const neverExpires = session.state === 'OPEN' && holderOf(session) === 'helper';
   return [
     session.nodeId,
     session.sessionId,
     session.state,
-    leaseRemainingMs === undefined ? '-' : formatDuration(Math.round(leaseRemainingMs / 1_000) * 1_000),
+    leaseRemainingMs === undefined || neverExpires
+      ? '-'
+      : formatDuration(Math.round(leaseRemainingMs / 1_000) * 1_000),
     // After a change of leader the session has to report its drained revision again.
     drainedRevision === undefined ? 'not reported' : String(drainedRevision),
     count(session.waitingPurges),

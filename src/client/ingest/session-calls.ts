@@ -94,4 +94,9 @@ export class SessionCalls {
     const { session } = await this.#deps.close({ sessionId, settled }, options);
     return session ? toSession(session) : undefined;
   }
+
+  /** Closes all open sessions of a node that was removed for good, as `sexton parseable release` does. */
+  async release(nodeId: string, options: CallOptions = {}): Promise<void> {
+    await this.#deps.close({ nodeId }, options);
+  }
 }

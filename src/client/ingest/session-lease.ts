@@ -26,8 +26,8 @@ import { within } from '../options.js';
 import type { Session } from '../types.js';
 import { onAbort } from '../../shared/abort.js';
 
-/** Raise it when `sexton doctor` must recognise the helpers and gateways of earlier versions. Up to 0.3.0 it was 0. */
-const LIBRARY_LEVEL = 1;
+/** Raise it when `sexton doctor` must recognise the helpers and gateways of earlier versions. Up to 0.3.0 it was 0, and up to 0.5.0 it was 1. */
+const LIBRARY_LEVEL = 2;
 /** The server refuses a longer sentence. */
 const SENTENCE_CHARACTERS_MAX = 1_024;
 
@@ -48,6 +48,10 @@ export interface SessionLeaseOptions {
    * node may hold such streams. Default false. A resumed session keeps its original value.
    */
   readonly coversEarlier?: boolean;
+  /** Only for Sexton's helper and gateway: see `NodeKind` in the proto file. */
+  readonly nodeKind?: 'INGEST' | 'STANDALONE' | 'QUERY' | 'GATEWAY' | undefined;
+  /** For the kinds INGEST and QUERY. Called right after {@link drainedRevision} has returned a revision. */
+  readonly confirmations?: () => Confirmations;
   /**
    * True: {@link drainedRevision} covers every stream that was deleted at or before it, also one that is still in its grace
    * period. Set it to false if the node keeps writing to a deleted stream until its drain begins: the revision then covers only
@@ -93,8 +97,16 @@ export interface TakenUp {
   readonly problem?: string | undefined;
 }
 
-/** Sentences for people. Each is cut after 1,024 characters. */
+/** The `emptiedRevision` of streams: see `KeepAliveRequest` in the proto file. At most 10,000 in all. */
+export interface Confirmations {
+  readonly forgotten: readonly number[];
+  readonly occupied: readonly number[];
+}
+
+/** The sentences are for people. Each is cut after 1,024 characters. */
 export interface NodeProblems {
+  /** The kind of {@link nodeProblem}, if the node is down. */
+  readonly nodeFault?: 'AWAY' | 'REFUSES_HELPER' | 'OTHER_STORE' | undefined;
   /** Why the holder cannot use its node. The sentence names the node, and the cluster shows it in an alarm. */
   readonly nodeProblem?: string | undefined;
   /** Why no deleted stream may begin to drain. The streams stay DELETED until a report has no objection. */
@@ -108,6 +120,10 @@ export interface ConfirmedReport {
   readonly awaitedRevision: number;
   /** Counted from now; the time that the answer needed is already subtracted. */
   readonly leaseRemainingMs: number;
+  /** The leader's revision. */
+  readonly revision?: number;
+  /** A session that is opened now keeps its `nodeKind`. */
+  readonly knowsNodeKinds?: boolean;
 }
 
 /**
@@ -150,6 +166,7 @@ export async function holdSession(
     ttl: wireDuration(ttl),
     uploadDeadline: wireDuration(uploadDeadline),
     coversEarlier: options.coversEarlier ?? false,
+    ...(options.nodeKind === undefined ? {} : { nodeKind: `NODE_KIND_${options.nodeKind}` as const }),
   };
   const answer = await deps.open(request, call);
   if (!answer.session) throw new SextonError('INTERNAL', 'the server sent an answer without the session');
@@ -161,6 +178,8 @@ export class SessionLease {
   readonly sessionId: string;
   /** True if the lease continues an existing session. */
   readonly resumed: boolean;
+  /** As the cluster has recorded it. */
+  readonly nodeKind: Session['nodeKind'];
   /** Purges that began to drain at or before this revision do not wait for this session. */
   readonly initialDrainWatermark: number;
   /** Resolves when the lease no longer sends reports. Never rejects. */
@@ -191,6 +210,7 @@ export class SessionLease {
     this.#options = options;
     this.sessionId = session.sessionId;
     this.resumed = resumed;
+    this.nodeKind = session.nodeKind;
     this.initialDrainWatermark = Math.max(session.openedRevision, session.drainedRevision ?? 0);
     this.#reported = this.initialDrainWatermark;
     this.#leaseUntilMs = sentMs + (session.leaseRemainingMs ?? 0);
@@ -241,8 +261,9 @@ export class SessionLease {
       countsDeletes: this.#options.countsDeletes === true,
       countsDeletesUpTo: this.#countsDeletesUpTo,
     };
-    const { nodeProblem, objection } = this.#options.problems?.() ?? {};
+    const { nodeFault, nodeProblem, objection } = this.#options.problems?.() ?? {};
     const problems = {
+      ...(nodeFault === undefined ? {} : { nodeFault: `NODE_FAULT_${nodeFault}` as const }),
       ...(nodeProblem === undefined ? {} : { nodeProblem: shortened(nodeProblem) }),
       ...(objection === undefined ? {} : { objection: shortened(objection) }),
     };
@@ -264,14 +285,22 @@ export class SessionLease {
         ...(problem === undefined ? {} : { problem: shortened(problem) }),
       }),
     );
-    return { ...always, drainedRevision: this.#reported, takenUp };
+    const answers = this.#options.confirmations?.();
+    const confirmations = answers && { forgotten: [...answers.forgotten], occupied: [...answers.occupied] };
+    return { ...always, drainedRevision: this.#reported, takenUp, ...confirmations };
   }
 
   #onAnswer(answer: KeepAliveResponse__Output, sentMs: number): void {
     this.#leaseUntilMs = sentMs + (durationMs(answer.leaseRemaining) ?? 0);
-    const { drainedRevision, awaitedRevision } = answer;
+    const { drainedRevision, awaitedRevision, revision, knowsNodeKinds } = answer;
     const leaseRemainingMs = this.leaseRemainingMs();
-    this.#options.onConfirmed?.({ drainedRevision, awaitedRevision, leaseRemainingMs });
+    this.#options.onConfirmed?.({
+      drainedRevision,
+      awaitedRevision,
+      leaseRemainingMs,
+      revision,
+      knowsNodeKinds,
+    });
     // Send an extra frame only if a purge waits for it: the revision changes with every write to the catalog.
     const drained = this.#options.drainedRevision(this.#reported) ?? 0;
     if (awaitedRevision > this.#reported && drained > this.#reported) this.nudge();

@@ -3,13 +3,16 @@
  */
 import type { StreamScope } from '../../catalog/sessions/scope.js';
 import type {
+  CloseSession,
   Command,
+  ExpireSession,
   Incarnation,
   Revision,
   SessionId,
   SessionRecord,
   StreamRecord,
 } from '../../catalog/types.js';
+import type { NodeFault } from '../../shared/session-holders.js';
 import type { ProposeOptions, ProposeResult } from './calls.js';
 
 /** A stream that a node holds again after it had released it, or that has not drained although later ones have. */
@@ -40,11 +43,15 @@ export interface SessionReport {
   readonly renewOnly: boolean;
   /** The holder cannot reach the node that it reports for. */
   readonly nodeDown?: boolean | undefined;
-  /** Why the holder cannot use its node, or a node without a session. It names the node. */
+  readonly nodeFault?: NodeFault | undefined;
+  /** P15: the emptied revisions of the streams that the node has forgotten. */
+  readonly forgotten?: readonly Revision[] | undefined;
+  /** The same for streams that the node still has, because their prefix has metadata again. */
+  readonly occupied?: readonly Revision[] | undefined;
+  /** Why the holder cannot use its node, or cannot do its work at all. */
   readonly nodeProblem?: string | undefined;
   /** Why no stream in the session's scope may begin to drain. */
   readonly objection?: string | undefined;
-  /** Only for the list of sessions. */
   readonly libraryLevel?: number | undefined;
   /** The principal may report only for sessions that it opened itself. Undefined: for all. */
   readonly by?: string | undefined;
@@ -60,6 +67,7 @@ export interface SessionLease {
   readonly awaitedRevision: Revision | undefined;
   /** The leader's. */
   readonly revision: Revision;
+  readonly knowsNodeKinds: boolean;
 }
 
 export interface SessionView {
@@ -68,7 +76,7 @@ export interface SessionView {
   readonly drainedRevision: Revision | undefined;
   /** OPEN: the rest of its lease. EXPIRED: the time until its last upload is past its deadline. */
   readonly leaseRemainingMs: number;
-  /** Purges that are draining and wait for it. */
+  /** Purges that wait for its drain or its confirmation. */
   readonly waitingPurges: number;
   /** Streams that it reports as loaded again. */
   readonly takenUpStreams: number;
@@ -88,7 +96,7 @@ export interface SessionTotals {
 }
 
 export interface WaitingSessions {
-  /** Sessions that have not drained the stream. */
+  /** Sessions that have not drained the stream, or not confirmed it once it is emptied. */
   readonly count: number;
   /** Their nodes, furthest behind first, each once; at most 20. */
   readonly nodeIds: readonly string[];
@@ -101,8 +109,11 @@ export interface WaitingSessions {
 export interface UnusableNode {
   /** It names the node. */
   readonly problem: string;
-  /** Undefined: the node has no session, and no purge waits for it. */
-  readonly nodeId: string | undefined;
+  readonly nodeId: string;
+  /** Undefined: the node answers, and the problem is another one. */
+  readonly fault: NodeFault | undefined;
+  /** Only the end of a purge waits for the node. */
+  readonly isQueryNode: boolean;
 }
 
 export interface OverduePurge {
@@ -142,8 +153,17 @@ export interface LeaderSessions {
   list(): readonly SessionView[];
   totals(): SessionTotals;
   troubles(): SessionTroubles;
-  /** The sessions that the purge of a DRAINING stream waits for. */
+  /** The sessions that the purge of a draining or emptied stream waits for. */
   waitingFor(stream: StreamRecord): WaitingSessions;
+  /** Why a DELETED stream may not begin to drain. */
+  objectionTo(stream: StreamRecord): string | undefined;
+  /**
+   * The command that carries out this close. Throws INVALID_ARGUMENT for a node that uses another store, and PERMISSION_DENIED.
+   */
+  endingOf(close: CloseSession): CloseSession | ExpireSession;
+  releasedNodeIds(): readonly string[];
+  /** Ends the alarm about the last gateway. */
+  releaseGateways(): Promise<void>;
 }
 
 export interface SessionsApi {

@@ -61,7 +61,8 @@ export class CommandCalls implements CommandsApi {
 
   async propose(command: Command, options: ProposeOptions): Promise<ProposeResult> {
     const needsGuards =
-      isGuardCommand(command) || (command.kind === 'openSession' && command.scope !== undefined);
+      isGuardCommand(command) ||
+      (command.kind === 'openSession' && (command.scope ?? command.nodeKind) !== undefined);
     if (needsGuards && !this.#hasGuards()) await this.#awaitGuards(command, options);
     if (command.kind === 'amendReceipt') await this.#requireLevel(command, amendmentsNotEnabled(), options);
     if (command.kind === 'endGracePeriod') await this.#requireLevel(command, graceEndNotEnabled(), options);

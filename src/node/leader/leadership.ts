@@ -216,6 +216,7 @@ export class LeadershipServices {
       propose: (command, span) => this.#propose(tenure, command, span),
       sessionsDrained: (stream) => tenure.sessions.readyToBegin(stream),
       sessionObjection: (stream) => tenure.sessions.objectionTo(stream),
+      nodesVerdict: (stream) => tenure.sessions.nodesVerdict(stream),
       confirmLeadership: () => this.#confirm(tenure),
     };
   }

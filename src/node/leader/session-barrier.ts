@@ -24,7 +24,7 @@ import { type DrainingPurge, type SessionDrain, SessionGroup } from './session-g
 
 /** Limit of waiting purges that are remembered. Further ones wait too; the purger's regular poll checks them again. */
 const WAITING_PURGES_MAX = 100_000;
-const NODE_IDS_MAX = 20;
+export const NODE_IDS_MAX = 20;
 
 /** A session that names a stream. */
 interface Naming extends TakenUpStream {
@@ -33,7 +33,7 @@ interface Naming extends TakenUpStream {
 }
 
 export interface PurgeWait {
-  readonly purge: DrainingPurge;
+  readonly purge: Pick<DrainingPurge, 'tenant' | 'name'>;
   readonly sinceMs: number;
   /** The sessions that have not drained the stream. Those that give a cause come first. */
   readonly sessions: readonly Pick<Naming, 'id' | 'nodeId' | 'problem'>[];

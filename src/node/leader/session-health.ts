@@ -1,49 +1,63 @@
 /**
- * What the holders of open sessions last said about their nodes, and when. It exists only in the memory of the leader.
- * Pure: the monotonic time is an argument.
+ * What the holders of open sessions last said about their nodes, and when. It exists only in the memory of the leader. A new leader
+ * begins with the absences that its predecessor has recorded, and only a report ends one. Pure: the monotonic time is an argument.
  */
 import { isInScope } from '../../catalog/sessions/scope.js';
-import type { SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
-import { type HolderKind, holderOf } from '../../shared/session-holders.js';
-import { DAY_MS } from '../../shared/time-units.js';
+import type { Absences, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
+import { faultOf, holderOf, type NodeFault } from '../../shared/session-holders.js';
 import type { SessionReport, SessionTroubles, UnusableNode } from '../api/session-api.js';
 
 /** The helper and the gateway report every 5 s, whatever the TTL of their sessions is. */
 export const SILENT_AFTER_MS = 30_000;
-/** A program that has been gone for this long was probably removed on purpose. */
-const REMEMBERED_MS = DAY_MS;
+/** Limit on each list of sessions in the recorded absences. One session is enough to continue an alarm. */
+const RECORDED_MAX = 1_000;
 
 interface Health {
   readonly record: SessionRecord;
   /** Undefined: no keep-alive has reached this leader. */
   readonly report: SessionReport | undefined;
+  readonly fault: NodeFault | undefined;
+  /** For the alarm. */
+  readonly problem: string | undefined;
   /** The last keep-alive, or when this leader learned of the session. */
   readonly heardMs: number;
   /** When a problem of the session last ended. Its node then needs one more upload deadline. */
   readonly recoveredMs: number;
 }
 
+export interface Objection {
+  readonly id: SessionId;
+  readonly nodeId: string;
+  readonly problem: string;
+}
+
 export class SessionHealth {
   readonly #open = new Map<SessionId, Health>();
-  /** The sessions that keep streams DELETED, with their reasons. */
-  readonly #objections = new Map<SessionId, string>();
-  /** The last sign of life of each program. It outlasts the program's sessions. */
-  readonly #aliveMs = new Map<HolderKind, number>();
+  /** The part of them that can keep a stream DELETED or raise an alarm. There may be thousands of others. */
+  readonly #watched = new Map<SessionId, Health>();
+  /** The last report of any gateway. Undefined: none is expected. */
+  #gatewayHeardMs: number | undefined;
 
   /** Records the applied state of a session. `record` undefined: the session is gone. */
   learn(id: SessionId, record: SessionRecord | undefined, nowMs: number): void {
-    const known = this.#open.get(id);
     if (record?.state !== 'OPEN') {
       this.#open.delete(id);
-      this.#objections.delete(id);
-      // A session of the helper ends before its lease only if somebody has released its node.
-      if (known && holderOf(known.record) === 'helper' && nowMs - known.heardMs < known.record.ttlMs)
-        this.#aliveMs.delete('helper');
-    } else if (known === undefined) {
-      this.#set({ record, report: undefined, heardMs: nowMs, recoveredMs: nowMs });
-      // The helper may have objected to the previous leader.
-      if (holderOf(record) === 'helper')
-        this.#objections.set(id, `the helper has not yet reported which store ${record.nodeId} uses`);
+      this.#watched.delete(id);
+    } else if (!this.#open.has(id)) {
+      const unknown = { report: undefined, fault: undefined, problem: undefined };
+      this.#set({ record, ...unknown, heardMs: nowMs, recoveredMs: nowMs });
+    }
+  }
+
+  /** Call it once, when all sessions are known and before the first report. */
+  inherit({ gateway, silent, troubled }: Absences, nowMs: number): void {
+    const longAgoMs = nowMs - SILENT_AFTER_MS;
+    if (gateway !== 'NONE') this.#gatewayHeardMs = gateway === 'GONE' ? longAgoMs : nowMs;
+    for (const [id, health] of this.#open) {
+      if (silent.includes(id)) this.#set({ ...health, heardMs: longAgoMs });
+      if (!troubled.includes(id)) continue;
+      const problem = `${health.record.nodeId} had a problem under the previous leader, and there is no new report yet`;
+      this.#set({ ...health, problem });
     }
   }
 
@@ -51,32 +65,67 @@ export class SessionHealth {
     const known = this.#open.get(record.id);
     const hasRecovered =
       known === undefined || isSilent(known, nowMs) || problemsIn(report) < problemsIn(known.report);
-    this.#set({ record, report, heardMs: nowMs, recoveredMs: hasRecovered ? nowMs : known.recoveredMs });
-    if (report.objection === undefined) this.#objections.delete(record.id);
-    else this.#objections.set(record.id, report.objection);
+    const holder = holderOf(record);
+    const fault = faultOf(report, record.nodeId);
+    // An older helper gives no reason.
+    const problem =
+      report.nodeProblem ?? (fault !== undefined && holder === 'helper' ? downText(record) : undefined);
+    const recoveredMs = hasRecovered ? nowMs : known.recoveredMs;
+    this.#set({ record, report, fault, problem, heardMs: nowMs, recoveredMs });
+    if (holder === 'gateway') this.#gatewayHeardMs = nowMs;
   }
 
-  objects(id: SessionId): boolean {
-    return this.#objections.has(id);
+  releaseGateways(): void {
+    this.#gatewayHeardMs = undefined;
   }
 
-  objectionTo(stream: Pick<StreamRecord, 'tenant' | 'name'>): string | undefined {
-    for (const [id, objection] of this.#objections)
-      if (isInScope(this.#open.get(id)?.record.scope, stream)) return objection;
+  objects(id: SessionId, nowMs: number): boolean {
+    const health = this.#watched.get(id);
+    return health !== undefined && objectionOf(health, nowMs) !== undefined;
+  }
+
+  objectionTo(stream: Pick<StreamRecord, 'tenant' | 'name'>, nowMs: number): Objection | undefined {
+    for (const [id, health] of this.#watched) {
+      const { scope, nodeId } = health.record;
+      const problem = objectionOf(health, nowMs);
+      if (problem !== undefined && isInScope(scope, stream)) return { id, nodeId, problem };
+    }
     return undefined;
   }
 
-  /** For how long an open session has been able to drain. 0: its node is down, or its helper is silent. */
+  /** The open sessions that helpers have for this node. */
+  helperSessionsOf(nodeId: string): readonly Pick<Health, 'record' | 'heardMs'>[] {
+    return [...this.#watched.values()].filter(
+      ({ record }) => record.nodeId === nodeId && holderOf(record) === 'helper',
+    );
+  }
+
+  /** The last keep-alive, also one that only renewed the lease. */
+  reportOf(id: SessionId): SessionReport | undefined {
+    return this.#open.get(id)?.report;
+  }
+
+  /** `unknown`: the previous leader knew of a problem, and the report that says which one is still to come. */
+  faultOf(id: SessionId, nowMs: number): NodeFault | 'unknown' | undefined {
+    const health = this.#open.get(id);
+    if (health === undefined || isSilent(health, nowMs)) return undefined;
+    return health.report === undefined && health.problem !== undefined ? 'unknown' : health.fault;
+  }
+
+  /** For how long an open session has been able to work. 0: it is stalled. */
   workingForMs(id: SessionId, nowMs: number): number {
     const health = this.#open.get(id);
     if (health === undefined || this.isStalled(id, nowMs)) return 0;
     return nowMs - health.recoveredMs;
   }
 
-  /** An open session cannot drain, because its node is down or its helper is silent. */
+  /** An open session cannot work, and an alarm of its own says so. */
   isStalled(id: SessionId, nowMs: number): boolean {
     const health = this.#open.get(id);
-    return health !== undefined && (health.report?.nodeDown === true || isSilent(health, nowMs));
+    if (health === undefined) return false;
+    const { fault, problem, report } = health;
+    const isInDoubt = problem !== undefined && report?.objection !== undefined;
+    return fault !== undefined || isInDoubt || isSilent(health, nowMs);
   }
 
   /** A gateway never resumes a session, so the session of a crashed one stays open until its lease ends. */
@@ -93,48 +142,77 @@ export class SessionHealth {
   troubles(nowMs: number, isAwaited: (id: SessionId) => boolean): Omit<SessionTroubles, 'overdue'> {
     const unusable = new Map<string, UnusableNode>();
     const silent = new Set<string>();
-    const reporting = new Set<string>();
-    for (const health of this.#open.values()) {
-      const { record, report } = health;
-      const { id, nodeId } = record;
+    let helperHeardMs: number | undefined;
+    for (const health of this.#watched.values()) {
+      const { record, fault, heardMs } = health;
+      const { id, nodeId, nodeKind } = record;
+      if (holderOf(record) === 'helper') helperHeardMs = Math.max(helperHeardMs ?? heardMs, heardMs);
       if (isSilent(health, nowMs)) {
         silent.add(nodeId);
         continue;
       }
-      if (holderOf(record) === 'helper') reporting.add(nodeId);
-      const isDown = report?.nodeDown === true;
-      const delaysPurges = isDown && isAwaited(id);
-      // An older helper gives no reason. Other holders were promised an alarm only while a purge waits.
-      const isShown = delaysPurges || (isDown && holderOf(record) === 'helper');
-      const problem = report?.nodeProblem ?? (isShown ? `${nodeId} is down` : undefined);
-      // Every session repeats the problem of a query node.
-      if (problem !== undefined) unusable.set(problem, { problem, nodeId: isDown ? nodeId : undefined });
+      // Other holders were promised an alarm only while a purge waits.
+      const problem = health.problem ?? (fault !== undefined && isAwaited(id) ? downText(record) : undefined);
+      // Every session repeats a problem of the whole helper.
+      if (problem !== undefined)
+        unusable.set(problem, { problem, nodeId, fault, isQueryNode: nodeKind === 'QUERY' });
     }
     return {
       unusableNodes: [...unusable.values()].sort((a, b) => (a.problem < b.problem ? -1 : 1)),
-      unreportedNodeIds: [...silent].filter((nodeId) => !reporting.has(nodeId)).sort(),
-      helperSilentMs: reporting.size > 0 ? undefined : this.#silentMs('helper', nowMs),
-      gatewaySilentMs: this.#silentMs('gateway', nowMs),
+      unreportedNodeIds: [...silent].sort(),
+      helperSilentMs: silentMs(helperHeardMs, nowMs),
+      gatewaySilentMs: silentMs(this.#gatewayHeardMs, nowMs),
+    };
+  }
+
+  /** What the next leader needs in order to continue the alarms. */
+  absences(nowMs: number): Absences {
+    const idsOf = (isMeant: (health: Health) => boolean): SessionId[] =>
+      [...this.#watched.values()]
+        .filter((health) => holderOf(health.record) !== undefined && isMeant(health))
+        .map(({ record }) => record.id)
+        .sort((a, b) => a - b)
+        .slice(0, RECORDED_MAX);
+    const expected = silentMs(this.#gatewayHeardMs, nowMs) === undefined ? 'PRESENT' : 'GONE';
+    return {
+      gateway: this.#gatewayHeardMs === undefined ? 'NONE' : expected,
+      silent: idsOf((health) => isSilent(health, nowMs)),
+      troubled: idsOf((health) => health.problem !== undefined && !isSilent(health, nowMs)),
     };
   }
 
   #set(health: Health): void {
-    this.#open.set(health.record.id, health);
-    const holder = holderOf(health.record);
-    if (holder !== undefined) this.#aliveMs.set(holder, health.heardMs);
-  }
-
-  #silentMs(holder: HolderKind, nowMs: number): number | undefined {
-    const silentMs = nowMs - (this.#aliveMs.get(holder) ?? nowMs);
-    return silentMs >= SILENT_AFTER_MS && silentMs < REMEMBERED_MS ? silentMs : undefined;
+    const { record, report, fault, problem } = health;
+    this.#open.set(record.id, health);
+    if (holderOf(record) === 'helper' || (fault ?? problem ?? report?.objection) !== undefined)
+      this.#watched.set(record.id, health);
+    else this.#watched.delete(record.id);
   }
 }
 
+/** P14: only a fresh report of the helper is consent. A query node that is down delays no drain, because it accepts no events. */
+function objectionOf(health: Health, nowMs: number): string | undefined {
+  const { record, report, fault, problem } = health;
+  if (holderOf(record) !== 'helper') return report?.objection;
+  if (report === undefined || isSilent(health, nowMs))
+    return `waits for a report of the helper about ${record.nodeId}`;
+  const isWriterDown = fault !== undefined && record.nodeKind !== 'QUERY';
+  return report.objection ?? (isWriterDown ? problem : undefined);
+}
+
+function downText({ nodeId }: SessionRecord): string {
+  return `${nodeId} is down`;
+}
+
+function silentMs(heardMs: number | undefined, nowMs: number): number | undefined {
+  return heardMs !== undefined && nowMs >= heardMs + SILENT_AFTER_MS ? nowMs - heardMs : undefined;
+}
+
 function isSilent({ record, heardMs }: Health, nowMs: number): boolean {
-  return holderOf(record) === 'helper' && nowMs - heardMs >= SILENT_AFTER_MS;
+  return silentMs(heardMs, nowMs) !== undefined && holderOf(record) === 'helper';
 }
 
 function problemsIn(report: SessionReport | undefined): number {
   const streams = report?.takenUp.filter(({ problem }) => problem !== undefined) ?? [];
-  return streams.length + (report?.nodeDown === true ? 1 : 0);
+  return streams.length + (report?.nodeDown === true ? 1 : 0) + (report?.objection === undefined ? 0 : 1);
 }

@@ -11,8 +11,12 @@
  *
  * The leader waits a little longer than it promised, because the holder's clock may run slower.
  * `takeDue` returns each session once, and again only after `retry`.
+ *
+ * A helper's session has no lease that could end: Parseable's node would not stop writing at that time. Its TTL only shows when it was
+ * last renewed.
  */
 import type { SessionId, SessionRecord } from '../../catalog/types.js';
+import { holderOf } from '../../shared/session-holders.js';
 
 /**
  * Extra wait as a part of a lease or deadline. Quartz clocks differ by 0.01 %, bad virtual machines by one or two percent.
@@ -56,7 +60,7 @@ export class SessionLeases {
   /** False if the session has expired, or the entry that ends it is in flight. */
   isHeld(id: SessionId, nowMs: number): boolean {
     const lease = this.#leases.get(id);
-    return lease?.record.state === 'OPEN' && !lease.isEnding && nowMs < dueMs(lease);
+    return lease?.record.state === 'OPEN' && !lease.isEnding && !isDue(lease, nowMs);
   }
 
   /** The holder counts one TTL from when it sent its request, which was before `nowMs`. */
@@ -84,12 +88,18 @@ export class SessionLeases {
     const due: SessionId[] = [];
     for (const [id, lease] of this.#leases) {
       if (due.length === max) break;
-      if (lease.isEnding || nowMs < dueMs(lease)) continue;
+      if (lease.isEnding || !isDue(lease, nowMs)) continue;
       if (lease.record.settledAfterMs !== undefined && wallMs <= lease.record.settledAfterMs) continue;
       lease.isEnding = true;
       due.push(id);
     }
     return due;
+  }
+
+  /** Refuses all further reports, because another session replaces this one. */
+  revoke(id: SessionId): void {
+    const lease = this.#leases.get(id);
+    if (lease !== undefined) lease.isEnding = true;
   }
 
   /** The entry that should end the session was not committed, or changed nothing. */
@@ -104,8 +114,15 @@ export class SessionLeases {
  * the holder continues until its lease ends by its own clock, which may be slower. A new leader does not know when the lease
  * was granted, but knows that it was before it began to lead.
  */
-function leaseOverMs({ ttlMs }: SessionRecord, known: Lease | undefined, nowMs: number): number {
+function leaseOverMs(record: SessionRecord, known: Lease | undefined, nowMs: number): number {
+  if (holderOf(record) === 'helper') return nowMs;
+  const { ttlMs } = record;
   return known === undefined ? nowMs + ttlMs * (1 + CLOCK_RATE_SLACK) : dueMs(known);
+}
+
+function isDue(lease: Lease, nowMs: number): boolean {
+  if (nowMs < dueMs(lease)) return false;
+  return lease.record.state !== 'OPEN' || holderOf(lease.record) !== 'helper';
 }
 
 function dueMs({ record, endMs }: Lease): number {

@@ -10,19 +10,25 @@
  * Drained revisions exist only in the memory of the leader. A new leader waits until each session has reported to it or has
  * ended. A report to the previous leader may never have had an effect, and a new one costs only a keep-alive.
  */
+import { hasFeature } from '../../catalog/cluster/feature-level.js';
 import { sessionRange } from '../../catalog/keys.js';
+import { givenUpNodeIds } from '../../catalog/purges/given-up-nodes.js';
 import { decodeSession, readSession, readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
+import { readAbsences } from '../../catalog/sessions/absences.js';
 import { refuseForeign } from '../../catalog/sessions/commands.js';
-import { SESSION_TTL_MS_MIN } from '../../catalog/limits.js';
 import { isWithinScope } from '../../catalog/sessions/scope.js';
 import type {
+  CloseSession,
   Command,
   CommandResult,
+  ExpireSession,
+  Incarnation,
   Revision,
   SessionId,
   SessionRecord,
   StreamRecord,
 } from '../../catalog/types.js';
+import type { NodesVerdict } from '../../purge/purge-cluster.js';
 import { delay, type Clock } from '../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import type { LogIndex } from '../../shared/ids.js';
@@ -33,7 +39,6 @@ import type { NodeStorage } from '../../storage/node-storage.js';
 import {
   compareSessions,
   type LeaderSessions,
-  type OverduePurge,
   type SessionLease,
   type SessionReport,
   type SessionTotals,
@@ -42,7 +47,10 @@ import {
   type WaitingSessions,
 } from '../api/session-api.js';
 import { refusalError } from '../driver/refusals.js';
-import { SessionBarrier } from './session-barrier.js';
+import { Confirmations, type WaitingStream } from './confirmations.js';
+import { NodeRoster } from './node-roster.js';
+import { OVERDUE_MAX, overduePurges } from './overdue-purges.js';
+import { NODE_IDS_MAX, SessionBarrier } from './session-barrier.js';
 import { SessionHealth } from './session-health.js';
 import { SessionLeases } from './session-leases.js';
 
@@ -55,12 +63,6 @@ const LEASE_CHECK_MS = 250;
 export const GATHER_MS = 50;
 /** Limit of entries in flight. Other sessions that have expired wait for the next check. */
 const EXPIRED_AT_ONCE_MAX = 64;
-/** A drain takes one upload deadline. It is overdue after two deadlines and this much more. */
-const OVERDUE_SLACK_MS = 60_000;
-/** A wait for a session that nobody holds any more is shown after this time. */
-const ABANDONED_SHOWN_AFTER_MS = 60_000;
-/** Limit of waiting purges that are examined for the status. */
-const OVERDUE_MAX = 100;
 
 export interface SessionServiceDeps {
   readonly storage: Pick<NodeStorage, 'catalog' | 'iterateCatalog'>;
@@ -81,6 +83,8 @@ export class SessionService implements LeaderSessions {
   readonly #barrier = new SessionBarrier();
   readonly #leases = new SessionLeases();
   readonly #health = new SessionHealth();
+  readonly #confirmations = new Confirmations();
+  readonly #roster: NodeRoster;
   /** The last report of each session to this leader. */
   readonly #reports = new Map<SessionId, SessionReport>();
   /** From the last keep-alive, also one that only renewed the lease. */
@@ -93,13 +97,14 @@ export class SessionService implements LeaderSessions {
   readonly #rounds: SharedRound<void>;
   #loaded = false;
   #freeing = false;
-  /** The purger has been given an objection, and must be notified when one ends. */
-  #hasObjected = false;
+  /** The first streams that have met an objection. While there is one, the purger must be notified when an objection ends. */
+  readonly #objectedTo = new Map<Incarnation, WaitingStream>();
 
   constructor(deps: SessionServiceDeps) {
     this.#deps = deps;
     const { clock, signal } = deps;
     this.#rounds = new SharedRound(() => deps.confirm(), { clock, gatherMs: GATHER_MS, signal });
+    this.#roster = new NodeRoster({ ...deps, leases: this.#leases, health: this.#health });
   }
 
   /**
@@ -111,6 +116,7 @@ export class SessionService implements LeaderSessions {
     const { storage } = this.#deps;
     for await (const [, value] of storage.iterateCatalog(sessionRange()))
       this.#refresh(decodeSession(value).id);
+    this.#health.inherit(readAbsences(storage.catalog), this.#nowMs());
     // Until this call no purge was allowed to begin, whatever was applied.
     this.#barrier.cover(appliedIndex());
     this.#loaded = true;
@@ -122,6 +128,7 @@ export class SessionService implements LeaderSessions {
     try {
       while (!signal.aborted) {
         await this.#endDue();
+        await this.#recordAbsences();
         await delay(clock, LEASE_CHECK_MS, signal);
       }
     } catch (error) {
@@ -140,8 +147,14 @@ export class SessionService implements LeaderSessions {
 
   streamsChanged(streams: readonly (StreamRecord | undefined)[]): void {
     for (const stream of streams) {
-      if (stream === undefined) this.#barrier.restartWaits(this.#nowMs());
-      else this.#barrier.streamChanged(stream);
+      this.#confirmations.streamChanged(stream);
+      if (stream === undefined) {
+        this.#barrier.restartWaits(this.#nowMs());
+        this.#objectedTo.clear();
+      } else {
+        this.#barrier.streamChanged(stream);
+        this.#objectedTo.delete(stream.incarnation);
+      }
     }
   }
 
@@ -151,13 +164,37 @@ export class SessionService implements LeaderSessions {
   }
 
   objectionTo(stream: StreamRecord): string | undefined {
-    const objection = this.#health.objectionTo(stream);
-    this.#hasObjected ||= objection !== undefined;
-    return objection;
+    const sinceMs = this.#nowMs();
+    const objection = this.#health.objectionTo(stream, sinceMs);
+    const waiting = this.#objectedTo;
+    if (objection === undefined) waiting.delete(stream.incarnation);
+    else if (!waiting.has(stream.incarnation) && waiting.size < OVERDUE_MAX)
+      waiting.set(stream.incarnation, { stream, sinceMs });
+    return objection?.problem;
+  }
+
+  nodesVerdict(stream: StreamRecord): NodesVerdict {
+    return this.#confirmations.verdict(stream, this.#nowMs());
   }
 
   waitingFor(stream: StreamRecord): WaitingSessions {
-    return this.#barrier.waitingFor(stream);
+    if (stream.purge.emptied === undefined) return this.#barrier.waitingFor(stream);
+    const missing = this.#confirmations.missing(stream);
+    const nodeIds = [...new Set(missing.map(({ nodeId }) => nodeId))].slice(0, NODE_IDS_MAX);
+    return { count: missing.length, nodeIds, silentNodeIds: [], takenUp: [] };
+  }
+
+  endingOf(close: CloseSession): CloseSession | ExpireSession {
+    return this.#roster.endingOf(close);
+  }
+
+  releasedNodeIds(): readonly string[] {
+    return givenUpNodeIds(this.#deps.storage.catalog);
+  }
+
+  releaseGateways(): Promise<void> {
+    this.#health.releaseGateways();
+    return this.#roster.recordAbsences();
   }
 
   async keepAlive(report: SessionReport): Promise<SessionLease> {
@@ -171,14 +208,17 @@ export class SessionService implements LeaderSessions {
       if (!report.renewOnly) this.#take(held, report);
       this.#changeHealth(sessionId, () => this.#health.heard(held, report, this.#nowMs()));
       this.#libraryLevels.set(sessionId, report.libraryLevel);
+      this.#free(this.#confirmations.heard(report));
       return held;
     });
+    if (holderOf(record) === 'helper') await this.#roster.replaceOthers(record, report.by);
     await this.renew(sessionId);
     return {
       leaseMs: record.ttlMs,
       drainedRevision: this.#watermarkOf(record),
       awaitedRevision: this.#barrier.awaitedRevision(sessionId),
       revision: readSummary(this.#deps.storage.catalog).revision,
+      knowsNodeKinds: hasFeature(this.#deps.storage.catalog, 'markEmptied'),
     };
   }
 
@@ -230,7 +270,7 @@ export class SessionService implements LeaderSessions {
         record,
         drainedRevision: this.#reports.get(record.id)?.drainedRevision,
         leaseRemainingMs: this.#leases.remainingMs(record.id, nowMs),
-        waitingPurges: this.#barrier.waitingOn(record.id),
+        waitingPurges: this.#barrier.waitingOn(record.id) + this.#confirmations.waitingOn(record.id),
         takenUpStreams: this.#barrier.takenUpBy(record.id),
         libraryLevel: this.#libraryLevels.get(record.id),
       });
@@ -251,49 +291,18 @@ export class SessionService implements LeaderSessions {
   troubles(): SessionTroubles {
     const nowMs = this.#nowMs();
     const troubles = this.#health.troubles(nowMs, (id) => this.#barrier.waitingOn(id) > 0);
-    const isHelperGone = troubles.helperSilentMs !== undefined;
-    const overdue: OverduePurge[] = [];
-    for (const { purge, sinceMs, sessions } of this.#barrier.longestWaits(OVERDUE_MAX)) {
-      const waitedMs = nowMs - sinceMs;
-      const late = sessions.find(({ id, problem }) => {
-        const workingMs = this.#health.workingForMs(id, nowMs);
-        const deadlineMs = this.#leases.get(id)?.uploadDeadlineMs ?? Infinity;
-        // A node that has recovered needs its time again, unless this stream still fails.
-        const lateMs = problem === undefined ? Math.min(waitedMs, workingMs) : waitedMs;
-        return workingMs > 0 && lateMs > 2 * deadlineMs + OVERDUE_SLACK_MS;
-      });
-      const { tenant, name } = purge;
-      if (late !== undefined)
-        overdue.push({ tenant, name, waitedMs, nodeId: late.nodeId, problem: late.problem });
-      else if (waitedMs >= ABANDONED_SHOWN_AFTER_MS) {
-        const abandoned = this.#lastAbandoned(sessions, isHelperGone, nowMs);
-        if (abandoned !== undefined)
-          overdue.push({ tenant, name, waitedMs, problem: undefined, ...abandoned });
-      }
-    }
+    const overdue = overduePurges({
+      barrier: this.#barrier,
+      confirmations: this.#confirmations,
+      health: this.#health,
+      leases: this.#leases,
+      objectedTo: this.#objectedTo.values(),
+      nowMs,
+    });
     return { ...troubles, overdue };
   }
 
   // ------------------------------------------------------------------------------------- private
-
-  /** The session without a holder that ends last. Undefined: there is none, or another alarm explains the wait. */
-  #lastAbandoned(
-    sessions: readonly { readonly id: SessionId }[],
-    isHelperGone: boolean,
-    nowMs: number,
-  ): { readonly nodeId: string; readonly endsInMs: number } | undefined {
-    const records = sessions.flatMap(({ id }) => this.#leases.get(id) ?? []);
-    const isExplained = (record: SessionRecord): boolean =>
-      this.#health.isStalled(record.id, nowMs) || (isHelperGone && holderOf(record) === 'helper');
-    if (records.some(isExplained)) return undefined;
-    // A release and a gateway's orderly stop leave an expired session with the shortest TTL behind on purpose.
-    const isAbandoned = ({ id, state, ttlMs }: SessionRecord): boolean =>
-      state === 'OPEN' ? this.#health.isSilentGateway(id, nowMs) : ttlMs > SESSION_TTL_MS_MIN;
-    return records
-      .filter(isAbandoned)
-      .map(({ id, nodeId }) => ({ nodeId, endsInMs: this.#leases.goneInMs(id, nowMs) }))
-      .sort((a, b) => b.endsInMs - a.endsInMs)[0];
-  }
 
   /**
    * A refusal, like a lease, is reliable only after a majority has confirmed that this node leads. To a leader that was
@@ -333,6 +342,7 @@ export class SessionService implements LeaderSessions {
   #refresh(id: SessionId): void {
     const record = readSession(this.#deps.storage.catalog, id);
     this.#changeHealth(id, () => this.#health.learn(id, record, this.#nowMs()));
+    this.#confirmations.learn(id, record);
     if (record === undefined) {
       this.#leases.forget(id);
       this.#barrier.delete(id);
@@ -349,11 +359,9 @@ export class SessionService implements LeaderSessions {
   }
 
   #changeHealth(id: SessionId, change: () => void): void {
-    const objected = this.#health.objects(id);
+    const objected = this.#objectedTo.size > 0 && this.#health.objects(id, this.#nowMs());
     change();
-    if (!this.#hasObjected || !objected || this.#health.objects(id)) return;
-    this.#hasObjected = false;
-    this.#deps.freed([undefined]);
+    if (objected && !this.#health.objects(id, this.#nowMs())) this.#deps.freed([undefined]);
   }
 
   /** Runs once for all changes of one turn. */
@@ -362,14 +370,23 @@ export class SessionService implements LeaderSessions {
     this.#freeing = true;
     queueMicrotask(() => {
       this.#freeing = false;
-      if (this.#deps.signal.aborted) return;
-      const streams: StreamRecord[] = [];
-      for (const incarnation of this.#barrier.takeFreed()) {
-        const stream = readStreamByIncarnation(this.#deps.storage.catalog, incarnation);
-        if (stream !== undefined) streams.push(stream);
-      }
-      if (streams.length > 0) this.#deps.freed(streams);
+      if (!this.#deps.signal.aborted) this.#free(this.#barrier.takeFreed());
     });
+  }
+
+  #free(incarnations: readonly Incarnation[]): void {
+    const { storage, freed } = this.#deps;
+    const streams = incarnations.flatMap((each) => readStreamByIncarnation(storage.catalog, each) ?? []);
+    if (streams.length > 0) freed(streams);
+  }
+
+  async #recordAbsences(): Promise<void> {
+    try {
+      await this.#roster.recordAbsences();
+    } catch (error) {
+      if (!(error instanceof SextonError)) throw error;
+      this.#deps.logger.debug({ err: error }, 'the missing parts are not recorded yet; trying again');
+    }
   }
 
   async #endDue(): Promise<void> {

@@ -1,6 +1,6 @@
 /** Alarms about the programs that hold sessions, and about purges that take too long. Pure. */
 import type { StreamRecord } from '../../catalog/types.js';
-import { mayBeRemoved } from '../../shared/session-holders.js';
+import { ALL_GATEWAYS } from '../../shared/session-holders.js';
 import { quoted } from '../../shared/text.js';
 import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import type { AlarmKind, AlarmView } from '../api/alarm.js';
@@ -28,46 +28,46 @@ export function sessionAlarms(troubles: SessionTroubles, failing?: StreamRecord)
 function unusableText({ unusableNodes }: SessionTroubles): string | undefined {
   if (unusableNodes.length === 0) return undefined;
   const problems = some(unusableNodes.map(({ problem }) => problem));
-  const awaited = unusableNodes.filter(({ nodeId }) => nodeId !== undefined);
+  const awaited = unusableNodes.filter(({ fault }) => fault !== undefined);
   if (awaited.length === 0) return problems;
-  const text = `${problems}. Purges cannot finish until this is corrected`;
-  const nodeIds = awaited
-    .filter(({ problem }) => mayBeRemoved(problem))
-    .flatMap(({ nodeId }) => nodeId ?? []);
+  const text = awaited.every(({ isQueryNode, fault }) => isQueryNode && fault === 'AWAY')
+    ? `${problems}. No purge can end, and no deleted name becomes free, until every query node is back`
+    : `${problems}. Purges cannot finish until this is corrected`;
+  const nodeIds = awaited.filter(({ fault }) => fault === 'AWAY').map(({ nodeId }) => nodeId);
   if (nodeIds.length === 0) return text;
   // The command is not filled in for several nodes: the operator must decide about each one.
   const command = releaseCommand(nodeIds.length === 1 ? nodeIds : ['URL']);
-  return `${text}. If an ingest node was removed for good, run ${command}`;
+  return `${text}. If a node was removed for good, or the helper now has it under another URL, run ${command}`;
 }
 
 function helperText({ unreportedNodeIds, helperSilentMs }: SessionTroubles): string | undefined {
-  const command = releaseCommand(unreportedNodeIds.slice(0, NAMED_MAX));
-  if (helperSilentMs !== undefined) {
-    const silence = `the helper has not reported for ${durationText(helperSilentMs)}`;
-    const advice = "Start 'sexton parseable sync' or 'sexton parseable run', or see its log";
-    return unreportedNodeIds.length === 0
-      ? `${silence}. Its sessions have expired, so purges no longer wait for Parseable's nodes. ${advice}`
-      : `${silence}, and purges wait for it until its sessions expire. ${advice}`;
-  }
   if (unreportedNodeIds.length === 0) return undefined;
+  const command = releaseCommand(unreportedNodeIds.slice(0, NAMED_MAX));
+  if (helperSilentMs !== undefined)
+    return (
+      `the helper has not reported for at least ${durationText(helperSilentMs)}, and purges wait until it is back. ` +
+      "Start 'sexton parseable sync' or 'sexton parseable run', or see its log. " +
+      `Only if you have removed the helper for good, run ${command}; a running Parseable then needs a restart after each purge`
+    );
   return (
     `the helper runs, but no longer reports for ${some(unreportedNodeIds, ', ')}, and purges wait for every node. ` +
-    `If a node was removed for good, run ${command}. Otherwise add it to the helper's flags again`
+    `If a node was removed for good, or has another URL now, run ${command}. Otherwise name it in the helper's flags`
   );
 }
 
 function gatewayText({ gatewaySilentMs }: SessionTroubles): string | undefined {
   if (gatewaySilentMs === undefined) return undefined;
   return (
-    `no gateway has reported for ${durationText(gatewaySilentMs)}, so clients may be unable to reach Parseable. ` +
+    `no gateway has reported for at least ${durationText(gatewaySilentMs)}, so clients may be unable to reach Parseable. ` +
     "Start 'sexton parseable gateway' or 'sexton parseable run', or see its log. " +
-    'If you have removed the last gateway on purpose, this alarm ends after a day'
+    `If you have removed the last gateway on purpose, run ${releaseCommand([ALL_GATEWAYS])}`
   );
 }
 
 function overdueText(purge: OverduePurge): string {
   const { nodeId, waitedMs, problem, endsInMs } = purge;
-  const unreported = 'its session has not reported the stream as drained; see the log of its program';
+  const unreported =
+    'its session has not reported that it is done with the stream; see the log of its program';
   const cause = endsInMs === undefined ? (problem ?? unreported) : abandonedText(endsInMs);
   return `the purge of ${nameOf(purge)} has waited ${durationText(waitedMs)} for ${nodeId}: ${cause}`;
 }

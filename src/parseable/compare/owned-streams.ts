@@ -68,7 +68,8 @@ export class OwnedStreams {
         this.#own({ ...stream, prefix: step.prefix, isActive: state === 'ACTIVE' });
         return;
       }
-      case 'draining': {
+      case 'draining':
+      case 'emptied': {
         const { tenant, name, prefix, incarnation } = step.tombstone;
         this.#own({ tenant, name, prefix, incarnation, isActive: false });
         return;
@@ -81,7 +82,6 @@ export class OwnedStreams {
         return;
       }
       case 'purged':
-      case 'stale':
         this.#addTenant(step.tombstone.tenant);
         this.#disown(step.tombstone.prefix, step.tombstone.incarnation);
         return;

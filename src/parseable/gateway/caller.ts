@@ -6,7 +6,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import { HttpFailure, type HttpAnswer, type HttpPort } from '../http-call.js';
-import { hasTenants, isStreamNotFound, TENANT_PROBE_HEADERS } from '../node-answers.js';
+import { hasTenants, IMPOSSIBLE_NAME, isStreamNotFound, TENANT_PROBE_HEADERS } from '../node-answers.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
 import type { Refusal } from './refusal.js';
 import type { UpstreamPool } from './upstreams.js';
@@ -14,12 +14,6 @@ import type { UpstreamPool } from './upstreams.js';
 /** All headers by which Parseable identifies a caller. */
 const CREDENTIALS = ['authorization', 'cookie', 'x-api-key', 'x-p-tenant'];
 
-/**
- * Parseable has no call that returns a caller's permissions. The gateway therefore deletes a name that no stream can
- * have. Parseable's own 404 means that the caller may delete streams, 401 or 403 that it may not. The permission
- * covers all streams or none, and the roles that have it are the roles that may create streams.
- */
-const IMPOSSIBLE_NAME = 'sexton.permission.probe';
 const ANSWER_BYTES_MAX = 65_536;
 
 /** Why a request is not executed. */

@@ -59,7 +59,7 @@ export interface CatalogLinkDeps {
   readonly logger: Logger;
 }
 
-/** Each run of the gateway opens a new session, and never resumes that of an earlier run. */
+/** Each run of the gateway opens a new session, and that of an earlier run must expire: only it knows the writes of that run. */
 export function gatewaySessions(
   { sessions }: Pick<SextonClient, 'sessions'>,
   times: SessionTimes,
@@ -68,6 +68,7 @@ export function gatewaySessions(
     sessions.hold({
       nodeId,
       ...times,
+      nodeKind: holder.nodeKind,
       countsDeletes: true,
       reportEveryMs: REPORT_EVERY_MS,
       drainedRevision: (reportedRevision) => holder.drainedRevision(reportedRevision),
@@ -122,7 +123,7 @@ export class CatalogLink {
     );
     this.#keeper = new SessionKeeper({
       nodeId,
-      // No `settleOlder`: only the session of an earlier run knows the writes of that run. It must expire on its own.
+      nodeKind: 'GATEWAY',
       port: { open: (...args) => this.#open(...args) },
       clock,
       random,
@@ -137,8 +138,6 @@ export class CatalogLink {
         if (outage === undefined) return {};
         return { nodeProblem: `${nodeId} reaches no ingest node, so its clients' events fail (${outage})` };
       },
-      // A released gateway is still running, and needs a new session at once.
-      hasAnsweredSince: () => true,
     });
   }
 

@@ -7,8 +7,8 @@
  * - The removal of a retention passes in every state, because Parseable also deletes old days of a deleted or held stream.
  * - A delete is never forwarded, in any state: it becomes a delete in the catalog. Calls between nodes are refused
  *   (403).
- * - A purged name accepts events again when its prefix is free again. Until then the helper may still ask query
- *   nodes to forget the name, by the delete that also empties the prefix (503).
+ * - A purged name accepts events again when its prefix is free again. Until then a late delete request may still
+ *   reach the store (503).
  */
 import { isInternalStream } from '../../bucket-layout/parseable/internal-streams.js';
 import type { StreamList } from './list-filter.js';

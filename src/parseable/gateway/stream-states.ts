@@ -10,7 +10,7 @@
  * - There are at most `entriesMax` entries. Beyond that the view is incomplete and reports this, until a listing
  *   fits again.
  * - A purged name is fenced until the cluster's time has passed `reusableAfterMs`. The wall clock of this machine
- *   does not count: one that is ahead would let events in while query nodes are still asked to forget the name.
+ *   does not count: one that is ahead would let events in while a late delete request can still reach the store.
  *
  * With `keepsActive` each ACTIVE stream has an entry too, because unknown names can be refused only if all others are
  * known.

@@ -106,7 +106,7 @@ async function awaitNode(
       const flag = node.kind === 'query' ? '--query' : '--node';
       const advice = certificateAdvice(error.cause, node.url, flag);
       if (advice !== undefined) throw invalidArgument(node.url, `${problem}. ${advice}`);
-      if (!(error.cause instanceof HttpFailure) && !/^(is not serving|answered 5)/.test(problem))
+      if (!error.isTemporary)
         throw invalidArgument(
           node.url,
           `${problem}. Give Parseable's settings (P_USERNAME, P_PASSWORD, P_ADDR, P_MODE) with --parseable-env, or its nodes with --node, --query and --ingest`,

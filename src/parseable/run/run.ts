@@ -10,7 +10,6 @@ import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS, FatalError } from '../../shared/fatal.js';
 import { systemRandom } from '../../shared/random.js';
 import { SECOND_MS } from '../../shared/time-units.js';
-import { NO_INGEST_NODE } from '../gateway/refusal.js';
 import { HttpCaller, HttpFailure } from '../http-call.js';
 import {
   clusterIdOf,
@@ -205,8 +204,10 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
       begin(keep('gateway', clusterId, WITHOUT_CATALOG));
     } else await (setsUp ? setUp(client, clusterId) : resume(client, clusterId, !beginsEmpty));
     const problem = await awaitGateway(listeners['--gateway-listen'], signal);
-    if (problem?.endsWith(NO_INGEST_NODE) === true) warn(`events cannot pass yet; the gateway: ${problem}`);
-    else if (problem !== undefined) warn(`deletes are not possible yet; the gateway: ${problem}`);
+    if (problem !== undefined)
+      warn(
+        `${problem.isNotReady ? 'events cannot pass' : 'deletes are not possible'} yet; the gateway: ${problem.text}`,
+      );
     hooks.onStarted(problem === undefined);
   }
 
@@ -305,7 +306,10 @@ async function awaitDirectory({ directory }: Store, say: Voice['say'], signal: A
 }
 
 /** Waits until the gateway accepts deletes. Returns the reason if it does not in time. */
-async function awaitGateway(listener: string, signal: AbortSignal): Promise<string | undefined> {
+async function awaitGateway(
+  listener: string,
+  signal: AbortSignal,
+): Promise<{ readonly text: string; readonly isNotReady: boolean } | undefined> {
   const caller = new HttpCaller({ clock: systemClock });
   const url = `http://${onThisMachine(listener)}/sexton/readyz`;
   const request = { method: 'GET', url, headers: {}, timeoutMs: SECOND_MS, bodyBytesMax: 4_096 } as const;
@@ -314,15 +318,15 @@ async function awaitGateway(listener: string, signal: AbortSignal): Promise<stri
     for (;;) {
       await delay(systemClock, POLL_MS, signal);
       const answer = await caller.call(request, signal).then(
-        ({ body }) => body.trim(),
+        ({ status, body }) => ({ text: body.trim(), isNotReady: status === 503 }),
         (error: unknown) => {
-          if (error instanceof HttpFailure) return error.message;
+          if (error instanceof HttpFailure) return { text: error.message, isNotReady: false };
           throw error;
         },
       );
-      if (answer === 'ok') return undefined;
+      if (answer.text === 'ok') return undefined;
       // Parseable may be down for long, and the helper must start meanwhile.
-      if (answer.endsWith(NO_INGEST_NODE) || systemClock.monotonicMs() >= untilMs) return answer;
+      if (answer.isNotReady || systemClock.monotonicMs() >= untilMs) return answer;
     }
   } finally {
     caller.close();

@@ -1,21 +1,20 @@
-/**
- * Sessions of the public client: one lease per node. A lease that an earlier run of the helper left behind is resumed.
- */
+/** The helper's sessions, through the public client: one for each node. Each run opens its own, and the leader closes those of earlier runs. */
 import type { Session, SessionLeaseOptions, SextonClient } from '../../client/index.js';
+import { holderOf } from '../../shared/session-holders.js';
 import {
   REPORT_EVERY_MS,
   type HeldSession,
   type LeaseHolder,
-  type OtherSessions,
+  type NodeSessions,
   type SessionPort,
   type SessionTimes,
 } from '../session-keeper.js';
 
-/** A running helper would have renewed its session several times in this period. */
-const ABANDONED_AFTER_MS = 6 * REPORT_EVERY_MS;
+/** A running helper would have renewed its session several times in this period. It ends before the leader raises an alarm. */
+const ABANDONED_AFTER_MS = 4 * REPORT_EVERY_MS;
 
 export interface SessionsClient {
-  readonly sessions: Pick<SextonClient['sessions'], 'list' | 'close'> & {
+  readonly sessions: Pick<SextonClient['sessions'], 'listPage'> & {
     hold(options: SessionLeaseOptions): Promise<HeldSession>;
   };
 }
@@ -33,7 +32,7 @@ export class ClientSessions implements SessionPort {
     return this.#client.sessions.hold({
       nodeId,
       ...this.#times,
-      resume: true,
+      nodeKind: holder.nodeKind,
       coversEarlier: true,
       reportEveryMs: REPORT_EVERY_MS,
       drainedRevision: (reportedRevision) => holder.drainedRevision(reportedRevision),
@@ -43,6 +42,7 @@ export class ClientSessions implements SessionPort {
           lastSeenTimeMs: stream.lastSeenTimeMs ?? 0,
           undrained: stream.lastSeenTimeMs === undefined,
         })),
+      confirmations: () => holder.confirmations(),
       isNodeDown: () => holder.isNodeDown(),
       problems: () => holder.problems(),
       onConfirmed: (confirmed) => holder.onConfirmed(confirmed),
@@ -50,38 +50,21 @@ export class ClientSessions implements SessionPort {
     });
   }
 
-  async settleOlder(nodeId: string, heldId: string, signal: AbortSignal): Promise<OtherSessions> {
-    const { sessions } = this.#client;
-    // The list is ordered by id: the oldest comes first.
-    const all: Session[] = [];
-    for await (const session of sessions.list({ nodeId }, { signal })) {
-      if (session.nodeId === nodeId) all.push(session);
-    }
-    const held = all.find(({ sessionId }) => sessionId === heldId);
-    // Only a session that delays every purge can replace another one.
-    if (held === undefined || !coversAllDrains(held))
-      return { closed: 0, stillOpen: 0, isNewestAbandoned: false };
-    const replaced = all
-      .slice(0, all.indexOf(held))
-      .filter((older) => older.state === 'EXPIRED' || isAbandoned(older));
-    for (const { sessionId } of replaced) await sessions.close(sessionId, { settled: true, signal });
-    const open = all.filter((session) => session.state === 'OPEN' && !replaced.includes(session));
-    const newest = open.at(-1) ?? held;
+  async list(nodeId: string, signal: AbortSignal): Promise<NodeSessions> {
+    const page = await this.#client.sessions.listPage({ nodeId, pageSize: 1_000 }, { signal });
+    // An ingest client may have the same node id.
+    const open = page.sessions.filter(
+      (session) => session.state === 'OPEN' && holderOf(session) === 'helper',
+    );
     return {
-      closed: replaced.length,
-      stillOpen: open.length - 1,
-      isNewestAbandoned: newest !== held && isAbandoned(newest),
+      openIds: open.map(({ sessionId }) => sessionId),
+      isRenewed: open.some(isRenewed),
+      isReleased: page.releasedNodeIds?.includes(nodeId) === true,
     };
   }
 }
 
-/** True for the open sessions of helpers. An ingest client with the same node id has uploads that no helper knows. */
-function coversAllDrains({ state, openedRevision }: Session): boolean {
-  return state === 'OPEN' && openedRevision === 0;
-}
-
-/** By the leader's clock. A new leader starts every lease again, which only delays the result. */
-function isAbandoned(session: Session): boolean {
-  const { ttlMs, leaseRemainingMs = ttlMs } = session;
-  return coversAllDrains(session) && ttlMs - leaseRemainingMs >= ABANDONED_AFTER_MS;
+/** By the leader's clock. A new leader starts every lease again, which only delays a takeover. */
+function isRenewed({ ttlMs, leaseRemainingMs = ttlMs }: Session): boolean {
+  return ttlMs - leaseRemainingMs < Math.min(ttlMs, ABANDONED_AFTER_MS);
 }

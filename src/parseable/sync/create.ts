@@ -23,7 +23,8 @@ export function createParseableSync(
   return new ParseableSync(settings, {
     client,
     sessions: new ClientSessions(client, { ttlMs, uploadDeadlineMs }),
-    openHttp: () => new HttpCaller({ clock: systemClock, ca }),
+    // Slow requests to a query node must leave a connection for its identification.
+    openHttp: () => new HttpCaller({ clock: systemClock, ca, connectionsMax: 8 }),
     clock: systemClock,
     random: systemRandom,
     logger: loggerOf(log),

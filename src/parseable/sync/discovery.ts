@@ -1,14 +1,15 @@
 /**
- * Finds the nodes of a deployment. A query node lists them, from the files that each node leaves in the bucket. The
- * list is read repeatedly, because nodes can be added while the helper runs.
+ * Makes sure that the helper knows all nodes of a deployment: no purge waits for any other. A query node lists them, from the files
+ * that each node leaves in the bucket. The list is read repeatedly, and again before any emptied stream is confirmed.
  *
- * - A node that is no longer listed is kept, because it may still be writing. An operator releases it, or leaves it
- *   out at the next start.
- * - One unreadable row hides no other node, and is reported: no purge waits for a node that the helper does not
- *   know.
+ * - With `--discover`, the listed nodes are added. One that is no longer listed is kept until an operator releases it, because it may
+ *   still be writing. One unreadable row hides no other node.
+ * - Without it, the operator has named the nodes, perhaps by other addresses. Only their number is compared then, and only if the
+ *   helper's login may read the list.
  */
 import { SextonError } from '../../shared/errors.js';
-import { type Clock, sleep } from '../../shared/clock.js';
+import type { Clock } from '../../shared/clock.js';
+import { WakeUp } from '../../shared/condition.js';
 import type { Logger } from '../../shared/logger.js';
 import { parseNodeUrl } from '../node-address.js';
 import {
@@ -18,6 +19,7 @@ import {
   type NodeKind,
   type ParseableNode,
 } from '../parseable-node.js';
+import { whileAnswering } from './while-answering.js';
 
 /** Types without a kind hold no streams. For an unlisted type it is unknown whether purges must wait for it. */
 const KIND_OF_TYPE: ReadonlyMap<string, NodeKind | undefined> = new Map([
@@ -29,55 +31,126 @@ const KIND_OF_TYPE: ReadonlyMap<string, NodeKind | undefined> = new Map([
 const AFTER_FAILURE_MS = 5_000;
 
 export interface DiscoveryDeps {
-  readonly querier: ParseableNode;
+  readonly addsNodes: boolean;
+  /** The query node to ask. Undefined: none answers. */
+  readonly querier: () => ParseableNode | undefined;
+  readonly knownNodes: () => readonly {
+    readonly url: string;
+    readonly kind: NodeKind;
+    readonly isReleased: boolean;
+  }[];
   readonly clock: Clock;
   readonly logger: Logger;
   readonly intervalMs: number;
   readonly onNode: (url: string, kind: NodeKind) => void;
+  readonly onChange: () => void;
 }
 
 export class Discovery {
   readonly #deps: DiscoveryDeps;
-  #error: string | undefined = 'not asked yet';
+  readonly #wakeUp: WakeUp;
+  #error: string | undefined;
+  #doubt: string | undefined;
+  #hasListed = false;
+  #wantedRevision = 0;
+  #listedRevision = 0;
 
   constructor(deps: DiscoveryDeps) {
     this.#deps = deps;
+    this.#wakeUp = new WakeUp(deps.clock);
   }
 
   /** Why the last listing failed; undefined: it succeeded. */
   get error(): string | undefined {
-    return this.#error;
+    return this.isStarting ? 'not asked yet' : this.#error;
+  }
+
+  /** Why the helper may not know all nodes, as a sentence for an alarm. */
+  get doubt(): string | undefined {
+    return this.#doubt;
+  }
+
+  /** The helper depends on the list, and its first request has not ended. */
+  get isStarting(): boolean {
+    return this.#deps.addsNodes && !this.#hasListed && this.#doubt === undefined;
+  }
+
+  /** The nodes have been listed since the catalog reached this revision. A node that starts later cannot load what was emptied by then. */
+  get listedRevision(): number {
+    return this.#listedRevision;
+  }
+
+  /** Asks for a listing, because a stream was emptied at this revision. */
+  refresh(revision: number): void {
+    if (revision <= this.#wantedRevision) return;
+    this.#wantedRevision = revision;
+    this.#wakeUp.notify();
   }
 
   /** Runs until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    const { querier, clock, intervalMs } = this.#deps;
+    const { querier, intervalMs, addsNodes, onChange } = this.#deps;
     try {
       while (!signal.aborted) {
-        try {
-          await querier.identify(signal);
-          const problems = (await querier.listNodes(signal)).map((listed) => this.#take(listed));
-          this.#logProblem(problems.find((problem) => problem !== undefined));
-        } catch (error) {
-          if (signal.aborted || !(error instanceof NodeProblem)) throw error;
-          this.#logProblem(error.message);
-        }
-        const waitMs = this.#error === undefined ? intervalMs : Math.min(intervalMs, AFTER_FAILURE_MS);
-        await sleep(clock, waitMs, signal);
+        const revision = this.#wantedRevision;
+        const node = querier();
+        const isListed = node !== undefined && (await this.#list(node, signal));
+        if (isListed || !addsNodes) this.#listedRevision = revision;
+        onChange();
+        const isSettled = node !== undefined && this.#error === undefined;
+        await this.#wakeUp.wait(isSettled ? intervalMs : Math.min(intervalMs, AFTER_FAILURE_MS), signal);
       }
     } catch (error) {
       if (!signal.aborted) throw error;
-    } finally {
-      querier.close();
     }
   }
 
-  #logProblem(problem: string | undefined): void {
-    const { querier, logger } = this.#deps;
-    if (problem !== undefined && problem !== this.#error) {
-      logger.warn({ node: querier.url, problem }, 'cannot list the nodes');
+  /** False: the node has given no list. */
+  async #list(node: ParseableNode, signal: AbortSignal): Promise<boolean> {
+    const { clock, logger, addsNodes } = this.#deps;
+    try {
+      await node.identify(signal);
+      const rows = await whileAnswering({ node, clock }, signal, (limited) => node.listNodes(limited));
+      const problems = addsNodes
+        ? rows.map((row) => this.#take(row))
+        : (['ingest', 'query'] as const).map((kind) => this.#compare(rows, kind));
+      this.#hasListed = true;
+      this.#setProblem(
+        node,
+        problems.find((problem) => problem !== undefined),
+      );
+      return true;
+    } catch (error) {
+      if (signal.aborted || !(error instanceof NodeProblem)) throw error;
+      if (!addsNodes) logger.debug({ node: node.url, problem: error.message }, 'cannot count the nodes');
+      // A query node that is away delays no drain. The confirmations wait for the next list.
+      else if (this.#hasListed && error.isTemporary) this.#error = error.message;
+      else this.#setProblem(node, error.message);
+      return false;
     }
+  }
+
+  #setProblem({ url }: ParseableNode, problem: string | undefined): void {
+    if (problem !== undefined && problem !== this.#error)
+      this.#deps.logger.warn({ node: url, problem }, 'cannot list the nodes');
     this.#error = problem;
+    this.#doubt =
+      problem && `purges wait, because the helper may not know all of Parseable's nodes: ${url}: ${problem}`;
+  }
+
+  /** Returns a problem if more nodes of this kind are running than the helper has. */
+  #compare(rows: readonly ListedNode[], kind: NodeKind): string | undefined {
+    const running = new Set(
+      rows
+        .filter(({ type, isReachable }) => isReachable && KIND_OF_TYPE.get(type) === kind)
+        .map(({ address }) => address.replace(/\/$/, '')),
+    );
+    const known = this.#deps
+      .knownNodes()
+      .filter((node) => node.kind === kind && (!node.isReleased || running.has(node.url)));
+    if (running.size <= known.length) return undefined;
+    const others = [...running].filter((address) => known.every(({ url }) => url !== address));
+    return `reaches more ${kind} nodes (${running.size}) than the helper has (${known.length}), among them ${excerpt(others.join(', '))}. Restart the helper with all nodes, or with --discover`;
   }
 
   /** Returns what is wrong with this row, if anything. */

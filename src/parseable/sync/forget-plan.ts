@@ -1,11 +1,12 @@
 /**
- * What one node still has to forget, when to ask it next, and what its session may report. Pure: time and randomness
+ * The streams that drain on one node, when to ask it next, and what its session may report. Pure: time and randomness
  * are arguments. node-worker.ts waits and sends the requests.
  *
  * - A stream is drained when the node has acknowledged it *and* has not held it for one upload deadline since. An
  *   upload that was in flight when the node forgot the stream may still arrive. The node is asked repeatedly during
  *   that time, because it takes a stream up again for any event that names it. Each such event restarts the deadline. A
- *   request with a lost answer may have hidden such an event: the deadline then restarts with the next answer.
+ *   request with a lost answer may have hidden such an event: the deadline then restarts with the next answer. The same
+ *   holds after a failure of the node, because a frozen node executes its uploads and requests when it continues.
  * - A node also loads its streams when it starts, and a short restart goes unnoticed. The report therefore blames clients
  *   only when the node has taken a stream up twice without a failure in between.
  * - The reported revision lies below the drain of every stream that is not drained, and never above what the catalog
@@ -15,11 +16,9 @@
  * - A stream that failed waits for its own next try. The others continue.
  * - At most `tombstonesMax` streams wait at once. A stream that does not fit holds the reported revision down until
  *   the next listing: a full plan is late but forgets nothing. The same holds for streams that do not fit into the
- *   names of one report. Stale entries give way to all others.
- * - A session that was resumed has already reported up to some revision. Streams at or below it that are not drained
- *   are named, because only an earlier run of the helper knew whether the node had taken them up again.
+ *   names of one report.
  *
- * States of a stream that a purge waits for: ASK -> QUIET (asked repeatedly) -> removed. Others: ASK -> removed.
+ * States of a stream: ASK -> QUIET (asked repeatedly) -> removed. confirmation-plan.ts continues when its prefix is empty.
  */
 import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
 import type { Random } from '../../shared/random.js';
@@ -36,26 +35,21 @@ export interface ForgetPlanOptions {
 
 /** The interval of repeated requests while a stream must stay quiet. For a short deadline, a quarter of it. */
 const ASK_AGAIN_MS = 30_000;
-const FAILING_MAX = 5;
+export const FAILING_MAX = 5;
 /**
  * Streams remembered as drained while they wait for other nodes. Beyond this limit, a listing leads to another request.
  */
 const DRAINED_MAX = 100_000;
 
-/**
- * Why a node is asked. `drain`: a purge waits for it. `window`: the stream is PURGED, and the node may be asked until `expiresMs`;
- * afterwards the stream counts as missed and is handled as `stale`. `stale`: the node is asked only if the bucket has
- * no metadata of the stream.
- */
-export type Requirement =
-  | { readonly kind: 'drain' }
-  | { readonly kind: 'stale' }
-  | { readonly kind: 'window'; readonly expiresMs: number };
+/** When to ask next about a stream that must stay quiet. */
+export function askAgainTimeMs(answeredMs: number, quietSinceMs: number, uploadDeadlineMs: number): number {
+  const lastMs = Math.max(answeredMs, quietSinceMs + uploadDeadlineMs);
+  return Math.min(answeredMs + Math.min(ASK_AGAIN_MS, uploadDeadlineMs / 4), lastMs);
+}
 
 /** {@link ForgetPlan.due} returns it. The caller passes it back with the result. */
 export interface ForgetRequest {
   readonly tombstone: Tombstone;
-  readonly kind: Requirement['kind'];
   /** Tries before this one. */
   readonly attempts: number;
 }
@@ -68,8 +62,6 @@ export interface AnswerTimes {
 }
 
 interface Task extends DrainingStream {
-  kind: Requirement['kind'];
-  expiresMs: number;
   hasAcknowledged: boolean;
   /** The last delete was answered with 202. */
   isAccepted: boolean;
@@ -85,8 +77,6 @@ interface Task extends DrainingStream {
   request: ForgetRequest | undefined;
   /** The node may have received that request. */
   isSent: boolean;
-  /** Its window is over. */
-  isMissed: boolean;
 }
 
 export interface PlanCounts {
@@ -96,10 +86,6 @@ export interface PlanCounts {
   readonly settling: number;
   /** The part of both that the node has taken up again. */
   readonly takenUp: number;
-  /**
-   * Streams that the node could not be asked about in their window, and those that did not fit into a full plan.
-   */
-  readonly missed: number;
   /** How often the node held a stream again after it had forgotten it. */
   readonly heldAgain: number;
   /** Prefixes of the first streams that have failed since their last answer. */
@@ -122,8 +108,6 @@ export class ForgetPlan {
   #overflowFloor = Infinity;
   #overflowWhileListing = Infinity;
   #listed: Set<string> | undefined;
-  #missed = 0;
-  #closedWindows: Tombstone[] = [];
   #heldAgain = 0;
   #nodeFailures = 0;
 
@@ -132,29 +116,21 @@ export class ForgetPlan {
     this.#random = random;
   }
 
-  /** The node must forget this stream. The same tombstone again, for the same reason, changes nothing. */
-  require(tombstone: Tombstone, requirement: Requirement, nowMs: number): void {
+  /** The node must forget this stream. The same tombstone again changes nothing. */
+  require(tombstone: Tombstone, nowMs: number): void {
     const { prefix } = tombstone;
-    const { kind } = requirement;
     this.#listed?.add(prefix);
     const known = this.#tasks.get(prefix);
-    // A listing contains PURGED incarnations beside the one that drains. They must not replace it.
-    if (known !== undefined && known.tombstone.incarnation > tombstone.incarnation) return;
     // A listing repeats earlier events.
-    const isKnown = known?.tombstone.incarnation === tombstone.incarnation;
-    if (isKnown && (known.kind === 'drain') === (kind === 'drain')) return; // A window turns into `stale` when it expires.
-    if (kind === 'drain' && this.#drained.get(prefix) === tombstone.incarnation) return;
+    if (known !== undefined && known.tombstone.incarnation >= tombstone.incarnation) return;
+    if (this.#drained.get(prefix) === tombstone.incarnation) return;
     if (known !== undefined) this.#remove(known);
-    if (!this.#makeRoom(kind)) {
-      if (kind === 'drain') this.#overflow(tombstone.drainRevision);
-      else this.#missed += 1;
-      if (kind === 'window') this.#closedWindows.push(tombstone);
+    if (this.#tasks.size >= this.#options.tombstonesMax) {
+      this.#overflow(tombstone.drainRevision);
       return;
     }
     const task: Task = {
       tombstone,
-      kind,
-      expiresMs: requirement.kind === 'window' ? requirement.expiresMs : Infinity,
       hasAcknowledged: false,
       isAccepted: false,
       quietSinceMs: undefined,
@@ -165,10 +141,9 @@ export class ForgetPlan {
       attempts: 0,
       request: undefined,
       isSent: false,
-      isMissed: false,
     };
     this.#tasks.set(prefix, task);
-    if (kind === 'drain') this.#draining.add(task);
+    this.#draining.add(task);
     this.#putAt(task, nowMs);
   }
 
@@ -193,10 +168,7 @@ export class ForgetPlan {
   endListing(): void {
     const listed = this.#listed;
     if (listed === undefined) return;
-    for (const [prefix, task] of this.#tasks) {
-      // Only events report stale entries. Listings do not.
-      if (task.kind !== 'stale' && !listed.has(prefix)) this.#remove(task);
-    }
+    for (const [prefix, task] of this.#tasks) if (!listed.has(prefix)) this.#remove(task);
     for (const prefix of this.#drained.keys()) if (!listed.has(prefix)) this.#drained.delete(prefix);
     this.#listed = undefined;
     this.#overflowFloor = this.#overflowWhileListing;
@@ -208,20 +180,12 @@ export class ForgetPlan {
     return this.#overflowFloor < Infinity && this.#tasks.size < this.#options.tombstonesMax / 2;
   }
 
-  /**
-   * The next request to send. Pass it back by {@link acknowledged}, {@link failed}, {@link withdrawn} or {@link
-   * missed}.
-   */
+  /** The next request to send. Pass it back by {@link acknowledged}, {@link failed} or {@link withdrawn}. */
   due(nowMs: number): ForgetRequest | undefined {
-    for (let task = this.#schedule.take(nowMs); task !== undefined; task = this.#schedule.take(nowMs)) {
-      if (task.expiresMs <= nowMs) {
-        this.#miss(task, nowMs);
-        continue;
-      }
-      task.request = { tombstone: task.tombstone, kind: task.kind, attempts: task.attempts };
-      return task.request;
-    }
-    return undefined;
+    const task = this.#schedule.take(nowMs);
+    if (task === undefined) return undefined;
+    task.request = { tombstone: task.tombstone, attempts: task.attempts };
+    return task.request;
   }
 
   /** When {@link due} may return another request; Infinity = only after a change. */
@@ -230,23 +194,14 @@ export class ForgetPlan {
   }
 
   /** Whether the request is still needed: since {@link due}, time has passed and the catalog may have changed. */
-  isWanted(request: ForgetRequest, nowMs: number): boolean {
-    const task = this.#taskOf(request);
-    return task !== undefined && nowMs < task.expiresMs;
+  isWanted(request: ForgetRequest): boolean {
+    return this.#taskOf(request) !== undefined;
   }
 
   /** The request is sent now. From here on the node may execute it, whether or not an answer arrives. */
   sent(request: ForgetRequest): void {
     const task = this.#taskOf(request);
     if (task !== undefined) task.isSent = true;
-  }
-
-  /** It is too late for a request that does not check for a stale entry first. */
-  missed(request: ForgetRequest, nowMs: number): void {
-    const task = this.#taskOf(request);
-    if (task === undefined) return;
-    if (task.kind === 'window') this.#miss(task, nowMs);
-    else this.withdrawn(request, nowMs);
   }
 
   /** The node has answered. `held`: it held the stream until then. */
@@ -258,10 +213,6 @@ export class ForgetPlan {
     task.isAccepted = false;
     task.attempts = 0;
     this.#setProblem(task, undefined);
-    if (task.kind !== 'drain') {
-      this.#remove(task);
-      return;
-    }
     const { uploadDeadlineMs } = this.#options;
     if (held && task.hasAcknowledged) {
       task.quietSinceMs = answeredMs;
@@ -276,9 +227,7 @@ export class ForgetPlan {
         this.#drained.set(request.tombstone.prefix, request.tombstone.incarnation);
       return;
     }
-    const againMs = Math.min(ASK_AGAIN_MS, uploadDeadlineMs / 4);
-    const lastMs = Math.max(answeredMs, task.quietSinceMs + uploadDeadlineMs);
-    this.#putAt(task, Math.min(answeredMs + againMs, lastMs));
+    this.#putAt(task, askAgainTimeMs(answeredMs, task.quietSinceMs, uploadDeadlineMs));
   }
 
   /** The node deletes the stream in the background. That is not an acknowledgement: call {@link failed} next. */
@@ -290,6 +239,7 @@ export class ForgetPlan {
   /** The whole node has failed, and may restart before its next answer. */
   nodeFailed(): void {
     this.#nodeFailures += 1;
+    for (const task of this.#tasks.values()) task.quietSinceMs = undefined;
   }
 
   /**
@@ -298,7 +248,7 @@ export class ForgetPlan {
    */
   seenHeld(request: ForgetRequest, wallMs: number): void {
     const task = this.#taskOf(request);
-    if (task?.isAccepted !== true || task.kind !== 'drain') return;
+    if (task?.isAccepted !== true) return;
     task.isAccepted = false;
     this.#takeUp(task, wallMs);
   }
@@ -336,31 +286,13 @@ export class ForgetPlan {
     let pending = 0;
     let takenUp = 0;
     let settling = 0;
-    for (const { isMissed, quietSinceMs, isTakenUp } of this.#tasks.values()) {
-      if (isMissed) continue; // Counted in `missed`.
+    for (const { quietSinceMs, isTakenUp } of this.#tasks.values()) {
       if (quietSinceMs === undefined) pending += 1;
       else settling += 1;
       if (isTakenUp) takenUp += 1;
     }
     const failing = Array.from(this.#failing, ({ tombstone }) => tombstone.prefix).slice(0, FAILING_MAX);
-    return { pending, settling, takenUp, missed: this.#missed, heldAgain: this.#heldAgain, failing };
-  }
-
-  /** The streams whose window was missed since the last call. */
-  takeMissed(): readonly Tombstone[] {
-    return this.#closedWindows.splice(0);
-  }
-
-  /** The prefixes of the streams whose last request failed with this problem. */
-  prefixesWith(problem: string): readonly string[] {
-    return [...this.#failing]
-      .filter((task) => task.problem === problem)
-      .map(({ tombstone }) => tombstone.prefix);
-  }
-
-  /** At least one stream has failed since its last answer. */
-  get hasFailing(): boolean {
-    return this.#failing.size > 0;
+    return { pending, settling, takenUp, heldAgain: this.#heldAgain, failing };
   }
 
   #taskOf(request: ForgetRequest): Task | undefined {
@@ -384,15 +316,14 @@ export class ForgetPlan {
   }
 
   #putAt(task: Task, atMs: number): void {
-    const isFirst = task.quietSinceMs === undefined && task.kind !== 'stale';
-    this.#schedule.put(task, isFirst ? 'first' : 'again', Math.min(atMs, task.expiresMs));
+    this.#schedule.put(task, task.quietSinceMs === undefined ? 'first' : 'again', atMs);
   }
 
   #remove(task: Task): void {
     this.#tasks.delete(task.tombstone.prefix);
     this.#schedule.remove(task);
     this.#failing.delete(task);
-    if (task.kind === 'drain') this.#draining.remove(task);
+    this.#draining.remove(task);
   }
 
   /** The node may have taken the stream up again and forgotten it with this request, unseen. */
@@ -402,39 +333,8 @@ export class ForgetPlan {
     task.isSent = false;
   }
 
-  /** The window is over. The node is still checked for a stale entry. */
-  #miss(task: Task, atMs: number): void {
-    this.#missed += 1;
-    this.#closedWindows.push(task.tombstone);
-    task.isMissed = true;
-    task.kind = 'stale';
-    task.expiresMs = Infinity;
-    task.request = undefined;
-    this.#putAt(task, atMs);
-  }
-
-  #makeRoom(kind: Requirement['kind']): boolean {
-    if (this.#tasks.size < this.#options.tombstonesMax) return true;
-    if (kind === 'stale') return false;
-    for (const task of this.#tasks.values()) {
-      if (task.kind !== 'stale') continue;
-      this.#remove(task);
-      this.#missed += 1;
-      return true;
-    }
-    return false;
-  }
-
   #overflow(drainRevision: number): void {
     if (this.#listed === undefined) this.#overflowFloor = Math.min(this.#overflowFloor, drainRevision);
     else this.#overflowWhileListing = Math.min(this.#overflowWhileListing, drainRevision);
-  }
-
-  /**
-   * Applies expired windows. {@link counts} needs this for a node that is down, because {@link due} is not called for
-   * it.
-   */
-  advance(nowMs: number): void {
-    for (const task of this.#tasks.values()) if (task.expiresMs <= nowMs) this.#miss(task, nowMs);
   }
 }

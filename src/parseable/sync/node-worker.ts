@@ -1,22 +1,22 @@
 /**
- * The worker for one Parseable node. It asks the node to forget the streams of its plan, one after another, and pauses
+ * The worker for one Parseable node. It carries out the node's duties (node-duties.ts), one after another, and pauses
  * when the node cannot be reached. The workers share nothing, and a dead node therefore delays no other.
  *
  * - A failure of the node pauses everything, for a time that doubles with jitter. A failure of one stream pauses only
  *   that stream. Both are retried until they succeed or the tombstone is released.
  * - A request is sent only to a node that has just identified itself, and that uses Sexton's store. An idle node is asked
- *   every half minute, so that the status shows its problems before a purge is due.
+ *   every half minute, and now and then whether it allows deletes, so that
+ *   the status shows its problems before a purge is due.
  */
-import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
-import type { Clock } from '../../shared/clock.js';
+import type { NodeProblems } from '../../client/index.js';
+import { backoffMs } from '../../shared/backoff.js';
 import { WakeUp } from '../../shared/condition.js';
 import { SextonError } from '../../shared/errors.js';
-import type { Logger } from '../../shared/logger.js';
-import type { Random } from '../../shared/random.js';
-import type { Tombstone } from '../catalog-step.js';
+import type { NodeFault } from '../../shared/session-holders.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
+import type { CatalogStep } from '../catalog-step.js';
 import { isTestedVersion, versionWarning } from '../node-answers.js';
 import {
-  DeleteUnfinished,
   NodeProblem,
   StreamProblem,
   type NodeIdentity,
@@ -25,53 +25,45 @@ import {
 } from '../parseable-node.js';
 import type { Report } from '../session-keeper.js';
 import type { StoreCheck } from '../store-check.js';
-import { NEEDS_RESTART, type Permission } from './forget-permission.js';
-import { ForgetPlan, type ForgetRequest, type Requirement } from './forget-plan.js';
+import { NAMED_MAX } from './drain-report.js';
+import { FAILING_MAX, type ForgetPlanOptions } from './forget-plan.js';
+import { NodeDuties, type NodeDutiesDeps } from './node-duties.js';
+import type { StaleStreams } from './stale-streams.js';
 import type { NodeStatus } from './status.js';
-import { MINUTE_MS } from '../../shared/time-units.js';
+import { whileAnswering } from './while-answering.js';
 
 /** How long an identification is valid for an idle node, and for a request. */
 const IDENTITY_MS = 30_000;
 const FRESH_IDENTITY_MS = 1_000;
-/** A node that failed within this time may have restarted during the end of a purge. */
-const RESTARTED_WITHIN_MS = 5 * MINUTE_MS;
+/** How often the permission to delete is checked. Each check makes a query node list the folders of the bucket. */
+const PROBE_EVERY_MS = 5 * MINUTE_MS;
 
-export interface NodeWorkerOptions {
-  readonly uploadDeadlineMs: number;
-  readonly backoff: BackoffOptions;
-  readonly tombstonesMax: number;
-}
-
-export interface NodeWorkerDeps {
-  readonly node: ParseableNode;
+export interface NodeWorkerDeps extends Omit<NodeDutiesDeps, 'hasHotTier' | 'onAcknowledged'> {
+  readonly stale: StaleStreams;
   readonly stores: Pick<StoreCheck, 'difference'>;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-  /** Called right before each request. Throws {@link StreamProblem} when the request must wait. */
-  readonly permission: (
-    request: ForgetRequest,
-    signal: AbortSignal,
-    onHeld: () => void,
-  ) => Promise<Permission>;
   /** Called when the node has answered or a stream may have drained. */
   readonly onChange: () => void;
-  /** Called when the node was not made to forget a PURGED stream within its window. */
-  readonly onMissed: (tombstone: Tombstone) => void;
 }
 
 export type WorkerStatus = Omit<NodeStatus, 'session' | 'sessionId' | 'drainedRevision'>;
 
 export class NodeWorker {
   readonly #deps: NodeWorkerDeps;
-  readonly #options: NodeWorkerOptions;
-  readonly #plan: ForgetPlan;
+  readonly #options: ForgetPlanOptions;
   readonly #wake: WakeUp;
+  #duties: NodeDuties;
+  /** The duties have received a complete listing, or are receiving one. */
+  #isListed = false;
+  /** The duties have received everything up to this revision. 0: no complete listing yet. */
+  #viewRevision = 0;
   #state: NodeState = 'UNKNOWN';
+  #fault: NodeFault | undefined;
   #identity: NodeIdentity | undefined;
   #identifiedMs = -Infinity;
+  /** Since when the node has answered without a gap. */
+  #answeringSinceMs = Infinity;
+  #probedMs = -Infinity;
   #failures = 0;
-  #failedMs = -Infinity;
   #restUntilMs = -Infinity;
   #acknowledged = 0;
   #lastAcknowledgedTimeMs: number | undefined;
@@ -79,40 +71,97 @@ export class NodeWorker {
   /** How the node's store differed from Sexton's when the node last answered. */
   #otherStore: string | undefined;
 
-  constructor(deps: NodeWorkerDeps, options: NodeWorkerOptions) {
+  constructor(deps: NodeWorkerDeps, options: ForgetPlanOptions) {
     this.#deps = deps;
     this.#wake = new WakeUp(deps.clock);
     this.#options = options;
-    this.#plan = new ForgetPlan(options, deps.random);
+    this.#duties = this.#newDuties();
   }
 
-  require(tombstone: Tombstone, requirement: Requirement): void {
-    this.#plan.require(tombstone, requirement, this.#deps.clock.monotonicMs());
+  /** See {@link NodeDuties.sessionBegan}. */
+  sessionBegan(revision: number): void {
+    this.#duties.sessionBegan(revision);
     this.#wake.notify();
   }
 
-  /** See {@link ForgetPlan.release}. */
-  release(prefix: string, incarnation?: number): void {
-    this.#plan.release(prefix, incarnation);
+  sessionEnded(): void {
+    this.#duties = this.#newDuties();
+    this.#isListed = false;
+    this.#viewRevision = 0;
+  }
+
+  onStep(step: CatalogStep): void {
+    const { node, stale, clock } = this.#deps;
+    const { drains, confirmations } = this.#duties;
+    switch (step.kind) {
+      case 'owned':
+        drains.release(step.prefix);
+        stale.reused(step.prefix);
+        break;
+      case 'draining':
+        stale.release(step.tombstone.prefix);
+        // A query node uploads nothing, and would load the stream again while its metadata exists.
+        if (node.kind !== 'query') drains.require(step.tombstone, clock.monotonicMs());
+        break;
+      case 'purging':
+        stale.release(step.prefix);
+        drains.release(step.prefix);
+        break;
+      case 'emptied':
+        stale.release(step.tombstone.prefix);
+        drains.release(step.tombstone.prefix);
+        if (node.kind !== 'standalone')
+          confirmations.require(step.tombstone, step.revision, clock.monotonicMs());
+        break;
+      case 'purged':
+        drains.release(step.tombstone.prefix, step.tombstone.incarnation);
+        if (confirmations.release(step.tombstone.incarnation) !== 'forgotten')
+          stale.suspect(step.tombstone, step.deletedMs);
+        break;
+      case 'gone':
+        drains.release(step.prefix, step.incarnation);
+    }
     this.#wake.notify();
   }
 
   beginListing(): void {
-    this.#plan.beginListing();
+    this.#isListed = true;
+    this.#duties.drains.beginListing();
+    this.#duties.confirmations.beginListing();
   }
 
   endListing(): void {
-    this.#plan.endListing();
-    this.#wake.notify();
+    this.#duties.drains.endListing();
+    this.#duties.confirmations.endListing();
+  }
+
+  /** All steps up to this revision have been passed on. */
+  onRevision(revision: number): void {
+    if (this.#isListed) this.#viewRevision = revision;
   }
 
   get wantsListing(): boolean {
-    return this.#plan.wantsListing;
+    return !this.#isListed || this.#duties.drains.wantsListing || this.#duties.confirmations.wantsListing;
   }
 
-  /** See {@link ForgetPlan.report}. */
-  report(viewRevision: number, reportedRevision: number): Report | undefined {
-    return this.#plan.report(viewRevision, reportedRevision);
+  /** `confirmsUpTo`: streams that were emptied after this revision are not confirmed yet. Undefined: there is nothing to report. */
+  report(reportedRevision: number, confirmsUpTo: number): Report | undefined {
+    const { node, clock } = this.#deps;
+    const { drains, confirmations } = this.#duties;
+    const report = this.#viewRevision === 0 ? undefined : drains.report(this.#viewRevision, reportedRevision);
+    if (report === undefined) return undefined;
+    const failing = confirmations.unanswered.flatMap(({ tombstone: { incarnation }, problem }) =>
+      problem === undefined ? [] : { incarnation, lastSeenTimeMs: undefined, problem },
+    );
+    // A query node passes its delete on to the ingest nodes, and one that was frozen executes it late.
+    const isSteady =
+      node.kind !== 'ingest' ||
+      clock.monotonicMs() >= this.#answeringSinceMs + this.#options.uploadDeadlineMs;
+    return {
+      drainedRevision: report.drainedRevision,
+      takenUp: [...report.takenUp, ...failing].slice(0, NAMED_MAX),
+      confirmations: confirmations.answers(isSteady ? confirmsUpTo : 0),
+    };
   }
 
   /** The node's last identification. Undefined while it does not answer. */
@@ -129,30 +178,29 @@ export class NodeWorker {
     return this.#state;
   }
 
-  /** Why the node cannot be used. Another store remains the reason while the node is down, so that nobody is advised to release it. */
-  get problem(): string | undefined {
-    const { url } = this.node;
-    if (this.#state === 'DOWN') return `${url}: ${this.#otherStore ?? this.#lastError}`;
-    const stale = this.#plan.prefixesWith(NEEDS_RESTART);
-    if (stale.length === 0) return undefined;
-    return (
-      `${url}: still has purged streams in memory, and cannot store their events properly until it restarts, even if this alarm ends. Stop Parseable, move all of the ` +
-      `following folders out of the store if they exist, and start Parseable again. On a local disk, first also move each folder ` +
-      `that 'sexton inspect' shows as RESIDUE, UNCLEAR or FOREIGN, or Parseable does not start. The folders (${stale.length} in all): ${stale.join(', ')}`
-    );
-  }
-
-  /** Why deleted streams must not begin to drain. A query node that is down delays no purge. */
-  get objection(): string | undefined {
+  /** Another store remains the reason while the node is down, so that nobody can release it. */
+  get problems(): NodeProblems {
     const { url, kind } = this.node;
-    if (this.#otherStore !== undefined) return `${url} ${this.#otherStore}`;
-    if (this.#identity !== undefined || (kind === 'query' && this.#state === 'DOWN')) return undefined;
-    return `${url} has not answered the helper yet, so it is not known which store it uses. Do not release it while Sexton runs on a copy of its store`;
+    if (this.#otherStore !== undefined)
+      return {
+        nodeFault: 'OTHER_STORE',
+        nodeProblem: `${url}: ${this.#otherStore}`,
+        objection: `${url} ${this.#otherStore}`,
+      };
+    const nodeFault = this.#fault;
+    const problem = nodeFault === undefined ? this.#deps.stale.problem : this.#lastError;
+    const nodeProblem = problem && `${url}: ${problem}`;
+    if (nodeFault === 'REFUSES_HELPER') return { nodeFault, nodeProblem, objection: nodeProblem };
+    // A query node that is away delays no drain.
+    if (this.#probedMs > -Infinity || (kind === 'query' && nodeFault === 'AWAY'))
+      return { nodeFault, nodeProblem };
+    const objection = `${url} has not answered the helper yet, so it is not known which store it uses. Do not release it while Sexton runs on a copy of its store`;
+    return { nodeFault, nodeProblem, objection };
   }
 
   /** The node answers, and only its store keeps the helper from using it. */
   get usesOtherStore(): boolean {
-    return this.#state === 'DOWN' && this.#lastError === this.#otherStore;
+    return this.#fault === 'OTHER_STORE';
   }
 
   /** Whether the node has answered since `sinceMs` (monotonic). A node with another store counts, or a release would end its objection. */
@@ -161,20 +209,27 @@ export class NodeWorker {
   }
 
   status(): WorkerStatus {
-    const { node, clock } = this.#deps;
-    this.#plan.advance(clock.monotonicMs());
-    const { missed, heldAgain, failing, ...counts } = this.#plan.counts();
+    const { node, clock, stale } = this.#deps;
+    const drains = this.#duties.drains.counts();
+    const { unanswered } = this.#duties.confirmations;
+    const settling = unanswered.filter(({ quietSinceMs }) => quietSinceMs !== undefined).length;
+    const failing = [
+      ...drains.failing,
+      ...unanswered.flatMap(({ tombstone, problem }) => (problem === undefined ? [] : tombstone.prefix)),
+    ].slice(0, FAILING_MAX);
     const restMs = this.#restUntilMs - clock.monotonicMs();
-    const lastError = this.#state === 'UP' && !this.#plan.hasFailing ? undefined : this.#lastError;
+    const lastError = this.#state === 'UP' && failing.length === 0 ? stale.problem : this.#lastError;
     const stuck = failing.length === 0 || this.#state !== 'UP' ? '' : ` (${failing.join(', ')})`;
     return {
       node: node.url,
       kind: node.kind,
       state: this.#state,
-      ...counts,
+      pending: drains.pending + unanswered.length - settling,
+      settling: drains.settling + settling,
+      takenUp: drains.takenUp,
       acknowledgedTotal: this.#acknowledged,
-      heldAgainTotal: heldAgain,
-      missedTotal: missed,
+      heldAgainTotal: drains.heldAgain,
+      missedTotal: stale.foundTotal,
       lastAcknowledgedTimeMs: this.#lastAcknowledgedTimeMs,
       lastError: lastError === undefined ? '' : `${lastError}${stuck}`,
       nextTryTimeMs: restMs > 0 ? Math.round(clock.wallMs() + restMs) : undefined,
@@ -190,7 +245,6 @@ export class NodeWorker {
     try {
       while (!signal.aborted) {
         const waitMs = await this.#turn(signal);
-        for (const tombstone of this.#plan.takeMissed()) this.#deps.onMissed(tombstone);
         this.#deps.onChange();
         if (waitMs > 0) await this.#wake.wait(waitMs, signal);
       }
@@ -201,26 +255,34 @@ export class NodeWorker {
     }
   }
 
+  #newDuties(): NodeDuties {
+    const hasHotTier = (): boolean => this.#identity?.hasHotTier === true;
+    const onAcknowledged = (): void => {
+      this.#acknowledged += 1;
+      this.#lastAcknowledgedTimeMs = this.#deps.clock.wallMs();
+    };
+    return new NodeDuties({ ...this.#deps, hasHotTier, onAcknowledged }, this.#options);
+  }
+
   /** Does one step. Returns how long to wait before the next one. */
   async #turn(signal: AbortSignal): Promise<number> {
-    const nowMs = this.#deps.clock.monotonicMs();
+    const { clock, stale } = this.#deps;
+    const nowMs = clock.monotonicMs();
     if (nowMs < this.#restUntilMs) return this.#restUntilMs - nowMs;
-    let request: ForgetRequest | undefined;
+    const duties = this.#duties;
+    const dueMs = Math.min(duties.nextTimeMs(), stale.nextTimeMs());
     try {
-      const validMs = this.#plan.nextTimeMs() <= nowMs ? FRESH_IDENTITY_MS : IDENTITY_MS;
-      if (nowMs - this.#identifiedMs >= validMs) {
+      if (nowMs - this.#identifiedMs >= (dueMs <= nowMs ? FRESH_IDENTITY_MS : IDENTITY_MS))
         await this.#identify(signal);
-        return 0;
-      }
-      request = this.#plan.due(nowMs);
-      if (request === undefined) {
-        const nextMs = Math.min(this.#plan.nextTimeMs(), this.#identifiedMs + IDENTITY_MS);
-        return Math.max(1, nextMs - nowMs);
-      }
-      await this.#send(request, signal);
+      else if (nowMs - this.#probedMs >= PROBE_EVERY_MS) await this.#probe(signal);
+      else if (dueMs > nowMs) return Math.max(1, Math.min(dueMs, this.#identifiedMs + IDENTITY_MS) - nowMs);
+      else
+        await whileAnswering(this.#deps, signal, (limited) =>
+          duties.nextTimeMs() <= nowMs ? duties.sendNext(limited) : stale.checkNext(limited),
+        );
     } catch (error) {
-      if (error instanceof StreamProblem && request !== undefined) this.#streamFailed(request, error);
-      else if (error instanceof NodeProblem) this.#nodeFailed(request, error);
+      if (error instanceof StreamProblem) this.#lastError = error.message;
+      else if (error instanceof NodeProblem) this.#nodeFailed(error);
       // The leader has not said which store it uses. The catalog's status shows why.
       else if (error instanceof SextonError && !signal.aborted) return FRESH_IDENTITY_MS;
       else throw error;
@@ -228,50 +290,18 @@ export class NodeWorker {
     return 0;
   }
 
-  async #send(request: ForgetRequest, signal: AbortSignal): Promise<void> {
-    const { clock, node, logger } = this.#deps;
-    const { tombstone } = request;
-    const { prefix, incarnation } = tombstone;
-    const askedMs = clock.monotonicMs();
-    const permission = await this.#deps.permission(request, signal, () =>
-      this.#plan.seenHeld(request, clock.wallMs()),
-    );
-    if (permission === 'again') {
-      this.#plan.withdrawn(request, clock.monotonicMs());
-      return;
-    }
-    if (permission === 'over') {
-      // A node that starts after the purge does not hold the stream, and keeps what it has of it on its disk.
-      if (request.kind === 'window' && askedMs - this.#failedMs < RESTARTED_WITHIN_MS)
-        this.#deps.onMissed(tombstone);
-      this.#plan.release(prefix, incarnation);
-      return;
-    }
-    // The answer may have taken long, and the watch may have shown another incarnation meanwhile.
-    if (permission === 'late' || !this.#plan.isWanted(request, clock.monotonicMs())) {
-      this.#plan.missed(request, clock.monotonicMs());
-      return;
-    }
-    let held = false;
-    if (permission !== 'absent') {
-      this.#plan.sent(request);
-      held = await node.forget(permission, tombstone, signal);
-    }
-    this.#plan.acknowledged(request, held, {
-      askedMs,
-      answeredMs: clock.monotonicMs(),
-      wallMs: clock.wallMs(),
-    });
-    this.#acknowledged += 1;
-    this.#lastAcknowledgedTimeMs = clock.wallMs();
-    logger.debug({ node: node.url, prefix, incarnation, held }, 'stream forgotten');
+  async #probe(signal: AbortSignal): Promise<void> {
+    await whileAnswering(this.#deps, signal, (limited) => this.node.probeDelete(limited));
+    this.#probedMs = this.#deps.clock.monotonicMs();
   }
 
   async #identify(signal: AbortSignal): Promise<void> {
     const { clock, node, stores, logger } = this.#deps;
     const identity = await node.identify(signal);
     this.#otherStore = await stores.difference(identity.store, signal);
-    if (this.#otherStore !== undefined) throw new NodeProblem(this.#otherStore);
+    if (this.#otherStore !== undefined) throw new NodeProblem(this.#otherStore, { fault: 'OTHER_STORE' });
+    // A login that may only read must not end the alarm.
+    if (this.#fault === 'REFUSES_HELPER') await this.#probe(signal);
     const { mode, version, deploymentId } = identity;
     if (version !== this.#identity?.version && !isTestedVersion(version)) {
       logger.warn({ event: 'parseable.version_untested', node: node.url, version }, versionWarning(version));
@@ -283,30 +313,23 @@ export class NodeWorker {
       );
       this.#lastError = undefined;
     }
+    const nowMs = clock.monotonicMs();
+    // After a failure, and also if the helper was frozen: the node may have been frozen with it.
+    if (nowMs - this.#identifiedMs > 2 * IDENTITY_MS + this.#options.uploadDeadlineMs) {
+      this.#duties.nodeFailed();
+      this.#answeringSinceMs = nowMs;
+    }
     this.#state = 'UP';
+    this.#fault = undefined;
     this.#identity = identity;
-    this.#identifiedMs = clock.monotonicMs();
+    this.#identifiedMs = nowMs;
     this.#failures = 0;
   }
 
-  #streamFailed(request: ForgetRequest, error: StreamProblem): void {
-    const { clock, node, logger } = this.#deps;
-    const { prefix, incarnation } = request.tombstone;
-    if (error instanceof DeleteUnfinished) this.#plan.accepted(request);
-    this.#plan.failed(request, clock.monotonicMs(), error.message);
-    this.#lastError = error.message;
-    if (request.attempts === 0) {
-      logger.warn({ node: node.url, prefix, incarnation, problem: error.message }, 'stream not forgotten');
-    }
-  }
-
-  #nodeFailed(request: ForgetRequest | undefined, error: NodeProblem): void {
+  #nodeFailed(error: NodeProblem): void {
     const { clock, node, logger, random } = this.#deps;
-    if (request !== undefined) this.#plan.withdrawn(request, clock.monotonicMs(), error.message);
-    this.#plan.advance(clock.monotonicMs());
-    this.#plan.nodeFailed();
     this.#failures += 1;
-    this.#failedMs = clock.monotonicMs();
+    this.#answeringSinceMs = Infinity;
     this.#identifiedMs = -Infinity; // The next process that answers must identify itself first.
     this.#restUntilMs = clock.monotonicMs() + backoffMs(this.#options.backoff, this.#failures, random);
     if (this.#state !== 'DOWN' || this.#lastError !== error.message) {
@@ -316,6 +339,7 @@ export class NodeWorker {
       );
     }
     this.#state = 'DOWN';
+    this.#fault = error.fault;
     this.#lastError = error.message;
   }
 }

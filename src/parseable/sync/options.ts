@@ -19,10 +19,7 @@ export interface ParseableSyncSettings {
   readonly sameStores?: readonly string[];
   /** In a deployment with tenants: the tenant of the credentials, '' for the default one. Undefined: not known. */
   readonly tenant?: string | undefined;
-  /**
-   * How long purges wait for a helper that is down: the time to notice and restart it. 5 s to 1 h. A running helper
-   * renews its leases, and a long TTL therefore costs nothing.
-   */
+  /** 5 s to 1 h. Only a leader of version 0.5.0 or older ends the helper's sessions after this time. */
   readonly sessionTtlMs: number;
   /**
    * From an event to the end of the last try of its upload. 1 s to 1 h. A Parseable node flushes once a minute and

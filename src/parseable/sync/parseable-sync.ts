@@ -1,10 +1,10 @@
 /**
  * The helper: follows the catalog, and makes every node of a Parseable deployment forget deleted streams. This file
- * only composes the parts. The decisions are in forget-plan.ts, forget-permission.ts and catalog-step.ts.
+ * only composes the parts. The decisions are in forget-plan.ts, confirmation-plan.ts and forget-permission.ts.
  *
  *   CatalogFollower --steps--> NodeWorker (one per node) --HTTP--> Parseable
- *                                   | drained
- *                              SessionKeeper (one per ingest node) --keep-alive--> Sexton's leader
+ *                                   | drained, forgotten
+ *                              SessionKeeper (one per node) --keep-alive--> Sexton's leader
  */
 import { setMaxListeners } from 'node:events';
 import type { NodeProblems, SextonClient, Timed, WatchItem } from '../../client/index.js';
@@ -22,8 +22,7 @@ import { ParseableNode, type NodeKind } from '../parseable-node.js';
 import { SessionKeeper, type SessionPort } from '../session-keeper.js';
 import { StoreCheck } from '../store-check.js';
 import { Discovery } from './discovery.js';
-import { ForgetPermission, queryWindowEndMs } from './forget-permission.js';
-import type { Requirement } from './forget-plan.js';
+import { ForgetPermission } from './forget-permission.js';
 import { NodeWorker } from './node-worker.js';
 import {
   resolveSettings,
@@ -33,6 +32,7 @@ import {
   type ParseableSyncSettings,
 } from './options.js';
 import { ReceiptAmender, type AmenderClient } from './receipt-amender.js';
+import { StaleStreams } from './stale-streams.js';
 import type { NodeStatus, SyncStatus } from './status.js';
 
 export interface ParseableSyncDeps {
@@ -48,15 +48,16 @@ export interface ParseableSyncDeps {
 }
 
 interface Member {
-  readonly kind: NodeKind;
-  /** It has received a complete listing, or is receiving one. */
-  isListed: boolean;
-  /** This node's plan has received everything up to this revision. A node that was added later has received less. */
-  viewRevision: number;
   readonly worker: NodeWorker;
-  /** Undefined for query nodes: they upload nothing of a stream, and no purge waits for them. */
-  readonly keeper: SessionKeeper | undefined;
+  readonly keeper: SessionKeeper;
 }
+
+const SESSION_KIND = { ingest: 'INGEST', query: 'QUERY', standalone: 'STANDALONE' } as const;
+
+const NO_QUERY_NODE =
+  'purges wait, because the helper knows ingest nodes but no query node, which must forget deleted streams too. Restart the helper with --query-node or --discover';
+const AWAITS_UPGRADE =
+  'the helper waits for feature level 35. Purges continue by themselves when every member has run the new version for its rollback window, which is one hour by default';
 
 export class ParseableSync {
   readonly #settings: ParseableSyncSettings;
@@ -66,7 +67,7 @@ export class ParseableSync {
   readonly #stores: StoreCheck;
   readonly #follower: CatalogFollower;
   readonly #amender: ReceiptAmender;
-  readonly #discovery: Discovery | undefined;
+  readonly #discovery: Discovery;
   readonly #comparison: CatalogComparison | undefined;
   #revision: number | undefined;
   #start: ((member: Member) => void) | undefined;
@@ -77,13 +78,12 @@ export class ParseableSync {
     this.#deps = deps;
     const { client, clock, random, logger } = deps;
     this.#stores = new StoreCheck(settings.sameStores ?? [], deps);
-    this.#amender = new ReceiptAmender({ client, clock, random, logger, backoff: BACKOFF });
+    this.#amender = new ReceiptAmender({ client, clock, logger });
     this.#follower = new CatalogFollower(
       { client, clock, random, logger, backoff: BACKOFF },
       {
         onItem: (item) => this.#onItem(item),
-        wantsListing: () =>
-          [...this.#members.values()].some(({ isListed, worker }) => !isListed || worker.wantsListing),
+        wantsListing: () => [...this.#members.values()].some(({ worker }) => worker.wantsListing),
       },
     );
     const { discover, ingestNodes, queryNodes, standaloneNodes, comparison } = this.#settings;
@@ -92,18 +92,29 @@ export class ParseableSync {
       const catalogError = () => this.#follower.error;
       this.#comparison = new CatalogComparison(comparison, { ...deps, workers, catalogError });
     }
-    if (discover !== undefined) {
-      this.#discovery = new Discovery({
-        querier: new ParseableNode(discover, 'query', this.#settings, deps.openHttp()),
-        clock,
-        logger,
-        intervalMs: DISCOVERY_INTERVAL_MS,
-        onNode: (url, kind) => this.#add(url, kind),
-      });
-    }
+    this.#discovery = new Discovery({
+      addsNodes: discover !== undefined,
+      querier: () =>
+        discover === undefined
+          ? this.#queryWorkers.find(({ state }) => state === 'UP')?.node
+          : this.#members.get(discover)?.worker.node,
+      knownNodes: () =>
+        Array.from(this.#members, ([url, { worker, keeper }]) => ({
+          url,
+          kind: worker.node.kind,
+          isReleased: keeper.status().session === 'RELEASED',
+        })),
+      clock,
+      logger,
+      intervalMs: DISCOVERY_INTERVAL_MS,
+      onNode: (url, kind) => this.#add(url, kind),
+      onChange: () => this.#each(({ keeper }) => keeper.notify()),
+    });
     for (const url of ingestNodes) this.#add(url, 'ingest');
     for (const url of queryNodes) this.#add(url, 'query');
     for (const url of standaloneNodes) this.#add(url, 'standalone');
+    // Its session also carries the alarm of a helper that has found no other node.
+    if (discover !== undefined) this.#add(discover, 'query');
   }
 
   /** Runs until `signal` aborts. The sessions stay open then. Rejects with errors that no retry can cure. */
@@ -123,12 +134,11 @@ export class ParseableSync {
     };
     this.#start = ({ worker, keeper }) => {
       begin(worker.run(scope.signal));
-      if (keeper !== undefined) begin(keeper.run(scope.signal));
+      begin(keeper.run(scope.signal));
     };
     this.#each(this.#start);
-    if (this.#discovery !== undefined) begin(this.#discovery.run(scope.signal));
+    if (this.#queryWorkers.length > 0) begin(this.#discovery.run(scope.signal));
     if (this.#comparison !== undefined) begin(this.#comparison.run(scope.signal));
-    begin(this.#amender.run(scope.signal));
     begin(this.#follower.run(scope.signal));
     // The list grows while it is awaited: nodes that are discovered later stop with the same signal.
     for (let at = 0; at < running.length; at++) await running[at];
@@ -138,13 +148,13 @@ export class ParseableSync {
 
   status(): SyncStatus {
     const nodes = [...this.#members.values()].map(({ worker, keeper }): NodeStatus => {
-      const session = keeper?.status() ?? { session: 'NONE', sessionId: undefined, drainedRevision: 0 };
+      const session = keeper.status();
       return { ...worker.status(), ...session, sessionId: session.sessionId ?? '' };
     });
     return {
       revision: this.#revision,
       catalogError: this.#follower.error ?? '',
-      discoveryError: this.#discovery?.error ?? '',
+      discoveryError: this.#discovery.error ?? '',
       nodes,
       comparison: this.#comparison?.status(),
     };
@@ -157,57 +167,78 @@ export class ParseableSync {
       throw new SextonError('INVALID_ARGUMENT', `the deployment has more than ${NODES_MAX} nodes`);
     }
     const { uploadDeadlineMs, callTimeoutMs } = this.#settings;
-    const node = new ParseableNode(url, kind, this.#settings, openHttp());
-    const queryNode = (): ParseableNode | undefined => this.#queryNodeBeside(node);
-    const amender = this.#amender;
-    const permission = new ForgetPermission({ node, client, clock, callTimeoutMs, queryNode, amender });
+    const queryTimeoutMs = Math.max(callTimeoutMs, uploadDeadlineMs);
+    const node = new ParseableNode(url, kind, { ...this.#settings, queryTimeoutMs }, openHttp());
+    const common = { node, client, clock, random, logger, amender: this.#amender };
+    const permission = new ForgetPermission({
+      ...common,
+      queryNode: () => this.#queryNodeBeside(node),
+      holdsSession: async (signal) => {
+        const { sessionId = '' } = keeper.status();
+        return (await sessions.list(url, signal)).openIds.includes(sessionId);
+      },
+    });
     const worker: NodeWorker = new NodeWorker(
       {
-        node,
+        ...common,
+        permission,
+        stale: new StaleStreams(common),
         stores: this.#stores,
-        clock,
-        random,
-        logger,
-        permission: (...args) => permission.obtain(...args),
-        onChange: () =>
-          keeper === undefined ? this.#each((each) => each.keeper?.notify()) : keeper.notify(),
-        onMissed: (tombstone) => {
-          if (kind === 'query') amender.queryNodeMissed(url, tombstone);
-        },
+        onChange: () => keeper.notify(),
       },
       { uploadDeadlineMs, backoff: BACKOFF, tombstonesMax: TOMBSTONES_MAX },
     );
-    const keeper: SessionKeeper | undefined =
-      kind === 'query'
-        ? undefined
-        : new SessionKeeper({
-            nodeId: url,
-            port: sessions,
-            clock,
-            random,
-            logger,
-            backoff: BACKOFF,
-            report: (reported) =>
-              member.viewRevision === 0 ? undefined : worker.report(member.viewRevision, reported),
-            hasAnsweredSince: (sinceMs) => worker.hasAnsweredSince(sinceMs),
-            isNodeDown: () => worker.state === 'DOWN' && !worker.usesOtherStore,
-            problems: () => this.#problemsOf(worker),
-          });
-    const member: Member = { kind, isListed: false, viewRevision: 0, worker, keeper };
+    const keeper: SessionKeeper = new SessionKeeper({
+      nodeId: url,
+      nodeKind: SESSION_KIND[kind],
+      port: sessions,
+      clock,
+      random,
+      logger,
+      backoff: BACKOFF,
+      report: (reported) =>
+        this.#doubtOf(member) === undefined ? worker.report(reported, this.#confirmsUpTo()) : undefined,
+      problems: () => this.#problemsOf(member),
+      node: {
+        sessions: (signal) => sessions.list(url, signal),
+        isKnown: () => worker.state !== 'UNKNOWN',
+        isDown: () => worker.state === 'DOWN' && !worker.usesOtherStore,
+        hasAnsweredSince: (sinceMs) => worker.hasAnsweredSince(sinceMs),
+        sessionBegan: (revision) => worker.sessionBegan(revision),
+        sessionEnded: () => worker.sessionEnded(),
+      },
+    });
+    const member: Member = { worker, keeper };
     this.#members.set(url, member);
     if (kind === 'query') this.#queryWorkers.push(worker);
     this.#start?.(member);
   }
 
-  /** Query nodes have no sessions, so every session reports for them too. One query node that works is enough. */
-  #problemsOf(worker: NodeWorker): NodeProblems {
-    const objecting = this.#queryWorkers.find(({ objection }) => objection !== undefined);
-    const failing = this.#queryWorkers.every(({ state }) => state === 'DOWN')
-      ? this.#queryWorkers[0]
-      : objecting;
+  /** Why the helper vouches for nothing on this node. A doubt that ends by itself raises no alarm of its own. */
+  #doubtOf({ worker: { node }, keeper }: Member): NodeProblems | undefined {
+    const doubt =
+      node.kind === 'ingest' && this.#queryWorkers.length === 0 ? NO_QUERY_NODE : this.#discovery.doubt;
+    if (doubt !== undefined) return { nodeProblem: doubt, objection: doubt };
+    if (this.#discovery.isStarting) return { objection: "the helper has not listed Parseable's nodes yet" };
+    if (node.kind === 'standalone') return undefined;
+    if (keeper.lacksKind) return { objection: AWAITS_UPGRADE };
+    // The first report leaves before the keeper has seen what the cluster made of the session.
+    return keeper.status().session === 'OPEN' ? undefined : { objection: 'the helper is starting' };
+  }
+
+  /** Every node that may have loaded a stream must have a session before any other node confirms that stream. */
+  #confirmsUpTo(): number {
+    for (const { keeper } of this.#members.values()) if (keeper.status().session === 'OPENING') return 0;
+    return this.#discovery.listedRevision;
+  }
+
+  #problemsOf(member: Member): NodeProblems {
+    const own = member.worker.problems;
+    const doubt = this.#doubtOf(member);
     return {
-      nodeProblem: worker.problem ?? failing?.problem ?? this.#comparison?.nodeProblem,
-      objection: worker.objection ?? objecting?.objection,
+      nodeFault: own.nodeFault,
+      nodeProblem: own.nodeProblem ?? doubt?.nodeProblem ?? this.#comparison?.nodeProblem,
+      objection: own.objection ?? doubt?.objection,
     };
   }
 
@@ -217,11 +248,11 @@ export class ParseableSync {
         this.#onRevision(item.revision);
         return;
       case 'event':
-        this.#onStep(stepOf(item.stream, item), item.clusterTimeMs);
+        this.#onStep(stepOf(item.stream, item));
         return;
       case 'snapshot':
         if (item.first) this.#beginListing();
-        for (const stream of item.streams) this.#onStep(stepOf(stream), item.clusterTimeMs);
+        for (const stream of item.streams) this.#onStep(stepOf(stream));
         if (!item.last) return;
         this.#comparison?.diff.endListing();
         this.#each(({ worker }) => worker.endListing());
@@ -231,68 +262,22 @@ export class ParseableSync {
 
   #beginListing(): void {
     this.#comparison?.diff.beginListing();
-    this.#each((member) => {
-      member.isListed = true;
-      member.worker.beginListing();
-    });
+    this.#each(({ worker }) => worker.beginListing());
   }
 
   #onRevision(revision: number): void {
     this.#revision = revision;
-    this.#each((member) => {
-      if (!member.isListed) return;
-      member.viewRevision = revision;
-      member.keeper?.notify();
+    this.#each(({ worker, keeper }) => {
+      worker.onRevision(revision);
+      keeper.notify();
     });
   }
 
-  #onStep(step: CatalogStep | undefined, clusterTimeMs: number | undefined): void {
+  #onStep(step: CatalogStep | undefined): void {
     if (step === undefined) return;
     this.#comparison?.diff.onStep(step);
-    this.#each((member) => this.#plan(member, step, clusterTimeMs));
-  }
-
-  #plan({ kind, worker }: Member, step: CatalogStep, clusterTimeMs: number | undefined): void {
-    switch (step.kind) {
-      case 'owned':
-      case 'purging':
-        worker.release(step.prefix);
-        return;
-      case 'draining':
-        // Purges wait for the nodes that accept events.
-        if (kind === 'query') worker.release(step.tombstone.prefix);
-        else worker.require(step.tombstone, { kind: 'drain' });
-        return;
-      case 'purged':
-        // An ingest node loads the stream again if it restarts after its drain. Any node may have missed the drain while the helper
-        // was away. A standalone node is only checked, because its delete destroys data.
-        worker.require(
-          step.tombstone,
-          kind === 'standalone'
-            ? { kind: 'stale' }
-            : this.#requirementUntil(step.reusableAfterMs, clusterTimeMs),
-        );
-        return;
-      case 'stale':
-        worker.require(step.tombstone, { kind: 'stale' });
-        return;
-      case 'gone':
-        worker.release(step.prefix, step.incarnation);
-    }
-  }
-
-  /** An estimate, because the delay of the watch message is unknown. ForgetPermission decides before each request. */
-  #requirementUntil(reusableAfterMs: number, clusterTimeMs: number | undefined): Requirement {
-    const nowMs = this.#deps.clock.monotonicMs();
-    const { callTimeoutMs } = this.#settings;
-    const expiresMs = queryWindowEndMs({
-      nowMs,
-      clusterTimeMs,
-      reportAgeMs: 0,
-      reusableAfterMs,
-      callTimeoutMs,
-    });
-    return expiresMs > nowMs ? { kind: 'window', expiresMs } : { kind: 'stale' };
+    if (step.kind === 'emptied') this.#discovery.refresh(step.revision);
+    this.#each(({ worker }) => worker.onStep(step));
   }
 
   /** Only a node of the same deployment can list the streams of its bucket. */

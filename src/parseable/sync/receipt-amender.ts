@@ -3,16 +3,12 @@
  * in its hot tier. A cluster that cannot record it delays no request to a node.
  */
 import type { AmendReceiptInput, SextonClient } from '../../client/index.js';
-import { backoffMs, type BackoffOptions } from '../../shared/backoff.js';
-import { sleep, type Clock } from '../../shared/clock.js';
-import { WakeUp } from '../../shared/condition.js';
+import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
-import type { Random } from '../../shared/random.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
 import type { Tombstone } from '../catalog-step.js';
 import { StreamProblem } from '../parseable-node.js';
-import { TOMBSTONES_MAX } from './options.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 
 /** The node's other streams wait meanwhile. A count that is cut short is still a lower bound. */
@@ -25,9 +21,7 @@ export type AmenderClient = Pick<SextonClient, 'auditStorage'> & {
 export interface ReceiptAmenderDeps {
   readonly client: AmenderClient;
   readonly clock: Clock;
-  readonly random: Random;
   readonly logger: Logger;
-  readonly backoff: BackoffOptions;
 }
 
 type Contents = NonNullable<AmendReceiptInput['deletedByNode']>;
@@ -36,13 +30,9 @@ const NOTHING: Contents = { objects: 0, bytes: 0 };
 
 export class ReceiptAmender {
   readonly #deps: ReceiptAmenderDeps;
-  readonly #wakeUp: WakeUp;
-  /** By incarnation. */
-  readonly #missed = new Map<number, Tombstone>();
 
   constructor(deps: ReceiptAmenderDeps) {
     this.#deps = deps;
-    this.#wakeUp = new WakeUp(deps.clock);
   }
 
   /**
@@ -54,37 +44,9 @@ export class ReceiptAmender {
     await this.#amend(tombstone, { deletedByNode: await this.#count(tombstone, signal) }, signal);
   }
 
-  /** A query node has not confirmed the delete of this PURGED stream. {@link run} records it. */
-  queryNodeMissed(node: string, tombstone: Tombstone): void {
-    const { prefix, incarnation } = tombstone;
-    this.#deps.logger.warn(
-      { node, prefix, incarnation },
-      'the node has missed the delete of a stream, and may keep its files in its hot tier',
-    );
-    if (this.#missed.size < TOMBSTONES_MAX) this.#missed.set(incarnation, tombstone);
-    this.#wakeUp.notify();
-  }
-
-  /** Runs until `signal` aborts. */
-  async run(signal: AbortSignal): Promise<void> {
-    const { clock, random, logger, backoff } = this.#deps;
-    let failures = 0;
-    while (!signal.aborted) {
-      const [next] = this.#missed.values();
-      try {
-        if (next === undefined) await this.#wakeUp.wait(Infinity, signal);
-        else {
-          await this.#amend(next, { mayRemain: ['HOT_TIER'] }, signal);
-          this.#missed.delete(next.incarnation);
-          failures = 0;
-        }
-      } catch (error) {
-        if (signal.aborted) return;
-        if (!(error instanceof SextonError)) throw error;
-        if (++failures === 1) logger.warn({ err: error.message }, 'cannot amend a receipt yet');
-        await sleep(clock, backoffMs(backoff, failures, random), signal);
-      }
-    }
+  /** A query node has lost the stream without a delete, which alone clears its hot tier. Rejects with SextonError if a later try may succeed. */
+  recordHotTier(tombstone: Tombstone, signal: AbortSignal): Promise<void> {
+    return this.#amend(tombstone, { mayRemain: ['HOT_TIER'] }, signal);
   }
 
   async #amend(

@@ -24,7 +24,7 @@ export interface NodeStatus {
   readonly acknowledgedTotal: number;
   /** How often the node held a stream again after it had forgotten it, because a client sends to a deleted stream. */
   readonly heldAgainTotal: number;
-  /** Streams that the node could not be asked to forget in time. */
+  /** Streams that the node still had after their purge. */
   readonly missedTotal: number;
   readonly lastAcknowledgedTimeMs: number | undefined;
   /** The latest error of the node or of one stream; '' = none since the last success. */

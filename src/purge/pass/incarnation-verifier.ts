@@ -71,13 +71,13 @@ export class IncarnationVerifier {
   /**
    * Resolves when a look that began after this call has found no incarnation other than the deleted one. Throws StreamRecreated, or
    * PurgeFailure (for example METADATA_UNCLEAR). A default prefix is never reused, so no new incarnation can begin there. When an
-   * operator has chosen to discard new writes, a purge that has begun makes no more looks.
+   * operator has chosen to discard new writes, a purge that has begun makes no more looks until it has emptied the prefix.
    */
   async assertNoNewIncarnation(): Promise<void> {
     const { cluster, leading } = this.#env;
     if (!this.#stream.prefixReusable) return;
     const record = cluster.stream(this.#stream.incarnation);
-    if (record?.state === 'PURGING' && record.purge.discardNewWrites) return;
+    if (record?.state === 'PURGING' && record.purge.discardNewWrites && !record.purge.emptied) return;
     const verdict = await abortable(this.#round.answer(), leading);
     switch (verdict.kind) {
       case 'none':

@@ -60,6 +60,11 @@ export class StoreReadiness {
     return obstacle === undefined ? undefined : `storage: ${obstacle}`;
   }
 
+  /** The store itself works. Only its marker can then keep purges from starting. */
+  get isUsable(): boolean {
+    return this.#notReadyReason === undefined;
+  }
+
   /** No probe has ended yet, with success or failure. */
   get isStarting(): boolean {
     return this.#capabilities === undefined && this.#failures === 0;

@@ -22,7 +22,9 @@ export interface DueTimeContext {
   readonly nowMs: number;
   /** P3: whether all sessions have drained a stream that is DRAINING. */
   readonly readyToBegin: (stream: StreamRecord) => boolean;
-  /** How soon to call `readyToBegin` again after it returned false. */
+  /** Whether a session objects to the drain of a DELETED stream (P14), or has not confirmed an emptied one (P15). */
+  readonly waitsForNodes: (stream: StreamRecord) => boolean;
+  /** How soon to ask again about a stream that waits for sessions. */
   readonly barrierPollMs: number;
   /**
    * No backoff is longer than this. A next attempt further away was stamped by a leader whose clock ran ahead: it is due
@@ -36,21 +38,22 @@ const NEVER: DueTime = { kind: 'never' };
 export function dueTimeOf(stream: StreamRecord, context: DueTimeContext): DueTime {
   const { nowMs } = context;
   if (purgeObstacleOf(stream) !== undefined) return NEVER;
+  const nextPoll: DueTime = { kind: 'at', timeMs: nowMs + context.barrierPollMs };
   switch (stream.state) {
     case 'ACTIVE':
     case 'PURGED':
       return NEVER;
     case 'DELETED':
-      // The drain does not wait for sessions: no node may be asked to forget the stream before the drain has begun.
       if (stream.purgeAfterMs !== undefined && stream.purgeAfterMs > nowMs)
         return { kind: 'at', timeMs: stream.purgeAfterMs };
-      return { kind: 'now', lane: 'fresh' };
+      return context.waitsForNodes(stream) ? nextPoll : { kind: 'now', lane: 'fresh' };
     case 'PURGING': {
       const { phase, nextAttemptTimeMs } = stream.purge;
       if (phase === 'DRAINING') {
-        if (!context.readyToBegin(stream)) return { kind: 'at', timeMs: nowMs + context.barrierPollMs };
+        if (!context.readyToBegin(stream)) return nextPoll;
         return { kind: 'now', lane: 'fresh' };
       }
+      if (stream.purge.emptied !== undefined && context.waitsForNodes(stream)) return nextPoll;
       const failedBefore = phase === 'RETRYING' || phase === 'BLOCKED';
       if (failedBefore && nextAttemptTimeMs !== undefined) {
         const waitMs = nextAttemptTimeMs - nowMs;

@@ -4,7 +4,7 @@
  *
  *   1. Nobody uses it: it has no metadata of a later incarnation, and no events from after the delete.
  *   2. Nothing below its prefix belongs to somebody else.
- *   3. No session reports that its node uses another store.
+ *   3. The helper has just reported that its nodes are up, and use this store.
  *   4. The store's clock agrees that the grace period is over.
  *
  * `held-back-streams.ts` keeps the results. Nothing is committed about them: a new leader looks again.

@@ -35,7 +35,7 @@ export class PurgeAttempt implements DeletionPolicy {
   constructor(env: PurgeEnvironment, stream: StreamRecord, isFirst: boolean, busySlots: () => number) {
     this.#busySlots = busySlots;
     this.deletion = new PrefixDeletion(env, stream, this);
-    this.deletion.progress.isExact = isFirst;
+    this.deletion.progress.isExact = stream.purge.emptied?.countsExact ?? isFirst;
   }
 
   stop(because: StopReason): void {
@@ -64,7 +64,9 @@ export class PurgeAttempt implements DeletionPolicy {
 
   /** Commits the totals when a commit is due. Never waits for the commit. */
   progressed(): void {
-    const { progress, stopSignal } = this.deletion;
+    const { progress, stopSignal, stream } = this.deletion;
+    // It would void the confirmations on which this attempt relies.
+    if (stream.purge.emptied !== undefined) return;
     if (!progress.commitIsDue || this.#committing !== undefined || stopSignal.aborted) return;
     this.#committing = this.record({ phase: 'RUNNING' })
       .then(() => undefined)

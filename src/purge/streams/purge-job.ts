@@ -5,6 +5,9 @@
  *                               ^                                         | something is left
  *                               +-----------------------------------------+ (a few rounds, then RETRYING)
  *
+ * Beside a distributed Parseable, the proof leads to markEmptied instead, and the stream releases its slot (P15). When all nodes have
+ * answered, another attempt lists again, and commits markPurged. If something has appeared meanwhile, the purge starts over.
+ *
  * Every step may end with a failure of the store or with a stop. `settle` converts either into one outcome and, if the
  * stream's phase changes, into one log entry. Nothing here waits for a retry: the stream releases its slot, and the
  * scheduler starts it again later (P5).
@@ -13,7 +16,7 @@ import { SKEW_MS } from '../../bucket-layout/incarnation-of-metadata.js';
 import { layoutOf } from '../../bucket-layout/layouts.js';
 import { lifecycleStateOf, type LifecycleState } from '../../catalog/lifecycle.js';
 import { drainRevisionOf } from '../../catalog/streams/milestones.js';
-import type { BeginDrain, BeginPurge, StreamRecord } from '../../catalog/types.js';
+import type { BeginDrain, BeginPurge, Remainder, StreamRecord } from '../../catalog/types.js';
 import { backoffMs } from '../../shared/backoff.js';
 import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
@@ -21,14 +24,18 @@ import { failureName } from '../../shared/tracing.js';
 import { discardCommand } from '../command-text.js';
 import { propose, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { PurgeFailure, PurgeStopped, type StopReason, StreamRecreated } from '../failure.js';
-import { deleteAll } from '../pass/delete-all.js';
+import { abortUploads } from '../pass/abort-uploads.js';
+import { deleteAll, findLeft } from '../pass/delete-all.js';
 import { olderLeft } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
+import { retried } from '../pass/request-retry.js';
 import { firstSweepTimeMs } from '../sweep/schedule.js';
 import type { PurgeAttempt } from './purge-attempt.js';
 
 export type AttemptOutcome =
   | { readonly kind: 'purged' }
+  /** The prefix is empty, and the stream waits for nodes to confirm. */
+  | { readonly kind: 'emptied' }
   /** The next attempt time is committed. `storeWide`: probe the store before starting anything else. */
   | { readonly kind: 'retrying' | 'blocked'; readonly storeWide: boolean }
   /** Nothing was committed about it. The scheduler checks the record again after a short time. */
@@ -84,17 +91,10 @@ export async function runPurge(attempt: PurgeAttempt): Promise<AttemptOutcome> {
   const log = logFieldsOf(stream);
   let outcome: AttemptOutcome;
   try {
-    const recreated = await deleteAllButNewIncarnation(attempt.deletion);
-    await markPurged(attempt, recreated !== undefined);
-    const facts = { ...log, objectsDeleted: attempt.deletion.progress.totals.objectsDeleted };
-    if (recreated === undefined)
-      env.logger.info({ event: 'purge.finished', ...facts }, 'stream purged, its prefix is proved empty');
-    else
-      env.logger.warn(
-        { event: 'purge.finished', ...facts, newLife: recreated.key },
-        `stream purged; ${recreated.message}`,
-      );
-    outcome = { kind: 'purged' };
+    const recreated = await (stream.purge.emptied === undefined
+      ? deleteAllButNewIncarnation(attempt.deletion)
+      : listAgain(attempt.deletion));
+    outcome = await finish(attempt, recreated);
   } catch (error) {
     outcome = await settle(attempt, error, log);
   }
@@ -128,13 +128,78 @@ async function deleteAllButNewIncarnation(deletion: PrefixDeletion): Promise<Str
   }
 }
 
-async function markPurged(attempt: PurgeAttempt, isRecreated: boolean): Promise<void> {
+/**
+ * P15: after the nodes have answered. Deletes no object, because a node may have loaded the stream from it: the committed failure first
+ * voids the answers. Returns a new incarnation that is alone below the prefix.
+ */
+async function listAgain(deletion: PrefixDeletion): Promise<StreamRecreated | undefined> {
+  const { env, stream, verifier } = deletion;
+  deletion.step = 'verifying';
+  try {
+    await abortUploads(deletion);
+    if ((await findLeft(deletion)) === undefined && env.cluster.nodesVerdict(stream) !== 'occupied')
+      return undefined;
+    await retried(deletion, 'listMetadata', stream.prefix, () => verifier.assertNoNewIncarnation());
+  } catch (error) {
+    if (!(error instanceof StreamRecreated)) throw error;
+    if ((await olderLeft(deletion, error.createdMs - SKEW_MS)) === undefined) return error;
+  }
+  const text = `something was written below ${JSON.stringify(stream.prefix)} while the nodes forgot the stream, so it is purged again`;
+  throw new PurgeFailure('retrying', text, { noProgress: true });
+}
+
+/** Commits the result of a complete listing. */
+async function finish(
+  attempt: PurgeAttempt,
+  recreated: StreamRecreated | undefined,
+): Promise<AttemptOutcome> {
   const { deletion } = attempt;
   const { env, stream, progress } = deletion;
   deletion.step = 'committing';
   await attempt.commitsSettled();
   const remainders = await env.remainders.of(stream, env.capabilities());
   deletion.assertMayProceed();
+  const facts = { ...logFieldsOf(stream), objectsDeleted: progress.totals.objectsDeleted };
+  const verdict = env.cluster.nodesVerdict(stream);
+  // A session may have begun since this attempt did. No node is asked to forget a name that a new stream already uses.
+  if (
+    recreated === undefined
+      ? verdict !== 'forgotten'
+      : verdict === 'awaited' && stream.purge.emptied !== undefined
+  ) {
+    await markEmptied(deletion);
+    env.logger.info(facts, 'prefix emptied; waiting until the nodes have forgotten the stream');
+    return { kind: 'emptied' };
+  }
+  await markPurged(deletion, remainders, recreated !== undefined);
+  if (recreated === undefined)
+    env.logger.info({ event: 'purge.finished', ...facts }, 'stream purged, its prefix is proved empty');
+  else
+    env.logger.warn(
+      { event: 'purge.finished', ...facts, newLife: recreated.key },
+      `stream purged; ${recreated.message}`,
+    );
+  return { kind: 'purged' };
+}
+
+async function markEmptied({ env, stream, progress }: PrefixDeletion): Promise<void> {
+  const { incarnation, purge } = stream;
+  if (purge.emptied !== undefined) return;
+  const result = await propose(env, {
+    kind: 'markEmptied',
+    incarnation,
+    ...progress.totals,
+    countsExact: progress.isExact,
+  });
+  if (!result.ok) throw new PurgeFailure('retrying', `markEmptied was refused: ${result.refusal.message}`);
+}
+
+async function markPurged(
+  deletion: PrefixDeletion,
+  remainders: readonly Remainder[],
+  isRecreated: boolean,
+): Promise<void> {
+  const { env, stream, progress } = deletion;
   const nowMs = env.clock.wallMs();
   const reusableAfterMs = deletion.fence.reusableAfterMs({
     nowMs,

@@ -138,7 +138,7 @@ export class PurgeScheduler {
   #onStreamChanged(stream: StreamRecord | undefined): void {
     if (stream === undefined) {
       if (this.#env.cluster.summary().purgesPaused) this.#stopAll();
-      // A session's objection may have ended.
+      // An operator may have corrected the store during a pause.
       for (const [incarnation, { blockedReason }] of this.heldBack.all)
         if (blockedReason === 'NONE' || blockedReason === 'FOREIGN_MARKER') this.heldBack.forget(incarnation);
       this.#scanWanted = true;
@@ -176,6 +176,7 @@ export class PurgeScheduler {
     const due = dueTimeOf(stream, {
       nowMs: nowMs - aheadMs,
       readyToBegin,
+      waitsForNodes: (record) => this.#waitsForNodes(record),
       barrierPollMs: BARRIER_POLL_MS,
       longestBackoffMs,
     });
@@ -264,7 +265,6 @@ export class PurgeScheduler {
   async #work(stream: StreamRecord, slot: Slot): Promise<void> {
     const { incarnation } = stream;
     if (stream.state === 'DELETED') {
-      if (this.#isObjectedTo(stream)) return;
       if (needsLook(this.#env, stream) && !(await this.#passesLook(stream, slot))) return;
       this.heldBack.forget(incarnation);
     }
@@ -289,7 +289,7 @@ export class PurgeScheduler {
       await lastLook(attempt.deletion);
       // The look was about this tombstone. The stream may have been undeleted, used and deleted again since.
       const isSame = this.#env.cluster.stream(stream.incarnation)?.revision === stream.revision;
-      return isSame && !this.#isObjectedTo(stream);
+      return isSame && !this.#waitsForNodes(stream);
     } catch (error) {
       if (!(error instanceof PurgeFailure)) throw error;
       this.heldBack.note(stream, error);
@@ -301,13 +301,9 @@ export class PurgeScheduler {
     }
   }
 
-  /** After every failover a session objects until it has reported. An operator is needed only if the next try fails too. */
-  #isObjectedTo(stream: StreamRecord): boolean {
-    const objection = this.#env.cluster.sessionObjection(stream);
-    if (objection === undefined) return false;
-    const outcome = this.heldBack.all.has(stream.incarnation) ? 'FOREIGN_MARKER' : 'retrying';
-    this.heldBack.note(stream, new PurgeFailure(outcome, objection));
-    return true;
+  #waitsForNodes(stream: StreamRecord): boolean {
+    if (stream.state === 'DELETED') return this.#env.cluster.sessionObjection(stream) !== undefined;
+    return this.#env.cluster.nodesVerdict(stream) === 'awaited';
   }
 
   /** Passes the point of no return and the session barrier. `draining`: the stream waits for sessions, without a slot. */
@@ -325,6 +321,7 @@ export class PurgeScheduler {
   #settle(incarnation: Incarnation, outcome: AttemptOutcome): void {
     switch (outcome.kind) {
       case 'purged':
+      case 'emptied':
         this.#deferred.delete(incarnation);
         return;
       case 'stopped':

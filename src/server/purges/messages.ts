@@ -121,18 +121,28 @@ export interface LivePurgeView {
   readonly retryingSweeps: ReadonlyMap<number, RetryingSweep>;
   /** Sessions that delay the purge of a DRAINING stream: it begins only when every session has drained it (P3). */
   readonly waitingFor: (record: StreamRecord) => WaitingSessions;
+  readonly objectionTo: (record: StreamRecord) => string | undefined;
 }
 
 export function livePurgeView(
   purges: LivePurges,
   summary: CatalogSummary,
   nowMs: number,
-  sessions: Pick<LeaderSessions, 'waitingFor'> | undefined,
+  sessions: Pick<LeaderSessions, 'waitingFor' | 'objectionTo'> | undefined,
 ): LivePurgeView {
   const active = new Map(purges.active.map((purge) => [purge.incarnation, purge]));
   const waitingFor = (record: StreamRecord): WaitingSessions => sessions?.waitingFor(record) ?? NOBODY;
   const retryingSweeps = new Map(purges.retryingSweeps.map((sweep) => [sweep.incarnation, sweep]));
-  return { purges, purgesPaused: summary.purgesPaused, nowMs, active, retryingSweeps, waitingFor };
+  const objectionTo = (record: StreamRecord): string | undefined => sessions?.objectionTo(record);
+  return {
+    purges,
+    purgesPaused: summary.purgesPaused,
+    nowMs,
+    active,
+    retryingSweeps,
+    waitingFor,
+    objectionTo,
+  };
 }
 
 const NOBODY: WaitingSessions = { count: 0, nodeIds: [], silentNodeIds: [], takenUp: [] };
@@ -140,7 +150,21 @@ const NOBODY: WaitingSessions = { count: 0, nodeIds: [], silentNodeIds: [], take
 /** The sessions that a purge waits for after the point of no return. */
 export function waitingSessions(record: StreamRecord, live: LivePurgeView | undefined): WaitingSessions {
   const phase = purgePhase(record, live);
-  return live === undefined || phase !== 'PURGE_PHASE_DRAINING' ? NOBODY : live.waitingFor(record);
+  const isEmptied = phase === 'PURGE_PHASE_VERIFYING' && record.purge.emptied !== undefined;
+  return live !== undefined && (isEmptied || phase === 'PURGE_PHASE_DRAINING')
+    ? live.waitingFor(record)
+    : NOBODY;
+}
+
+function isInGrace(record: StreamRecord, live: LivePurgeView): boolean {
+  const aheadMs = reliesOnClock(record) ? live.purges.committedAheadMs : 0;
+  return live.nowMs - aheadMs < tombstoneOf(record).purgeAfterMs;
+}
+
+/** Why a stream in the phase WAITING stays DELETED although it is due. */
+function objectionTo(record: StreamRecord, live: LivePurgeView | undefined): string | undefined {
+  if (live === undefined || record.awaitsApproval || isInGrace(record, live)) return undefined;
+  return live.objectionTo(record);
 }
 
 function drainWait({ count, takenUp }: WaitingSessions): DrainWait__Output {
@@ -181,17 +205,16 @@ export function purgePhase(record: StreamRecord, live: LivePurgeView | undefined
   const ready = live?.purges.stopKind === undefined ? 'PURGE_PHASE_QUEUED' : 'PURGE_PHASE_HELD';
   switch (record.purge.phase) {
     case 'NONE':
-    case 'WAITING': {
-      if (live === undefined) return 'PURGE_PHASE_WAITING';
-      const aheadMs = reliesOnClock(record) ? live.purges.committedAheadMs : 0;
-      return live.nowMs - aheadMs < tombstoneOf(record).purgeAfterMs ? 'PURGE_PHASE_WAITING' : ready;
-    }
+    case 'WAITING':
+      if (live === undefined || isInGrace(record, live)) return 'PURGE_PHASE_WAITING';
+      return live.objectionTo(record) === undefined ? ready : 'PURGE_PHASE_WAITING';
     case 'DRAINING': {
       if (live === undefined) return 'PURGE_PHASE_DRAINING';
       const { count, takenUp } = live.waitingFor(record);
       return count + takenUp.length > 0 ? 'PURGE_PHASE_DRAINING' : ready;
     }
     case 'RUNNING': {
+      if (record.purge.emptied !== undefined) return 'PURGE_PHASE_VERIFYING';
       if (live === undefined) return 'PURGE_PHASE_RUNNING';
       const active = live.active.get(record.incarnation);
       if (active === undefined) return ready;
@@ -219,11 +242,12 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
   const heldBack = live?.purges.heldBack.get(record.incarnation);
   const failure = record.state === 'PURGED' ? live?.retryingSweeps.get(record.incarnation) : heldBack;
   const { blockedReason } = heldBack ?? purge;
+  const objection = phase === 'PURGE_PHASE_WAITING' ? objectionTo(record, live) : undefined;
   return {
     phase,
     ...totalsOf(active === undefined ? purge : largerTotals(purge, active)),
     attempts: Math.min(purge.attempts + (isTried(record, live) ? 1 : 0), 0xffff_ffff),
-    lastError: failure?.lastError ?? purge.lastError ?? '',
+    lastError: failure?.lastError ?? purge.lastError ?? objection ?? '',
     lastErrorTime: toTimestamp(failure?.failedTimeMs ?? purge.lastErrorTimeMs),
     nextAttemptTime: toTimestamp(failure?.nextTryTimeMs ?? nextAttemptTimeMs(record)),
     blockedReason: `BLOCKED_REASON_${blockedReason === 'NONE' ? 'UNSPECIFIED' : blockedReason}`,
@@ -233,7 +257,8 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
     lateObjectsDeleted: record.sweep.objectsFound,
     waitingSessions: waiting.count,
     drainTime: toTimestamp(purge.drainTimeMs),
-    drainWait: drainWait(waiting),
+    drainWait: drainWait(purge.emptied === undefined ? waiting : NOBODY),
+    emptiedRevision: purge.emptied?.revision ?? 0,
     discardNewWrites: purge.discardNewWrites,
     awaitsApproval: record.awaitsApproval === true,
     approval: toApproval(record.approval),
@@ -247,7 +272,7 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
  * prefix empty.
  */
 function isTried({ state, incarnation, purge }: StreamRecord, live: LivePurgeView | undefined): boolean {
-  if (state === 'PURGED') return true;
+  if (state === 'PURGED' || purge.emptied !== undefined) return true;
   return live === undefined ? purge.phase === 'RUNNING' : live.active.has(incarnation);
 }
 

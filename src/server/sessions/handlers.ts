@@ -1,17 +1,16 @@
 /**
- * The sessions of ingest nodes, which delay purges. The leader answers OpenSession and
- * ListSessions, because only it has the leases and drained revisions. Any node can propose the entry that
- * closes a session.
+ * The sessions of ingest nodes, which delay purges. The leader answers every call, because only it has the leases and the reports.
  */
-import { type Principal, sessionOwner } from '../../access/roles.js';
-import type { OpenSession } from '../../catalog/types.js';
+import { denied, type Principal, sessionOwner } from '../../access/roles.js';
+import type { CloseSession, OpenSession, SessionId } from '../../catalog/types.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { NodeApi } from '../../node/api/node-api.js';
-import { compareSessions, type SessionsApi } from '../../node/api/session-api.js';
+import { compareSessions, type LeaderSessions, type SessionsApi } from '../../node/api/session-api.js';
 import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import type { Clock } from '../../shared/clock.js';
-import { SextonError } from '../../shared/errors.js';
+import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { asRevision } from '../../shared/ids.js';
+import { ALL_GATEWAYS } from '../../shared/session-holders.js';
 import { sessionScopeOf } from '../admission/principal-limits.js';
 import { toWrite, type WriteRequest } from '../convert/common-fields.js';
 import type { CallScope } from '../grpc/call-scope.js';
@@ -68,20 +67,31 @@ async function openSession(
   return { session: toSession(record, cluster.clusterUid(), record.ttlMs) };
 }
 
+/** Undefined when this node does not lead. */
 async function closeSession(
   { sessions, cluster, clock }: SessionHandlersDeps,
   request: RequestOf<'CloseSession'>,
   context: CallScope,
-): Promise<ResponseOf<'CloseSession'>> {
-  const { settled } = request;
-  const by = sessionOwner(context.principal);
-  const caller = by === undefined ? { operator: context.principal.name } : { by };
+): Promise<ResponseOf<'CloseSession'> | undefined> {
+  const { settled, nodeId } = request;
+  const held = sessions.asLeader();
+  if (held === undefined) return undefined;
+  if (nodeId !== '') {
+    if (request.sessionId !== '' || settled)
+      throw invalidArgument('node_id', 'excludes session_id and settled');
+    // A deposed leader may not know all sessions of the node.
+    if ((await cluster.leaderView()) === undefined) return undefined;
+    await release(sessions, held, nodeId, context);
+    return { session: null };
+  }
   const sessionId = sessionIdOf(request.sessionId, cluster.clusterUid());
   if (sessionId === undefined) return { session: null };
-  const write = toWrite({ kind: 'closeSession', sessionId, settled, ...caller } as const, request);
+  const write = toWrite(closing(sessionId, settled, context.principal), request);
   const { signal, deadlineMs, span } = context;
-  const { session } = await sessions.propose(write.command, {
-    requestId: write.requestId,
+  const command = held.endingOf(write.command);
+  const { session } = await sessions.propose(command, {
+    // The repetition of a release finds the session expired, and would be another command under the same id.
+    requestId: command === write.command ? write.requestId : undefined,
     signal,
     deadlineMs,
     span,
@@ -89,6 +99,34 @@ async function closeSession(
   if (session === undefined) return { session: null };
   const leaseMs = settled ? undefined : Math.max(0, (session.settledAfterMs ?? 0) - clock.wallMs());
   return { session: toSession(session, cluster.clusterUid(), leaseMs) };
+}
+
+async function release(
+  sessions: SessionsApi,
+  held: LeaderSessions,
+  nodeId: string,
+  { principal, signal, deadlineMs, span }: CallScope,
+): Promise<void> {
+  if (nodeId === ALL_GATEWAYS) {
+    if (sessionOwner(principal) !== undefined) throw denied(principal, 'may not release the gateways');
+    return held.releaseGateways();
+  }
+  const commands = held
+    .list()
+    .filter(({ record }) => record.nodeId === nodeId && record.state === 'OPEN')
+    .map(({ record }) => held.endingOf(closing(record.id, false, principal)));
+  for (const command of commands)
+    await sessions.propose(command, { requestId: undefined, signal, deadlineMs, span });
+}
+
+function closing(sessionId: SessionId, settled: boolean, principal: Principal): CloseSession {
+  const by = sessionOwner(principal);
+  return {
+    kind: 'closeSession',
+    sessionId,
+    settled,
+    ...(by === undefined ? { operator: principal.name } : { by }),
+  };
 }
 
 /** Undefined when this node does not lead. */
@@ -120,5 +158,8 @@ export async function listSessions(
     ),
     nextPageToken: last === undefined || page.length === found.length ? '' : nextToken(last.record, revision),
     revision,
+    releasedNodeIds: held
+      .releasedNodeIds()
+      .filter((id) => (nodeId === undefined ? principal.streams === undefined : id === nodeId)),
   };
 }

@@ -1,5 +1,6 @@
 /** Sessions of ingest nodes: validates the requests of IngestService, and converts sessions to messages. */
 import {
+  CONFIRMATIONS_MAX,
   SESSION_TTL_MS_MAX,
   SESSION_TTL_MS_MIN,
   TAKEN_UP_MAX,
@@ -17,6 +18,7 @@ import type { Session__Output } from '../../generated/sexton/v1/Session.js';
 import type { SessionLease, SessionReport, SessionView, TakenUpStream } from '../../node/api/session-api.js';
 import { unlessEmpty } from '../../shared/absent.js';
 import { BinaryReader, BinaryWriter } from '../../shared/binary.js';
+import { NODE_FAULTS, NODE_KINDS } from '../../shared/enum-names.js';
 import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import { pageSizeOf, safeInteger, toWrite, type WriteRequest } from '../convert/common-fields.js';
 import { decodePageToken, encodePageToken, type KeyValidator } from '../convert/page-token.js';
@@ -46,6 +48,11 @@ const UINT32_MAX = 0xffff_ffff;
 
 export function fromOpenSession(request: OpenSessionRequest__Output): WriteRequest<OpenSession> {
   const violations = new Violations();
+  const nodeKind = NODE_KINDS.find((kind) => request.nodeKind === `NODE_KIND_${kind}`);
+  if (typeof request.nodeKind === 'number')
+    violations.add('node_kind', 'has a value that this version does not know');
+  if (nodeKind !== undefined && nodeKind !== 'GATEWAY' && !request.coversEarlier)
+    violations.add('node_kind', 'needs covers_earlier');
   const command: OpenSession = {
     kind: 'openSession',
     nodeId: request.nodeId,
@@ -54,6 +61,7 @@ export function fromOpenSession(request: OpenSessionRequest__Output): WriteReque
       durationMs(request.uploadDeadline, 'upload_deadline', UPLOAD_DEADLINE, violations) ??
       UPLOAD_DEADLINE_DEFAULT_MS,
     coversEarlier: request.coversEarlier,
+    ...(nodeKind === undefined ? {} : { nodeKind }),
   };
   return toWrite(command, request, violations);
 }
@@ -93,6 +101,9 @@ export function fromKeepAlive(
   const takenUp = renewOnly ? [] : takenUpOf(frame, violations);
   const objection = sentenceOf(frame.objection, 'objection', violations);
   const nodeProblem = sentenceOf(frame.nodeProblem, 'node_problem', violations);
+  const { forgotten, occupied } = frame;
+  if (forgotten.length + occupied.length > CONFIRMATIONS_MAX)
+    violations.add('forgotten', `has more than ${CONFIRMATIONS_MAX} revisions, together with occupied`);
   if (!Number.isSafeInteger(frame.sequence) || frame.sequence <= after) {
     violations.add(
       'sequence',
@@ -107,6 +118,9 @@ export function fromKeepAlive(
     countsDeletes,
     countsDeletesUpTo,
     nodeDown,
+    nodeFault: NODE_FAULTS.find((fault) => frame.nodeFault === `NODE_FAULT_${fault}`),
+    forgotten,
+    occupied,
     nodeProblem,
     objection,
     libraryLevel,
@@ -164,6 +178,7 @@ export function toSession(
   return {
     sessionId: sessionIdText(record.id, clusterUid),
     nodeId: record.nodeId,
+    nodeKind: `NODE_KIND_${record.nodeKind ?? 'UNSPECIFIED'}`,
     state: leaseMs === undefined ? 'SESSION_STATE_CLOSED' : `SESSION_STATE_${record.state}`,
     ttl: toDuration(record.ttlMs),
     uploadDeadline: toDuration(record.uploadDeadlineMs),

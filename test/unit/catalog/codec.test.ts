@@ -154,7 +154,7 @@ const scopedSessions = fc
   .map(([session, scope]): SessionRecord => ({ ...session, scope }));
 
 const helperSessions = fc
-  .oneof(sessions, ownedSessions, scopedSessions)
+  .oneof(sessions, scopedSessions)
   .map((session): SessionRecord => ({ ...session, nodeKind: 'QUERY' }));
 
 const metas: fc.Arbitrary<CatalogMeta> = fc

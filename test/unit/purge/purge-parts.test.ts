@@ -128,6 +128,7 @@ describe('dueTimeOf', () => {
   const context: DueTimeContext = {
     nowMs: 5_000,
     readyToBegin: () => true,
+    waitsForNodes: () => false,
     barrierPollMs: 10,
     longestBackoffMs: 60_000,
   };
