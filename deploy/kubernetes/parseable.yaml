@@ -7,7 +7,7 @@
 # Clients and the console then use the Service sexton-gateway. Let only these pods and Parseable's own reach its nodes: a delete
 # that reaches a node directly cannot be undone.
 
-# Only one helper may run. A Deployment would start the next one while an evicted one is still running.
+# One helper is enough. A second one would only stand by.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

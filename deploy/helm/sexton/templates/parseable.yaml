@@ -87,7 +87,7 @@ volumes:
 {{- if and .Values.tls.secret (not (and .Values.accessSecret $parseable.tokenSecret)) }}
 {{- fail "with tls.secret, the helper and the gateway need accessSecret and parseable.tokenSecret" }}
 {{- end }}
-# Only one helper may run. A Deployment would start the next one while an evicted one is still running.
+# One helper is enough. A second one would only stand by.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
