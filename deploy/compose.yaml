@@ -42,6 +42,7 @@ x-environment: &environment
   SEXTON_CLUSTER_ID: compose
   SEXTON_MEMBERS: 1=sexton-1:7401,2=sexton-2:7401,3=sexton-3:7401
   SEXTON_OBJECT_STORE: s3://sexton?endpoint=http://s3:7070&region=us-east-1&path-style=true
+  SEXTON_BACKUP_TO: s3://sexton-backup/sexton?endpoint=http://s3:7070&region=us-east-1&path-style=true
   # Shorter than the default of a day, so that `sexton usage` soon has a history.
   SEXTON_SCAN_EVERY: 1h
   # Clients and members must have a certificate of this authority, or a token of the access file.
@@ -179,7 +180,9 @@ services:
     volumes: ['secrets:/etc/sexton:ro']
     entrypoint: [/bin/sh, -ec]
     command:
-      - aws s3api head-bucket --bucket sexton 2>/dev/null || aws s3api create-bucket --bucket sexton
+      - |
+        aws s3api head-bucket --bucket sexton 2>/dev/null || aws s3api create-bucket --bucket sexton
+        aws s3api head-bucket --bucket sexton-backup 2>/dev/null || aws s3api create-bucket --bucket sexton-backup
     restart: 'no'
 
 volumes:

@@ -8,6 +8,8 @@ metadata:
 data:
   SEXTON_CLUSTER_ID: logs-eu-1
   SEXTON_OBJECT_STORE: s3://parseable-logs?endpoint=https://s3.example.internal&region=eu-central-1&path-style=true
+  # Another bucket. Without backups, holds and undeletes are lost with the volumes.
+  SEXTON_BACKUP_TO: s3://logs-backup/sexton?endpoint=https://s3.example.internal&region=eu-central-1&path-style=true
   # Plain text: network-policy.yaml decides who reaches the port. To remove this, mount certificates and set the
   # SEXTON_TLS_* settings (docs/security.md).
   SEXTON_INSECURE: 'true'

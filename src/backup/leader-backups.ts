@@ -47,14 +47,6 @@ export function backUpWhileLeading(
   return runBackupSchedule(depsOf(node, schedule), leading);
 }
 
-function backUpWhileAlone(node: LeadingNode, schedule: Schedule, leading: AbortSignal): Promise<void> {
-  const soleRevision = async (): Promise<number | undefined> => {
-    const { core, revision } = await node.cluster.nodeView();
-    return core.configuration.voters.length === 1 ? revision : undefined;
-  };
-  return runRecentBackups(depsOf(node, schedule), soleRevision, leading);
-}
-
 function depsOf(
   { cluster, clock, logger, backupMetrics: metrics }: LeadingNode,
   schedule: Schedule,
@@ -124,7 +116,7 @@ export async function openScheduledBackups(
         checked: Promise.race([check, sleep(clock, CHECK_MS_MAX, leading)]),
         done: Promise.all([
           backUpWhileLeading(node, schedule, leading),
-          backUpWhileAlone(node, schedule, leading),
+          runRecentBackups(depsOf(node, schedule), () => catalog.summary().revision, leading),
         ]),
       };
     },

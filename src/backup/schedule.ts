@@ -2,9 +2,9 @@
  * Backups at regular times, made by the leader. The place itself says when the last one was made, so the rhythm survives a change of the
  * leader, and two leaders that follow each other quickly do not both make one.
  *
- * The only member of a cluster also saves its recent changes, because no other disk has them.
+ * The leader also saves recent changes, because nothing else may record a hold, an undelete or a create that a restore would lose.
  */
-import { backoffMs } from '../shared/backoff.js';
+import { backoffMs, type BackoffOptions } from '../shared/backoff.js';
 import { type Clock, sleep } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
 import { isUnrecoverable } from '../shared/fatal.js';
@@ -21,6 +21,8 @@ const UID_POLL_MS = 200;
 const UID_POLLS_MAX = 150;
 /** Backups of recent changes are counted separately, so that a burst of changes does not push out the regular ones. */
 const RECENT = { suffix: RECENT_SUFFIX, keepCount: 2, pauseMsMin: 30 * SECOND_MS };
+/** The changes made during an outage of the store must be saved soon after it. */
+const RECENT_RETRY = { initialMs: 30 * SECOND_MS, maxMs: 2 * MINUTE_MS };
 /** The pause after such a backup is at least this multiple of its duration, which limits the load for a large catalog. */
 const RECENT_PAUSE_FACTOR = 20;
 
@@ -49,7 +51,7 @@ export async function runBackupSchedule(deps: BackupScheduleDeps, signal: AbortS
   // A new cluster gets its uid in its first moments. A backup without it would never be removed.
   for (let polls = 0; polls < UID_POLLS_MAX && deps.clusterUid() === undefined && !signal.aborted; polls++)
     await sleep(clock, UID_POLL_MS, signal);
-  await repeat(deps, signal, async () => {
+  await repeat(deps, RETRY, signal, async () => {
     await deps.newer.check(signal);
     const waitMs = await untilDueMs(deps);
     if (waitMs === 0) await makeBackup(deps, SUFFIX, pruner, signal);
@@ -57,13 +59,10 @@ export async function runBackupSchedule(deps: BackupScheduleDeps, signal: AbortS
   });
 }
 
-/**
- * Saves a backup soon after each change. `soleRevision` returns the revision of the catalog, or undefined if other members have a
- * copy. Ends like {@link runBackupSchedule}.
- */
+/** Saves a backup soon after each change of the catalog. Ends like {@link runBackupSchedule}. */
 export async function runRecentBackups(
   deps: BackupScheduleDeps,
-  soleRevision: () => Promise<number | undefined>,
+  catalogRevision: () => number,
   signal: AbortSignal,
 ): Promise<void> {
   const { clock } = deps;
@@ -73,10 +72,10 @@ export async function runRecentBackups(
   // Unknown at first: the process may have ended between a change and its backup.
   let savedRevision: number | undefined;
   await sleep(clock, RECENT.pauseMsMin, signal);
-  await repeat(deps, signal, async () => {
+  await repeat(deps, RECENT_RETRY, signal, async () => {
     const startMs = clock.monotonicMs();
-    const revision = await soleRevision();
-    if (revision !== undefined && revision !== savedRevision) {
+    const revision = catalogRevision();
+    if (revision !== savedRevision) {
       await deps.newer.check(signal);
       await makeBackup(deps, RECENT.suffix, pruner, signal);
       savedRevision = revision;
@@ -88,6 +87,7 @@ export async function runRecentBackups(
 /** `step` returns the time until its next call. */
 async function repeat(
   { clock, random, logger, metrics, place }: BackupScheduleDeps,
+  retry: BackoffOptions,
   signal: AbortSignal,
   step: () => Promise<number>,
 ): Promise<void> {
@@ -101,7 +101,7 @@ async function repeat(
       if (signal.aborted) return;
       if (isUnrecoverable(error)) throw error;
       failures++;
-      waitMs = backoffMs(RETRY, failures, random);
+      waitMs = backoffMs(retry, failures, random);
       metrics.failed();
       logger.error(
         {

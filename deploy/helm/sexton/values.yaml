@@ -1,6 +1,7 @@
 # helm install sexton deploy/helm/sexton --namespace sexton --create-namespace \
 #   --set settings.SEXTON_CLUSTER_ID=logs-eu-1 \
 #   --set settings.SEXTON_OBJECT_STORE='s3://parseable-logs?region=eu-central-1' \
+#   --set settings.SEXTON_BACKUP_TO='s3://logs-backup/sexton?region=eu-central-1' \
 #   --set tls.secret=sexton-tls --set accessSecret=sexton-access
 
 image:

@@ -130,9 +130,8 @@ const after = async (durationMs: number): Promise<void> => {
 };
 
 describe('backups of recent changes', () => {
-  let revision: number | undefined;
-  const leadAlone = () =>
-    lead((deps, signal) => runRecentBackups(deps, () => Promise.resolve(revision), signal));
+  let revision: number;
+  const leadWithChanges = () => lead((deps, signal) => runRecentBackups(deps, () => revision, signal));
   const agesMs = () => backupsOf('logs', names, '.recent.backup').map(({ atMs }) => clock.wallMs() - atMs);
   const agesSeconds = () => agesMs().map((ms) => Math.floor(ms / 1_000));
 
@@ -140,7 +139,7 @@ describe('backups of recent changes', () => {
     const regular = [3, 2, 1].map((hours) => backupName('logs', clock.wallMs() - hours * HOUR_MS));
     names = [...regular];
     revision = 1;
-    leadAlone();
+    leadWithChanges();
     await after(30_000);
     await after(30_000);
     expect(agesSeconds()).toEqual([30]);
@@ -153,21 +152,18 @@ describe('backups of recent changes', () => {
 
   it('do not pile up while purges are paused', async () => {
     isPaused = true;
-    leadAlone();
+    leadWithChanges();
     for (revision = 1; revision < 6; revision++) await after(30_000);
     expect(agesSeconds()).toEqual([30, 0]);
   });
 
-  it('are repeated after a failure, and not made if other members have a copy', async () => {
-    revision = undefined;
-    leadAlone();
-    await after(30_000);
-    expect(names).toEqual([]);
+  it('follow within two minutes of the end of a long outage', async () => {
     [revision, refuses] = [1, true];
-    await after(30_000);
+    leadWithChanges();
+    while (failures < 10) await after(30_000);
     refuses = false;
-    await after(60_000);
-    expect([failures, names.length]).toEqual([1, 1]);
+    await after(120_000);
+    expect(names).toHaveLength(1);
   });
 });
 
@@ -334,7 +330,7 @@ describe('a backup that is newer than the catalog', () => {
     const later = backupName('logs', clock.wallMs() + 30_000, '.recent.backup');
     names = [name, later];
     for (const each of names) others.set(each, content.newer);
-    lead((deps, signal) => runRecentBackups(deps, () => Promise.resolve(1), signal), checkAt(1));
+    lead((deps, signal) => runRecentBackups(deps, () => 1, signal), checkAt(1));
     await after(30_000);
     expect(failures).toBe(1);
     expect(names.filter((each) => each === later)).toHaveLength(1);
