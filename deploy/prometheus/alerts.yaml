@@ -482,8 +482,8 @@ groups:
         annotations:
           summary: 'The purges of {{ $labels.job }} are paused since a restore'
           description: >-
-            A stream that was undeleted after the backup is deleted again. Check `sexton stream list --all`, undelete such
-            streams with `sexton stream undelete NAME`, then run `sexton purge resume --all`.
+            Ingest nodes wait too, and keep their data. Streams that were created or undeleted after the backup are missing or
+            deleted. Check `sexton stream list --all`, follow docs/backup.md, then run `sexton purge resume --all`.
 
       - alert: SextonPurgesStopped
         expr: >-

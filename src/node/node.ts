@@ -89,7 +89,11 @@ export class SextonNode implements NodeApi {
     const calls = { options: deps.options, metrics, running: () => phase.running() };
     this.streams = new StreamCalls(calls);
     this.purges = new PurgeCalls(calls);
-    this.sessions = new SessionCalls(this.streams, () => phase.engine?.leadership);
+    this.sessions = new SessionCalls(
+      this.streams,
+      () => phase.engine?.leadership,
+      () => phase.engine?.catalogReads.current,
+    );
     this.#cluster = new ClusterCalls({ ...deps, diskSpace: deps.diskSpace, phase });
   }
 

@@ -40,7 +40,7 @@ export const REASONS = [
   'CREDENTIALS_EXPIRED',
   'PERMISSION_DENIED',
   'SESSION_EXPIRED',
-  /** Created by a client: its lease is not certain, or its view is behind. Nothing was uploaded. Temporary. */
+  /** The client's lease is not certain, its view is behind, or a restore is not finished. Nothing was uploaded. Temporary. */
   'SESSION_NOT_READY',
   'STORAGE_NOT_READY',
   'MEMBER_EXISTS',

@@ -76,22 +76,25 @@ async function restore(
   const old = printable(backup.clusterId);
   const list = members.map(({ id, address }) => `${id}=${address}`).join(',');
   return `Restored member ${memberId} of cluster '${clusterId}' from the backup of '${old}' of ${time(backup.createTimeMs)}.
-Revisions continue after ${revision}. Purges are paused.
+Revisions continue after ${revision}. Purges are paused, and ingest nodes wait, until step 6.
 
-1. Run the same command with the same backup for each other member in --members.
+1. Run the same command with the same backup and the same --members for each other member.
 2. Give each directory to the user of its node, if that is not you. In the production guide, that user is sexton;
    the service of 'sexton parseable run' uses parseable-user instead, and the file /etc/sexton/run.env.
      chown -R sexton: ${quoted(directory)}
-3. Start all members with the new cluster id, and with the other settings as before. In /etc/sexton/sexton.env:
+3. Start all members with these settings, and with the others as before. In /etc/sexton/sexton.env, remove SEXTON_JOIN and set:
      SEXTON_CLUSTER_ID=${clusterId}
+     SEXTON_MEMBER_ID=${memberId}
+     SEXTON_MEMBERS=${list}
      SEXTON_TAKE_OVER_BUCKET_FROM=${old}
    Or with flags:
      sexton serve --cluster-id ${clusterId} --member-id ${memberId} --data-dir ${quoted(directory)} --members ${list} --take-over-bucket-from ${old}
 4. Repeat what was done after the backup. Undeletes, holds, pauses and changes of the policy are lost, and so are deletes.
-   The access logs of the old nodes list them; also read the rotated files, such as access.log.1.
+   If the old nodes kept access logs, those list them; also read the rotated files, such as access.log.1.
    Compare with 'sexton stream list --all' and 'sexton policy get'.
 5. Add the streams that were created after the backup. 'sexton adopt --all' shows them.
-6. Allow purges again. The command shows what is due at once:
+6. Allow purges and ingest nodes again. These then discard their data for streams that are not ACTIVE.
+   The command shows what is due at once:
      sexton purge resume --all
 `;
 }

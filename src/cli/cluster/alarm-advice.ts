@@ -35,7 +35,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   ],
   FOREIGN_MARKER: () => ['check that --object-store names the right bucket', 'sexton status'],
   PURGES_PAUSED_AFTER_RESTORE: () => [
-    `repeat the undeletes, holds, pauses and policy changes from after the backup, then run 'sexton purge resume --all'`,
+    `ingest nodes wait too; repeat the creates, undeletes, holds, pauses and policy changes from after the backup, then run 'sexton purge resume --all'`,
     'sexton stream list --all',
   ],
   PURGES_AWAIT_APPROVAL: () => [

@@ -171,6 +171,8 @@ export interface SessionsApi {
   propose(command: Command, options: ProposeOptions): Promise<ProposeResult>;
   /** Undefined when this node does not lead, or has only begun to. */
   asLeader(): LeaderSessions | undefined;
+  /** The cluster was restored from a backup, and no operator has resumed purges since, as far as this node has applied. */
+  isRestoreUnfinished(): boolean;
 }
 
 /** The order of lists. */

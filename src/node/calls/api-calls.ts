@@ -1,6 +1,7 @@
 /** The calls of a node about streams, purges and sessions. `status/cluster-calls.ts` has those about the cluster. */
 import { type Guards, readGuards } from '../../catalog/guards/state.js';
-import type { Command } from '../../catalog/types.js';
+import { readMeta } from '../../catalog/queries.js';
+import type { CatalogReader, Command } from '../../catalog/types.js';
 import type { CallContext, Consistency, CommandsApi, ProposeOptions, ProposeResult } from '../api/calls.js';
 import type {
   PurgeListPage,
@@ -83,11 +84,17 @@ export class PurgeCalls extends CommandCalls implements PurgesApi {
 export class SessionCalls implements SessionsApi {
   readonly #commands: Pick<CommandsApi, 'propose'>;
   readonly #leadership: () => LeadershipServices | undefined;
+  readonly #catalog: () => CatalogReader | undefined;
 
-  /** `leadership`: undefined while this node does not run as a member. */
-  constructor(commands: Pick<CommandsApi, 'propose'>, leadership: () => LeadershipServices | undefined) {
+  /** `leadership`, `catalog`: undefined while this node does not run as a member. */
+  constructor(
+    commands: Pick<CommandsApi, 'propose'>,
+    leadership: () => LeadershipServices | undefined,
+    catalog: () => CatalogReader | undefined,
+  ) {
     this.#commands = commands;
     this.#leadership = leadership;
+    this.#catalog = catalog;
   }
 
   propose(command: Command, options: ProposeOptions): Promise<ProposeResult> {
@@ -96,5 +103,10 @@ export class SessionCalls implements SessionsApi {
 
   asLeader(): LeaderSessions | undefined {
     return this.#leadership()?.sessions;
+  }
+
+  isRestoreUnfinished(): boolean {
+    const catalog = this.#catalog();
+    return catalog !== undefined && readMeta(catalog).pausedByRestore;
   }
 }

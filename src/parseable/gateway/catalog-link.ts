@@ -98,6 +98,8 @@ export class CatalogLink {
   readonly #progressIntervalMs: number;
   readonly #advanced = new Condition();
   #held: HeldSession | undefined;
+  /** Where the first session began. A restored cluster opens none before its catalog has been repaired. */
+  #admittedRevision: number | undefined;
   #heardMs = -Infinity;
   #prunedMs = -Infinity;
   #settling: Timer | undefined;
@@ -175,6 +177,7 @@ export class CatalogLink {
       unknownBecause: this.unknownBecause(),
       stateOf: (stream) => states.get(stream, clusterTimeMs),
       isListed: states.isListed,
+      isAdmitted: states.revision >= (this.#admittedRevision ?? Infinity),
       hasDead: states.size > 0,
       clusterTimeMs,
     };
@@ -276,6 +279,7 @@ export class CatalogLink {
   async #open(nodeId: string, holder: LeaseHolder, signal: AbortSignal): Promise<HeldSession> {
     const held = await this.#deps.sessions.open(nodeId, holder, signal);
     this.#held = held;
+    this.#admittedRevision ??= held.initialDrainWatermark;
     this.#advanced.notify();
     void held.ended.then(({ reason }) => {
       // A session that was left is still open in the cluster, and close() must end it.

@@ -4,6 +4,7 @@
  * - A name that is DELETED or PURGING accepts no events and no changes (410), and its details are not found (404).
  * - While the state of names is unknown, creates, deletes and other changes are refused (503), and reads pass. Events are
  *   decided by the last known state, because logging must not depend on the catalog. With `refusesWhenStale` they are refused too.
+ * - Before the first session, events are never refused for good (503, not 410): the catalog may come from an unfinished restore.
  * - The removal of a retention passes in every state, because Parseable also deletes old days of a deleted or held stream.
  * - A delete is never forwarded, in any state: it becomes a delete in the catalog. Calls between nodes are refused
  *   (403).
@@ -36,6 +37,8 @@ export interface Knowledge {
   readonly stateOf: (stream: StreamKey) => NameState | undefined;
   /** The catalog has been listed at least once. */
   readonly isListed: boolean;
+  /** The gateway has had a session, and the states are at least as new as its beginning. */
+  readonly isAdmitted: boolean;
   readonly hasDead: boolean;
   /** The cluster compares `reusableAfterMs` with its own time. */
   readonly clusterTimeMs: number;
@@ -113,7 +116,7 @@ function events(streams: readonly StreamKey[], knowledge: Knowledge, rules: Rule
     const stale = unknown(stream, knowledge);
     if (stale !== undefined && rules.refusesWhenStale) return stale;
     const refused = unwritable(stream, knowledge);
-    if (refused !== undefined) return refused;
+    if (refused !== undefined) return knowledge.isAdmitted ? refused : (stale ?? refused);
     const state = knowledge.stateOf(stream)?.state;
     if (rules.unknownStreams === 'refuse' && state !== 'ACTIVE') {
       const error = `stream ${nameOf(stream)} is not in the catalog; create it first: PUT /api/v1/logstream/${stream.name}`;

@@ -17,6 +17,7 @@ import type { CallScope } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
 import { propose } from '../streams/write.js';
+import { refuseSessionDuringRestore } from './during-restore.js';
 import { KeepAliveCall } from './keep-alive-call.js';
 import {
   fromListSessions,
@@ -52,6 +53,7 @@ async function openSession(
 ): Promise<ResponseOf<'OpenSession'> | undefined> {
   const held = sessions.asLeader();
   if (held === undefined) return undefined;
+  refuseSessionDuringRestore(sessions, open.command);
   const scope = sessionScopeOf(context.principal);
   const command = scope === undefined ? open.command : { ...open.command, scope };
   const { session, changed } = await propose(sessions, { ...open, command }, context);

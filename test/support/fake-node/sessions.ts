@@ -8,6 +8,7 @@ import type { FakeNodeState } from './state.js';
 export class FakeSessions implements SessionsApi {
   readonly #node: FakeNodeState;
   #sessions: SessionService | undefined;
+  isRestored = false;
 
   constructor(node: FakeNodeState) {
     this.#node = node;
@@ -20,6 +21,10 @@ export class FakeSessions implements SessionsApi {
   /** The node's real sessions, once {@link serve} has been called. */
   asLeader(): LeaderSessions | undefined {
     return this.#node.leader?.id === this.#node.memberId ? this.#sessions : undefined;
+  }
+
+  isRestoreUnfinished(): boolean {
+    return this.isRestored;
   }
 
   get clientsStillSending(): number {

@@ -35,6 +35,7 @@ function knowing(state: NameState['state'] | undefined, unknownBecause?: string)
     unknownBecause,
     stateOf: () => known,
     isListed: true,
+    isAdmitted: true,
     hasDead: known !== undefined,
     clusterTimeMs: NOW_MS,
   };

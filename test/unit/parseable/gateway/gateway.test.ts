@@ -516,6 +516,21 @@ describe('refusals', () => {
     await untilReady(other);
   });
 
+  it('forwards events during a restore, and says that a stream is gone only afterwards', async () => {
+    const node = await fakeNode();
+    const world = await gateway({ node: node.url }, (catalog, sessions) => {
+      catalog.change('DELETED', { name: 'dead', state: 'DELETED' });
+      sessions.refuse = new SextonError('SESSION_NOT_READY', 'the restore is not finished');
+    });
+    const post = async (name: string) =>
+      (await call(world.port, 'POST', '/api/v1/ingest', { headers: { ...auth, 'x-p-stream': name } })).status;
+    await until(() => world.link.states.isListed);
+    expect([await post('web'), await post('dead')]).toEqual([200, 503]);
+    world.sessions.refuse = undefined;
+    await untilReady(world);
+    expect(await post('dead')).toBe(410);
+  });
+
   it('refuses names that are not in the catalog if configured', async () => {
     const node = await fakeNode();
     const world = await gateway({ node: node.url, unknownStreams: 'refuse' }, (catalog) =>
