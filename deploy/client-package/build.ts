@@ -47,6 +47,7 @@ export function buildClientPackage(directory = join(DIST, 'client-package')): re
   for (const file of protoFiles()) copy(join(ROOT, 'proto', file), join('proto', file));
   copy(join(ROOT, 'proto/INGEST_CLIENT.md'), 'proto/INGEST_CLIENT.md');
   copy(join(ROOT, 'docs/client.md'), 'README.md');
+  copy(join(ROOT, 'docs/example/ingest-node.ts'), 'example/ingest-node.ts');
   copy(join(ROOT, 'LICENSE'), 'LICENSE');
   const { version, license, engines, type } = root;
   const manifest = {
@@ -61,7 +62,7 @@ export function buildClientPackage(directory = join(DIST, 'client-package')): re
       '.': { types: './dist/client/index.d.ts', default: './dist/client/index.js' },
       './package.json': './package.json',
     },
-    files: ['dist', 'proto'],
+    files: ['dist', 'example', 'proto'],
     sideEffects: false,
     dependencies: Object.fromEntries(
       [...modules.packages].sort().map((name) => [name, root.dependencies[name] ?? missing(name)]),

@@ -23,9 +23,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { buildClientPackage } from '../../../deploy/client-package/build.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { startGrpc } from '../../support/grpc-fixture.js';
-import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import { examplesIn } from './examples.js';
-import { testCluster } from './processes.js';
 
 const run = promisify(execFile);
 const MODULES = fileURLToPath(new URL('../../../node_modules/', import.meta.url));
@@ -112,33 +110,14 @@ client.close();
   return (await run(process.execPath, ['examples.js'], { cwd: project })).stdout.split('\n');
 }
 
-/** Calls the function of the README's compiled example, with only its endpoints replaced. Resolves to the keys in the bucket. */
-async function runIngestExample(): Promise<readonly string[]> {
-  const running = await testCluster({ members: 1 });
-  onTestFinished(() => running.close());
-  running.cluster.start();
-  await running.client.createStream({ name: 'web', prefix: 'web/' });
-  const s3 = await S3Endpoint.start();
-  onTestFinished(() => s3.stop());
-  const bucket = s3.createBucket('logs');
-  const example = examplesIn('docs/client.md').find(({ text }) => text.includes('function ingest('));
-  const compiled = readFileSync(join(project, `${example?.name}.js`), 'utf8');
-  writeFileSync(
-    join(project, 'ingest.js'),
-    `${compiled.replace(/sexton-1:[^']+/, running.cluster.member(1).endpoint)}
-await ingest(['web', 'unknown'].map((stream) => ({ stream, name: 'a.parquet', body: Uint8Array.of(1) })));
-`,
-  );
-  const url = new URL(s3.storeUrl('logs')).searchParams.get('endpoint') ?? '';
-  const env = { AWS_REGION: 'us-east-1', AWS_ENDPOINT_URL: url, ...s3.environment };
-  await run(process.execPath, ['ingest.js'], { cwd: project, env });
-  return [...bucket.objects.from(() => false)].map(([key]) => key);
-}
-
 it('compiles in a strict project, together with all examples, and runs those of its README', async () => {
   writeFileSync(join(project, 'context.d.ts'), CONTEXT);
   const examples = ['docs/client.md', 'proto/INGEST_CLIENT.md'].flatMap(examplesIn);
   expect(examples.length).toBeGreaterThan(6);
+  examples.push({
+    name: 'ingest-node',
+    text: readFileSync(join(installed, 'example/ingest-node.ts'), 'utf8'),
+  });
   const files = examples.map(({ name, text }) => {
     const file = `${name}.ts`;
     writeFileSync(
@@ -175,5 +154,4 @@ try {
   const printed = await runExamples();
   for (const line of ['a ACTIVE', 'web ACTIVE', 'undefined ACTIVE', 'already there', 'watched'])
     expect(printed).toContain(line);
-  expect(await runIngestExample()).toEqual(['web/a.parquet']);
 });

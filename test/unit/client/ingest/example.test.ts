@@ -1,4 +1,4 @@
-/** Runs the ingest program of docs/client.md against a node, and also the one that users have copied from the manual of 0.3.0. */
+/** Runs the core of the example ingest node against a node, and also the program that users have copied from the manual of 0.3.0. */
 import { readFileSync } from 'node:fs';
 import * as timers from 'node:timers/promises';
 import { compileFunction } from 'node:vm';
@@ -10,9 +10,22 @@ import { openCredentials } from '../../../../src/client/transport/credentials.js
 import { createGrpcServer, type GrpcServer } from '../../../../src/server/grpc/grpc-server.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
-import { examplesIn } from '../../../system/integration/examples.js';
 
-const TODAY = examplesIn('docs/client.md').find(({ text }) => text.includes('openIngestSession'))!.text;
+const QUOTED = /^```ts quoted\n(.*?)^```$/ms.exec(readFileSync('docs/client.md', 'utf8'))![1]!;
+/** The quoted function without a spool. */
+const TODAY = `import { S3Client } from '@aws-sdk/client-s3';
+import { SextonClient } from 'sexton-client';
+const client = new SextonClient();
+const INGEST_SPOOL = '', INGEST_NODE_ID = 'n1';
+const join = () => {}, rm = join, discard = join, console = { log: join };
+const upload = (path, key, guard) => guard(() => new S3Client().send({ Key: key.replace('n1.', '') }));
+async function ingest(files) {
+  ${QUOTED}
+  const session = await client.openIngestSession({ nodeId: 'n1' });
+  for await (const { stream, name } of files) await ingest(session, stream, name);
+  await session.close();
+  client.close();
+}`;
 const RELEASED = readFileSync(new URL('example-of-0.3.0.txt', import.meta.url), 'utf8');
 
 let nodes: NodeCluster;
@@ -64,6 +77,10 @@ function load(source: string, stored: string[]) {
   };
   return start((name: string) => modules[name]);
 }
+
+it('the manual quotes the example as it is', () => {
+  expect(readFileSync('docs/example/ingest-node.ts', 'utf8')).toContain(QUOTED);
+});
 
 it.each([
   ['old-own', 'the program of 0.3.0', 'itself', RELEASED],

@@ -1,0 +1,159 @@
+/**
+ * An ingest node. It uploads each file SPOOL/STREAM/FILE to its stream, and removes the file once the store has confirmed it. After
+ * any error the file stays and is tried again, so the program may be killed at any time. docs/client.md explains the settings.
+ */
+import { createReadStream } from 'node:fs';
+import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { S3, S3ServiceException, type CompletedPart } from '@aws-sdk/client-s3';
+import { SextonClient, UploadNotApplied, type IngestSession } from 'sexton';
+
+const {
+  INGEST_NODE_ID = hostname(),
+  INGEST_SPOOL = 'sexton-data/spool',
+  INGEST_BUCKET = 'sexton-data/bucket',
+  SEXTON_ENDPOINTS = '127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403',
+  SEXTON_TLS_CA_FILE,
+  SEXTON_TOKEN_FILE,
+  AWS_REGION = 'us-east-1',
+} = process.env;
+
+const FILES_AT_ONCE = 8;
+const PART_BYTES = 8 * 1024 * 1024;
+const PAUSE_MS = 1_000;
+const ABORT_TIMEOUT_MS = 10_000;
+
+/** Runs one request to the store inside `session.guard`. */
+type Guard = <T>(request: (abortSignal: AbortSignal) => Promise<T>) => Promise<T>;
+
+const Bucket = /^s3:\/\/([^/?]+)\/?$/.exec(INGEST_BUCKET)?.[1];
+if (Bucket === undefined && !(await stat(INGEST_BUCKET)).isDirectory())
+  throw new Error('INGEST_BUCKET must be s3://NAME or a directory');
+// One try for each guard: after a retry inside the SDK, the first request could still arrive when the guard has ended.
+const s3 = new S3({ region: AWS_REGION, forcePathStyle: true, maxAttempts: 1 });
+const upload = Bucket === undefined ? copyToDirectory : uploadToS3;
+
+const stopping = new AbortController();
+for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => stopping.abort());
+await mkdir(INGEST_SPOOL, { recursive: true });
+
+while (!stopping.signal.aborted) {
+  // A client is bound to one cluster. With a new one for each session, the program also outlasts a restore.
+  const client = new SextonClient({
+    endpoints: SEXTON_ENDPOINTS,
+    ...(SEXTON_TLS_CA_FILE ? { tls: { caFile: SEXTON_TLS_CA_FILE } } : {}),
+    ...(SEXTON_TOKEN_FILE ? { tokenFile: SEXTON_TOKEN_FILE } : {}),
+  });
+  try {
+    await runSession(client);
+  } catch (error) {
+    if (error !== stopping.signal.reason) console.error(`no session: ${String(error)}`);
+    await sleep(PAUSE_MS);
+  } finally {
+    client.close();
+  }
+}
+
+/** Uploads files until the session is over or the program is stopped. */
+async function runSession(client: SextonClient): Promise<void> {
+  const { signal } = stopping;
+  const session = await client.openIngestSession({ nodeId: INGEST_NODE_ID, signal });
+  console.log(`session ${session.sessionId} is open; waiting for files in ${INGEST_SPOOL}/STREAM/`);
+  let isOver = false;
+  void session.ended.then(() => (isOver = true));
+  try {
+    while (!isOver && !signal.aborted) if (!(await ingestSome(session))) await sleep(PAUSE_MS);
+  } finally {
+    await session.close(); // Otherwise purges wait until the lease has expired.
+  }
+}
+
+/** Takes a few files of each stream, so that a busy or failing stream does not stop the others. False: no file has left the spool. */
+async function ingestSome(session: IngestSession): Promise<boolean> {
+  let hasProgressed = false;
+  for (const name of await namesIn(INGEST_SPOOL, 'isDirectory')) {
+    if (stopping.signal.aborted) break;
+    const files = await namesIn(join(INGEST_SPOOL, name), 'isFile');
+    const tries = files.slice(0, FILES_AT_ONCE).map(async (file) => {
+      try {
+        await ingest(session, name, file);
+        hasProgressed = true;
+      } catch (error) {
+        console.error(`kept ${name}/${file} for another try: ${String(error)}`);
+      }
+    });
+    await Promise.all(tries);
+  }
+  return hasProgressed;
+}
+
+/** If this rejects, for whatever reason, the file stays in the spool and is tried again. */
+async function ingest(session: IngestSession, name: string, file: string): Promise<void> {
+  const stream = await session.lookUp({ name });
+  if (stream === undefined) return discard(name, file); // The cluster has confirmed that no such stream is ACTIVE.
+  const path = join(INGEST_SPOOL, name, file);
+  const key = `${stream.prefix}${INGEST_NODE_ID}.${file}`; // Another try overwrites the same object.
+  await upload(path, key, (request) => session.guard(stream, request));
+  await rm(path);
+  console.log(`stored ${key}`);
+}
+
+/** Moves the file aside, because a person may still create or undelete its stream. */
+async function discard(name: string, file: string): Promise<void> {
+  const folder = join(INGEST_SPOOL, '.discarded', name);
+  await mkdir(folder, { recursive: true });
+  await rename(join(INGEST_SPOOL, name, file), join(folder, file));
+  console.error(`no stream ${name} is ACTIVE: moved ${file} to ${folder}`);
+}
+
+/** Each request has its own guard. The upload deadline therefore limits the time for a part, not for the file. */
+async function uploadToS3(path: string, Key: string, guard: Guard): Promise<void> {
+  const send: Guard = (request) => guard((abortSignal) => request(abortSignal).catch(markRefusal));
+  if ((await stat(path)).size <= PART_BYTES) {
+    const Body = await readFile(path);
+    await send((abortSignal) => s3.putObject({ Bucket, Key, Body }, { abortSignal }));
+    return;
+  }
+  // The SDK sends this checksum with each part, so the upload must announce it.
+  const create = { Bucket, Key, ChecksumAlgorithm: 'CRC32' } as const;
+  const { UploadId } = await send((abortSignal) => s3.createMultipartUpload(create, { abortSignal }));
+  try {
+    const Parts: CompletedPart[] = [];
+    for await (const Body of createReadStream(path, { highWaterMark: PART_BYTES }) as AsyncIterable<Buffer>) {
+      const part = { ...create, UploadId, PartNumber: Parts.length + 1, Body };
+      const { ETag, ChecksumCRC32 } = await send((abortSignal) => s3.uploadPart(part, { abortSignal }));
+      Parts.push({ PartNumber: part.PartNumber, ETag, ChecksumCRC32 });
+    }
+    const complete = { Bucket, Key, UploadId, MultipartUpload: { Parts } };
+    await send((abortSignal) => s3.completeMultipartUpload(complete, { abortSignal }));
+  } catch (error) {
+    // An abort writes nothing, and needs no guard. If it fails, the parts stay until a purge or a lifecycle rule removes them.
+    await s3
+      .abortMultipartUpload({ Bucket, Key, UploadId }, { abortSignal: AbortSignal.timeout(ABORT_TIMEOUT_MS) })
+      .catch((cause: unknown) => console.error(`left an unfinished upload of ${Key}: ${String(cause)}`));
+    throw error;
+  }
+}
+
+/** No purge has to wait for a request that the store has certainly refused. After any other error, it may still be applied. */
+function markRefusal(error: unknown): never {
+  const isRefused = error instanceof S3ServiceException && error.$metadata.httpStatusCode === 403;
+  throw isRefused ? new UploadNotApplied(error.message, { cause: error }) : error;
+}
+
+/** For `npm start`, whose bucket is a directory. */
+async function copyToDirectory(path: string, key: string, guard: Guard): Promise<void> {
+  const target = join(INGEST_BUCKET, key);
+  await guard(async (signal) => {
+    await mkdir(dirname(target), { recursive: true });
+    await writeFile(target, await readFile(path), { signal, flush: true });
+  });
+}
+
+/** Skips names that begin with a dot: a producer writes a file under such a name, and renames it when it is complete. */
+async function namesIn(folder: string, kind: 'isFile' | 'isDirectory'): Promise<string[]> {
+  const entries = await readdir(folder, { withFileTypes: true });
+  return entries.filter((entry) => entry[kind]() && !entry.name.startsWith('.')).map(({ name }) => name);
+}

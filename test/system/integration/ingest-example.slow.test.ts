@@ -1,0 +1,123 @@
+/** The example ingest node as a real process: it loses no file to a failing store or to a restore. */
+import { randomBytes } from 'node:crypto';
+import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { startProcess } from '../../support/run-process.js';
+import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
+import type { Action } from '../../support/s3-endpoint/faults.js';
+import { runProgram, testCluster, type TestCluster } from './processes.js';
+
+const POLL = { timeout: 60_000, interval: 100 };
+
+async function oneMember(options: Parameters<typeof testCluster>[0] = {}): Promise<TestCluster> {
+  const running = await testCluster({ members: 1, ...options });
+  onTestFinished(() => running.close());
+  return running;
+}
+
+function startExample({ directory, cluster }: TestCluster, env: NodeJS.ProcessEnv) {
+  const spool = join(directory, 'spool');
+  const { child, ran } = startProcess(
+    process.execPath,
+    ['--import=tsx', 'docs/example/ingest-node.ts'],
+    undefined,
+    {
+      INGEST_NODE_ID: 'n1',
+      INGEST_SPOOL: spool,
+      SEXTON_ENDPOINTS: cluster.endpoints.join(','),
+      AWS_EC2_METADATA_DISABLED: 'true',
+      ...env,
+    },
+  );
+  const stop = async (signal: NodeJS.Signals) => {
+    child.kill(signal);
+    return (await ran).code;
+  };
+  onTestFinished(() => stop('SIGKILL').then(() => undefined));
+  return {
+    stop,
+    waiting: (folder: string) => readdir(join(spool, folder)),
+    async add(stream: string, file: string, body: string | Buffer) {
+      await mkdir(join(spool, stream), { recursive: true });
+      await writeFile(join(spool, stream, '.new'), body);
+      await rename(join(spool, stream, '.new'), join(spool, stream, file));
+    },
+  };
+}
+
+it('stores small and large files although each kind of request fails', async () => {
+  const running = await oneMember();
+  running.cluster.start();
+  const { prefix } = await running.client.createStream({ name: 'web' });
+  const slowDown: Action = { kind: 'error', status: 503, code: 'SlowDown' };
+  const faults: Record<string, Action[]> = {
+    PutObject: [
+      slowDown,
+      { kind: 'cut', when: 'before' },
+      { kind: 'error', status: 403, code: 'AccessDenied' },
+    ],
+    CreateMultipartUpload: [slowDown],
+    UploadPart: [{ kind: 'cut', when: 'after' }],
+    CompleteMultipartUpload: [{ kind: 'error-in-200', code: 'InternalError' }],
+  };
+  const s3 = await S3Endpoint.start({ onRequest: ({ operation }) => faults[operation]?.shift() });
+  onTestFinished(() => s3.stop());
+  const bucket = s3.createBucket('logs');
+  const example = startExample(running, {
+    INGEST_BUCKET: 's3://logs',
+    AWS_ENDPOINT_URL: s3.url,
+    ...s3.environment,
+  });
+  const files = Object.entries({ small: randomBytes(10), large: randomBytes(9 * 1024 * 1024) });
+  await example.add('unknown', 'stray', 'x');
+  for (const [file, body] of files) await example.add('web', file, body);
+
+  await expect.poll(() => example.waiting('web'), POLL).toEqual([]);
+  for (const [file, body] of files)
+    expect(body.equals(bucket.current(`${prefix}n1.${file}`)!.body)).toBe(true);
+  expect(Object.values(faults).flat()).toEqual([]);
+  expect(bucket.uploads.size).toBe(0);
+  expect(await example.waiting('.discarded/unknown')).toEqual(['stray']);
+});
+
+it('keeps the files of a stream that the backup lacks, and stores them after the restore', async () => {
+  const old = await oneMember();
+  const bucket = join(old.directory, 'bucket');
+  const next = await oneMember({
+    clusterId: 'restored',
+    objectStore: `local:${bucket}`,
+    serveArguments: ['--take-over-bucket-from=integration'],
+  });
+  const { endpoint, options } = next.cluster.member(1);
+  const oldEndpoint = old.cluster.member(1).endpoint;
+  old.cluster.start();
+  await old.client.createStream({ name: 'web' });
+  const backup = join(old.directory, 'sexton.backup');
+  expect(await runProgram(['backup', 'save', backup, `--endpoints=${oldEndpoint}`])).toMatchObject({
+    code: 0,
+  });
+  const { prefix } = await old.client.createStream({ name: 'orders' });
+  const example = startExample(old, {
+    INGEST_BUCKET: bucket,
+    SEXTON_ENDPOINTS: `${oldEndpoint},${endpoint}`,
+  });
+  await example.add('orders', '1', 'before');
+  await expect.poll(() => example.waiting('orders'), POLL).toEqual([]);
+  await old.cluster.kill();
+  await example.add('orders', '2', 'during');
+
+  const member = ['--member-id=1', `--members=1=${endpoint}`, `--data-dir=${options.dataDirectory}`];
+  expect(await runProgram(['restore', backup, '--cluster-id=restored', ...member])).toMatchObject({
+    code: 0,
+  });
+  next.cluster.start();
+  const metrics = async () => (await fetch(`${next.cluster.member(1).httpUrl}/metrics`)).text();
+  await expect.poll(metrics, POLL).toMatch(/OpenSession.*FAILED_PRECONDITION.* [1-9]/);
+  await next.client.createStream({ name: 'orders', prefix });
+  expect(await example.waiting('orders')).toEqual(['2']);
+  await next.client.resumePurges('cluster');
+  await expect.poll(() => example.waiting('orders'), POLL).toEqual([]);
+  expect(await readFile(join(bucket, prefix, 'n1.2'), 'utf8')).toBe('during');
+  expect(await example.stop('SIGTERM')).toBe(0);
+});
