@@ -142,13 +142,15 @@ export class SessionHealth {
   troubles(nowMs: number, isAwaited: (id: SessionId) => boolean): Omit<SessionTroubles, 'overdue'> {
     const unusable = new Map<string, UnusableNode>();
     const silent = new Set<string>();
-    let helperHeardMs: number | undefined;
+    let helperHeardMs = -Infinity;
+    let silentSinceMs = Infinity;
     for (const health of this.#watched.values()) {
       const { record, fault, heardMs } = health;
       const { id, nodeId, nodeKind } = record;
-      if (holderOf(record) === 'helper') helperHeardMs = Math.max(helperHeardMs ?? heardMs, heardMs);
+      if (holderOf(record) === 'helper') helperHeardMs = Math.max(helperHeardMs, heardMs);
       if (isSilent(health, nowMs)) {
         silent.add(nodeId);
+        silentSinceMs = Math.min(silentSinceMs, heardMs);
         continue;
       }
       // Other holders were promised an alarm only while a purge waits.
@@ -157,10 +159,13 @@ export class SessionHealth {
       if (problem !== undefined)
         unusable.set(problem, { problem, nodeId, fault, isQueryNode: nodeKind === 'QUERY' });
     }
+    const helperSilentMs = silent.size === 0 ? undefined : silentMs(helperHeardMs, nowMs);
+    // The sessions of a helper that has stopped fall silent one after the other, within one interval of its reports.
+    if (helperSilentMs === undefined && silentSinceMs > helperHeardMs - SILENT_AFTER_MS / 2) silent.clear();
     return {
       unusableNodes: [...unusable.values()].sort((a, b) => (a.problem < b.problem ? -1 : 1)),
       unreportedNodeIds: [...silent].sort(),
-      helperSilentMs: silentMs(helperHeardMs, nowMs),
+      helperSilentMs,
       gatewaySilentMs: silentMs(this.#gatewayHeardMs, nowMs),
     };
   }
