@@ -163,7 +163,7 @@ export async function firstVersionLeft(deletion: PrefixDeletion): Promise<string
   return (await firstItems(versionPages(deletion, { prefix: deletion.stream.prefix })))[0]?.key;
 }
 
-function objectPages(deletion: PrefixDeletion, options: ListOptions): Pages<ObjectInfo> {
+export function objectPages(deletion: PrefixDeletion, options: ListOptions): Pages<ObjectInfo> {
   const { store, leading: signal } = deletion.env;
   return pages(deletion, 'listObjects', options, (page) => store.listObjects(page, { signal }));
 }

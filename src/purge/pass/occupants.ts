@@ -1,7 +1,7 @@
 /**
  * Finds out whether somebody else's data lies below the prefix. The gate refuses every further request once this file
  * has found some (P13). Each listed key is checked before any key of its page is deleted. In key order, the marker of a tenant and
- * the metadata of a stream come before their data.
+ * the metadata of a stream come before their data. Of several findings the gravest counts, in whichever order the keys arrive.
  *
  *   found                                                             belongs to
  *   a tenant's marker, a complete stream, a backup                    somebody else
@@ -21,12 +21,16 @@ import { mayHaveLostSuccessor } from '../../catalog/cluster/after-restore.js';
 import { dotSegmentViolations } from '../../catalog/names.js';
 import { firstDeadlineOf, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
+import { compareKeys } from '../../objectstore/key-order.js';
 import { retryCommand, shownKey, undeleteCommand } from '../command-text.js';
 import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { PossibleSuccessor, PurgeFailure } from '../failure.js';
 import type { IncarnationVerifier } from './incarnation-verifier.js';
 
 const NUMBERED_FOLDER = /^\d+\//;
+
+/** The last look lets a possible successor pass, and an operator may discard a doubt. Neither may hide a graver finding. */
+const GRAVITY = { nothing: 0, successor: 1, doubt: 2, foreign: 3 };
 
 export class Occupants {
   readonly #stream: StreamRecord;
@@ -39,6 +43,7 @@ export class Occupants {
   readonly #inheritedBeforeMs: number;
   readonly #olderBeforeMs: number;
   #found: PurgeFailure | PossibleSuccessor | undefined;
+  #gravest = { gravity: GRAVITY.nothing, key: '' };
   /** Describes {@link found} if an operator may discard it. */
   doubt: string | undefined;
 
@@ -59,6 +64,7 @@ export class Occupants {
     this.#isRestored = !this.#isDiscarded && mayHaveLostSuccessor(stream, env.cluster.lostRevisions());
     // Catalogs of earlier versions accepted such a prefix.
     if (dotSegmentViolations(stream.prefix).length > 0) {
+      this.#gravest = { gravity: GRAVITY.foreign, key: '' };
       this.#found = this.#refusal(
         'the prefix is a dot folder or lies in one, and Sexton never deletes there',
       );
@@ -78,29 +84,39 @@ export class Occupants {
   /** For each listed object, version and upload. `isCurrent`: false for a delete marker, an older version and an upload. */
   saw(key: string, writtenMs: number, isCurrent: boolean): void {
     const stream = this.#stream;
-    if (this.#found !== undefined) return;
     const timeMs = writtenMs - this.#offsetMs;
     const relative = key.slice(stream.prefix.length);
     // The time 0 stands for one that the store does not know.
     const isOlder = writtenMs > 0 && timeMs < this.#olderBeforeMs;
-    if (isOlder && this.#mayBeAnothers(relative))
+    if (isOlder && this.#mayBeAnothers(relative) && this.#takesLead(GRAVITY.doubt, key))
       this.#found = this.#refusal(
         `${shownKey(key)} is older than the stream, so another program may have used this folder before`,
         true,
       );
-    if (this.#found !== undefined || !stream.prefixReusable) return;
+    if (!stream.prefixReusable) return;
     const isInherited = timeMs < this.#inheritedBeforeMs && isInDotFolder(this.#keyRules, relative);
     const sign =
       foreignSignOf(this.#keyRules, relative) ??
       (isInherited ? 'in a dot folder that is older than the stream' : undefined);
     if (isCurrent && sign !== undefined) this.sawForeign(key, sign);
     // A successor begins after the fence of the prefix, which ends more than SKEW_MS after the grace period (P11).
-    else if (this.mayHaveSuccessor && timeMs > firstDeadlineOf(stream) + SKEW_MS)
+    else if (
+      this.mayHaveSuccessor &&
+      timeMs > firstDeadlineOf(stream) + SKEW_MS &&
+      this.#takesLead(GRAVITY.successor, key)
+    )
       this.#found = new PossibleSuccessor(firstDeadlineOf(stream) + 2 * SKEW_MS + this.#offsetMs, key);
   }
 
   sawForeign(key: string, sign: string): void {
-    this.#found ??= this.#refusal(`${shownKey(key)} is ${sign}`);
+    if (this.#takesLead(GRAVITY.foreign, key)) this.#found = this.#refusal(`${shownKey(key)} is ${sign}`);
+  }
+
+  /** Records the finding if it is the gravest so far. Among equals the first key wins, so that each look names the same one. */
+  #takesLead(gravity: number, key: string): boolean {
+    const lead = gravity - this.#gravest.gravity || compareKeys(this.#gravest.key, key);
+    if (lead > 0) this.#gravest = { gravity, key };
+    return lead > 0;
   }
 
   /** In a bucket that has `web/2025/`, the stream `web` can get the incarnation 2025. Beside Parseable it gets all of `web/`. */
@@ -115,7 +131,7 @@ export class Occupants {
 
   #refusal(seen: string, mayDiscard = false): PurgeFailure {
     const stream = this.#stream;
-    if (mayDiscard) this.doubt = seen;
+    this.doubt = mayDiscard ? seen : undefined;
     if (stream.state === 'PURGED') return new PurgeFailure('METADATA_UNCLEAR', seen);
     const advice = [
       `nothing ${stream.state === 'DELETED' ? '' : 'more '}is deleted below ${JSON.stringify(stream.prefix)}: ${seen}`,

@@ -22,6 +22,8 @@ import { internalPrefixNote, layoutOf, WRITER_LAYOUT } from '../../bucket-layout
 import { mayHaveLostUndelete } from '../../catalog/cluster/after-restore.js';
 import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
+import { compareKeys, sortByKey } from '../../objectstore/key-order.js';
+import type { ObjectInfo } from '../../objectstore/object-store.js';
 import { joinNotes } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { shownKey, undeleteCommand, withAnswers } from '../command-text.js';
@@ -29,8 +31,9 @@ import { realDeleteTimeMs, storeOffsetMs, type PurgeEnvironment } from '../envir
 import { PurgeFailure, StreamRecreated } from '../failure.js';
 import { assertNotHidden } from '../pass/hidden-prefix.js';
 import { internalStreamNote } from '../pass/internal-stream.js';
-import { listObjects, listUploads } from '../pass/listing.js';
+import { listUploads } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
+import { readPrefix } from '../pass/read-prefix.js';
 import { retried } from '../pass/request-retry.js';
 import { findStreamAbove } from '../pass/survey.js';
 
@@ -61,7 +64,7 @@ export async function lastLook(deletion: PrefixDeletion): Promise<void> {
     throw new PurgeFailure('METADATA_UNCLEAR', `${internal}. Run \`${undeleteCommand(stream)}\``);
   await assertNotHidden(deletion);
   await findStreamAbove(deletion);
-  const signs = await listSigns(deletion);
+  const signs = await readPrefix(deletion, (pages) => readSigns(deletion, pages));
   if (occupants.found instanceof PurgeFailure && occupants.doubt === undefined) throw occupants.found;
   if (stream.purge.discardNewWrites) return;
   // One answer overrides all of these, so the operator must see all of them.
@@ -81,7 +84,7 @@ export async function lastLook(deletion: PrefixDeletion): Promise<void> {
 
 function strayText({ strayKeys, strayCount }: Signs): string | undefined {
   if (strayCount === 0) return undefined;
-  const keys = [...strayKeys.values()].map(shownKey).join(', ');
+  const keys = strayKeys.map(shownKey).join(', ');
   return strayCount === 1
     ? `${keys} was not written by Parseable, so move it away if another program needs it`
     : `${strayCount} objects, such as ${keys}, were not written by Parseable, so move them away if another program needs them`;
@@ -108,11 +111,14 @@ interface Signs {
   hasNewMetadata?: true;
   /** Objects that Parseable cannot have written, and an example from each of the first folders that have any. */
   strayCount: number;
-  readonly strayKeys: Map<string, string>;
+  strayKeys: readonly string[];
 }
 
-/** Lists the prefix once, and shows each object to `deletion.occupants` too. */
-async function listSigns(deletion: PrefixDeletion): Promise<Signs> {
+/** Shows each object to `deletion.occupants` too. The examples are the first in key order, in whichever order the pages arrive. */
+async function readSigns(
+  deletion: PrefixDeletion,
+  pages: AsyncIterable<readonly ObjectInfo[]>,
+): Promise<Signs> {
   const { env, stream, keyRules, occupants } = deletion;
   const deleteTimeMs = realDeleteTimeMs(env, stream);
   const offsetMs = storeOffsetMs(env);
@@ -120,9 +126,10 @@ async function listSigns(deletion: PrefixDeletion): Promise<Signs> {
   const isRestored = mayHaveLostUndelete(stream, env.cluster.lostRevisions());
   const restoredText = (key: string): string =>
     `${shownKey(key)} was written after the delete, and the restore of this cluster may have lost an undelete`;
-  const signs: Signs = { strayCount: 0, strayKeys: new Map() };
+  const signs: Signs = { strayCount: 0, strayKeys: [] };
   let lateObjects = 0;
-  for await (const objects of listObjects(deletion, stream.prefix)) {
+  const first: { restored?: string; newEvents?: string; late?: string } = {};
+  for await (const objects of pages) {
     for (const { key, lastModifiedMs, isLink } of objects) {
       const relative = key.slice(stream.prefix.length);
       const writtenMs = lastModifiedMs - offsetMs;
@@ -133,26 +140,41 @@ async function listSigns(deletion: PrefixDeletion): Promise<Signs> {
         if (writtenMs > deleteTimeMs - SKEW_MS) signs.hasNewMetadata = true;
       }
       if (layoutOf(stream) === WRITER_LAYOUT && !isInWritersPlace(keyRules, relative) && !key.endsWith('/')) {
-        const folder = relative.slice(0, relative.indexOf('/') + 1);
         signs.strayCount++;
-        if (signs.strayKeys.size < STRAY_EXAMPLES_MAX && !signs.strayKeys.has(folder))
-          signs.strayKeys.set(folder, key);
+        signs.strayKeys = withStray(signs.strayKeys, key, stream.prefix);
       }
-      if (isRestored && writtenMs > deleteTimeMs + SKEW_MS) signs.use ??= restoredText(key);
-      if (hasNewEvents(relative, writtenMs, deleteTimeMs))
-        signs.use ??= `${shownKey(key)} has events from after the delete`;
+      if (isRestored && writtenMs > deleteTimeMs + SKEW_MS) first.restored = firstOf(first.restored, key);
+      if (hasNewEvents(relative, writtenMs, deleteTimeMs)) first.newEvents = firstOf(first.newEvents, key);
       // A node rewrites its metadata and manifests at every start.
       if (hasEventTime(relative) || keyRules.recurs(relative) || key.endsWith('/')) continue;
-      if (writtenMs > deleteTimeMs + UPLOAD_MARGIN_MS && ++lateObjects > LATE_OBJECTS_MAX)
-        signs.use ??= `at least ${lateObjects} objects, such as ${shownKey(key)}, were written over an hour after the delete`;
+      if (writtenMs > deleteTimeMs + UPLOAD_MARGIN_MS) {
+        lateObjects++;
+        first.late = firstOf(first.late, key);
+      }
     }
   }
+  if (first.restored !== undefined) signs.use = restoredText(first.restored);
+  else if (first.newEvents !== undefined)
+    signs.use = `${shownKey(first.newEvents)} has events from after the delete`;
+  else if (first.late !== undefined && lateObjects > LATE_OBJECTS_MAX)
+    signs.use = `at least ${LATE_OBJECTS_MAX + 1} objects, such as ${shownKey(first.late)}, were written over an hour after the delete`;
   if (!isRestored || !env.capabilities().multipartUploads) return signs;
   for await (const uploads of listUploads(deletion)) {
     for (const { key, initiatedMs, isAgeUnknown = false } of uploads)
       if (!isAgeUnknown && initiatedMs - offsetMs > deleteTimeMs + SKEW_MS) signs.use ??= restoredText(key);
   }
   return signs;
+}
+
+function firstOf(known: string | undefined, key: string): string {
+  return known !== undefined && compareKeys(known, key) <= 0 ? known : key;
+}
+
+function withStray(examples: readonly string[], key: string, prefix: string): readonly string[] {
+  const folderOf = (each: string): string => each.slice(0, each.indexOf('/', prefix.length) + 1);
+  const rival = examples.find((each) => folderOf(each) === folderOf(key)) ?? examples[STRAY_EXAMPLES_MAX - 1];
+  if (firstOf(rival, key) === rival) return examples;
+  return sortByKey([...examples.filter((each) => each !== rival), key], (each) => each);
 }
 
 /** What shows that the metadata belongs to a later incarnation. Throws PurgeFailure if that is unclear. */

@@ -21,7 +21,7 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
   mutant(
     'use-noticed-only-after-a-restore',
     'The only member is rolled back to before an undelete, and purges the stream of a writer other than Parseable.',
-    { file: LAST_LOOK, find: '++lateObjects > LATE_OBJECTS_MAX', replace: 'isRestored' },
+    { file: LAST_LOOK, find: 'lateObjects > LATE_OBJECTS_MAX', replace: 'isRestored' },
   ),
   mutant(
     'later-incarnation-noticed-too-late',
