@@ -7,7 +7,7 @@
  * - A failed batch shuts the store (S5); LevelDB itself goes read-only after a failed sync.
  */
 import { Level } from 'level';
-import { readdir, rm, stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { KEY_SPACE } from '../catalog/keys.js';
 import { assert, assertDefined } from '../shared/assert.js';
@@ -100,7 +100,7 @@ export async function openLevelStore(options: LevelStoreOptions): Promise<LevelS
   try {
     await database.open();
   } catch (error) {
-    if (causeCode(error) === 'LEVEL_LOCKED') throw lockedError(directory, error);
+    if (isLocked(error)) throw lockedError(directory, error);
     throw error;
   }
   return new LevelStore(database, new WriteAheadLogSync(directory));
@@ -115,27 +115,15 @@ export async function isHeldByAnother(directory: string): Promise<boolean> {
   try {
     await database.open();
   } catch (error) {
-    return causeCode(error) === 'LEVEL_LOCKED';
+    return isLocked(error);
   }
   await database.close();
   return false;
 }
 
-/**
- * Takes an exclusive lock that ends with the process, and returns its release. Node cannot lock a file, so the lock is an empty
- * database `name` in `directory`. Throws FatalError DATA_DIRECTORY_LOCKED, or LevelDB's own error.
- */
-export async function lockDirectory(directory: string, name: string): Promise<() => Promise<void>> {
-  const database = new Level(join(directory, name));
-  try {
-    await database.open();
-  } catch (error) {
-    throw causeCode(error) === 'LEVEL_LOCKED' ? lockedError(directory, error) : error;
-  }
-  return async () => {
-    await database.close();
-    await rm(database.location, { recursive: true, force: true, maxRetries: 3 });
-  };
+/** LevelDB could not take its lock at open. */
+export function isLocked(error: unknown): boolean {
+  return causeCode(error) === 'LEVEL_LOCKED';
 }
 
 /** LevelDB found at open that its files contradict one another. */

@@ -4,7 +4,7 @@
  *   identity               the owner of the directory (identity-file.ts)
  *   journal-0, journal-1   the latest entries, term and vote (journal/journal.ts)
  *   db/                    LevelDB
- *   creating.lock/         only during the first start (open-node-storage.ts)
+ *   creating.lock/         only until a start has succeeded (creation-lock.ts)
  *   db.set-aside/          only after damage: the part that was cut off LevelDB's logs (leveldb/set-aside.ts)
  */
 import { access, constants, readdir, rm } from 'node:fs/promises';

@@ -25,7 +25,6 @@ import { Journal } from '../journal/journal.js';
 import { scanJournal, type ScannedJournal } from '../journal/scan.js';
 import type { KeyValueStore, Operation } from '../key-value-store.js';
 import { ACTIVE_GENERATION_KEY, appliedKey, DIRECTORY_KEY, HARD_STATE_KEY, JOURNAL_KEY } from '../keys.js';
-import { lockDirectory } from '../level-store.js';
 import { CHAIN_ORIGIN } from '../log/chain.js';
 import {
   encodeApplied,
@@ -37,12 +36,12 @@ import {
 } from '../meta-codec.js';
 import { DEFAULT_SIZES, type StorageSizes } from '../sizes.js';
 import { writeFailed } from '../write-latch.js';
+import { removeCreationLock, withCreationLock } from './creation-lock.js';
 import { localEnvironment, unusable } from './local-environment.js';
 import { MARK_FILE, readMark } from './mark-file.js';
 import { DATABASE, recover, type RecoveryInput } from './recovery.js';
 import type { NodeStorageOptions, OpenedDatabase, StorageEnvironment } from './storage-environment.js';
 
-const CREATION_LOCK = 'creating.lock';
 const BEFORE_THE_LOG: LogIndex = 0;
 /** System calls that write, as Node names them in an error. */
 const WRITING_SYSCALLS: ReadonlySet<string> = new Set([
@@ -63,15 +62,12 @@ const WRITING_SYSCALLS: ReadonlySet<string> = new Set([
 export async function openNodeStorage(options: NodeStorageOptions): Promise<DurableNodeStorage> {
   const environment = await localEnvironment(options);
   try {
-    if ((await readIdentity(environment.files, options))?.state === 'ready')
-      return await open(environment, options);
-    // Until the database exists, its lock cannot keep out a second process, which would replace the files of the first.
-    const unlock = await lockDirectory(options.directory, CREATION_LOCK);
-    try {
-      return await open(environment, options);
-    } finally {
-      await unlock();
-    }
+    const isReady = (await readIdentity(environment.files, options))?.state === 'ready';
+    const storage = isReady
+      ? await open(environment, options)
+      : await withCreationLock(options.directory, () => open(environment, options));
+    await removeCreationLock(options.directory, options.logger);
+    return storage;
   } catch (error) {
     throw asFatal(error, options);
   }

@@ -8,6 +8,7 @@
 import { readdir } from 'node:fs/promises';
 import { FatalError } from '../../shared/fatal.js';
 import type { SnapshotHeader } from '../node-storage.js';
+import { CREATION_LOCK } from './creation-lock.js';
 import { openNodeStorage } from './open-node-storage.js';
 import type { NodeStorageOptions } from './storage-environment.js';
 
@@ -30,7 +31,7 @@ export async function assertEmptyDirectory(directory: string): Promise<void> {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
     throw error;
   }
-  const found = names.find((name) => name !== LOST_AND_FOUND);
+  const found = names.find((name) => name !== LOST_AND_FOUND && name !== CREATION_LOCK);
   if (found === undefined) return;
   throw new FatalError(
     'WRONG_DATA_DIRECTORY',
