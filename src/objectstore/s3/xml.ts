@@ -140,11 +140,12 @@ function isTag(source: string, at: number, tag: string): boolean {
 const ENTITIES: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"', apos: "'" };
 
 function unescapeXml(text: string): string {
-  const first = text.indexOf('&');
-  if (first < 0) return text;
-  // The etags of a listing.
-  const isQuoted = first === 0 && text.startsWith('&quot;') && text.endsWith('&quot;');
-  if (isQuoted && text.indexOf('&', 1) === text.length - 6) return `"${text.slice(6, -6)}"`;
+  if (!text.includes('&')) return text;
+  // The etags of a listing. Servers that are written in Go use the number.
+  const quote = text[1] === '#' ? '&#34;' : '&quot;';
+  const isQuoted = text.startsWith(quote) && text.endsWith(quote);
+  if (isQuoted && text.indexOf('&', 1) === text.length - quote.length)
+    return `"${text.slice(quote.length, -quote.length)}"`;
   return text.replace(
     /&(?:#(\d{1,7})|#[xX]([0-9a-fA-F]{1,6})|([a-z]{2,4}));/g,
     (whole, decimal, hex, name) => {
@@ -170,6 +171,8 @@ export function childText(element: XmlElement, name: string): string | undefined
 export function escapeXml(text: string): string {
   // A replacement takes long, even if it replaces nothing.
   if (!/[&<>"'\t\n\r]/.test(text)) return text;
+  // The etags of a batch.
+  if (/^"[\w-]*"$/.test(text)) return `&#34;${text.slice(1, -1)}&#34;`;
   return text.replace(/[&<>"'\t\n\r]/g, (char) => {
     switch (char) {
       case '&':

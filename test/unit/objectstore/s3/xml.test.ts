@@ -45,6 +45,16 @@ describe('the XML reader', () => {
     );
   });
 
+  it.each(['"a-1"', '""', '"', '"""', '"a&b"', '"a"b"', '"a"\n', 'a"b"'])(
+    'reads back the quotes of %j in both spellings',
+    (text) => {
+      const escaped = escapeXml(text);
+      expect(escaped).not.toMatch(/["\n]/);
+      for (const each of [escaped, escaped.replaceAll('&#34;', '&quot;'), escaped.replace('&#34;', '&quot;')])
+        expect(parseXml(`<K>${each}</K>`).text).toBe(text);
+    },
+  );
+
   it('detects text that XML cannot carry', () => {
     for (const text of ['\0', 'a\u0001', '\u001f', '\ufffe', '\uffff']) expect(isXmlText(text)).toBe(false);
     for (const text of ['', 'a\t\n\r', '\u007f', 'é🪦', '\ufffd']) expect(isXmlText(text)).toBe(true);
