@@ -157,6 +157,7 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'stray-folder-purged-with-a-stream': 11,
   'grace-period-by-one-clock': 7,
   'late-upload-taken-for-use': 30,
+  'look-at-the-first-range': 12,
   'new-events-swept': 6,
   'purge-on-a-copy': 10,
 };

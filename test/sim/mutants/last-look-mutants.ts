@@ -61,6 +61,11 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
       replace: 'undefined',
     },
   ),
+  mutant('look-at-the-first-range', 'The look divides a prefix into ranges, and lists only the first.', {
+    file: 'src/purge/pass/range-listing.ts',
+    find: 'for (const each of ranges) this.#begin(each, each.after);',
+    replace: '',
+  }),
   mutant('new-events-swept', 'A sweep deletes events that a node has accepted long after the delete.', {
     file: 'src/purge/sweep/late-objects.ts',
     find: 'hasNewEvents(relative, writtenMs, deleteTimeMs)',
