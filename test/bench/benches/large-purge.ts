@@ -53,20 +53,21 @@ async function open(context: Context): Promise<readonly Contestant[]> {
     await fill(name, 0, FIRST_OBJECT_MS);
     return { rate: objects / seconds, seconds, cpuSeconds, storeCpuSeconds };
   };
-  const ofSexton = (objects: number): Promise<Figures> =>
+  const ofSexton = (objects: number, gracePeriodMs?: number): Promise<Figures> =>
     measure(objects, async (name) => {
       await system.client.createStream({ name, prefix: `${name}/` });
-      return () => purge(system.client, name);
+      return () => purge(system.client, name, gracePeriodMs);
     });
   const ofLimit = (objects: number): Promise<Figures> =>
     measure(objects, (name) => {
       const keys = Array.from(parseableObjects(name, objects, FIRST_OBJECT_MS), ({ key }) => key);
       return limit.prepare({ prefixes: [`${name}/`], keys }, Infinity);
     });
-  // A new leader probes the bucket first. `purge-distant` measures that.
-  await ofSexton(10);
+  // A new leader probes the bucket first. `purge-distant` measures that. Its code is not compiled yet either.
+  await ofSexton(context.scaled(OBJECTS / 10));
   return [
     { name: 'Sexton', round: () => ofSexton(context.scaled(OBJECTS)) },
+    { name: 'without a look', round: () => ofSexton(context.scaled(OBJECTS), 0) },
     { name: 'a tenth', round: () => ofSexton(context.scaled(OBJECTS / 10)) },
     { name: limit.name, round: () => ofLimit(context.scaled(OBJECTS)) },
   ];

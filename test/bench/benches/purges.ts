@@ -1,7 +1,7 @@
 /**
  * Purges on versitygw, beside the programs of `purge-peers.ts`. Each gets the same objects in Parseable's layout.
  *
- * Sexton's time runs from the first delete call, without a grace period and without sessions, until every stream is PURGED. A peer's
+ * Sexton's time runs from the first delete call, with the last look and without sessions, until every stream is PURGED. A peer's
  * time runs from the start of its process to its end. A peer that is stopped is rated by the objects that it has deleted until then.
  *
  * With `BENCH_REQUEST_LOG=FILE`, the delayed requests of Sexton are appended to FILE, each with its start and end in ms.
@@ -24,6 +24,7 @@ import { Cleanup } from '../suite/cleanup.js';
 import { cpuSecondsOf } from '../suite/processes.js';
 import { roundTripsOf, type TimedRequest } from '../systems/delaying-proxy.js';
 import { isOnPath, openPurgePeers, type PurgePeer, type Targets } from '../systems/purge-peers.js';
+import { GRACE_PERIOD_MS } from '../systems/purge-stage.js';
 import { CREDENTIALS, PurgeStore } from '../systems/purge-store.js';
 import { SextonSystem } from '../systems/sexton-system.js';
 import { pidsOf } from '../systems/system.js';
@@ -110,7 +111,7 @@ class PurgeRounds {
       kind: 'delete',
       tenant,
       name,
-      gracePeriodMs: 0,
+      gracePeriodMs: GRACE_PERIOD_MS,
     }));
     // A purge deletes the metadata last.
     const lastToGo = keys.filter((key) => key.includes('/.stream/'));
@@ -303,7 +304,7 @@ function purgeBench(row: Row): Bench {
   };
 }
 
-const ONE_STREAM = { streams: 1, prefixes: 'chosen', rounds: 3, peerTimeoutMs: 5_000 } as const;
+const ONE_STREAM = { streams: 1, prefixes: 'chosen', rounds: 3, peerTimeoutMs: 30_000 } as const;
 const MANY_STREAMS = { streams: 10_000, objects: 10, delayMs: 0, rounds: 1, peerTimeoutMs: 30_000 };
 
 export const PURGE_BENCHES: readonly Bench[] = [
