@@ -98,6 +98,15 @@ const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
     },
   },
   undelete: { version: 1, fields: { ...TARGET, ifRevision: varintOrNone, by: principal(2) } },
+  correctDeleteTime: {
+    version: 1,
+    fields: {
+      incarnation: varint,
+      tombstoneRevision: varintOrNone,
+      realDeleteTimeMs: optional(varint),
+      deleteLagMs: optional(varint),
+    },
+  },
 
   beginDrain: { version: 1, fields: { incarnation: varint } },
   beginPurge: { version: 1, fields: { incarnation: varint, drainRevision: varint } },
@@ -189,7 +198,7 @@ const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
   forgetStream: { version: 1, fields: { incarnation: varint } },
 
   holdStream: { version: 1, fields: { ...TARGET, reason: text, by: principal(2) } },
-  releaseHold: { version: 1, fields: { ...TARGET, by: principal(2) } },
+  releaseHold: { version: 1, fields: { ...TARGET, by: principal(2), reason: added(3, textOrNone) } },
   approvePurge: { version: 1, fields: { ...TARGET, ifRevision: varintOrNone, by: principal(2) } },
   endGracePeriod: { version: 1, fields: { ...TARGET, ifRevision: varintOrNone, by: principal(2) } },
   setPolicy: {

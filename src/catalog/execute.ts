@@ -22,7 +22,7 @@ import { readMeta } from './queries.js';
 import { invalidArgumentRefusal } from './refusals.js';
 import { recordAbsences } from './sessions/absences.js';
 import { closeSession, expireSession, openSession } from './sessions/commands.js';
-import { adoptStream, createStream, markDeleted, undelete } from './streams/commands.js';
+import { adoptStream, correctDeleteTime, createStream, markDeleted, undelete } from './streams/commands.js';
 import type { CatalogReader, Command, CommandResult } from './types.js';
 import { validateCommand } from './validate-command.js';
 
@@ -35,6 +35,8 @@ export function execute(context: ExecutionContext, command: Command): Outcome {
       return markDeleted(context, command);
     case 'undelete':
       return undelete(context, command);
+    case 'correctDeleteTime':
+      return correctDeleteTime(context, command);
     case 'beginDrain':
       return beginDrain(context, command);
     case 'beginPurge':

@@ -37,6 +37,7 @@ export const COMMAND_TAGS: Readonly<Record<CommandKind, number>> = {
   endGracePeriod: 32,
   markEmptied: 35,
   recordAbsences: 36,
+  correctDeleteTime: 38,
 };
 
 /**
@@ -56,6 +57,10 @@ const OTHER_FEATURES = {
   recovery: 30,
   pauseReason: 33,
   lastLook: 34,
+  /** Several holds on one stream, and the reason in a release. */
+  severalHolds: 37,
+  /** The decision to discard older dot folders, and objects that a sweep has kept in receipts. */
+  keptObjects: 39,
 } as const;
 
 export type Feature = CommandKind | keyof typeof OTHER_FEATURES;

@@ -58,6 +58,8 @@ export const EVENTS_TRIMMED_PER_ENTRY_MAX = 2;
 
 /** Of a hold or a pause, in bytes of UTF-8. */
 export const REASON_BYTES_MAX = 1024;
+/** Holds on one incarnation. Together they are about as large as its labels may be. */
+export const HOLDS_MAX = 10;
 /** Principals that are counted by name for each alarm of the guards. */
 export const COUNTED_PRINCIPALS_MAX = 32;
 

@@ -121,7 +121,16 @@ export function annotated(
   fields: Partial<
     Pick<
       StreamRecord,
-      'hold' | 'awaitsApproval' | 'approval' | 'purgeAfterMs' | 'postponedMs' | 'graceEnd' | 'amendment'
+      | 'hold'
+      | 'laterHolds'
+      | 'awaitsApproval'
+      | 'approval'
+      | 'purgeAfterMs'
+      | 'postponedMs'
+      | 'graceEnd'
+      | 'realDeleteTimeMs'
+      | 'deleteLagMs'
+      | 'amendment'
     >
   >,
 ): Outcome {
@@ -142,6 +151,7 @@ function isSameProgress(a: PurgeProgress, b: PurgeProgress): boolean {
     isSameTotals(a, b) &&
     a.attempts === b.attempts &&
     a.lastError === b.lastError &&
+    a.discardsDotFolders === b.discardsDotFolders &&
     a.nextAttemptTimeMs === b.nextAttemptTimeMs &&
     a.discardNewWrites === b.discardNewWrites &&
     a.emptied?.revision === b.emptied?.revision &&

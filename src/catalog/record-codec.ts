@@ -25,6 +25,7 @@ import {
   bool,
   choice,
   Layout,
+  list,
   object,
   optional,
   text,
@@ -56,9 +57,10 @@ import {
 /**
  * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. 6: guards.
  * 7: the amendment of its receipt. 8: who ended its grace period. 9: who paused its purge, and why. 10: `purge.emptied`.
+ * 11: later holds, corrections of the time of its delete, and `discardsDotFolders`.
  * A record gets the lowest version from 4 on that holds its fields: members of all versions must write the same bytes (S7).
  */
-const RECORD_VERSION = 10;
+const RECORD_VERSION = 11;
 const EVENT_VERSION = 1;
 /**
  * 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`.
@@ -77,13 +79,19 @@ const STREAM_STATE = choice(STREAM_STATES, 'stream state');
 const PURGE_PHASE = choice(PURGE_PHASES, 'purge phase');
 const AMENDMENT = object(AMENDMENT_FIELDS);
 
-const HOLD = optional(object<Hold>({ reason: text, ...SIGNATURE_FIELDS }));
+const ONE_HOLD = object<Hold>({ reason: text, ...SIGNATURE_FIELDS });
+const HOLD = optional(ONE_HOLD);
+const LATER_HOLDS = optional(list(ONE_HOLD));
+const OPTIONAL_TIME = optional(varint);
 const PAUSE = object<Pause>({ reason: text, ...SIGNATURE_FIELDS });
 const SIGNATURE = object(SIGNATURE_FIELDS);
 const APPROVAL = optional(SIGNATURE);
 const EMPTIED = optional(object<Emptied>({ revision: varint, countsExact: bool }));
 
 function streamVersionOf(stream: StreamRecord): number {
+  const { laterHolds, realDeleteTimeMs, deleteLagMs } = stream;
+  if ((laterHolds ?? realDeleteTimeMs ?? deleteLagMs ?? stream.purge.discardsDotFolders) !== undefined)
+    return 11;
   if (stream.purge.emptied !== undefined) return 10;
   if (stream.purge.pause !== undefined) return 9;
   if (stream.graceEnd !== undefined) return 8;
@@ -148,6 +156,11 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
   if (version >= 10) writer.bool(stream.purge.pause !== undefined);
   if (stream.purge.pause !== undefined) PAUSE.write(writer, stream.purge.pause);
   if (version >= 10) EMPTIED.write(writer, stream.purge.emptied);
+  if (version >= 11) {
+    LATER_HOLDS.write(writer, stream.laterHolds);
+    OPTIONAL_TIME.write(writer, stream.realDeleteTimeMs);
+    writer.varint(stream.deleteLagMs ?? 0).bool(stream.purge.discardsDotFolders ?? false);
+  }
   return writer.finish();
 }
 
@@ -214,6 +227,12 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
   if (version >= 9 ? reader.bool() : version === 8) stream.graceEnd = SIGNATURE.read(reader);
   if (version >= 10 ? reader.bool() : version === 9) stream.purge.pause = PAUSE.read(reader);
   if (version >= 10) setIfPresent(stream.purge, 'emptied', EMPTIED.read(reader));
+  if (version >= 11) {
+    setIfPresent(stream, 'laterHolds', LATER_HOLDS.read(reader));
+    setIfPresent(stream, 'realDeleteTimeMs', OPTIONAL_TIME.read(reader));
+    setIfPresent(stream, 'deleteLagMs', unlessZero(reader.varint()));
+    setIfPresent(stream.purge, 'discardsDotFolders', trueOrNone.read(reader));
+  }
   setIfPresent(stream, 'createdBy', createdBy);
   setIfPresent(stream, 'deletedBy', deletedBy);
   reader.end();

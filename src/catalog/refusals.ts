@@ -5,7 +5,7 @@
  * state before it. Times are RFC 3339 in messages, and milliseconds since the epoch in metadata.
  */
 import type { FieldViolation } from '../shared/errors.js';
-import { levelOf } from './features.js';
+import { type Feature, levelOf } from './features.js';
 import type { Hold, Incarnation, Refusal, Revision, SessionRecord, StreamRecord } from './types.js';
 
 interface Named {
@@ -108,6 +108,36 @@ export function streamHeld(stream: StreamRecord, { reason, by, timeMs }: Hold): 
   };
 }
 
+export function tooManyHolds(stream: StreamRecord, max: number): Refusal {
+  return refuseStream(
+    'STREAM_HELD',
+    stream,
+    `already has ${max} holds, which is the limit; this hold was not placed`,
+  );
+}
+
+/** The reasons themselves could exceed the size of a gRPC status. */
+export function holdNotIdentified(stream: StreamRecord, { length }: readonly Hold[]): Refusal {
+  const holds = length === 1 ? 'one hold, for another reason' : `${length} holds`;
+  return refuseStream(
+    'STREAM_HELD',
+    stream,
+    `has ${holds}, and nothing was released. Give the exact reason of the hold that ends (--reason)`,
+  );
+}
+
+/** `what` is the subject of the sentence. */
+export function featureNotEnabled(what: string, feature: Feature): Refusal {
+  const level = levelOf(feature);
+  return {
+    reason: 'FEATURE_NOT_ENABLED',
+    message:
+      `${what} needs feature level ${level}: the cluster reaches it when every member is up ` +
+      'and has run this version for its rollback window',
+    metadata: { feature_level: String(level) },
+  };
+}
+
 export function approvalOfOwnDelete(stream: StreamRecord, principal: string): Refusal {
   return {
     reason: 'PERMISSION_DENIED',
@@ -163,14 +193,7 @@ export function amendmentsNotEnabled(): Refusal {
 }
 
 export function graceEndNotEnabled(): Refusal {
-  const level = levelOf('endGracePeriod');
-  return {
-    reason: 'FEATURE_NOT_ENABLED',
-    message:
-      `ending a grace period needs feature level ${level}: the cluster reaches it when every member is up ` +
-      'and has run this version for its rollback window',
-    metadata: { feature_level: String(level) },
-  };
+  return featureNotEnabled('ending a grace period', 'endGracePeriod');
 }
 
 /** `because` completes "stream 'x' …". */

@@ -85,6 +85,8 @@ export interface PurgeProgress extends PurgeTotals {
    * stream again, and does not look for a new incarnation below the prefix.
    */
   readonly discardNewWrites: boolean;
+  /** That decision covers dot folders that are older than the stream. Before the level of `keptObjects` it promised to spare them. */
+  readonly discardsDotFolders?: true | undefined;
   /** An operator paused the purge of this stream. */
   readonly paused: boolean;
   /** Committed time of that pause. Undefined: not paused. */
@@ -137,6 +139,8 @@ export const REMAINDERS = [
   'STAGED_EVENTS',
   /** A query node has missed the delete, and may have copies of the stream's files on its disk. */
   'HOT_TIER',
+  /** A sweep has found objects below the prefix, and has kept them. */
+  'LATE_OBJECTS_KEPT',
 ] as const;
 export type Remainder = (typeof REMAINDERS)[number];
 
@@ -157,6 +161,7 @@ export interface Signature {
 
 /** A held stream cannot be deleted, and its purge cannot advance. A PURGED stream is never held. */
 export interface Hold extends Signature {
+  /** Identifies the hold among those of its stream. */
   readonly reason: string;
 }
 
@@ -183,7 +188,7 @@ export interface StreamRecord {
   readonly createTimeMs: number;
   /** Undefined until deleted. Undelete clears it. */
   readonly deleteTimeMs: number | undefined;
-  /** C5: committed, so that a failover neither restarts nor shortens the grace period. A hold moves it later, and only `graceEnd` earlier. */
+  /** C5: committed, so that a failover neither restarts nor shortens the grace period. Only `graceEnd` moves it earlier. */
   readonly purgeAfterMs: number | undefined;
   /** Index of the mark-deleted entry. Undefined while ACTIVE. */
   readonly tombstoneRevision: Revision | undefined;
@@ -197,14 +202,21 @@ export interface StreamRecord {
   /** Who asked for it. Absent: nobody was recognised, because access control was off. */
   readonly createdBy?: string;
   readonly deletedBy?: string | undefined;
+  /** The oldest hold. */
   readonly hold?: Hold | undefined;
+  /** The other holds, oldest first. Absent unless there are any. */
+  readonly laterHolds?: readonly Hold[] | undefined;
   /** The stream is DELETED and over the budget. It stays DELETED until it is approved or undeleted. */
   readonly awaitsApproval?: true | undefined;
   /** Exempts this delete from the budget. Undelete clears it. */
   readonly approval?: Signature | undefined;
   /** The caller asked for a grace period below the policy's minimum, and got the minimum. */
   readonly gracePeriodRaised?: true | undefined;
-  /** By how much holds have moved `purgeAfterMs`. Undelete clears it. */
+  /** Present if `deleteTimeMs` was ahead of the members' clocks: the earliest time at which the delete can have happened. */
+  readonly realDeleteTimeMs?: number | undefined;
+  /** Present if `deleteTimeMs` was behind the store's clock: by how much. The grace period begins so much later. */
+  readonly deleteLagMs?: number | undefined;
+  /** By how much holds and `deleteLagMs` have moved `purgeAfterMs`. Undelete clears it. */
   readonly postponedMs?: number | undefined;
   /** An admin ended the grace period early. Undelete clears it. */
   readonly graceEnd?: Signature | undefined;
@@ -291,6 +303,16 @@ export interface MarkDeleted extends StreamTarget {
 export interface Undelete extends StreamTarget {
   readonly kind: 'undelete';
   readonly ifRevision: Revision | undefined;
+}
+/** By the leader, when another clock contradicts the time of a delete. Each field can only make the purge more cautious. */
+export interface CorrectDeleteTime {
+  readonly kind: 'correctDeleteTime';
+  readonly incarnation: Incarnation;
+  /** The delete that is meant. */
+  readonly tombstoneRevision: Revision | undefined;
+  /** As in {@link StreamRecord}. Undefined: unchanged. */
+  readonly realDeleteTimeMs: number | undefined;
+  readonly deleteLagMs: number | undefined;
 }
 /** The point of no return: the grace period is over, undelete is refused from now on, and nodes may be asked to forget the stream. */
 export interface BeginDrain {
@@ -399,15 +421,17 @@ export interface SetPurgePaused {
   readonly reason?: string | undefined;
 }
 
-/** Changes nothing if the stream is held already. */
+/** Changes nothing if the stream already has a hold with this reason. */
 export interface HoldStream extends StreamTarget {
   readonly kind: 'holdStream';
   readonly reason: string;
 }
 
-/** The grace period of a DELETED stream continues where the hold stopped it. */
+/** The grace period of a DELETED stream continues when its last hold ends. */
 export interface ReleaseHold extends StreamTarget {
   readonly kind: 'releaseHold';
+  /** Which hold ends. Absent: the only one. */
+  readonly reason?: string | undefined;
 }
 
 /** Refused for the principal that deleted the stream. It does not shorten the grace period. */
@@ -517,6 +541,7 @@ export type Command =
   | CreateStream
   | MarkDeleted
   | Undelete
+  | CorrectDeleteTime
   | BeginDrain
   | BeginPurge
   | BeginPurgeUndrained

@@ -72,6 +72,13 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
     case 'approvePurge':
     case 'endGracePeriod':
       return [...targetViolations(command, alphabet), ...countViolations('etag', command.ifRevision)];
+    case 'correctDeleteTime':
+      return [
+        ...incarnationViolations(command.incarnation),
+        ...countViolations('tombstone_revision', command.tombstoneRevision),
+        ...time('real_delete_time', command.realDeleteTimeMs),
+        ...time('delete_lag', command.deleteLagMs),
+      ];
     case 'holdStream':
       return [...targetViolations(command, alphabet), ...holdReasonViolations(command.reason)];
     case 'setPolicy':
@@ -89,6 +96,7 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
         ...remainderViolations(command.mayRemain),
       ];
     case 'releaseHold':
+      return [...targetViolations(command, alphabet), ...reasonViolations(command.reason ?? '')];
     case 'retryPurge':
       return targetViolations(command, alphabet);
     case 'setPurgePaused':

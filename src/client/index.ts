@@ -14,6 +14,7 @@ export type {
   HoldInput,
   ListReceiptsInput,
   PolicyOptions,
+  ReleaseInput,
 } from './guards/guard-calls.js';
 export type {
   CheckInput,

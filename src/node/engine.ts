@@ -304,6 +304,7 @@ function buildParts(deps: EngineDeps): EngineParts {
     logWriteMs: () => writer.latestMs,
     appliedIndex: () => storage.appliedIndex,
     httpAddress: options.httpAddress,
+    defaultGracePeriodMs: options.defaultGracePeriodMs,
     send,
     measured: () => {
       if (proposals.hasBatch) driver.wake();

@@ -2,7 +2,6 @@
  * The state that all purges of one leadership term share, and the two calls that they make to the cluster: propose and
  * confirm leadership. `purger.ts` builds it once; it is discarded when leadership ends.
  */
-import { EVENT_MARGIN_MS } from '../bucket-layout/late-uploads.js';
 import { tombstoneOf } from '../catalog/streams/milestones.js';
 import type { Command, CommandResult, StreamRecord } from '../catalog/types.js';
 import type { Capabilities, ObjectStore } from '../objectstore/object-store.js';
@@ -58,8 +57,6 @@ export interface PurgeEnvironment {
   /** P12: what to do with a stream that its writer has created again below a purged prefix. */
   readonly recreatedPolicy: RecreatedPolicy;
   readonly recreated: RecreatedStreams;
-  /** By the time in a tombstone. See {@link realDeleteTimeMs}. */
-  readonly realDeleteTimesMs: Map<number, number>;
   /** P3: false delays `beginPurge` of a stream that is DRAINING. */
   readonly readyToBegin: (stream: StreamRecord) => boolean;
   /** The result of the last probe. Nothing starts before the first probe has succeeded. */
@@ -74,23 +71,18 @@ export function storeOffsetMs(env: PurgeEnvironment): number {
   return (env.capabilities().clockOffsetMs ?? 0) + env.committedAheadMs();
 }
 
-const REAL_DELETE_TIMES_MAX = 10_000;
-
 /**
  * The time of a delete, to be compared with the times of objects. A tombstone lies in the future if it was stamped while committed
- * time was ahead. Committed time has run at half speed since then, which gives the earliest possible real time. The leader remembers
- * that time, because it cannot be derived once the clocks have passed the tombstone.
+ * time was ahead. Committed time has run at half speed since then, which gives the earliest possible real time.
+ * `streams/delete-times.ts` commits that time, because it cannot be derived once the clocks have passed the tombstone.
  */
 export function realDeleteTimeMs(env: PurgeEnvironment, stream: StreamRecord): number {
   const { deleteTimeMs } = tombstoneOf(stream);
-  const known = env.realDeleteTimesMs.get(deleteTimeMs);
+  const knownMs = stream.realDeleteTimeMs ?? deleteTimeMs;
   const committedMs = env.clock.wallMs();
   const realMs = committedMs - env.committedAheadMs();
-  if (known !== undefined || deleteTimeMs <= realMs) return known ?? deleteTimeMs;
-  const earliestMs = realMs - 2 * Math.max(0, committedMs - deleteTimeMs);
-  if (env.realDeleteTimesMs.size < REAL_DELETE_TIMES_MAX && deleteTimeMs - earliestMs > EVENT_MARGIN_MS)
-    env.realDeleteTimesMs.set(deleteTimeMs, earliestMs);
-  return earliestMs;
+  if (knownMs <= realMs) return knownMs;
+  return Math.max(0, Math.floor(realMs - 2 * Math.max(0, committedMs - deleteTimeMs)));
 }
 
 /** Attempts at a proposal that is refused for lack of capacity. After the last one the purge attempt fails. */

@@ -3,6 +3,8 @@
  * term. When leadership ends, the AbortSignal fires and every later call rejects.
  */
 import type { LostRevisions } from '../catalog/cluster/after-restore.js';
+import type { Feature } from '../catalog/features.js';
+import type { PurgeReceipt } from '../catalog/purges/receipts.js';
 import type { CatalogSummary, Command, CommandResult, Incarnation, StreamRecord } from '../catalog/types.js';
 import type { Term } from '../shared/ids.js';
 import type { Span } from '../shared/tracing.js';
@@ -45,6 +47,10 @@ export interface PurgeCluster {
   maySweep(stream: StreamRecord): boolean;
   /** Whether another stream of this name is ACTIVE. */
   isNameInUse(stream: StreamRecord): boolean;
+  /** Whether the members have agreed on the level of this feature. */
+  hasFeature(feature: Feature): boolean;
+  /** Of a PURGED stream. Undefined: none is stored. */
+  receiptOf(stream: StreamRecord): PurgeReceipt | undefined;
   /** Empty unless the cluster was restored from a backup. */
   lostRevisions(): readonly LostRevisions[];
   /** Called after each applied entry that changed a stream's lifecycle, its purge, or the pause switch. Returns unsubscribe. */

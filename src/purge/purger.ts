@@ -140,7 +140,6 @@ export function startPurger(deps: PurgerDeps): Purger {
     sweepAfterMs: resolveSweepAfter(deps.sweepAfterMs),
     recreatedPolicy: deps.recreatedPolicy ?? 'adopt',
     recreated: new RecreatedStreams(clock),
-    realDeleteTimesMs: new Map(),
     readyToBegin: (stream) => cluster.sessionsDrained(stream),
     capabilities: () => readiness.capabilities,
   };

@@ -26,6 +26,8 @@ export function writeStream(
   if (!stream) return;
   const end = writer.length;
   const { labels, state } = stream;
+  for (let at = stream.holds.length - 1; at >= 0; at--)
+    writer.message(20, hold.serialize(stream.holds[at] as Hold__Output));
   if (stream.hold) writer.message(19, hold.serialize(stream.hold));
   writer.string(18, stream.deletedBy);
   writer.string(17, stream.createdBy);
@@ -76,6 +78,7 @@ export function readStream(reader: ProtoReader): Stream__Output {
     createdBy: '',
     deletedBy: '',
     hold: null,
+    holds: [],
   };
   while (reader.next()) {
     switch (reader.field) {
@@ -135,6 +138,9 @@ export function readStream(reader: ProtoReader): Stream__Output {
         break;
       case 19:
         stream.hold = hold.deserialize(reader.bytes());
+        break;
+      case 20:
+        stream.holds.push(hold.deserialize(reader.bytes()));
         break;
       default:
         reader.skip();

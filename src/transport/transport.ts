@@ -98,6 +98,8 @@ export interface PeerReport {
   readonly appliedIndex?: number;
   /** For the status. Absent: not reported. */
   readonly httpAddress?: string;
+  /** The sender's `--default-grace-period`. Absent: 0, or not reported. */
+  readonly defaultGracePeriodMs?: number;
 }
 
 /** Everything that a connection to a peer carries, except snapshots. */

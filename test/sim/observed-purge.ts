@@ -80,6 +80,8 @@ export class ObservedPurge {
       pendingSweeps: () => cluster.pendingSweeps(),
       maySweep: (stream) => cluster.maySweep(stream),
       isNameInUse: (stream) => cluster.isNameInUse(stream),
+      hasFeature: (feature) => cluster.hasFeature(feature),
+      receiptOf: (stream) => cluster.receiptOf(stream),
       lostRevisions: () => cluster.lostRevisions(),
       onStreamChanged: (listener) => cluster.onStreamChanged(listener),
       propose: (command) => {

@@ -9,10 +9,11 @@ import {
   writesAfterRestore,
   type LostRevisions,
 } from '../../src/catalog/cluster/after-restore.js';
-import { forAgreedLevel } from '../../src/catalog/cluster/feature-level.js';
+import { forAgreedLevel, hasFeature } from '../../src/catalog/cluster/feature-level.js';
 import { decodeCommand, encodeCommand } from '../../src/catalog/codec.js';
-import { NEWEST_LEVEL } from '../../src/catalog/features.js';
+import { type Feature, NEWEST_LEVEL } from '../../src/catalog/features.js';
 import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/catalog/keys.js';
+import { type PurgeReceipt, readReceiptOf } from '../../src/catalog/purges/receipts.js';
 import { readCurrent, readStreamByIncarnation, readSummary } from '../../src/catalog/queries.js';
 import { maySweepPrefix } from '../../src/catalog/streams/ownership.js';
 import type {
@@ -237,6 +238,14 @@ export class FakeLeader implements PurgeCluster {
 
   isNameInUse({ tenant, name }: StreamRecord): boolean {
     return readCurrent(this.#catalog.reader, tenant, name)?.state === 'ACTIVE';
+  }
+
+  hasFeature(feature: Feature): boolean {
+    return hasFeature(this.#catalog.reader, feature);
+  }
+
+  receiptOf(stream: StreamRecord): PurgeReceipt | undefined {
+    return readReceiptOf(this.#catalog.reader, stream);
   }
 
   lostRevisions(): readonly LostRevisions[] {

@@ -1,6 +1,7 @@
 /** The commands that set and lift guards: hold, release, approve, the end of a grace period, and the policy. The server checks their roles. */
 import { assertNever } from '../../shared/assert.js';
 import { hasFeature } from '../cluster/feature-level.js';
+import { HOLDS_MAX } from '../limits.js';
 import {
   annotated,
   refused,
@@ -17,19 +18,23 @@ import {
   graceEndNotEnabled,
   graceEndOfOwnDelete,
   guardsNotEnabled,
+  holdNotIdentified,
   policyChanged,
+  tooManyHolds,
 } from '../refusals.js';
-import { firstDeadlineOf, tombstoneOf } from '../streams/milestones.js';
+import { firstDeadlineOf, postponedBy, tombstoneOf } from '../streams/milestones.js';
 import type {
   ApprovePurge,
   EndGracePeriod,
   GuardCommand,
   HoldStream,
   Policy,
+  ReleaseHold,
   SetPolicy,
   Signature,
   StreamRecord,
 } from '../types.js';
+import { holdFields, holdsOf, isHeldFor } from './holds.js';
 import { refusedWhileHeld } from './rules.js';
 import { guardsWrite, readGuards } from './state.js';
 
@@ -45,7 +50,7 @@ export function executeGuardCommand(context: ExecutionContext, command: GuardCom
     case 'holdStream':
       return holdStream(context, stream, command);
     case 'releaseHold':
-      return releaseHold(context, stream);
+      return releaseHold(context, stream, command);
     case 'approvePurge':
       return approvePurge(context, stream, command);
     default:
@@ -53,22 +58,29 @@ export function executeGuardCommand(context: ExecutionContext, command: GuardCom
   }
 }
 
-/** The first hold stays. Otherwise a role that may not release a hold could erase its reason. */
+/** An existing hold is never replaced. Otherwise a role that may not release it could erase who placed it, and when. */
 function holdStream(context: ExecutionContext, stream: StreamRecord, command: HoldStream): Outcome {
-  if (stream.hold !== undefined) return unchanged(stream);
-  return annotated(stream, { hold: { reason: command.reason, ...signatureOf(context, command) } });
+  const holds = holdsOf(stream);
+  if (isHeldFor(stream, command.reason)) return unchanged(stream);
+  // Older members store a success for the request id. The node refuses the call (`node/calls/command-calls.ts`).
+  if (holds.length > 0 && !hasFeature(context.reader, 'severalHolds')) return unchanged(stream);
+  if (holds.length >= HOLDS_MAX) return refused(tooManyHolds(stream, HOLDS_MAX));
+  return annotated(
+    stream,
+    holdFields([...holds, { reason: command.reason, ...signatureOf(context, command) }]),
+  );
 }
 
-function releaseHold({ nowMs }: ExecutionContext, stream: StreamRecord): Outcome {
+function releaseHold({ nowMs }: ExecutionContext, stream: StreamRecord, { reason }: ReleaseHold): Outcome {
   if (stream.hold === undefined) return unchanged(stream);
-  const heldMs = nowMs - stream.hold.timeMs;
+  const holds = holdsOf(stream);
+  const kept = reason === undefined ? [] : holds.filter((hold) => hold.reason !== reason);
+  if (kept.length !== holds.length - 1) return refused(holdNotIdentified(stream, holds));
+  // The grace period stands still from the time of the oldest hold. When that time moves, the deadline moves with it.
+  const heldMs = (kept[0]?.timeMs ?? nowMs) - stream.hold.timeMs;
   const hadGraceLeft = stream.state === 'DELETED' && tombstoneOf(stream).purgeAfterMs > stream.hold.timeMs;
-  if (!hadGraceLeft || heldMs === 0) return annotated(stream, { hold: undefined });
-  return annotated(stream, {
-    hold: undefined,
-    purgeAfterMs: tombstoneOf(stream).purgeAfterMs + heldMs,
-    postponedMs: (stream.postponedMs ?? 0) + heldMs,
-  });
+  if (!hadGraceLeft || heldMs === 0) return annotated(stream, holdFields(kept));
+  return annotated(stream, { ...holdFields(kept), ...postponedBy(stream, heldMs) });
 }
 
 function approvePurge(context: ExecutionContext, stream: StreamRecord, command: ApprovePurge): Outcome {

@@ -241,8 +241,14 @@ export function retryPurge(context: ExecutionContext, command: RetryPurge): Outc
   const found = readStream(context.reader, command);
   if (!found.ok) return refused(found.refusal);
   const before = found.stream;
+  const purge: PurgeProgress = {
+    ...before.purge,
+    discardNewWrites: before.purge.discardNewWrites || command.discardNewWrites,
+    ...(command.discardNewWrites &&
+      hasFeature(context.reader, 'keptObjects') && { discardsDotFolders: true }),
+  };
   if (command.discardNewWrites && mayDiscardBeforeDrain(context, before))
-    return refusedWhileHeld(before) ?? updated(before, { ...before.purge, discardNewWrites: true });
+    return refusedWhileHeld(before) ?? updated(before, purge);
   const transition = transitionOf(before, 'retryPurge');
   if (transition.kind !== 'update') {
     // Discarding new writes applies only to a running purge. A success would hide that the request had no effect.
@@ -253,16 +259,14 @@ export function retryPurge(context: ExecutionContext, command: RetryPurge): Outc
   }
   const held = command.discardNewWrites ? refusedWhileHeld(before) : undefined;
   if (held !== undefined) return held;
-  const discardNewWrites = before.purge.discardNewWrites || command.discardNewWrites;
   // P3: a retry does not skip the drain.
-  if (before.purge.phase === 'DRAINING') return updated(before, { ...before.purge, discardNewWrites });
+  if (before.purge.phase === 'DRAINING') return updated(before, purge);
   // The last error stays until the new attempt has a result.
   return updated(before, {
-    ...before.purge,
+    ...purge,
     phase: 'RUNNING',
     blockedReason: 'NONE',
     nextAttemptTimeMs: undefined,
-    discardNewWrites,
   });
 }
 
@@ -296,7 +300,7 @@ export function pauseCluster(context: ExecutionContext, command: SetPurgePaused)
     : { kind: 'clusterPauseChanged', paused, pause: pauseOf(context, command) };
 }
 
-/** A second pause changes nothing. As with a hold, the first caller and reason therefore stay. */
+/** A second pause changes nothing. The first caller and reason therefore stay. */
 function pauseOf(context: ExecutionContext, command: SetPurgePaused): Pause | undefined {
   if (!command.paused || !hasFeature(context.reader, 'pauseReason')) return undefined;
   return { reason: command.reason ?? '', ...signatureOf(context, command) };

@@ -147,8 +147,11 @@ export function updateReceipt(
   const { receiptNumber, sweep } = stream;
   const receipt = readReceiptOf(reader, stream);
   if (receiptNumber === undefined || receipt === undefined) return [];
-  // A sweep that lists the prefix also finds what a skipped one has missed.
-  const others = receipt.mayRemain.filter((remainder) => remainder !== 'LATE_OBJECTS_NOT_CHECKED');
+  // A sweep that lists the prefix also finds what a skipped one has missed, and is recorded only if it keeps nothing.
+  const others = receipt.mayRemain.filter(
+    (remainder) =>
+      remainder !== 'LATE_OBJECTS_NOT_CHECKED' && (isSkipped || remainder !== 'LATE_OBJECTS_KEPT'),
+  );
   const value = RECEIPT.encode({
     ...receipt,
     sweep: { ...sweep, done: receipt.sweep.done + (isSkipped ? 0 : 1) },

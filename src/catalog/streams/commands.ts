@@ -1,5 +1,5 @@
 /**
- * The commands of callers about streams: create, adopt, delete, undelete.
+ * The commands about streams: create, adopt, delete, undelete, and the correction of a delete's time.
  *
  * Refusals have the order in which a caller can correct the errors: first the incarnation, then the revision, then the
  * state, and only then other incarnations and prefixes.
@@ -8,6 +8,7 @@ import { asIncarnation } from '../../shared/ids.js';
 import { newTombstone, refusedWhileHeld } from '../guards/rules.js';
 import { defaultPrefix, dotSegmentViolations, normalizeLabels } from '../names.js';
 import {
+  annotated,
   changed,
   moved,
   refused,
@@ -17,10 +18,19 @@ import {
   type ExecutionContext,
   type Outcome,
 } from '../outcome.js';
-import { readCurrent, readMeta, readStream } from '../queries.js';
+import { readCurrent, readMeta, readStream, readStreamByIncarnation } from '../queries.js';
 import { NO_PROGRESS, NO_SWEEP } from '../record-codec.js';
 import { etagMismatch, incarnationMismatch, invalidArgumentRefusal, streamExists } from '../refusals.js';
-import type { AdoptStream, CreateStream, MarkDeleted, Revision, StreamRecord, Undelete } from '../types.js';
+import type {
+  AdoptStream,
+  CorrectDeleteTime,
+  CreateStream,
+  MarkDeleted,
+  Revision,
+  StreamRecord,
+  Undelete,
+} from '../types.js';
+import { postponedBy, reliesOnClock, tombstoneOf } from './milestones.js';
 import { acquirePrefix } from './ownership.js';
 
 export function createStream(context: ExecutionContext, command: CreateStream): Outcome {
@@ -126,9 +136,29 @@ export function undelete(context: ExecutionContext, command: Undelete): Outcome 
       gracePeriodRaised: undefined,
       postponedMs: undefined,
       graceEnd: undefined,
+      realDeleteTimeMs: undefined,
+      deleteLagMs: undefined,
     },
     { current: before.incarnation },
   );
+}
+
+/** The real time only moves earlier, and the deadline only later. A repetition therefore changes nothing. */
+export function correctDeleteTime({ reader }: ExecutionContext, command: CorrectDeleteTime): Outcome {
+  const stream = readStreamByIncarnation(reader, command.incarnation);
+  const transition = transitionOf(stream, command.kind);
+  if (stream === undefined || transition.kind !== 'update')
+    return settled(transition, stream, command.incarnation);
+  if (command.tombstoneRevision !== stream.tombstoneRevision) return unchanged(stream);
+  const { realDeleteTimeMs = Infinity, deleteLagMs = 0 } = command;
+  const isEarlier = realDeleteTimeMs < (stream.realDeleteTimeMs ?? tombstoneOf(stream).deleteTimeMs);
+  const delayMs =
+    stream.state === 'DELETED' && reliesOnClock(stream) ? deleteLagMs - (stream.deleteLagMs ?? 0) : 0;
+  if (!isEarlier && delayMs <= 0) return unchanged(stream);
+  return annotated(stream, {
+    ...(isEarlier && { realDeleteTimeMs }),
+    ...(delayMs > 0 && { deleteLagMs, ...postponedBy(stream, delayMs) }),
+  });
 }
 
 function isStale(

@@ -5,6 +5,7 @@
  *
  * A delete needs no choice: only the current incarnation can be ACTIVE.
  */
+import { isHeldFor } from '../guards/holds.js';
 import { transitionOf } from '../outcome.js';
 import { describeName } from '../refusals.js';
 import type {
@@ -98,7 +99,7 @@ function preferencesOf(
       // All of them are held. The choice only decides which one the answer shows.
       return [];
     case 'releaseHold':
-      return [({ hold }) => hold !== undefined];
+      return [(stream) => isHeldFor(stream, command.reason), ({ hold }) => hold !== undefined];
     case 'approvePurge':
       return [({ awaitsApproval }) => awaitsApproval === true, any];
     case 'retryPurge':

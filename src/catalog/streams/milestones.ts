@@ -20,6 +20,17 @@ export function firstDeadlineOf(stream: StreamRecord): number {
   return tombstoneOf(stream).purgeAfterMs - (stream.postponedMs ?? 0);
 }
 
+/** The fields that move the deadline of a DELETED stream later, and keep its first deadline. */
+export function postponedBy(
+  stream: StreamRecord,
+  delayMs: number,
+): Pick<StreamRecord, 'purgeAfterMs' | 'postponedMs'> {
+  return {
+    purgeAfterMs: tombstoneOf(stream).purgeAfterMs + delayMs,
+    postponedMs: (stream.postponedMs ?? 0) + delayMs,
+  };
+}
+
 /** For a stream that is DRAINING. */
 export function drainRevisionOf({ drainRevision }: StreamRecord): Revision {
   return assertDefined(drainRevision, 'the stream has not begun to drain');

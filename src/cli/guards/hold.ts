@@ -10,11 +10,12 @@ import { MAY_BE_EMPTIED, mayBeEmptied } from '../purges/standalone.js';
 import { printChange } from '../streams/other-incarnations.js';
 import { releaseHolds } from '../streams/release-holds.js';
 import { selectedStream, incarnationFlag } from '../streams/selection.js';
-import { bytes, counted, qualifiedName } from '../terminal/format.js';
+import { allHolds, bytes, counted, qualifiedName } from '../terminal/format.js';
 
 const HOLD_HELP = `
 A held stream cannot be deleted. The grace period of a deleted one stops running, and the deletes of a purge stop.
 The hold covers every incarnation of the name that still has data, also a deleted one whose name is in use again.
+Each reason is a hold of its own, and the stream is held until all of them are released.
 A hold does not stop Parseable's retention. The command warns if the stream has one.
 
 Example:
@@ -35,7 +36,8 @@ export const holdCommand = clientCommand({
     if (reason === undefined) throw invalidArgument('--reason', 'is required');
     const held = await client.guards.hold({ ...selectedStream(name, flags), reason }, writeOptions(flags));
     const others = await printChange(io, flags, client, held);
-    for (const each of [held, ...others]) warnOfEarlierHold(io, each, reason);
+    const covered = flags.validateOnly || flags.incarnation !== undefined ? [held] : [held, ...others];
+    for (const each of covered) warnOfEarlierHold(io, each, reason);
     if (!flags.validateOnly) for (const each of [held, ...others]) warnOfBegunPurge(io, each);
     await warnOfRetention(io, client, held);
   },
@@ -43,29 +45,38 @@ export const holdCommand = clientCommand({
 
 export const releaseCommand = clientCommand({
   name: 'release <stream>',
-  description: 'end the hold of a stream; for admins',
+  description: 'end one hold of a stream; for admins',
   flags: [
-    incarnationFlag('all that are held, if one principal has held them for one reason'),
+    flag('--reason <text>', 'the exact reason of the hold that ends; required if there are several holds'),
+    incarnationFlag('all that have this hold'),
     REQUEST_ID,
     VALIDATE_ONLY,
   ],
   run: async (io, flags, client, name: string) => {
-    const { newest, older } = await releaseHolds(client, selectedStream(name, flags), writeOptions(flags));
+    const target = { ...selectedStream(name, flags), reason: flags.reason };
+    const { newest, older } = await releaseHolds(client, target, writeOptions(flags));
     await printChange(io, flags, client, newest);
+    const left = allHolds(newest).length;
+    if (left > 0)
+      io.stderr(
+        `${printable(qualifiedName(newest))} stays held: ${counted(left, 'hold remains', 'holds remain')}\n`,
+      );
     if (older.length === 0) return;
     const numbers = [...older, newest].map(({ incarnation }) => incarnation).join(', ');
     const verb = flags.validateOnly ? 'would be' : 'were';
-    io.stderr(`incarnations ${numbers} of ${printable(qualifiedName(newest))} ${verb} released\n`);
+    io.stderr(
+      `incarnations ${numbers} of ${printable(qualifiedName(newest))} ${verb} released${flags.reason === undefined ? '' : ' from this hold'}\n`,
+    );
   },
 });
 
-/** Whoever releases the earlier hold would not know that somebody else still needs the stream. */
+/** A node up to version 0.5.0 answers a second hold with success, and drops it. */
 function warnOfEarlierHold(io: CliIo, stream: Stream, reason: string): void {
   const { hold, incarnation } = stream;
-  if (hold === undefined || hold.reason === reason) return;
+  if (hold === undefined || allHolds(stream).some((each) => each.reason === reason)) return;
   const text =
     `${qualifiedName(stream)}, incarnation ${incarnation}, was already held for another reason (${hold.reason}), and your reason was not recorded. ` +
-    'A stream has only one hold, and one release ends it, so tell whoever may release it that you need the stream too';
+    'Repeat the command when all members are upgraded';
   io.stderr(`warning: ${printable(text)}\n`);
 }
 

@@ -40,8 +40,9 @@ Examples:
 
 const RETRY_HELP = `
 Use --discard-new-writes to purge a stream that Sexton holds back because it seems to be in use: clients still send to it,
-or a writer has created it again. Everything below the prefix is then removed, including events that nodes accept until
-the purge ends. The grace period still applies, and only an undelete takes the decision back.
+a writer has created it again, or it has folders from before its adoption, such as 2025/ or .hoodie/.
+Everything below the prefix is then removed, including events that nodes accept until the purge ends.
+The grace period still applies, and only an undelete takes the decision back.
 
 Examples:
   sexton purge retry acme/web
@@ -138,12 +139,13 @@ const resumeCommand = clientCommand({
   run: async (io, flags, client, name) => {
     if (flags.validateOnly) return preview(io, flags, client, name, 'resume');
     if (flags.all && !(await isResumeConfirmed(io, client, flags.yes))) return EXIT_STATUS.INTERRUPTED;
-    await printPause(
-      io,
-      flags,
-      client,
-      await client.resumePurges(targetOf(name, flags), writeOptions(flags)),
-    );
+    const target = targetOf(name, flags);
+    const before = target === 'cluster' ? [] : await client.listIncarnations(target);
+    const answer = await client.resumePurges(target, writeOptions(flags));
+    await printPause(io, flags, client, answer);
+    const { purge } = before.find(({ incarnation }) => incarnation === answer.stream?.incarnation) ?? {};
+    if (purge?.pauseTimeMs !== undefined && answer.stream?.purge?.pauseTimeMs === undefined)
+      io.stderr(`ended the pause of ${printable(pauseText(purge.pause, purge.pauseTimeMs))}\n`);
     return EXIT_STATUS.OK;
   },
 });

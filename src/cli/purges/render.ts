@@ -3,7 +3,9 @@ import type { Pause, Purge, PurgePage, PurgeSummary, StoreLoad } from '../../cli
 import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import {
+  allHolds,
   by,
+  holdText,
   bytes,
   count,
   pauseText,
@@ -96,7 +98,7 @@ function obstacles(
   const { hold, state, purgeAfterMs = 0, purge: status } = purge.stream;
   const isInGrace = state === 'DELETED' && hold === undefined && purgeAfterMs > nowMs;
   const texts = [
-    hold && `held since ${time(hold.holdTimeMs)}${by(hold.heldBy)}: ${hold.reason}`,
+    ...allHolds(purge.stream).map((each) => `held since ${holdText(each)}`),
     ownPause(purge),
     isInGrace && `its grace period ends at ${time(purgeAfterMs)}, in ${formatDuration(purgeAfterMs - nowMs)}`,
     delayOf(purge),

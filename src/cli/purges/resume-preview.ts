@@ -1,9 +1,10 @@
 /** What the end of a pause of the whole cluster starts at once: shown before the question of `sexton purge resume --all`. */
-import type { SextonClient, Stream } from '../../client/index.js';
+import type { Pause, SextonClient, Stream } from '../../client/index.js';
+import { printable } from '../../shared/text.js';
 import { type CliIo, tableColumns } from '../io.js';
 import { isYes } from '../streams/many-streams.js';
 import { STREAM_COLUMNS, streamRow } from '../streams/render.js';
-import { count, counted } from '../terminal/format.js';
+import { count, counted, pauseText } from '../terminal/format.js';
 import { renderTable } from '../terminal/table.js';
 
 const STREAMS_SHOWN = 50;
@@ -18,6 +19,7 @@ interface Due {
   /** False: the list ended at its limit. */
   readonly isComplete: boolean;
   readonly isRestored: boolean;
+  readonly pause?: Pause | undefined;
 }
 
 /** Shows the purges that are due, and asks if there is a terminal. False: the answer was no. */
@@ -28,9 +30,10 @@ export async function isResumeConfirmed(io: CliIo, client: SextonClient, yes: bo
   return false;
 }
 
-/** False: no purge is due. */
+/** Also shows whose pause a resume ends. False: no purge is due. */
 export async function showDuePurges(io: CliIo, client: SextonClient): Promise<boolean> {
-  const { streams, isComplete, isRestored } = await dueAtOnce(client);
+  const { streams, isComplete, isRestored, pause } = await dueAtOnce(client);
+  if (pause !== undefined) io.stderr(`a resume ends the pause of ${printable(pauseText(pause))}\n`);
   if (streams.length === 0) return false;
   const rows = streams.slice(0, STREAMS_SHOWN).map(streamRow);
   const more = streams.length - rows.length;
@@ -47,6 +50,7 @@ export async function showDuePurges(io: CliIo, client: SextonClient): Promise<bo
 async function dueAtOnce(client: SextonClient): Promise<Due> {
   const streams: Stream[] = [];
   let isRestored = false;
+  let pause: Pause | undefined;
   let pageToken = '';
   for (let pages = 0; pages < PAGES_MAX; pages++) {
     const { purges, summary, nextPageToken } = await client.listPurgesPage({
@@ -55,13 +59,15 @@ async function dueAtOnce(client: SextonClient): Promise<Due> {
     });
     if (!summary.clusterPaused) return { streams: [], isComplete: true, isRestored };
     isRestored = summary.pauseReason === 'RESTORED';
+    pause = summary.clusterPause;
     // The list is in the order of the deadlines.
     const due = purges.map(({ stream }) => stream).filter(isPastGracePeriod);
     streams.push(...due.filter((stream) => !isGuarded(stream)));
-    if (nextPageToken === '' || due.length < purges.length) return { streams, isComplete: true, isRestored };
+    if (nextPageToken === '' || due.length < purges.length)
+      return { streams, isComplete: true, isRestored, pause };
     pageToken = nextPageToken;
   }
-  return { streams, isComplete: false, isRestored };
+  return { streams, isComplete: false, isRestored, pause };
 }
 
 function isPastGracePeriod({ state, purgeAfterMs = 0 }: Stream): boolean {

@@ -131,7 +131,7 @@ export const SERVE_FLAGS = [
   ),
   row(
     '--default-grace-period <duration>',
-    'time between a delete and its purge, if the delete does not set one',
+    'time between a delete and its purge, if neither the delete nor the policy sets one; the longest of all members applies',
     '24h',
     duration(0, TEN_YEARS_MS),
   ),

@@ -84,6 +84,7 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
       address,
       initialMembers: members.map((member) => ({ ...member, directoryId: undefined })),
       join: flags.join,
+      defaultGracePeriodMs: flags.defaultGracePeriod,
       tickMs: flags.tickInterval,
       electionTicks: flags.electionTicks,
       heartbeatTicks,

@@ -1,32 +1,71 @@
 /** `stream hold NAME` holds every incarnation of the name, and `stream release NAME` must be able to undo that. */
 import type { SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
+import { allHolds, holdText } from '../terminal/format.js';
 import { othersWithData } from './other-incarnations.js';
 
-type Target = Pick<Stream, 'tenant' | 'name'> & { readonly incarnation?: number };
+type Target = Pick<Stream, 'tenant' | 'name'> & {
+  readonly incarnation?: number;
+  readonly reason?: string | undefined;
+};
 
 /**
- * Returns the incarnations that were released. Several incarnations are released together only if one principal has held them
- * for one reason. Holds of different cases must be released one by one.
+ * Returns the incarnations that were released. Several incarnations are released together only if the caller names the
+ * reason, or if all have the same single hold. Holds of different cases must be released one by one.
  */
 export async function releaseHolds(
   client: SextonClient,
   target: Target,
   options: NonNullable<Parameters<SextonClient['guards']['release']>[1]>,
 ): Promise<{ readonly newest: Stream; readonly older: readonly Stream[] }> {
+  if (target.reason !== undefined) await refuseOlderNode(client, target);
   try {
     return { newest: await client.guards.release(target, options), older: [] };
   } catch (error) {
-    if (!(error instanceof SextonError) || error.metadata['candidates'] === undefined) throw error;
-    const held = (await othersWithData(client, target)).filter(({ hold }) => hold !== undefined);
+    if (!(error instanceof SextonError)) throw error;
+    if (error.reason === 'STREAM_HELD') throw await withHolds(client, target, error);
+    if (error.metadata['candidates'] === undefined) throw error;
+    const held = (await othersWithData(client, target)).filter((stream) =>
+      allHolds(stream).some(({ reason }) => reason === (target.reason ?? reason)),
+    );
     const newest = held.pop();
-    const isSameHold = ({ hold }: Stream): boolean =>
-      hold?.reason === newest?.hold?.reason && hold?.heldBy === newest?.hold?.heldBy;
-    if (newest === undefined || !held.every(isSameHold)) throw error;
-    // The refusal has used up the request id. Releasing an incarnation twice is harmless.
+    const isSameHold = (stream: Stream): boolean =>
+      allHolds(stream).every(
+        ({ reason, heldBy }) => reason === newest?.hold?.reason && heldBy === newest.hold.heldBy,
+      );
+    if (newest === undefined || (target.reason === undefined && ![...held, newest].every(isSameHold)))
+      throw await withHolds(client, target, error);
+    // The refusal has used up the request id.
     const release = ({ incarnation }: Stream): Promise<Stream> =>
       client.guards.release({ ...target, incarnation }, { validateOnly: options.validateOnly === true });
     for (const stream of held) await release(stream);
     return { newest: await release(newest), older: held };
   }
+}
+
+const HOLDS_SHOWN_MAX = 20;
+
+/** Adds the holds from which the admin can choose. */
+async function withHolds(client: SextonClient, target: Target, error: SextonError): Promise<SextonError> {
+  const texts = (await client.listIncarnations(target))
+    .filter(({ incarnation }) => incarnation === (target.incarnation ?? incarnation))
+    .flatMap((stream) =>
+      allHolds(stream).map((hold) => `Incarnation ${stream.incarnation} is held since ${holdText(hold)}`),
+    );
+  const message = [error.rawMessage, ...texts.slice(-HOLDS_SHOWN_MAX)].join('. ');
+  return new SextonError(error.reason, message, { metadata: error.metadata, cause: error });
+}
+
+/** A node up to version 0.5.0 ignores the reason, and would end the hold of another case. */
+async function refuseOlderNode(client: SextonClient, target: Target): Promise<void> {
+  const streams = await client.listIncarnations(target);
+  if (
+    streams.some(
+      ({ hold, holds = [] }) => hold !== undefined && holds.length === 0 && hold.reason !== target.reason,
+    )
+  )
+    throw new SextonError(
+      'FEATURE_NOT_ENABLED',
+      'the name has a hold for another reason, and this node is too old to choose a hold by its reason; nothing was released',
+    );
 }

@@ -3,7 +3,9 @@ import type { DrainWait, Stream } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
 import { MAY_BE_EMPTIED, mayBeEmptied } from '../purges/standalone.js';
 import {
+  allHolds,
   by,
+  holdText,
   bytes,
   count,
   counted,
@@ -45,8 +47,14 @@ export const { columns: STREAM_COLUMNS, row: streamRow } = streamTable({
 
 export const HELD_TABLE = streamTable({
   'HELD SINCE': ({ hold }) => time(hold?.holdTimeMs),
-  'HELD BY': ({ hold }) => hold?.heldBy || '-',
-  REASON: ({ hold }) => hold?.reason ?? '-',
+  'HELD BY': (stream) =>
+    allHolds(stream)
+      .map(({ heldBy }) => heldBy || '-')
+      .join('; '),
+  REASON: (stream) =>
+    allHolds(stream)
+      .map(({ reason }) => reason)
+      .join('; '),
 });
 
 export const PAUSED_TABLE = streamTable({
@@ -80,7 +88,7 @@ export function validatedLine(stream: Stream): string {
 }
 
 export function streamDetails(stream: Stream): string {
-  const { purge, hold } = stream;
+  const { purge } = stream;
   const fields: [string, string][] = [
     ['stream', qualifiedName(stream)],
     ['incarnation', String(stream.incarnation)],
@@ -91,7 +99,7 @@ export function streamDetails(stream: Stream): string {
     ['created', time(stream.createTimeMs) + by(stream.createdBy)],
   ];
   for (const [key, value] of Object.entries(stream.labels)) fields.push([`label ${key}`, value]);
-  if (hold !== undefined) fields.push(['held', `${time(hold.holdTimeMs)}${by(hold.heldBy)}: ${hold.reason}`]);
+  for (const hold of allHolds(stream)) fields.push(['held', holdText(hold)]);
   if (stream.deleteTimeMs !== undefined)
     fields.push(['deleted', time(stream.deleteTimeMs) + by(stream.deletedBy)]);
   if (stream.tombstoneRevision !== undefined)

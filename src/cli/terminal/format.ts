@@ -1,6 +1,6 @@
 /** Formats times, numbers and names for a terminal. JSON output has the values themselves. */
 import { counted } from '../../shared/text.js';
-import type { Pause, Amount, Stream } from '../../client/index.js';
+import type { Pause, Amount, Hold, Stream } from '../../client/index.js';
 
 export function time(timeMs: number | undefined): string {
   return timeMs === undefined ? '-' : new Date(timeMs).toISOString().replace('.000Z', 'Z');
@@ -45,6 +45,15 @@ export function phaseText({ purge, hold }: Stream): string {
 /** '' = unknown. */
 export function by(principal: string): string {
   return principal === '' ? '' : ` by ${principal}`;
+}
+
+/** Oldest first. Nodes up to version 0.5.0 set only `hold`. */
+export function allHolds({ hold, holds = [] }: Stream): readonly Hold[] {
+  return holds.length > 0 || hold === undefined ? holds : [hold];
+}
+
+export function holdText({ holdTimeMs, heldBy, reason }: Hold): string {
+  return `${time(holdTimeMs)}${by(heldBy)}: ${reason}`;
 }
 
 /** When, by whom and why, as far as that is stored. */

@@ -16,8 +16,14 @@ import { toPolicy, wirePolicy, type Policy, type PolicyAnswer, type PolicyRules 
 
 /** The stream to hold, and why. */
 export interface HoldInput extends StreamSelector {
-  /** For people. 1 to 1,024 bytes of UTF-8, without control characters. */
+  /** Identifies the hold among those of its stream. 1 to 1,024 bytes of UTF-8, without control characters. */
   readonly reason: string;
+}
+
+/** The hold to end. */
+export interface ReleaseInput extends StreamSelector {
+  /** The exact reason of the hold. Required if the stream has several. */
+  readonly reason?: string | undefined;
 }
 
 /** The purge to approve. */
@@ -90,9 +96,9 @@ export class GuardCalls {
 
   /**
    * Keeps a stream and its data until an admin releases it. An ACTIVE stream cannot be deleted, the grace period of a DELETED
-   * one stops running, and the deletes of a PURGING one stop. A second hold changes nothing. Without `incarnation` it holds
+   * one stops running, and the deletes of a PURGING one stop. Each reason is a hold of its own. Without `incarnation` it holds
    * every incarnation of the name that is not PURGED, and returns the current one of them, or else the newest.
-   * STREAM_NOT_FOUND, INCARNATION_MISMATCH, PURGE_STARTED (the stream is PURGED).
+   * STREAM_NOT_FOUND, INCARNATION_MISMATCH, PURGE_STARTED (the stream is PURGED), STREAM_HELD (it already has 10 holds).
    */
   async hold(input: HoldInput, options: ValidatedWriteOptions = {}): Promise<Stream> {
     const request = { ...this.#request(input, options), reason: input.reason };
@@ -115,11 +121,11 @@ export class GuardCalls {
   }
 
   /**
-   * Ends a hold. Only for admins. Succeeds for a stream without a hold. Needs `incarnation` if several of the name are held.
-   * STREAM_NOT_FOUND, INCARNATION_MISMATCH.
+   * Ends one hold. Only for admins. Succeeds for a stream without a hold. Needs `incarnation` if several of the name are held.
+   * STREAM_NOT_FOUND, INCARNATION_MISMATCH, STREAM_HELD (`reason` does not identify one of its holds).
    */
-  release(input: StreamSelector, options: ValidatedWriteOptions = {}): Promise<Stream> {
-    return this.#change('ReleaseHold', input, {}, options);
+  release(input: ReleaseInput, options: ValidatedWriteOptions = {}): Promise<Stream> {
+    return this.#change('ReleaseHold', input, { reason: input.reason ?? '' }, options);
   }
 
   /**
@@ -207,7 +213,7 @@ export class GuardCalls {
   async #change(
     method: 'ReleaseHold' | 'ApprovePurge' | 'EndGracePeriod',
     target: StreamSelector,
-    fields: { readonly etag?: string },
+    fields: { readonly etag?: string; readonly reason?: string },
     options: ValidatedWriteOptions,
   ): Promise<Stream> {
     const request = { ...this.#request(target, options), ...fields };

@@ -14,6 +14,8 @@ export interface NodeOptions {
   readonly address: string;
   /** `host:port` of this node's metrics and status page, for the status. Absent: it has none. */
   readonly httpAddress?: string | undefined;
+  /** This node's `--default-grace-period`, which it reports to the other members. */
+  readonly defaultGracePeriodMs?: number | undefined;
   /** The members of the first start, including this node. Afterwards only their addresses count. */
   readonly initialMembers: readonly Member[];
   /** This node waits until a running cluster has added it. */

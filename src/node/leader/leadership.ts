@@ -4,7 +4,7 @@
  * core stops leading.
  */
 import { readLostRevisions } from '../../catalog/cluster/after-restore.js';
-import { forAgreedLevel } from '../../catalog/cluster/feature-level.js';
+import { forAgreedLevel, hasFeature } from '../../catalog/cluster/feature-level.js';
 import { encodeCommand } from '../../catalog/codec.js';
 import {
   decodePurgeQueueKey,
@@ -13,6 +13,7 @@ import {
   sweepQueueRange,
   type CatalogRange,
 } from '../../catalog/keys.js';
+import { readReceiptOf } from '../../catalog/purges/receipts.js';
 import { readCurrent, readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
 import { maySweepPrefix } from '../../catalog/streams/ownership.js';
 import type { Command, CommandResult, SessionId, StreamRecord } from '../../catalog/types.js';
@@ -208,6 +209,8 @@ export class LeadershipServices {
       pendingSweeps: () => this.#queued(sweepQueueRange, (key) => decodeSweepQueueKey(key).incarnation),
       maySweep: (stream) => maySweepPrefix(storage.catalog, stream),
       isNameInUse: ({ tenant, name }) => readCurrent(storage.catalog, tenant, name)?.state === 'ACTIVE',
+      hasFeature: (feature) => hasFeature(storage.catalog, feature),
+      receiptOf: (stream) => readReceiptOf(storage.catalog, stream),
       lostRevisions: () => readLostRevisions(storage.catalog),
       onStreamChanged: (listener) => {
         this.#listeners.add(listener);

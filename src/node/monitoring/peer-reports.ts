@@ -19,7 +19,7 @@
  *
  * Bounds: one row for each member in force, one entry for each row and member, a few departures and measurements.
  */
-import { TIME_MS_MAX } from '../../catalog/limits.js';
+import { GRACE_PERIOD_MS_MAX, TIME_MS_MAX } from '../../catalog/limits.js';
 import type { LogIndex, MemberId } from '../../raft/types.js';
 import { HEARD_MAX } from '../../transport/wire/raft-report-codec.js';
 import type { Clock } from '../../shared/clock.js';
@@ -55,6 +55,7 @@ export interface PeerReportsDeps {
   readonly logWriteMs: () => number;
   readonly appliedIndex: () => LogIndex;
   readonly httpAddress?: string | undefined;
+  readonly defaultGracePeriodMs?: number | undefined;
   readonly send: (to: MemberId, item: PeerItem) => void;
   /** A clock was measured: the time may be known now. */
   readonly measured?: () => void;
@@ -198,6 +199,14 @@ export class PeerReports implements ClockReadings {
         return address === undefined ? [] : [[id, address] as const];
       }),
     );
+  }
+
+  /** The longest default grace period that another member has reported, even one that is silent now. */
+  get longestDefaultGraceMs(): number {
+    let longestMs = 0;
+    for (const { report } of this.#peers.values())
+      longestMs = Math.max(longestMs, report?.report.defaultGracePeriodMs ?? 0);
+    return Math.min(longestMs, GRACE_PERIOD_MS_MAX);
   }
 
   /** The lowest feature level that any member accepted in its latest report. A member that has not reported one is at level 0. */
@@ -356,6 +365,9 @@ export class PeerReports implements ClockReadings {
       logWriteMs: this.#deps.logWriteMs(),
       appliedIndex: this.#deps.appliedIndex(),
       ...(httpAddress === undefined ? {} : { httpAddress }),
+      ...(this.#deps.defaultGracePeriodMs === undefined
+        ? {}
+        : { defaultGracePeriodMs: this.#deps.defaultGracePeriodMs }),
     };
     send(to, { kind: 'report', report });
   }

@@ -5,8 +5,8 @@
  *
  *   found                                                             belongs to
  *   a tenant's marker, a complete stream, a backup                    somebody else
- *   an object in a dot folder that is older than the stream           another program
- *   an object in a numbered folder that is older than the stream      another program, which has years or shards
+ *   an object in a dot folder that is older than the stream           perhaps another program
+ *   an object in a numbered folder that is older than the stream      perhaps another program, which has years or shards
  *   after a restore: an object that is newer than the grace period    perhaps an incarnation that the backup does not contain
  *
  * `incarnation-verifier.ts` finds the incarnations that Parseable begins outside Sexton.
@@ -42,6 +42,7 @@ export class Occupants {
   readonly #isRestored: boolean;
   readonly #inheritedBeforeMs: number;
   readonly #olderBeforeMs: number;
+  readonly #olderKeys: { dot?: string; numbered?: string } = {};
   #found: PurgeFailure | PossibleSuccessor | undefined;
   #gravest = { gravity: GRAVITY.nothing, key: '' };
   /** Describes {@link found} if an operator may discard it. */
@@ -57,8 +58,10 @@ export class Occupants {
     this.#keyRules = keyRules;
     this.#verifier = verifier;
     this.#offsetMs = storeOffsetMs(env);
+    const discardsDotFolders = stream.state !== 'PURGED' && stream.purge.discardsDotFolders === true;
     // Below an adopted prefix of the default layout, everything belonged to one stream.
-    this.#inheritedBeforeMs = endsInIncarnation(stream.prefix) ? -Infinity : stream.createTimeMs - SKEW_MS;
+    this.#inheritedBeforeMs =
+      discardsDotFolders || endsInIncarnation(stream.prefix) ? -Infinity : stream.createTimeMs - SKEW_MS;
     this.#olderBeforeMs = stream.createTimeMs - env.committedAheadMs() - UPLOAD_MARGIN_MS;
     this.#isDiscarded = stream.state !== 'PURGED' && stream.purge.discardNewWrites;
     this.#isRestored = !this.#isDiscarded && mayHaveLostSuccessor(stream, env.cluster.lostRevisions());
@@ -88,16 +91,11 @@ export class Occupants {
     const relative = key.slice(stream.prefix.length);
     // The time 0 stands for one that the store does not know.
     const isOlder = writtenMs > 0 && timeMs < this.#olderBeforeMs;
-    if (isOlder && this.#mayBeAnothers(relative) && this.#takesLead(GRAVITY.doubt, key))
-      this.#found = this.#refusal(
-        `${shownKey(key)} is older than the stream, so another program may have used this folder before`,
-        true,
-      );
+    if (isOlder && this.#mayBeAnothers(relative)) this.#sawOlder('numbered', key);
     if (!stream.prefixReusable) return;
-    const isInherited = timeMs < this.#inheritedBeforeMs && isInDotFolder(this.#keyRules, relative);
-    const sign =
-      foreignSignOf(this.#keyRules, relative) ??
-      (isInherited ? 'in a dot folder that is older than the stream' : undefined);
+    if (isCurrent && timeMs < this.#inheritedBeforeMs && isInDotFolder(this.#keyRules, relative))
+      this.#sawOlder('dot', key);
+    const sign = foreignSignOf(this.#keyRules, relative);
     if (isCurrent && sign !== undefined) this.sawForeign(key, sign);
     // A successor begins after the fence of the prefix, which ends more than SKEW_MS after the grace period (P11).
     else if (
@@ -110,6 +108,20 @@ export class Occupants {
 
   sawForeign(key: string, sign: string): void {
     if (this.#takesLead(GRAVITY.foreign, key)) this.#found = this.#refusal(`${shownKey(key)} is ${sign}`);
+  }
+
+  /** One answer discards both kinds of folder, so the text names the first key of each. */
+  #sawOlder(kind: 'dot' | 'numbered', key: string): void {
+    const known = this.#olderKeys[kind];
+    if (this.#gravest.gravity > GRAVITY.doubt || (known !== undefined && compareKeys(known, key) <= 0))
+      return;
+    this.#gravest = { gravity: GRAVITY.doubt, key };
+    this.#olderKeys[kind] = key;
+    const keys = [...new Set(Object.values(this.#olderKeys))].sort(compareKeys).map(shownKey);
+    this.#found = this.#refusal(
+      `${keys.join(' and ')} ${keys.length === 1 ? 'is' : 'are'} older than the stream, so another program may have used this folder before`,
+      true,
+    );
   }
 
   /** Records the finding if it is the gravest so far. Among equals the first key wins, so that each look names the same one. */

@@ -65,8 +65,11 @@ export async function lastLook(deletion: PrefixDeletion): Promise<void> {
   await assertNotHidden(deletion);
   await findStreamAbove(deletion);
   const signs = await readPrefix(deletion, (pages) => readSigns(deletion, pages));
-  if (occupants.found instanceof PurgeFailure && occupants.doubt === undefined) throw occupants.found;
-  if (stream.purge.discardNewWrites) return;
+  const { discardNewWrites } = stream.purge;
+  // A doubt that remains after an answer is one that the answer did not cover.
+  if (occupants.found instanceof PurgeFailure && (occupants.doubt === undefined || discardNewWrites))
+    throw occupants.found;
+  if (discardNewWrites) return;
   // One answer overrides all of these, so the operator must see all of them.
   const use = signs.use ?? (signs.hasNewMetadata ? await otherIncarnation(deletion) : undefined);
   const doubts = joinNotes([

@@ -16,9 +16,10 @@ import { WakeUp } from '../../shared/condition.js';
 import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
-import { realDeleteTimeMs, type PurgeEnvironment } from '../environment.js';
+import type { PurgeEnvironment } from '../environment.js';
 import { PurgeFailure, PurgeStopped } from '../failure.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
+import { DeleteTimes } from './delete-times.js';
 import { dueTimeOf, type DueTime, type Lane } from './due-time.js';
 import { DueWindow } from './due-window.js';
 import { HeldBackStreams } from './held-back-streams.js';
@@ -104,12 +105,15 @@ export class PurgeScheduler {
   /** Runs until `leading` aborts and every attempt has ended. Reports bugs to `onUnrecoverable`. */
   async run(): Promise<void> {
     const { cluster, leading } = this.#env;
+    const deleteTimes = new DeleteTimes(this.#env, this.#readiness);
     const unsubscribe = cluster.onStreamChanged((stream) => {
+      if (stream !== undefined) deleteTimes.saw(stream);
       this.#onStreamChanged(stream);
     });
     try {
       while (!leading.aborted) {
         await this.#readiness.probeIfDue(leading);
+        if (!(await deleteTimes.correct())) continue;
         if (this.#mayStart()) {
           this.#fillSlots();
           if (this.#scanIsDue()) {
@@ -170,8 +174,6 @@ export class PurgeScheduler {
     }
     // Committed time may be ahead. A grace period lasts until the members' clocks too show the time that the operator was told.
     const aheadMs = stream.state === 'DELETED' && reliesOnClock(stream) ? this.#env.committedAheadMs() : 0;
-    // The last look will need it.
-    if (aheadMs > 0) realDeleteTimeMs(this.#env, stream);
     const longestBackoffMs = Math.max(options.blockedBackoffMaxMs, options.transientBackoffMaxMs);
     const due = dueTimeOf(stream, {
       nowMs: nowMs - aheadMs,

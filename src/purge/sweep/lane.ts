@@ -182,6 +182,7 @@ export class SweepLane {
           this.#deferred.delete(incarnation);
           return true;
         case 'recreated':
+          if (!(await this.#noteKept(stream, outcome.findings))) return false;
           return await this.#recreated(stream, outcome);
         case 'stopped':
           this.#env.metrics.sweepFinished('stopped');
@@ -196,6 +197,7 @@ export class SweepLane {
           if (outcome.isKept) this.#env.recreated.held(stream, undefined, outcome.message);
           this.#env.metrics.sweepFinished(outcome.isKept ? 'reborn' : 'failed');
           this.#defer(incarnation, outcome.message, outcome.findings, outcome.isKept);
+          if (outcome.isKept) await this.#noteKept(stream, outcome.findings);
           if (outcome.storeWide)
             this.#readiness.doubt('storage: a sweep met an error that concerns the whole bucket');
           return false;
@@ -204,6 +206,30 @@ export class SweepLane {
       this.#attempt = undefined;
       attempt.dispose();
     }
+  }
+
+  /** Makes the receipt say that objects remain. False: that has failed, and the sweep is repeated. */
+  async #noteKept(stream: StreamRecord, findings: SweepFindings): Promise<boolean> {
+    const { cluster, leading } = this.#env;
+    const { tenant, name, incarnation } = stream;
+    const isNoted = cluster.receiptOf(stream)?.mayRemain.includes('LATE_OBJECTS_KEPT') ?? true;
+    if (isNoted || !cluster.hasFeature('keptObjects')) return true;
+    try {
+      const amendment = { deletedByNode: undefined, mayRemain: ['LATE_OBJECTS_KEPT'] } as const;
+      const result = await propose(this.#env, {
+        kind: 'amendReceipt',
+        tenant,
+        name,
+        incarnation,
+        ...amendment,
+      });
+      if (result.ok) return true;
+      this.#failed(incarnation, `amendReceipt was refused: ${result.refusal.message}`, findings);
+    } catch (error) {
+      if (isUnrecoverable(error) || leading.aborted) throw error;
+      this.#failed(incarnation, errorText(error), findings);
+    }
+    return false;
   }
 
   /** P12: deletes nothing below the prefix. False: the purged incarnation is checked again soon. */

@@ -36,6 +36,7 @@ import type { ReleaseHoldRequest__Output } from '../../generated/sexton/v1/Relea
 import type { SetPolicyRequest__Output } from '../../generated/sexton/v1/SetPolicyRequest.js';
 import type { Consistency } from '../../node/api/calls.js';
 import type { ReceiptPage, ReceiptQuery } from '../../node/api/purges-api.js';
+import { unlessEmpty } from '../../shared/absent.js';
 import { BinaryReader, BinaryWriter } from '../../shared/binary.js';
 import {
   consistencyOf,
@@ -72,7 +73,7 @@ export function fromHoldStream(request: HoldStreamRequest__Output): WriteRequest
 }
 
 export function fromReleaseHold(request: ReleaseHoldRequest__Output): WriteRequest<ReleaseHold> {
-  return toWrite({ kind: 'releaseHold', ...targetOf(request) }, request);
+  return toWrite({ kind: 'releaseHold', ...targetOf(request), reason: unlessEmpty(request.reason) }, request);
 }
 
 export function fromApprovePurge(request: ApprovePurgeRequest__Output): WriteRequest<ApprovePurge> {
@@ -108,7 +109,11 @@ export function fromAmendReceipt(request: AmendReceiptRequest__Output): WriteReq
       (each: string | number) => String(each).replace(/^REMAINDER_/, '') as Remainder,
     ),
   };
-  return toWrite(command, request);
+  const violations = new Violations();
+  // The sweep waits for the feature level. An older member could not read this kind.
+  if (command.mayRemain.includes('LATE_OBJECTS_KEPT'))
+    violations.add('may_remain', 'must not contain LATE_OBJECTS_KEPT, which only a sweep sets');
+  return toWrite(command, request, violations);
 }
 
 export function fromGetPolicy(request: GetPolicyRequest__Output): Consistency {
@@ -194,8 +199,7 @@ function decodeNumber(bytes: Uint8Array): number {
 
 // -------------------------------------------------------------------------------------------------- answers
 
-export function toHold(hold: Hold | undefined): Hold__Output | null {
-  if (hold === undefined) return null;
+export function toHold(hold: Hold): Hold__Output {
   return { reason: hold.reason, heldBy: hold.by ?? '', holdTime: toTimestamp(hold.timeMs) };
 }
 

@@ -98,8 +98,14 @@ export function toHoldFacts(hold: StreamRecord['hold']): HoldFacts {
 }
 
 function toHoldRow(record: StreamRecord): HoldRow {
-  const { state, hold, purge } = record;
-  return { ...named(record), state, ...toHoldFacts(hold), objectsDeleted: purge.objectsDeleted };
+  const { state, hold, laterHolds = [], purge } = record;
+  return {
+    ...named(record),
+    state,
+    ...toHoldFacts(hold),
+    laterHolds: laterHolds.length,
+    objectsDeleted: purge.objectsDeleted,
+  };
 }
 
 function toUnapprovedRow(record: StreamRecord): UnapprovedRow {

@@ -152,6 +152,8 @@ export interface PauseFacts {
 }
 
 export interface HoldRow extends NamedStream, HoldFacts {
+  /** The row shows the oldest hold. This is the number of the others. */
+  readonly laterHolds: number;
   readonly state: StreamStateName;
   /** What a purge had deleted before the hold. */
   readonly objectsDeleted: number;
@@ -384,7 +386,9 @@ export interface StreamFacts extends StreamRow {
   readonly labels: readonly (readonly [key: string, value: string])[];
   readonly createdBy: string;
   readonly deletedBy: string;
+  /** The oldest of `holds`. */
   readonly hold: HoldFacts | null;
+  readonly holds: readonly HoldFacts[];
   readonly pause: PauseFacts | null;
 }
 

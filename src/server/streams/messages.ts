@@ -1,4 +1,5 @@
 /** Streams: validates the requests of StreamService, and converts records and events to messages. */
+import { holdsOf } from '../../catalog/guards/holds.js';
 import type { BucketLayout } from '../../bucket-layout/bucket-layout.js';
 import { DEFAULT_LAYOUT } from '../../bucket-layout/default-layout.js';
 import { decodeStreamListKey } from '../../catalog/keys.js';
@@ -234,6 +235,7 @@ export const WIRE_STATE = {
 
 /** Every read and write passes here, and a list of fields is faster than a spread. */
 export function toStream(record: StreamRecord, live?: LivePurgeView): Stream__Output {
+  const holds = holdsOf(record).map(toHold);
   return {
     tenant: record.tenant,
     name: record.name,
@@ -253,7 +255,8 @@ export function toStream(record: StreamRecord, live?: LivePurgeView): Stream__Ou
     drainRevision: record.drainRevision ?? 0,
     createdBy: record.createdBy ?? '',
     deletedBy: record.deletedBy ?? '',
-    hold: toHold(record.hold),
+    hold: holds[0] ?? null,
+    holds,
   };
 }
 
@@ -263,7 +266,9 @@ export function estimateStreamBytes(record: StreamRecord): number {
     record.tenant.length + record.name.length + record.prefix.length + (record.purge.lastError?.length ?? 0);
   for (const [key, value] of record.labels) characters += key.length + value.length + 4;
   characters += (record.createdBy?.length ?? 0) + (record.deletedBy?.length ?? 0);
+  // The oldest hold is sent twice.
   characters += (record.hold?.reason.length ?? 0) + (record.hold?.by?.length ?? 0);
+  for (const { reason, by = '' } of holdsOf(record)) characters += reason.length + by.length + 8;
   characters += (record.purge.pause?.reason.length ?? 0) + (record.purge.pause?.by?.length ?? 0);
   characters += record.approval?.by?.length ?? 0;
   return 200 + 3 * characters;

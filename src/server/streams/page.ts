@@ -2,6 +2,7 @@
  * Streams on the status page: the list, by state and by any part of the name, and one stream in detail. Records and receipts are those
  * that this node has applied. Sizes come from the leader.
  */
+import { holdsOf } from '../../catalog/guards/holds.js';
 import { decodeStreamListKey, listingKey } from '../../catalog/keys.js';
 import { nameViolations, tenantViolations } from '../../catalog/names.js';
 import type { PurgeReceipt } from '../../catalog/purges/receipts.js';
@@ -237,6 +238,7 @@ function toFacts(record: StreamRecord): StreamFacts {
     createdBy,
     deletedBy,
     hold: hold === undefined ? null : toHoldFacts(hold),
+    holds: holdsOf(record).map(toHoldFacts),
     pause:
       pauseTimeMs === undefined
         ? null

@@ -21,8 +21,8 @@ export const HEARD_MAX = 64;
 const MICROSECONDS_MAX = 4e15;
 /** Three numbers of at most eight bytes and one of at most five, with their tags. */
 const HEARD_BYTES = 40;
-/** `runningMs`, `featureLevel`, `logWriteMs`, `appliedIndex` and the length of `httpAddress`, with their tags. */
-const FIXED_BYTES = 9 + 6 + 9 + 9 + 3;
+/** `runningMs`, `featureLevel`, `logWriteMs`, `appliedIndex`, `defaultGracePeriodMs` and the length of `httpAddress`, with their tags. */
+const FIXED_BYTES = 9 + 6 + 9 + 9 + 9 + 3;
 
 /** The size that the report adds to an empty item in a frame, never too low. */
 export function peerReportBytes(report: PeerReport): number {
@@ -41,6 +41,7 @@ export function toWireReport(report: PeerReport): WirePeerReport {
     logWriteUs: optionalMicros(report.logWriteMs),
     appliedIndex: report.appliedIndex ?? 0,
     httpAddress: report.httpAddress ?? '',
+    defaultGracePeriodMs: report.defaultGracePeriodMs ?? 0,
   };
 }
 
@@ -56,7 +57,8 @@ function toWireHeard({ member, agoMs, clock }: HeardMember): WireHeardMember {
 
 /** Throws WireError. */
 export function readPeerReport(wire: PeerReport__Output): PeerReport {
-  const { sequence, wallMs, heard, runningUs, logWriteUs, appliedIndex, httpAddress } = wire;
+  const { sequence, wallMs, heard, runningUs, logWriteUs, appliedIndex, httpAddress, defaultGracePeriodMs } =
+    wire;
   if (heard.length > HEARD_MAX) throw new WireError(`a peer report has more than ${HEARD_MAX} members`);
   if (sequence === 0) throw new WireError('a peer report has no sequence');
   return {
@@ -70,6 +72,7 @@ export function readPeerReport(wire: PeerReport__Output): PeerReport {
     ...(logWriteUs === 0 ? {} : { logWriteMs: logWriteUs / 1000 }),
     ...(appliedIndex === 0 ? {} : { appliedIndex }),
     ...(isHostPort(httpAddress) ? { httpAddress } : {}),
+    ...(defaultGracePeriodMs === 0 ? {} : { defaultGracePeriodMs }),
   };
 }
 

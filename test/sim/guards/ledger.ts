@@ -40,6 +40,7 @@ export interface Incarnation {
   state: LifecycleState;
   order: Order | undefined;
   heldSinceMs: number | undefined;
+  holdReasons: readonly string[];
   isPaused: boolean;
   /** What the catalog must say about its pause. */
   pauseNote?: Pause | undefined;
@@ -103,6 +104,7 @@ export class Ledger {
       state: 'ACTIVE',
       order: undefined,
       heldSinceMs: undefined,
+      holdReasons: [],
       isPaused: false,
       removed: 0,
       removedByNode: 0,
@@ -164,9 +166,16 @@ export class Ledger {
         });
         return undefined;
       case 'holdStream':
-        incarnation.heldSinceMs = nowMs;
+        incarnation.heldSinceMs ??= nowMs;
+        incarnation.holdReasons = [...incarnation.holdReasons, command.reason];
         return undefined;
       case 'releaseHold':
+        if (command.reason === undefined && incarnation.holdReasons.length > 1)
+          return 'it does not say which hold ends';
+        incarnation.holdReasons = incarnation.holdReasons.filter(
+          (reason) => reason !== (command.reason ?? reason),
+        );
+        if (incarnation.holdReasons.length > 0) return undefined;
         if (incarnation.state === 'DELETED' && order!.dueMs > heldSinceMs!)
           order!.dueMs += nowMs - heldSinceMs!;
         incarnation.heldSinceMs = undefined;

@@ -198,6 +198,9 @@ export class GuardedWorld {
     for (const principal of PRINCIPALS.filter((one) => one !== SECOND_ADMIN))
       await this.#actor(principal).call('EndGracePeriod', shown);
     await root.call('HoldStream', { ...stream, reason: 'case 19' });
+    await second.call('HoldStream', { ...stream, reason: 'case 20' });
+    await root.call('ReleaseHold', stream);
+    await root.call('ReleaseHold', { ...stream, reason: 'case 19' });
     await second.call('EndGracePeriod', shown);
     await root.call('ReleaseHold', stream);
     await second.call('EndGracePeriod', shown);
@@ -296,9 +299,22 @@ export class GuardedWorld {
     const lifting = async (): Promise<void> => {
       while (isPaused() || pending().length > 0) {
         if (isPaused()) await root.call('ResumePurges', {});
-        for (const { tenant, name, incarnation, hold, awaitsApproval, deletedBy, purge } of pending()) {
+        for (const {
+          tenant,
+          name,
+          incarnation,
+          hold,
+          laterHolds,
+          awaitsApproval,
+          deletedBy,
+          purge,
+        } of pending()) {
           const target = { tenant, name, incarnation };
-          if (hold !== undefined) await root.call('ReleaseHold', target);
+          if (hold !== undefined)
+            await root.call(
+              'ReleaseHold',
+              laterHolds === undefined ? target : { ...target, reason: hold.reason },
+            );
           if (awaitsApproval) await (deletedBy === ROOT.name ? second : root).call('ApprovePurge', target);
           if (purge.paused) await root.call('ResumePurges', { target });
         }

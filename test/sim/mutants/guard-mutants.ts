@@ -194,6 +194,11 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
       replace: '',
     },
   ),
+  mutant('release-ends-every-hold', 'The release of one case also ends the hold of another.', 100, {
+    file: GUARD_COMMANDS,
+    find: 'if (kept.length !== holds.length - 1)',
+    replace: 'if (false)',
+  }),
   mutant('release-by-name-takes-the-current-incarnation', 'A release succeeds, and the hold stays.', 50, {
     file: INCARNATIONS,
     find: "  'releaseHold',\n",

@@ -322,7 +322,11 @@ export function checkStep(before: CatalogImage, after: CatalogImage): readonly s
     if (now === undefined) continue;
     if (now.prefix !== old.prefix) violations.push(`C2: ${incarnation} changed its prefix`);
     const isReleased = old.state === 'DELETED' && old.hold !== undefined && now.hold === undefined;
-    const isPostponed = isReleased && isInOrder(old.purgeAfterMs, now.purgeAfterMs);
+    // The release of the oldest of several holds, and a corrected start, move the deadline by exactly their own change.
+    const heldMs = old.hold && now.hold ? now.hold.timeMs - old.hold.timeMs : 0;
+    const lagMs = (now.deleteLagMs ?? 0) - (old.deleteLagMs ?? 0);
+    const isExplained = old.state === 'DELETED' && now.purgeAfterMs === old.purgeAfterMs! + heldMs + lagMs;
+    const isPostponed = (isReleased || isExplained) && isInOrder(old.purgeAfterMs, now.purgeAfterMs);
     const isEnded =
       old.state === 'DELETED' &&
       (old.hold ?? old.graceEnd) === undefined &&

@@ -113,7 +113,12 @@ const sessions: fc.Arbitrary<SessionRecord> = fc.record({
   settledAfterMs: count.map(unlessZero),
 });
 
-const ownedSessions = fc.tuple(sessions, text).map(([session, by]): SessionRecord => ({ ...session, by }));
+const ownedSessions = fc
+  .tuple(
+    sessions,
+    text.filter((by) => by !== ''),
+  )
+  .map(([session, by]): SessionRecord => ({ ...session, by }));
 
 const pauses = fc.record(
   { reason: text, by: fc.constant('ops'), timeMs: count },
@@ -134,11 +139,18 @@ const guardedStreams = fc
         postponedMs: fc.integer({ min: 1 }),
         receiptNumber: fc.integer({ min: 1 }),
         deletedBy: fc.constant('ci'),
+        laterHolds: fc.array(pauses, { minLength: 1 }),
+        realDeleteTimeMs: count,
+        deleteLagMs: fc.integer({ min: 1 }),
       },
       { requiredKeys: [] },
     ),
     fc.record(
-      { pause: pauses, emptied: fc.record({ revision: count, countsExact: fc.boolean() }) },
+      {
+        pause: pauses,
+        discardsDotFolders: fc.constant(true as const),
+        emptied: fc.record({ revision: count, countsExact: fc.boolean() }),
+      },
       { requiredKeys: [] },
     ),
   )

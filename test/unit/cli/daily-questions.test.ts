@@ -107,11 +107,21 @@ it('purge list NAME says everything that the purge waits for', async () => {
   expect(await sexton('purge list wbe')).toMatchObject({ status: 4 });
 });
 
-it('a hold for a second case warns that one release ends both', async () => {
-  expect((await sexton('stream hold kept --reason case-7')).stderr).not.toContain('already held');
-  expect((await sexton('stream hold kept --reason case-8')).stderr).toMatch(
-    /already held for another reason \(case-7\).* one release ends it/,
-  );
+it('a hold for a second case stays after the release of the first', async () => {
+  expect((await sexton('stream hold kept --reason case-8')).stdout).toMatch(/held .*case-7\nheld .*case-8/);
+  expect((await sexton('stream list --held')).stdout).toContain('case-7; case-8');
+  expect(await sexton('stream release kept')).toMatchObject({
+    status: 4,
+    stderr: expect.stringMatching(/--reason.*case-7.*case-8/),
+  });
+  expect((await sexton('stream release kept --reason case-7')).stderr).toContain('stays held');
+  expect((await sexton('stream delete kept')).stderr).toContain('case-8');
+});
+
+it.each(['old', '--all'])('purge resume %s shows the pause that it ends', async (target) => {
+  await sexton(`purge pause ${target} --reason ticket-88`);
+  expect((await sexton(`purge resume ${target}`)).stderr).toMatch(/the pause of .*: ticket-88/);
+  expect((await sexton(`purge resume ${target}`)).stderr).toBe('');
 });
 
 it.each(['old', '--all'])(

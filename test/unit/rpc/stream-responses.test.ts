@@ -72,6 +72,7 @@ const stream: fc.Arbitrary<Stream__Output> = fc.record({
   drainRevision: number,
   createdBy: text,
   deletedBy: text,
+  holds: fc.array(fc.record({ reason: text, heldBy: text, holdTime: time }), { maxLength: 3 }),
   hold: fc.option(fc.record({ reason: text, heldBy: text, holdTime: time })),
 });
 

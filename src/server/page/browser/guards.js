@@ -50,7 +50,7 @@ export function holdSection({ guards, timeMs }) {
               sentence(row.state),
               row.objectsDeleted > 0 && `, ${counted(row.objectsDeleted, 'object')} gone`,
             ],
-            h('bdi', {}, row.reason),
+            h('bdi', {}, row.laterHolds > 0 ? `${row.reason} (and ${row.laterHolds} more)` : row.reason),
             row.heldBy || '-',
             timeAgo(row.holdTimeMs, timeMs),
           ],

@@ -29,7 +29,7 @@ export function streamView(named, { value, problem }, nowMs) {
       ),
     value?.stream === null &&
       h('p', { key: 'gone', class: 'empty' }, 'The catalog has no such stream, or has forgotten it.'),
-    value?.stream?.hold && holdNote(value.stream.hold, nowMs),
+    ...(value?.stream?.holds ?? []).map((hold) => holdNote(hold, nowMs)),
     value?.stream?.pause &&
       h('p', { key: 'pause', class: 'hold' }, pauseText('Its purge was paused', value.stream.pause, nowMs)),
     value !== undefined && [
@@ -56,7 +56,7 @@ export function streamView(named, { value, problem }, nowMs) {
 function holdNote({ reason, heldBy, holdTimeMs }, nowMs) {
   return h(
     'p',
-    { key: 'hold', class: 'hold' },
+    { key: `hold ${reason}`, class: 'hold' },
     h('strong', {}, 'This stream is held.'),
     ' ',
     h('bdi', {}, reason),

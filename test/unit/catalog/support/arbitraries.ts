@@ -33,9 +33,18 @@ const policy = fc.record({
   purgesPerHourMax: fc.constantFrom(undefined, 0, 1, 2),
   receiptRetentionMs: fc.constant(RECEIPT_RETENTION_MS_MIN),
 });
+const reason = fc.constantFrom('case 17', 'case 18');
 const guardCommands: fc.Arbitrary<Command> = fc.oneof(
-  fc.record({ kind: fc.constant('holdStream' as const), ...target, reason: fc.constant('case 17') }),
+  fc.record({ kind: fc.constant('holdStream' as const), ...target, reason }),
+  fc.record({ kind: fc.constant('releaseHold' as const), ...target, reason }),
   fc.record({ kind: fc.constant('releaseHold' as const), ...target }),
+  fc.record({
+    kind: fc.constant('correctDeleteTime' as const),
+    incarnation,
+    tombstoneRevision: ifRevision,
+    realDeleteTimeMs: fc.constant(undefined),
+    deleteLagMs: steps,
+  }),
   fc.record({ kind: fc.constant('approvePurge' as const), ...target, ifRevision }),
   fc.record({ kind: fc.constant('endGracePeriod' as const), ...target, ifRevision }),
   fc.record({ kind: fc.constant('setPolicy' as const), policy, ifRevision: fc.constant(undefined) }),
@@ -265,6 +274,7 @@ const AIMS: Readonly<Partial<Record<Command['kind'], ModelCatalog['incarnations'
   recordSweep: 'PURGED',
   approvePurge: 'DELETED',
   endGracePeriod: 'DELETED',
+  correctDeleteTime: 'DELETED',
 };
 
 function aim(command: Command, model: ModelCatalog, pick: number): Command {
@@ -291,6 +301,8 @@ function aim(command: Command, model: ModelCatalog, pick: number): Command {
   // Usually the existing drain, because any other is refused.
   if (command.kind === 'beginPurge' && pick % 8 !== 0)
     return { ...command, incarnation: which, drainRevision: stream.drain };
+  if (command.kind === 'correctDeleteTime' && stream.state === 'DELETED')
+    return { ...command, incarnation: which, tombstoneRevision: stream.tombstone };
   if (command.kind === 'amendReceipt') return { ...command, tenant, name: of, incarnation: which };
   if (!('name' in command)) return { ...command, incarnation: which };
   return { ...command, tenant, name: of, incarnation: pick % 2 === 0 ? undefined : which };

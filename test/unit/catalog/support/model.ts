@@ -23,7 +23,11 @@ interface Incarnation {
   totals: [objects: number, bytes: number, attempts: number];
   nextSweepMs: number;
   sweeps: number;
+  /** By how much the grace period began late. Absent: there is none, or an admin has ended it. */
+  lagMs?: number | undefined;
   heldSinceMs: number | undefined;
+  /** The time of each hold, by its reason. */
+  readonly holds: Map<string, number>;
   approval: 'not needed' | 'awaited' | 'given';
 }
 
@@ -57,7 +61,8 @@ export class ModelCatalog {
 
   apply({ command, requestId, stampMs }: CommandEnvelope, index: number): ModelAnswer {
     this.#nowMs = Math.max(this.#nowMs, stampMs);
-    const text = JSON.stringify(command);
+    // The digest of a request leaves out fields that were added to its command later.
+    const text = JSON.stringify(command.kind === 'releaseHold' ? { ...command, reason: undefined } : command);
     const known = requestId === undefined ? undefined : this.#requests.get(requestId);
     if (requestId !== undefined && known !== undefined) {
       if (known.command !== text) return 'INVALID_ARGUMENT';
@@ -210,6 +215,7 @@ export class ModelCatalog {
       progress: '',
       totals: [0, 0, 0],
       heldSinceMs: undefined,
+      holds: new Map(),
       approval: 'not needed',
     };
     this.incarnations.push(stream);
@@ -220,6 +226,7 @@ export class ModelCatalog {
   #delete(incarnation: Incarnation, gracePeriodMs: number, index: number): void {
     incarnation.purgeAfterMs = this.#nowMs + Math.max(gracePeriodMs, this.#policy?.minGracePeriodMs ?? 0);
     incarnation.tombstone = index;
+    incarnation.lagMs = incarnation.purgeAfterMs > this.#nowMs ? 0 : undefined;
     incarnation.approval = 'not needed';
     this.#charge(this.#ordered, incarnation);
   }
@@ -366,18 +373,35 @@ export class ModelCatalog {
       }
       case 'holdStream':
         if (stream.state === 'PURGED') return 'PURGE_STARTED';
+        if (stream.holds.has(command.reason)) return done(false);
+        stream.holds.set(command.reason, this.#nowMs);
         stream.heldSinceMs ??= this.#nowMs;
-        return done(!isHeld);
-      case 'releaseHold':
-        if (stream.state === 'DELETED' && stream.purgeAfterMs > (stream.heldSinceMs ?? Infinity))
-          stream.purgeAfterMs += this.#nowMs - stream.heldSinceMs!;
-        stream.heldSinceMs = undefined;
-        return done(isHeld);
+        return done(true);
+      case 'releaseHold': {
+        if (!isHeld) return done(false);
+        const [first, second] = stream.holds.keys();
+        if (!stream.holds.delete(command.reason ?? (second === undefined ? first! : '')))
+          return 'STREAM_HELD';
+        const [nextMs] = stream.holds.values();
+        if (stream.state === 'DELETED' && stream.purgeAfterMs > stream.heldSinceMs!)
+          stream.purgeAfterMs += (nextMs ?? this.#nowMs) - stream.heldSinceMs!;
+        stream.heldSinceMs = nextMs;
+        return done(true);
+      }
       case 'endGracePeriod': {
         if (isHeld) return 'STREAM_HELD';
         const changed = stream.purgeAfterMs > this.#nowMs;
-        if (changed) stream.purgeAfterMs = this.#nowMs;
+        if (changed) Object.assign(stream, { purgeAfterMs: this.#nowMs, lagMs: undefined });
         return done(changed);
+      }
+      case 'correctDeleteTime': {
+        if (stream.state === 'ACTIVE') return 'STREAM_NOT_DELETED';
+        const delayMs = command.deleteLagMs! - (stream.lagMs ?? Infinity);
+        if (stream.state !== 'DELETED' || command.tombstoneRevision !== stream.tombstone || delayMs <= 0)
+          return done(false);
+        stream.purgeAfterMs += delayMs;
+        stream.lagMs = command.deleteLagMs;
+        return done(true);
       }
       case 'approvePurge': {
         const changed = stream.approval !== 'given';

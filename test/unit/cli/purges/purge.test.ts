@@ -164,6 +164,7 @@ describe('purge', () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
     node
       .on('PausePurges', () => ({ summary: { clusterPaused: true } }))
+      .on('ListStreams', () => ({ streams: [] }))
       .on('ResumePurges', () => ({ stream: wireStream(), summary: {} }));
     const all = await ask([node], ['purge', 'pause', '--all']);
     expect(all.stdout).toBe(
