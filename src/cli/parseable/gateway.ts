@@ -4,7 +4,7 @@ import { EXIT_STATUS } from '../../shared/fatal.js';
 import { HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 import { CLIENT_FLAGS, clientHelp, clientOptions, reportError } from '../client-command.js';
 import { localCommand } from '../command.js';
-import { TEN_YEARS_MS } from '../flags/common.js';
+import { gracePeriodFlag } from '../flags/common.js';
 import { durationFlag, flag, type FlagValues, numberFlag, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { CA_FILE, logger, nodesFlag, readCertificates, withStatus } from './common.js';
@@ -34,13 +34,7 @@ const GATEWAY_FLAGS = [
   flag('--node <url>', 'a Parseable that runs as a single process, instead of --ingest and --query', {
     default: '',
   }),
-  durationFlag(
-    '--grace-period <duration>',
-    "how long a stream can be undeleted; without this flag, the default grace period of the cluster's policy applies, if it has one",
-    '24h',
-    0,
-    TEN_YEARS_MS,
-  ),
+  gracePeriodFlag(),
   durationFlag(
     '--stale-after <duration>',
     'refuse creates and deletes when the catalog has not answered for this long; if you set it, events are refused too',
@@ -124,7 +118,7 @@ async function gateway(
         ingest: flags.ingest,
         query: unlessEmpty(flags.query),
         node: unlessEmpty(flags.node),
-        gracePeriodMs: isChosen('gracePeriod') ? flags.gracePeriod : undefined,
+        gracePeriodMs: flags.gracePeriod,
         staleAfterMs: flags.staleAfter,
         refusesWhenStale: isChosen('staleAfter'),
         unknownStreams: flags.unknownStreams,

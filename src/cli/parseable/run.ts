@@ -12,6 +12,8 @@ import { MINUTE_MS } from '../../shared/time-units.js';
 import { readUserFile } from '../../shared/user-file.js';
 import { clientOptions } from '../client-command.js';
 import { localCommand } from '../command.js';
+import { parseDuration } from '../duration.js';
+import { TEN_YEARS_MS } from '../flags/common.js';
 import { isSwitchedOn } from '../flags/environment.js';
 import { flag, type FlagValues, numberFlag, onlyGiven } from '../flags/flag.js';
 import { hostPort } from '../flags/parsers.js';
@@ -179,6 +181,7 @@ async function run(io: CliIo, flags: RunFlags, isDirectoryDefault: boolean): Pro
       },
       ca: flags.caFile === undefined ? undefined : readCertificates(flags.caFile),
       env,
+      defaultGracePeriodMs: configuredGraceMs(env),
       hasLogFiles: io.isTerminal,
     },
     {
@@ -190,6 +193,16 @@ async function run(io: CliIo, flags: RunFlags, isDirectoryDefault: boolean): Pro
       stop: io.interrupt,
     },
   );
+}
+
+function configuredGraceMs({ SEXTON_DEFAULT_GRACE_PERIOD: text }: NodeJS.ProcessEnv): number | undefined {
+  try {
+    return text ? parseDuration(text, { minMs: 0, maxMs: TEN_YEARS_MS }) : undefined;
+  } catch (error) {
+    // The member reports the invalid value, and the gateway must start nevertheless.
+    if (error instanceof InvalidArgumentError) return undefined;
+    throw error;
+  }
 }
 
 /** Validates the settings of the store, without a request. */

@@ -5,6 +5,7 @@
  * The catalog remembers a request id with the digest of the entry, which contains the choice. A repetition must make the same
  * choice, although the first request has changed the candidates.
  */
+import { isHeldFor } from '../../catalog/guards/holds.js';
 import { derivedId, digestCommand, findRequest, requesterOf } from '../../catalog/idempotency.js';
 import { requestIdViolations } from '../../catalog/names.js';
 import { readMeta } from '../../catalog/queries.js';
@@ -15,7 +16,7 @@ import {
   hasData,
   type NamedCommand,
 } from '../../catalog/streams/incarnations.js';
-import type { Command, Incarnation, Refusal, StreamRecord } from '../../catalog/types.js';
+import type { Command, HoldStream, Incarnation, Refusal, StreamRecord } from '../../catalog/types.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import type { ProposeOptions, ProposeResult } from '../api/calls.js';
 import { refusalError } from '../driver/refusals.js';
@@ -184,22 +185,28 @@ function rememberedOf({ current }: CatalogReads, command: NamedCommand, requestI
 async function holdAll(
   { submit }: ByNameDeps,
   reads: CatalogReads,
-  command: NamedCommand,
+  command: HoldStream,
   { requestId, signal }: ProposeOptions,
 ): Promise<void> {
   const done = new Set<Incarnation>();
+  let refusal: SextonError | undefined;
   const isOpen = (stream: StreamRecord): boolean =>
-    hasData(stream) && stream.hold === undefined && !done.has(stream.incarnation);
+    hasData(stream) && !isHeldFor(stream, command.reason) && !done.has(stream.incarnation);
   const hold = async ({ incarnation }: StreamRecord): Promise<void> => {
     const id = requestId === undefined ? undefined : derivedId(requestId, `/${incarnation}`);
     // A purge that has ended since the read has left nothing to hold.
-    await submit({ ...command, incarnation }, id).catch(
-      unless('PURGE_STARTED', 'STREAM_NOT_FOUND', 'INCARNATION_MISMATCH'),
-    );
+    await submit({ ...command, incarnation }, id)
+      .catch(unless('PURGE_STARTED', 'STREAM_NOT_FOUND', 'INCARNATION_MISMATCH'))
+      .catch((error: unknown) => {
+        // An incarnation that can take no further hold must not leave the others unprotected.
+        if (!(error instanceof SextonError) || error.advice !== 'never') throw error;
+        refusal ??= error;
+      });
     done.add(incarnation);
   };
   for (let round = 0; round < HOLD_ROUNDS_MAX && !signal.aborted; round++) {
     const { streams } = await reads.incarnations(command, HOLDS_AT_ONCE, isOpen);
+    if (streams.length === 0 && refusal !== undefined) throw refusal;
     if (streams.length === 0) return;
     await Promise.all(streams.map(hold));
   }

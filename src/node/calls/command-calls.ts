@@ -9,9 +9,15 @@ import {
 } from '../../catalog/cluster/feature-level.js';
 import { encodeCommand } from '../../catalog/codec.js';
 import { validateAgainst } from '../../catalog/execute.js';
-import { levelOf } from '../../catalog/features.js';
+import { type Feature, levelOf } from '../../catalog/features.js';
+import { isHeldFor } from '../../catalog/guards/holds.js';
 import { readMeta } from '../../catalog/queries.js';
-import { amendmentsNotEnabled, graceEndNotEnabled, guardsNotEnabled } from '../../catalog/refusals.js';
+import {
+  amendmentsNotEnabled,
+  featureNotEnabled,
+  graceEndNotEnabled,
+  guardsNotEnabled,
+} from '../../catalog/refusals.js';
 import { needsChoice } from '../../catalog/streams/incarnations.js';
 import type { Command, Refusal, StreamRecord } from '../../catalog/types.js';
 import { validateCommand } from '../../catalog/validate-command.js';
@@ -26,6 +32,7 @@ import type { Proposals } from '../driver/proposals.js';
 import type { Reads } from '../driver/reads.js';
 import { refusalError } from '../driver/refusals.js';
 import type { FeatureLevels } from '../monitoring/feature-levels.js';
+import type { PeerReports } from '../monitoring/peer-reports.js';
 import { type ByNameDeps, proposeByName, withIncarnation } from './by-name.js';
 import type { CatalogReads } from './catalog-reads.js';
 import type { WatchHub } from './watch-hub.js';
@@ -43,6 +50,7 @@ export interface RunningCatalog {
   readonly watches: WatchHub;
   readonly clusterClock: Clock;
   readonly featureLevels: Pick<FeatureLevels, 'mayUse' | 'acceptedLevel'>;
+  readonly reports: Pick<PeerReports, 'longestDefaultGraceMs'>;
 }
 
 export interface CommandCallsDeps {
@@ -64,8 +72,16 @@ export class CommandCalls implements CommandsApi {
       isGuardCommand(command) ||
       (command.kind === 'openSession' && (command.scope ?? command.nodeKind) !== undefined);
     if (needsGuards && !this.#hasGuards()) await this.#awaitGuards(command, options);
-    if (command.kind === 'amendReceipt') await this.#requireLevel(command, amendmentsNotEnabled(), options);
-    if (command.kind === 'endGracePeriod') await this.#requireLevel(command, graceEndNotEnabled(), options);
+    if (command.kind === 'amendReceipt')
+      await this.#requireLevel(command.kind, amendmentsNotEnabled(), options);
+    if (command.kind === 'endGracePeriod')
+      await this.#requireLevel(command.kind, graceEndNotEnabled(), options);
+    if (command.kind === 'releaseHold' && command.reason !== undefined)
+      await this.#requireLevel(
+        'severalHolds',
+        featureNotEnabled('a release with a reason', 'severalHolds'),
+        options,
+      );
     // A node that is behind must not leave out the role: the others may have a policy already.
     if ('isNotAdmin' in command && !this.#hasGuards()) await this.readable('linearizable', options);
     if (!needsChoice(command)) return this.#submit(command, options);
@@ -74,9 +90,10 @@ export class CommandCalls implements CommandsApi {
   }
 
   async #submit(command: Command, options: ProposeOptions): Promise<ProposeResult> {
-    const { proposals, driver } = this.running();
+    const { proposals, driver, catalogReads } = this.running();
+    const hadSeveralHolds = command.kind === 'holdStream' && hasFeature(catalogReads.current, 'severalHolds');
     const { metrics } = this.#deps;
-    const commandBytes = this.#checked(this.#forAgreedLevel(command));
+    const commandBytes = this.#checked(this.#forAgreedLevel(this.#withLongestDefault(command)));
     try {
       const { result, index } = await proposals.submit(
         { requestId: options.requestId, commandBytes },
@@ -88,6 +105,7 @@ export class CommandCalls implements CommandsApi {
       );
       metrics.proposal(result.ok ? 'committed' : 'refused');
       if (!result.ok) throw refusalError(result.refusal);
+      refuseDroppedHold(command, result.stream, hadSeveralHolds);
       return { stream: result.stream, session: result.session, changed: result.changed, index };
     } catch (error) {
       if (error instanceof SextonError && error.reason === 'OUTCOME_UNKNOWN') metrics.proposal('unknown');
@@ -100,8 +118,13 @@ export class CommandCalls implements CommandsApi {
     const reads = await this.readable('linearizable', context);
     const chosen = needsChoice(command) ? await withIncarnation(reads, command) : command;
     const { catalogReads, clusterClock } = this.running();
-    const result = validateAgainst(catalogReads.current, chosen, clusterClock.wallMs());
+    const result = validateAgainst(
+      catalogReads.current,
+      this.#withLongestDefault(chosen),
+      clusterClock.wallMs(),
+    );
     if (!result.ok) throw refusalError(result.refusal);
+    refuseDroppedHold(command, result.stream, hasFeature(catalogReads.current, 'severalHolds'));
     return result.stream;
   }
 
@@ -149,9 +172,16 @@ export class CommandCalls implements CommandsApi {
   }
 
   /** An older member stops at a command that it does not know. This node may be behind. */
-  async #requireLevel({ kind }: Command, refusal: Refusal, context: CallContext): Promise<void> {
+  async #requireLevel(feature: Feature, refusal: Refusal, context: CallContext): Promise<void> {
     const { current } = await this.readable('linearizable', context);
-    if (!hasFeature(current, kind)) throw refusalError(refusal);
+    if (!hasFeature(current, feature)) throw refusalError(refusal);
+  }
+
+  /** The members' flags may differ, and a grace period must not depend on which member takes the call. */
+  #withLongestDefault(command: Command): Command {
+    if (!('usesDefaultGrace' in command) || command.usesDefaultGrace !== true) return command;
+    const gracePeriodMs = this.running().reports.longestDefaultGraceMs;
+    return gracePeriodMs > command.gracePeriodMs ? { ...command, gracePeriodMs } : command;
   }
 
   /** Leaves out the fields that some member cannot read yet. */
@@ -181,4 +211,17 @@ export class CommandCalls implements CommandsApi {
     }
     return bytes;
   }
+}
+
+/** Below its level, apply drops a second hold. `hadLevel`: known before the proposal, because the level may rise right after the entry. */
+function refuseDroppedHold(command: Command, stream: StreamRecord | undefined, hadLevel: boolean): void {
+  if (
+    command.kind !== 'holdStream' ||
+    hadLevel ||
+    stream?.hold === undefined ||
+    isHeldFor(stream, command.reason)
+  )
+    return;
+  const what = `incarnation ${stream.incarnation} is already held for another reason, and a second hold`;
+  throw refusalError(featureNotEnabled(what, 'severalHolds'));
 }

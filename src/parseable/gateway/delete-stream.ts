@@ -9,7 +9,7 @@
  * - A repetition changes nothing: for a stream that is DELETED or PURGING the request succeeds.
  */
 import type { IncomingHttpHeaders } from 'node:http';
-import type { DeleteStreamInput, Stream } from '../../client/index.js';
+import type { Stream } from '../../client/index.js';
 import type { Denial } from '../../shared/destruction-gate.js';
 import { SextonError } from '../../shared/errors.js';
 import { clearOrder, orderDelete } from '../catalog-access.js';
@@ -23,13 +23,12 @@ import {
   type CatalogClient,
 } from './catalog-calls.js';
 import { heldRefusal } from './decide.js';
-import { GRACE_PERIOD_MS } from './options.js';
 import type { Refusal } from './refusal.js';
 
 export interface DeleteStreamDeps {
   readonly client: CatalogClient;
   readonly caller: Caller;
-  /** Undefined: see {@link graceOf}. */
+  /** Undefined: the cluster's default. */
   readonly gracePeriodMs: number | undefined;
   readonly adoptTimeoutMs: number;
 }
@@ -53,34 +52,14 @@ export async function deleteStream(
       return { kind: 'deleted', stream: incarnation, isNew: false };
     const clearance = clearOrder(incarnation, prefixOf(stream));
     if (typeof clearance === 'string') return refused(notCleared(stream, incarnation, clearance));
-    const grace = await graceOf(deps, signal);
+    const { gracePeriodMs } = deps;
+    const grace = gracePeriodMs === undefined ? {} : { gracePeriodMs };
     const deleted = await orderDelete(clearance, deps.client, incarnation, grace, signal);
     return { kind: 'deleted', stream: deleted ?? incarnation, isNew: true };
   } catch (error) {
     const mayCommit = error instanceof SextonError && error.reason === 'OUTCOME_UNKNOWN';
     const outcome = mayCommit ? 'may or may not be deleted' : 'is not deleted';
     return refused(catalogRefusal(error, stream, `stream ${nameOf(stream)} ${outcome}`));
-  }
-}
-
-/**
- * Without a setting, the default of the policy applies, and otherwise the gateway's own. The catalog raises every period
- * to the minimum of the policy, with an alarm. That alarm is meant for a period that somebody has chosen.
- */
-async function graceOf(
-  { client, gracePeriodMs }: DeleteStreamDeps,
-  signal: AbortSignal,
-): Promise<Pick<DeleteStreamInput, 'gracePeriodMs'>> {
-  if (gracePeriodMs !== undefined) return { gracePeriodMs };
-  try {
-    const { policy } = await client.guards.getPolicy({ signal });
-    if (policy?.defaultGracePeriodMs !== undefined) return {};
-    return { gracePeriodMs: Math.max(GRACE_PERIOD_MS, policy?.minGracePeriodMs ?? 0) };
-  } catch (error) {
-    // A cluster of an older version has no policy.
-    if (error instanceof SextonError && error.reason === 'UNIMPLEMENTED')
-      return { gracePeriodMs: GRACE_PERIOD_MS };
-    throw error;
   }
 }
 

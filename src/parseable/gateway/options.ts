@@ -3,12 +3,10 @@ import { hostname } from 'node:os';
 import { invalidArgument } from '../../shared/errors.js';
 import { isHostPort } from '../../shared/host-port.js';
 import type { Logger } from '../../shared/logger.js';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
+import { HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 import { parseNodeUrl } from '../node-address.js';
 import { UpstreamPool } from './upstreams.js';
 import type { SessionTimes } from '../session-keeper.js';
-
-export const GRACE_PERIOD_MS = DAY_MS;
 
 export interface GatewaySettings {
   /** `host:port`; port 0 = any free one. */
@@ -19,7 +17,7 @@ export interface GatewaySettings {
   readonly query: string | undefined;
   /** URL of a standalone node; undefined: use `ingest` and `query`. */
   readonly node: string | undefined;
-  /** How long a deleted stream can be undeleted. 0 to 10 years. Undefined: as the policy says, or {@link GRACE_PERIOD_MS}. */
+  /** How long a deleted stream can be undeleted. 0 to 10 years. Undefined: the cluster's default. */
   readonly gracePeriodMs: number | undefined;
   /** The state of names is unknown when the catalog watch has been silent for this long. 1 s to 10 minutes. */
   readonly staleAfterMs: number;

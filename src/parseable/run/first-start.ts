@@ -192,14 +192,40 @@ async function adoptFindings(client: SextonClient, { say, warn }: Voice, signal:
     );
 }
 
+/** `configuredMs`: the member's default grace period, if the operator has set one. The policy must not override it. */
 export async function setPolicyIfNone(
   client: SextonClient,
+  configuredMs: number | undefined,
   { say }: Voice,
   signal: AbortSignal,
 ): Promise<void> {
   if ((await client.guards.getPolicy({ signal })).policy !== undefined) return;
-  await client.guards.setPolicy(RECOMMENDED_POLICY, { signal });
-  say(
-    'Set the policy: a delete can be undone for 7 days (at least 1), and at most 20 purges begin in an hour.',
-  );
+  const configured = configuredMs !== undefined && {
+    defaultGracePeriodMs: undefined,
+    minGracePeriodMs: Math.min(configuredMs, RECOMMENDED_POLICY.minGracePeriodMs),
+  };
+  await client.guards.setPolicy({ ...RECOMMENDED_POLICY, ...configured }, { signal });
+  const period = configured ? 'as long as SEXTON_DEFAULT_GRACE_PERIOD says' : '7 days (at least 1)';
+  say(`Set the policy: a delete can be undone for ${period}, and at most 20 purges begin in an hour.`);
+}
+
+/** The variable may have been set after the first start. */
+export async function warnOfOverriddenDefault(
+  client: SextonClient,
+  configuredMs: number | undefined,
+  { warn }: Voice,
+  signal: AbortSignal,
+): Promise<void> {
+  if (configuredMs === undefined) return;
+  try {
+    const { policy } = await client.guards.getPolicy({ signal });
+    if ((policy?.defaultGracePeriodMs ?? configuredMs) !== configuredMs)
+      warn(
+        "SEXTON_DEFAULT_GRACE_PERIOD has no effect, because the policy has another default. To use the variable, run 'sexton policy set --default-grace-period off'",
+      );
+  } catch (error) {
+    // The gateway must keep running.
+    if (!(error instanceof SextonError) || signal.aborted) throw error;
+    warn(`could not check whether the policy overrides SEXTON_DEFAULT_GRACE_PERIOD: ${error.message}`);
+  }
 }

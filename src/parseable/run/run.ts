@@ -29,6 +29,7 @@ import {
   awaitParseable,
   ownerToContinue,
   setPolicyIfNone,
+  warnOfOverriddenDefault,
   type Store,
   type Voice,
 } from './first-start.js';
@@ -56,6 +57,8 @@ export interface RunSettings {
   readonly ca: string | undefined;
   /** The environment of the parts, with Parseable's variables and the flags of this command. */
   readonly env: Variables;
+  /** From SEXTON_DEFAULT_GRACE_PERIOD. */
+  readonly defaultGracePeriodMs?: number | undefined;
   /** The parts write to files, instead of stdout and stderr. */
   readonly hasLogFiles: boolean;
 }
@@ -130,7 +133,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
         `names a member of the cluster ${leader.clusterId}, not of ${clusterId}`,
       );
     begin(keep('gateway', clusterId));
-    await setPolicyIfNone(client, hooks, signal);
+    await setPolicyIfNone(client, settings.defaultGracePeriodMs, hooks, signal);
     say(`Looking for streams in ${store.description} ...`);
     await adoptStreams(client, hooks, signal);
     await markSetUp(directory);
@@ -209,6 +212,8 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
         `${problem.isNotReady ? 'events cannot pass' : 'deletes are not possible'} yet; the gateway: ${problem.text}`,
       );
     hooks.onStarted(problem === undefined);
+    if (problem === undefined && !(client instanceof SextonError))
+      await warnOfOverriddenDefault(client, settings.defaultGracePeriodMs, hooks, signal);
   }
 
   begin(start());

@@ -152,7 +152,6 @@ export class Gateway {
   #observed(request: Request): CatalogClient {
     const { client, oracle } = this.#deps;
     return {
-      guards: client.guards,
       getStream: (...args) => client.getStream(...args),
       listStreams: (...args) => client.listStreams(...args),
       createStream: (input, options) => {

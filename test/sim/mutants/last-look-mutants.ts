@@ -38,6 +38,15 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
     "Another program's folder beside the metadata of a stream is taken for a part of the stream.",
     { file: LAST_LOOK, find: 'signs.hasMetadata && strayText(signs)', replace: 'undefined' },
   ),
+  mutant(
+    'grace-period-begins-by-one-clock',
+    "A grace period ends when the only member's slow clock is corrected.",
+    {
+      file: 'src/purge/streams/delete-times.ts',
+      find: 'if (!isWrong) return true;',
+      replace: 'if (!isAhead) return true;',
+    },
+  ),
   mutant('grace-period-by-one-clock', "A jump of the only member's clock ends a week's grace period.", {
     file: LAST_LOOK,
     find: 'const { clockOffsetMs } = env.capabilities();',

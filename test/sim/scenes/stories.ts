@@ -19,7 +19,8 @@ export const STORIES: Readonly<Record<string, (stage: Stage) => Promise<void>>> 
     dataOfOthers(stage, ['saved/prod-20250101T000000Z.backup', 'other/.stream/.stream.json', '.git/config']),
   'the folder gets a new stream during the grace period': createdAgain,
   'a node accepts new events after the purge': newEventsAfterPurge,
-  'the clock of the only member jumps ahead': clockAhead,
+  'the clock of the only member is wrong': (stage) =>
+    stage.random.chance(0.5) ? clockAhead(stage) : clockBehind(stage),
   'a node uploads its old events during the grace period': (stage) => lateNode(stage, 'grace period'),
   'a node uploads its old events after the purge': (stage) => lateNode(stage, 'purge'),
   'Sexton runs on a copy of the store': onCopy,
@@ -137,6 +138,27 @@ async function clockAhead(stage: Stage): Promise<void> {
     stage.member.start();
   }
   await oracle.demandBlocked();
+}
+
+/** The member starts after a long time with the clock at which it has stopped, and learns the time only after a delete. */
+async function clockBehind(stage: Stage): Promise<void> {
+  const { member, client, random } = stage;
+  const { oracle } = await withAnotherWriter(stage);
+  oracle.protect('most of the grace period is left');
+  await stage.wait(20_000);
+  member.crash('process');
+  await stage.wait(HOUR_MS);
+  member.clock.wrongByMs = -HOUR_MS;
+  member.start();
+  await client.deleteStream({ ...STREAM, gracePeriodMs: HOUR_MS / 2 });
+  await stage.wait(20_000);
+  member.clock.wrongByMs = 0;
+  if (random.chance(0.5)) {
+    member.crash('process');
+    member.start();
+  }
+  await stage.wait(3 * MINUTE_MS);
+  await client.undeleteStream(STREAM);
 }
 
 /** An ingest node dies with staged events just before the delete, and returns minutes later. Nobody uses the stream again. */

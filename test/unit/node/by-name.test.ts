@@ -1,5 +1,7 @@
 /** Commands with only a name, on the real catalog. A test can change the catalog between the node's read and its proposal. */
 import { beforeEach, describe, expect, it } from 'vitest';
+import { isHeldFor } from '../../../src/catalog/guards/holds.js';
+import { HOLDS_MAX } from '../../../src/catalog/limits.js';
 import { readStreamByIncarnation } from '../../../src/catalog/queries.js';
 import { needsChoice } from '../../../src/catalog/streams/incarnations.js';
 import type { Command, StreamRecord } from '../../../src/catalog/types.js';
@@ -245,4 +247,20 @@ describe('a request id', () => {
       stream: { incarnation: stream },
     });
   });
+});
+
+it('a second hold covers every incarnation that has room, and reports one that has none', async () => {
+  const holdFor = (reason: string): Command => ({
+    kind: 'holdStream',
+    tenant: '',
+    name: 'web',
+    incarnation: undefined,
+    reason,
+  });
+  const full = streamIn('DELETED');
+  for (let at = 0; at < HOLDS_MAX; at++) await call(holdFor(`case ${at}`));
+  const others = [streamIn('DELETED'), streamIn('ACTIVE')];
+  await call(holdFor('case 0'));
+  await expect(call(holdFor('audit'))).rejects.toMatchObject({ reason: 'STREAM_HELD' });
+  expect([full, ...others].map((each) => isHeldFor(record(each), 'audit'))).toEqual([false, true, true]);
 });

@@ -66,7 +66,6 @@ export async function assembleGateway(
     createStream: (...args) => (calls.createStream ?? absent('createStream'))(...args),
     deleteStream: (...args) => (calls.deleteStream ?? absent('deleteStream'))(...args),
     listStreams: catalog.client.listStreams,
-    guards: { getPolicy: (...args) => (calls.guards?.getPolicy ?? absent('getPolicy'))(...args) },
     adoptStream: (...args) => (calls.adoptStream ?? absent('adoptStream'))(...args),
   };
   const closings: object[] = [];

@@ -126,16 +126,15 @@ describe('DELETE /api/v1/logstream/NAME', () => {
     expect(reasonOf(await change(at, 'DELETE'))).toBe('STREAM_HELD');
   });
 
-  it('keeps its default of a day beside a cluster that knows no policy', async () => {
+  it('leaves the grace period to the cluster, unless it has a setting', async () => {
     const { world: at } = await world({ gracePeriodMs: undefined });
     const asked: DeleteStreamInput[] = [];
     Object.assign(at.calls, {
       getStream: () => answerOf(ACTIVE),
-      guards: { getPolicy: refuses('UNIMPLEMENTED') },
       deleteStream: async (input: DeleteStreamInput) => void asked.push(input),
     });
     expect((await change(at, 'DELETE')).status).toBe(200);
-    expect(asked).toMatchObject([{ gracePeriodMs: 86_400_000 }]);
+    expect(asked.map(({ gracePeriodMs }) => gracePeriodMs)).toEqual([undefined]);
   });
 
   it('changes nothing when it is repeated', async () => {
