@@ -73,7 +73,8 @@ export function valueAfterRestore(backup: CatalogReader, key: Uint8Array, value:
   // Programs without the feature `guards` can restore an older backup too, and all members must begin with the same bytes.
   if (stream.state === 'PURGED' || !stream.purge.discardNewWrites || !readMeta(backup).hasGuards)
     return value;
-  return encodeStream({ ...stream, purge: { ...stream.purge, discardNewWrites: false } });
+  const purge = { ...stream.purge, discardNewWrites: false, discardsDotFolders: undefined };
+  return encodeStream({ ...stream, purge });
 }
 
 /** Ascending. Empty: the cluster was never restored from a backup. */
